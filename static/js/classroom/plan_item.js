@@ -86,32 +86,14 @@ export class ItemForm {
     const { limits } = this.catalog;
     const minutes = (/** @type {any} */ { target }) =>
       this.set({ minutes: Math.max(0, Math.min(600, Math.round(Number(target.value)))) });
+    const text = (/** @type {"title" | "caption"} */ name, /** @type {string} */ label, max = limits.comment) =>
+      textField(name, t(label), item[name], max, (typed) => this.set({ [name]: typed }));
     return html`
-      ${
-        item.kind === "lesson"
-          ? this.lessonFields()
-          : item.kind === "activity"
-            ? this.activityFields()
-            : item.kind === "note"
-              ? nothing
-              : this.clusterFields()
-      }
-      ${
-        item.ask
-          ? this.askFields(item.ask)
-          : textField("title", t("plan.item_title"), item.title, limits.question, (title) => this.set({ title }))
-      }
-      ${
-        item.kind === "activity"
-          ? nothing
-          : textField(
-              "caption",
-              t(item.kind === "note" ? "plan.text" : "plan.caption"),
-              item.caption,
-              limits.comment,
-              (caption) => this.set({ caption }),
-            )
-      }
+      ${item.kind === "lesson" ? this.lessonFields() : nothing}
+      ${item.kind === "activity" ? this.activityFields() : nothing}
+      ${item.kind === "cluster" || item.kind === "question" ? this.clusterFields() : nothing}
+      ${item.ask ? this.askFields(item.ask) : text("title", "plan.item_title", limits.question)}
+      ${item.kind === "activity" ? nothing : text("caption", item.kind === "note" ? "plan.text" : "plan.caption")}
       ${linesField("notes", t("plan.notes"), item.notes, limits.notes, (notes) => this.set({ notes }))}
       <label class="form-field">${t("plan.duration")}<input name="minutes" type="number" min="0" max="600"
         value=${item.minutes ?? 0} @input=${minutes}></label>`;
@@ -140,21 +122,14 @@ export class ItemForm {
   activityFields() {
     const { activities } = this.catalog;
     const { activity = "", variant } = this.item;
-    const variants = activities[activity] ?? [];
+    const kinds = Object.keys(activities).map((one) => option(one, t(`activity.${one}`)));
+    const variants = (activities[activity] ?? []).map((one) => option(one, t(`activity.variant.${one}`)));
     return html`<div class="form-row">
-      ${selectField(
-        "activity",
-        t("plan.kind.activity"),
-        Object.keys(activities).map((one) => option(one, t(`activity.${one}`))),
-        activity,
-        (one) => this.set({ activity: one, variant: null, title: t(`activity.${one}`) }),
+      ${selectField("activity", t("plan.kind.activity"), kinds, activity, (one) =>
+        this.set({ activity: one, variant: null, title: t(`activity.${one}`) }),
       )}
-      ${selectField(
-        "variant",
-        t("plan.variant"),
-        variants.map((one) => option(one, t(`activity.variant.${one}`))),
-        variant ?? variants[0] ?? "",
-        (one) => this.set({ variant: one }),
+      ${selectField("variant", t("plan.variant"), variants, variant ?? variants[0]?.value ?? "", (one) =>
+        this.set({ variant: one }),
       )}
     </div>
     <p>${t(`activity.about.${activity}`)}</p>`;
@@ -178,19 +153,13 @@ export class ItemForm {
       option(place, t("plan.before", { move: labelOf([command]), ms: milliseconds(at_us) })),
     );
     const whole = option(null, t(cluster?.packed ? "plan.at_end" : "plan.at_start"));
+    const label = t(item.ask ? "plan.moment" : "plan.starting_point");
+    const momentField = selectField("before", label, [whole, ...moments], cluster?.before ?? null, (before) =>
+      this.load({ ...cluster, before }),
+    );
     return html`<div class="form-row">
         ${selectField("scenario", t("plan.kind.cluster"), sources, source, (chosen) => this.choose(chosen))}
-        ${
-          (item.ask || cluster?.packed) && moments.length
-            ? selectField(
-                "before",
-                t(item.ask ? "plan.moment" : "plan.starting_point"),
-                [whole, ...moments],
-                cluster?.before ?? null,
-                (before) => this.load({ ...cluster, before }),
-              )
-            : nothing
-        }
+        ${(item.ask || cluster?.packed) && moments.length ? momentField : nothing}
       </div>
       ${link === null ? nothing : textField("link", t("plan.link"), link, undefined, (text) => this.paste(text))}
       <p class="problem" role="alert" ?hidden=${!this.problem}>${this.problem}</p>

@@ -33,15 +33,10 @@ export class PollAnswering {
   /** While the question asks for a node, a tap on one answers it, and doesn't select it. @param {Event} event */
   pickNode(event) {
     const poll = this.classroom.classView?.poll;
-    if (
-      poll?.kind !== "node" ||
-      !isOpen(this.classroom) ||
-      (event instanceof KeyboardEvent && !["Enter", " "].includes(event.key))
-    )
-      return;
-    const choice = poll.choices.indexOf(
-      /** @type {Element} */ (event.target).closest("[data-node]")?.getAttribute("data-node") ?? "",
-    );
+    const isTap = !(event instanceof KeyboardEvent) || ["Enter", " "].includes(event.key);
+    if (poll?.kind !== "node" || !isOpen(this.classroom) || !isTap) return;
+    const node = /** @type {Element} */ (event.target).closest("[data-node]")?.getAttribute("data-node");
+    const choice = poll.choices.indexOf(node ?? "");
     if (choice < 0) return;
     event.stopPropagation();
     event.preventDefault();
@@ -79,30 +74,20 @@ export class PollAnswering {
     const isInProse = this.isInProse(poll);
     const talk = html`<div class="poll-talk"><strong>${t("polls.talk")}</strong> ${own ? t("polls.talk.own", { answer: own }) : t("polls.talk.all")}</div>`;
     const caption = poll.phase === "open" && classView?.item?.room === classView?.stage && classView?.item?.caption;
+    const results = poll.tally && pollResults({ ...poll, ...poll.tally }, texts, "", texts.choices.indexOf(own));
+    const recallsFirst = first && !poll.tally && (isInProse || isTyped(poll));
     const body = html`
       ${caption ? html`<p class="soft">${caption}</p>` : nothing}
       ${poll.phase === "discuss" ? talk : nothing}
-      ${
-        poll.tally
-          ? pollResults({ ...poll, ...poll.tally }, texts, "", texts.choices.indexOf(own))
-          : isInProse
-            ? nothing
-            : keyed(`${poll.id} ${poll.vote}`, this.fields(poll, texts, first))
-      }
-      ${
-        first && !poll.tally && (isInProse || isTyped(poll))
-          ? html`<p class="soft">${t("polls.first_was", { answer: first })}</p>`
-          : nothing
-      }`;
+      ${results ?? (isInProse ? nothing : keyed(`${poll.id} ${poll.vote}`, this.fields(poll, texts, first)))}
+      ${recallsFirst ? html`<p class="soft">${t("polls.first_was", { answer: first })}</p>` : nothing}`;
     render(body, byId("poll-picture", HTMLElement));
     setText(byId("poll-answering-title", HTMLElement), headingOf(poll));
     setText(byId("poll-count", HTMLElement), answered(poll, classView?.here ?? 0));
     // The prose has its own note.
     const isElsewhere = isInProse && poll.phase === "open" && !this.answer.hasFailed;
-    setText(
-      byId("poll-note", HTMLElement),
-      isElsewhere ? "" : `${this.noteOn(poll, own, textOf(poll.tally?.right ?? null))} ${poll.explanation}`.trim(),
-    );
+    const note = `${this.noteOn(poll, own, textOf(poll.tally?.right ?? null))} ${poll.explanation}`.trim();
+    setText(byId("poll-note"), isElsewhere ? "" : note);
     this.announce(poll, texts);
   }
 
@@ -114,10 +99,8 @@ export class PollAnswering {
   fields(poll, { question, choices }, first) {
     const { answer } = this;
     const isClosed = !isOpen(this.classroom);
-    const choice = (
-      /** @type {string} */ text,
-      /** @type {number} */ place,
-    ) => html`<label class="choice" data-letter=${poll.kind === "node" ? nothing : letter(place)}>
+    const choice = (/** @type {string} */ text, /** @type {number} */ place) => html`<label class="choice"
+      data-letter=${poll.kind === "node" ? nothing : letter(place)}>
       <input type="radio" name="poll-choice" value=${place} .checked=${live(place === answer.final)}
         ?disabled=${isClosed} @change=${() => answer.choose(place)}><span>${text}</span>
       ${text === first ? html`<small>${t("polls.first")}</small>` : nothing}

@@ -11,7 +11,7 @@ import { html, nothing, render } from "lit";
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { proposal } from "./poll_questions.js";
-import { answered, isTyped, pollResults, pollTexts } from "./poll_results.js";
+import { answered, isTyped, percentOf, pollResults, pollTexts } from "./poll_results.js";
 import { startTimer, stepOf } from "./poll_steps.js";
 import { option, selectField, textField } from "./question_form.js";
 
@@ -165,10 +165,8 @@ export class PollCard {
         : sentence || (judged && !isEarly ? advice(judged, step) : "");
     setText(byId("poll-advice", HTMLElement), `${remark} ${poll.explanation}`.trim());
     // A lesson knows its right answers.
-    render(
-      poll.slug === null && !["open", "discuss"].includes(poll.phase) ? this.judge(poll, right) : nothing,
-      byId("poll-judge", HTMLElement),
-    );
+    const canJudge = poll.slug === null && !["open", "discuss"].includes(poll.phase);
+    render(canJudge ? this.judge(poll, right) : nothing, byId("poll-judge"));
   }
 
   /** @param {string | null} choice null: show all answers again */
@@ -221,15 +219,8 @@ function hasReview({ kind, predicts }) {
 /** @param {PollTally} tally @param {string} step */
 function advice({ counts, total, first_counts, first_total, right }, step) {
   if (right === null || !total) return "";
-  const percent = Math.round((100 * (counts[right] ?? 0)) / total);
-  if (first_counts)
-    return t("polls.advice.change", {
-      percent,
-      before: Math.round((100 * (first_counts[right] ?? 0)) / (first_total || 1)),
-    });
-  return step === "vote"
-    ? t(`polls.advice.${percent < WORTH_TALKING.from ? "few" : percent > WORTH_TALKING.to ? "most" : "some"}`, {
-        percent,
-      })
-    : "";
+  const percent = percentOf(counts[right], total);
+  if (first_counts) return t("polls.advice.change", { percent, before: percentOf(first_counts[right], first_total) });
+  const share = percent < WORTH_TALKING.from ? "few" : percent > WORTH_TALKING.to ? "most" : "some";
+  return step === "vote" ? t(`polls.advice.${share}`, { percent }) : "";
 }

@@ -8,7 +8,7 @@
  */
 import { html, keyed, render } from "lit";
 import { startDialog } from "../lib/dialogs.js";
-import { byId, setText } from "../lib/dom.js";
+import { byId, oneAtATime, onSubmit, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { TYPED } from "./classroom.js";
 import { newValue, quickQuestions } from "./poll_questions.js";
@@ -24,15 +24,13 @@ export class PollDialog {
     /** @type {AskQuestion} */
     this.draft = { type: "ask_question", question: "" };
     this.questionCount = 0;
-    this.isAsking = false;
+    // A double click asks only once.
+    this.ask = oneAtATime(this.send.bind(this));
     this.dialog = startDialog("poll-dialog", "poll-ask", () => {
       this.edit(this.draft);
       this.focus("question");
     });
-    this.form.addEventListener("submit", (event) => {
-      event.preventDefault();
-      void this.ask(this.draft);
-    });
+    onSubmit(this.form, () => this.ask(this.draft));
     this.form.addEventListener(
       "keydown",
       ({ key, ctrlKey, metaKey }) => key === "Enter" && (ctrlKey || metaKey) && this.ask(this.draft),
@@ -43,32 +41,18 @@ export class PollDialog {
   edit(draft) {
     this.draft = draft;
     setText(this.problem, "");
-    const {
-      view,
-      boot: { limits },
-    } = this.app;
+    const { view } = this.app;
+    const { limits } = this.app.boot;
     if (!view || !limits) return;
     const { scene } = view;
-    const context = {
-      limits,
-      nodes: scene.nodes.map(({ id }) => id),
-      actions: actionsOf(
-        scene.clients.map(({ id }) => id),
-        scene.key,
-        newValue(scene),
-      ),
-    };
-    render(
-      keyed(
-        this.questionCount,
-        questionFields(draft, context, (changed) => this.edit(changed)),
-      ),
-      byId("poll-fields", HTMLElement),
-    );
-    const offer = (
-      /** @type {Question} */ question,
-    ) => html`<li><button class="scenario-item" type="button" @click=${() => this.ask({ ...this.blank, ...question })}>
-      <strong>${question.question}</strong><span>${(question.choices ?? context.nodes).join(" · ")}</span>
+    const nodes = scene.nodes.map(({ id }) => id);
+    const clients = scene.clients.map(({ id }) => id);
+    const actions = actionsOf(clients, scene.key, newValue(scene));
+    const fields = questionFields(draft, { limits, nodes, actions }, (changed) => this.edit(changed));
+    render(keyed(this.questionCount, fields), byId("poll-fields"));
+    const offer = (/** @type {Question} */ question) => html`<li><button class="scenario-item" type="button"
+      @click=${() => this.ask({ ...this.blank, ...question })}>
+      <strong>${question.question}</strong><span>${(question.choices ?? nodes).join(" · ")}</span>
     </button></li>`;
     render(quickQuestions(view, limits.choices).map(offer), byId("poll-quick", HTMLElement));
   }
@@ -84,15 +68,12 @@ export class PollDialog {
     /** @type {HTMLElement | null} */ (this.form.querySelector(`[name="${CSS.escape(name)}"]`))?.focus();
   }
 
-  /** A double click asks only once. @param {AskQuestion} command */
-  async ask(command) {
-    if (this.isAsking) return;
-    this.isAsking = true;
-    const { playhead, actions, connection } = this.app;
+  /** @param {AskQuestion} command */
+  async send(command) {
+    const { playhead, actions } = this.app;
     // In the past, students could look ahead. A branch has no future yet.
     if (!playhead.isLive && command.predicts !== false) await actions.fork();
-    const answer = await connection.call("class", { command }, TYPED);
-    this.isAsking = false;
+    const answer = await this.classroom.do(command, TYPED);
     if (answer?.accepted) {
       this.questionCount += 1;
       this.draft = this.blank;

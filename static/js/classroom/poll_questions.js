@@ -28,12 +28,8 @@ export function quickQuestions({ scene }, most) {
   // An operation can end as UNKNOWN only if a node coordinates it.
   const unanswered = protocolOf(cluster).has_coordinator ? ["unknown"] : [];
   const read = /** @type {const} */ ({ type: "read", client: scene.clients.at(-1)?.id ?? "", key });
-  const write = /** @type {const} */ ({
-    type: "write",
-    client: scene.clients[0]?.id ?? "",
-    key,
-    value: newValue(scene),
-  });
+  const value = newValue(scene);
+  const write = /** @type {const} */ ({ type: "write", client: scene.clients[0]?.id ?? "", key, value });
   return [
     {
       question: t("polls.ask.read", { key }),
@@ -99,31 +95,18 @@ export function proposal(poll, timeline, { before, at_us }) {
   const ended = timeline
     .operationsBy(Infinity, LOOKED_THROUGH)
     .filter(([id, { invoked_us, outcome }]) => !before.has(id) && invoked_us >= at_us && outcome !== "pending");
-  /** @param {"read" | "write" | "node"} about @param {(kind: string) => boolean} is */
-  const latest = (about, is) => {
-    const own = ended.filter(
-      ([, state]) => is(state.type) && poll.question === t(`polls.ask.${about}`, { key: state.key }),
-    );
-    return own[0] && { id: own[0][0], state: own[0][1], count: own.length };
-  };
-  const read = latest("read", reads);
-  if (read) return settled(poll, "read", readAs(read.state), read.state.key, read.count);
-  const write = latest("write", writes);
-  if (write) return settled(poll, "write", t(`polls.write.${word(write.state)}`), write.state.key, write.count);
-  const spread = latest("node", writes);
-  const node = spread && firstWith(timeline, spread.id);
-  return spread && node ? settled(poll, "node", node, spread.state.key, spread.count) : null;
-}
-
-/**
- * @param {PollView} poll
- * @param {"read" | "write" | "node"} about
- * @param {string} result
- * @param {string} key
- * @param {number} count
- */
-function settled(poll, about, result, key, count) {
-  return { choice: placeOf(poll, result), sentence: t(`polls.settled.${about}`, { key, result }, count) };
+  for (const about of /** @type {const} */ (["read", "write", "node"])) {
+    const is = about === "read" ? reads : writes;
+    const own = ended.filter(([, { type, key }]) => is(type) && poll.question === t(`polls.ask.${about}`, { key }));
+    if (!own[0]) continue;
+    const [id, state] = own[0];
+    const result =
+      about === "node" ? firstWith(timeline, id) : about === "read" ? readAs(state) : t(`polls.write.${word(state)}`);
+    if (!result) return null;
+    const sentence = t(`polls.settled.${about}`, { key: state.key, result }, own.length);
+    return { choice: placeOf(poll, result), sentence };
+  }
+  return null;
 }
 
 /**

@@ -23,45 +23,28 @@ const NODES_LISTED = 6;
  * @param {number | null} [own] the user's own choice
  * @param {(text: string) => unknown} [action] a button for each answer that isn't the right one
  */
-export function pollResults(
-  {
-    id,
-    phase,
-    kind = "choice",
-    counts,
-    first_counts,
-    total = sum(counts),
-    first_total = sum(first_counts),
-    right = null,
-  },
-  texts,
-  count,
-  own = null,
-  action,
-) {
+export function pollResults(poll, texts, count, own = null, action) {
+  const { id, phase, kind = "choice", counts, first_counts, right = null } = poll;
+  const { total = sum(counts), first_total = sum(first_counts) } = poll;
   const choice = (/** @type {string} */ text, /** @type {number} */ i) => {
-    const percent = Math.round((100 * (counts?.[i] ?? 0)) / (total || 1));
-    const before = Math.round((100 * (first_counts?.[i] ?? 0)) / (first_total || 1));
+    const percent = percentOf(counts?.[i], total);
+    const before = percentOf(first_counts?.[i], first_total);
     // In a large cluster, list only the nodes that matter.
     if (kind === "node" && texts.choices.length > NODES_LISTED && !counts?.[i] && !first_counts?.[i] && i !== right)
       return nothing;
     const marks = [...(right === i ? [t("polls.right")] : []), ...(own === i ? [t("polls.yours")] : [])];
+    const number = first_counts
+      ? t("polls.change", { before, percent })
+      : t("polls.number", { count: counts?.[i] ?? 0, percent });
+    const bars = html`<span class="poll-number">${number}</span>
+      ${first_counts ? html`<span class="poll-first" ${share(before)}></span>` : nothing}
+      <span class="poll-track"><span class="poll-bar" ${share(percent)}></span></span>`;
     return html`<li class="poll-choice" data-judged=${right === null ? "" : right === i ? "right" : "other"}>
       <span class="poll-label" data-letter=${kind === "choice" ? letter(i) : nothing}>
         <span><span class="poll-text">${text}</span> <span class="poll-marks">${marks.map((mark) => html`<span class="poll-mark">${mark}</span>`)}</span></span>
         ${i === right ? nothing : action?.(text)}
       </span>
-      ${
-        counts
-          ? html`<span class="poll-number">${
-              first_counts
-                ? t("polls.change", { before, percent })
-                : t("polls.number", { count: counts[i] ?? 0, percent })
-            }</span>
-            ${first_counts ? html`<span class="poll-first" ${share(before)}></span>` : nothing}
-            <span class="poll-track"><span class="poll-bar" ${share(percent)}></span></span>`
-          : nothing
-      }
+      ${counts ? bars : nothing}
     </li>`;
   };
   const others = total - sum(counts);
@@ -73,6 +56,11 @@ export function pollResults(
     ${others > 0 ? html`<p class="poll-legend">${t("polls.others", {}, others)}</p>` : nothing}
     ${first_counts ? html`<p class="poll-legend"><span>${t("polls.before")}</span> <span>${t("polls.after")}</span></p>` : nothing}
   </div>`;
+}
+
+/** @param {number | undefined} count @param {number | undefined} total */
+export function percentOf(count, total) {
+  return Math.round((100 * (count ?? 0)) / (total || 1));
 }
 
 /** @param {number[] | null | undefined} counts */

@@ -24,9 +24,8 @@ export function stepOf({ phase, vote, predicts, tally }) {
 /** Return the heading that the class sees above a question. @param {PollView} poll */
 export function headingOf(poll) {
   const step = stepOf(poll);
-  return t(
-    `polls.heading.${step === "vote" && poll.second_vote ? "first" : step === "results" && poll.vote > 1 ? "both" : step}`,
-  );
+  if (step === "vote" && poll.second_vote) return t("polls.heading.first");
+  return t(`polls.heading.${step === "results" && poll.vote > 1 ? "both" : step}`);
 }
 
 /** Whether students can choose an answer now. @param {Classroom} classroom */

@@ -20,7 +20,6 @@ import { Following } from "./shared_view.js";
 
 /** @param {App} app @param {Classroom} classroom @returns {Part[]} */
 export function startBoard(app, classroom) {
-  const code = new BoardCode();
   const stage = new BoardStage(app, classroom);
   classroom.on(["class"], show);
   classroom.on(["access_ended"], leave);
@@ -31,7 +30,7 @@ export function startBoard(app, classroom) {
     if (!classView || classroom.accessError) return;
     byId("board-main", HTMLElement).hidden = false;
     setText(byId("class-title", HTMLElement), classView.title);
-    code.show(classView);
+    showCode(classView);
     stage.section.hidden = classView.board !== "stage";
     showMode(classView);
   }
@@ -46,49 +45,39 @@ export function startBoard(app, classroom) {
 function showMode({ ended, paused, mode, groups }) {
   const text = byId("board-mode", HTMLElement);
   text.classList.toggle("paused", paused && !ended);
-  if (ended) setText(text, t("board.ended"));
-  else if (paused) setText(text, t("board.paused"));
-  else if (mode === "solo") setText(text, t("board.mode.solo"));
-  else if (mode === "together")
-    setText(text, groups > 1 ? t("board.mode.groups", {}, groups) : t("board.mode.together"));
-  else setText(text, "");
+  if (ended || paused) setText(text, t(ended ? "board.ended" : "board.paused"));
+  else if (mode === "together" && groups > 1) setText(text, t("board.mode.groups", {}, groups));
+  else setText(text, mode === "watch" ? "" : t(`board.mode.${mode}`));
 }
 
 /** Split the code into groups of this many characters, so that it's easier to read out. */
 const PART = 3;
 
-/** The join code, in letters that the last row can read. Next to a cluster, it's small and in the corner. */
-class BoardCode {
-  constructor() {
-    const address = shortUrl("join");
-    this.sheet = /** @type {HTMLElement} */ (byId("board-code", HTMLElement).querySelector(".code-sheet"));
-    this.sheet.style.setProperty("--letters", String(address.length));
-    for (const id of ["code-address", "board-corner-address"]) setText(byId(id, HTMLElement), address);
-  }
-
-  /** @param {ClassView} classView */
-  show({ board, code, here, locked, ended }) {
-    const isLarge = board === "code";
-    const isOpen = !locked && !ended;
-    const closed = byId("code-shut", HTMLElement);
-    byId("board-code", HTMLElement).hidden = !isLarge;
-    this.sheet.hidden = !isOpen;
-    closed.hidden = isOpen;
-    byId("board-corner", HTMLElement).hidden = isLarge || !isOpen;
-    byId("board-count", HTMLElement).hidden = isLarge && isOpen;
-    setText(closed, ended ? t("board.ended") : locked ? t("board.locked") : "");
-    for (const id of ["code-count", "board-count"]) setText(byId(id, HTMLElement), t("board.here", {}, here));
-    if (!isOpen) return;
-    const parts = code.match(new RegExp(`.{1,${PART}}`, "g")) ?? [];
-    render(
-      parts.map((part) => html`<span>${part}</span>`),
-      byId("code-letters", HTMLElement),
-    );
-    setText(byId("board-corner-code", HTMLElement), code);
-    const picture = byId("code-qr", HTMLImageElement);
-    const source = urlOf(`join/${encodeURIComponent(code)}/qr.svg`);
-    if (picture.getAttribute("src") !== source) picture.src = source;
-  }
+/**
+ * Show the join code, in letters that the last row can read. Next to a cluster, it's small and in the corner.
+ * @param {ClassView} classView
+ */
+function showCode({ board, code, here, locked, ended }) {
+  const isLarge = board === "code";
+  const isOpen = !locked && !ended;
+  const sheet = /** @type {HTMLElement} */ (byId("board-code").querySelector(".code-sheet"));
+  byId("board-code").hidden = !isLarge;
+  sheet.hidden = !isOpen;
+  byId("code-shut").hidden = isOpen;
+  byId("board-corner").hidden = isLarge || !isOpen;
+  byId("board-count").hidden = isLarge && isOpen;
+  setText(byId("code-shut"), ended ? t("board.ended") : locked ? t("board.locked") : "");
+  for (const id of ["code-count", "board-count"]) setText(byId(id), t("board.here", {}, here));
+  if (!isOpen) return;
+  const address = shortUrl("join");
+  sheet.style.setProperty("--letters", String(address.length));
+  for (const id of ["code-address", "board-corner-address"]) setText(byId(id), address);
+  const parts = code.match(new RegExp(`.{1,${PART}}`, "g"))?.map((part) => html`<span>${part}</span>`);
+  render(parts, byId("code-letters"));
+  setText(byId("board-corner-code"), code);
+  const picture = byId("code-qr", HTMLImageElement);
+  const source = urlOf(`join/${encodeURIComponent(code)}/qr.svg`);
+  if (picture.getAttribute("src") !== source) picture.src = source;
 }
 
 /**

@@ -38,52 +38,29 @@ export function questionFields(ask, { limits, nodes, actions }, onChange) {
     ...[...runs.keys()].map((label) => option(label)),
     option("none", t("polls.runs.none")),
   ];
+  const run = !predicts ? "none" : action ? labelOf([action]) : "time";
+  const setRun = (/** @type {string} */ chosen) =>
+    set({ predicts: chosen !== "none", action: runs.get(chosen) ?? null });
+  const kinds = KINDS.map((one) => option(one, t(`polls.kind.${one}`)));
+  const choicesLabel = t("polls.choices", { max: limits.choices ?? 0 });
+  const rightOptions = [option("", t("polls.nobody_knows")), ...listed.map((one) => option(one))];
+  const setRight = (/** @type {string} */ text) => set({ right: text || null });
   return html`
     ${textField("question", t("polls.question"), ask.question, limits.question, (question) => set({ question }))}
-    ${selectField(
-      "kind",
-      t("polls.answer_with"),
-      KINDS.map((one) => option(one, t(`polls.kind.${one}`))),
-      kind,
-      (chosen) => set({ kind: chosen, right: null, predicts: chosen !== "text" }),
+    ${selectField("kind", t("polls.answer_with"), kinds, kind, (chosen) =>
+      set({ kind: chosen, right: null, predicts: chosen !== "text" }),
     )}
-    ${
-      kind === "choice"
-        ? linesField(
-            "choices",
-            t("polls.choices", { max: limits.choices ?? 0 }),
-            choices.join("\n"),
-            undefined,
-            setChoices,
-          )
-        : nothing
-    }
+    ${kind === "choice" ? linesField("choices", choicesLabel, choices.join("\n"), undefined, setChoices) : nothing}
     <div class="form-row">
       ${
         kind === "choice" || listed.length
-          ? selectField(
-              "right",
-              t("polls.which"),
-              [option("", t("polls.nobody_knows")), ...listed.map((one) => option(one))],
-              rightText,
-              (text) => set({ right: text || null }),
-            )
-          : textField("right", t("polls.which"), rightText, limits.answer, (text) => set({ right: text || null }))
+          ? selectField("right", t("polls.which"), rightOptions, rightText, setRight)
+          : textField("right", t("polls.which"), rightText, limits.answer, setRight)
       }
       ${selectField("seconds", t("polls.timer"), [option(null, t("polls.no_timer")), ...timers], seconds, (chosen) =>
         set({ seconds: chosen }),
       )}
-      ${
-        actions
-          ? selectField(
-              "action",
-              t("polls.runs"),
-              runOptions,
-              !predicts ? "none" : action ? labelOf([action]) : "time",
-              (chosen) => set({ predicts: chosen !== "none", action: runs.get(chosen) ?? null }),
-            )
-          : nothing
-      }
+      ${actions ? selectField("action", t("polls.runs"), runOptions, run, setRun) : nothing}
     </div>
     ${secondVoteField(ask.second_vote, (second_vote) => set({ second_vote }))}`;
 }

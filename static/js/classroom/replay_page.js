@@ -109,7 +109,7 @@ function label({ kind, mode, groups = 1, title }) {
 function results(poll, place) {
   const answers = poll.counts?.reduce((sum, count) => sum + count, 0) ?? 0;
   const count = poll.counts ? t("replay.counts", {}, answers) : t("report.not_revealed");
-  return pollResults({ ...poll, id: String(place), phase: poll.counts ? "revealed" : "closed", answers }, poll, count);
+  return pollResults({ ...poll, id: String(place), phase: poll.counts ? "revealed" : "closed" }, poll, count);
 }
 
 /** @type {Boot & { moments: Moment[] }} */

@@ -167,7 +167,7 @@ function article(question, members) {
     render(answerTable(question, members), /** @type {HTMLElement} */ (target.lastElementChild));
   return html`<article class="report-question">
     ${lesson === null ? nothing : html`<p class="soft">${t("report.of_lesson", { title: lessons.get(lesson)?.title ?? lesson })}</p>`}
-    ${pollResults({ ...question, slug: lesson, phase: "revealed", answers: answers.length }, question, count)}
+    ${pollResults({ ...question, phase: "revealed" }, question, count)}
     <p class="soft">${judged}</p>
     ${
       members.length

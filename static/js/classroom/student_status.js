@@ -7,7 +7,7 @@
  * @import { ClassView, OwnView } from "../protocol.js"
  */
 import { startDialog } from "../lib/dialogs.js";
-import { byId, setText, toast } from "../lib/dom.js";
+import { byId, onClick, onSubmit, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { JOINED_AS, REMOVED, readStored, writeStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
@@ -19,11 +19,11 @@ import { Permissions } from "./student_room.js";
 
 /** @param {App} app @param {Classroom} classroom @returns {Part[]} */
 export function startAttending(app, classroom) {
-  const following = new Following(app, classroom, () => card.show());
-  const card = new StatusCard(classroom, following);
+  const following = new Following(app, classroom, () => showStatus());
+  const showStatus = startStatusCard(classroom, following);
   startOwnName(app, classroom);
   startDeviceForm(classroom);
-  classroom.on(["class", "own_view"], () => card.show());
+  classroom.on(["class", "own_view"], showStatus);
   classroom.on(["access_ended"], () => {
     forgetToken(classroom.id, classroom.token);
     if (classroom.accessError?.code === "removed") {
@@ -40,44 +40,37 @@ export function startAttending(app, classroom) {
   return [following, new Permissions(app, classroom)];
 }
 
-class StatusCard {
-  /** @param {Classroom} classroom @param {Following} following */
-  constructor(classroom, following) {
-    this.classroom = classroom;
-    this.following = following;
-    this.title = byId("attend-title", HTMLElement);
-    this.back = byId("attend-back", HTMLButtonElement);
-    this.dismiss = byId("attend-dismiss", HTMLButtonElement);
-    /** Where the tab stores which message was dismissed. */
-    this.storage = `quorumscope.word.${classroom.id}`;
-    this.dismissed = Number(readStored(this.storage, true) ?? -1);
-    this.back.addEventListener("click", () => {
-      following.back();
-      this.title.focus();
-    });
-    this.dismiss.addEventListener("click", () => {
-      this.dismissed = classroom.ownView?.comment?.number ?? this.dismissed;
-      writeStored(this.storage, String(this.dismissed), true);
-      this.show();
-      this.title.focus();
-    });
-  }
+/** Return the function that updates the card. @param {Classroom} classroom @param {Following} following */
+function startStatusCard(classroom, following) {
+  const heading = byId("attend-title");
+  // The tab stores which message was dismissed.
+  const storage = `quorumscope.word.${classroom.id}`;
+  let dismissed = Number(readStored(storage, true) ?? -1);
+  onClick("attend-back", () => {
+    following.back();
+    heading.focus();
+  });
+  onClick("attend-dismiss", () => {
+    dismissed = classroom.ownView?.comment?.number ?? dismissed;
+    writeStored(storage, String(dismissed), true);
+    show();
+    heading.focus();
+  });
+  return show;
 
-  show() {
-    const { classView, ownView } = this.classroom;
+  function show() {
+    const { classView, ownView } = classroom;
     if (!classView || !ownView) return;
-    const { isExploring } = this.following;
-    const [state, title, hint] = stateOf(classView, ownView, isExploring);
-    const box = byId("attend", HTMLElement);
-    box.hidden = false;
-    box.dataset.state = state;
-    setText(this.title, title);
-    setText(byId("attend-hint", HTMLElement), hint);
-    this.back.hidden = !isExploring;
+    const [state, title, hint] = stateOf(classView, ownView, following.isExploring);
+    byId("attend").hidden = false;
+    byId("attend").dataset.state = state;
+    setText(heading, title);
+    setText(byId("attend-hint"), hint);
+    byId("attend-back").hidden = !following.isExploring;
     const { comment } = ownView;
-    const isNew = comment !== null && comment.number > this.dismissed;
-    setText(byId("attend-text", HTMLElement), isNew ? comment.text : "");
-    byId("attend-word", HTMLElement).hidden = this.dismiss.hidden = !isNew;
+    const isNew = comment !== null && comment.number > dismissed;
+    setText(byId("attend-text"), isNew ? comment.text : "");
+    byId("attend-word").hidden = byId("attend-dismiss").hidden = !isNew;
   }
 }
 
@@ -94,22 +87,14 @@ function stateOf(classView, ownView, isExploring) {
   if (classView.paused) return ["paused", t("student.paused"), t("student.paused_hint")];
   if (ownView.mode === "solo") {
     if (ownView.room === null) return ["waits", t("student.copy_wait"), t("student.copy_wait_hint")];
-    return [
-      "copy",
-      t("student.copy"),
-      t(ownView.room === classView.stage ? "student.copy_staged" : "student.copy_hint"),
-    ];
+    const hint = ownView.room === classView.stage ? "student.copy_staged" : "student.copy_hint";
+    return ["copy", t("student.copy"), t(hint)];
   }
   if (ownView.mode === "together") {
     if (client === null) return ["waits", t("student.client_wait"), t("student.client_wait_hint")];
     const title = group === null ? t("student.client", { client }) : t("student.client_in", { client, group });
-    return [
-      "client",
-      title,
-      t(classView.control === "nodes" ? "student.client_breaks" : "student.client_hint", {
-        client: clientName(client),
-      }),
-    ];
+    const hint = classView.control === "nodes" ? "student.client_breaks" : "student.client_hint";
+    return ["client", title, t(hint, { client: clientName(client) })];
   }
   if (isExploring) return ["wanders", t("student.wander"), t("student.wander_hint")];
   if (classView.board === "note" && classView.item) return ["note", classView.item.title, classView.item.caption];
@@ -133,13 +118,8 @@ function startOwnName(app, classroom) {
     showProblem("");
     field.select();
   });
-  form.addEventListener("submit", async (event) => {
-    event.preventDefault();
-    const answer = await classroom.connection?.call(
-      "class",
-      { command: { type: "change_name", name: field.value } },
-      TYPED,
-    );
+  onSubmit(form, async () => {
+    const answer = await classroom.do({ type: "change_name", name: field.value }, TYPED);
     if (answer && !answer.error) dialog.close();
     else showProblem(answer?.error.sentence ?? t("classroom.no_answer"));
   });
@@ -168,10 +148,9 @@ function startOwnName(app, classroom) {
 /** Let in the student's other device, by the number that it shows. @param {Classroom} classroom */
 function startDeviceForm(classroom) {
   const form = byId("device-form", HTMLFormElement);
-  form.addEventListener("submit", async (event) => {
-    event.preventDefault();
+  onSubmit(form, async () => {
     const number = Number(byId("device-number", HTMLInputElement).value);
-    const answer = await classroom.connection?.call("class", { command: { type: "confirm_device", number } }, TYPED);
+    const answer = await classroom.do({ type: "confirm_device", number }, TYPED);
     setText(byId("device-problem", HTMLElement), answer ? (answer.error?.sentence ?? "") : t("classroom.no_answer"));
     if (!answer?.accepted) return;
     form.reset();

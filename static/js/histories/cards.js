@@ -112,12 +112,8 @@ export function tools(editor) {
   if (!editor.isEditable) return html`<p class="soft">${about(editor).join(" ")}</p>`;
   if (!selected) return html`<p class="soft">${t("history.hint")}</p>`;
   const { kind, value, start, end } = selected;
-  const choice = (
-    /** @type {string} */ text,
-    /** @type {boolean} */ isOn,
-    /** @type {Partial<Bar>} */ fields,
-    style = "",
-  ) =>
+  /** @param {string} text @param {boolean} isOn @param {Partial<Bar>} fields */
+  const choice = (text, isOn, fields, style = "") =>
     html`<button class="button ${style}" type="button" aria-pressed=${isOn}
       @click=${() => editor.change(fields)}>${text}</button>`;
   const values = [
@@ -143,21 +139,13 @@ export function tools(editor) {
 
 /** Return sentences about a history that can't be edited. @param {Editor} editor */
 function about({ chart, selected, verdict, isAsking }) {
-  if (selected)
-    return [
-      t("history.source", {
-        label: labelOf(chart, selected),
-        client: chart.lanes[selected.lane],
-        source: selected.source,
-      }),
-    ];
+  if (selected) {
+    const { lane, source } = selected;
+    return [t("history.source", { label: labelOf(chart, selected), client: chart.lanes[lane], source })];
+  }
   const violated = isAsking ? [] : (verdict?.violated ?? []);
-  const counts = {
-    shown: chart.bars.length,
-    total: (verdict?.coverage.operations ?? chart.bars.length + chart.omitted).toLocaleString(
-      document.documentElement.lang,
-    ),
-  };
+  const total = verdict?.coverage.operations ?? chart.bars.length + chart.omitted;
+  const counts = { shown: chart.bars.length, total: total.toLocaleString(document.documentElement.lang) };
   return [
     chart.omitted ? t(violated.length ? "history.excerpt_proof" : "history.excerpt", counts) : "",
     violated.length > 1 ? t("history.violated_keys", { keys: violated.join(", ") }) : "",
@@ -181,19 +169,13 @@ export function choices(editor) {
     html`<li><button type="button" aria-current=${chart.id === editor.chart.id} @click=${() => editor.open(chart)}>
       ${thumbnail(chart)}<span>${chart.name || t("history.number", { number: index + 1 })}</span> ${mark(chart)}
     </button></li>`;
+  const right = results.filter(({ isRight }) => isRight).length;
+  const score = t(results.length ? "history.score" : "history.exercise_hint", { right, answered: results.length });
   return html`<div class="card-head">
       <h2>${t(all === examples ? "history.examples" : "history.histories")}</h2>
       <label class="check"><input id="guess-first" type="checkbox" .checked=${live(guessFirst)}
         @change=${() => editor.setGuessFirst(!guessFirst)}>${t("history.guess_first")}</label>
     </div>
     <ul>${all.map(choice)}</ul>
-    ${
-      guessFirst
-        ? html`<p class="soft">${
-            results.length
-              ? t("history.score", { right: results.filter(({ isRight }) => isRight).length, answered: results.length })
-              : t("history.exercise_hint")
-          }</p>`
-        : nothing
-    }`;
+    ${guessFirst ? html`<p class="soft">${score}</p>` : nothing}`;
 }

@@ -1,6 +1,6 @@
 /** The page "Is this history linearizable?": draw or paste a history, and see the checker's verdict. */
 import { html } from "lit";
-import { byId, toast } from "../lib/dom.js";
+import { byId, onClick, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
@@ -26,6 +26,7 @@ const field = byId("history-text", HTMLTextAreaElement);
 const initialField = byId("history-initial", HTMLInputElement);
 const picker = byId("history-file", HTMLInputElement);
 const button = (/** @type {string} */ id) => byId(id, HTMLButtonElement);
+const isField = (/** @type {EventTarget | null} */ target) => target === field || target === initialField;
 let addressTimer = 0;
 let drawnId = editor.chart.id;
 
@@ -99,19 +100,16 @@ async function copyLink() {
   }
 }
 
-const clicks = {
-  undo: () => editor.undo(),
-  redo: () => editor.redo(),
-  clear: () => editor.open(newChart()),
-  "copy-link": copyLink,
-  "open-file": () => picker.click(),
-  "add-chart": () => editor.addChart(),
-  "add-bar": () => {
-    editor.addBar();
-    focusSelected(plot)?.scrollIntoView({ block: "nearest", inline: "nearest" });
-  },
-};
-for (const [id, onClick] of Object.entries(clicks)) button(id).addEventListener("click", onClick);
+onClick("undo", () => editor.undo());
+onClick("redo", () => editor.redo());
+onClick("clear", () => editor.open(newChart()));
+onClick("copy-link", copyLink);
+onClick("open-file", () => picker.click());
+onClick("add-chart", () => editor.addChart());
+onClick("add-bar", () => {
+  editor.addBar();
+  focusSelected(plot)?.scrollIntoView({ block: "nearest", inline: "nearest" });
+});
 
 startInput(editor, plot);
 field.addEventListener("input", () => openText(field.value, PAUSE_MS));
@@ -125,7 +123,7 @@ picker.addEventListener("change", () => {
 });
 document.addEventListener("paste", ({ target, clipboardData }) => {
   const text = clipboardData?.getData("text");
-  if (text && target !== field && target !== initialField) openText(text);
+  if (text && !isField(target)) openText(text);
 });
 document.addEventListener("dragover", (event) => event.dataTransfer?.types.includes("Files") && event.preventDefault());
 document.addEventListener("drop", (event) => {
@@ -134,13 +132,7 @@ document.addEventListener("drop", (event) => {
   openFile(file);
 });
 document.addEventListener("keydown", (event) => {
-  if (
-    event.target === field ||
-    event.target === initialField ||
-    !(event.ctrlKey || event.metaKey) ||
-    event.key.toLowerCase() !== "z"
-  )
-    return;
+  if (isField(event.target) || !(event.ctrlKey || event.metaKey) || event.key.toLowerCase() !== "z") return;
   event.preventDefault();
   if (event.shiftKey) editor.redo();
   else editor.undo();

@@ -11,7 +11,7 @@ import { html, keyed, nothing } from "lit";
 import { share } from "../../lib/templates.js";
 import { listed, t } from "../../lib/words.js";
 import { writes } from "../../model/operations.js";
-import { outcome, versioned } from "./pieces.js";
+import { failure, outcome, versioned } from "./pieces.js";
 
 /** @param {string} code @param {Record<string, string | number>} [facts] @param {number} [count] */
 const words = (code, facts, count) => t(`activity.node.${code}`, facts, count);
@@ -107,6 +107,7 @@ function consequence(message, own) {
   if (message.lost.includes(node)) return { title: words("lost"), text: words("lost_why", { ...record }) };
   if (reply === null) return { title: words("too_slow"), text: words("too_slow_why") };
   if (message.oldest_first && operation?.status === "pending") return { title: words("held"), text: words("held_why") };
+  if (operation?.status === "fail") return failure(operation);
   if (operation) return writes(operation.type) ? afterWrite(operation, own.play) : afterRead(operation, own);
   const code =
     record.version < had.version ? "overwritten" : had.version === message.record?.version ? "unchanged" : "safe";
@@ -115,12 +116,6 @@ function consequence(message, own) {
 
 /** @param {OperationResult} operation @param {BeTheNodeGroup} play @returns {Outcome} */
 function afterWrite({ status, nodes, needed, value }, { node, reply, record }) {
-  if (status === "fail")
-    return {
-      title: t("activity.write_fails"),
-      text: t("activity.too_few", { have: nodes.length, needed }),
-      isBad: true,
-    };
   if (reply === "skip_write")
     return {
       title: words("believed"),
@@ -141,12 +136,6 @@ function afterWrite({ status, nodes, needed, value }, { node, reply, record }) {
 
 /** @param {OperationResult} operation @param {Own} own @returns {Outcome} */
 function afterRead({ status, nodes, needed, value, missed }, { play, names }) {
-  if (status === "fail")
-    return {
-      title: t("activity.read_fails"),
-      text: t("activity.too_few", { have: nodes.length, needed }),
-      isBad: true,
-    };
   if (status === "pending")
     return { title: words(`ben.${play.reply}`), text: words("replies_missing", {}, needed - nodes.length) };
   const all = Object.keys(play.nodes);

@@ -9,7 +9,7 @@
 import { html, nothing } from "lit";
 import { listed, t } from "../../lib/words.js";
 import { writes } from "../../model/operations.js";
-import { outcome, team, versioned } from "./pieces.js";
+import { failure, outcome, team, versioned } from "./pieces.js";
 
 const FAULTS = /** @type {const} */ (["crash", "cut_writer", "cut_reader"]);
 
@@ -64,20 +64,14 @@ export function phone(activity, own, send) {
 /** Say what the group's latest operation did. @param {Activity} activity @param {Own} own @returns {Outcome} */
 function news({ summary }, { group, play: { operation } }) {
   if (!operation) return { title: t("activity.break.goal"), text: t("activity.break.stale_means") };
-  const { type, status, nodes, needed } = operation;
-  const facts = {
-    value: operation.value ?? "",
-    missed: operation.missed ?? "",
-    nodes: listed(nodes),
-    have: nodes.length,
-    needed,
-  };
+  const { type, status, nodes, value, missed } = operation;
+  const facts = { value: value ?? "", missed: missed ?? "", nodes: listed(nodes) };
   if (status === "stale")
     return {
       title: t(summary.finishers[0] === group ? "activity.break.won" : "activity.break.broke"),
       text: t("activity.break.stale", facts),
     };
-  if (status !== "ok") return { title: t(`activity.${type}_fails`), text: t("activity.too_few", facts), isBad: true };
+  if (status !== "ok") return failure(operation);
   return {
     title: t(writes(type) ? "activity.write_ok" : "activity.reads", facts),
     text: t(`activity.break.${type}_by`, facts),

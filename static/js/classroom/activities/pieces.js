@@ -1,7 +1,7 @@
 /**
  * What the views of all activities are made of.
  *
- * @import { ActivityView, ClassCommand, GroupView, Versioned } from "../../protocol.js"
+ * @import { ActivityView, ClassCommand, GroupView, OperationResult, Versioned } from "../../protocol.js"
  * @typedef {(command: ClassCommand) => unknown} Send
  * @typedef {{ title: string, text: string, isBad?: boolean }} Outcome
  * @typedef {{ title: string, text: string, details?: unknown }} Overview what the teacher and the projector show
@@ -19,6 +19,12 @@ export const versioned = ({ value, version }) =>
 /** @param {Outcome} what */
 export const outcome = ({ title, text, isBad }) =>
   html`<p class="activity-outcome" ?data-bad=${isBad}><strong>${title}</strong> <span>${text}</span></p>`;
+
+/** Say why a read or a write failed. @param {OperationResult} operation @returns {Outcome} */
+export function failure({ type, nodes, needed }) {
+  const text = t("activity.too_few", { have: nodes.length, needed });
+  return { title: t(`activity.${type}_fails`), text, isBad: true };
+}
 
 /**
  * The student's group, and a way to join their neighbors' instead.
