@@ -40,6 +40,6 @@ function before(form, act) {
 /** Keep the access tokens of the account's classes in this browser when the account is deleted. */
 async function keepsAll() {
   const areHere = await storeAccountTokens();
-  setText(byId("delete-problem", HTMLElement), areHere ? "" : t("account.keys_not_here"));
+  setText(byId("delete-problem"), areHere ? "" : t("account.keys_not_here"));
   return areHere;
 }

@@ -14,7 +14,7 @@ const { challenges } = startReadingPage();
 async function open() {
   // Each view gets a new element, so that a late answer for the previous view changes nothing on screen.
   const root = createElement("div");
-  byId("challenges", HTMLElement).replaceChildren(root);
+  byId("challenges").replaceChildren(root);
   try {
     const { challenge, solution, cluster } = readLink(challenges);
     if (challenge) await new Game(root, challenge, challenges).open(solution);

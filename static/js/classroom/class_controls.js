@@ -18,7 +18,7 @@ import { askForNewCode } from "./new_code.js";
 export function startControls(app, classroom, prompt) {
   startHeader(app, classroom, prompt);
   new ModeCard(app, classroom);
-  byId("class-message", HTMLButtonElement).addEventListener("click", () => prompt.write());
+  onClick("class-message", () => prompt.write());
   for (const button of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll("[data-new-code]"))) {
     button.addEventListener("click", () => askForNewCode(classroom, prompt));
     classroom.on(["class"], () => (button.hidden = classroom.classView?.ended === true));
@@ -42,7 +42,7 @@ function leave({ id, token, accessError }) {
   // This browser has another access token, which may still work.
   if (tokenFor(id, ["owner", "assistant"])) return location.reload();
   for (const open of document.querySelectorAll("dialog")) open.close();
-  setText(byId("out-why", HTMLElement), accessError?.sentence ?? "");
+  setText(byId("out-why"), accessError?.sentence ?? "");
   byId("class-out", HTMLDialogElement).showModal();
 }
 
@@ -75,9 +75,9 @@ function startHeader(app, classroom, prompt) {
     code.setAttribute("aria-label", `${classView.code}: ${t("classroom.invite")}`);
     code.hidden = classView.code === "";
     const hands = rows.filter(({ hand }) => hand !== null).length;
-    setText(byId("class-here", HTMLElement), t("classroom.here", {}, here));
-    setText(byId("class-hands-count", HTMLElement), String(hands));
-    byId("class-hands", HTMLElement).hidden = hands === 0;
+    setText(byId("class-here"), t("classroom.here", {}, here));
+    setText(byId("class-hands-count"), String(hands));
+    byId("class-hands").hidden = hands === 0;
     const people = hands ? t("classroom.people_hands", { here }, hands) : t("classroom.people", {}, here);
     byId("class-people").setAttribute("aria-label", people);
   });
@@ -165,12 +165,12 @@ class ModeCard {
     if (!classView) return;
     const { plan } = this;
     const { mode, groups, control, paused, ended } = classView;
-    const card = byId("class-card", HTMLElement);
+    const card = byId("class-card");
     card.dataset.mode = mode;
     card.classList.toggle("paused", paused && !ended);
-    byId("class-over", HTMLElement).hidden = !ended;
-    byId("class-modes", HTMLElement).hidden = ended;
-    byId("class-paused", HTMLElement).hidden = !paused || ended;
+    byId("class-over").hidden = !ended;
+    byId("class-modes").hidden = ended;
+    byId("class-paused").hidden = !paused || ended;
     for (const button of this.modes) {
       press(button, button.dataset.mode === mode);
       if (button.dataset.mode !== "watch") button.setAttribute("aria-expanded", String(button.dataset.mode === plan));
@@ -188,11 +188,11 @@ class ModeCard {
     }
     this.form.hidden = plan === null;
     if (plan === null) return;
-    setText(byId("class-plan-title", HTMLElement), t(`classroom.plan.${plan}`));
-    setText(byId("class-plan-does", HTMLElement), t(`classroom.plan_does.${plan}`));
-    byId("plan-together", HTMLElement).hidden = plan !== "together";
-    byId("plan-copies", HTMLElement).hidden = plan !== "solo" || !this.hasCopies;
-    setText(byId("plan-go", HTMLElement), t(mode === plan ? "classroom.plan_again" : "classroom.plan_go"));
+    setText(byId("class-plan-title"), t(`classroom.plan.${plan}`));
+    setText(byId("class-plan-does"), t(`classroom.plan_does.${plan}`));
+    byId("plan-together").hidden = plan !== "together";
+    byId("plan-copies").hidden = plan !== "solo" || !this.hasCopies;
+    setText(byId("plan-go"), t(mode === plan ? "classroom.plan_again" : "classroom.plan_go"));
   }
 }
 

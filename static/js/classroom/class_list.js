@@ -49,8 +49,8 @@ export class ClassList {
   /** @param {AccountClasses} account */
   constructor(account) {
     this.account = account;
-    this.list = byId("teach-classes", HTMLElement);
-    this.note = byId("teach-note", HTMLElement);
+    this.list = byId("teach-classes");
+    this.note = byId("teach-note");
     this.again = byId("teach-again", HTMLButtonElement);
     this.again.addEventListener("click", () => void this.load());
     this.confirmDeletion = startDeletion("delete");
@@ -172,7 +172,7 @@ export class ClassList {
     ];
     render(
       lost.map((text) => html`<li>${text}</li>`),
-      byId("delete-list", HTMLElement),
+      byId("delete-list"),
     );
     this.confirmDeletion(t("teach.delete_title", { title }), `classes/${id}`, token, () => {
       forgetToken(id);
@@ -224,7 +224,7 @@ function roomRow({ use, name, group, member, created_at, commands }) {
 
 /** List the rooms that this browser has opened outside of classes. */
 export function drawRooms() {
-  const list = byId("teach-rooms", HTMLElement);
+  const list = byId("teach-rooms");
   const rooms = recentRooms();
   const forget = (/** @type {string} */ id, /** @type {number} */ place) => {
     forgetRoom(id);
@@ -232,7 +232,7 @@ export function drawRooms() {
     // The next row, if any, has moved up.
     (list.querySelectorAll("button")[Math.min(place, rooms.length - 2)] ?? byId("teach-rooms-title")).focus();
   };
-  setText(byId("teach-rooms-note", HTMLElement), t(rooms.length ? "teach.rooms_about" : "teach.rooms_none"));
+  setText(byId("teach-rooms-note"), t(rooms.length ? "teach.rooms_about" : "teach.rooms_none"));
   list.hidden = !rooms.length;
   const row = (/** @type {RecentRoom} */ { id, title }, /** @type {number} */ place) => html`<li class="room-row">
     <a class="room-what" href=${withCurrentLanguage(`r/${id}`)}>${title}</a>

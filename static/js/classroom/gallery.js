@@ -38,8 +38,8 @@ export class Gallery {
     this.visiting = visiting;
     this.stageButton = byId("show-stage", HTMLButtonElement);
     this.galleryButton = byId("show-gallery", HTMLButtonElement);
-    this.box = byId("gallery", HTMLElement);
-    this.list = byId("gallery-tiles", HTMLElement);
+    this.box = byId("gallery");
+    this.list = byId("gallery-tiles");
     /** @type {Map<string, Tile>} */
     this.tiles = new Map();
     this.isOpen = false;
@@ -83,14 +83,14 @@ export class Gallery {
   show() {
     const { classView, rows } = this.classroom;
     const isOffered = classView !== null && hasGallery(classView);
-    byId("gallery-choice", HTMLElement).hidden = !isOffered;
+    byId("gallery-choice").hidden = !isOffered;
     if (!isOffered) return this.open(false);
     const kind = classView.mode === "solo" ? "copies" : "groups";
     const clusters = handsFirst(kind === "copies" ? copiesOf(rows) : groupsOf(rows));
     setText(this.galleryButton, t(`gallery.all.${kind}`, {}, clusters.length));
     this.draw();
     if (!this.isOpen) return;
-    const none = byId("gallery-none", HTMLElement);
+    const none = byId("gallery-none");
     setText(none, t(`gallery.none.${kind}`));
     none.hidden = clusters.length > 0;
     const before = this.tiles;

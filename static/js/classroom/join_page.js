@@ -1,6 +1,6 @@
 /** The page for joining a class with a code and a name. */
 import { html, render } from "lit";
-import { byId, onSubmit, setText } from "../lib/dom.js";
+import { byId, onClick, onSubmit, setText } from "../lib/dom.js";
 import { send, withCurrentLanguage } from "../lib/http.js";
 import { JOINED_AS, REMOVED, readStored, writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -28,7 +28,7 @@ let isAsking = false;
 
 onSubmit(form, () => join(false));
 again.addEventListener("click", () => void join(true));
-byId("join-cancel", HTMLButtonElement).addEventListener("click", () => {
+onClick("join-cancel", () => {
   writeStored(WAITING, null, true);
   location.reload();
 });
@@ -71,7 +71,7 @@ async function join(returning) {
   if (isAsking || isComplete.includes(false)) return;
   // A second request would add a second member.
   isAsking = true;
-  setText(byId("join-problem", HTMLElement), "");
+  setText(byId("join-problem"), "");
   const found = await send("classes/find", { code: code.value });
   if ("error" in found) refuse(found.error);
   else if (tokenFor(found.class_id, ["student"])) enter(found.class_id);
@@ -106,12 +106,12 @@ function enter(id) {
 
 /** @param {number} number @param {JoinRequest} request */
 function showWaiting(number, request) {
-  setText(byId("join-number", HTMLElement), String(number));
-  setText(byId("join-how", HTMLElement), t(request.returning ? "join.confirm" : "join.wait", { name: request.name }));
+  setText(byId("join-number"), String(number));
+  setText(byId("join-how"), t(request.returning ? "join.confirm" : "join.wait", { name: request.name }));
   if (form.hidden) return;
   form.hidden = true;
-  setText(byId("join-removed", HTMLElement), "");
-  const box = byId("join-waiting", HTMLElement);
+  setText(byId("join-removed"), "");
+  const box = byId("join-waiting");
   box.hidden = false;
   box.focus();
 }
@@ -120,7 +120,7 @@ function showWaiting(number, request) {
 function refuse(error) {
   isAsking = false;
   writeStored(WAITING, null, true);
-  byId("join-waiting", HTMLElement).hidden = true;
+  byId("join-waiting").hidden = true;
   if (form.hidden) {
     form.hidden = false;
     name.focus();
@@ -129,7 +129,7 @@ function refuse(error) {
   const sentence = error?.code === "name_taken" ? t("join.name_taken") : (error?.sentence ?? t("join.no_answer"));
   if (error?.field === "code") judge(code, sentence);
   else if (error?.field === "name") judge(name, sentence);
-  else setText(byId("join-problem", HTMLElement), sentence);
+  else setText(byId("join-problem"), sentence);
 }
 
 /**
@@ -138,7 +138,7 @@ function refuse(error) {
  * @param {string} problem
  */
 function judge(field, problem) {
-  setText(byId(`${field.id}-problem`, HTMLElement), problem);
+  setText(byId(`${field.id}-problem`), problem);
   if (!problem) {
     field.removeAttribute("aria-invalid");
     return true;
@@ -153,14 +153,14 @@ function showRemoval() {
   const why = readStored(REMOVED, true);
   if (!why) return;
   writeStored(REMOVED, null, true);
-  setText(byId("join-removed", HTMLElement), `${why} ${t("join.removed")}`);
+  setText(byId("join-removed"), `${why} ${t("join.removed")}`);
   name.value ||= readStored(JOINED_AS, true) ?? "";
 }
 
 function offerKnown() {
   const known = [...knownClasses()].filter(([, { tokens }]) => tokens.student).slice(0, KNOWN_SHOWN);
-  byId("join-known", HTMLElement).hidden = !known.length;
+  byId("join-known").hidden = !known.length;
   const item = (/** @type {[string, { title: string }]} */ [id, { title }]) =>
     html`<li><a href=${withCurrentLanguage(`class/${id}`)}>${t("join.back_to", { title: title || id })}</a></li>`;
-  render(known.map(item), byId("join-known-list", HTMLElement));
+  render(known.map(item), byId("join-known-list"));
 }

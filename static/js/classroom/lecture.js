@@ -36,9 +36,9 @@ export class Lecture {
     this.poll = new PollCard(app, classroom);
     new PollDialog(app, classroom);
     this.buttons = {
-      back: byId("lecture-back", HTMLElement),
-      next: byId("lecture-next", HTMLElement),
-      other: byId("lecture-other", HTMLElement),
+      back: byId("lecture-back"),
+      next: byId("lecture-next"),
+      other: byId("lecture-other"),
     };
     /** How many presses are in progress or were made a moment ago. */
     this.resting = 0;
@@ -90,7 +90,7 @@ export class Lecture {
       target instanceof Element &&
       target.closest(".world, .time") !== null;
     const isFree = key.startsWith("Page") || target === this.clicked || !(usedBy(target, key) || isInPicture);
-    if (key === "q") byId("poll-ask", HTMLElement).click();
+    if (key === "q") byId("poll-ask").click();
     // If nothing comes next, these keys control time, as in the sandbox.
     else if (!name || !isFree || !this.moves.next) return false;
     else if (!repeat) this.press(name);
@@ -166,7 +166,7 @@ export class Lecture {
     if (lesson?.next) return [lesson.next];
     const end =
       item && classroom.ownView?.role === "owner"
-        ? { label: t("classroom.end"), go: () => byId("class-end", HTMLElement).click() }
+        ? { label: t("classroom.end"), go: () => byId("class-end").click() }
         : undefined;
     const onward = this.toItem((item?.place ?? -1) + 1) ?? end;
     if (lesson?.puzzle)
@@ -200,7 +200,7 @@ export class Lecture {
   move() {
     this.poll.move();
     const { moves, buttons } = this;
-    setText(byId("lecture-label", HTMLElement), moves.next?.label ?? t("lecture.idle"));
+    setText(byId("lecture-label"), moves.next?.label ?? t("lecture.idle"));
     setText(buttons.other, moves.other?.label ?? "");
     if (!moves.other && document.activeElement === buttons.other) buttons.next.focus();
     buttons.other.toggleAttribute("hidden", !moves.other);
@@ -214,24 +214,24 @@ export class Lecture {
   show() {
     const { classView, agenda } = this.classroom;
     const current = classView?.item?.place ?? -1;
-    byId("lecture-bar", HTMLElement).hidden = classView?.ended === true;
-    byId("agenda", HTMLElement).hidden = !agenda.length || classView?.ended === true;
-    byId("agenda-again", HTMLElement).hidden = current < 0;
+    byId("lecture-bar").hidden = classView?.ended === true;
+    byId("agenda").hidden = !agenda.length || classView?.ended === true;
+    byId("agenda-again").hidden = current < 0;
     const row = (/** @type {AgendaItem} */ { kind, title, minutes }, /** @type {number} */ place) => html`<li>
       <button type="button" title=${title} aria-current=${place === current ? "step" : nothing}
         @click=${this.toItem(place)?.go}>
         <strong>${title}</strong> <span>${place < current ? "✓" : minutes ? t("plan.minutes", { minutes }) : t(`plan.kind.${kind}`)}</span>
       </button>
     </li>`;
-    const list = byId("agenda-items", HTMLElement);
+    const list = byId("agenda-items");
     render(agenda.map(row), list);
     if (current !== this.listed && agenda.length) {
       this.listed = current;
       list.scrollTop = list.querySelectorAll("li")[current - 1]?.offsetTop ?? 0;
     }
     const notes = agenda[current]?.notes ?? (agenda.length ? t("lecture.welcome") : "");
-    byId("lecture-notes", HTMLElement).hidden = !notes || classView?.ended === true;
-    setText(byId("lecture-notes-text", HTMLElement), notes);
+    byId("lecture-notes").hidden = !notes || classView?.ended === true;
+    setText(byId("lecture-notes-text"), notes);
     markPicture(classView?.poll);
     this.showTime();
     this.move();
@@ -249,7 +249,7 @@ export class Lecture {
     const due_ms = (/** @type {number} */ items) =>
       agenda.slice(0, items).reduce((sum, { minutes }) => sum + minutes * MINUTE_MS, began_ms);
     const late = Math.trunc(Math.max(since_ms - due_ms(place), now_ms - due_ms(place + 1)) / MINUTE_MS);
-    const pace = byId("lecture-pace", HTMLElement);
+    const pace = byId("lecture-pace");
     pace.dataset.pace = late > 0 ? "behind" : late < 0 ? "ahead" : "on_time";
     setText(pace, t(`lecture.pace.${pace.dataset.pace}`, { minutes: Math.abs(late) }));
   }

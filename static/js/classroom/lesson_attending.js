@@ -337,7 +337,7 @@ class AttendingCard extends ClassCard {
     this.help.play.hidden = true;
     if (this.help.hint.hidden) this.help.row.hidden = true;
     // Keep this in view, however long the question is.
-    setText(byId("lesson-with", HTMLElement), this.predicted() || (isHere && !isLast ? t("class_lesson.with") : ""));
+    setText(byId("lesson-with"), this.predicted() || (isHere && !isLast ? t("class_lesson.with") : ""));
     const isWatched = this.course.isWatching && step.tasks.length > 0 && isHere;
     const isPast = step.kind === "predict" && !this.attended.poll(step.id) && isDone;
     this.noteWith(isPast ? t("lesson.chosen") : isWatched && !isDone ? t("class_lesson.watch") : "");

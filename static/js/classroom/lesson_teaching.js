@@ -184,7 +184,7 @@ class TeachingCard extends ClassCard {
       classView?.poll?.slug === this.course.slug && classView.poll.step === step.id && classView.poll.phase === "open";
     if (step.kind === "predict" && classView?.mode === "solo") this.noteWith(t("class_lesson.each_alone"));
     else this.noteWith(isQuestionOpen ? t("class_lesson.question_open") : "");
-    setText(byId("lesson-with", HTMLElement), place === steps.length - 1 ? t("class_lesson.last") : "");
+    setText(byId("lesson-with"), place === steps.length - 1 ? t("class_lesson.last") : "");
   }
 }
 
@@ -216,7 +216,7 @@ function startLessonChoice(app, classroom) {
         <button class="button small quiet" id="class-leave-lesson" type="button" ?hidden=${!lesson}
           @click=${() => classroom.do({ type: "go_to_step" })}>${t("class_lesson.leave")}</button>
       </div>`;
-    render(card, byId("class-lesson", HTMLElement));
+    render(card, byId("class-lesson"));
     const item = (/** @type {LessonSummary} */ { slug: its, number, title, topics, minutes, steps, first }) => html`<li>
       <button class="scenario-item lesson-item" type="button" data-slug=${its} aria-current=${its === slug}
         @click=${() => choose(its, first)}>
@@ -225,7 +225,7 @@ function startLessonChoice(app, classroom) {
           class="lesson-item-facts">${t("class_lesson.facts", { steps, minutes })}</span></span>
       </button>
     </li>`;
-    render(lessons.map(item), byId("take-lesson-list", HTMLElement));
+    render(lessons.map(item), byId("take-lesson-list"));
   }
 }
 

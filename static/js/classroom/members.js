@@ -27,7 +27,7 @@ export class Members {
     this.classroom = classroom;
     this.prompt = prompt;
     this.visit = visit;
-    this.list = byId("members-list", HTMLElement);
+    this.list = byId("members-list");
     this.find = byId("members-find", HTMLInputElement);
     /** The member whose row is expanded. */
     this.open = "";
@@ -60,7 +60,7 @@ export class Members {
     const all = handsFirst(rows);
     const found = all.filter(({ name }) => name.toLowerCase().includes(query));
     const here = rows.filter((row) => row.here).length;
-    setText(byId("members-sum", HTMLElement), rows.length ? t("members.sum", { here, away: rows.length - here }) : "");
+    setText(byId("members-sum"), rows.length ? t("members.sum", { here, away: rows.length - here }) : "");
     setText(byId("members-none"), found.length ? "" : t(rows.length ? "members.not_found" : "members.none"));
     // Don't mark the first hand if it's the only one.
     const first = all[1]?.hand == null ? undefined : all[0];
@@ -149,7 +149,8 @@ export class Members {
 
 /** @param {string} act @param {() => unknown} perform */
 function button(act, perform) {
-  return html`<button class="button small" type="button" data-act=${act} @click=${perform}>${t(`members.${act}`)}</button>`;
+  return html`<button class="button small" type="button" data-act=${act}
+    @click=${perform}>${t(`members.${act}`)}</button>`;
 }
 
 /** Say briefly where a member is. @param {Row} row @param {ClassView} classView */

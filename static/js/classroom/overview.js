@@ -19,7 +19,7 @@ export class Overview {
   constructor(classroom, open) {
     this.classroom = classroom;
     this.open = open;
-    this.box = byId("overview", HTMLElement);
+    this.box = byId("overview");
     classroom.on(["roster", "class"], () => this.draw());
   }
 
@@ -31,14 +31,8 @@ export class Overview {
     const counted = classView?.poll ? "answered" : isInLesson ? "finished" : "here";
     const isFilled = (/** @type {RosterRow} */ row) =>
       row[counted] && (counted !== "finished" || row.slug === classView?.slug);
-    setText(
-      byId("overview-sum", HTMLElement),
-      t(`overview.${counted}`, { some: rows.filter(isFilled).length, of: rows.length }),
-    );
-    setText(
-      byId("overview-announcement", HTMLElement),
-      waiting.length ? t("overview.waiting", {}, waiting.length) : "",
-    );
+    setText(byId("overview-sum"), t(`overview.${counted}`, { some: rows.filter(isFilled).length, of: rows.length }));
+    setText(byId("overview-announcement"), waiting.length ? t("overview.waiting", {}, waiting.length) : "");
     const kinds = new Map(needs.map(({ member, kind }) => [member, kind]));
     const members = new Map(rows.map((row) => [row.id, row]));
     const square = (/** @type {RosterRow} */ row) => {
@@ -66,7 +60,7 @@ export class Overview {
         ${repeat(waiting, ({ number }) => number, request)}
         ${repeat(needs, ({ member }) => member, need)}
       </ul>`;
-    show(content, byId("overview-content", HTMLElement));
+    show(content, byId("overview-content"));
   }
 
   /** @param {PendingJoin[]} requests @param {boolean} admit */

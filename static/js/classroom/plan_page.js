@@ -4,7 +4,7 @@
  * @import { Item, Plan } from "./plans.js"
  */
 import { html, keyed, nothing, repeat } from "lit";
-import { byId, setText, whileDisabled } from "../lib/dom.js";
+import { byId, onClick, setText, whileDisabled } from "../lib/dom.js";
 import { send } from "../lib/http.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -20,8 +20,8 @@ const id = location.hash.slice(1) || newPlanId();
 history.replaceState(null, "", `#${id}`);
 const title = byId("plan-title", HTMLInputElement);
 const start = byId("plan-start", HTMLButtonElement);
-const fields = byId("plan-item", HTMLElement);
-const problem = byId("plan-problem", HTMLElement);
+const fields = byId("plan-item");
+const problem = byId("plan-problem");
 /** @type {Plan} */
 let plan = { quorumscope_plan: 1, title: t("plan.named"), items: [] };
 /** @type {ItemForm | null} */
@@ -33,7 +33,7 @@ title.addEventListener("input", () => {
   plan.title = title.value.trim() || t("plan.named");
   save();
 });
-byId("plan-export", HTMLElement).addEventListener("click", async () => {
+onClick("plan-export", async () => {
   const { error } = await send("plan/check", plan);
   if (error) refuse(error);
   else exportPlan(plan);
@@ -112,7 +112,7 @@ function draw() {
       ${KINDS.map((kind) => button(t(`plan.add.${kind}`), () => put(newItem(kind, boot), items.length), isFull))}
       ${removed ? button(t("plan.restore"), () => removed && put(removed.item, removed.place), isFull) : nothing}
     </div>`;
-  show(list, byId("plan-items", HTMLElement));
+  show(list, byId("plan-items"));
   if (!form) return show(html`<p>${t("plan.empty")}</p>`, fields);
   const { item } = form;
   const place = items.indexOf(item);

@@ -19,7 +19,7 @@
  * @typedef {{ quorumscope_plan: 1, title: string, items: Item[] }} Plan
  */
 import { html } from "lit";
-import { byId, download, oneAtATime, setText } from "../lib/dom.js";
+import { byId, download, onClick, oneAtATime, setText } from "../lib/dom.js";
 import { fetchAnswer, withCurrentLanguage } from "../lib/http.js";
 import { readList, readStored, writeStored } from "../lib/storage.js";
 import { show } from "../lib/templates.js";
@@ -75,7 +75,7 @@ export class PlanList {
   /** @param {Plan} example @param {number} title_max */
   constructor(example, title_max) {
     this.title_max = title_max;
-    this.problem = byId("plans-problem", HTMLElement);
+    this.problem = byId("plans-problem");
     /** Plans that were deleted on this page, and can be restored. @type {Map<string, Plan>} */
     this.deleted = new Map();
     this.start = oneAtATime(async (/** @type {Plan} */ plan) => {
@@ -83,8 +83,8 @@ export class PlanList {
       if (refusal) setText(this.problem, problemOf(refusal).text);
     });
     const file = byId("plan-file", HTMLInputElement);
-    byId("plan-example", HTMLElement).addEventListener("click", () => this.open(example));
-    byId("plan-import", HTMLElement).addEventListener("click", () => file.click());
+    onClick("plan-example", () => this.open(example));
+    onClick("plan-import", () => file.click());
     file.addEventListener("change", async () => {
       const body = (await file.files?.[0]?.text()) ?? "";
       file.value = "";
@@ -137,6 +137,6 @@ export class PlanList {
     const all = [...new Map([...storedPlans(), ...this.deleted])].sort(([, a], [, b]) =>
       a.title.localeCompare(b.title, undefined, { numeric: true }),
     );
-    show(all.map(row), byId("plans", HTMLElement));
+    show(all.map(row), byId("plans"));
   }
 }

@@ -20,14 +20,14 @@ export class PollAnswering {
     this.app = app;
     this.classroom = classroom;
     this.answer = answer;
-    this.card = byId("poll-answering", HTMLElement);
+    this.card = byId("poll-answering");
     /** The question and step that were announced last. */
     this.announced = "";
     answer.listeners.push(() => this.show());
     classroom.on(["class", "own_view"], () => this.show());
     startTimer(classroom, () => answer.notify());
     for (const type of ["click", "keydown"])
-      byId("stage", HTMLElement).addEventListener(type, (event) => this.pickNode(event), true);
+      byId("stage").addEventListener(type, (event) => this.pickNode(event), true);
   }
 
   /** While the question asks for a node, a tap on one answers it, and doesn't select it. @param {Event} event */
@@ -52,7 +52,7 @@ export class PollAnswering {
   draw() {
     const poll = this.classroom.classView?.poll;
     markPicture(poll, this.answer.final);
-    const facts = byId("poll-facts", HTMLElement);
+    const facts = byId("poll-facts");
     facts.hidden = !poll?.predicts || poll.tally !== null;
     if (!facts.hidden) setText(facts, clusterFacts(this.app));
   }
@@ -81,9 +81,9 @@ export class PollAnswering {
       ${poll.phase === "discuss" ? talk : nothing}
       ${results ?? (isInProse ? nothing : keyed(`${poll.id} ${poll.vote}`, this.fields(poll, texts, first)))}
       ${recallsFirst ? html`<p class="soft">${t("polls.first_was", { answer: first })}</p>` : nothing}`;
-    render(body, byId("poll-picture", HTMLElement));
-    setText(byId("poll-answering-title", HTMLElement), headingOf(poll));
-    setText(byId("poll-count", HTMLElement), answered(poll, classView?.here ?? 0));
+    render(body, byId("poll-picture"));
+    setText(byId("poll-answering-title"), headingOf(poll));
+    setText(byId("poll-count"), answered(poll, classView?.here ?? 0));
     // The prose has its own note.
     const isElsewhere = isInProse && poll.phase === "open" && !this.answer.hasFailed;
     const note = `${this.noteOn(poll, own, textOf(poll.tally?.right ?? null))} ${poll.explanation}`.trim();
@@ -149,7 +149,7 @@ export class PollAnswering {
     this.announced = `${poll.id} ${step}`;
     const announcement =
       poll.phase === "open" ? t(`polls.announcement.${step}`, { question }) : step === "discuss" ? t("polls.talk") : "";
-    setText(byId("poll-announcement", HTMLElement), announcement);
+    setText(byId("poll-announcement"), announcement);
     // On a phone, the details of a node would cover the choices.
     if (announcement && !this.app.selection.thing?.isOffered) this.app.selection.clear();
     if (step !== "run") this.card.scrollIntoView({ block: "nearest" });

@@ -8,7 +8,7 @@
  * @import { Proposal, Since } from "./poll_questions.js"
  */
 import { html, nothing, render } from "lit";
-import { byId, setText } from "../lib/dom.js";
+import { byId, onClick, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { proposal } from "./poll_questions.js";
 import { answered, isTyped, percentOf, pollResults, pollTexts } from "./poll_results.js";
@@ -24,7 +24,7 @@ export class PollCard {
   constructor(app, classroom) {
     this.app = app;
     this.classroom = classroom;
-    this.card = byId("poll-asking", HTMLElement);
+    this.card = byId("poll-asking");
     /** The answer that the teacher has marked as right. @type {string | null} */
     this.marked = null;
     /**
@@ -38,8 +38,8 @@ export class PollCard {
     this.latest = null;
     /** Whether the operation that answers the question is in progress. */
     this.isPending = false;
-    byId("poll-hide", HTMLElement).addEventListener("click", () => {
-      byId("poll-ask", HTMLElement).focus();
+    onClick("poll-hide", () => {
+      byId("poll-ask").focus();
       void classroom.do({ type: "hide_question" });
     });
     startTimer(classroom);
@@ -63,7 +63,7 @@ export class PollCard {
     if (latest === null || latest === this.latest) return;
     this.proposed = this.marked = null;
     this.since = { room: app.run.room, before: new Set(app.run.timeline.invoked), at_us: app.playhead.present() };
-    byId("panel", HTMLElement).scrollTop = 0;
+    byId("panel").scrollTop = 0;
   }
 
   /** Pause a prepared cluster when its operation ends, so that the picture still shows why. */
@@ -141,7 +141,7 @@ export class PollCard {
     this.card.toggleAttribute("data-brief", poll.slug !== null && step === "run");
     render(
       steps.map((one) => html`<li aria-current=${one === step ? "step" : nothing}>${t(`polls.step.${one}`)}</li>`),
-      byId("poll-steps", HTMLElement),
+      byId("poll-steps"),
     );
     const sees = t(`polls.sees.${step === "answer" ? "all" : poll.tally ? "results" : "question"}`);
     const hide = (/** @type {string} */ choice) =>
@@ -153,9 +153,9 @@ export class PollCard {
       : nothing;
     render(
       [pollResults({ ...poll, ...judged }, texts, sees, null, poll.kind === "text" ? hide : undefined), unhide],
-      byId("poll-open-picture", HTMLElement),
+      byId("poll-open-picture"),
     );
-    setText(byId("poll-count", HTMLElement), this.count(poll));
+    setText(byId("poll-count"), this.count(poll));
     const { sentence = "", choice } = this.proposed ?? {};
     // The first few answers say little about the class.
     const isEarly = poll.phase === "open" && 2 * poll.answers < (classroom.classView?.here ?? 0);
@@ -163,7 +163,7 @@ export class PollCard {
       choice === null
         ? t("polls.settled_none", { sentence })
         : sentence || (judged && !isEarly ? advice(judged, step) : "");
-    setText(byId("poll-advice", HTMLElement), `${remark} ${poll.explanation}`.trim());
+    setText(byId("poll-advice"), `${remark} ${poll.explanation}`.trim());
     // A lesson knows its right answers.
     const canJudge = poll.slug === null && !["open", "discuss"].includes(poll.phase);
     render(canJudge ? this.judge(poll, right) : nothing, byId("poll-judge"));
@@ -172,7 +172,7 @@ export class PollCard {
   /** @param {string | null} choice null: show all answers again */
   hide(choice) {
     // The button is about to disappear, or to belong to another answer.
-    byId("lecture-next", HTMLElement).focus();
+    byId("lecture-next").focus();
     void this.classroom.do({ type: "hide_answer", choice });
   }
 

@@ -20,7 +20,7 @@ export class PollDialog {
     this.app = app;
     this.classroom = classroom;
     this.form = byId("poll-form", HTMLFormElement);
-    this.problem = byId("poll-problem", HTMLElement);
+    this.problem = byId("poll-problem");
     /** @type {AskQuestion} */
     this.draft = { type: "ask_question", question: "" };
     this.questionCount = 0;
@@ -54,7 +54,7 @@ export class PollDialog {
       @click=${() => this.ask({ ...this.blank, ...question })}>
       <strong>${question.question}</strong><span>${(question.choices ?? nodes).join(" · ")}</span>
     </button></li>`;
-    render(quickQuestions(view, limits.choices).map(offer), byId("poll-quick", HTMLElement));
+    render(quickQuestions(view, limits.choices).map(offer), byId("poll-quick"));
   }
 
   /** The timer and the second vote carry over to the next question. @returns {AskQuestion} */
@@ -78,7 +78,7 @@ export class PollDialog {
       this.questionCount += 1;
       this.draft = this.blank;
       this.dialog.close();
-      byId("lecture-next", HTMLElement).focus();
+      byId("lecture-next").focus();
     } else {
       setText(this.problem, answer?.error.sentence ?? t("classroom.no_answer"));
       this.focus(answer?.error.field ?? "");

@@ -36,7 +36,7 @@ export function isOpen(classroom) {
 
 /** Count down in the page's timer. @param {Classroom} classroom @param {() => void} [onEnd] */
 export function startTimer(classroom, onEnd) {
-  const timer = byId("poll-timer", HTMLElement);
+  const timer = byId("poll-timer");
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let next;
   const tick = () => {

@@ -97,7 +97,8 @@ function aloneRow(row, steps) {
   const { state, place, reached } = row;
   const marks = Array.from({ length: steps }, (_, i) => {
     const isDone = state === "finished" || i < reached;
-    return html`<span class="progress-mark" data-is=${state === "begun" && i === place ? "here" : isDone ? "done" : "ahead"}></span>`;
+    const mark = state === "begun" && i === place ? "here" : isDone ? "done" : "ahead";
+    return html`<span class="progress-mark" data-is=${mark}></span>`;
   });
   const where = t(state === "none" ? "class_lesson.state.none" : "class_lesson.step_of", { step: place + 1, steps });
   return memberRow(row, state, marks, row.brought_back ? t("class_lesson.brought_back") : lessonResult(row) || where);

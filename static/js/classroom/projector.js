@@ -9,7 +9,7 @@
  */
 import { html, render } from "lit";
 import { ELSEWHERE } from "../connection.js";
-import { byId, setText } from "../lib/dom.js";
+import { byId, onClick, setText } from "../lib/dom.js";
 import { shortUrl, urlOf } from "../lib/urls.js";
 import { milliseconds, t } from "../lib/words.js";
 import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
@@ -28,8 +28,8 @@ export function startBoard(app, classroom) {
   function show() {
     const { classView } = classroom;
     if (!classView || classroom.accessError) return;
-    byId("board-main", HTMLElement).hidden = false;
-    setText(byId("class-title", HTMLElement), classView.title);
+    byId("board-main").hidden = false;
+    setText(byId("class-title"), classView.title);
     showCode(classView);
     stage.section.hidden = classView.board !== "stage";
     showMode(classView);
@@ -43,7 +43,7 @@ export function startBoard(app, classroom) {
 
 /** Say what the students are doing. @param {ClassView} classView */
 function showMode({ ended, paused, mode, groups }) {
-  const text = byId("board-mode", HTMLElement);
+  const text = byId("board-mode");
   text.classList.toggle("paused", paused && !ended);
   if (ended || paused) setText(text, t(ended ? "board.ended" : "board.paused"));
   else if (mode === "together" && groups > 1) setText(text, t("board.mode.groups", {}, groups));
@@ -86,19 +86,19 @@ function showCode({ board, code, here, locked, ended }) {
  * @param {boolean} [hasOther] whether another access token would help
  */
 export function showOut(why, hasOther = true) {
-  byId("link", HTMLElement).hidden = true;
-  byId("board-main", HTMLElement).hidden = true;
-  setText(byId("board-out-title", HTMLElement), why);
-  byId("board-again", HTMLElement).hidden = !hasOther;
-  byId("board-out", HTMLElement).hidden = false;
+  byId("link").hidden = true;
+  byId("board-main").hidden = true;
+  setText(byId("board-out-title"), why);
+  byId("board-again").hidden = !hasOther;
+  byId("board-out").hidden = false;
 }
 
 /** Keep the projector's screen on, and offer full screen. */
 export function startScreen() {
   stayAwake();
   document.addEventListener("visibilitychange", stayAwake);
-  byId("board-full", HTMLButtonElement).addEventListener("click", () => void toggle());
-  byId("board-main", HTMLElement).addEventListener("click", () => {
+  onClick("board-full", () => void toggle());
+  onClick("board-main", () => {
     if (!document.fullscreenElement) void toggle();
   });
   document.addEventListener("keydown", (event) => {
@@ -141,10 +141,10 @@ class BoardStage {
   constructor(app, classroom) {
     this.app = app;
     this.classroom = classroom;
-    this.section = byId("board-stage", HTMLElement);
-    this.verdict = byId("board-verdict", HTMLElement);
-    this.past = byId("board-past", HTMLElement);
-    this.frames = { stages: byId("frame-stages", HTMLElement), spacetime: byId("frame-spacetime", HTMLElement) };
+    this.section = byId("board-stage");
+    this.verdict = byId("board-verdict");
+    this.past = byId("board-past");
+    this.frames = { stages: byId("frame-stages"), spacetime: byId("frame-spacetime") };
     this.following = new AlwaysFollowing(app, classroom);
     this.isGoing = false;
     this.isLoading = false;
@@ -171,7 +171,7 @@ class BoardStage {
   /** @param {View} view */
   draw(view) {
     const { scene } = view;
-    drawCaption(byId("caption", HTMLElement), captionIn(view));
+    drawCaption(byId("caption"), captionIn(view));
     // A lesson tells its own results, and a verdict on its whole run would seem to contradict them.
     this.verdict.hidden = !scene.verdict || Boolean(this.classroom.classView?.slug);
     if (scene.verdict) this.judge(scene.verdict.word, view);

@@ -22,8 +22,8 @@ export class BoardText {
   constructor(app, classroom) {
     this.app = app;
     this.classroom = classroom;
-    this.question = byId("board-poll", HTMLElement);
-    this.step = byId("board-step", HTMLElement);
+    this.question = byId("board-poll");
+    this.step = byId("board-step");
     /** The prose of lessons by slug; null: still loading. @type {Map<string, Document | null>} */
     this.fetched = new Map();
     /** The section of the prose that's on screen. @type {Element | null} */
@@ -36,9 +36,9 @@ export class BoardText {
   show() {
     const { classView } = this.classroom;
     if (!classView) return;
-    byId("board-note", HTMLElement).hidden = classView.board !== "note";
-    setText(byId("board-note-title", HTMLElement), classView.item?.title || classView.title);
-    setText(byId("board-note-text", HTMLElement), classView.item?.caption ?? "");
+    byId("board-note").hidden = classView.board !== "note";
+    setText(byId("board-note-title"), classView.item?.title || classView.title);
+    setText(byId("board-note-text"), classView.item?.caption ?? "");
     this.draw();
     if (classView.poll) this.ask(classView.poll, classView.here);
   }
@@ -57,7 +57,7 @@ export class BoardText {
     const hidesThreshold = found?.hasAttribute("data-hides-threshold") ?? false;
     if (hidesThreshold !== app.hidesThreshold) app.redraw();
     app.hidesThreshold = hidesThreshold;
-    setText(byId("board-lesson", HTMLElement), lesson?.title ?? "");
+    setText(byId("board-lesson"), lesson?.title ?? "");
     // The steps that answer a lesson's question take its place.
     this.question.hidden =
       !poll || (poll.slug !== null && poll.phase === "closed" && poll.step !== classView.step && section !== null);
@@ -85,10 +85,10 @@ export class BoardText {
         ? [...(section?.querySelectorAll("p:not([hidden])") ?? [])].map(textOf).join(" ")
         : "";
     const right = poll && pollTexts(poll, this.prose(poll.slug)).choices[poll.tally?.right ?? -1];
-    const context = byId("board-context", HTMLElement);
+    const context = byId("board-context");
     context.toggleAttribute("data-answer", Boolean(right));
     setText(context, right ? poll.explanation || right : story || this.about(classView, lesson?.claim));
-    setText(byId("board-facts", HTMLElement), clusterFacts(app));
+    setText(byId("board-facts"), clusterFacts(app));
     markPicture(poll);
   }
 
@@ -111,7 +111,7 @@ export class BoardText {
 
   /** @param {PollView} poll @param {number} here */
   ask(poll, here) {
-    setText(byId("board-poll-title", HTMLElement), headingOf(poll));
+    setText(byId("board-poll-title"), headingOf(poll));
     const body = html`${pollResults({ ...poll, ...poll.tally }, pollTexts(poll, this.prose(poll.slug)), "")}
       ${poll.phase === "open" && poll.kind !== "choice" ? html`<p>${t(`board.answer.${poll.kind}`)}</p>` : nothing}
       ${
@@ -119,7 +119,7 @@ export class BoardText {
           ? html`<p class="poll-talk"><strong>${t("polls.talk")}</strong> ${t("polls.talk.all")}</p>`
           : html`<p class="poll-count">${answered(poll, here)}</p>`
       }`;
-    render(body, byId("board-poll-picture", HTMLElement));
+    render(body, byId("board-poll-picture"));
     fit(this.question);
   }
 

@@ -46,8 +46,8 @@ export class Prompt {
     setText(byId("prompt-label"), field?.label ?? "");
     this.field.value = field?.value ?? "";
     this.field.maxLength = field?.max ?? 0;
-    byId("prompt-choices", HTMLElement).hidden = !choice;
-    setText(byId("prompt-choice-label", HTMLElement), choice?.label ?? "");
+    byId("prompt-choices").hidden = !choice;
+    setText(byId("prompt-choice-label"), choice?.label ?? "");
     options(this.choice, choice?.options ?? []);
     this.choice.value = choice?.value ?? "";
     this.showProblem("");
@@ -55,7 +55,7 @@ export class Prompt {
     this.dialog.showModal();
     if (field) this.field.select();
     // The key that opened the dialog must not confirm it.
-    else byId("prompt-cancel", HTMLElement).focus();
+    else byId("prompt-cancel").focus();
   }
 
   /** Ask for a message to the whole class, or to some members. @param {string} [name] @param {{ id: string }[]} [to] */

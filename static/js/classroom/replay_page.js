@@ -61,7 +61,7 @@ class Moments {
     this.app.playhead.seek(moment.at_us);
     this.app.redraw();
     // On a phone, the list is below the picture.
-    byId("stages", HTMLElement).scrollIntoView({ block: "nearest" });
+    byId("stages").scrollIntoView({ block: "nearest" });
   }
 
   /** @param {string} run @returns {Promise<boolean>} whether the page shows it now */
@@ -93,7 +93,7 @@ class Moments {
       </button>
       ${moment.poll ? html`<div class="chapter-poll">${results(moment.poll, place)}</div>` : nothing}
     </li>`;
-    render(this.moments.map(row), byId("chapters", HTMLElement));
+    render(this.moments.map(row), byId("chapters"));
   }
 }
 

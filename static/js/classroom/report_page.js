@@ -53,7 +53,7 @@
  *   steps
  */
 import { html, nothing, render } from "lit";
-import { byId, copy, setText, toast, whileDisabled } from "../lib/dom.js";
+import { byId, copy, onClick, setText, toast, whileDisabled } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
@@ -79,7 +79,7 @@ let title = "";
 const confirmDeletion = startDeletion("forget");
 
 async function load() {
-  const note = byId("report-note", HTMLElement);
+  const note = byId("report-note");
   again.hidden = true;
   setText(note, t("report.loading"));
   /** @type {Report & { error?: { sentence: string } | null }} */
@@ -89,7 +89,7 @@ async function load() {
   if ("error" in report) return;
   title = report.title;
   document.title = `${t("report.title")}: ${title} · ${t("app.name")}`;
-  setText(byId("report-class", HTMLElement), title);
+  setText(byId("report-class"), title);
   const { questions, members, activities } = report;
   const sections = {
     facts: facts(report),
@@ -102,7 +102,7 @@ async function load() {
     timeline: timelineOf(report),
   };
   for (const [name, content] of Object.entries(sections)) render(content, byId(`report-${name}`));
-  byId("report", HTMLElement).hidden = false;
+  byId("report").hidden = false;
 }
 
 /** @param {string} code */
@@ -215,7 +215,9 @@ function activityResults({ kind, variant, groups, winner }, members) {
     team.map((member, position) => t("report.player", { name: names.get(member) ?? "" }, moves[position])).join(", "),
   ]);
   const heads = [t("report.group"), t("report.result"), t("report.members")];
-  return html`<article class="report-question"><h3 class="poll-question">${title}</h3>${table(title, heads, rows)}</article>`;
+  return html`<article class="report-question">
+    <h3 class="poll-question">${title}</h3>${table(title, heads, rows)}
+  </article>`;
 }
 
 /** @param {Member[]} members */
@@ -353,11 +355,11 @@ replay.addEventListener("click", async () => {
   const path = `class-run/${answer.id}`;
   byId("report-address", HTMLInputElement).value = urlOf(path);
   byId("report-open", HTMLAnchorElement).href = withCurrentLanguage(path);
-  byId("report-shared", HTMLElement).hidden = false;
-  setText(byId("report-shared-announcement", HTMLElement), t("report.shared"));
+  byId("report-shared").hidden = false;
+  setText(byId("report-shared-announcement"), t("report.shared"));
 });
 
-byId("report-shared", HTMLElement).addEventListener("click", (event) => {
+onClick("report-shared", (event) => {
   const button = /** @type {HTMLElement} */ (event.target).closest("button");
   if (button?.dataset.copy) void copy(button);
 });

@@ -76,7 +76,7 @@ export class Visiting {
     this.app = app;
     this.classroom = classroom;
     this.view = view;
-    this.bar = byId("visit", HTMLElement);
+    this.bar = byId("visit");
     /** Whether the teacher opened it from the gallery. */
     this.isFromGallery = false;
     this.isArriving = false;

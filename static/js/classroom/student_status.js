@@ -35,7 +35,7 @@ export function startAttending(app, classroom) {
     }
     for (const dialog of document.querySelectorAll("dialog")) dialog.close();
     showOut(t("student.no_access"), classroom.accessError?.sentence ?? "", "join", t("student.join"));
-    byId("out-title", HTMLElement).focus();
+    byId("out-title").focus();
   });
   return [following, new Permissions(app, classroom)];
 }
@@ -110,7 +110,7 @@ function startOwnName(app, classroom) {
   const field = byId("me-field", HTMLInputElement);
   field.maxLength = app.boot.limits?.name ?? -1;
   const showProblem = (/** @type {string} */ sentence) => {
-    setText(byId("me-problem", HTMLElement), sentence);
+    setText(byId("me-problem"), sentence);
     field.setAttribute("aria-invalid", String(sentence !== ""));
   };
   const dialog = startDialog("me-dialog", "me", () => {
@@ -123,7 +123,7 @@ function startOwnName(app, classroom) {
     if (answer && !answer.error) dialog.close();
     else showProblem(answer?.error.sentence ?? t("classroom.no_answer"));
   });
-  byId("me-leave", HTMLButtonElement).addEventListener("click", () => {
+  onClick("me-leave", () => {
     const { id, token, classView } = classroom;
     // The next user of this computer may be someone else.
     forgetToken(id, token);
@@ -136,11 +136,11 @@ function startOwnName(app, classroom) {
   classroom.on(["class", "own_view"], () => {
     const { classView, ownView } = classroom;
     if (!classView || !ownView) return;
-    setText(byId("class-title", HTMLElement), classView.title);
-    setText(byId("me-name", HTMLElement), ownView.name);
-    setText(byId("me-not", HTMLElement), t("student.not_you", { name: ownView.name }));
+    setText(byId("class-title"), classView.title);
+    setText(byId("me-name"), ownView.name);
+    setText(byId("me-not"), t("student.not_you", { name: ownView.name }));
     hand.setAttribute("aria-pressed", String(ownView.hand));
-    byId("me", HTMLElement).hidden = false;
+    byId("me").hidden = false;
     hand.hidden = form.hidden = classView.ended;
   });
 }
@@ -151,7 +151,7 @@ function startDeviceForm(classroom) {
   onSubmit(form, async () => {
     const number = Number(byId("device-number", HTMLInputElement).value);
     const answer = await classroom.do({ type: "confirm_device", number }, TYPED);
-    setText(byId("device-problem", HTMLElement), answer ? (answer.error?.sentence ?? "") : t("classroom.no_answer"));
+    setText(byId("device-problem"), answer ? (answer.error?.sentence ?? "") : t("classroom.no_answer"));
     if (!answer?.accepted) return;
     form.reset();
     byId("me-dialog", HTMLDialogElement).close();
@@ -170,10 +170,10 @@ export function showNoAccess(id) {
 /** @param {string} title @param {string} why @param {string} path @param {string} on */
 function showOut(title, why, path, on) {
   document.body.dataset.out = "";
-  setText(byId("out-title", HTMLElement), title);
-  setText(byId("out-why", HTMLElement), why);
+  setText(byId("out-title"), title);
+  setText(byId("out-why"), why);
   const link = byId("out-on", HTMLAnchorElement);
   link.href = withCurrentLanguage(path);
   setText(link, on);
-  byId("out", HTMLElement).hidden = false;
+  byId("out").hidden = false;
 }

@@ -24,7 +24,7 @@ onSubmit(byId("teach-new"), async () => {
   // A double click creates only one class.
   if (start.disabled) return;
   const refusal = await whileDisabled(start, createClass({ title: name.value.trim() || t("teach.named") }));
-  if (refusal) setText(byId("teach-problem", HTMLElement), refusal.sentence ?? t("teach.no_answer"));
+  if (refusal) setText(byId("teach-problem"), refusal.sentence ?? t("teach.no_answer"));
 });
 
 // Update the list when the teacher returns from a class, or when another tab has created one.

@@ -21,7 +21,7 @@ const PROBLEMS_MAX = 5;
 startReadingPage();
 
 const editor = new Editor(draw);
-const plot = byId("timelines", HTMLElement);
+const plot = byId("timelines");
 const field = byId("history-text", HTMLTextAreaElement);
 const initialField = byId("history-initial", HTMLInputElement);
 const picker = byId("history-file", HTMLInputElement);
@@ -31,18 +31,17 @@ let addressTimer = 0;
 let drawnId = editor.chart.id;
 
 function draw() {
-  byId("answer", HTMLElement).classList.toggle("exercise", editor.guessFirst);
-  for (const [id, view] of Object.entries({ answer, timelines, tools, choices, remark }))
-    show(view(editor), byId(id, HTMLElement));
+  byId("answer").classList.toggle("exercise", editor.guessFirst);
+  for (const [id, view] of Object.entries({ answer, timelines, tools, choices, remark })) show(view(editor), byId(id));
   show(
     editor.sheet.problems.slice(0, PROBLEMS_MAX).map((problem) => html`<p class="problem">${problem}</p>`),
-    byId("problems", HTMLElement),
+    byId("problems"),
   );
   if (field.value !== editor.text) field.value = editor.text;
   if (initialField.value !== editor.initial) initialField.value = editor.initial;
   button("undo").disabled = !editor.past.length;
   button("redo").disabled = !editor.future.length;
-  button("add-bar").hidden = button("add-chart").hidden = byId("history-keys", HTMLElement).hidden = !editor.isEditable;
+  button("add-bar").hidden = button("add-chart").hidden = byId("history-keys").hidden = !editor.isEditable;
   if (drawnId !== editor.chart.id) scrollToProof();
   drawnId = editor.chart.id;
   clearTimeout(addressTimer);

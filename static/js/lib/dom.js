@@ -39,7 +39,12 @@ export function oneAtATime(act) {
   return (/** @type {Values} */ ...values) => (running ??= act(...values).finally(() => (running = null)));
 }
 
-/** Disable a button until its request ends. @template T @param {HTMLButtonElement} button @param {Promise<T>} request */
+/**
+ * Disable a button until its request ends.
+ * @template T
+ * @param {HTMLButtonElement} button
+ * @param {Promise<T>} request
+ */
 export function whileDisabled(button, request) {
   button.disabled = true;
   return request.finally(() => (button.disabled = false));

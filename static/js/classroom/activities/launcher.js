@@ -30,12 +30,12 @@ export function startActivities(classroom) {
     )}</p>
   </fieldset>`,
   );
-  render(choices, byId("activity-start", HTMLElement));
+  render(choices, byId("activity-start"));
   // Otherwise, Space would press the same button again.
-  const focusNext = () => byId("lecture-next", HTMLElement).focus();
+  const focusNext = () => byId("lecture-next").focus();
   startDialog("activity-dialog", "activity-choose").addEventListener("close", focusNext);
 
-  const shortcuts = byId("activity-shortcuts", HTMLElement);
+  const shortcuts = byId("activity-shortcuts");
   const buttons = ACTIVITIES.map(
     ([kind]) => html`<button class="button small" type="button" title=${t(`activity.about.${kind}`)}
     @click=${() => classroom.do({ type: "start_activity", kind }).then(focusNext)}>${t(`activity.${kind}`)}</button>`,

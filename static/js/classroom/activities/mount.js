@@ -10,7 +10,7 @@ import { show } from "../../lib/templates.js";
 
 /** @param {Classroom} classroom @param {Screen} screen */
 export function mountActivity(classroom, screen) {
-  const root = byId("activity", HTMLElement);
+  const root = byId("activity");
   /** @type {typeof import("./screens.js") | undefined} */
   let screens;
   /** The teacher's latest message that the student has seen on the usual page. @type {number | undefined} */
