@@ -259,6 +259,7 @@ def test_a_recording_plays_until_python_starts_or_fails(host: StaticHost, open_p
     page.context.route(f"**/{file}", lambda route: held.append(route))
     page.goto(host.sandbox)
     expect(page.locator(".preview g.client[data-outcome=ok]").first).to_be_visible()
+    expect(page.locator(".preview")).not_to_contain_text("quorum")
     expect(page.locator("#gossip")).to_be_disabled()
     # The page's own picture has nothing to draw yet, so don't wait for it.
     page.evaluate("delete window.quorumscope")

@@ -46,7 +46,10 @@ export async function showPreview(boot, engine) {
   playhead.seek(0);
   const app = new App({ boot, playhead, selection: new Selection(), connection: null, actions: null });
   app.run.timeline.append(recording.changes);
-  app.add(new Stage(box, null));
+  const stage = new Stage(box, null);
+  // The home page and the lessons haven't explained quorums yet, and may be about to ask for their size.
+  const hidden = { hidesQuorums: true, hidesThreshold: true };
+  app.add({ draw: (view) => stage.draw({ ...view, ...hidden }), move: (view) => stage.move({ ...view, ...hidden }) });
   let timer = 0;
   const draw = () => {
     const began_ms = playhead.wall_ms();
