@@ -1,18 +1,22 @@
 /**
  * How fresh reads are: a chart for the cluster's settings, and a heat map of all others.
  *
+ * @typedef {[ms: number, share: number, margin: number]} CurvePoint the share of fresh reads this long after the
+ *   commit, and its margin of error
  * @typedef {{ since_us: number, fresh: boolean, read: string }} Measured a read in the cluster
  * @typedef {{ ms: number, count: number, share: number, low: number, high: number }} Bin
  *
  * @typedef {{ r: number, w: number, fresh: number, t_visibility_ms: number, read_ms: number, write_ms: number }} Cell
  */
-import { select } from "d3-selection";
+import { html, live, nothing, svg } from "lit";
+import { style } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { wrap } from "./wrap.js";
 
 const WIDTH = 340;
 const HEIGHT = 226;
-const MARGIN = { left: 44, right: 12, top: 12, bottom: 40 };
+/** The edges of the area inside the axes. */
+const PLOT = { left: 44, right: WIDTH - 12, top: 12, bottom: HEIGHT - 40 };
 /** Number of dots. Each one covers the same width on the time axis. */
 const BINS = 9;
 /** 99% of a normal distribution is within this many standard deviations. */
@@ -25,149 +29,55 @@ const LINE = 14;
 /**
  * The probability that a read is fresh, by the time since the write's acknowledgment. The line and its band are the
  * model's, and the dots are measurements of the cluster.
+ * @param {readonly CurvePoint[]} curve
+ * @param {readonly Measured[]} measured
+ * @param {CurvePoint} marked
+ * @param {(place: number) => void} onPoint called with the point of the curve under the pointer
  */
-export class Chart {
-  /** @param {HTMLElement} box */
-  constructor(box) {
-    this.svg = select(box)
-      .append("svg")
-      .attr("viewBox", `0 0 ${WIDTH} ${HEIGHT}`)
-      .attr("role", "img")
-      .attr("aria-label", t("staleness.chart"));
-    /** Called with the point of the curve under the pointer. @type {(place: number) => void} */
-    this.onPoint = () => {};
-    /** @type {readonly (readonly [ms: number, share: number, margin: number])[]} */
-    this.curve = [];
-    this.last_ms = 1;
-    this.least = 0;
-    this.svg.on("pointermove pointerdown", (/** @type {PointerEvent} */ event) => {
-      const at = (event.offsetX / /** @type {SVGSVGElement} */ (this.svg.node()).clientWidth) * WIDTH;
-      this.onPoint(
-        nearest(
-          this.curve.map(([ms]) => this.x(ms)),
-          at,
-        ),
-      );
-    });
-  }
-
+export function chart(curve, measured, [marked_ms, markedShare], onPoint) {
+  const { left, right, top, bottom } = PLOT;
+  const last_ms = curve.at(-1)?.[0] || 1;
+  const bins = binned(measured, last_ms);
+  const lowest = Math.min(0.9, ...curve.map(([, share, margin]) => share - margin), ...bins.map(({ low }) => low));
+  const least = Math.max(0, Math.floor(lowest * 10) / 10);
   /** The square root gives short times more room, and long ones still fit. @param {number} ms */
-  x(ms) {
-    return MARGIN.left + (WIDTH - MARGIN.left - MARGIN.right) * Math.sqrt(Math.min(1, ms / this.last_ms));
-  }
-
+  const x = (ms) => left + (right - left) * Math.sqrt(Math.min(1, ms / last_ms));
   /** @param {number} share */
-  y(share) {
-    const part = (Math.max(this.least, Math.min(1, share)) - this.least) / (1 - this.least);
-    return HEIGHT - MARGIN.bottom - (HEIGHT - MARGIN.top - MARGIN.bottom) * part;
-  }
-
-  /**
-   * @param {readonly (readonly [ms: number, share: number, margin: number])[]} curve
-   * @param {readonly Measured[]} measured
-   */
-  draw(curve, measured) {
-    this.curve = curve;
-    this.last_ms = curve.at(-1)?.[0] || 1;
-    const bins = binned(measured, this.last_ms);
-    const lowest = Math.min(0.9, ...curve.map(([, share, margin]) => share - margin), ...bins.map(({ low }) => low));
-    this.least = Math.max(0, Math.floor(lowest * 10) / 10);
-    this.svg.selectAll("*").remove();
-    this.axes();
-    const upper = curve.map(([ms, share, margin]) => `${this.x(ms)} ${this.y(share + margin)}`);
-    const lower = curve.map(([ms, share, margin]) => `${this.x(ms)} ${this.y(share - margin)}`).reverse();
-    this.svg
-      .append("path")
-      .attr("class", "band")
-      .attr("d", `M${[...upper, ...lower].join("L")}Z`);
-    this.svg
-      .append("path")
-      .attr("class", "curve")
-      .attr("d", `M${curve.map(([ms, share]) => `${this.x(ms)} ${this.y(share)}`).join("L")}`);
-    for (const bin of bins) this.bin(bin);
-    this.mark = this.svg.append("g").attr("class", "reading-mark");
-    this.mark
-      .append("line")
-      .attr("y1", MARGIN.top)
-      .attr("y2", HEIGHT - MARGIN.bottom);
-    this.mark.append("circle").attr("r", 4);
-  }
-
-  axes() {
-    const { svg } = this;
-    const right = WIDTH - MARGIN.right;
-    const foot = HEIGHT - MARGIN.bottom;
-    for (const share of shareTicks(this.least)) {
-      svg
-        .append("line")
-        .attr("class", "grid")
-        .attr("x1", MARGIN.left)
-        .attr("x2", right)
-        .attr("y1", this.y(share))
-        .attr("y2", this.y(share));
-      svg
-        .append("text")
-        .attr("class", "tick end")
-        .attr("x", MARGIN.left - 6)
-        .attr("y", this.y(share) + 4)
-        .text(`${Math.round(share * 100)}%`);
-    }
-    for (const ms of timeTicks(this.last_ms, (time_ms) => this.x(time_ms))) {
-      svg
-        .append("line")
-        .attr("class", "grid")
-        .attr("x1", this.x(ms))
-        .attr("x2", this.x(ms))
-        .attr("y1", foot)
-        .attr("y2", foot + 4);
-      svg
-        .append("text")
-        .attr("class", "tick")
-        .attr("x", this.x(ms))
-        .attr("y", foot + 16)
-        .text(String(ms));
-    }
-    const about = wrap(t("staleness.axis_time"), right - MARGIN.left, AXIS);
-    svg.attr("viewBox", `0 0 ${WIDTH} ${HEIGHT + (about.length - 1) * LINE}`);
-    for (const [place, line] of about.entries()) {
-      svg
-        .append("text")
-        .attr("class", "axis")
-        .attr("x", (MARGIN.left + right) / 2)
-        .attr("y", HEIGHT - 6 + place * LINE)
-        .text(line);
-    }
-  }
-
-  /** @param {Bin} bin */
-  bin({ ms, count, share, low, high }) {
-    const group = this.svg
-      .append("g")
-      .attr("class", "measured")
-      .attr("transform", `translate(${this.x(ms)} 0)`);
-    group.append("line").attr("y1", this.y(low)).attr("y2", this.y(high));
-    group
-      .append("rect")
-      .attr("x", -4)
-      .attr("y", this.y(share) - 4)
-      .attr("width", 8)
-      .attr("height", 8);
-    group
-      .append("text")
-      .attr("x", ms > this.last_ms * 0.9 ? -8 : 8)
-      .attr("class", ms > this.last_ms * 0.9 ? "end" : "start")
-      .attr("y", this.y(share) + (share > 0.97 ? 14 : 4))
-      .text(`${count}`);
-  }
-
-  /** Mark a point on the curve. @param {number} place */
-  point(place) {
-    const [ms, share] = this.curve[place] ?? [0, 0];
-    this.mark
-      ?.attr("transform", `translate(${this.x(ms)} 0)`)
-      .select("circle")
-      .attr("cy", this.y(share));
-  }
+  const y = (share) => bottom - ((bottom - top) * (Math.max(least, Math.min(1, share)) - least)) / (1 - least);
+  /** Return the points of the curve, or of an edge of its band. @param {-1 | 0 | 1} side */
+  const points = (side) => curve.map(([ms, share, margin]) => `${x(ms)} ${y(share + side * margin)}`);
+  const point = (/** @type {PointerEvent & { currentTarget: Element }} */ { offsetX, currentTarget }) => {
+    const distances = curve.map(([ms]) => Math.abs(x(ms) - (offsetX / currentTarget.clientWidth) * WIDTH));
+    onPoint(distances.indexOf(Math.min(...distances)));
+  };
+  const shareTick = (/** @type {number} */ share) => svg`
+    <line class="grid" x1=${left} x2=${right} y1=${y(share)} y2=${y(share)}></line>
+    <text class="tick end" x=${left - 6} y=${y(share) + 4}>${Math.round(share * 100)}%</text>`;
+  const timeTick = (/** @type {number} */ ms) => svg`
+    <line class="grid" x1=${x(ms)} x2=${x(ms)} y1=${bottom} y2=${bottom + 4}></line>
+    <text class="tick" x=${x(ms)} y=${bottom + 16}>${ms}</text>`;
+  const title = wrap(t("staleness.axis_time"), right - left, AXIS).map(
+    (line, i) => svg`<text class="axis" x=${(left + right) / 2} y=${HEIGHT - 6 + i * LINE}>${line}</text>`,
+  );
+  const dot = (/** @type {Bin} */ { ms, count, share, low, high }) => {
+    const isAtEnd = ms > last_ms * 0.9;
+    return svg`<g class="measured" transform="translate(${x(ms)} 0)">
+      <line y1=${y(low)} y2=${y(high)}></line>
+      <rect x="-4" y=${y(share) - 4} width="8" height="8"></rect>
+      <text class=${isAtEnd ? "end" : "start"} x=${isAtEnd ? -8 : 8} y=${y(share) + (share > 0.97 ? 14 : 4)}>${count}</text>
+    </g>`;
+  };
+  return html`<svg viewBox="0 0 ${WIDTH} ${HEIGHT + (title.length - 1) * LINE}" role="img"
+    aria-label=${t("staleness.chart")} @pointermove=${point} @pointerdown=${point}>
+    ${shareTicks(least).map(shareTick)} ${timeTicks(last_ms, x).map(timeTick)} ${title}
+    <path class="band" d="M${[...points(1), ...points(-1).reverse()].join("L")}Z"></path>
+    <path class="curve" d="M${points(0).join("L")}"></path>
+    ${bins.map(dot)}
+    <g class="reading-mark" transform="translate(${x(marked_ms)} 0)">
+      <line y1=${top} y2=${bottom}></line>
+      <circle r="4" cy=${y(markedShare)}></circle>
+    </g>
+  </svg>`;
 }
 
 /** @param {readonly Measured[]} measured @param {number} last_ms @returns {Bin[]} */
@@ -223,14 +133,6 @@ function timeTicks(last_ms, x) {
   return ticks;
 }
 
-/** @param {number[]} places @param {number} at */
-function nearest(places, at) {
-  let best = 0;
-  for (const [place, x] of places.entries())
-    if (Math.abs(x - at) < Math.abs(/** @type {number} */ (places[best]) - at)) best = place;
-  return best;
-}
-
 /** Format a share in percent. Never round an uncertain one to 100 or 0. @param {number} share */
 export function percent(share) {
   const hundred = share * 100;
@@ -246,136 +148,58 @@ export function span(ms) {
 }
 
 /** @param {number} ms */
-export function brief(ms) {
+function brief(ms) {
   return ms >= 100 ? ms.toFixed(0) : String(Number(ms.toPrecision(2)));
 }
 
 /**
  * All combinations of w (rows) and r (columns). Each cell shows how fresh reads are, and below that, how long writes
  * and reads take. Shades and bars repeat the numbers. A strong border marks w + r > n, and stripes mark the others.
+ * @param {Cell[]} cells
+ * @param {{ n: number, w: number, r: number }} cluster its own cell is marked
+ * @param {(quorums: { r: number, w: number }) => void} onCell
  */
-export class HeatMap {
-  /** @param {HTMLTableElement} table @param {(r: number, w: number) => void} onCell */
-  constructor(table, onCell) {
-    this.table = table;
-    this.head = table.createTHead();
-    this.body = table.createTBody();
-    /** By row and column. @type {HTMLButtonElement[][]} */
-    this.buttons = [];
-    table.addEventListener("click", (event) => {
-      const { r, w } = buttonOf(event)?.dataset ?? {};
-      if (r && w) onCell(Number(r), Number(w));
-    });
-    table.addEventListener("keydown", (event) => this.press(event));
-  }
-
-  /** @param {Cell[]} cells @param {number} n */
-  draw(cells, n) {
-    const held = this.buttons.flat().find((one) => one === document.activeElement)?.dataset;
-    const most = {
-      read_ms: Math.max(...cells.map(({ read_ms }) => read_ms)),
-      write_ms: Math.max(...cells.map(({ write_ms }) => write_ms)),
-    };
-    const counts = Array.from({ length: n }, (_, place) => place + 1);
-    const head = element("tr");
-    head.append(element("td"), ...counts.map((r) => Object.assign(element("th", `r = ${r}`), { scope: "col" })));
-    this.head.replaceChildren(head);
-    this.buttons = counts.map((w) =>
-      counts.map((r) => button(/** @type {Cell} */ (cells.find((cell) => cell.r === r && cell.w === w)), most, n)),
-    );
-    this.body.replaceChildren(
-      ...this.buttons.map((buttons, place) => {
-        const row = element("tr");
-        row.append(Object.assign(element("th", `w = ${place + 1}`), { scope: "row" }));
-        for (const one of buttons) {
-          const cell = element("td");
-          cell.append(one);
-          row.append(cell);
-        }
-        return row;
-      }),
-    );
-    // Keep the keyboard focus on its cell when the numbers change.
-    if (held) this.buttons[Number(held.w) - 1]?.[Number(held.r) - 1]?.focus();
-  }
-
-  /** Mark the cluster's own cell. @param {number} r @param {number} w @param {number} n */
-  mark(r, w, n) {
-    if (this.buttons.length !== n) return;
-    for (const one of this.buttons.flat()) {
-      const isNow = Number(one.dataset.r) === r && Number(one.dataset.w) === w;
-      if (isNow) one.setAttribute("aria-current", "true");
-      else one.removeAttribute("aria-current");
-      one.tabIndex = isNow ? 0 : -1;
-    }
-  }
-
-  /** Move between cells with the arrow keys. @param {KeyboardEvent} event */
-  press(event) {
-    const { r, w } = buttonOf(event)?.dataset ?? {};
-    const steps = { ArrowLeft: [0, -1], ArrowRight: [0, 1], ArrowUp: [-1, 0], ArrowDown: [1, 0] }[event.key];
-    if (!r || !w || !steps) return;
-    event.preventDefault();
-    event.stopPropagation();
-    const next =
-      this.buttons[Number(w) - 1 + /** @type {number} */ (steps[0])]?.[
-        Number(r) - 1 + /** @type {number} */ (steps[1])
-      ];
-    if (!next) return;
-    for (const one of this.buttons.flat()) one.tabIndex = one === next ? 0 : -1;
-    next.focus();
-  }
+export function heatMap(cells, cluster, onCell) {
+  const counts = Array.from({ length: cluster.n }, (_, place) => place + 1);
+  const bar = (/** @type {Cell} */ cell, /** @type {"write" | "read"} */ name) => {
+    const ms = cell[`${name}_ms`];
+    const most_ms = Math.max(...cells.map((other) => other[`${name}_ms`]));
+    return html`<span class="latency ${name}" aria-hidden="true"
+      ${style("--part", most_ms > 0 ? ms / most_ms : 0)}>${brief(ms)}</span>`;
+  };
+  const button = (/** @type {Cell} */ cell) => {
+    const { r, w, fresh, read_ms, write_ms } = cell;
+    const kind = w + r > cluster.n ? "overlaps" : "partial";
+    const isOwn = r === cluster.r && w === cluster.w;
+    const title = t("map.cell", { r, w, fresh: short(fresh), read: span(read_ms), write: span(write_ms) });
+    return html`<td><button class="cell ${kind}" type="button" data-r=${r} data-w=${w} title=${title}
+      aria-current=${isOwn ? "true" : nothing} tabindex=${live(isOwn ? 0 : -1)} ${style("--fresh", fresh)}
+      @click=${() => onCell({ r, w })} @keydown=${moveFocus}>
+      <span class="unseen">${title} ${t(`map.${kind}`)}</span>
+      <span class="fresh" aria-hidden="true">${short(fresh)}</span>${bar(cell, "write")}${bar(cell, "read")}
+    </button></td>`;
+  };
+  const row = (/** @type {number} */ w) => cells.filter((cell) => cell.w === w).sort((a, b) => a.r - b.r);
+  return html`<thead><tr><td></td>${counts.map((r) => html`<th scope="col">r = ${r}</th>`)}</tr></thead>
+    <tbody>${counts.map((w) => html`<tr><th scope="row">w = ${w}</th>${row(w).map(button)}</tr>`)}</tbody>`;
 }
 
-/** @param {Cell} cell @param {{ read_ms: number, write_ms: number }} most @param {number} n */
-function button({ r, w, fresh, read_ms, write_ms }, most, n) {
-  const cellButton = element("button");
-  const overlaps = w + r > n;
-  cellButton.type = "button";
-  cellButton.className = `cell ${overlaps ? "overlaps" : "partial"}`;
-  cellButton.dataset.r = String(r);
-  cellButton.dataset.w = String(w);
-  cellButton.title = t("map.cell", { r, w, fresh: short(fresh), read: span(read_ms), write: span(write_ms) });
-  cellButton.style.setProperty("--fresh", String(fresh));
-  cellButton.append(
-    part("unseen", `${cellButton.title} ${t(overlaps ? "map.overlaps" : "map.partial")}`),
-    drawn(part("fresh", short(fresh))),
-    drawn(bar("write", write_ms, most.write_ms)),
-    drawn(bar("read", read_ms, most.read_ms)),
-  );
-  return cellButton;
-}
-
-/** @param {string} name @param {number} ms @param {number} most_ms */
-function bar(name, ms, most_ms) {
-  const latencyBar = part(`latency ${name}`, brief(ms));
-  latencyBar.style.setProperty("--part", String(most_ms > 0 ? ms / most_ms : 0));
-  return latencyBar;
-}
-
-/** @param {string} name @param {string} text */
-function part(name, text) {
-  return Object.assign(element("span", text), { className: name });
-}
-
-/** Hide an element from screen readers, because the text says the same. @param {HTMLElement} element */
-function drawn(element) {
-  element.setAttribute("aria-hidden", "true");
-  return element;
+/** Move between cells with the arrow keys. @param {KeyboardEvent & { currentTarget: HTMLElement }} event */
+function moveFocus(event) {
+  const step = { ArrowLeft: [0, -1], ArrowRight: [0, 1], ArrowUp: [-1, 0], ArrowDown: [1, 0] }[event.key];
+  if (!step) return;
+  event.preventDefault();
+  event.stopPropagation();
+  const { r, w } = event.currentTarget.dataset;
+  const table = /** @type {HTMLTableElement} */ (event.currentTarget.closest("table"));
+  const next = table.querySelector(`[data-w="${Number(w) + step[0]}"][data-r="${Number(r) + step[1]}"]`);
+  if (!(next instanceof HTMLElement)) return;
+  for (const one of table.querySelectorAll("button")) one.tabIndex = one === next ? 0 : -1;
+  next.focus();
 }
 
 /** Format a share to fit into a cell. Never round up to 100%. @param {number} share */
 function short(share) {
   if (share === 1) return "100%";
   return share > 0.99 ? `${(Math.floor(share * 1000) / 10).toFixed(1)}%` : `${Math.floor(share * 100)}%`;
-}
-
-/** @param {Event} event */
-function buttonOf(event) {
-  return /** @type {HTMLElement} */ (event.target).closest("button");
-}
-
-/** @template {keyof HTMLElementTagNameMap} K @param {K} tag @param {string} [text] */
-function element(tag, text = "") {
-  return Object.assign(document.createElement(tag), { textContent: text });
 }

@@ -47,12 +47,16 @@ export function facts(all) {
  */
 export function table(caption, heads, rows, { isTitled = false } = {}) {
   return html`<div class="facts-box"><table class="facts-table">
-    <caption class=${isTitled ? "" : "unseen"}>${caption}</caption>
-    <thead><tr>${heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead>
-    <tbody>${rows.map(
-      ([name, ...cells]) => html`<tr><th scope="row">${name}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`,
-    )}</tbody>
+    <caption class=${isTitled ? "" : "unseen"}>${caption}</caption>${headsAndRows(heads, rows)}
   </table></div>`;
+}
+
+/** @param {string[]} heads @param {unknown[][]} rows the first cell of a row names it */
+export function headsAndRows(heads, rows) {
+  const row = (/** @type {unknown[]} */ [name, ...cells]) =>
+    html`<tr><th scope="row">${name}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`;
+  return html`<thead><tr>${heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead>
+    <tbody>${rows.map(row)}</tbody>`;
 }
 
 /**
@@ -75,36 +79,36 @@ export function more(card, name, title, content) {
     @toggle=${toggle}><summary>${title}</summary>${isOpen ? content() : nothing}</details>`;
 }
 
-/** `<b ${share(40)}></b>` sets the CSS property `--share` to 40%. The security policy forbids style attributes. */
-export const share = directive(
+/** `<b ${onElement(change)}></b>` calls a function with the element, each time that it's rendered. */
+const onElement = directive(
   class extends Directive {
-    render(/** @type {number} */ _percent) {
+    render(/** @type {(element: any) => void} */ _change) {
       return noChange;
     }
 
-    /** @override @param {ElementPart} part @param {[number]} percent */
-    update({ element }, [percent]) {
-      /** @type {HTMLElement} */ (element).style.setProperty("--share", `${percent}%`);
+    /** @override @param {ElementPart} part @param {[(element: any) => void]} change */
+    update({ element }, [change]) {
+      change(element);
       return noChange;
     }
   },
 );
 
 /**
+ * `<b ${style("top", "4px")}></b>` sets a CSS property. The security policy forbids style attributes.
+ * @param {string} name @param {string | number} value
+ */
+export const style = (name, value) => onElement((element) => element.style.setProperty(name, String(value)));
+
+/** `<b ${share(40)}></b>` sets the CSS property `--share` to 40%. @param {number} percent */
+export const share = (percent) => style("--share", `${percent}%`);
+
+/**
  * `<input ${unlessTyped("5")}>` sets the field's value to 5, unless it or its form has the focus: someone may be
  * typing.
+ * @param {string} value
  */
-export const unlessTyped = directive(
-  class extends Directive {
-    render(/** @type {string} */ _value) {
-      return noChange;
-    }
-
-    /** @override @param {ElementPart} part @param {[string]} value */
-    update({ element }, [value]) {
-      const field = /** @type {HTMLInputElement} */ (element);
-      if (field.value !== value && !(field.form ?? field).contains(document.activeElement)) field.value = value;
-      return noChange;
-    }
-  },
-);
+export const unlessTyped = (value) =>
+  onElement((/** @type {HTMLInputElement} */ field) => {
+    if (field.value !== value && !(field.form ?? field).contains(document.activeElement)) field.value = value;
+  });

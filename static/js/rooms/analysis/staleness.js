@@ -3,14 +3,11 @@
  * and w.
  *
  * @import { App, Part, View } from "../../app.js"
- * @import { Cell, Measured } from "../../draw/charts.js"
+ * @import { Cell, CurvePoint, Measured } from "../../draw/charts.js"
  * @import { ClusterState } from "../../protocol.js"
- *
- * @typedef {[ms: number, share: number, margin: number]} CurvePoint the share of fresh reads this long after the
- *   commit, and its margin of error
  */
 import { html } from "lit";
-import { Chart, HeatMap, percent, span } from "../../draw/charts.js";
+import { chart, heatMap, percent, span } from "../../draw/charts.js";
 import { byId, isFolded, setText } from "../../lib/dom.js";
 import { protocolOf, readQuorumOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
@@ -31,11 +28,9 @@ export class Staleness {
   constructor(app) {
     this.app = app;
     this.box = byId("lab", HTMLElement);
-    this.chart = new Chart(byId("staleness-chart", HTMLElement));
     this.at = byId("staleness-at", HTMLInputElement);
     this.progress = byId("staleness-progress", HTMLProgressElement);
     this.work = byId("staleness-work", HTMLButtonElement);
-    this.map = new HeatMap(byId("staleness-map", HTMLTableElement), (r, w) => void app.actions.configure({ r, w }));
     /** @type {CurvePoint[]} */
     this.curve = [];
     /** @type {Cell[]} */
@@ -52,11 +47,7 @@ export class Staleness {
     this.isMeasuring = false;
     /** The last measurement: its room, the number of events by then, and its time. */
     this.last = { room: "", turns: -1, wall_ms: -Infinity };
-    this.at.addEventListener("input", () => this.read());
-    this.chart.onPoint = (place) => {
-      this.at.value = String(place);
-      this.read();
-    };
+    this.at.addEventListener("input", () => this.drawChart());
     this.work.addEventListener("click", () => (this.working ? this.stop() : void this.compute()));
     byId("staleness-again", HTMLButtonElement).addEventListener("click", () => void this.measure());
   }
@@ -68,21 +59,14 @@ export class Staleness {
     const hasModel = uses(cluster, "w");
     for (const card of this.box.querySelectorAll("section")) card.hidden = hasModel === (card.id === "no-staleness");
     if (!hasModel) return;
-    const key = [
-      cluster.latency,
-      cluster.n,
-      cluster.r,
-      cluster.w,
-      cluster.strategy,
-      cluster.write_to,
-      cluster.read_from,
-    ].join();
+    const { latency, n, r, w, strategy, write_to, read_from } = cluster;
+    const key = [latency, n, r, w, strategy, write_to, read_from].join();
     if (key !== this.key) {
       const isFirst = this.key === "";
       this.key = key;
       this.cluster = cluster;
       setText(byId("staleness-about", HTMLElement), describe(cluster));
-      this.map.mark(cluster.r, cluster.w, cluster.n);
+      this.drawMap();
       clearTimeout(this.waiting);
       this.waiting = setTimeout(() => void this.compute(), isFirst ? 0 : SETTLE_MS);
     }
@@ -110,21 +94,18 @@ export class Staleness {
     this.working = working;
     this.showWork(0);
     const { latency, n, r, w } = cluster;
+    const query = new URLSearchParams({ latency, n: String(n), r: String(r), w: String(w), trials: String(TRIALS) });
     /** @type {Cell[]} */
     const cells = [];
     try {
-      for await (const line of lines(
-        `staleness?${new URLSearchParams({ latency, n: String(n), r: String(r), w: String(w), trials: String(TRIALS) })}`,
-        { signal: working.signal },
-      )) {
+      for await (const line of lines(`staleness?${query}`, { signal: working.signal })) {
         if (working !== this.working) return;
         if (line.error) throw new Error(line.error.sentence);
         if (line.progress !== undefined) this.progress.value = line.progress;
         if (line.cells) cells.push(...line.cells);
         if (cells.length === n * n && cells !== this.cells) {
           this.cells = cells;
-          this.map.draw(cells, n);
-          this.map.mark(r, w, n);
+          this.drawMap();
         }
         if (line.curve) this.showCurve(line);
       }
@@ -167,22 +148,27 @@ export class Staleness {
     this.drawChart();
   }
 
-  drawChart() {
-    if (!this.curve.length) return;
-    this.chart.draw(this.curve, this.measured);
-    this.read();
+  /** After n has changed, the old map stays until the new one has arrived. */
+  drawMap() {
+    const { cells, cluster, app } = this;
+    if (!cluster || cells.length !== cluster.n ** 2) return;
+    const map = heatMap(cells, cluster, (quorums) => void app.actions.configure(quorums));
+    show(map, byId("staleness-map", HTMLElement));
   }
 
-  /** Show the curve's value at the slider's position. */
-  read() {
-    const place = Number(this.at.value);
-    const point = this.curve[place];
+  /** Draw the curve, and show its value at the slider's position. */
+  drawChart() {
+    const point = this.curve[Number(this.at.value)];
     if (!point) return;
     const [ms, share, margin] = point;
     const text = t("staleness.reading", { at: span(ms), share: percent(share), margin: percent(margin) });
     setText(byId("staleness-reading", HTMLElement), text);
     this.at.setAttribute("aria-valuetext", text);
-    this.chart.point(place);
+    const choose = (/** @type {number} */ place) => {
+      this.at.value = String(place);
+      this.drawChart();
+    };
+    show(chart(this.curve, this.measured, point, choose), byId("staleness-chart", HTMLElement));
   }
 
   /** Measure how fresh the cluster's reads have been. */

@@ -7,6 +7,7 @@
 import { html, render } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId } from "../../lib/dom.js";
+import { headsAndRows } from "../../lib/templates.js";
 import { isolated, milliseconds, t } from "../../lib/words.js";
 import { outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { messageName } from "../../model/message_descriptions.js";
@@ -44,9 +45,7 @@ function nodes({ scene }) {
     rows: scene.nodes.map(({ id, state, record, behind, hints }) => [
       id,
       t(`tables.status.${state.status}`) + (state.role ? `, ${roleName({ ...state, term: null })}` : ""),
-      record
-        ? [...record.siblings.map(({ value }) => value), ...(record.siblings.length ? [] : [record.value])].join(" | ")
-        : "–",
+      record ? (record.siblings.length ? record.siblings : [record]).map(({ value }) => value).join(" | ") : "–",
       version(record?.version, scene.cluster),
       record ? (behind ? t("node.behind", {}, behind) : t("node.newest")) : t("node.empty"),
       String(hints),
@@ -103,11 +102,5 @@ function version(held, cluster) {
 /** @param {Table} found */
 function table({ title, heads, rows, none }) {
   if (!rows.length) return html`<div class="tables-none"><strong>${title}</strong><p class="soft">${none}</p></div>`;
-  return html`<table class="table">
-    <caption>${title}</caption>
-    <thead><tr>${heads.map((head) => html`<th scope="col">${head}</th>`)}</tr></thead>
-    <tbody>${rows.map(
-      ([name, ...cells]) => html`<tr><th scope="row">${name}</th>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`,
-    )}</tbody>
-  </table>`;
+  return html`<table class="table"><caption>${title}</caption>${headsAndRows(heads, rows)}</table>`;
 }
