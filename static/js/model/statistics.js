@@ -44,61 +44,49 @@ class Tallies {
     this.timeline = timeline;
     /** When messages were sent, in order. @type {number[]} */
     this.sent = [];
-    /** The last message counted. @type {Flight | null} */
-    this.flight = null;
-    /** The last operation read. */
-    this.invoked = "";
-    /** Operations that were pending when last read. @type {string[]} */
-    this.pending = [];
+    /** The same for each operation. @type {Map<string, Sent>} */
+    this.sentFor = new Map();
+    /** @type {WeakSet<Flight>} */
+    this.counted = new WeakSet();
     /** In the order in which they ended. @type {Ending[]} */
     this.endings = [];
     /** The operations that have ended. @type {Set<string>} */
     this.ended = new Set();
-    /** The timeline's end when last read. */
-    this.until_us = -1;
-    this.size = -1;
+    /** The timeline when last read. */
+    this.last = { from_us: 0, until_us: -1, size: -1 };
   }
 
   /** Read everything new. */
   follow() {
-    const { timeline } = this;
-    if (timeline.size === this.size && timeline.until_us === this.until_us) return this;
-    this.size = timeline.size;
-    this.until_us = timeline.until_us;
-    this.count(timeline.flights);
-    const place = timeline.invoked.lastIndexOf(this.invoked);
-    const open = new Set([...this.pending, ...timeline.invoked.slice(place + 1)].filter((id) => !this.ended.has(id)));
-    this.invoked = timeline.invoked.at(-1) ?? this.invoked;
-    this.pending = [];
-    const ended = [...open].flatMap((id) => this.endingOf(id)).sort((a, b) => a.at_us - b.at_us);
-    for (const { id, at_us, state } of ended) this.add(id, at_us, state);
+    const { timeline, last } = this;
+    const { from_us, until_us, size, flights, invoked } = timeline;
+    if (size === last.size && until_us === last.until_us) return this;
+    this.last = { from_us, until_us, size };
+    for (const flight of flights.slice(flights.findLastIndex((one) => this.counted.has(one)) + 1)) this.count(flight);
+    // Forget the messages of operations that the timeline has dropped.
+    if (from_us !== last.from_us)
+      for (const id of this.sentFor.keys()) if (!timeline.versions("operation", id).length) this.sentFor.delete(id);
+    const endings = invoked.filter((id) => !this.ended.has(id)).flatMap((id) => this.endingOf(id));
+    for (const { id, at_us, fields } of endings.sort((a, b) => a.at_us - b.at_us)) this.add(id, at_us, fields);
     return this;
   }
 
-  /**
-   * If the timeline has dropped the last message counted, continue after its time instead.
-   * @param {Flight[]} flights
-   */
-  count(flights) {
-    const place = this.flight ? flights.lastIndexOf(this.flight) : -1;
-    const since_us = this.sent.at(-1) ?? -Infinity;
-    for (const flight of flights.slice(place + 1)) {
-      if (place >= 0 || flight.from_us > since_us) this.sent.push(flight.from_us);
-    }
-    this.flight = flights.at(-1) ?? this.flight;
+  /** @param {Flight} flight */
+  count(flight) {
+    this.counted.add(flight);
+    this.sent.push(flight.from_us);
+    const { operation, type } = flight.versions[0]?.fields ?? {};
+    if (!operation) return;
+    const own = this.sentFor.get(operation) ?? { sent: [], requests: [] };
+    this.sentFor.set(operation, own);
+    own.sent.push(flight.from_us);
+    if (type === "client_request") own.requests.push(flight.from_us);
   }
 
-  /**
-   * Return how an operation ended, or an empty list if it's pending.
-   * @param {string} id @returns {{ id: string, at_us: number, state: OperationState }[]}
-   */
+  /** Return how an operation ended, or an empty list if it's pending. @param {string} id */
   endingOf(id) {
-    const version = this.timeline
-      .versions("operation", id)
-      .find(({ fields }) => fields && fields.outcome !== "pending");
-    if (version) return [{ id, at_us: version.at_us, state: version.fields }];
-    this.pending.push(id);
-    return [];
+    const ending = this.timeline.versions("operation", id).find(({ fields }) => fields && fields.outcome !== "pending");
+    return ending ? [{ id, ...ending }] : [];
   }
 
   /** @param {string} id @param {number} at_us @param {OperationState} state */
@@ -119,7 +107,6 @@ class Tallies {
 
   /** @param {number} at_us @returns {Tally} */
   by(at_us) {
-    this.follow();
     const ended = countUntil(this.endings, at_us, (ending) => ending.at_us);
     const { ok, fail, unknown, writes, writes_us, reads, reads_us } = this.endings[ended - 1]?.sums ?? NONE;
     return {
@@ -136,63 +123,11 @@ class Tallies {
 /** @type {WeakMap<Timeline, Tallies>} */
 const known = new WeakMap();
 
-/** @param {Timeline} timeline */
+/** Return a run's tallies, up to date. @param {Timeline} timeline */
 export function talliesOf(timeline) {
-  let tallies = known.get(timeline);
-  if (!tallies) {
-    tallies = new Tallies(timeline);
-    known.set(timeline, tallies);
-  }
-  return tallies;
-}
-
-class Traffic {
-  constructor() {
-    /** @type {WeakSet<Flight>} */
-    this.visited = new WeakSet();
-    /** @type {Map<string, Sent>} */
-    this.operations = new Map();
-    this.from_us = 0;
-  }
-
-  /** Count the messages sent since the last call. @param {Timeline} timeline */
-  follow({ flights, kinds, from_us }) {
-    let next = flights.length;
-    while (next > 0 && !this.visited.has(/** @type {Flight} */ (flights[next - 1]))) next -= 1;
-    for (; next < flights.length; next++) this.add(/** @type {Flight} */ (flights[next]));
-    if (from_us === this.from_us) return;
-    // Forget operations that the timeline has dropped.
-    this.from_us = from_us;
-    for (const id of this.operations.keys()) if (!kinds.get("operation")?.has(id)) this.operations.delete(id);
-  }
-
-  /** @param {Flight} flight */
-  add(flight) {
-    this.visited.add(flight);
-    const { operation, type } = /** @type {import("../protocol.js").MessageState} */ (flight.versions[0]?.fields) ?? {};
-    if (!operation) return;
-    let sent = this.operations.get(operation);
-    if (!sent) {
-      sent = { sent: [], requests: [] };
-      this.operations.set(operation, sent);
-    }
-    sent.sent.push(flight.from_us);
-    if (type === "client_request") sent.requests.push(flight.from_us);
-  }
-}
-
-/** @type {WeakMap<Timeline, Traffic>} */
-const traffic = new WeakMap();
-
-/** @param {Timeline} timeline @param {string} id @returns {Sent | undefined} */
-function sentFor(timeline, id) {
-  let found = traffic.get(timeline);
-  if (!found) {
-    found = new Traffic();
-    traffic.set(timeline, found);
-  }
-  found.follow(timeline);
-  return found.operations.get(id);
+  const tallies = known.get(timeline) ?? new Tallies(timeline);
+  known.set(timeline, tallies);
+  return tallies.follow();
 }
 
 /**
@@ -201,7 +136,7 @@ function sentFor(timeline, id) {
  */
 export function messagesOf(timeline, id, state, at_us) {
   if (state.invoked_us < timeline.from_us) return null;
-  return countUntil(sentFor(timeline, id)?.sent ?? [], at_us, (sent_us) => sent_us);
+  return countUntil(talliesOf(timeline).sentFor.get(id)?.sent ?? [], at_us, (sent_us) => sent_us);
 }
 
 /**
@@ -217,7 +152,8 @@ export function roundTrips(timeline, id, state, request, cluster, at_us) {
   if (!uses(cluster, "w") || !isCounted(state, request, cluster)) return null;
   const rounds = new Set([...request.answers.map(({ round }) => round), request.round]).size;
   if (!state.via) return rounds + state.attempt - 1;
-  const requests = countUntil(sentFor(timeline, id)?.requests ?? [], at_us, (sent_us) => sent_us) || state.attempt;
+  const sent = talliesOf(timeline).sentFor.get(id);
+  const requests = countUntil(sent?.requests ?? [], at_us, (sent_us) => sent_us) || state.attempt;
   // More messages than requests and replies mean that the node asked others, in rounds that it doesn't report.
   if (!request.by && (messagesOf(timeline, id, state, at_us) ?? 0) > 2 * requests) return null;
   // A leader that needs only its own copy asks no other node. The same goes for a node that answers a read alone.

@@ -35,7 +35,7 @@ export class TimeControls {
     this.now_us = -1;
     this.read_ms = -Infinity;
     /** What the scrubber and the strip show. */
-    this.last_drawn = { from_us: -1, to_us: -1, size: -1, timeline: /** @type {Timeline | null} */ (null) };
+    this.last_drawn = { signature: "", timeline: /** @type {Timeline | null} */ (null) };
     this.extended_ms = -Infinity;
     /** The slider that the user is moving. Nothing else changes it. @type {HTMLInputElement | null} */
     this.held = null;
@@ -163,21 +163,14 @@ export class TimeControls {
   extend({ at_us, isLive }) {
     const { starts_us: from_us, timeline } = this.app.run;
     const to_us = Math.max(this.app.playhead.present(), from_us + 1);
-    const { last_drawn } = this;
-    if (
-      last_drawn.timeline === timeline &&
-      last_drawn.from_us === from_us &&
-      last_drawn.to_us === to_us &&
-      last_drawn.size === timeline.size
-    ) {
-      if (isLive) this.scrub.value = String(to_us);
-      return;
+    const signature = `${from_us} ${to_us} ${timeline.size}`;
+    const isNew = this.last_drawn.timeline !== timeline || this.last_drawn.signature !== signature;
+    if (isNew) {
+      this.last_drawn = { timeline, signature };
+      Object.assign(this.scrub, { min: String(from_us), max: String(to_us) });
+      this.mark(timeline, from_us, to_us);
     }
-    this.last_drawn = { timeline, from_us, to_us, size: timeline.size };
-    this.scrub.min = String(from_us);
-    this.scrub.max = String(to_us);
-    this.scrub.value = String(isLive ? to_us : at_us);
-    this.mark(timeline, from_us, to_us);
+    if (isLive || isNew) this.scrub.value = String(isLive ? to_us : at_us);
   }
 
   /**
@@ -189,7 +182,7 @@ export class TimeControls {
   mark(timeline, from_us, to_us) {
     const place = (/** @type {number} */ at_us) => (((at_us - from_us) / (to_us - from_us)) * WIDE).toFixed(1);
     const isShown = (/** @type {{ at_us: number }} */ { at_us }) => at_us >= from_us && at_us <= to_us;
-    const endings = talliesOf(timeline).follow().endings.filter(isShown);
+    const endings = talliesOf(timeline).endings.filter(isShown);
     const violations = timeline
       .versions("verdict", "verdict")
       .filter(({ fields }, i, all) => fields?.word === "violated" && all[i - 1]?.fields?.word !== "violated");
