@@ -9,9 +9,9 @@
  * @import { TaughtLesson } from "./lesson_teaching.js"
  */
 import { html, nothing, render } from "lit";
-import { byId, onClick, setText } from "../lib/dom.js";
+import { byId, hasModifier, onClick, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
-import { hasModifier, isBusy, usedBy } from "../rooms/inspector/keys.js";
+import { isBusy, usedBy } from "../rooms/inspector/keys.js";
 import { isInOtherLesson } from "./classroom.js";
 import { timeOfDay } from "./documents.js";
 import { PollCard } from "./poll_asking.js";

@@ -6,7 +6,7 @@
  * @import { EmbeddedRun, Move } from "./embedded_run.js"
  */
 
-import { byId, setText, toast } from "../lib/dom.js";
+import { byId, hasModifier, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { milliseconds, t } from "../lib/words.js";
 import { afterIdleTime } from "../model/idle.js";
@@ -147,13 +147,7 @@ export class Player {
   key(event) {
     const { playhead, timeline } = this.app;
     const target = /** @type {HTMLElement} */ (event.target);
-    if (
-      event.altKey ||
-      event.ctrlKey ||
-      event.metaKey ||
-      target.closest("input, select, button, a, [role=button], .spacetime")
-    )
-      return;
+    if (hasModifier(event) || target.closest("input, select, button, a, [role=button], .spacetime")) return;
     const at_us = playhead.now();
     if (event.key === " ") this.toggle();
     else if (event.key === "ArrowRight") playhead.seek(Math.min(timeline.momentAfter(at_us) ?? this.to_us, this.to_us));

@@ -88,6 +88,9 @@ export function isFolded(element) {
   return element.closest("[hidden], details:not([open])") !== null;
 }
 
+/** @param {KeyboardEvent} event */
+export const hasModifier = ({ ctrlKey, metaKey, altKey }) => ctrlKey || metaKey || altKey;
+
 /** Save a file through the browser. @param {Blob} blob @param {string} name */
 export function download(blob, name) {
   const link = document.createElement("a");

@@ -8,11 +8,11 @@
  * @import { Thing } from "../../model/selection.js"
  */
 import { selectedSide } from "../../app.js";
-import { byId, setText } from "../../lib/dom.js";
+import { byId, hasModifier, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { nameOf } from "../../model/descriptions.js";
-import { focusedThing, hasModifier, isBusy } from "./keys.js";
+import { focusedThing, isBusy } from "./keys.js";
 
 /** Some actions open a section of the card: its name, and what to focus in it. */
 const SECTIONS = {

@@ -9,7 +9,7 @@
  * @import { Travel } from "../time/time.js"
  */
 import { startDialog } from "../../lib/dialogs.js";
-import { byId } from "../../lib/dom.js";
+import { byId, hasModifier } from "../../lib/dom.js";
 import { showRow } from "../../lib/rows.js";
 import { readStored, writeStored } from "../../lib/storage.js";
 
@@ -75,10 +75,7 @@ export function startKeys(app, travel) {
   document.addEventListener("keydown", (event) => {
     if (event.defaultPrevented || hasModifier(event) || isBusy(event.target)) return;
     const thing = focusedThing() ?? app.selection.thing;
-    if (thing && pressOn(app, thing, event.key)) {
-      event.preventDefault();
-      return;
-    }
+    if (thing && pressOn(app, thing, event.key)) return event.preventDefault();
     const found = PAGE_KEYS.find(
       ({ keys, shift }) => keys.includes(event.key) && (shift ?? event.shiftKey) === event.shiftKey,
     );
@@ -137,11 +134,6 @@ export function isBusy(target) {
   const typed =
     "select, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio], [type=button])";
   return target instanceof HTMLElement && target.closest(typed) !== null;
-}
-
-/** @param {KeyboardEvent} event */
-export function hasModifier({ ctrlKey, metaKey, altKey }) {
-  return ctrlKey || metaKey || altKey;
 }
 
 /** @param {KeyboardEvent} event */
