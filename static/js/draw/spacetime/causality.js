@@ -141,7 +141,7 @@ export function eventsOn(timeline, { id: lane, kind }, from_us, to_us) {
   }
   if (kind === "client") {
     for (const id of timeline.invoked) {
-      const state = /** @type {OperationState} */ (timeline.versions("operation", id).at(-1)?.fields);
+      const state = /** @type {OperationState} */ (timeline.at("operation", id, Infinity));
       if (state.client !== lane) continue;
       add("invoke", id, state.invoked_us);
       add("respond", id, state.responded_us);
@@ -154,13 +154,12 @@ export function eventsOn(timeline, { id: lane, kind }, from_us, to_us) {
  * Return the next event on the lane or, if `step` is -1, the previous one; null: there is none.
  * @param {Timeline} timeline @param {Lane} lane @param {Event} event @param {1 | -1} step @returns {Event | null}
  */
-export function beside(timeline, lane, event, step) {
-  const { at_us } = event;
+export function beside(timeline, lane, { kind, id, at_us }, step) {
   const isAll = (/** @type {number} */ span_us) => (step > 0 ? at_us + span_us >= timeline.until_us : span_us >= at_us);
   for (let span_us = FIRST_SEARCH_US; ; span_us *= 8) {
     const events =
       step > 0 ? eventsOn(timeline, lane, at_us, at_us + span_us) : eventsOn(timeline, lane, at_us - span_us, at_us);
-    const place = events.findIndex((other) => isSame(other, event));
+    const place = events.findIndex((other) => other.kind === kind && other.id === id && other.at_us === at_us);
     const found = events[place + step];
     if (found || isAll(span_us)) return found ?? null;
   }
@@ -177,9 +176,4 @@ export function nearest(timeline, lane, at_us) {
     if (events.length) return events.reduce((best, event) => (off(event) < off(best) ? event : best));
     if (span_us >= at_us && at_us + span_us >= timeline.until_us) return null;
   }
-}
-
-/** @param {Event | null} a @param {Event | null} b */
-export function isSame(a, b) {
-  return a !== null && b !== null && a.lane === b.lane && a.kind === b.kind && a.id === b.id && a.at_us === b.at_us;
 }

@@ -4,11 +4,11 @@
  *
  * @import { Timeline } from "../../model/timeline.js"
  * @import { VerdictState } from "../../protocol.js"
- * @import { Event } from "./causality.js"
+ * @import { Event, Past } from "./causality.js"
  * @import { Lanes, Window } from "./layout.js"
  */
 import { t } from "../../lib/words.js";
-import { mark, px } from "../svg.js";
+import { mark, px, set } from "../svg.js";
 import { isMessageIn, pastOf } from "./causality.js";
 import { ConditionMarks } from "./faults.js";
 import { layLanes, TimeScale, ticks } from "./layout.js";
@@ -47,7 +47,7 @@ export class Diagram {
     this.lanes = layLanes(timeline, new Map(), 0, 0);
     /** @type {Event | null} */
     this.traced = null;
-    /** @type {{ event: Event, past: import("./causality.js").Past } | null} */
+    /** @type {{ event: Event, past: Past } | null} */
     this.known = null;
   }
 
@@ -59,24 +59,14 @@ export class Diagram {
     return this.lanes;
   }
 
-  /**
-   * @param {Pick<Window, "scale" | "from" | "to" | "visibleFrom" | "now_us" | "of" | "selected"> &
-   *   { verdict: VerdictState |
-   *   null }} seen
-   */
+  /** @param {Omit<Window, "lanes" | "witness" | "timeline" | "key"> & { verdict: VerdictState | null }} seen */
   draw({ verdict, ...viewport }) {
     const { lanes, timeline } = this;
     const witness = verdict?.word === "violated" ? verdict.witness : [];
     const { scale, from, to } = viewport;
     /** @type {Window} */
-    const window = {
-      ...viewport,
-      lanes,
-      witness,
-      timeline,
-      key: `${from} ${to} ${lanes.key}`,
-    };
-    this.conditions.draw(timeline, window);
+    const window = { ...viewport, lanes, witness, timeline, key: `${from} ${to} ${lanes.key}` };
+    this.conditions.draw(window);
     this.operations.draw(this.boxes, window);
     const flights = timeline.flightsBetween(scale.time(from), to > scale.width ? Infinity : scale.time(to));
     this.messages.draw(flights, window);
@@ -109,16 +99,16 @@ export class Diagram {
     this.reach.setAttribute("d", lines.map(({ id, y }) => `M0 ${px(y)}H${x(past.get(id) ?? 0)}`).join(""));
   }
 
-  /** @param {string} message @param {import("./causality.js").Past} past */
+  /** @param {string} message @param {Past} past */
   isIn(message, past) {
     const flight = this.timeline.flights[this.timeline.flightOf.get(message) ?? -1];
     return flight !== undefined && isMessageIn(flight, past);
   }
 
-  /** @param {string} operation @param {import("./causality.js").Past} past */
+  /** @param {string} operation @param {Past} past */
   isBegun(operation, past) {
-    const state = this.timeline.versions("operation", operation).at(-1)?.fields;
-    return state && state.invoked_us <= (past.get(state.client) ?? -1);
+    const state = this.timeline.at("operation", operation, Infinity);
+    return state !== null && state.invoked_us <= (past.get(state.client) ?? -1);
   }
 }
 
@@ -156,40 +146,22 @@ export function drawAll(timeline, from_us, to_us, of) {
   const inner = mark("svg", { x: LABELS, y: 0, width: px(width), overflow: "hidden" });
   const diagram = new Diagram(inner.appendChild(mark("g")), timeline);
   const lanes = diagram.layOut(RULER, PICTURE_HEIGHT);
-  diagram.draw({
-    scale,
-    from: 0,
-    to: width,
-    visibleFrom: 0,
-    now_us: to_us,
-    of,
-    selected: null,
-    verdict: timeline.at("verdict", "verdict", to_us),
-  });
+  const verdict = timeline.at("verdict", "verdict", to_us);
+  diagram.draw({ scale, from: 0, to: width, visibleFrom: 0, now_us: to_us, of, selected: null, verdict });
   drawRuler(inner.appendChild(mark("g")), scale, 0, width);
   const height = lanes.bottom + 8;
-  inner.setAttribute("height", px(height));
-  inner.setAttribute("viewBox", `0 0 ${px(width)} ${px(height)}`);
+  set(inner, { height: px(height), viewBox: `0 0 ${px(width)} ${px(height)}` });
   svg.append(inner, mark("text", { class: "st-tick", x: 12, y: RULER - 8 }, t("spacetime.unit")));
   for (const { id, y } of lanes.list) svg.append(mark("text", { class: "st-name", x: 12, y: px(y), dy: "0.35em" }, id));
   const size = { width: px(width + LABELS), height: px(height) };
-  svg.setAttribute("viewBox", `0 0 ${size.width} ${size.height}`);
-  svg.setAttribute("width", size.width);
-  svg.setAttribute("height", size.height);
+  set(svg, { viewBox: `0 0 ${size.width} ${size.height}`, ...size });
   return svg;
 }
 
 /** @param {string} id @param {string} className */
 function stripes(id, className) {
-  const pattern = mark("pattern", {
-    id,
-    width: 7,
-    height: 7,
-    patternUnits: "userSpaceOnUse",
-    patternTransform: "rotate(45)",
-  });
-  pattern.append(mark("rect", { class: className, width: 2, height: 7 }));
   const defs = mark("defs");
-  defs.append(pattern);
+  const tile = { width: 7, height: 7, patternUnits: "userSpaceOnUse", patternTransform: "rotate(45)" };
+  defs.appendChild(mark("pattern", { id, ...tile })).append(mark("rect", { class: className, width: 2, height: 7 }));
   return defs;
 }

@@ -31,79 +31,69 @@ export class ConditionMarks {
     this.over = over;
     this.stripes = stripes;
     this.last_drawn = "";
-    /** @type {{ timeline: Timeline | null, count: number, cuts: Cut[] }} */
-    this.known = { timeline: null, count: 0, cuts: [] };
+    /** @type {{ count: number, cuts: Cut[] }} */
+    this.known = { count: 0, cuts: [] };
   }
 
-  /** @param {Timeline} timeline @param {Window} window */
-  draw(timeline, window) {
-    const shapes = window.lanes.list.flatMap((lane) => this.lane(timeline, lane, window));
-    for (const cut of this.cuts(timeline)) shapes.push(...cutShapes(cut, window));
+  /** @param {Window} window */
+  draw(window) {
+    const shapes = window.lanes.list.flatMap((lane) => this.lane(lane, window));
+    for (const cut of this.cuts(window.timeline)) shapes.push(...cutShapes(cut, window));
     const signature = JSON.stringify(shapes);
     if (signature === this.last_drawn) return;
     this.last_drawn = signature;
-    const elements = shapes.map(
-      ([tag, attributes, text]) => /** @type {[string, SVGElement]} */ ([tag, mark(tag, attributes, text)]),
-    );
-    this.under.replaceChildren(...elements.filter(([tag]) => tag !== "text").map(([, element]) => element));
-    this.over.replaceChildren(...elements.filter(([tag]) => tag === "text").map(([, element]) => element));
+    this.under.replaceChildren(...shapes.filter(([tag]) => tag !== "text").map((shape) => mark(...shape)));
+    this.over.replaceChildren(...shapes.filter(([tag]) => tag === "text").map((shape) => mark(...shape)));
   }
 
   /** Return the cuts. Compute them only if a link has changed. @param {Timeline} timeline */
   cuts(timeline) {
     const count = timeline.ids("link").reduce((sum, id) => sum + timeline.versions("link", id).length, 0);
-    if (this.known.timeline !== timeline || this.known.count !== count)
-      this.known = { timeline, count, cuts: cutsOf(timeline) };
+    if (this.known.count !== count) this.known = { count, cuts: cutsOf(timeline) };
     return this.known.cuts;
   }
 
-  /** @param {Timeline} timeline @param {Lane} lane @param {Window} window @returns {Shape[]} */
-  lane(timeline, { id, kind, y, height }, window) {
-    /** @type {Shape[]} */
-    const shapes = [];
-    const versions = timeline.versions(kind, id);
-    /** @param {(state: any) => string} labelOf */
-    const spans = (labelOf) => spansOf(versions, labelOf, window);
-    for (const { from, to, open } of spans(() => "there"))
-      shapes.push(["path", { class: "st-lane", d: `M${px(from)} ${px(y)}H${px(open ? window.to : to)}` }]);
+  /** @param {Lane} lane @param {Window} window @returns {Shape[]} */
+  lane({ id, kind, y, height }, window) {
+    /** @param {(state: NodeState) => string} labelOf */
+    const spans = (labelOf) => spansOf(window.timeline.versions(kind, id), labelOf, window);
+    const shapes = spans(() => "there").map(({ from, to, open }) => level("st-lane", from, open ? window.to : to, y));
     if (kind === "client") return shapes;
-    const box = (/** @type {number} */ from, /** @type {number} */ to) => ({
-      x: px(from),
-      y: px(y - height * 0.4),
-      width: px(Math.max(2, to - from)),
-      height: px(height * 0.8),
-    });
-    const word = (/** @type {number} */ from, /** @type {number} */ to, /** @type {string} */ text) =>
-      /** @type {Shape} */ ([
-        "text",
-        { class: "st-word", x: px(start(from, to, window) + 5), y: px(y + height * 0.4 - 4) },
-        text,
-      ]);
-    for (const { from, to, label } of spans(statusOf)) {
+    const [top, baseline] = [y - height * 0.4, y + height * 0.4 - 4];
+    for (const { from, to, label } of spans(({ status }) => (status === "up" ? "" : status))) {
+      const box = boxOf(from, to, top, height * 0.8);
+      shapes.push(["rect", { class: label === "down" || label === "frozen" ? `st-${label}` : "st-moving", ...box }]);
       if (label === "down")
-        shapes.push(
-          ["rect", { class: "st-down", ...box(from, to) }],
-          ["rect", { class: "st-down-stripes", fill: `url("#${this.stripes}")`, ...box(from, to) }],
-          word(from, to, t("spacetime.down")),
-        );
+        shapes.push(["rect", { class: "st-down-stripes", fill: `url("#${this.stripes}")`, ...box }]);
       if (label === "frozen")
-        shapes.push(
-          ["rect", { class: "st-frozen", ...box(from, to) }],
-          ["path", { class: "st-bars", d: `M${px(from + 5)} ${px(y - 5)}v10M${px(from + 10)} ${px(y - 5)}v10` }],
-          word(from, to, t("spacetime.frozen")),
-        );
-      if (label === "joining" || label === "leaving")
-        shapes.push(["rect", { class: "st-moving", ...box(from, to) }], word(from, to, t(`spacetime.${label}`)));
+        shapes.push(path("st-bars", `M${px(from + 5)} ${px(y - 5)}v10M${px(from + 10)} ${px(y - 5)}v10`));
+      shapes.push(word("st-word", start(from, to, window), baseline, t(`spacetime.${label}`)));
     }
-    for (const { from, to, label } of spans(slowOf))
-      shapes.push(["path", { class: "st-slow", d: `M${px(from)} ${px(y + 4)}H${px(to)}` }], word(from, to, label));
-    for (const { from, to, label } of spans(leaderOf))
+    for (const { from, to, label } of spans(({ slow }) => (slow === 1 ? "" : `×${slow}`)))
+      shapes.push(level("st-slow", from, to, y + 4), word("st-word", start(from, to, window), baseline, label));
+    for (const { from, to, label } of spans((state) =>
+      leads(state) && state.status !== "down" ? roleName(state) : "",
+    ))
       shapes.push(
-        ["path", { class: "st-leader", d: `M${px(from)} ${px(y - height * 0.36)}H${px(to)}` }],
-        ["text", { class: "st-word leader", x: px(start(from, to, window) + 5), y: px(y - height * 0.36 + 11) }, label],
+        level("st-leader", from, to, y - height * 0.36),
+        word("st-word leader", start(from, to, window), y - height * 0.36 + 11, label),
       );
     return shapes;
   }
+}
+
+/** @param {string} name its CSS class @param {string} d @returns {Shape} */
+const path = (name, d) => ["path", { class: name, d }];
+
+/** @param {string} name @param {number} from @param {number} to @param {number} y */
+const level = (name, from, to, y) => path(name, `M${px(from)} ${px(y)}H${px(to)}`);
+
+/** @param {string} name @param {number} x @param {number} y @param {string} text @returns {Shape} */
+const word = (name, x, y, text) => ["text", { class: name, x: px(x + 5), y: px(y) }, text];
+
+/** @param {number} from @param {number} to @param {number} top @param {number} height */
+function boxOf(from, to, top, height) {
+  return { x: px(from), y: px(top), width: px(Math.max(2, to - from)), height: px(height) };
 }
 
 /**
@@ -112,21 +102,6 @@ export class ConditionMarks {
  */
 export function start(from, to, { visibleFrom }) {
   return to > visibleFrom + 50 ? Math.max(from, visibleFrom + 4) : from;
-}
-
-/** @param {NodeState} state */
-function statusOf({ status }) {
-  return status === "up" ? "" : status;
-}
-
-/** @param {NodeState} state */
-function slowOf({ slow }) {
-  return slow === 1 ? "" : `×${slow}`;
-}
-
-/** @param {NodeState} state */
-function leaderOf(state) {
-  return leads(state) && state.status !== "down" ? roleName(state) : "";
 }
 
 /**
@@ -158,44 +133,29 @@ function cutShapes({ from_us, to_us, groups, links }, window) {
   /** @type {Shape[]} */
   const shapes = [];
   const shade = (/** @type {number} */ top, /** @type {number} */ bottom) =>
-    shapes.push([
-      "rect",
-      { class: "st-cut", x: px(from), y: px(top), width: px(Math.max(2, to - from)), height: px(bottom - top) },
-    ]);
-  const word = (/** @type {number} */ y, /** @type {string} */ text) =>
-    shapes.push([
-      "text",
-      { class: "st-word cut", x: px(start(from + 6 * groups.length, to, window) + 5), y: px(y) },
-      text,
-    ]);
+    shapes.push(["rect", { class: "st-cut", ...boxOf(from, to, top, bottom - top) }]);
+  const name = (/** @type {number} */ y, /** @type {string} */ sides) =>
+    shapes.push(
+      word("st-word cut", start(from + 6 * groups.length, to, window), y, t("spacetime.cut", { groups: sides })),
+    );
   if (groups.length) {
     shade(lanes.top - 10, lanes.bottom - 2);
     for (const [i, group] of groups.entries()) {
-      const rows = group
-        .map(middle)
-        .filter((y) => y !== null)
-        .sort((a, b) => a - b);
+      const rows = group.flatMap((id) => middle(id) ?? []).sort((a, b) => a - b);
       const x = from + 4 + 6 * i;
-      shapes.push([
-        "path",
-        {
-          class: "st-bracket",
-          d: `M${px(x)} ${px(rows[0] ?? 0)}V${px(rows.at(-1) ?? 0)}${rows.map((y) => `M${px(x - 3)} ${px(y)}h6`).join("")}`,
-        },
-      ]);
+      const teeth = rows.map((y) => `M${px(x - 3)} ${px(y)}h6`).join("");
+      shapes.push(path("st-bracket", `M${px(x)} ${px(rows[0] ?? 0)}V${px(rows.at(-1) ?? 0)}${teeth}`));
     }
-    word(lanes.top + 1, t("spacetime.cut", { groups: groups.map((group) => group.join(" ")).join(" | ") }));
+    name(lanes.top + 1, groups.map((group) => group.join(" ")).join(" | "));
   }
   for (const [source, target, bothWays] of links) {
     const [a, b] = [middle(source), middle(target)];
     if (a === null || b === null) continue;
     shade(Math.min(a, b), Math.max(a, b));
     const half = (a + b) / 2;
-    shapes.push([
-      "path",
-      { class: "st-bracket", d: `M${px(from + 3)} ${px(a)}V${px(b)}M${px(from - 1)} ${px(half - 4)}l8 8m0 -8l-8 8` },
-    ]);
-    word(half - 8, t("spacetime.cut", { groups: `${source} ${bothWays ? "|" : "→"} ${target}` }));
+    const cross = `M${px(from - 1)} ${px(half - 4)}l8 8m0 -8l-8 8`;
+    shapes.push(path("st-bracket", `M${px(from + 3)} ${px(a)}V${px(b)}${cross}`));
+    name(half - 8, `${source} ${bothWays ? "|" : "→"} ${target}`);
   }
   return shapes;
 }

@@ -120,14 +120,8 @@ export class TimeScale {
   breaks(from, to) {
     /** @type {number[]} */
     const found = [];
-    for (
-      let i = Math.max(
-        1,
-        countUntil(this.places, from, (place) => place),
-      );
-      i < this.places.length;
-      i++
-    ) {
+    const first = countUntil(this.places, from, (place) => place);
+    for (let i = Math.max(1, first); i < this.places.length; i++) {
       const [from_us, left] = this.at(i - 1);
       if (left > to) break;
       const [to_us, right] = this.at(i);
@@ -203,17 +197,12 @@ export function layLanes(timeline, rowsOf, top, height) {
   /** @type {Lane[]} */
   const list = [];
   let y = top;
-  for (const [kind, ids] of /** @type {["client" | "node", string[]][]} */ ([
-    ["client", clients],
-    ["node", nodes],
-  ])) {
-    for (const id of ids) {
-      const rows = kind === "client" ? (rowsOf.get(id) ?? 1) : 1;
-      const above = kind === "client" ? rows * ROW : usual / 2;
-      const tall = above + usual / 2;
-      list.push({ id, kind, y: y + above, height: usual, rows });
-      y += tall;
-    }
+  for (const id of [...clients, ...nodes]) {
+    const kind = clients.includes(id) ? "client" : "node";
+    const rows = rowsOf.get(id) ?? 1;
+    const above = kind === "client" ? rows * ROW : usual / 2;
+    list.push({ id, kind, y: y + above, height: usual, rows });
+    y += above + usual / 2;
   }
   const key = list.map(({ id, y: middle, rows }) => `${id} ${middle} ${rows}`).join();
   return { list, of: new Map(list.map((lane) => [lane.id, lane])), top, bottom: y, least: boxes + shares * LOW, key };

@@ -60,27 +60,22 @@ export class MessageMarks {
       ? `${px(window.scale.x(window.now_us))} ${px(window.scale.x(lastDue(flight)))}`
       : flight.until_us;
     const color = colorIn(state, window);
-    this.marks.show(
-      flight.id,
-      `${flight.versions.length} ${until} ${selected} ${color} ${window.lanes.key}`,
-      (element) => {
-        const { turns, ending } = courseOf(flight, window.now_us);
-        const points = turns.map((turn) => place(turn, source, target, window));
-        const className = `st-message ${styleOf(state)} ${ending}${selected ? " selected" : ""}`;
-        element.setAttribute("class", className);
-        Object.assign(element.dataset, { flight: flight.id, color });
-        const d = way(points, source === target);
-        element.append(mark("path", { class: "hit", d }), mark("path", { class: "st-line", d }));
-        const level = points
-          .slice(1)
-          .map((to, i) => [/** @type {Point} */ (points[i]), to])
-          .filter(([from, to]) => source !== target && from?.y === to?.y && from?.x !== to?.x);
-        for (const stay of level)
-          element.append(mark("path", { class: "st-stay", d: way(/** @type {Point[]} */ (stay), false) }));
-        const end = endMark(points, ending, styleOf(state), source === target);
-        if (end) element.append(mark("path", { class: "st-end", d: end }));
-      },
-    );
+    const signature = `${flight.versions.length} ${until} ${selected} ${color} ${window.lanes.key}`;
+    this.marks.show(flight.id, signature, (element) => {
+      const { turns, ending } = courseOf(flight, window.now_us);
+      const points = turns.map((turn) => place(turn, source, target, window));
+      element.setAttribute("class", `st-message ${styleOf(state)} ${ending}${selected ? " selected" : ""}`);
+      Object.assign(element.dataset, { flight: flight.id, color });
+      const d = way(points, source === target);
+      element.append(mark("path", { class: "hit", d }), mark("path", { class: "st-line", d }));
+      for (const [i, to] of points.entries()) {
+        const from = points[i - 1];
+        if (source !== target && from?.y === to.y && from.x !== to.x)
+          element.append(mark("path", { class: "st-stay", d: way([from, to], false) }));
+      }
+      const end = endMark(points, ending, styleOf(state), source === target);
+      if (end) element.append(mark("path", { class: "st-end", d: end }));
+    });
   }
 }
 

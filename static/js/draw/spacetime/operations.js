@@ -37,17 +37,15 @@ export class Boxes {
     this.rows = new Map();
   }
 
-  /** Start over, because the timeline has dropped its oldest operations. */
-  clear() {
-    this.count = 0;
-    this.rows.clear();
-  }
-
   /** Add the operations invoked since the last call. */
   extend() {
     const { invoked } = this.timeline;
     const first = invoked[0] ?? "";
-    if (this.first !== first || this.count > invoked.length) this.clear();
+    // Start over if the timeline has dropped its oldest operations.
+    if (this.first !== first || this.count > invoked.length) {
+      this.count = 0;
+      this.rows.clear();
+    }
     this.first = first;
     for (; this.count < invoked.length; this.count++) this.add(/** @type {string} */ (invoked[this.count]));
   }

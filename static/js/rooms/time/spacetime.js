@@ -7,15 +7,19 @@
  * @import { App, Part, View } from "../../app.js"
  * @import { Event } from "../../draw/spacetime/causality.js"
  * @import { Lane } from "../../draw/spacetime/layout.js"
- * @import { Kind } from "../../model/selection.js"
+ * @import { Kind, Thing } from "../../model/selection.js"
  * @import { Flight, Timeline } from "../../model/timeline.js"
- * @import { NodeState, OperationState } from "../../protocol.js"
+ * @import { OperationState } from "../../protocol.js"
+ *
+ * @typedef {[diagram: Diagram, event: Event]} Spot an event, and which of two diagrams it's in
  */
+import { html, nothing, render } from "lit";
 import { beside, courseOf, eventsOn, isDelivered, nearest, sent } from "../../draw/spacetime/causality.js";
 import { Diagram, drawRuler, HEAD, LABELS, RULER } from "../../draw/spacetime/diagram.js";
 import { TimeScale } from "../../draw/spacetime/layout.js";
 import { mark, px, set } from "../../draw/svg.js";
-import { byId, createElement, setText } from "../../lib/dom.js";
+import { byId, createElement, hasModifier, setText } from "../../lib/dom.js";
+import { style } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
@@ -27,6 +31,13 @@ const TITLE = 24;
 /** In pixels of the scale. */
 const GROWTH = 8;
 const SCROLLED = 16;
+/** The CSS classes of each kind of message, its name, and the paths of its line and its end. */
+const LEGEND = [
+  ["request", "request", "M2 7H30", "M34 7l-9 4v-8z"],
+  ["reply", "reply", "M2 7H27", "M34 7A3.5 3.5 0 1 1 27 7A3.5 3.5 0 1 1 34 7Z"],
+  ["exchange", "gossip", "M2 7H24", "M34 7l-5 4l-5 -4l5 -4z"],
+  ["request lost", "lost", "M2 7H30", "M24 2l10 10M34 2l-10 10"],
+];
 
 /** @implements {Part} */
 export class SpaceTime {
@@ -57,7 +68,7 @@ export class SpaceTime {
     foot.append(this.reading, this.scroll.button);
     const frame = createElement("div", "st-frame");
     frame.append(this.scroll.box, foot);
-    this.box.replaceChildren(frame, legend());
+    render([frame, legend()], this.box);
     this.scale = new TimeScale(0);
     /** @type {Diagram[]} */
     this.diagrams = [];
@@ -65,11 +76,11 @@ export class SpaceTime {
     this.view = null;
     /** The height of all lanes. */
     this.height = 0;
-    this.last_drawn = { labels: "", plane: "", ruler: "" };
+    this.last_drawn = { labels: "", ruler: "" };
     this.placed = { x: -1, from: -1, to: -1, height: -1, now: 0, visibleFrom: 0 };
     /** @type {Element | null} */
     this.hovered = null;
-    /** The last selection that was checked for this. @type {import("../../model/selection.js").Thing | null} */
+    /** The last selection that was checked for this. @type {Thing | null} */
     this.pointed = null;
     this.scroll.listen(this.plane, this.ruler);
     this.plane.addEventListener("pointerover", (event) => this.hover(/** @type {Element} */ (event.target)));
@@ -138,48 +149,35 @@ export class SpaceTime {
     // Next to the stage, the diagram gets just the height that its lanes need.
     const least = diagrams.reduce((sum, { lanes }) => sum + HEAD + lanes.least + (two ? TITLE : 0), RULER + 8);
     this.box.style.setProperty("--least", `${least}px`);
-    const size = {
-      width: `${Math.ceil(LABELS + scale.width + 2 * this.scroll.width)}px`,
-      height: `${RULER + this.height}px`,
-    };
-    const plane = JSON.stringify(size);
-    if (plane !== this.last_drawn.plane) {
-      this.last_drawn.plane = plane;
-      Object.assign(this.plane.style, size);
-    }
-    this.name(view, top);
+    this.plane.style.width = `${Math.ceil(LABELS + scale.width + 2 * this.scroll.width)}px`;
+    this.plane.style.height = `${RULER + this.height}px`;
+    this.labels.style.height = `${top}px`;
+    this.name(view);
   }
 
-  /** Draw the names of the lanes. @param {View} view @param {number} height */
-  name(view, height) {
-    const { selection } = view;
+  /** Draw the names of the lanes. @param {View} view */
+  name(view) {
     const titles = sideNames(view);
-    const signature = JSON.stringify([selection.thing, titles, this.diagrams.map(({ lanes }) => lanes.key)]);
+    const signature = JSON.stringify([view.selection.thing, titles, this.diagrams.map(({ lanes }) => lanes.key)]);
     if (signature === this.last_drawn.labels) return;
     this.last_drawn.labels = signature;
-    const lanes = this.diagrams.map((diagram) => diagram.lanes);
-    this.labels.style.height = `${height}px`;
-    this.labels.replaceChildren(
-      ...lanes.flatMap(({ list, top }, side) => [
-        ...(lanes.length > 1 ? [at(createElement("span", "st-title", titles[side]), top - TITLE)] : []),
-        ...list.map(({ id, kind, y }) => {
-          const label = createElement("span", `st-label ${kind}`, id);
-          Object.assign(label.dataset, { kind, id });
-          label.classList.toggle("selected", selection.is(kind, id));
-          return at(label, y);
-        }),
-      ]),
-    );
-    const count = lanes[0]?.list.length ?? 0;
-    this.scroll.box.setAttribute("aria-label", t("spacetime.summary", { lanes: count }));
+    const at = (/** @type {number} */ y) => style("top", `${px(y)}px`);
+    const label = (/** @type {Lane} */ { id, kind, y }) =>
+      html`<span class="st-label ${kind} ${view.selection.is(kind, id) ? "selected" : ""}" data-kind=${kind}
+        data-id=${id} ${at(y)}>${id}</span>`;
+    const sides = this.diagrams.map(({ lanes }, side) => [
+      view.other ? html`<span class="st-title" ${at(lanes.top - TITLE)}>${titles[side]}</span>` : nothing,
+      lanes.list.map(label),
+    ]);
+    render(sides, this.labels);
+    set(this.scroll.box, { "aria-label": t("spacetime.summary", { lanes: this.diagrams[0]?.lanes.list.length ?? 0 }) });
   }
 
   /** Draw the window around the visible part. */
   paint() {
-    const { view, scale, scroll } = this;
+    const { view, scale, scroll, height } = this;
     if (!view) return;
     const { from, to } = scroll.window();
-    const height = this.height;
     if (from !== this.placed.from || to !== this.placed.to || height !== this.placed.height) {
       this.placed = { ...this.placed, from, to, height };
       set(this.drawing, { viewBox: `${from} 0 ${to - from} ${height}`, width: to - from, height });
@@ -190,25 +188,14 @@ export class SpaceTime {
     const signature = `${from} ${to} ${scale.moments[0]} ${scale.width}`;
     if (signature !== this.last_drawn.ruler) drawRuler(this.rulerLayer, scale, from, to);
     this.last_drawn.ruler = signature;
-    this.placed.now = scale.x(this.now_us());
-    this.placed.visibleFrom = scroll.left;
-    const viewport = {
-      scale,
-      from,
-      to,
-      visibleFrom: scroll.left,
-      now_us: this.now_us(),
-      of: view.scene.key,
-      selected: view.selection.thing,
-    };
-    const scenes = [view.scene, view.other?.scene ?? view.scene];
+    // How far the run has got.
+    const now_us = Math.max(scale.last_us, this.app.playhead.present());
+    const visibleFrom = scroll.left;
+    Object.assign(this.placed, { now: scale.x(now_us), visibleFrom });
+    const viewport = { scale, from, to, visibleFrom, now_us, of: view.scene.key, selected: view.selection.thing };
+    const scenes = [view.scene, view.other?.scene];
     for (const [side, diagram] of this.diagrams.entries())
       diagram.draw({ ...viewport, verdict: scenes[side]?.verdict ?? null });
-  }
-
-  /** Return how far the run has got. */
-  now_us() {
-    return Math.max(this.scale.last_us, this.app.playhead.present());
   }
 
   /** @param {View} view */
@@ -227,38 +214,22 @@ export class SpaceTime {
 
   // Input
 
-  /**
-   * Return a mark's event, and the diagram that it's in.
-   * @param {Element | null} element @returns {[side: number, event: Event] | null}
-   */
+  /** Return a mark's last event. @param {Element | null} element @returns {Spot | null} */
   eventOf(element) {
-    const found = /** @type {SVGElement | null} */ (element?.closest("[data-flight], [data-op]") ?? null);
-    const side = this.diagrams.findIndex(({ layer }) => found && layer.contains(found));
-    const timeline = this.diagrams[side]?.timeline;
-    if (!found || !timeline) return null;
-    const { flight: message, op } = found.dataset;
-    const flight = timeline.flights[timeline.flightOf.get(message ?? "") ?? -1];
+    const diagram = this.diagrams.find(({ layer }) => layer.contains(element));
+    if (!diagram) return null;
+    const { timeline } = diagram;
+    const { flight: message = "", op: id = "" } = /** @type {SVGElement} */ (element).dataset;
+    const flight = timeline.flights[timeline.flightOf.get(message) ?? -1];
     if (flight) {
-      const { source, target, sent_us } = flight.versions[0].fields;
-      return [
-        side,
-        isDelivered(flight)
-          ? { lane: target, kind: "receive", id: flight.id, at_us: flight.until_us }
-          : { lane: source, kind: "send", id: flight.id, at_us: sent_us },
-      ];
+      const { source, target, sent_us } = sent(flight);
+      if (isDelivered(flight)) return [diagram, { lane: target, kind: "receive", id: message, at_us: flight.until_us }];
+      return [diagram, { lane: source, kind: "send", id: message, at_us: sent_us }];
     }
-    const state = timeline.versions("operation", op ?? "").at(-1)?.fields;
-    if (!op || !state) return null;
-    const answered = state.responded_us !== null;
-    return [
-      side,
-      {
-        lane: state.client,
-        kind: answered ? "respond" : "invoke",
-        id: op,
-        at_us: answered ? state.responded_us : state.invoked_us,
-      },
-    ];
+    const state = timeline.at("operation", id, Infinity);
+    if (!state) return null;
+    const kind = state.responded_us === null ? "invoke" : "respond";
+    return [diagram, { lane: state.client, kind, id, at_us: state.responded_us ?? state.invoked_us }];
   }
 
   /** @param {Element | null} element */
@@ -269,63 +240,43 @@ export class SpaceTime {
     this.light(this.eventOf(over) ?? this.cursor.shown());
   }
 
-  /** @param {[side: number, event: Event] | null} shown */
+  /** @param {Spot | null} shown */
   light(shown) {
-    for (const [side, diagram] of this.diagrams.entries()) diagram.trace(shown?.[0] === side ? shown[1] : null);
-    const timeline = shown && this.diagrams[shown[0]]?.timeline;
-    setText(this.reading, timeline ? eventName(timeline, shown[1]) : "");
-  }
-
-  /** @param {Element} element @returns {[Kind, string] | null} */
-  thingOf(element) {
-    const found = /** @type {HTMLElement | null} */ (element.closest("[data-flight], [data-op], .st-label"));
-    if (!found) return null;
-    const { flight: message, op, kind, id } = found.dataset;
-    if (message) return ["message", message];
-    return op ? ["operation", op] : [/** @type {Kind} */ (kind), id ?? ""];
+    for (const diagram of this.diagrams) diagram.trace(shown?.[0] === diagram ? shown[1] : null);
+    setText(this.reading, shown ? eventName(shown) : "");
   }
 
   /** @param {Element} element */
   click(element) {
-    const thing = this.thingOf(element);
-    if (thing) this.app.selection.select(...thing);
+    const thing = thingOf(element);
+    if (thing) this.app.selection.select(thing.kind, thing.id);
   }
 
   /** @param {MouseEvent} event */
   menu(event) {
-    const thing = this.thingOf(/** @type {Element} */ (event.target));
+    const thing = thingOf(/** @type {Element} */ (event.target));
     if (!thing || !this.app.canAct) return;
     event.preventDefault();
-    document.dispatchEvent(
-      new CustomEvent("menu", { detail: { kind: thing[0], id: thing[1], at: { x: event.clientX, y: event.clientY } } }),
-    );
+    const at = { x: event.clientX, y: event.clientY };
+    document.dispatchEvent(new CustomEvent("menu", { detail: { ...thing, at } }));
   }
 }
 
-/** @template {HTMLElement} E @param {E} element @param {number} y */
-function at(element, y) {
-  element.style.top = `${px(y)}px`;
-  return element;
+/** @param {Element} element @returns {Thing | null} */
+function thingOf(element) {
+  const found = /** @type {HTMLElement | null} */ (element.closest("[data-flight], [data-op], .st-label"));
+  if (!found) return null;
+  const { flight: message, op, kind, id = "" } = found.dataset;
+  if (message) return { kind: "message", id: message };
+  return op ? { kind: "operation", id: op } : { kind: /** @type {Kind} */ (kind), id };
 }
 
 function legend() {
-  const list = createElement("ul", "st-legend");
-  list.setAttribute("aria-hidden", "true");
-  const kinds = /** @type {const} */ ([
-    ["request", t("spacetime.legend.request"), "M2 7H30", "M34 7l-9 4v-8z"],
-    ["reply", t("spacetime.legend.reply"), "M2 7H27", "M34 7A3.5 3.5 0 1 1 27 7A3.5 3.5 0 1 1 34 7Z"],
-    ["exchange", t("spacetime.legend.gossip"), "M2 7H24", "M34 7l-5 4l-5 -4l5 -4z"],
-    ["request lost", t("spacetime.legend.lost"), "M2 7H30", "M24 2l10 10M34 2l-10 10"],
-  ]);
-  for (const [className, text, line, end] of kinds) {
-    const item = createElement("li");
-    const svg = mark("svg", { viewBox: "0 0 36 14", width: 36, height: 14 });
-    const group = svg.appendChild(mark("g", { class: `st-message ${className}`, "data-color": "none" }));
-    group.append(mark("path", { class: "st-line", d: line }), mark("path", { class: "st-end", d: end }));
-    item.append(svg, text);
-    list.append(item);
-  }
-  return list;
+  const item = (/** @type {string[]} */ [classes, name, line, end]) =>
+    html`<li><svg viewBox="0 0 36 14" width="36" height="14"><g class="st-message ${classes}" data-color="none">
+      <path class="st-line" d=${line}></path><path class="st-end" d=${end}></path>
+    </g></svg>${t(`spacetime.legend.${name}`)}</li>`;
+  return html`<ul class="st-legend" aria-hidden="true">${LEGEND.map(item)}</ul>`;
 }
 
 /**
@@ -339,7 +290,7 @@ class SpaceTimeCursor {
     this.app = app;
     this.diagram = diagram;
     this.layer = createElement("div", "st-cursor");
-    /** The current event, and which of two diagrams it's in. @type {[side: number, event: Event] | null} */
+    /** The current event. @type {Spot | null} */
     this.at = null;
     this.isFocused = false;
     this.forget();
@@ -378,154 +329,109 @@ class SpaceTimeCursor {
     this.diagram.light(this.shown());
   }
 
-  /** Return all lanes of all diagrams, from top to bottom. @returns {[side: number, lane: Lane][]} */
-  lanes() {
-    return this.diagram.diagrams.flatMap(({ lanes }, side) =>
-      lanes.list.map((lane) => /** @type {[number, Lane]} */ ([side, lane])),
-    );
-  }
-
   /** @param {KeyboardEvent} event */
   press(event) {
-    const { key, altKey, ctrlKey, metaKey } = event;
-    if (altKey || ctrlKey || metaKey) return;
-    const found = this.target(key);
-    if (found === undefined) return;
+    if (hasModifier(event) || !/^(Arrow|Home$|End$)/.test(event.key)) return;
     event.preventDefault();
     event.stopPropagation();
+    const found = this.target(event.key);
     if (found) this.go(found);
   }
 
-  /**
-   * Return the event that a key leads to; null: there is none; undefined: another key.
-   * @param {string} key @returns {[side: number, event: Event] | null | undefined}
-   */
+  /** Return the event that a key leads to; null: there is none. @param {string} key @returns {Spot | null} */
   target(key) {
-    const steps = /** @type {Record<string, 1 | -1>} */ ({ ArrowRight: 1, ArrowLeft: -1, ArrowDown: 1, ArrowUp: -1 });
-    const step = steps[key];
-    if (step === undefined && key !== "Home" && key !== "End") return undefined;
-    const lanes = this.lanes();
-    if (!this.at) return this.from(lanes, 0, 1);
-    const [side, event] = this.at;
-    const place = lanes.findIndex(([other, { id }]) => other === side && id === event.lane);
-    if (key === "ArrowUp" || key === "ArrowDown") return this.from(lanes, place + (step ?? 1), step ?? 1);
-    const lane = lanes[place]?.[1];
-    const timeline = this.diagram.diagrams[side]?.timeline;
-    if (!lane || !timeline) return null;
-    const found = step
-      ? beside(timeline, lane, event, step)
+    const lanes = this.diagram.diagrams.flatMap((diagram) => diagram.lanes.list.map((lane) => ({ diagram, lane })));
+    if (!this.at) return firstNear(lanes, this.app.playhead.now());
+    const [diagram, event] = this.at;
+    const place = lanes.findIndex((one) => one.diagram === diagram && one.lane.id === event.lane);
+    const lane = lanes[place]?.lane;
+    if (key === "ArrowDown") return firstNear(lanes.slice(place + 1), event.at_us);
+    if (!lane) return null;
+    if (key === "ArrowUp") return firstNear(lanes.slice(0, place).reverse(), event.at_us);
+    const { timeline } = diagram;
+    const found = key.startsWith("Arrow")
+      ? beside(timeline, lane, event, key === "ArrowRight" ? 1 : -1)
       : eventsOn(timeline, lane, timeline.from_us, Infinity).at(key === "Home" ? 0 : -1);
-    return found ? [side, found] : null;
+    return found ? [diagram, found] : null;
   }
 
-  /**
-   * Return the nearest event in the next lane that has one.
-   * @param {[number, Lane][]} lanes @param {number} place @param {1 | -1} step @returns {[number, Event] | null}
-   */
-  from(lanes, place, step) {
-    const at_us = this.at?.[1].at_us ?? this.app.playhead.now();
-    for (let i = place; i >= 0 && i < lanes.length; i += step) {
-      const [side, lane] = /** @type {[number, Lane]} */ (lanes[i]);
-      const timeline = this.diagram.diagrams[side]?.timeline;
-      const event = timeline && nearest(timeline, lane, at_us);
-      if (event) return [side, event];
-    }
-    return null;
-  }
-
-  /** @param {[side: number, event: Event]} destination */
+  /** @param {Spot} destination */
   go(destination) {
     this.at = destination;
-    const [side, event] = destination;
-    const { scroll, scale, diagrams } = this.diagram;
+    const { scroll, scale } = this.diagram;
     // Ignore the event under a resting pointer.
     this.diagram.hovered = null;
-    scroll.show(scale.x(event.at_us));
-    const timeline = diagrams[side]?.timeline;
-    if (timeline) this.renew(eventName(timeline, event));
+    scroll.show(scale.x(destination[1].at_us));
+    this.renew(eventName(destination));
     this.place();
     this.button?.scrollIntoView({ block: "nearest", inline: "nearest" });
   }
 
   /** Move the focused element to its event. */
   place() {
-    const [side, event] = this.at ?? [0, null];
     const { diagrams, scale } = this.diagram;
-    const lane = event ? diagrams[side]?.lanes.of.get(event.lane) : diagrams[0]?.lanes.list[0];
+    const [diagram, event] = this.at ?? [diagrams[0], null];
+    const lane = event ? diagram.lanes.of.get(event.lane) : diagram?.lanes.list[0];
     if (!lane || !this.button) return;
     const x = scale.x(event?.at_us ?? this.app.playhead.now());
-    const translation = `${Math.round(LABELS + x)}px ${Math.round(RULER + lane.y)}px`;
-    if (this.button.style.translate !== translation) this.button.style.translate = translation;
+    this.button.style.translate = `${Math.round(LABELS + x)}px ${Math.round(RULER + lane.y)}px`;
   }
 
   /** Select the event's thing, and go to its moment. */
   choose() {
     if (!this.at) return;
-    const [side, { kind, id, lane, at_us }] = this.at;
+    const [{ lanes }, { kind, id, lane, at_us }] = this.at;
     const { app } = this;
-    /** @type {Kind} */
-    const what =
-      kind === "state"
-        ? (this.diagram.diagrams[side]?.lanes.of.get(lane)?.kind ?? "node")
-        : kind === "send" || kind === "receive"
-          ? "message"
-          : "operation";
+    const happening = kind === "send" || kind === "receive" ? "message" : "operation";
     app.playhead.seek(Math.min(at_us, app.playhead.present()));
-    app.selection.select(what, id);
+    app.selection.select(kind === "state" ? (lanes.of.get(lane)?.kind ?? "node") : happening, id);
     app.redraw();
   }
 }
 
-const ENDINGS = {
-  delivered: "spacetime.delivered",
-  refused: "spacetime.refused",
-  lost: "spacetime.lost",
-  held: "spacetime.held",
-  in_flight: "spacetime.due",
-};
+/**
+ * Return the event that's nearest to a moment, in the first of these lanes that has one.
+ * @param {{ diagram: Diagram, lane: Lane }[]} lanes @param {number} at_us @returns {Spot | null}
+ */
+function firstNear(lanes, at_us) {
+  for (const { diagram, lane } of lanes) {
+    const event = nearest(diagram.timeline, lane, at_us);
+    if (event) return [diagram, event];
+  }
+  return null;
+}
 
-const STATES = {
-  up: "spacetime.is_up",
-  down: "spacetime.is_down",
-  frozen: "spacetime.is_frozen",
-  joining: "spacetime.is_joining",
-  leaving: "spacetime.is_leaving",
-};
-
-/** @param {Timeline} timeline @param {Event} event */
-function eventName(timeline, event) {
-  const { kind, id, at_us, lane } = event;
+/** @param {Spot} spot */
+function eventName([{ timeline }, { kind, id, at_us, lane }]) {
   const at = milliseconds(at_us);
   if (kind === "state") return t("spacetime.state", { lane, at, state: stateName(timeline, id, at_us) });
   if (kind === "invoke" || kind === "respond") {
-    const state = /** @type {OperationState} */ (timeline.versions("operation", id).at(-1)?.fields);
-    const facts = { id, at, what: what(state), outcome: t(`operation.${outcomeOf(timeline, id, state)}`) };
-    return kind === "invoke" ? t("spacetime.invoke", facts) : t("spacetime.respond", facts);
+    const state = /** @type {OperationState} */ (timeline.at("operation", id, Infinity));
+    const outcome = t(`operation.${outcomeOf(timeline, id, state)}`);
+    return t(`spacetime.${kind}`, { id, at, what: what(state), outcome });
   }
   const flight = timeline.flights[timeline.flightOf.get(id) ?? -1];
-  if (!flight) return "";
-  return kind === "send"
-    ? t("spacetime.send", { course: courseName(timeline, flight) })
-    : t("spacetime.receive", { course: courseName(timeline, flight) });
+  return flight ? t(`spacetime.${kind}`, { course: courseName(timeline, flight) }) : "";
 }
 
 /** @param {Timeline} timeline @param {Flight} flight */
 function courseName(timeline, flight) {
   const state = sent(flight);
   const { ending, turns } = courseOf(flight, flight.from_us);
+  const at = milliseconds(turns.at(-1)?.at_us ?? state.due_us);
   return t("spacetime.course", {
     message: flight.id,
     what: [messageName(state.type), carries(state, timeline)].filter(Boolean).join(" "),
     source: state.source,
     target: state.target,
     sent: milliseconds(state.sent_us),
-    ending: t(ENDINGS[ending], { at: milliseconds(turns.at(-1)?.at_us ?? state.due_us) }),
+    ending: t(ending === "in_flight" ? "spacetime.due" : `spacetime.${ending}`, { at }),
   });
 }
 
 /** @param {Timeline} timeline @param {string} id @param {number} at_us */
 function stateName(timeline, id, at_us) {
-  const node = /** @type {NodeState | null} */ (timeline.at("node", id, at_us));
+  const node = timeline.at("node", id, at_us);
   if (!node) return timeline.at("client", id, at_us) ? t("spacetime.is_there") : t("spacetime.is_gone");
-  return [t(STATES[node.status]), roleName(node)].filter(Boolean).join(", ");
+  return [t(`spacetime.is_${node.status}`), roleName(node)].filter(Boolean).join(", ");
 }

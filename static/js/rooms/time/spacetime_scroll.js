@@ -13,6 +13,8 @@ import { t } from "../../lib/words.js";
 const FOLLOWED = 0.86;
 /** Smaller scroll distances are rounding errors, in pixels. */
 const ROUNDING = 2;
+/** A press on one of these is a click, and doesn't move the playhead. */
+const CLICKABLE = "[data-flight], [data-op], .st-label, button";
 
 export class SpaceTimeScroll {
   /** @param {App} app @param {() => TimeScale} scale @param {() => void} onResize */
@@ -112,7 +114,7 @@ export class SpaceTimeScroll {
     const seek = (event) => this.seek(event.clientX - plane.getBoundingClientRect().left - LABELS);
     plane.addEventListener("pointerdown", (event) => {
       const target = /** @type {Element} */ (event.target);
-      if (event.button !== 0 || target.closest("[data-flight], [data-op], .st-label, button")) return;
+      if (event.button !== 0 || target.closest(CLICKABLE)) return;
       began = { x: event.clientX, y: event.clientY };
       // Below the axis, dragging a finger scrolls, and a tap moves the playhead.
       if (event.pointerType !== "mouse" && !ruler.contains(target)) return;
@@ -124,13 +126,7 @@ export class SpaceTimeScroll {
     plane.addEventListener("pointerup", (event) => {
       const target = /** @type {Element} */ (event.target);
       const still = Math.hypot(event.clientX - began.x, event.clientY - began.y) < 8;
-      if (
-        !this.dragging &&
-        event.pointerType !== "mouse" &&
-        still &&
-        !target.closest("[data-flight], [data-op], .st-label, button")
-      )
-        seek(event);
+      if (!this.dragging && event.pointerType !== "mouse" && still && !target.closest(CLICKABLE)) seek(event);
       this.dragging = false;
     });
     plane.addEventListener("pointercancel", () => (this.dragging = false));
