@@ -14,7 +14,7 @@
 const KEY = "quorumscope.progress";
 const VERSION = 1;
 /** More than real progress can have. A file with more isn't a progress file. */
-const LESSONS_MAX = 500;
+export const LESSONS_MAX = 500;
 const ENTRIES_MAX = 200;
 const STEPS_MAX = 100;
 const ID = /^[a-z0-9][a-z0-9-]{0,63}$/;
@@ -89,11 +89,7 @@ export class Progress {
     return { version: VERSION, lessons: Object.fromEntries(this.lessons) };
   }
 
-  /**
-   * Import a file. For each lesson, keep whichever progress is further.
-   * @param {string} text
-   * @returns {number} the number of lessons in the file
-   */
+  /** Import a file. For each lesson, keep whichever progress is further. @param {string} text */
   merge(text) {
     const records = parse(text);
     this.read();
@@ -103,7 +99,6 @@ export class Progress {
     if (!isAll(all)) throw new ProgressError("progress.other_file");
     this.lessons = all;
     this.write();
-    return records.size;
   }
 
   read() {
@@ -189,12 +184,12 @@ function isTable(table, isGood) {
 }
 
 /** @param {unknown} thing */
-function isObject(thing) {
+export function isObject(thing) {
   return typeof thing === "object" && thing !== null && !Array.isArray(thing);
 }
 
 /** @param {unknown} value */
-function isId(value) {
+export function isId(value) {
   return typeof value === "string" && ID.test(value);
 }
 

@@ -124,29 +124,15 @@ function draw() {
   const mark = (/** @type {string} */ level, /** @type {number} */ i) =>
     html`<li class=${i + 1 === question?.number ? "current" : ""} ?data-level-up=${i && level !== levels[i - 1]}
       data-judged=${judged(given[i]?.right)}></li>`;
-  const where = question
-    ? html`${t(practice.length ? "quiz.practice" : "quiz.of", {
-        number: question.number,
-        count,
-      })} · <strong>${t(`quiz.level.${levels[question.number - 1]}`)}</strong>`
-    : isDone
-      ? ""
-      : t("quiz.loading");
+  const where = question ? placeOf(question) : isDone ? "" : t("quiz.loading");
+  const badge = html`<li class="quiz-streak" id="streak">${t("quiz.streak", {}, streak)}</li>`;
   const page = html`
     <p class="lead" id="about" ?data-started=${given.length}>${t("quiz.about")}</p>
     <div class="quiz-steps">
       <ol class="quiz-marks" id="marks" aria-hidden="true">${levels.map(mark)}</ol>
       <p id="place" tabindex="-1">${where}</p>
       <ul class="quiz-badges" id="badges">
-        ${
-          streak > 1
-            ? keyed(
-                streak,
-                html`<li class="quiz-streak"
-          id="streak">${t("quiz.streak", {}, streak)}</li>`,
-              )
-            : nothing
-        }
+        ${streak > 1 ? keyed(streak, badge) : nothing}
         ${beat === null ? nothing : html`<li>${t("quiz.beat", { of: count }, beat)}</li>`}
         ${days ? html`<li id="days">${t("quiz.days", {}, days)}</li>` : nothing}
         <li>${t(seed === today ? "quiz.today" : "quiz.numbered", { seed })}</li>
@@ -160,6 +146,12 @@ function draw() {
     }</div>
     ${isDone ? result() : question ? keyed(question.number, form(question)) : nothing}`;
   render(page, byId("quiz", HTMLElement));
+}
+
+/** @param {Question} question */
+function placeOf({ number }) {
+  const level = t(`quiz.level.${levels[number - 1]}`);
+  return html`${t(practice.length ? "quiz.practice" : "quiz.of", { number, count })} · <strong>${level}</strong>`;
 }
 
 /** @param {boolean | undefined} right */

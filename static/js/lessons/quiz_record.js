@@ -12,14 +12,13 @@
  * @property {{ last: number, count: number }} [days] the latest series of days with a finished quiz
  * @property {{ seed: number, given: Given[] }[]} [recent] the latest quizzes, the newest first
  */
-import { readStored, writeStored } from "../lib/storage.js";
+import { readJson, writeStored } from "../lib/storage.js";
+import { isId, isObject, LESSONS_MAX } from "./progress.js";
 
 const KEY = "quorumscope.quiz";
 const VERSION = 1;
-const LESSONS_MAX = 500;
 const QUESTIONS_MAX = 100;
 const RECENT_MAX = 30;
-const SLUG = /^[a-z0-9][a-z0-9-]{0,63}$/;
 
 /** If the browser blocks storage, results last as long as the page. */
 export class QuizRecord {
@@ -83,12 +82,8 @@ export class QuizRecord {
 
 /** Return the results of all quizzes. @returns {Results | null} */
 export function storedQuizResults() {
-  try {
-    const data = JSON.parse(readStored(KEY) ?? "null");
-    return isResults(data) ? data : null;
-  } catch {
-    return null;
-  }
+  const data = readJson(KEY);
+  return isResults(data) ? data : null;
 }
 
 /** Import results from a file, if they include more quizzes than this browser's. @param {unknown} imported */
@@ -104,26 +99,15 @@ export function resetQuizResults() {
 
 /** @param {any} data @returns {data is Results} */
 function isResults(data) {
-  if (
-    data?.version !== VERSION ||
-    !isCount(data.taken) ||
-    !isCount(data.best) ||
-    typeof data.lessons !== "object" ||
-    !data.lessons
-  )
-    return false;
-  const { days = { last: 0, count: 0 }, recent = [] } = data;
-  if (
-    !isCount(days?.last) ||
-    !isCount(days.count) ||
-    !Array.isArray(recent) ||
-    !recent.every((quiz) => isGiven(quiz?.given))
-  )
-    return false;
+  if (data?.version !== VERSION || !isObject(data.lessons)) return false;
+  const { taken, best, days = { last: 0, count: 0 }, recent = [] } = data;
   const tallies = Object.entries(data.lessons);
   return (
+    [taken, best, days?.last, days?.count].every(isCount) &&
+    Array.isArray(recent) &&
+    recent.every((quiz) => isGiven(quiz?.given)) &&
     tallies.length <= LESSONS_MAX &&
-    tallies.every(([slug, tally]) => SLUG.test(slug) && isCount(tally?.right) && isCount(tally?.asked))
+    tallies.every(([slug, tally]) => isId(slug) && isCount(tally?.right) && isCount(tally?.asked))
   );
 }
 
@@ -132,7 +116,7 @@ function isGiven(data) {
   return (
     Array.isArray(data) &&
     data.length <= QUESTIONS_MAX &&
-    data.every((one) => typeof one?.lesson === "string" && SLUG.test(one.lesson) && typeof one?.right === "boolean")
+    data.every((one) => isId(one?.lesson) && typeof one?.right === "boolean")
   );
 }
 

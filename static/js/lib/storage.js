@@ -19,14 +19,19 @@ export function readStored(name, session = false) {
   }
 }
 
+/** Return stored JSON; null: it's missing or damaged. @param {string} name @returns {any} */
+export function readJson(name) {
+  try {
+    return JSON.parse(readStored(name) ?? "null");
+  } catch {
+    return null;
+  }
+}
+
 /** Return a stored list, or an empty one if it's missing or damaged. @param {string} name @returns {any[]} */
 export function readList(name) {
-  try {
-    const stored = JSON.parse(readStored(name) ?? "[]");
-    return Array.isArray(stored) ? stored : [];
-  } catch {
-    return [];
-  }
+  const stored = readJson(name);
+  return Array.isArray(stored) ? stored : [];
 }
 
 /** @param {string} name @param {string | null} text null: delete the entry @param {boolean} [session] */
