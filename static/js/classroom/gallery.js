@@ -15,7 +15,7 @@ import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
-import { titleOf, WORDS } from "../rooms/analysis/verdict.js";
+import { SIGNS, titleOf } from "../rooms/analysis/verdict.js";
 import { lessonResult } from "./lesson_result.js";
 import { copiesOf, groupsOf, handsFirst, hasGallery, toggleBroughtBack } from "./student_clusters.js";
 
@@ -135,7 +135,7 @@ export class Gallery {
           ${
             verdict && picture?.view
               ? html`<span class="tile-verdict"
-                data-word=${verdict.word}><span aria-hidden="true">${WORDS[verdict.word].sign}</span><span>${titleOf(verdict.word, picture.view)}</span></span>`
+                data-word=${verdict.word}><span aria-hidden="true">${SIGNS[verdict.word]}</span><span>${titleOf(verdict.word, picture.view)}</span></span>`
               : nothing
           }
         </span>

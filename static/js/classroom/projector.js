@@ -13,7 +13,7 @@ import { byId, onClick, setText } from "../lib/dom.js";
 import { shortUrl, urlOf } from "../lib/urls.js";
 import { milliseconds, t } from "../lib/words.js";
 import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
-import { titleOf, WORDS } from "../rooms/analysis/verdict.js";
+import { SIGNS, titleOf } from "../rooms/analysis/verdict.js";
 import { forgetToken } from "./access_tokens.js";
 import { BoardText } from "./projector_text.js";
 import { Following } from "./shared_view.js";
@@ -178,12 +178,11 @@ class BoardStage {
     if (!this.frames.spacetime.hidden) this.diagram?.draw(view);
   }
 
-  /** @param {keyof typeof WORDS} word @param {View} view */
+  /** @param {keyof typeof SIGNS} word @param {View} view */
   judge(word, view) {
-    const { sign } = WORDS[word];
     const [mark, text] = this.verdict.children;
     this.verdict.dataset.word = word;
-    setText(/** @type {Element} */ (mark), sign);
+    setText(/** @type {Element} */ (mark), SIGNS[word]);
     setText(/** @type {Element} */ (text), titleOf(word, view));
   }
 

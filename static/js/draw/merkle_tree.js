@@ -21,12 +21,8 @@ const PITCH = (WIDTH - WIDE - 4) / (CHILDREN - 1);
 export function merklePicture({ merkle_root, merkle_branches }, { leaf }, key) {
   const path = leaf.toString(CHILDREN).padStart(LEVELS, "0");
   const svg = mark("svg", { viewBox: `0 -2 ${WIDTH} ${LEVELS * ROW + HIGH + 20}`, role: "img" });
-  const box = (
-    /** @type {number} */ x,
-    /** @type {number} */ y,
-    /** @type {number} */ width,
-    /** @type {string} */ kind,
-  ) => mark("rect", { class: kind, x: x - width / 2, y, width, height: HIGH, rx: 4 });
+  /** @param {number} x @param {number} y @param {number} width @param {string} kind */
+  const box = (x, y, width, kind) => mark("rect", { class: kind, x: x - width / 2, y, width, height: HIGH, rx: 4 });
   const hashes = [];
   let x = WIDTH / 2;
   for (let level = 0; level <= LEVELS; level++) {
@@ -39,10 +35,8 @@ export function merklePicture({ merkle_root, merkle_branches }, { leaf }, key) {
       (child + 0.5) * PITCH + ((Math.sign(child - open) + 1) / 2) * (WIDE + 4 - PITCH);
     for (let child = 0; child < CHILDREN; child++) {
       const kind = child === open ? "open" : branch + child.toString(CHILDREN) in merkle_branches ? "used" : "unused";
-      const line = mark("path", {
-        class: kind,
-        d: `M${x} ${y + HIGH}v${(ROW - HIGH) / 2}H${middle(child)}V${y + ROW}`,
-      });
+      const d = `M${x} ${y + HIGH}v${(ROW - HIGH) / 2}H${middle(child)}V${y + ROW}`;
+      const line = mark("path", { class: kind, d });
       if (child === open) svg.append(line);
       else svg.prepend(line, box(middle(child), y + ROW, PITCH - 4, kind));
     }

@@ -7,7 +7,7 @@
  * @import { Line, Timeline } from "./timeline.js"
  */
 import { hasLeaderQuorum } from "../lib/protocols.js";
-import { isolated, milliseconds, noteText, t, textOr } from "../lib/words.js";
+import { hasText, isolated, milliseconds, noteText, t, textOr } from "../lib/words.js";
 import { reads, TOMBSTONE, writes } from "./operations.js";
 import { endsOf } from "./scene.js";
 import { versionLabel } from "./values.js";
@@ -27,16 +27,6 @@ export function roleName({ role, term }) {
   const name = role ? textOr(`role.${role}`, role) : "";
   return name && term !== null ? t("node.in_term", { role: name, term }) : name;
 }
-
-/** Explanations of outcomes. Obvious ones have none. @type {Record<string, { write: string, read: string }>} */
-const OUTCOMES = {
-  quorum_impossible: { write: "outcome.quorum_impossible", read: "outcome.quorum_impossible" },
-  timeout: { write: "outcome.timeout_write", read: "outcome.timeout_read" },
-  leader_changed: { write: "outcome.leader_changed", read: "outcome.leader_changed" },
-  all_refused: { write: "outcome.all_refused_write", read: "outcome.all_refused_read" },
-  no_leader: { write: "outcome.no_leader_write", read: "outcome.no_leader_read" },
-  no_answer: { write: "outcome.no_answer_write", read: "outcome.no_answer_read" },
-};
 
 /** Return an operation's request as a sentence. @param {OperationState} state */
 export function what({ client, type, key, value }) {
@@ -88,24 +78,15 @@ export function staleText(timeline, id, at_us) {
   return t(isEmpty ? "stale.missed_empty" : "stale.missed", facts);
 }
 
+/** The notes that report what a read returned. */
 const RESULTS = new Set(["read_ok", "read_empty", "read_siblings", "result_ok", "result_empty"]);
-
-/**
- * Return the stale read whose result a line of the log reports, or "".
- * @param {Timeline} timeline
- * @param {Line} line
- */
-export function staleReadIn(timeline, { note, at_us }) {
-  const id = String(note.facts.operation);
-  return RESULTS.has(note.code) && timeline.at("stale_read", id, at_us) ? id : "";
-}
 
 /** @param {Timeline} timeline @param {Line} line */
 export function lineText(timeline, line) {
   const { code, facts } = line.note;
   const cluster = timeline.at("cluster", "cluster", line.at_us);
   if (code === "settings" && hasLeaderQuorum(cluster)) return t("log.copies", {}, Number(facts.w));
-  let text = staleText(timeline, staleReadIn(timeline, line), line.at_us) || noteText(line.note);
+  let text = (RESULTS.has(code) && staleText(timeline, String(facts.operation), line.at_us)) || noteText(line.note);
   // The command line shares these texts, so they have plain numbers where the stage may show times.
   for (const counter of [facts.counter, facts.stored].filter((fact) => typeof fact === "number"))
     text = text.replace(t("value.version", { counter }), versionLabel({ counter, writer: "" }, cluster));
@@ -114,25 +95,18 @@ export function lineText(timeline, line) {
 
 /**
  * Say how many replicas have answered, and how many are needed.
- * @param {Pick<OperationState, "type" | "round" | "have" | "needed">} state
+ * @param {OperationState} state @param {QuorumRequest} request
  */
-export function progress({ type, round, have, needed }) {
+export function count({ type }, { outcome, round, have, needed }) {
   const phase = writes(type) ? (round === 0 ? "versions" : "acks") : round > 1 ? "written_back" : "replies";
-  return t(`operation.${phase}`, { have: Math.min(have, needed), needed });
-}
-
-/** Say the same in more detail, for a card. @param {OperationState} state @param {QuorumRequest} request */
-export function count({ type }, request) {
-  const counts = progress({ ...request, type, have: request.outcome === "ok" ? request.needed : request.have });
-  return writes(type) && request.round > 1 ? `${counts} · ${t("operation.round", { round: request.round })}` : counts;
+  const counts = t(`operation.${phase}`, { have: outcome === "ok" ? needed : Math.min(have, needed), needed });
+  return writes(type) && round > 1 ? `${counts} · ${t("operation.round", { round })}` : counts;
 }
 
 /** Name the coordinator, and how many attempts the operation took. @param {OperationState} state */
 export function through({ via, attempt }) {
-  return [
-    ...(via ? [t("operation.via", { node: via })] : []),
-    ...(attempt > 1 ? [t("operation.attempt", { attempt })] : []),
-  ].join(" · ");
+  const parts = [via && t("operation.via", { node: via }), attempt > 1 && t("operation.attempt", { attempt })];
+  return parts.filter(Boolean).join(" · ");
 }
 
 /**
@@ -158,10 +132,11 @@ function isUnsent({ outcome }, { by, round }) {
   return outcome === "fail" && round === 0 && by === null;
 }
 
-/** Explain the outcome. @param {OperationState} state @param {QuorumRequest} request */
+/** Explain the outcome. Obvious ones have no text. @param {OperationState} state @param {QuorumRequest} request */
 export function reason(state, request) {
-  const meaning = OUTCOMES[state.code]?.[writes(state.type) && !isUnsent(state, request) ? "write" : "read"];
-  return meaning ? t(meaning) : "";
+  const kind = writes(state.type) && !isUnsent(state, request) ? "write" : "read";
+  const code = [`outcome.${state.code}_${kind}`, `outcome.${state.code}`].find(hasText);
+  return code ? t(code) : "";
 }
 
 /** @param {OperationState} state @param {string | null} winner @param {ClusterState} cluster */

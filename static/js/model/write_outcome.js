@@ -6,7 +6,7 @@
  * @import { Timeline } from "./timeline.js"
  */
 import { hasSiblings, protocolOf } from "../lib/protocols.js";
-import { t } from "../lib/words.js";
+import { listed, t } from "../lib/words.js";
 import { counted, inOrder, replier, requestOf } from "./quorums.js";
 import { compare } from "./scene.js";
 import { versionLabel } from "./values.js";
@@ -22,13 +22,8 @@ export function explainWrite(timeline, id, write, at_us) {
   const request = requestOf(timeline, id, write, at_us);
   const { outcome, client, via } = write;
   const { needed, have } = request;
-  const acks = [
-    ...new Set(
-      counted(request, "ack")
-        .filter((answer) => answer.at_us <= request.ended_us)
-        .map(({ node }) => node),
-    ),
-  ];
+  const timely = counted(request, "ack").filter((answer) => answer.at_us <= request.ended_us);
+  const acks = [...new Set(timely.map(({ node }) => node))];
   const facts = { client, node: replier(write) ?? via ?? "", nodes: list(acks), needed, have };
   // Without a coordinator that began the write, there are no replicas to count.
   const hasQuorum = via === request.by;
@@ -74,10 +69,9 @@ function obstacles(timeline, write, quorum) {
     }
     return !answer && write.code === "timeout" ? "silent" : "";
   };
+  const asked = [...new Set([...request.asked, ...request.answers.map(({ node }) => node)])];
   return ["down", "frozen", "cut", "newer", "silent"].flatMap((kind) => {
-    const nodes = [...new Set([...request.asked, ...request.answers.map(({ node }) => node)])].filter(
-      (node) => obstacle(node) === kind,
-    );
+    const nodes = asked.filter((node) => obstacle(node) === kind);
     return nodes.length ? t(`why.write.${kind}`, { sender, nodes: list(nodes) }, nodes.length) : [];
   });
 }
@@ -105,19 +99,9 @@ function describeCopies(timeline, id, { key, value, version }, at_us) {
   const cluster = timeline.at("cluster", "cluster", at_us);
   if (protocolOf(cluster).has_leader ? top.version.writer !== version.writer : hasSiblings(cluster)) return [stored];
   const nodes = list(records.filter(({ write }) => write === top.write).map(({ node }) => node));
-  return [
-    stored,
-    t("why.write.replaced", {
-      nodes,
-      value: top.value,
-      version: versionLabel(top.version, cluster, top.version.counter === version.counter),
-    }),
-  ];
+  const label = versionLabel(top.version, cluster, top.version.counter === version.counter);
+  return [stored, t("why.write.replaced", { nodes, value: top.value, version: label })];
 }
 
 /** @param {string[]} nodes */
-export function list(nodes) {
-  const sorted = [...nodes].sort(inOrder);
-  const last = sorted.pop() ?? "";
-  return sorted.length ? t(sorted.length > 1 ? "why.long_list" : "why.list", { nodes: sorted.join(", "), last }) : last;
-}
+export const list = (nodes) => listed(nodes.toSorted(inOrder));

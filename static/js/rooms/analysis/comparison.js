@@ -21,9 +21,7 @@ import { reads } from "../../model/operations.js";
 import { talliesOf } from "../../model/statistics.js";
 import { nameOf, settingField, valueText } from "../settings/setting_fields.js";
 import { sideNames } from "./comparison_titles.js";
-
-/** @type {Record<string, string>} */
-const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
+import { SIGNS } from "./verdict.js";
 
 /** @implements {Part} */
 export class Comparison {

@@ -12,12 +12,7 @@ import { milliseconds, t } from "../../lib/words.js";
 import { what } from "../../model/descriptions.js";
 import { talliesOf } from "../../model/statistics.js";
 
-/** @type {Record<VerdictState["word"], { sign: string, code: string }>} */
-export const WORDS = {
-  ok: { sign: "✓", code: "verdict.ok" },
-  violated: { sign: "✗", code: "verdict.violated" },
-  unknown: { sign: "?", code: "verdict.unknown" },
-};
+export const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
 
 /**
  * Return a verdict's title. Next to a stale read, "consistent" would be misleading.
@@ -25,7 +20,7 @@ export const WORDS = {
  * @param {Pick<View, "timeline" | "at_us">} view
  */
 export function titleOf(word, view) {
-  return t(isDespiteStale(word, view) ? "verdict.still" : WORDS[word].code);
+  return t(isDespiteStale(word, view) ? "verdict.still" : `verdict.${word}`);
 }
 
 /** Say how many operations the verdict covers. @param {Pick<View, "timeline" | "at_us">} view */
@@ -60,7 +55,7 @@ export class Verdict {
     const sentence = isDespiteStale(word, { timeline, at_us }) ? t("verdict.either_order") : t(`check.${code}`, facts);
     this.chip.dataset.word = word;
     render(
-      html`<span class="sign" aria-hidden="true">${WORDS[word].sign}</span> <span class="text">${title}</span>`,
+      html`<span class="sign" aria-hidden="true">${SIGNS[word]}</span> <span class="text">${title}</span>`,
       this.chip,
     );
     const operation = (/** @type {string} */ id) => {

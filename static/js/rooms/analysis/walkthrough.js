@@ -17,6 +17,7 @@ import { show } from "../../lib/templates.js";
 import { listed, t, textOr } from "../../lib/words.js";
 import { history } from "../../model/history.js";
 import { clientName, withClientNames } from "../../model/picture.js";
+import { inOrder } from "../../model/quorums.js";
 
 /** Longer lists of nodes are only counted. */
 const NAMED_MAX = 5;
@@ -103,17 +104,10 @@ export class WalkthroughPlayer {
 
 /** @param {Sentence} sentence */
 export function sentenceText({ code, facts, nodes }) {
-  const sorted = [...nodes].sort(new Intl.Collator("en", { numeric: true }).compare);
+  const sorted = nodes.toSorted(inOrder);
   const named = nodes.length > NAMED_MAX ? t("walkthrough.nodes", {}, nodes.length) : listed(sorted.map(clientName));
   const count = facts.count ?? facts.records;
-  return t(
-    code,
-    {
-      nodes: named,
-      ...withClientNames(facts),
-      type: textOr(`message.${facts.type}`, String(facts.type)),
-      reason: t(`reason.${facts.code}`),
-    },
-    typeof count === "number" ? count : undefined,
-  );
+  const type = textOr(`message.${facts.type}`, String(facts.type));
+  const known = { nodes: named, ...withClientNames(facts), type, reason: t(`reason.${facts.code}`) };
+  return t(code, known, typeof count === "number" ? count : undefined);
 }

@@ -27,6 +27,7 @@ import { facts, more, table, unlessTyped } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { linkText, outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
+import { inOrder } from "../../model/quorums.js";
 import { actorsOf, compare, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
 import { versionLabel } from "../../model/values.js";
 import { Lookup } from "../lookup.js";
@@ -48,7 +49,7 @@ function node(card, view, thing) {
   const { scene } = view;
   const state = scene.nodes.find((one) => one.id === id)?.state;
   if (!state) return null;
-  const records = scene.records.filter((record) => record.node === id).sort(byKey);
+  const records = scene.records.filter((record) => record.node === id).sort((a, b) => inOrder(a.key, b.key));
   const hints = scene.hints.filter(({ holder }) => holder === id);
   const comparesRecords = uses(scene.cluster, "gossip_digest");
   const usesTree = comparesRecords && scene.cluster.gossip_digest === "merkle";
@@ -128,14 +129,9 @@ function link(card, view, thing) {
   const actors = actorsOf(view.scene);
   if (!actors.includes(source) || !actors.includes(target)) return null;
   const { there, back } = linksBetween(view.scene, source, target);
+  const fault = isPartitioned(view.scene.partition, source, target) ? "link_state.parted" : "link_state.not_whole";
   return {
-    summary: t(
-      !there && !back
-        ? "link_state.whole"
-        : isPartitioned(view.scene.partition, source, target)
-          ? "link_state.parted"
-          : "link_state.not_whole",
-    ),
+    summary: t(there || back ? fault : "link_state.whole"),
     body: html`
       ${facts([
         { name: `${source} → ${target}`, text: linkText(there) },
@@ -247,11 +243,9 @@ function faultSliders(card, { scene }, id) {
     Object.assign(input, changed);
     card.redraw();
   };
-  const send = async (/** @type {string} */ fault, /** @type {string} */ percent) => {
-    for (const { from, to } of ways) {
-      const answer = await card.app.actions.send(setLink(scene, from, to, { [fault]: Number(percent) / 100 }));
-      if (!answer || "error" in answer) return;
-    }
+  const send = (/** @type {string} */ fault, /** @type {string} */ percent) => {
+    const commands = ways.map(({ from, to }) => setLink(scene, from, to, { [fault]: Number(percent) / 100 }));
+    return perform(card.app, { kind: "link", id }, { commands });
   };
   const slider = (/** @type {typeof FAULTS[number]} */ fault) => {
     const share = Math.max(...ways.map(({ from, to }) => linksBetween(scene, from, to).there?.[fault] ?? 0));
@@ -324,6 +318,9 @@ function faultsBetween(scene, id, other) {
   return [there && `→ ${linkText(there)}`, back && `← ${linkText(back)}`].filter(Boolean).join(", ");
 }
 
+/** @param {string[]} names */
+const heads = (...names) => names.map((name) => t(`inspector.${name}`));
+
 /** @param {RecordState[]} records @param {View["scene"]} scene */
 function recordTable(records, { records: all, cluster }) {
   const rows = records.map(({ key, value, version, siblings }) => {
@@ -340,12 +337,7 @@ function recordTable(records, { records: all, cluster }) {
       newer ? t("inspector.newer_exist", {}, newer) : t("inspector.newest"),
     ];
   });
-  return table(
-    t("inspector.records"),
-    [t("inspector.key"), t("inspector.value"), t("inspector.version"), t("inspector.freshness")],
-    rows,
-    { isTitled: true },
-  );
+  return table(t("inspector.records"), heads("key", "value", "version", "freshness"), rows, { isTitled: true });
 }
 
 /** @param {View["scene"]["hints"]} hints @param {View["scene"]} scene */
@@ -355,7 +347,7 @@ function hintTable(hints, { cluster }) {
     value,
     versionLabel(version, cluster, true),
   ]);
-  return table(t("inspector.hints"), [t("inspector.hint_for"), t("inspector.value"), t("inspector.version")], rows);
+  return table(t("inspector.hints"), heads("hint_for", "value", "version"), rows);
 }
 
 /** How many messages of each type a node has sent and received. @param {View} view @param {string} id */
@@ -376,7 +368,7 @@ function traffic({ timeline, at_us }, id) {
   }
   const rows = [...types].map(([type, { sent, received }]) => [messageName(type), sent, received]);
   return html`
-    ${rows.length ? table(t("inspector.traffic"), [t("inspector.type"), t("inspector.sent"), t("inspector.received")], rows) : nothing}
+    ${rows.length ? table(t("inspector.traffic"), heads("type", "sent", "received"), rows) : nothing}
     <p class="soft">${t("inspector.bytes", bytes)} ${
       timeline.from_us > 0 ? t("inspector.since", { ms: milliseconds(timeline.from_us) }) : ""
     }</p>`;
@@ -429,12 +421,7 @@ function merkleTree(app, view, id) {
           ])
         : nothing
     }
-    ${rows.length ? table(t("inspector.leaves"), [t("inspector.leaf"), t("inspector.hash"), t("inspector.keys")], rows) : nothing}`;
-}
-
-/** Sort k2 before k10. @param {RecordState} a @param {RecordState} b */
-function byKey({ key: a }, { key: b }) {
-  return a.length - b.length || (a < b ? -1 : 1);
+    ${rows.length ? table(t("inspector.leaves"), heads("leaf", "hash", "keys"), rows) : nothing}`;
 }
 
 /** @param {NodeState} state */

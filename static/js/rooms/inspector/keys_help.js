@@ -3,6 +3,8 @@ import { html, nothing, render } from "lit";
 import { byId } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 
+/** @typedef {[code: string, chords: string[][]]} Line what some keys do, and their names */
+
 /** How to write the names of keys. All others are written as they are. @type {Record<string, string>} */
 const CAPS = {
   " ": "keys.cap_space",
@@ -22,29 +24,17 @@ export function showKeys(pageKeys, thingKeys) {
   // Keys that do the same share a line.
   /** @type {Map<string, string[][]>} */
   const page = new Map();
-  for (const {
-    keys: [key = ""],
-    shift,
-    code,
-  } of pageKeys) {
-    page.set(code, [...(page.get(code) ?? []), shift ? [t("keys.cap_shift"), cap(key)] : [cap(key)]]);
+  for (const { keys, shift, code } of pageKeys) {
+    const key = cap(keys[0] ?? "");
+    page.set(code, [...(page.get(code) ?? []), shift ? [t("keys.cap_shift"), key] : [key]]);
   }
-  const ofThings = Object.entries(thingKeys).filter(([, keys]) => Object.keys(keys).length);
-  render(
-    [
-      section(
-        t("keys.of.page"),
-        [...page].map(([code, chords]) => [chords, t(code)]),
-      ),
-      ...ofThings.map(([kind, keys]) =>
-        section(
-          t(`keys.of.${kind}`),
-          Object.entries(keys).map(([key, code]) => [[[cap(key)]], t(`thing_keys.${code}`)]),
-        ),
-      ),
-    ],
-    byId("keys-body", HTMLElement),
-  );
+  const sections = [section("page", [...page])];
+  for (const [kind, keys] of Object.entries(thingKeys)) {
+    /** @type {Line[]} */
+    const lines = Object.entries(keys).map(([key, code]) => [`thing_keys.${code}`, [[cap(key)]]]);
+    if (lines.length) sections.push(section(kind, lines));
+  }
+  render(sections, byId("keys-body", HTMLElement));
 }
 
 /** @param {string} key */
@@ -52,10 +42,10 @@ function cap(key) {
   return CAPS[key] ? t(CAPS[key]) : key;
 }
 
-/** @param {string} title @param {[chords: string[][], does: string][]} lines */
-function section(title, lines) {
+/** @param {string} kind what the keys act on @param {Line[]} lines */
+function section(kind, lines) {
   const chord = (/** @type {string[]} */ caps, /** @type {number} */ place) =>
     html`${place ? ` ${t("keys.or")} ` : nothing}${caps.map((key, i) => html`${i ? "+" : nothing}<kbd>${key}</kbd>`)}`;
-  return html`<section class="keys-part"><h3>${title}</h3>
-    <dl>${lines.map(([chords, does]) => html`<dt>${chords.map(chord)}</dt><dd>${does}</dd>`)}</dl></section>`;
+  return html`<section class="keys-part"><h3>${t(`keys.of.${kind}`)}</h3>
+    <dl>${lines.map(([code, chords]) => html`<dt>${chords.map(chord)}</dt><dd>${t(code)}</dd>`)}</dl></section>`;
 }

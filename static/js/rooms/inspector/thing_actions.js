@@ -61,13 +61,10 @@ function permissionFor(code) {
  * Run an action's commands one after another, until one is refused. If the action is disabled, say why.
  * @param {App} app
  * @param {Thing} thing
- * @param {Action} action
+ * @param {Pick<Action, "why" | "opens" | "commands">} action
  */
 export async function perform(app, thing, { why, opens, commands }) {
-  if (why) {
-    toast(why);
-    return;
-  }
+  if (why) return toast(why);
   if (opens === "value") focusValue(thing.id);
   else if (opens) {
     app.selection.select(thing.kind, thing.id);
@@ -119,6 +116,9 @@ function node(id, { scene }) {
     states.includes(status)
       ? t(status === "down" ? "refused.node_down" : `refused.${status}`, { node: id })
       : undefined;
+  const whyNotLead =
+    unless("down", "frozen", "leaving", "joining") ??
+    (isLeader ? t("refused.already_leader", { node: id }) : undefined);
   return [
     status === "down"
       ? offer("restart", { key: "c", commands: [{ type: "restart", node: id }] })
@@ -131,15 +131,7 @@ function node(id, { scene }) {
       : []),
     isolation(id, scene),
     ...(protocol.has_leader
-      ? [
-          offer("promote", {
-            key: "l",
-            why:
-              unless("down", "frozen", "leaving", "joining") ??
-              (isLeader ? t("refused.already_leader", { node: id }) : undefined),
-            commands: [{ type: "promote", node: id }],
-          }),
-        ]
+      ? [offer("promote", { key: "l", why: whyNotLead, commands: [{ type: "promote", node: id }] })]
       : []),
     ...SLOW_FACTORS.map((factor) =>
       offer(`slow_${factor}`, {
@@ -227,23 +219,16 @@ function link(id, { scene }) {
     setLink(scene, source, target, change),
     setLink(scene, target, source, change),
   ];
-  const oneWay = (
-    /** @type {string} */ code,
-    /** @type {string} */ key,
-    /** @type {string} */ from,
-    /** @type {string} */ to,
-    /** @type {LinkState | null} */ state,
-  ) =>
-    offer(code, {
-      label: t(state?.cut ? "action.mend_one" : "action.cut_one", { source: from, target: to }),
-      key,
-      why: partitionReason,
-      commands: [setLink(scene, from, to, { cut: !state?.cut })],
-    });
+  /** @param {string} code @param {string} key @param {string} from @param {string} to */
+  const oneWay = (code, key, from, to) => {
+    const cut = linksBetween(scene, from, to).there?.cut;
+    const label = t(cut ? "action.mend_one" : "action.cut_one", { source: from, target: to });
+    return offer(code, { label, key, why: partitionReason, commands: [setLink(scene, from, to, { cut: !cut })] });
+  };
   return [
     ...(partitionReason ? [offer("unite", { commands: [partition([])] })] : []),
-    oneWay("cut_there", ">", source, target, there),
-    oneWay("cut_back", "<", target, source, back),
+    oneWay("cut_there", ">", source, target),
+    oneWay("cut_back", "<", target, source),
     offer("cut_both", {
       label: t(isCut ? "action.mend_both" : "action.cut_both"),
       key: "c",
@@ -344,9 +329,6 @@ function groupsWithout(scene, id) {
  */
 function groupsWith(groups, id) {
   const rest = groups.map((group) => group.filter((member) => member !== id)).filter(({ length }) => length);
-  const largest = rest.reduce(
-    (most, group) => (group.length > most.length ? group : most),
-    /** @type {string[]} */ ([]),
-  );
+  const [largest] = rest.toSorted((a, b) => b.length - a.length);
   return rest.length < 2 ? [] : rest.map((group) => (group === largest ? [...group, id] : group));
 }

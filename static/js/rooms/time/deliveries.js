@@ -47,14 +47,8 @@ export class Deliveries {
     if (this.box.hidden || !this.app.can("break")) return;
     if (view.isMoving) this.pause(view);
     const messages = view.timeline.inFlight(view.at_us).sort(byDue);
-    setText(
-      this.none,
-      messages.length === 0
-        ? t("deliveries.none")
-        : messages.length > SHOWN
-          ? t("deliveries.more", { count: messages.length - SHOWN })
-          : "",
-    );
+    const more = messages.length > SHOWN ? t("deliveries.more", { count: messages.length - SHOWN }) : "";
+    setText(this.none, messages.length ? more : t("deliveries.none"));
     const place = this.placeOf(document.activeElement);
     show(
       repeat(
