@@ -17,7 +17,6 @@ from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 # Each module, as our code imports it, and the npm files that it contains. A .min.js is copied, all others are bundled.
 LIBRARIES = {
-    "d3-selection": ["d3-selection/src/index.js"],
     "gifenc": ["gifenc/dist/gifenc.esm.js"],
     "lit": [
         "lit-html/lit-html.js",

@@ -26,7 +26,7 @@ def test_our_dependencies_are_found() -> None:
     names = {package.partition("==")[0] for package in installed()}
     assert {"flask", "werkzeug", "markupsafe", "gevent", "pytest", "greenlet"} <= names
     assert "quorumscope" not in names
-    assert {one.rpartition("@")[0] for one in locked()} >= {"d3-selection", "socket.io-client", "engine.io-client"}
+    assert {one.rpartition("@")[0] for one in locked()} >= {"lit-html", "socket.io-client", "engine.io-client"}
 
 
 def test_without_vulnerabilities_the_audit_passes(capsys: pytest.CaptureFixture[str]) -> None:

@@ -16,7 +16,7 @@ import { useDocument } from "../support/page/runs.js";
 const document = useDocument();
 registerHooks({
   resolve: (name, context, next) =>
-    next(/^(lit|d3-selection)$/.test(name) ? import.meta.resolve(`../../static/vendor/${name}.js`) : name, context),
+    next(name === "lit" ? import.meta.resolve("../../static/vendor/lit.js") : name, context),
 });
 const { Stage } = await import("../../static/js/draw/stage.js");
 const { captionIn, drawCaption } = await import("../../static/js/rooms/analysis/caption.js");

@@ -258,17 +258,17 @@ def test_versioned_files_are_cached_forever_and_others_are_not(server: Server) -
 def test_changed_files_get_new_addresses_and_modules_are_found_by_imports(tmp_path: Path) -> None:
     (tmp_path / "js").mkdir()
     (tmp_path / "vendor").mkdir()
-    (tmp_path / "vendor" / "d3-selection.js").write_text("export {};")
+    (tmp_path / "vendor" / "lit.js").write_text("export {};")
     (tmp_path / "js" / "main.js").write_text(
         '/** @import { A } from "./typed.js" */\nimport {\n  b,\n} from "./ui/b.js";\nexport * from "./c.js";\n'
         'const later = () => import("./later.js");\n'
     )
     (tmp_path / "js" / "ui").mkdir()
-    (tmp_path / "js" / "ui" / "b.js").write_text('import "../c.js";\nimport { select } from "d3-selection";\n')
+    (tmp_path / "js" / "ui" / "b.js").write_text('import "../c.js";\nimport { html } from "lit";\n')
     (tmp_path / "js" / "c.js").write_text('import { b } from "./ui/b.js";\n')
     assets = Assets(tmp_path, refresh_every_s=0)
     before = assets.version()
-    assert assets.modules("js/main.js") == ["js/main.js", "js/ui/b.js", "js/c.js", "vendor/d3-selection.js"]
+    assert assets.modules("js/main.js") == ["js/main.js", "js/ui/b.js", "js/c.js", "vendor/lit.js"]
     (tmp_path / "js" / "c.js").write_text('export function c(x) {\n  return "./no.js";\n}\n')
     assert assets.version() != before
     assert assets.modules("js/c.js") == ["js/c.js"]
