@@ -15,6 +15,7 @@ import pytest
 from PIL import Image, ImageChops
 from playwright.sync_api import Page, expect
 
+from engine.commands import AddNode
 from tests.support import ROOT
 from tests.support.browser import class_scenes, runs
 from tests.support.browser.axe import check_accessible
@@ -57,6 +58,19 @@ BUSY = [(0.0, runs.Workload(rate=300, read_share=0.5, keys=1)), (20.0, runs.Cras
 READ = [(0.0, runs.Write("A", "x", "apple")), (30.0, runs.Read("B", "x"))]
 
 
+def grown(count: int) -> list:
+    """Return a run with this many nodes, in which n3 misses a write, and a majority is read."""
+    majority = count // 2 + 1
+    return [
+        *[(0.0, AddNode())] * (count - 5),
+        (1000.0, runs.Configure(n=count, w=majority, r=majority)),
+        (2000.0, runs.Write("A", "x", "apple")),
+        (2010.0, runs.Crash("n3")),
+        (2020.0, runs.Write("A", "x", "plum")),
+        (2030.0, runs.Read("B", "x")),
+    ]
+
+
 def nothing(page: Page) -> None:
     pass
 
@@ -97,6 +111,8 @@ STATES: dict[str, tuple[str, list, float, State]] = {
     "side-by-side": ("five-nodes", FLYING, 30.7, compare),
     "staleness": ("five-nodes", BUSY, 40.0, measured),
     "branches": ("five-nodes", FLYING, 60.0, branched),
+    "sixteen-nodes": ("five-nodes", grown(16), 2040.0, nothing),
+    "fifty-nodes": ("five-nodes", grown(50), 2040.0, nothing),
     "leader": ("leader-dies", [], 12.0, nothing),
     "siblings": ("siblings", [], 20.0, select("node", "n1")),
 }
