@@ -33,10 +33,10 @@ const WHY = { width: 52, height: 26 };
 const NAMED = 4;
 
 /** Return where a card's buttons are. @param {Layout} layout @param {Place} place @returns {Box} */
-export function actionsBox({ card, actionsHeight }, { x, y, width, height }) {
+export function buttonsBox({ card, buttonsHeight }, { x, y, width, height }) {
   const { padding } = SIZES[card === "wide" ? card : "narrow"];
   const [top, bottom] = card === "wide" ? [10, 14] : [4, 8];
-  const inner = actionsHeight - top;
+  const inner = buttonsHeight - top;
   return { x: x + padding, y: y + height - bottom - inner, width: width - 2 * padding, height: inner };
 }
 

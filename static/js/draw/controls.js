@@ -7,7 +7,7 @@
  */
 import { guard, html, nothing, repeat } from "lit";
 import { t } from "../lib/words.js";
-import { actionsBox, whyBox } from "./clients.js";
+import { buttonsBox, whyBox } from "./clients.js";
 import { ICONS } from "./labels.js";
 import { switchBox } from "./nodes.js";
 import { valueShape } from "./values.js";
@@ -43,9 +43,9 @@ export function drawControls({ picture, layout, actions }, handlers) {
       }${value ? html` <span class="next-value">${valueShape(picture.toValue(value, null).style)}${value}</span>` : nothing}</button>`;
   /** @param {Drawing["picture"]["clients"][number]} client */
   const card = ({ id, name, staleRead }) => {
-    const own = layout.actionsHeight ? (actions.get(id) ?? []) : [];
+    const own = layout.buttonsHeight ? (actions.get(id) ?? []) : [];
     const why = handlers.onWhy && staleRead && whyBox(layout, placeOf(id));
-    const box = actionsBox(layout, placeOf(id));
+    const box = buttonsBox(layout, placeOf(id));
     return html`${
       own.length
         ? html`<div class="stage-actions needs-connection ${box.height > 60 ? "stacked" : ""}" role="group" data-client=${id}

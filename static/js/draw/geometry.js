@@ -22,7 +22,7 @@
  * @property {"full" | "compact" | "slim" | "bar"} detail how much fits into a node
  * @property {"wide" | "narrow" | "tiny"} card how much fits into a card
  * @property {number} reasonHeight the space for a card's sentence; 0: none
- * @property {number} actionsHeight the space for its buttons; 0: none
+ * @property {number} buttonsHeight the space for its buttons; 0: none
  * @property {{ step: number, width: number, height: number }} socket step: from one to the next
  *
  * @typedef {object} Route a path from one edge to another. It leaves and arrives vertically
@@ -77,11 +77,11 @@ export function layOut(width, height, nodeIds, clientIds, actionCount) {
   const cardWidth = Math.min(480, (inner - cardGap * (count - 1)) / count);
   const card = cardWidth >= 290 ? "wide" : cardWidth >= 100 ? "narrow" : "tiny";
   const isStacked = card === "narrow" && actionCount > 2 && height >= 520;
-  const actionsHeight = !actionCount || card === "tiny" ? 0 : isStacked ? 96 : card === "wide" ? 50 : 46;
+  const buttonsHeight = !actionCount || card === "tiny" ? 0 : isStacked ? 96 : card === "wide" ? 50 : 46;
   const foot = Math.min(margin, 16, height / 40);
-  const spare = height - foot - CARD_HEAD[card] - actionsHeight - ABOVE_CARDS;
+  const spare = height - foot - CARD_HEAD[card] - buttonsHeight - ABOVE_CARDS;
   const reasonHeight = card === "wide" && spare >= 22 ? 22 : card === "narrow" && spare >= 32 ? 32 : 0;
-  const cardHeight = CARD_HEAD[card] + reasonHeight + actionsHeight + (card === "wide" ? 14 : 8);
+  const cardHeight = CARD_HEAD[card] + reasonHeight + buttonsHeight + (card === "wide" ? 14 : 8);
   const cardTop = height - foot - cardHeight;
   const top = Math.round(clamp(cardTop * 0.24, 46, 130));
   const nodeHeight = Math.round(clamp(cardTop * 0.37, 68, 200));
@@ -111,7 +111,7 @@ export function layOut(width, height, nodeIds, clientIds, actionCount) {
     detail: nodeWidth >= 96 ? "full" : nodeWidth >= 58 ? "compact" : nodeWidth >= 26 ? "slim" : "bar",
     card,
     reasonHeight,
-    actionsHeight,
+    buttonsHeight,
     socket: { step, width: Math.min(62, step * 0.9), height: card === "wide" ? 28 : card === "narrow" ? 22 : 10 },
   };
 }

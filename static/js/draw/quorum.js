@@ -8,6 +8,7 @@
  */
 import { nothing, svg } from "lit";
 import { t } from "../lib/words.js";
+import { writes } from "../model/operations.js";
 import { clientName } from "../model/picture.js";
 import { valuesText } from "../model/values.js";
 import { lane, socketX, xy } from "./geometry.js";
@@ -37,7 +38,7 @@ function runsOf(places) {
 /** @param {Area} area @param {Layout} layout */
 function drawArea({ kind, operation, isOnCard }, layout) {
   const { counted, values, state, by } = operation;
-  const isWrite = kind === "write";
+  const isWrite = writes(state.type);
   // The write's area is larger, so both outlines and labels stay visible where they overlap.
   const margin = Math.min(isWrite ? 14 : 8, layout.gap * (isWrite ? 0.48 : 0.25));
   const line = Math.min(30, (layout.top - 4) / 2);
