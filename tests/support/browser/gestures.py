@@ -242,11 +242,9 @@ class Gestures:
         if isinstance(command, Write) and row.locator("input").input_value() != command.value:
             reveal(self.page, "#clients", self.hands.press)
             self.hands.type(row.locator("input"), command.value)
-        # The panel has the buttons if the card is too small for them, or if a lesson has put others on it.
+        # The panel has the buttons if the card is too small for them. In a lesson, the card has only the story's.
         button = self.page.locator(f"#stage .stage-actions[data-client={command.client}] [data-do={name}]")
-        if self.page.locator("#lesson").count() and isinstance(command, Write):
-            button = button.filter(has=self.page.get_by_text(command.value, exact=True))
-        if self.page.locator("#lesson").count() and not button.and_(self.page.locator(":not([aria-disabled])")).count():
+        if self.page.locator("#lesson").count():
             button = reveal(self.page, f"form[data-client={command.client}] [data-do={name}]", self.hands.press)
         self.hands.press(button.or_(row.locator(f"[data-do={name}]:visible")).first)
 
