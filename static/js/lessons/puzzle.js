@@ -131,7 +131,9 @@ export class Puzzle {
     const isNew = this.board.childElementCount === 0;
     // Students who share a cluster don't know how many actions were used.
     show((mayAct || isDone) && !(isDone && this.solution.isOwn) ? board : html``, this.board);
-    if (isNew && mayAct && !isDone) this.board.scrollIntoView({ block: "nearest" });
+    // On a phone, show as much of the board as fits below the heading.
+    for (const part of isNew && mayAct && !isDone ? [this.board, this.board.parentElement?.querySelector("h2")] : [])
+      part?.scrollIntoView({ block: "nearest" });
     this.ending.show(isDone, this.solution.isOwn === true);
   }
 
