@@ -182,8 +182,8 @@ test("after a workload, the picture shows the read that the text is about", asyn
   await page.gone(".time[data-in], #inspector");
   await page.press("#lesson-next");
   await until(() => playhead.isLive && page.all("#stage .message").length);
-  // Clock times would make the dots so wide that they cover each other.
-  assert.deepEqual(page.all("#stage .message rect"), []);
+  // The values come from the story, and clock times look like times.
+  await page.shows("#stage g.node", /\d+ sold\s*[\d.]+ ms/);
 });
 
 test("a step that explains an earlier read shows the cluster at that time, and details on request", async () => {

@@ -85,7 +85,7 @@ export function drawClients(drawing) {
 function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture, actions }) {
   const words = { letter: id.charAt(0), name: name.length > 1 ? name : "", skew: skew_us ? ahead(skew_us) : "" };
   if (!operation) {
-    const reason = actions.get(id)?.length ? t("card.start") : "";
+    const reason = actions.get(id)?.some(({ value }) => value) ? t("card.start") : "";
     return { ...words, verb: "", blank: t("card.nothing"), verdict: "", reason };
   }
   const { state, outcome, values, have, needed } = operation;
