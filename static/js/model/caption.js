@@ -153,7 +153,7 @@ const showsCount = (nodes, { by, needed }) =>
 function countedIn({ nodes, areas, trails }, { by, counted }) {
   const hasArrow = (/** @type {string} */ id) =>
     id === by || trails.some((one) => [one.source, one.target].includes(id));
-  const areHere = counted.every((id) => nodes.some((node) => node.id === id));
+  const areHere = [...counted, ...(by ? [by] : [])].every((id) => nodes.some((node) => node.id === id));
   return areHere && (!by || areas.length || counted.every(hasArrow)) ? counted : [];
 }
 
