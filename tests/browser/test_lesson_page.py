@@ -1,4 +1,4 @@
-"""What only a real browser shows of a lesson: where a step starts on a phone, and the browser's back button."""
+"""What only a real browser shows of a lesson: where a step starts on a phone, the back button, and dragging."""
 
 import pytest
 from playwright.sync_api import expect
@@ -15,12 +15,12 @@ PHONE = {"width": 390, "height": 844}
 
 def test_a_lesson_on_a_phone(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/five-masters", PHONE, "dark", ready)
-    # Without its client's color, a name is invisible.
-    expect(page.locator("#prose q-client").first).not_to_have_css("background-color", "rgba(0, 0, 0, 0)")
     word = page.locator("[data-step=claim] [data-term=leaderless]")
     word.click()
     check_accessible(page)
     page.click("#lesson-next")
+    # A value has the same color in the text as on the stage.
+    expect(page.locator(".step:visible q-value").first).to_have_css("background-color", "rgb(169, 224, 140)")
     starts = page.locator("#lesson").bounding_box()["y"]
     # The picture stays visible, however far you scroll.
     assert page.locator("#stage").bounding_box()["y"] >= 0
@@ -33,3 +33,18 @@ def test_a_lesson_on_a_phone(open_page: Open, server: Server) -> None:
     assert page.locator("#lesson").bounding_box()["y"] == starts, "short and long steps start at different places"
     page.go_back()
     expect(page.locator("#step-write-title")).to_be_focused()
+
+
+def test_two_majorities_cannot_be_dragged_apart(open_page: Open, server: Server) -> None:
+    page = open_page(f"{server.address}lessons/read-by-majority#!puzzle", PHONE, "light", ready)
+    page.click("[data-dot=pull]")
+    figure = page.locator("[data-figure=majorities]")
+    touch = page.context.new_cdp_session(page)
+    for side, end_x in (("write", 0), ("read", PHONE["width"] - 1)):
+        figure.locator(f"[data-quorum={side}] span").hover()
+        box = figure.locator(f"[data-quorum={side}] span").bounding_box()
+        start = {"x": box["x"] + box["width"] / 2, "y": box["y"] + box["height"] / 2}
+        for kind, points in (("Start", [start]), ("Move", [start | {"x": end_x}]), ("End", [])):
+            touch.send("Input.dispatchTouchEvent", {"type": f"touch{kind}", "touchPoints": points})
+    expect(figure.get_by_role("status")).to_contain_text("The quorums share n3, so")
+    check_accessible(page)

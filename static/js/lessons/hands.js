@@ -1,9 +1,13 @@
 /**
  * The controls that a learner uses: the buttons and switches that a step puts on the stage, and which ones are next.
  *
+ * @import { App } from "../app.js"
  * @import { Action } from "../draw/stage_types.js"
- * @import { Coach } from "./coach.js"
+ * @import { Course } from "./course.js"
  * @import { Command } from "./moves.js"
+ *
+ * @typedef {{ app: App, course: Course, task: string | undefined, movesLeft: Command[][], targets: Command[],
+ *   mayAct: boolean }} Coach what the controls depend on (coach.js)
  */
 import { t } from "../lib/words.js";
 import { isOperation, reads } from "../model/operations.js";

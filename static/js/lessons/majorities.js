@@ -32,7 +32,7 @@ function nodesOf(side) {
   return NODES.slice(first, first + quorums[side].size);
 }
 
-/** @type {import("./figures.js").Draw} */
+/** @param {HTMLElement} box @param {DOMStringMap} _options @param {{ timeline: object }} run */
 export function draw(box, _options, { timeline }) {
   const palette = paletteOf(timeline);
   palette.show(new Set([...palette.visible, newer.text, older.text]));

@@ -7,7 +7,7 @@ import { html, render } from "lit";
 import { t } from "../lib/words.js";
 import { reads } from "../model/operations.js";
 
-/** @type {import("./figures.js").Draw} */
+/** @param {HTMLElement} box @param {DOMStringMap} options @param {{ timeline: Timeline, comparison: Timeline | null }} run */
 export function draw(box, { after = "", until = "", side }, { timeline, comparison }) {
   const cluster = side ? comparison : timeline;
   const needed = cluster?.at("goal", until, Infinity)?.needed ?? 0;
