@@ -159,6 +159,7 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
   // The puzzle's cluster arrives after its text, and the copies must start from it.
   await until(() => anna.app.joined.room !== story && anna.app.joined.room === teacher.app.joined.room);
   await teacher.press("#lecture-next", "Let students try");
+  await until(() => ![anna.app.joined.room, anna.app.run.room].includes(teacher.app.joined.room));
   await anna.press(".stage-actions button:not([aria-disabled])", "nut");
   await anna.shows(".slots", "nut");
   await teacher.press("#lecture-next[aria-disabled=false]", "Show solution");

@@ -191,7 +191,8 @@ export class Player {
     const loops = this.options.loop && this.embedded === this.original;
     if (at_us >= this.to_us && !playhead.isMoving && loops && this.wasMoving) this.play(this.from_us);
     if (playhead.isMoving) this.skipIdleTime(view);
-    this.wasMoving = playhead.isMoving;
+    // The playhead may have reached the end since this view was made. The next frame still has to loop.
+    this.wasMoving = view.isMoving || playhead.isMoving;
     const text = t("time.now", { ms: milliseconds(at_us) });
     if (this.clock.textContent === text) return;
     this.clock.textContent = text;
