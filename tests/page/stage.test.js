@@ -189,6 +189,25 @@ test("leaders, hints, and siblings are marked", async () => {
   assert.deepEqual(split.texts("#stage [data-node=n1] .value"), ["apple v1 by A", "pear v1 by B"]);
 });
 
+test("with version vectors, a node is only behind if its value was replaced", async () => {
+  const standings = async (commands) => {
+    const page = await openStage(900, [[0, { type: "configure", versions: "vector", w: 1, r: 1 }], ...commands]);
+    return page.all("#stage .node").map(({ dataset }) => dataset.standing);
+  };
+  const concurrent = [
+    [0, CUT],
+    [1, WRITE],
+    [1, { ...WRITE, client: "B", value: "pear" }],
+  ];
+  assert.deepEqual(await standings(concurrent), Array(5).fill("differs"));
+  const missed = [
+    [1, WRITE],
+    [100, { type: "crash", node: "n5" }],
+    [101, { ...WRITE, value: "pear" }],
+  ];
+  assert.deepEqual(await standings(missed), [...Array(4).fill("newest"), "behind"]);
+});
+
 test("a partition is one line, and a faulty link is one arrow", async () => {
   const page = await openStage(3, [
     [0, CUT],

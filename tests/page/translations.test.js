@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 import { t, useWords } from "../../static/js/lib/words.js";
+import { VALUES as SUGGESTED } from "../../static/js/model/values.js";
 import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
@@ -14,16 +15,17 @@ const ATTRIBUTES = ["aria-label", "aria-description", "aria-valuetext", "title",
 /** Names and symbols that are the same in every language. */
 const SAME =
   /\b(?:n\d+|op\d+|m\d+|LNKD-DISK|LNKD-SSD|YMMR|WAN|EVEN|UNIFORM|EXPONENTIAL|PARETO|GIF|PNG|SVG|JSON|[0-9a-f]{8,})\b/g;
-/** Words that clients write in the lessons and in these tests. */
-const VALUES = new Set(
-  JSON.stringify(
+/** Words that clients write: those that buttons suggest, and those of the lessons. */
+const VALUES = new Set([
+  ...SUGGESTED,
+  ...JSON.stringify(
     JSON.parse(
       execFileSync(process.env.PYTHON ?? "python", ["-m", "tests.support.page.scripts"], { encoding: "utf8" }),
     ),
   )
     .match(/(?<="value":")[^"]+/g)
-    ?.flatMap((value) => value.split(" ")),
-);
+    .flatMap((value) => value.split(" ")),
+]);
 
 /** @param {string} path */
 const inTestLanguage = (path) =>

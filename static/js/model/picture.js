@@ -43,7 +43,8 @@
  * @property {SceneNode["state"]} state
  * @property {Value[]} values several are siblings
  * @property {number} counter of its version; 0: it has none
- * @property {"newest" | "behind" | "empty" | "aside"} standing empty: no node has a value; aside: not a replica
+ * @property {"newest" | "behind" | "differs" | "empty" | "aside"} standing differs: another node has a value that may
+ *   be newer, older, or concurrent; empty: no node has a value; aside: not a replica
  * @property {boolean} isHome whether it's a replica of the key, while some other node isn't
  * @property {boolean} showsTerm whether there has been more than one term
  * @property {{ target: string, value: Value }[]} hints
@@ -90,7 +91,7 @@
  * @typedef {{ nodes: string[], clients: string[], up: number, canWrite: boolean | null }} Side a part of the network
  *   that no message leaves; canWrite: whether enough of its nodes are up; null: it depends on more than that
  */
-import { protocolOf, uses } from "../lib/protocols.js";
+import { hasSiblings, protocolOf, uses } from "../lib/protocols.js";
 import { textOr } from "../lib/words.js";
 import { outcomeOf } from "./descriptions.js";
 import { focusAt } from "./focus.js";
@@ -98,6 +99,9 @@ import { reads, TOMBSTONE, writes } from "./operations.js";
 import { chosenPair, counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
 import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
 import { paletteOf, versionLabel } from "./values.js";
+
+/** How many of a node's earlier records to search for writes that it has replaced. */
+const REPLACED_MAX = 20;
 
 /** The last picture of each scene, and what else it depends on. @type {WeakMap<Scene, [unknown[], Picture]>} */
 const pictures = new WeakMap();
@@ -165,7 +169,7 @@ function describe(shown) {
     key,
     hasKeys: scene.records.some((record) => record.key !== key),
     cluster,
-    nodes: bySide(nodesOf(scene, toValue), sides, "nodes"),
+    nodes: bySide(nodesOf(shown, toValue), sides, "nodes"),
     clients: bySide(clients, sides, "clients"),
     ...focus,
     operation,
@@ -214,22 +218,56 @@ function siblingsOf({ value, version, siblings }) {
   return value === null && version === null ? [] : [{ value: value ?? TOMBSTONE, version }];
 }
 
-/** @param {Scene} scene @param {Picture["toValue"]} toValue @returns {NodeCard[]} */
-function nodesOf({ nodes, hints, records, key }, toValue) {
+/**
+ * Return how a record compares with those of other nodes if versions are vectors, whose numbers have no order. A write
+ * is only known to be old once some node has replaced it.
+ * @param {Shown} shown @returns {(record: RecordState) => NodeCard["standing"]}
+ */
+function siblingStandings({ timeline, scene: { nodes, key, at_us } }) {
+  const writesIn = (/** @type {RecordState} */ record) =>
+    (record.siblings.length ? record.siblings : [record]).map(({ write }) => write);
+  const replaced = new Set();
+  for (const { id, record } of nodes) {
+    const earlier = timeline.versions("record", `${id}/${key}`).filter((version) => version.at_us <= at_us);
+    // A wiped disk replaces nothing.
+    const kept = earlier.slice(earlier.findLastIndex(({ fields }) => !fields) + 1).slice(-REPLACED_MAX);
+    for (const write of kept.flatMap(({ fields }) => writesIn(fields)))
+      if (record && !writesIn(record).includes(write)) replaced.add(write);
+  }
+  const current = nodes.flatMap(({ record }) => (record ? writesIn(record) : [])).filter((one) => !replaced.has(one));
+  return (record) => {
+    const own = writesIn(record);
+    if (own.some((write) => replaced.has(write))) return "behind";
+    return current.every((write) => own.includes(write)) ? "newest" : "differs";
+  };
+}
+
+/** @param {Shown} shown @param {Picture["toValue"]} toValue @returns {NodeCard[]} */
+function nodesOf(shown, toValue) {
+  const { nodes, hints, records, key, cluster } = shown.scene;
+  const ofSiblings = hasSiblings(cluster) ? siblingStandings(shown) : null;
+  /** @param {SceneNode} node @returns {NodeCard["standing"]} */
+  const standingOf = ({ record, behind, replica }) => {
+    if (record) return ofSiblings?.(record) ?? (behind ? "behind" : "newest");
+    return replica === false ? "aside" : behind ? "behind" : "empty";
+  };
   const showsTerm = nodes.some(({ state }) => (state.term ?? 0) > 1);
-  return nodes.map(({ id, state, record, behind, replica }) => ({
-    id,
-    state,
-    values: record ? siblingsOf(record).map(({ value, version }) => toValue(value, version)) : [],
-    counter: record?.version.counter ?? 0,
-    standing: !record && replica === false ? "aside" : behind ? "behind" : record ? "newest" : "empty",
-    isHome: replica === true,
-    showsTerm,
-    hints: hints
-      .filter(({ holder }) => holder === id)
-      .map(({ target, value, version }) => ({ target, value: toValue(value, version) })),
-    otherKeys: records.filter((one) => one.node === id && one.key !== key).length,
-  }));
+  return nodes.map((node) => {
+    const { id, state, record, replica } = node;
+    return {
+      id,
+      state,
+      values: record ? siblingsOf(record).map(({ value, version }) => toValue(value, version)) : [],
+      counter: record?.version.counter ?? 0,
+      standing: standingOf(node),
+      isHome: replica === true,
+      showsTerm,
+      hints: hints
+        .filter(({ holder }) => holder === id)
+        .map(({ target, value, version }) => ({ target, value: toValue(value, version) })),
+      otherKeys: records.filter((one) => one.node === id && one.key !== key).length,
+    };
+  });
 }
 
 /**
