@@ -23,10 +23,13 @@ export class Actions {
      * @type {(command: RoomCommand, send: () => Promise<any>) => Promise<any>}
      */
     this.supervise = (_command, send) => send();
+    /** Called before each command. @type {(command: RoomCommand) => void} */
+    this.onSend = () => {};
   }
 
   /** @param {RoomCommand} command @returns {Promise<any>} */
   send(command) {
+    this.onSend(command);
     return this.supervise(command, () => this.deliver(command));
   }
 

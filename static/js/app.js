@@ -96,7 +96,7 @@
 import { isFolded, toast } from "./lib/dom.js";
 import { t } from "./lib/words.js";
 import { Run } from "./model/history.js";
-import { sceneAt } from "./model/scene.js";
+import { hasChanged, sceneAt } from "./model/scene.js";
 
 const EVERY_MS = 120;
 /** Shortest time between two draws of a part in a row that isn't expanded. */
@@ -111,6 +111,8 @@ const CROWDED_MS = 150;
  */
 const STILL_MS = 1000;
 const RESTING_MS = 100;
+/** Commands that only move the clock. */
+const PACING = ["run", "pause", "step", "set_speed"];
 const WAKING = [
   "pointerdown",
   "pointermove",
@@ -213,7 +215,20 @@ export class App {
       isMoving: false,
     };
     this.reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
-    selection.onChange(() => this.redraw());
+    /** Whether the page went back in time for an explanation, and returns when that's closed. */
+    this.isRevisiting = false;
+    selection.onChange((thing) => {
+      if (this.isRevisiting && thing?.kind !== "operation") {
+        this.isRevisiting = false;
+        playhead.goLive();
+      }
+      this.redraw();
+    });
+    // A selected operation has the caption and its client's card, which the next action needs.
+    if (actions)
+      actions.onSend = ({ type }) => {
+        if (selection.thing?.kind === "operation" && !PACING.includes(type)) selection.clear();
+      };
     playhead.moved = () => this.wake();
   }
 
@@ -256,6 +271,22 @@ export class App {
   explain(id, isOther = false) {
     this.selection.change({ kind: "operation", id, isOther });
     document.dispatchEvent(new CustomEvent("inspect"));
+  }
+
+  /**
+   * Explain an operation with the cluster as it was then, if its nodes have stored something else since.
+   * @param {string} id
+   * @param {boolean} isOther in the comparison cluster
+   */
+  revisit(id, isOther) {
+    const timeline = (isOther && this.other?.timeline) || this.timeline;
+    const operation = timeline.at("operation", id, Infinity);
+    const ended_us = operation?.responded_us ?? Infinity;
+    if (operation && this.playhead.isLive && hasChanged(timeline, operation.key, ended_us, this.playhead.now())) {
+      this.isRevisiting = true;
+      this.playhead.seek(ended_us);
+    }
+    this.explain(id, isOther);
   }
 
   /** Clear what belongs to this room before the page shows another one. */

@@ -266,7 +266,7 @@ test("a client’s card deletes the key as that client, and a read then finds no
   await page.press("#inspector [data-action=delete]", "Delete x");
   await page.shows("#inspector .facts", "B deletes x");
   await page.reads(SUMMARY, "OK");
-  await until(() => values() === "deleted deleted deleted deleted deleted");
+  await until(() => values() === Array(5).fill("tombstone").join(" "));
   await act(page, "read");
   await page.shows("#caption", /^Ben reads deleted.* is a tombstone, so there’s no value/);
   assert.equal(page.scene.verdict?.word, "ok");

@@ -208,6 +208,48 @@ test("with version vectors, a node is only behind if its value was replaced", as
   assert.deepEqual(await standings(missed), [...Array(4).fill("newest"), "behind"]);
 });
 
+test("“Why?” shows the cluster of that moment, until the next action", async () => {
+  const page = await openStage(900, [
+    [0, { type: "configure", latency: "EVEN" }],
+    [0, WRITE],
+    [10, { type: "crash", node: "n5" }],
+    [11, { ...WRITE, value: "plum" }],
+    [20, { type: "restart", node: "n5" }],
+    ...["n1", "n2", "n3", "n4"].map((node) => [20, { type: "slow", node, factor: 3 }]),
+    [21, { type: "read", client: "B", key: "x", r: 1 }],
+    [50, { ...WRITE, value: "mango" }],
+  ]);
+  await until(() => page.app.timeline.from_us === 0);
+  const room = page.app.joined.room;
+  await page.press("#stage .stale-tag");
+  await page.shows("#stage [data-node=n5]", "apple");
+  await page.press("#stage [data-switch=n1]");
+  await page.shows("#caption", "n1 is down");
+  await page.shows("#stage [data-node=n5]", "mango");
+  assert.equal(page.app.joined.room, room);
+});
+
+test("sockets show a refused version, and a reply with siblings", async () => {
+  const other = { ...WRITE, client: "B", value: "pear" };
+  const refused = await openStage(900, [
+    [0, other],
+    [50, other],
+    [100, CUT],
+    [101, WRITE],
+  ]);
+  assert.deepEqual(refused.texts("#stage .socket[data-status=outdated]"), ["has v2", "has v2"]);
+  await refused.shows("#caption", "n4 and n5 turned it down");
+  const split = await openStage(900, [
+    [0, { type: "configure", versions: "vector" }],
+    [1, WRITE],
+    [1, other],
+    [400, { type: "read", client: "A", key: "x" }],
+  ]);
+  await until(
+    () => split.texts("#stage g[data-client=A] .socket[data-status=counted]").join() === "2 values,2 values,2 values",
+  );
+});
+
 test("a partition is one line, and a faulty link is one arrow", async () => {
   const page = await openStage(3, [
     [0, CUT],

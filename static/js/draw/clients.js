@@ -269,7 +269,7 @@ function sockets(operation, place, picture, layout) {
     const lead = hasIcon && text.text ? size : 0;
     const isShape = reply?.kind === "value" && reply.status === "counted";
     return svg`<g class=${width < 12 ? "socket thin" : "socket"} data-socket=${id} data-status=${reply?.status ?? "idle"} data-kind=${reply?.kind ?? nothing}
-      data-color=${colorOf(reply?.kind === "version" ? null : reply?.value)}>${rect("", around(at, width, height), 8)}${
+      data-color=${colorOf(reply?.kind === "version" || Number(reply?.count) > 1 ? null : reply?.value)}>${rect("", around(at, width, height), 8)}${
         hasIcon
           ? icon(
               isShape ? "shape" : "icon",
@@ -285,9 +285,11 @@ function sockets(operation, place, picture, layout) {
 /** @param {string} node @param {Reply | undefined} reply @returns {[wordings: string[], icon?: string]} */
 function socketText(node, reply) {
   if (!reply) return [[node]];
-  const { status, kind, value } = reply;
+  const { status, kind, value, count } = reply;
   if (status === "late") return [[t("card.late", { node }), t("card.late_short")]];
+  if (status === "outdated" && value) return [[t("carries.version", value), value.version]];
   if (status !== "counted") return [[node], ICONS.no];
+  if (count > 1) return [[t("card.values", {}, count), `${count}×`]];
   if (kind === "ack") return [[node], ICONS.ok];
   if (!value) return [[t("card.none"), "–"]];
   return kind === "value" ? [[value.version], shapeOf(value.style)] : [[value.version]];

@@ -80,9 +80,11 @@ export function drawNodes({ picture, layout, selection, isSmall, hasSwitches }) 
  * @param {boolean} hasSwitch
  */
 function contents(node, place, layout, tags, status, hasSwitch) {
-  const { header, footer, padding, letter } = sizesOf(layout);
+  const { header, footer: usual, padding, letter } = sizesOf(layout);
   const isWide = layout.detail === "full" || layout.detail === "compact";
   const top = place.y + header + (hasSwitch && layout.detail === "slim" ? SWITCH : 0);
+  // The value matters more than the status, which a node's outline and switch show too.
+  const footer = place.y + place.height - top - usual >= VALUE ? usual : 0;
   const bottom = place.y + place.height - footer;
   const width = place.width - 2 * padding;
   const fitting = tags.filter(({ path }) => footer || path).slice(0, Math.max(0, (bottom - top - VALUE) / TAG));
@@ -93,7 +95,13 @@ function contents(node, place, layout, tags, status, hasSwitch) {
   const { x } = center(place);
   /** @param {Tag} tag @param {number} y */
   const drawTag = ({ name, wordings, path }, y) =>
-    pill(name, wordings, { size: letter, width: place.width - 2, weight: 600, height: letter + 5, path }).draw({
+    pill(name, name === "role" ? wordings : [...wordings, ""], {
+      size: letter,
+      width: place.width - 2,
+      weight: 600,
+      height: letter + 5,
+      path,
+    }).draw({
       x,
       y,
     });

@@ -25,13 +25,14 @@ export function drawPartition({ picture: { sides, areas }, layout }) {
   const edges = [0, ...cuts.map(({ x }) => x), layout.width];
   const labels = sides.map(({ up, canWrite }, i) => {
     if (canWrite === null || areas.length) return nothing;
-    const [left, right] = [Number(edges[i]) + 10, Number(edges[i + 1]) - 10];
+    const [left, right] = [Number(edges[i]) + 12, Number(edges[i + 1]) - 12];
+    const anchor = sides.length > 2 ? "middle" : i === 0 ? "end" : "start";
     const verdict = canWrite ? "enough" : "too_few";
     return label(
       "side-label",
       [t(`side.${verdict}`, {}, up), t(`side.${verdict}_short`, {}, up), ""],
-      { x: i === 0 ? right : left, y: layout.top - 20 },
-      { size: 14, weight: 600, width: right - left, anchor: i === 0 ? "end" : "start" },
+      { x: anchor === "middle" ? (left + right) / 2 : anchor === "end" ? right : left, y: layout.top - 20 },
+      { size: 14, weight: 600, width: right - left, anchor },
     );
   });
   return svg`${lines}<g class="in-arcs">${labels}</g>`;

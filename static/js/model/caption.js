@@ -205,14 +205,17 @@ function failed({ hidesThreshold, nodes, sides }, operation, facts) {
   const isStillDown = refused.every((id) => idsOf(nodes, isDown).includes(id));
   const side = sides.find((one) => [...one.nodes, ...one.clients].includes(by ?? state.client));
   const isCutOff = side && side.nodes.length < needed && counted.every((id) => side.nodes.includes(id));
+  const isBeyond = side && !refused.length && !having("missing").some((id) => side.nodes.includes(id));
   // Only a card has sockets that show who was silent.
   const reason =
     (state.code === "timeout" && isCutOff && t("caption.cut_off", facts)) ||
+    (state.code === "timeout" && !state.via && isBeyond && about("caption.beyond_cut", having("missing"))) ||
     (state.code === "timeout" && !state.via && about("caption.silent", having("missing", "late", "refused"))) ||
     (state.code === "quorum_impossible" && isStillDown && about("caption.down", refused)) ||
     `${capitalized(textOr(`reason.${state.code}`, state.code))}.`;
   // What a failed write leaves behind can be the answer to an open question.
-  const stays = about("caption.stays", hidesThreshold ? [] : holders, facts);
+  const newer = state.via ? "" : about("caption.had_newer", having("outdated"));
+  const stays = about("caption.stays", hidesThreshold ? [] : holders, facts) || newer;
   const rest = phase === "ask" && !state.via ? t("caption.unsent", facts) : stays;
   const isCounted = showsCount(nodes, operation) && have < needed && state.via === by;
   return [isCounted ? `caption.fails.${phase}` : "caption.fails", [reason, rest]];
@@ -309,7 +312,9 @@ function aboutNote(picture, note) {
   if (note.code === "node_down") {
     const up = nodes.filter(({ state }) => !["down", "frozen"].includes(state.status));
     const isTooFew = uses(cluster, "w") && up.length < cluster.w;
-    const isEnough = uses(cluster, "r") && cluster.n === nodes.length && !sides.length;
+    // A write that asks for versions first needs a read quorum, too.
+    const canAsk = cluster.versions !== "ask" || up.length >= cluster.r;
+    const isEnough = uses(cluster, "r") && cluster.n === nodes.length && !sides.length && canAsk;
     const isLeaderless = protocolOf(cluster).has_leader && !up.some(({ state }) => leads(state));
     const kind = hidesThreshold ? "" : isTooFew ? ".too_few" : isEnough ? ".enough" : isLeaderless ? ".no_leader" : "";
     return caption(t("caption.crash", note.facts), [t("caption.crash.detail"), t(`caption.up${kind}`, {}, up.length)]);

@@ -83,6 +83,7 @@
  *   has a newer version than the write; missing: the operation ended badly without its answer
  * @property {"ack" | "value" | "version"} kind
  * @property {Value | null} value
+ * @property {number} count how many siblings the answer had. `value` is the last one
  *
  * @typedef {{ kind: "write" | "read", operation: Operation, isOnCard: boolean }} Area it covers the nodes that counted;
  *   isOnCard: its client's card shows these answers
@@ -195,15 +196,17 @@ function valuesIn({ scene, timeline }, selected) {
   ];
   const palette = paletteOf(timeline);
   palette.show(new Set(all.map(({ value }) => value)));
-  /** @param {Version} version */
-  const isTied = ({ counter, writer }) =>
-    scene.nodes.some(
-      ({ record }) =>
-        record && siblingsOf(record).some(({ version }) => version?.counter === counter && version.writer !== writer),
-    );
+  const versions = [...scene.nodes.flatMap(({ record }) => record ?? []), ...operations]
+    .filter(({ key }) => key === scene.key)
+    .flatMap(siblingsOf)
+    .flatMap(({ value, version }) => (version ? { value, ...version } : []));
+  /** Return true if only its writer tells a version of the key from another. @param {string} text @param {Version} version */
+  const isTied = (text, { counter, writer }) =>
+    versions.some((one) => one.counter === counter && one.writer !== writer) &&
+    (text === "" || versions.some((one) => one.value === text));
   return (text, version) => ({
     text,
-    version: version ? versionLabel(version, scene.cluster, isTied(version)) : "",
+    version: version ? versionLabel(version, scene.cluster, isTied(text, version)) : "",
     style: palette.styleOf(text),
   });
 }
@@ -293,11 +296,17 @@ function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }
   const request = requestOf(timeline, id, state, at_us);
   const cluster = timeline.at("cluster", "cluster", state.invoked_us) ?? timeline.at("cluster", "cluster", at_us);
   const isRead = reads(state.type);
+  /** An answer only has its last sibling, but its message has their number. @param {Answer} answer */
+  const countOf = ({ node, at_us: when_us, reply_kind }) => {
+    const arrived = reply_kind === "value" && hasSiblings(cluster) ? timeline.flightsBetween(when_us, when_us) : [];
+    const messages = arrived.map(({ versions }) => versions[0]?.fields);
+    return messages.find((one) => one?.operation === id && one.source === node && one.role === "reply")?.count ?? 1;
+  };
   const values =
     isRead && state.outcome !== "ok" ? [] : siblingsOf(state).map((one) => toValue(one.value, one.version));
   // Marking acknowledgments as late would tell how many were needed.
   const unlimited = hidesThreshold && !isRead ? { timely: Infinity, needed: Infinity } : {};
-  const replies = repliesOf({ ...request, ...unlimited }, state, values[0] ?? null, toValue, cluster);
+  const replies = repliesOf({ ...request, ...unlimited }, state, values[0] ?? null, toValue, cluster, countOf);
   const counted = replies.filter(({ status }) => status === "counted").map(({ node }) => node);
   const stale = timeline.at("stale_read", id, at_us);
   const asksFirst = !isRead && cluster?.versions === "ask" && uses(cluster, "versions");
@@ -332,9 +341,10 @@ function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }
 /**
  * Return what each node has answered in the round that matters: a write's current one, or a read's first.
  * @param {QuorumRequest} request @param {OperationState} state @param {Value | null} written
- * @param {Picture["toValue"]} toValue @param {ClusterState | null} cluster @returns {Reply[]}
+ * @param {Picture["toValue"]} toValue @param {ClusterState | null} cluster
+ * @param {(answer: Answer) => number} countOf returns how many siblings it had @returns {Reply[]}
  */
-function repliesOf(request, { type, code }, written, toValue, cluster) {
+function repliesOf(request, { type, code }, written, toValue, cluster, countOf) {
   const round = reads(type) ? Math.min(request.round, 1) : request.round;
   const kind = reads(type) ? "value" : round === 0 ? "version" : "ack";
   const hasFailed = request.outcome === "fail" || request.outcome === "unknown";
@@ -353,12 +363,19 @@ function repliesOf(request, { type, code }, written, toValue, cluster) {
   };
   /** @type {Map<string, Reply>} */
   const replies = new Map();
-  for (const node of hasFailed ? request.asked : []) replies.set(node, { node, status: "missing", kind, value: null });
+  for (const node of hasFailed ? request.asked : [])
+    replies.set(node, { node, status: "missing", kind, value: null, count: 1 });
   for (const answer of request.answers) {
     if (answer.round !== round || replies.get(answer.node)?.status === "counted") continue;
     const { node, reply_kind, value, version } = answer;
     const held = version && toValue(value ?? TOMBSTONE, version);
-    replies.set(node, { node, status: statusOf(answer), kind, value: reply_kind === "ack" ? written : held });
+    replies.set(node, {
+      node,
+      status: statusOf(answer),
+      kind,
+      value: reply_kind === "ack" ? written : held,
+      count: countOf(answer),
+    });
   }
   return [...replies.values()].sort((a, b) => inOrder(a.node, b.node));
 }
@@ -371,7 +388,7 @@ function answerOf(state, value) {
   if (state.outcome === "pending") return [];
   const node = replier(state) ?? String(state.via);
   const status = state.outcome === "ok" ? "counted" : "missing";
-  return [{ node, status, kind: reads(state.type) ? "value" : "ack", value }];
+  return [{ node, status, kind: reads(state.type) ? "value" : "ack", value, count: state.siblings.length || 1 }];
 }
 
 /**
@@ -399,7 +416,7 @@ function areasOf({ timeline, scene: { at_us, key, cluster }, selection }, operat
  * @returns {Trail[]}
  */
 function trailsOf(
-  { timeline, scene: { at_us, links } },
+  { timeline, scene: { at_us, links, key, nodes } },
   { id, state, by, counted, replies, values },
   isFocus,
   hasAreas,
@@ -419,10 +436,18 @@ function trailsOf(
         add(message.source, message.target, undefined, lastProgress(flight));
     }
   if (state.outcome === "pending") return [...trails.values()];
+  /** An arrow with a value must end at a node that shows that value. @param {Reply} reply */
+  const isDrawn = ({ node, status, value, count }) => {
+    const record = nodes.find((one) => one.id === node)?.record;
+    const isHint = timeline.all("hint", at_us).some(([, hint]) => hint.holder === node && hint.value === value?.text);
+    const isShown =
+      !value || count > 1 || isHint || (record && siblingsOf(record).some((one) => one.value === value.text));
+    return state.key === key && isShown && (status === "outdated" || counted.includes(node));
+  };
   // Above the nodes, an area says the same as the arrows, which would cross its label.
-  for (const { node, kind, value } of replies.filter(({ node }) => counted.includes(node) && !(by && hasAreas)))
-    if (kind === "ack") add(hub, node);
-    else add(node, hub, kind === "value" ? value : null);
+  for (const { node, kind, status, value, count } of by && hasAreas ? [] : replies.filter(isDrawn))
+    if (kind === "ack" && status === "counted") add(hub, node);
+    else add(node, hub, kind === "version" || count > 1 ? null : value);
   const answerer = replier(state);
   if (by && answerer) add(isRead ? answerer : state.client, isRead ? state.client : by);
   // An arrow through a cut would say that messages cross it.

@@ -171,6 +171,15 @@ function replicasOf(timeline, at_us, cluster, operations, records) {
   return found.size === n ? found : null;
 }
 
+/**
+ * Return true if a node's record of a key has changed after one moment, up to another.
+ * @param {Timeline} timeline @param {string} key @param {number} from_us @param {number} to_us
+ */
+export function hasChanged(timeline, key, from_us, to_us) {
+  const isWithin = (/** @type {{ at_us: number }} */ { at_us }) => at_us > from_us && at_us <= to_us;
+  return timeline.ids("node").some((node) => timeline.versions("record", `${node}/${key}`).some(isWithin));
+}
+
 /** Return the names of all nodes and clients. @param {Pick<Scene, "nodes" | "clients">} scene */
 export function actorsOf({ nodes, clients }) {
   return [...nodes, ...clients].map(({ id }) => id);

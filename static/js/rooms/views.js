@@ -119,7 +119,7 @@ export class Stages {
       app.lessonControls()?.hasSwitch(node) ?? (app.can("break") && app.introduced?.has("nodes") !== false);
     return new Stage(box, {
       ...this.handlers,
-      onWhy: (id) => app.explain(id, isOther),
+      onWhy: (id) => app.revisit(id, isOther),
       actionsOf: (client) => (takesCommands() ? (app.lessonControls() ?? clients).actionsOf(client) : []),
       switchOf: (node) => (takesCommands() && hasSwitch(node) ? () => togglePower(app, node) : null),
     });

@@ -17,7 +17,7 @@ const same = (a, b) => a.toSorted().join() === b.toSorted().join();
 export function readStage(svg) {
   // A value that has no room for its word still has its color and shape.
   const valueIn = (box) => {
-    const word = box.dataset.value === "∅" ? "deleted" : box.dataset.value;
+    const word = box.dataset.value === "∅" ? "tombstone" : box.dataset.value;
     return `${word} ${textOf(box.querySelector(".version"))}`.trim();
   };
   const nodes = all(svg, "g.node").map((node) => ({
@@ -135,7 +135,7 @@ class Seen {
     // Tombstones of other deletes have the same word.
     return (
       isValue(word, this.card.values[0]) &&
-      (word === "deleted" ? this.among(nodes, this.ids(fits)) : this.fit(nodes, fits))
+      (word === "tombstone" ? this.among(nodes, this.ids(fits)) : this.fit(nodes, fits))
     );
   }
 }
@@ -145,7 +145,7 @@ const isRunning = (node) => !["down", "frozen"].includes(node.status);
 const isBehind = (node) => node.standing === "behind";
 /** A node with many values has no room for their versions. */
 const isValue = (drawn, value) => `${value} `.startsWith(`${drawn} `);
-const tombstone = (text) => text.replace("the tombstone", "deleted");
+const tombstone = (text) => text.replace("the tombstone", "tombstone");
 const exist = (facts, seen) =>
   Object.values(facts)
     .flatMap((text) => text.match(/\bn\d+\b/g) ?? [])
@@ -182,7 +182,7 @@ const inTerm = ({ node, term }, seen) => term === "1" || seen.node(node).text.in
 const earlier =
   (outcome) =>
   ({ what }, seen) => {
-    const name = { read: "a read", delete: "deleted" }[what] ?? what.replace("write of ", "");
+    const name = { read: "a read", delete: "tombstone" }[what] ?? what.replace("write of ", "");
     return new RegExp(`^Earlier: ${name}, ${outcome}`, "i").test(seen.card.reason);
   };
 /** The sentence repeats a command, with numbers or names that the stage doesn't draw. */
@@ -231,6 +231,8 @@ const CLAIMS = {
   "caption.fails.ask": fails,
   "caption.fails.read": fails,
   "caption.fails.write_back": (_, seen) => seen.is("fail", "FAIL"),
+  "caption.had_newer": ({ nodes }, seen) => seen.are(nodes, seen.sockets("outdated")),
+  "caption.beyond_cut": ({ nodes }, seen) => seen.cuts > 0 && seen.are(nodes, seen.sockets("missing")),
   "caption.cut_off": (_, seen) => seen.is("fail") && seen.cuts > 0,
   "caption.silent": ({ nodes }, seen) => seen.are(nodes, seen.sockets("missing", "late", "refused")),
   "caption.unsent": ({ value }, seen) => seen.is("fail") && seen.shows(tombstone(value)),

@@ -14,7 +14,7 @@ export function drawLessOften(window, every_ms, next) {
     return (
       waiting.length === 1 &&
       playhead?.isLive &&
-      playhead.limit_us === Infinity &&
+      (playhead.isResting || playhead.limit_us === Infinity) &&
       playhead.wall_ms() - changed_ms > 200
     );
   };
