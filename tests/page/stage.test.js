@@ -192,6 +192,7 @@ test("leaders, hints, and siblings are marked", async () => {
 test("with version vectors, a node is only behind if its value was replaced", async () => {
   const standings = async (commands) => {
     const page = await openStage(900, [[0, { type: "configure", versions: "vector", w: 1, r: 1 }], ...commands]);
+    await until(() => page.app.view.timeline.from_us === 0 && page.app.drawn.changes >= 0 && !page.app.due.size);
     return page.all("#stage .node").map(({ dataset }) => dataset.standing);
   };
   const concurrent = [
