@@ -94,7 +94,7 @@ def test_the_wheel_contains_everything_that_the_server_needs(wheel: Path) -> Non
     with zipfile.ZipFile(wheel) as archive:
         carried = {Path(name) for name in archive.namelist()}
         stamp = archive.read("webapp/static/vendor/.stamp").decode()
-        libraries = [archive.read(f"webapp/static/vendor/{name}") for name in vendored[:4]]
+        libraries = [archive.read(f"webapp/static/vendor/{name}") for name in vendored[:3]]
 
     carried = {file for file in carried if not file.parts[0].endswith(".dist-info")}
     assert carried == expected >= {Path(package, "py.typed") for package in PACKAGES}

@@ -65,6 +65,11 @@ test("values on screen differ, and keep their style while they're there", () => 
     return texts.map((text) => palette.styleOf(text));
   };
   assert.deepEqual(styles(["apple", "plum", "∅"]), [0, 1, "deleted"]);
+  // These two prefer the same style. They keep theirs in another run, where they come in the other order.
+  const [nut, pear] = styles(["nut", "pear"]);
+  const next = new Palette();
+  next.show(new Set(["pear", "nut"]));
+  assert.deepEqual([next.styleOf("nut"), next.styleOf("pear")], [nut, pear]);
   const many = Array.from({ length: 40 }, (_, i) => `w${i}`);
   const first = styles(many.slice(0, 10));
   assert.deepEqual(first.toSorted(), [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);

@@ -161,6 +161,7 @@ export class Messages {
     const hasWords = hasPaths && !isSmall && !picture.isRushing;
     // Values come first, and may hide the beads of messages that have none.
     if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value));
+    const isMinor = (/** @type {Dot | undefined} */ dot) => !dot?.value && dot?.state.fate !== "held";
     const boxes = dots.map(({ at }) => around(at, bead, bead));
     for (const [i, dot] of dots.entries()) {
       const drawn = dot.drawn ?? this.enter(dot, isSmall);
@@ -172,10 +173,10 @@ export class Messages {
         // Words need more room to appear than to stay, so that they don't flicker.
         const room = drawn.look.startsWith("words") || !this.isMoving ? box : grown(box, 3);
         const covers = (/** @type {Box} */ other, /** @type {number} */ k) =>
-          k !== i && (!dot.value || dots[k]?.value) && overlaps(room, other);
+          k !== i && !(dot.value && isMinor(dots[k])) && overlaps(room, other);
         if (!boxes.some(covers)) [look, boxes[i]] = ["words", box];
         else if (
-          !dot.value &&
+          isMinor(dot) &&
           boxes.some((other, k) => dots[k]?.value && other.width > bead && overlaps(other, around(dot.at, bead, bead)))
         )
           look = "hidden";

@@ -89,9 +89,10 @@ function contents(node, place, layout, tags, status, hasSwitch) {
   const width = place.width - 2 * padding;
   const fitting = tags.filter(({ path }) => footer || path).slice(0, Math.max(0, (bottom - top - VALUE) / TAG));
   const disk = { x: place.x + padding, y: top, width, height: bottom - top - fitting.length * TAG };
-  // If there's no room for the crown, it matters more than “newest”.
+  // If the leader's tag has no room, it replaces a plain status, or adds its crown to another.
+  const crown = !fitting.length && tags[0]?.name === "leader" ? tags[0] : null;
   const isPlain = status.name === "newest" || status.name === "empty";
-  const last = !fitting.length && isPlain && tags[0]?.path ? tags[0] : status;
+  const last = crown && isPlain ? crown : { ...status, path: crown?.path };
   const { x } = center(place);
   /** @param {Tag} tag @param {number} y */
   const drawTag = ({ name, wordings, path }, y) =>

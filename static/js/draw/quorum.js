@@ -1,6 +1,6 @@
 /**
  * Quorums as areas: a beam from a client's sockets to the nodes whose answers counted. Neighbors share one. Others get
- * their own, joined by a line, so an area never covers a node that isn't in it.
+ * their own, so an area never covers a node that isn't in it.
  *
  * @import { Area } from "../model/picture.js"
  * @import { Layout, Place } from "./geometry.js"
@@ -20,7 +20,7 @@ const BEAMS_MAX = 3;
 
 /** @type {Mark} */
 export function drawQuorums({ picture: { areas }, layout }) {
-  const drawn = areas.map((area) => drawArea(area, layout));
+  const drawn = areas.map((area) => drawArea(area, layout, area === areas.at(-1)));
   return [drawn.map(({ shape }) => shape), svg`<g class="in-arcs">${drawn.map(({ name }) => name)}</g>`];
 }
 
@@ -35,8 +35,8 @@ function runsOf(places) {
   return runs;
 }
 
-/** @param {Area} area @param {Layout} layout */
-function drawArea({ kind, operation, isOnCard }, layout) {
+/** @param {Area} area @param {Layout} layout @param {boolean} isLatest whether no other area is drawn over it */
+function drawArea({ kind, operation, isOnCard }, layout, isLatest) {
   const { counted, values, state, by } = operation;
   const isWrite = writes(state.type);
   // The write's area is larger, so both outlines and labels stay visible where they overlap.
@@ -48,7 +48,8 @@ function drawArea({ kind, operation, isOnCard }, layout) {
     const right = Math.min(layout.width - 1, last.x + last.width + margin);
     return { left: Math.max(1, first.x - margin), right, first: first.index, last: last.index };
   });
-  const card = isOnCard && runs.length <= BEAMS_MAX && layout.places.get(state.client);
+  // Scattered beams would cross the other area's, which would look like an overlap.
+  const card = isOnCard && runs.length <= (isLatest ? BEAMS_MAX : 1) && layout.places.get(state.client);
   const round = Math.min(14, (layout.nodes[0]?.width ?? 0) / 3);
   /** @param {(typeof runs)[number]} run */
   const outline = ({ left, right, first, last }) => {
@@ -60,27 +61,25 @@ function drawArea({ kind, operation, isOnCard }, layout) {
     const curve = (/** @type {typeof up} */ [start, ...rest]) => `V${start?.y}C${rest.map(xy).join(" ")}`;
     return `${cap}${curve(down)}V${card.y}H${up[0]?.x}${curve(up)}z`;
   };
-  const joins = runs.slice(1).map(({ left }, i) => `M${Number(runs[i]?.right) - round} ${top}H${left + round}`);
-  const [left, right] = [runs[0]?.left ?? 0, runs.at(-1)?.right ?? 0];
   const facts = { value: valuesText(values), client: by ?? clientName(state.client) };
   const name = !isWrite && counted.length === 1 ? "read_one" : kind;
-  const padding = Math.min(6, (right - left) * 0.04);
-  const isRight = left + right > layout.width + 1;
   const wordings = [t(`area.${name}.long`, facts), t(`area.${name}.name`), t(`area.${kind}.short`), ""];
-  const size = Math.min(14, line * 0.62);
-  const tag = pill("area-label", wordings, {
-    size,
-    weight: 650,
-    width: right - left - 2 * padding,
-    height: line * 0.76,
+  // Each part has its own label, unless there are so many that they need a common one.
+  const spans = runs.length > BEAMS_MAX ? [{ left: runs[0]?.left ?? 0, right: runs.at(-1)?.right ?? 0 }] : runs;
+  const widest = spans.toSorted((a, b) => b.right - b.left - (a.right - a.left))[0];
+  const labels = spans.map((span) => {
+    const { left, right } = span;
+    const padding = Math.min(6, (right - left) * 0.04);
+    const lettering = { size: Math.min(14, line * 0.62), weight: 650, height: line * 0.76 };
+    const own = wordings.slice(span === widest ? 0 : 1);
+    const { width, draw } = pill("area-label", own, { ...lettering, width: right - left - 2 * padding });
+    const x = left + right > layout.width + 1 ? right - padding - width / 2 : left + padding + width / 2;
+    return draw({ x, y: top + line / 2 + 1 });
   });
   const color = isWrite ? colorOf(values[0]) : nothing;
   return {
     shape: svg`<g class="area" data-kind=${kind} data-nodes=${counted.join(" ")} data-color=${color}><path
-      d=${[...runs.map(outline), ...joins].join("")}></path></g>`,
-    name: svg`<g data-kind=${kind} data-color=${color}>${tag.draw({
-      x: isRight ? right - padding - tag.width / 2 : left + padding + tag.width / 2,
-      y: top + line / 2 + 1,
-    })}</g>`,
+      d=${runs.map(outline).join("")}></path></g>`,
+    name: svg`<g data-kind=${kind} data-color=${color}>${labels}</g>`,
   };
 }

@@ -18,41 +18,40 @@ import { TOMBSTONE } from "./operations.js";
 export const VALUES = ["apple", "plum", "mango", "pear", "berry", "cocoa", "lemon", "fig", "peach", "kiwi"];
 /** How many colors there are, and how many shapes. Styles from this one on combine them differently. */
 export const STYLES = VALUES.length;
-/** How many values a palette remembers. A workload writes new ones all the time. */
+/** How many values to remember. A workload writes new ones all the time. */
 const REMEMBERED = 200;
+/** The style that each value had last, so that it looks the same in the page's next run. @type {Map<string, number>} */
+const lastStyles = new Map();
 
 /** The styles of one run's values. Values that are on screen together differ, and none changes while it's visible. */
 export class Palette {
   constructor() {
-    /** @type {Map<string, number>} */
+    /** Those of the visible values. @type {Map<string, number>} */
     this.styles = new Map();
-    /** @type {Set<string>} */
-    this.visible = new Set();
   }
 
   /** Say which values are on screen now, and find styles for the new ones. @param {Set<string>} texts */
   show(texts) {
-    const before = this.visible;
-    this.visible = new Set([...texts].filter((text) => before.has(text)));
-    if (this.styles.size > REMEMBERED) this.styles = new Map([...this.styles].filter(([text]) => texts.has(text)));
+    this.styles = new Map([...this.styles].filter(([text]) => texts.has(text)));
+    if (lastStyles.size > REMEMBERED) lastStyles.clear();
     for (const text of texts) {
-      if (this.visible.has(text) || text === TOMBSTONE) continue;
-      this.styles.set(text, this.free(text));
-      this.visible.add(text);
+      if (this.styles.has(text) || text === TOMBSTONE) continue;
+      const style = this.free(text);
+      this.styles.set(text, style);
+      lastStyles.set(text, style);
     }
   }
 
   /** Return the style of a value, or the one that it would get now. @param {string} text @returns {Style} */
   styleOf(text) {
     if (text === TOMBSTONE) return "deleted";
-    const isSettled = this.visible.has(text) || this.visible.size >= STYLES;
-    return isSettled ? (this.styles.get(text) ?? preferredStyle(text)) : this.free(text);
+    return this.styles.get(text) ?? (this.styles.size < STYLES ? this.free(text) : preferredStyle(text));
   }
 
   /** Return a style that no visible value has, if possible with a color of its own. @param {string} text */
   free(text) {
-    const taken = new Set([...this.visible].map((other) => this.styles.get(other)));
-    const preferred = this.styles.get(text) ?? preferredStyle(text);
+    const taken = new Set(this.styles.values());
+    const preferred = preferredStyle(text);
     let style = preferred;
     for (let i = 0; taken.has(style); i++) style = i < STYLES ? (preferred + i) % STYLES : i;
     return style;
@@ -61,7 +60,7 @@ export class Palette {
 
 /** @param {string} text */
 function preferredStyle(text) {
-  const known = VALUES.indexOf(text);
+  const known = lastStyles.get(text) ?? VALUES.indexOf(text);
   return known >= 0 ? known : [...text].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 9973, 0) % STYLES;
 }
 
