@@ -35,7 +35,7 @@ function nodesOf(side) {
 /** @param {HTMLElement} box @param {DOMStringMap} _options @param {{ timeline: object }} run */
 export function draw(box, _options, { timeline }) {
   const palette = paletteOf(timeline);
-  palette.show(new Set([...palette.visible, newer.text, older.text]));
+  palette.show(new Set([...palette.styles.keys(), newer.text, older.text]));
   for (const value of [older, newer]) value.style = palette.styleOf(value.text);
   show(box);
 }
