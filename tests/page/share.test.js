@@ -1,11 +1,18 @@
 /** Links to runs, copies, and the player for other pages. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { test } from "node:test";
+import { afterEach, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { FRAMES_MAX, framesOf } from "../../static/js/model/idle.js";
-import { openPage, runAt, SERVER, until } from "../support/page/page.js";
+import { closeAll, openPage, runAt, SERVER, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
+
+/** At this speed, a player is still near its start when the test takes its clock. */
+const SLOWEST = 0.0001;
+
+// All pages draw in this process, so a workload or a loop that stays open would slow down every later test.
+afterEach(closeAll);
 
 test("a link shows the same run up to the moment on screen, and doesn't change it", async () => {
   const page = await written();
@@ -70,6 +77,8 @@ test("a long run is stored, because it doesn't fit into a link (long)", async ()
   for (let i = 0; i < 80; i++) {
     const value = createHash("sha512").update(`${i}`).digest("base64url").slice(0, 64);
     await page.command({ type: "write", client: "AB"[i % 2], key: value.slice(32), value });
+    // The server refuses more than 60 requests in a second.
+    await sleep(20);
   }
   await page.press("#run");
   await page.shows("#link", "Paused");
@@ -97,8 +106,10 @@ test("the embed code follows its fields, and plays a part of the run (long)", as
 });
 
 test("a player plays, pauses, and travels, and opens a copy", async () => {
-  const player = await openPlayer("embed/scenario/partition?speed=0.01&from=2&to=9");
+  const player = await openPlayer(`embed/scenario/partition?speed=${SLOWEST}&from=2&to=9`);
+  const pass = takeClock(player);
   await player.shows("#play", "Pause");
+  pass(7);
   await player.shows("#clock", "9.00 ms");
   await player.shows("#play", "Play");
   assert.notEqual(player.text("#caption"), "");
@@ -122,10 +133,14 @@ test("a player plays, pauses, and travels, and opens a copy", async () => {
 });
 
 test("a player can repeat its part", async () => {
-  const player = await openPlayer("embed/scenario/partition?speed=0.01&from=1&to=6&loop=1");
+  const player = await openPlayer(`embed/scenario/partition?speed=${SLOWEST}&from=1&to=6&loop=1`);
+  const pass = takeClock(player);
   const now = () => Number(player.one("#scrub").value);
   for (let rounds = 0; rounds < 2; rounds++) {
+    await player.shows("#play", "Pause");
+    pass(3.5);
     await until(() => now() > 4000);
+    pass(5);
     await until(() => now() < 3000);
   }
 });
@@ -153,6 +168,19 @@ async function share(page) {
 /** The server's digest of a page's run. @param {Page} page @returns {Promise<string>} */
 async function digest(page) {
   return (await page.app.connection.call("digest", {})).digest;
+}
+
+/**
+ * Stop a player's wall clock, so that the test sees each state, however few frames a busy machine draws.
+ * @param {Page} player
+ * @returns {(ms: number) => void} lets this much virtual time pass
+ */
+function takeClock({ window }) {
+  let wall_ms = window.performance.now();
+  Object.defineProperty(window, "performance", { value: { now: () => wall_ms } });
+  return (ms) => {
+    wall_ms += ms / SLOWEST;
+  };
 }
 
 /** @param {string} address */
