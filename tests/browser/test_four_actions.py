@@ -144,3 +144,23 @@ def test_a_card_keeps_its_buttons_next_to_the_diagram(server: Server, open_page:
     button(page, "A", "write").click()
     expect(button(page, "A", "write")).to_have_text("Write plum")
     expect(button(page, "A", "write")).to_be_focused()
+
+
+def test_on_a_phone_a_write_from_the_panel_plays_in_sight(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox, PHONE)
+    page.click("#how > summary")
+    page.fill("form[data-client=A] input", "mine")
+    expect(page.locator("#caption")).not_to_be_in_viewport()
+    page.keyboard.press("Enter")
+    expect(page.locator("#caption")).to_contain_text("mine")
+    expect(page.locator("#caption")).to_be_in_viewport(ratio=1)
+    expect(page.locator("#stage")).to_be_in_viewport(ratio=0.99)
+
+
+def test_the_guarantees_warn_of_read_one_and_the_panel_fits(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox, DESKTOP)
+    warning = page.locator("[data-promise=fresh]").get_by_text("“Read one” gives this up.")
+    expect(warning).to_be_visible()
+    assert page.locator("#panel").evaluate("panel => panel.scrollHeight - panel.clientHeight") == 0
+    page.locator("#set-w").fill("5")
+    expect(warning).to_be_hidden()

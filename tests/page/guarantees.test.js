@@ -28,7 +28,7 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   await page.shows(CAPTION, "Same faults, but now the read isn’t stale.");
   assert.equal(page.scene.cluster.w, 1);
   await page.press(".walkthrough-ending button", "Use these settings");
-  await page.shows(FRESH, "Reads see the newest version Quorums share at least 1 node.");
+  await page.shows(FRESH, "Reads see the newest OK write Quorums share at least 1 node. “Read one” gives this up.");
   assert.match(page.text("#overlap"), /> \d Quorums overlap$/);
 });
 

@@ -168,6 +168,11 @@ export class ClientControls {
     const write = (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
       this.write(id);
+      showStage();
+    };
+    const read = () => {
+      this.read(id);
+      showStage();
     };
     const type = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
       // A suggestion that isn't drawn yet must not replace what the user types.
@@ -181,7 +186,7 @@ export class ClientControls {
         placeholder=${placeholder} .value=${live(values.get(id) ?? "")} @input=${type}>
       <button class="button" data-do="write" aria-label=${t("clients.write_of", { client: id })}>${t("clients.write")}</button>
       <button class="button" type="button" data-do="read" aria-label=${t("clients.read_of", { client: id })}
-        @click=${() => this.read(id)}>${t("clients.read")}</button>
+        @click=${read}>${t("clients.read")}</button>
     </form>`;
   }
 
@@ -193,6 +198,7 @@ export class ClientControls {
       const value = takes_value && { value: this.valueOf(client) };
       const how = { ...chosen("via", this.via), ...chosen(quorum, this[quorum]) };
       void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...value, ...how }));
+      showStage();
     };
     return html`<button class="button" type="button" data-do=${type}
       @click=${send}>${t(`move.${type}_key`, { client, key: app.key })}</button>`;
@@ -204,6 +210,11 @@ export class ClientControls {
     const [requested] = place < 0 ? [] : this.requestedWrites.splice(place, 1);
     return requested?.value ?? unusedValue(client, this.values, this.app.view?.scene);
   }
+}
+
+/** On a phone, the panel is below the stage, so an operation that starts there would play out of sight. */
+function showStage() {
+  document.querySelector(".world")?.scrollIntoView({ block: "nearest" });
 }
 
 /**

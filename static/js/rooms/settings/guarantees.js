@@ -137,6 +137,9 @@ export class GuaranteesCard {
     const search = this.search?.name === name ? this.search : null;
     const label = t(search?.stop ? "guarantees.cancel" : holds === "no" ? "guarantees.show" : "guarantees.search");
     const press = () => (search?.stop ? this.cancel() : this.showMe(row, cluster));
+    // If a write waits for every replica, any one of them is up to date.
+    const needsQuorum = name === "fresh" ? cluster.w < cluster.n : name === "monotonic" && cluster.n > 1;
+    const exception = needsQuorum ? html`<span class="soft read-one-note">${t("guarantees.read_one")}</span>` : nothing;
     return html`<li data-promise=${name} data-holds=${holds}>
       ${keyed(holds, html`<span class="promise-sign" aria-hidden="true">${SIGNS[holds]}</span>`)}
       <div aria-live="polite" aria-busy=${Boolean(search?.stop)}>
@@ -144,7 +147,7 @@ export class GuaranteesCard {
         <span class="soft">${search?.text || t(`guarantees.why.${reason}`, {}, count)}</span>
         ${
           holds === "yes"
-            ? nothing
+            ? exception
             : html`<button class="to" type="button" aria-describedby="promise-${name}" @click=${press}>${label}</button>`
         }
       </div>
