@@ -78,7 +78,7 @@ test("another cluster repeats the run with other settings", async () => {
   await until(() => page.texts("#sides .side").every((text) => text.includes("20 messages · 2 OK")));
   for (const node of ["n1", "n2", "n3"]) await page.command({ type: "crash", node });
   await page.command({ ...WRITE, value: "fig" });
-  await until(() => page.texts(".side-difference").join() === "A writes x = fig: FAIL,A writes x = fig: OK");
+  await until(() => page.texts(".side-difference").join() === "Ada writes x = fig: FAIL,Ada writes x = fig: OK");
 
   // Any settings can differ. The server explains what it refuses.
   await openDialog(page);

@@ -183,11 +183,11 @@ test("a clock goes on while nothing happens", async () => {
 
 test("a client leads to its latest operation", async () => {
   const page = await openPage(await runAt(50, [[0, { type: "write", client: "B", key: "x", value: "pear" }]]));
-  await select(page, "client", "B", "Client B");
+  await select(page, "client", "B", "Client Ben");
   await page.reads(SUMMARY, "OK");
-  await page.press("#inspector .to", "B writes x = pear: OK");
+  await page.press("#inspector .to", "Ben writes x = pear: OK");
   await page.shows("#inspector-title", "op1");
-  await page.reads(SUMMARY, "B writes x = pear");
+  await page.reads(SUMMARY, "Ben writes x = pear");
   await page.shows("#why", "No client has read this record since.");
 });
 
@@ -264,7 +264,7 @@ test("a client’s card deletes the key as that client, and a read then finds no
   await select(page, "client", "B");
   await expand(page, "More actions");
   await page.press("#inspector [data-action=delete]", "Delete x");
-  await page.shows("#inspector .facts", "B deletes x");
+  await page.shows("#inspector .facts", "Ben deletes x");
   await page.reads(SUMMARY, "OK");
   await until(() => values() === Array(5).fill("tombstone").join(" "));
   await act(page, "read");

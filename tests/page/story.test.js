@@ -81,7 +81,7 @@ test("a violation is announced, and leads to the operations that prove it", asyn
   await page.press("#run");
   await page.shows("#verdict", "Not linearizable");
   assert.ok(page.one("#verdict").classList.contains("new"));
-  await page.shows("#verdict-status", /client A had already replaced it with pear/);
+  await page.shows("#verdict-status", /client Ada had already replaced it with pear/);
   assert.equal(page.all("#verdict-why [data-witness]").length, 3);
   page.one("[data-witness=op2]").click();
   await page.shows("#inspector-title", "op2");
@@ -181,7 +181,7 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   await page.command({ type: "read", client: "A", key: "x" });
   await page.expand("#history");
   await page.press("[data-operation=op4] .why-button");
-  await page.shows("#why .missed", "A got x = apple");
+  await page.shows("#why .missed", "Ada got x = apple");
   assert.deepEqual(page.texts("#operations .outcome"), ["Stale", "Stale", "OK", "OK"]);
   assert.equal(page.all("#stage g.client[data-outcome=stale]").length, 2);
 
@@ -244,10 +244,10 @@ test("a stale read of the comparison cluster is explained by that cluster (long)
     [200, { type: "read", client: "B", key: "x" }],
   ]);
   assert.equal(page.all("#stage [data-why]").length, 0);
-  await page.shows("[role=status]", "Last write wins. Stale read: B got x = apple");
+  await page.shows("[role=status]", "Last write wins. Stale read: Ben got x = apple");
   page.one("#stage-other [data-why]").focus();
   page.key("Enter");
-  await page.shows("#why .missed", "B got x = apple");
+  await page.shows("#why .missed", "Ben got x = apple");
 });
 
 /**
@@ -285,7 +285,7 @@ test("concurrent writes can cause a stale read in a linearizable run", async () 
   assert.match(await whyOf(page, "op3"), /^The read missed .* in either order/);
   assert.match(
     await whyOf(page, "op1"),
-    /^The write is OK.* A was cut off from n4 and n5. n1, n2, and n3 have fig now. On n4 and n5, it lost to a higher version: pear/,
+    /^The write is OK.* Ada was cut off from n4 and n5. n1, n2, and n3 have fig now. On n4 and n5, it lost to a higher version: pear/,
   );
 });
 
@@ -299,7 +299,7 @@ test("a write's explanation begins with its own outcome (long)", async () => {
   assert.match(await whyOf(failed, "op1"), /^The write failed .* 3 of the 4 needed. n1 was down. n2 was frozen./);
   assert.match(
     await whyOf(await ended("coordinator-dies"), "op2"),
-    /^The outcome is UNKNOWN because A got no answer from n1/,
+    /^The outcome is UNKNOWN because Ada got no answer from n1/,
   );
 });
 

@@ -12,11 +12,11 @@ import { reads, TOMBSTONE, writes } from "./operations.js";
 import { endsOf } from "./scene.js";
 import { versionLabel } from "./values.js";
 
-/** @param {Thing} thing */
-export function nameOf({ kind, id }) {
-  if (kind === "client") return t("clients.name", { client: id });
+/** @param {Thing} thing @param {(client: string) => string} name what to call a client */
+export function nameOf({ kind, id }, name) {
+  if (kind === "client") return t("clients.name", { client: name(id) });
   const [source, target] = endsOf(id);
-  return kind === "link" ? t("inspector.link", { source, target }) : id;
+  return kind === "link" ? t("inspector.link", { source: name(source), target: name(target) }) : id;
 }
 
 /**
@@ -28,9 +28,13 @@ export function roleName({ role, term }) {
   return name && term !== null ? t("node.in_term", { role: name, term }) : name;
 }
 
-/** Return an operation's request as a sentence. @param {OperationState} state */
-export function what({ client, type, key, value }) {
-  return t(`operation.${type}`, { client, key, value: value ?? "" });
+/**
+ * Return an operation's request as a sentence.
+ * @param {OperationState} state
+ * @param {(client: string) => string} [name] what to call a client; by default, its ID
+ */
+export function what({ client, type, key, value }, name = String) {
+  return t(`operation.${type}`, { client: name(client), key, value: value ?? "" });
 }
 
 /**
@@ -67,12 +71,14 @@ export function outcomeOf(timeline, id, { outcome }) {
  * @param {Timeline} timeline
  * @param {string} id
  * @param {number} at_us
+ * @param {(client: string) => string} [name] what to call a client; by default, its ID
  */
-export function staleText(timeline, id, at_us) {
+export function staleText(timeline, id, at_us, name = String) {
   const stale = timeline.at("stale_read", id, at_us);
   const read = stale && timeline.at("operation", id, at_us);
   if (!stale || !read) return "";
-  const facts = { reader: read.client, key: read.key, value: valuesOf(read), client: stale.client, newer: stale.value };
+  const clients = { reader: name(read.client), client: name(stale.client) };
+  const facts = { ...clients, key: read.key, value: valuesOf(read), newer: stale.value };
   const isEmpty = read.version === null || foundBy(read) === TOMBSTONE;
   if (stale.reason === "inversion") return t(isEmpty ? "stale.inversion_empty" : "stale.inversion", facts);
   return t(isEmpty ? "stale.missed_empty" : "stale.missed", facts);

@@ -7,6 +7,7 @@
  */
 import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { listed, t } from "../lib/words.js";
+import { clientName } from "./picture.js";
 import { counted, inOrder, replier, requestOf } from "./quorums.js";
 import { compare } from "./scene.js";
 import { versionLabel } from "./values.js";
@@ -24,7 +25,7 @@ export function explainWrite(timeline, id, write, at_us) {
   const { needed, have } = request;
   const timely = counted(request, "ack").filter((answer) => answer.at_us <= request.ended_us);
   const acks = [...new Set(timely.map(({ node }) => node))];
-  const facts = { client, node: replier(write) ?? via ?? "", nodes: list(acks), needed, have };
+  const facts = { client: clientName(client), node: replier(write) ?? via ?? "", nodes: list(acks), needed, have };
   // Without a coordinator that began the write, there are no replicas to count.
   const hasQuorum = via === request.by;
   const result = {
@@ -72,7 +73,7 @@ function obstacles(timeline, write, quorum) {
   const asked = [...new Set([...request.asked, ...request.answers.map(({ node }) => node)])];
   return ["down", "frozen", "cut", "newer", "silent"].flatMap((kind) => {
     const nodes = asked.filter((node) => obstacle(node) === kind);
-    return nodes.length ? t(`why.write.${kind}`, { sender, nodes: list(nodes) }, nodes.length) : [];
+    return nodes.length ? t(`why.write.${kind}`, { sender: clientName(sender), nodes: list(nodes) }, nodes.length) : [];
   });
 }
 

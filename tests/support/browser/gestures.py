@@ -227,10 +227,10 @@ class Gestures:
 
     def select(self, kind: str, name: str) -> None:
         title = self.page.locator("#inspector-title")
-        if title.is_visible() and title.inner_text() in (name, f"Client {name}"):
+        if title.is_visible() and title.inner_text() == heading_of(name):
             return
         self.hands.pick(self.page.locator(f"#stage g.{kind}[data-{kind}={name}]"))
-        expect(title).to_have_text(name if kind == "node" else f"Client {name}")
+        expect(title).to_have_text(heading_of(name))
         # A hidden card still has its old title.
         expect(title).to_be_visible()
 
@@ -297,3 +297,9 @@ class Gestures:
                 "([name, value]) => quorumscope.run.timeline.at('cluster', 'cluster', Infinity)[name] === value",
                 arg=[name, value],
             )
+
+
+def heading_of(thing: str) -> str:
+    """Return the inspector's heading for a node, a client, or an operation."""
+    names = {"A": "Ada", "B": "Ben", "C": "Cleo", "D": "Dev"}
+    return f"Client {names.get(thing, thing)}" if thing.isupper() else thing

@@ -8,7 +8,7 @@ from typing import Any
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
 from engine.commands import Configure, Crash, Gossip, Link, Promote, Read, Restart, Workload, Write
-from tests.support.browser.gestures import Gestures, Keys, Mouse
+from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
 from tests.support.browser.pages import address_of, watch
 from tests.support.server import Server
 from webapp.lessons.experiment import Cue, LessonStep
@@ -193,7 +193,7 @@ class Learner:
         if by.startswith("op"):
             expect(title).to_be_hidden()
             self.hands.press(self.page.locator("#lesson-details"))
-        expect(title).to_have_text(re.compile(rf"^(Client )?{re.split('[/@]', by)[0]}$"))
+        expect(title).to_have_text(heading_of(re.split("[/@]", by)[0]))
         expect(title).to_be_visible()
         if by.startswith("op"):
             expect(self.page.locator("#why p").first).to_be_visible()

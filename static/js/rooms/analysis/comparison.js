@@ -18,6 +18,7 @@ import { show } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { lineText, outcomeOf, staleText, valuesOf, what } from "../../model/descriptions.js";
 import { reads } from "../../model/operations.js";
+import { clientName, withClientNames } from "../../model/picture.js";
 import { talliesOf } from "../../model/statistics.js";
 import { nameOf, settingField, valueText } from "../settings/setting_fields.js";
 import { sideNames } from "./comparison_titles.js";
@@ -56,7 +57,7 @@ export class Comparison {
     this.box.hidden = !other;
     if (!other) return setText(this.status, "");
     const [latest = ""] = other.scene.operations.find(([, { type }]) => reads(type)) ?? [];
-    const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us);
+    const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us, clientName);
     const names = sideNames(view);
     setText(this.status, stale && `${names[1]}. ${stale}`);
     const first = (other.branchNames ? firstEvent : firstResult)([timeline, other.timeline], at_us);
@@ -89,9 +90,11 @@ function firstEvent(timelines, at_us) {
     const lines = logs.map((log) => log[place]);
     if (JSON.stringify(lines[0]) === JSON.stringify(lines[1])) continue;
     const first_us = Math.min(...lines.map((line) => line?.at_us ?? Infinity));
-    const texts = timelines.map((timeline, i) =>
-      lines[i]?.at_us === first_us ? lineText(timeline, lines[i]) : t("sides.nothing"),
-    );
+    const texts = timelines.map((timeline, i) => {
+      const line = lines[i];
+      if (line?.at_us !== first_us) return t("sides.nothing");
+      return lineText(timeline, { ...line, note: { ...line.note, facts: withClientNames(line.note.facts) } });
+    });
     return { at_us: first_us, texts };
   }
   return null;
@@ -108,7 +111,7 @@ function firstResult(timelines, at_us) {
       if (!state || state.responded_us === null) return [];
       const value = reads(state.type) && state.outcome === "ok" ? ` (${valuesOf(state)})` : "";
       const result = t(`operation.${outcomeOf(timeline, id, state)}`) + value;
-      return [{ at_us: state.responded_us, text: t("sides.result", { what: what(state), result }) }];
+      return [{ at_us: state.responded_us, text: t("sides.result", { what: what(state, clientName), result }) }];
     });
     const texts = results.map(({ text }) => text);
     if (new Set(texts).size > 1) return { at_us: Math.max(...results.map((result) => result.at_us)), texts };
@@ -119,7 +122,9 @@ function firstResult(timelines, at_us) {
 /** @param {Scene} scene */
 function verdictOf({ verdict }) {
   return html`<p class="side-verdict" data-word=${verdict?.word ?? "none"}>${
-    verdict ? `${SIGNS[verdict.word]} ${t(`check.${verdict.code}`, verdict.facts)}` : t("sides.no_verdict")
+    verdict
+      ? `${SIGNS[verdict.word]} ${t(`check.${verdict.code}`, withClientNames(verdict.facts))}`
+      : t("sides.no_verdict")
   }</p>`;
 }
 

@@ -10,6 +10,7 @@ import { byId, setText } from "../../lib/dom.js";
 import { showRow } from "../../lib/rows.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { what } from "../../model/descriptions.js";
+import { clientName, withClientNames } from "../../model/picture.js";
 import { talliesOf } from "../../model/statistics.js";
 
 export const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
@@ -52,7 +53,9 @@ export class Verdict {
     if (!verdict) return;
     const { word, code, facts, witness } = verdict;
     const title = titleOf(word, { timeline, at_us });
-    const sentence = isDespiteStale(word, { timeline, at_us }) ? t("verdict.either_order") : t(`check.${code}`, facts);
+    const sentence = isDespiteStale(word, { timeline, at_us })
+      ? t("verdict.either_order")
+      : t(`check.${code}`, withClientNames(facts));
     this.chip.dataset.word = word;
     render(
       html`<span class="sign" aria-hidden="true">${SIGNS[word]}</span> <span class="text">${title}</span>`,
@@ -60,7 +63,7 @@ export class Verdict {
     );
     const operation = (/** @type {string} */ id) => {
       const state = timeline.at("operation", id, at_us);
-      const text = state ? `${what(state)} · ${milliseconds(state.invoked_us)} ms` : id;
+      const text = state ? `${what(state, clientName)} · ${milliseconds(state.invoked_us)} ms` : id;
       return html`<li><button class="button" type="button" data-witness=${id}
         @click=${() => this.select(id)}>${text}</button></li>`;
     };

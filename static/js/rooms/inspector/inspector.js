@@ -12,6 +12,7 @@ import { byId, hasModifier, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { nameOf } from "../../model/descriptions.js";
+import { clientName } from "../../model/picture.js";
 import { focusedThing, isBusy } from "./keys.js";
 
 /** Some actions open a section of the card: its name, and what to focus in it. */
@@ -91,7 +92,7 @@ export class Inspector {
     const found = this.things[thing.kind](this, selectedSide(view), thing);
     const isOperation = thing.kind === "operation";
     this.box.dataset.kind = thing.kind;
-    setText(this.title, nameOf(thing));
+    setText(this.title, nameOf(thing, clientName));
     setText(this.summary, found?.summary ?? t("inspector.not_there"));
     this.past.hidden = view.isLive || isOperation || !this.app.can("arrange");
     this.why.box.hidden = !isOperation || !found;

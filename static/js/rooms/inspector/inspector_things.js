@@ -27,6 +27,7 @@ import { facts, more, table, unlessTyped } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { linkText, outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
+import { clientName } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
 import { actorsOf, compare, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
 import { versionLabel } from "../../model/values.js";
@@ -84,7 +85,7 @@ function client(card, view, thing) {
       ${facts([
         {
           name: t("inspector.latest"),
-          text: request ? `${what(request)}: ${outcome}` : "",
+          text: request ? `${what(request, clientName)}: ${outcome}` : "",
           onClick: () => view.selection.select("operation", operation),
         },
         { name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) },
@@ -144,7 +145,7 @@ function link(card, view, thing) {
 /** Quorums explain an operation, in why.js. @param {Card} _card @param {View} view @param {Thing} thing */
 function operation(_card, { timeline, at_us }, { id }) {
   const state = timeline.at("operation", id, at_us);
-  return state && { summary: what(state) };
+  return state && { summary: what(state, clientName) };
 }
 
 /**

@@ -11,6 +11,7 @@
 import { html, nothing, render } from "lit";
 import { byId } from "../../lib/dom.js";
 import { nameOf } from "../../model/descriptions.js";
+import { clientName } from "../../model/picture.js";
 import { actionsOffered, perform } from "./thing_actions.js";
 
 const MARGIN_PX = 8;
@@ -41,7 +42,7 @@ export class Menu {
     const actions = app.view ? actionsOffered(app, thing, app.view) : [];
     if (!actions.length) return;
     if (box.hidden) this.from = document.activeElement;
-    const name = nameOf(thing);
+    const name = nameOf(thing, clientName);
     box.setAttribute("aria-label", name);
     const line = html`<div class="menu-line" role="separator"></div>`;
     render(

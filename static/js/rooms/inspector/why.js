@@ -13,7 +13,7 @@ import { leads, protocolOf } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
 import { foundBy, reason, staleText, what } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
-import { pictureOf } from "../../model/picture.js";
+import { clientName, pictureOf } from "../../model/picture.js";
 import {
   chosenPair,
   hasQuorums,
@@ -49,7 +49,7 @@ export class Why {
     const found = state ? pairs(view.timeline, id, state, view.at_us) : [];
     const pair = chosenPair(found, thing.pairedWith);
     const shown = pair && hasQuorums(view.timeline, pair, view.at_us) ? overlap(view.timeline, pair, view.at_us) : null;
-    const stale = staleText(view.timeline, id, view.at_us);
+    const stale = staleText(view.timeline, id, view.at_us, clientName);
     const alone = state && writes(state.type) ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
     const sentences = [
       ...(state ? ownOutcome(view, id, state, pair) : []),
@@ -76,7 +76,7 @@ export class Why {
       this.app.selection.change({ ...thing, pairedWith: target.value });
     const option = (/** @type {Pair} */ pair) => {
       const [name, state] = other(pair, id);
-      return html`<option value=${name} .selected=${live(pair === shown)}>${what(state)} (${name}): ${relationName(pair)}</option>`;
+      return html`<option value=${name} .selected=${live(pair === shown)}>${what(state, clientName)} (${name}): ${relationName(pair)}</option>`;
     };
     return html`<label class="why-choice"><span>${t(reads(other(shown, id)[1].type) ? "why.with_read" : "why.with_write")}</span>
       <select @change=${choose}>${repeat(found, (pair) => other(pair, id)[0], option)}</select></label>`;
@@ -95,7 +95,7 @@ function ownOutcome({ timeline, at_us }, id, state, pair) {
   return [
     typeOf(state.type).is_basic ? "" : t(`operation.${state.type}.about`),
     ...explainWrite(timeline, id, state, at_us),
-    pair ? t("why.next_read", { client: pair.read[1].client, operation: pair.read[0] }) : "",
+    pair ? t("why.next_read", { client: clientName(pair.read[1].client), operation: pair.read[0] }) : "",
   ];
 }
 
@@ -218,6 +218,6 @@ function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, pro
  */
 function unheardOutcome({ by, outcome }, state, id) {
   if (!by || outcome === state.outcome) return "";
-  const facts = { node: by, operation: id, client: state.client, outcome: t(`operation.${outcome}`) };
+  const facts = { node: by, operation: id, client: clientName(state.client), outcome: t(`operation.${outcome}`) };
   return outcome === "pending" ? t("why.undecided", facts) : t("why.unheard", facts);
 }
