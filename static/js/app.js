@@ -199,7 +199,7 @@ export class App {
     this.view = null;
     /** When the scene was made, in ms of wall-clock time. */
     this.made_ms = -Infinity;
-    /** Whether too many messages are in flight to follow them one by one. The stage sets it. */
+    /** Whether too much is happening to follow it one by one. The stage sets it. */
     this.isCrowded = false;
     this.isFresh = false;
     this.hasWaited = false;

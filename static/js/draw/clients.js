@@ -58,10 +58,12 @@ export function drawClients(drawing) {
       const { id, operation } = client;
       const isSelected = selection.is("client", id);
       const words = wordsOf(client, drawing);
+      // In a workload, sockets would only flicker.
+      const answered = picture.isRushing ? null : operation;
       const signature = [
         words,
         operation?.values,
-        operation?.replies,
+        answered?.received,
         isSelected,
         picture.isRushing,
         !client.staleRead,
@@ -75,7 +77,7 @@ export function drawClients(drawing) {
           aria-pressed=${isSmall ? nothing : isSelected} .facts=${name}>
           ${plate(place, 17, 4)}
           ${layout.card === "tiny" ? tinyCard(client, words, place) : fullCard(client, words, place, drawing)}
-          <g aria-hidden="true">${layout.socket.step < 2 ? nothing : sockets(operation, place, picture, layout)}</g></g>`;
+          <g aria-hidden="true">${layout.socket.step < 2 ? nothing : guard([layout, answered], () => sockets(answered, place, picture, layout))}</g></g>`;
       });
     },
   );

@@ -30,6 +30,7 @@
  * @property {string} look what the element contains
  * @property {string} place its transform
  * @property {Box} box
+ * @property {{ width: number, height: number }} [words] the size that its words need
  */
 import { nothing, svg } from "lit";
 import { show } from "../lib/templates.js";
@@ -94,7 +95,8 @@ export class Messages {
       for (const dot of this.dots.values()) {
         this.erasePath(dot);
         const made = dotOf(dot.id, dot.state, this.routeFor(drawing, dot.state), drawing);
-        if (made) Object.assign(dot, made, { drawn: dot.drawn && { ...dot.drawn, look: "", place: "" } });
+        if (made)
+          Object.assign(dot, made, { drawn: dot.drawn && { ...dot.drawn, look: "", place: "", words: undefined } });
         else this.leave(dot);
       }
     }
@@ -140,16 +142,17 @@ export class Messages {
       else {
         if (dot.drawn) this.erase(dot);
         // A line of zero length with round caps is the shortest path text for a dot.
-        crowd.set(dot.color, `${crowd.get(dot.color) ?? ""}M${xy(dot.at)}h0`);
+        crowd.set(dot.color, `${crowd.get(dot.color) ?? ""}M${Math.round(dot.at.x)} ${Math.round(dot.at.y)}h0`);
       }
     }
     for (const dot of this.dots.values()) if (dot.round !== this.round) this.leave(dot);
     this.place(single, drawing);
     const size = SIZES[drawing.layout.detail].bead * 0.7;
-    show(
-      [...crowd].map(([color, path]) => svg`<path data-color=${color} stroke-width=${size} d=${path}></path>`),
-      this.crowd,
-    );
+    if (crowd.size || this.crowd.childElementCount)
+      show(
+        [...crowd].map(([color, path]) => svg`<path data-color=${color} stroke-width=${size} d=${path}></path>`),
+        this.crowd,
+      );
     if (!this.isMoving && !this.stop) this.makeStop();
   }
 
@@ -157,8 +160,8 @@ export class Messages {
   place(dots, drawing) {
     const { layout, picture, selection, isSmall } = drawing;
     const { bead } = SIZES[layout.detail];
-    const hasPaths = this.dots.size <= PATHS_MAX;
-    const hasWords = hasPaths && !isSmall && !picture.isRushing;
+    const hasPaths = this.dots.size <= PATHS_MAX && !picture.isRushing;
+    const hasWords = hasPaths && !isSmall;
     // Values come first, and may hide the beads of messages that have none.
     if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value));
     const isMinor = (/** @type {Dot | undefined} */ dot) => !dot?.value && dot?.state.fate !== "held";
@@ -168,7 +171,8 @@ export class Messages {
       const isStopped = dot.reach < 1 && dot.part === dot.reach;
       let look = isStopped ? "stopped" : "bead";
       if (hasWords && !isStopped) {
-        const { width, height } = wordsOf(dot, layout);
+        drawn.words ??= wordsOf(dot, layout);
+        const { width, height } = drawn.words;
         const box = around({ ...dot.at, x: clamp(dot.at.x, width / 2, layout.width - width / 2) }, width, height);
         // Words need more room to appear than to stay, so that they don't flicker.
         const room = drawn.look.startsWith("words") || !this.isMoving ? box : grown(box, 3);
@@ -230,7 +234,7 @@ export class Messages {
     const isHeld = fate === "held";
     const own = around(ORIGIN, box.width, box.height);
     const bead = () =>
-      svg`<circle class="bead" r=${box.width / (dot.value ? 2 : 3)}></circle>${
+      svg`<circle class=${dot.value ? "bead" : "bead plain"} r=${box.width / (dot.value ? 2 : 3)}></circle>${
         dot.value ? icon("shape", shapeOf(dot.value.style), ORIGIN, box.width * 0.6) : nothing
       }`;
     /** @type {Record<string, () => unknown>} */
@@ -300,7 +304,8 @@ export class Messages {
       const at = pointAt(way.route, Math.min(way.reach, lastProgress(flight)));
       return svg`<g data-lost=${flight.id} opacity=${isReducedMotion ? 1 : (1 - age * age).toFixed(2)}>${lostMark(at, drawing.layout)}</g>`;
     };
-    show(flights.filter(isLost).slice(-LOST_MAX).map(draw), this.lost);
+    const lost = flights.filter(isLost).slice(-LOST_MAX);
+    if (lost.length || this.lost.childElementCount) show(lost.map(draw), this.lost);
   }
 
   // Input

@@ -153,7 +153,12 @@ function describe(shown) {
       staleRead: operation?.missed && !isRushing(shown) ? operation.id : staleRead,
     };
   });
-  const focus = selected ? { line: null, notes: [], isGossiping: false } : focusAt(timeline, at_us, shown.hidesHolds);
+  // While a workload runs, no single event is the point.
+  const [last = null] = selected ? [] : timeline.notesBy(at_us, 1);
+  const focus =
+    selected || isRushing(shown)
+      ? { line: last, notes: [], isGossiping: false }
+      : focusAt(timeline, at_us, shown.hidesHolds);
   // A lost write is news about a node. Its client has moved on.
   const facts = focus.line?.note.code === "write_lost" ? null : focus.line?.note.facts;
   const client = (selected ?? timeline.at("operation", String(facts?.operation), at_us))?.client;

@@ -9,6 +9,7 @@
 import { Stage } from "../draw/stage.js";
 import { byId, createElement, setText } from "../lib/dom.js";
 import { readStored, writeStored } from "../lib/storage.js";
+import { isRushing } from "../model/scene.js";
 import { sideNames } from "./analysis/comparison_titles.js";
 
 const VIEWS = ["stage", "spacetime", "both"];
@@ -141,7 +142,7 @@ export class Stages {
   move(view) {
     // With many messages, don't draw the dots in the same frame as everything else.
     const { isCrowded } = this.first.messages;
-    this.app.isCrowded = isCrowded;
+    this.app.isCrowded = isCrowded || isRushing(view);
     this.hasWaited = this.app.isFresh && isCrowded && !this.hasWaited;
     if (this.hasWaited) return;
     const { speed } = this.app.playhead;
