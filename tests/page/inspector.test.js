@@ -268,6 +268,6 @@ test("a client’s card deletes the key as that client, and a read then finds no
   await page.reads(SUMMARY, "OK");
   await until(() => values() === Array(5).fill("tombstone").join(" "));
   await act(page, "read");
-  await page.shows("#caption", /^Ben reads deleted.* is a tombstone, so there’s no value/);
+  await page.shows("#caption", /^Ben reads tombstone.* is a tombstone, so there’s no value/);
   assert.equal(page.scene.verdict?.word, "ok");
 });

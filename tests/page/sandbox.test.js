@@ -83,7 +83,7 @@ test("a delete is among the further controls, and leaves a tombstone", async () 
   await page.press("#how [data-do=delete]", "Delete x as A");
   await until(() => page.texts("#stage .node .value").filter((text) => text.startsWith("tombstone")).length === 5);
   await page.press("#stage .stage-actions[data-client=B] [data-do=read]");
-  await page.shows("#caption", /^Ben reads deleted.* is a tombstone, so there’s no value/);
+  await page.shows("#caption", /^Ben reads tombstone.* is a tombstone, so there’s no value/);
   assert.equal(page.scene.verdict?.word, "ok");
 });
 

@@ -26,7 +26,7 @@
  *
  * @typedef {object} Drawn
  * @property {SVGGElement} element
- * @property {{ group: SVGGElement, behind: SVGPathElement } | null} path
+ * @property {{ group: SVGGElement, behind: SVGPathElement, end: Point } | null} path
  * @property {string} look what the element contains
  * @property {string} place its transform
  * @property {Box} box
@@ -192,8 +192,12 @@ export class Messages {
       if (place === drawn.place && hasPaths === (drawn.path !== null)) continue;
       drawn.place = place;
       drawn.element.setAttribute("transform", place);
-      if (hasPaths)
-        (drawn.path ?? this.showPath(dot, drawn, layout)).behind.setAttribute("d", pathOf(dot.route, dot.part));
+      if (!hasPaths) continue;
+      // The message hides the end of its solid path, so that only has to catch up now and then.
+      const path = drawn.path ?? this.showPath(dot, drawn, layout);
+      if (this.isMoving && distance(path.end, dot.at) < bead / 2) continue;
+      path.end = dot.at;
+      path.behind.setAttribute("d", pathOf(dot.route, dot.part));
     }
   }
 
@@ -217,7 +221,7 @@ export class Messages {
     const group = this.paths.appendChild(mark("g", { class: "trail", "data-path": id, "data-color": color }));
     group.append(mark("path", { class: "wire ahead", d: pathOf(route, reach) }));
     if (reach === 1) group.append(mark("path", { class: "arrowhead", d: arrowhead(route, layout) }));
-    drawn.path = { group, behind: group.appendChild(mark("path", { class: "wire" })) };
+    drawn.path = { group, behind: group.appendChild(mark("path", { class: "wire" })), end: ORIGIN };
     return drawn.path;
   }
 

@@ -36,7 +36,8 @@
  * @property {Side[]} sides from left to right; []: no line divides the nodes
  * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
  * @property {boolean} hidesThreshold
- * @property {(text: string, version: Version | null) => Value} toValue
+ * @property {(text: string, version: Version | null, withWriter?: boolean) => Value} toValue by default, it only
+ *   names the writer if the number is ambiguous
  *
  * @typedef {object} NodeCard
  * @property {string} id
@@ -209,9 +210,9 @@ function valuesIn({ scene, timeline }, selected) {
   const isTied = (text, { counter, writer }) =>
     versions.some((one) => one.counter === counter && one.writer !== writer) &&
     (text === "" || versions.some((one) => one.value === text));
-  return (text, version) => ({
+  return (text, version, withWriter) => ({
     text,
-    version: version ? versionLabel(version, scene.cluster, isTied(text, version)) : "",
+    version: version ? versionLabel(version, scene.cluster, withWriter || isTied(text, version)) : "",
     style: palette.styleOf(text),
   });
 }

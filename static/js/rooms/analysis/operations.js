@@ -46,6 +46,7 @@ export class OperationCards {
 
   /** @param {View} view */
   draw(view) {
+    if (this.list.closest("[hidden]")) return;
     this.list.classList.toggle("rushing", isRushing(view));
     show(
       repeat(
@@ -93,7 +94,9 @@ export class OperationCards {
       <div class="meter"><span class="answers">${answers(view, state, request, winner)}</span><span class="count">${counts}</span></div>
       <p class="through">${through(state)}</p>
       <ul class="siblings">${
-        siblings.length > 1 ? siblings.map((one) => html`<li>${valueChip(toValue(one.value, one.version))}</li>`) : ""
+        siblings.length > 1
+          ? siblings.map((one) => html`<li>${valueChip(toValue(one.value, one.version, true))}</li>`)
+          : ""
       }</ul>
       <p class="means">${means(state, request, winner, scene.copies.get(id) ?? 0, cluster)}</p>
       <p class="reason">${reason(state, request)}</p>
