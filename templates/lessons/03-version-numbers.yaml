@@ -84,7 +84,7 @@ steps:
 
   - id: change
     kind: change
-    controls: [quorum]
+    controls: [quorum, guarantees]
     tasks:
       - {id: r-one, kind: cluster, where: {r: 1}, together: true, after: refused}
       - {id: old, kind: operation, where: {type: read, client: B, outcome: ok, value: apple, winner: n2, stale: {min: 1}}, after: r-one}

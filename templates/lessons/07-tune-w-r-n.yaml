@@ -36,7 +36,7 @@ steps:
 
   - id: over
     kind: change
-    controls: [quorum]
+    controls: [quorum, guarantees]
     tasks:
       - {id: over, kind: cluster, where: {n: 3, w: 2, r: 2}, after: reads}
       - {id: more-reads, kind: operation, where: {type: read, outcome: ok}, after: over, at_least: 100}

@@ -60,7 +60,7 @@ steps:
 
   - id: swap
     kind: change
-    controls: [quorum]
+    controls: [quorum, guarantees]
     tasks:
       - {id: swapped, kind: cluster, where: {n: 5, w: 2, r: 4}, after: write-fails}
       - {id: writes-again, kind: operation, where: {type: write, client: A, value: plum, outcome: ok}, after: swapped}

@@ -67,6 +67,7 @@ steps:
   - id: price
     kind: number
     select: misses
+    controls: [hash-ring]
     numbers:
       - {id: hints, kind: hint, where: {holder: [n3, n5], target: [n1, n2], value: soup}, together: true, until: whole, what: count, is: 2}
       - {id: before, kind: operation, where: {type: read, client: B, outcome: ok}, until: misses, what: last, of: value, is: buns}

@@ -35,6 +35,25 @@ def test_a_lesson_on_a_phone(open_page: Open, server: Server) -> None:
     expect(page.locator("#step-write-title")).to_be_focused()
 
 
+@pytest.mark.long
+def test_a_phone_shows_one_of_two_large_clusters_below_their_caption(open_page: Open, server: Server) -> None:
+    page = open_page(f"{server.address}lessons/one-random-node", PHONE, "light", ready)
+    stages = page.locator("#stages > .stage")
+    page.get_by_role("button", name="Read all replicas").click()
+    expect(stages.first).to_be_hidden()
+    assert stages.last.bounding_box()["width"] == PHONE["width"]
+    check_accessible(page)
+    page.set_viewport_size({"width": 1280, "height": 800})
+    expect(stages.first).to_be_visible()
+    expect(stages.last).to_be_visible()
+    spare = page.evaluate("""() => {
+        document.querySelector("#caption .detail").append("A long sentence. ".repeat(40));
+        const box = (selector) => document.querySelector(selector).getBoundingClientRect();
+        return box(".stage-title").top - box("#caption .detail").bottom;
+    }""")
+    assert spare >= 0, "the caption covers the titles"
+
+
 def test_two_majorities_cannot_be_dragged_apart(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/read-by-majority#!puzzle", PHONE, "light", ready)
     page.click("[data-dot=pull]")

@@ -245,3 +245,10 @@ test("a slider does a task just like its button, and goes back when the step sta
   page.one("#lesson-again").click();
   await page.reads("#show-r", "3");
 });
+
+test("a lesson that promotes leaders by hand has no guarantees, because they don't cover that", async () => {
+  const progress = earlier({ step: "change", reached: 6, answers: { guess: "old" } }, "one-leader");
+  const page = await openPage("lessons/one-leader", { saved: progress });
+  await until(() => page.all("#quorum[data-in]").length === 1);
+  assert.equal(page.all("[data-in] > #guarantees").length, 0);
+});

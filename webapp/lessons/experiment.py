@@ -172,6 +172,8 @@ CONTROLS = (
     "conditions",
     "deliveries",
     "gossip",
+    "guarantees",
+    "hash-ring",
     "how",
     "inspector",
     "lab",

@@ -9,6 +9,7 @@ import { Course } from "./course.js";
 import { PUZZLE_HASH } from "./ending.js";
 import { Controls, Results, StepView } from "./experiment.js";
 import { Progress } from "./progress.js";
+import { SidePicker } from "./side_picker.js";
 import { startTerms } from "./terms.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
@@ -28,4 +29,4 @@ const controls = new Controls(app, course);
 const usual = parts(app);
 const { coach } = new Card(app, course);
 startTerms(byId("prose", HTMLElement));
-app.start([...usual, new Results(app, course), coach, controls, new StepView(app, course)]);
+app.start([...usual, new Results(app, course), coach, controls, new StepView(app, course), new SidePicker(app)]);

@@ -55,7 +55,8 @@ export function captionOfBoth(first, second, [left = "", right = ""]) {
   return {
     headline: [t("caption.first", { side: left }), " ", ...first.headline],
     detail: t("caption.second", { side: right, sentence: isSame ? second.detail : `${headlineText(second)}.` }),
-    staleRead: first.staleRead,
+    // Its button would follow the sentence about the wrong cluster. The client's card has one, too.
+    staleRead: null,
   };
 }
 
