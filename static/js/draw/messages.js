@@ -246,10 +246,12 @@ export class Messages {
     const body = looks[look]?.();
     const corner = { x: own.x + own.width, y: 0 };
     const held = svg`<g class="bars"><circle cx=${corner.x + 4} r="7"></circle>${icon("icon", ICONS.pause, { x: corner.x + 4, y: 0 }, 9)}</g>`;
-    show(svg`${rect("halo", grown(own, 4), 14)}${body}${isHeld ? held : nothing}`, element);
+    show(
+      svg`${rect("halo", grown(own, 4), 14)}<g data-color=${dot.color}>${body}</g>${isHeld ? held : nothing}`,
+      element,
+    );
     set(element, {
       class: `message ${role}${isHeld ? " held" : ""}${isSelected ? " selected" : ""}`,
-      "data-color": dot.color,
       "data-sent-us": sent_us,
       "data-due-us": due_us,
     });

@@ -8,7 +8,7 @@
 import { html, repeat } from "lit";
 import { everyMsIn } from "../../app.js";
 import { colorOf, valueChip } from "../../draw/values.js";
-import { byId } from "../../lib/dom.js";
+import { byId, isFolded } from "../../lib/dom.js";
 import { hasLeaderQuorum } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
@@ -46,7 +46,7 @@ export class OperationCards {
 
   /** @param {View} view */
   draw(view) {
-    if (this.list.closest("[hidden]")) return;
+    if (isFolded(this.list)) return;
     this.list.classList.toggle("rushing", isRushing(view));
     show(
       repeat(
