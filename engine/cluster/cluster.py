@@ -315,6 +315,9 @@ class Cluster:
         self._note("node_joins", node=node.id)
         node.start()
         self._change_members((*self.topology.members, node.id))
+        # Before the first operation, there's no data to wait for.
+        if not node.is_joining:
+            node.show()
 
     def _change_members(self, members: tuple[str, ...]) -> None:
         n = self.settings.n if "n" in self.protocol.settings else len(members)

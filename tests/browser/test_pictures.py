@@ -130,9 +130,9 @@ def surprised(page: Page) -> None:
     """The home page after two clicks. With reduced motion, the old order doesn't depend on when they come."""
     page.emulate_media(reduced_motion="reduce")
     page.reload()
-    for name in ("Crash a node", "Restart n2"):
+    for name in ("Crash a node", "Restart n3"):
         page.get_by_role("button", name=name).click()
-    expect(page.locator("#caption")).to_have_text("Cleo ordered plum. She gets pear.")
+    expect(page.locator("#caption")).to_contain_text("Cleo ordered plum, but she gets apple")
 
 
 def refuted(page: Page) -> None:

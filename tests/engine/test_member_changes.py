@@ -185,3 +185,9 @@ def test_a_node_that_slept_through_a_removal_still_passes_on_its_hint() -> None:
     (fallback,) = (change.fields.holder for change in story.sim.snapshot() if change.kind == "hint")
     story.play(Freeze(fallback), RemoveNode(replica), Crash(fallback), Restart(fallback))
     assert "hint" not in {change.kind for change in story.sim.snapshot()}
+
+
+def test_a_node_that_joins_an_empty_cluster_is_up_immediately() -> None:
+    story = story_of(5)
+    story.do(AddNode())
+    assert story.state("node", "n6").status == "up"
