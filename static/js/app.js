@@ -324,8 +324,7 @@ export class App {
       }
     };
     if (this.isFresh || this.due.size > 0) this.changed_ms = this.playhead.wall_ms();
-    const isStill =
-      !this.playhead.isMoving || (this.playhead.isLive && this.playhead.isResting) || this.reducedMotion.matches;
+    const isStill = !this.playhead.isMoving || this.reducedMotion.matches;
     if (isStill && this.playhead.wall_ms() - this.changed_ms > STILL_MS) this.resting = setTimeout(frame, RESTING_MS);
     else requestAnimationFrame(frame);
   }

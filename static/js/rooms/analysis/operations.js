@@ -46,7 +46,8 @@ export class OperationCards {
 
   /** @param {View} view */
   draw(view) {
-    if (isFolded(this.list)) return;
+    // During a workload, every card is new each time.
+    if (isRushing(view) && isFolded(this.list)) return;
     this.list.classList.toggle("rushing", isRushing(view));
     show(
       repeat(
