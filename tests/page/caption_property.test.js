@@ -59,6 +59,8 @@ function* momentsOf({ seed, changes, actions }) {
     selection.thing = older ? { kind: "operation", id: older[0] } : null;
     const view = { hidesThreshold, scene, timeline, at_us, selection, isMoving: false, other: null };
     stage.draw(view);
+    // Only one caption is about a message, and drawing them takes long.
+    if (stage.drawing.picture.transfer) stage.move(view);
     drawCaption(caption, captionIn(view));
     yield { at_us, caption, stage: readStage(stage.svg) };
   }

@@ -219,6 +219,8 @@ function failed({ hidesThreshold, nodes, sides }, operation, facts) {
   const stays = about("caption.stays", hidesThreshold ? [] : holders, facts) || newer;
   const rest = phase === "ask" && !state.via ? t("caption.unsent", facts) : stays;
   const isCounted = showsCount(nodes, operation) && have < needed && state.via === by;
+  if (isCounted && isCutOff && state.code === "timeout" && !by && phase !== "write_back")
+    return ["caption.fails.cut", [t("caption.fails.count", facts), rest]];
   return [isCounted ? `caption.fails.${phase}` : "caption.fails", [reason, rest]];
 }
 
@@ -274,6 +276,14 @@ function aboutGossip(picture) {
     return caption(about(`caption.${isGossiping ? "catch_up" : "caught_up"}`, followers), [standing(picture)]);
   const repairs = having("gossip_pulled", "gossip_received");
   const repaired = nodes.filter(({ id }) => repairs.some(({ facts }) => facts.node === id));
+  if (isGossiping && picture.transfer) {
+    const { value, ...ends } = picture.transfer;
+    return caption(
+      t("caption.gossip.passes", { ...ends, value: CHIP }),
+      [t("caption.gossip.detail"), standing(picture)],
+      [value],
+    );
+  }
   if (isGossiping || (cluster.gossip_every_us && !repaired.length))
     return caption(t("caption.gossip"), [t("caption.gossip.detail"), standing(picture)]);
   if (repaired.length) {

@@ -1,8 +1,7 @@
 /**
  * What a message says on the stage: the value that it carries, or a few words.
  *
- * @import { MessageState } from "../protocol.js"
- * @import { Picture } from "./picture.js"
+ * @import { MessageState, Version } from "../protocol.js"
  * @import { Timeline } from "./timeline.js"
  * @import { Value } from "./values.js"
  */
@@ -13,7 +12,8 @@ import { writes } from "./operations.js";
 const BATCHES = new Set(["gossip_delta", "gossip_push", "append"]);
 
 /**
- * @param {Timeline} timeline @param {string} id @param {MessageState} message @param {Picture} picture
+ * @param {Timeline} timeline @param {string} id @param {MessageState} message
+ * @param {{ toValue: (text: string, version: Version | null) => Value, hasKeys: boolean, key: string }} picture
  * @returns {{ value: Value | null, text: string, acknowledged: Value | null }} acknowledged: what it says is stored
  */
 export function contentsOf(timeline, id, message, { toValue, hasKeys, key }) {

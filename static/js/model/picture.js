@@ -33,6 +33,7 @@
  * @property {Area[]} areas the operation's quorum. Before a read's, that of the write which it returned or missed
  * @property {string[]} shared the nodes in both areas
  * @property {Trail[]} trails
+ * @property {{ source: string, target: string, value: Value } | null} transfer a value that gossip is carrying now
  * @property {Side[]} sides from left to right; []: no line divides the nodes
  * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
  * @property {boolean} hidesThreshold
@@ -97,6 +98,7 @@ import { hasSiblings, protocolOf, uses } from "../lib/protocols.js";
 import { textOr } from "../lib/words.js";
 import { outcomeOf } from "./descriptions.js";
 import { focusAt } from "./focus.js";
+import { contentsOf } from "./message_contents.js";
 import { reads, TOMBSTONE, writes } from "./operations.js";
 import { chosenPair, counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
 import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
@@ -172,9 +174,17 @@ function describe(shown) {
   const areas = hasAreas ? areasOf(shown, marked, clients, operationOf) : [];
   // Next to each other, the sides of a cut show what each client can still do.
   const traced = !marked ? [] : sides.length ? clients.flatMap((one) => one.operation ?? []) : [marked];
+  const hasKeys = scene.records.some((record) => record.key !== key);
+  const transfers = (focus.isGossiping ? timeline.inFlight(at_us) : []).flatMap(([id, message]) => {
+    const { source, target, type } = message;
+    const { value } = contentsOf(timeline, id, message, { toValue, hasKeys, key });
+    const isOpen = !scene.links.some((link) => link.source === source && link.target === target);
+    const isHere = scene.nodes.filter((node) => node.id === source || node.id === target).length === 2;
+    return value && isOpen && isHere && type.startsWith("gossip") ? { source, target, value } : [];
+  });
   return {
     key,
-    hasKeys: scene.records.some((record) => record.key !== key),
+    hasKeys,
     cluster,
     nodes: bySide(nodesOf(shown, toValue), sides, "nodes"),
     clients: bySide(clients, sides, "clients"),
@@ -183,6 +193,7 @@ function describe(shown) {
     areas,
     shared: areas[1]?.operation.counted.filter((node) => areas[0]?.operation.counted.includes(node)) ?? [],
     trails: traced.flatMap((one) => trailsOf(shown, one, one === marked, areas.length > 0)),
+    transfer: transfers[0] ?? null,
     sides,
     isRushing: isRushing(shown),
     hidesThreshold,

@@ -50,8 +50,9 @@ export function readStage(svg) {
     cards,
     areas,
     sides,
+    messages: all(svg, ".message").map((message) => message.getAttribute("aria-label")),
     cuts: all(svg, ".cut-line").length,
-    trails: all(svg, ".trail:not(.broken)").flatMap(({ dataset }) => dataset.trail.match(/n\d+/g)),
+    trails: all(svg, ".trails .trail:not(.broken)").flatMap(({ dataset }) => dataset.trail.match(/n\d+/g)),
   };
 }
 
@@ -227,6 +228,8 @@ const CLAIMS = {
   "caption.unknown.detail": ({ via }, seen) => seen.card.reason.includes(`${via} never answered`),
   "caption.stored": (facts, seen) => seen.stores(facts),
   "caption.fails": (_, seen) => seen.is("fail", "FAIL"),
+  "caption.fails.cut": (_, seen) => seen.is("fail", "FAIL") && seen.cuts > 0,
+  "caption.fails.count": fails,
   "caption.fails.store": fails,
   "caption.fails.ask": fails,
   "caption.fails.read": fails,
@@ -272,6 +275,8 @@ const CLAIMS = {
       nodes,
       seen.ids((node) => node.standing === "newest"),
     ),
+  "caption.gossip.passes": ({ source, target, value }, seen) =>
+    seen.messages.some((name) => name.includes(`, ${source} to ${target}`) && name.endsWith(`: ${value}`)),
   "caption.gossip.brought": exist,
   "caption.gossip.got": exist,
   "caption.gossip.asked": exist,
