@@ -35,21 +35,26 @@ export function drawControls({ picture, layout, actions }, handlers) {
     );
   };
   const placeWidth = layout.cards[0]?.width ?? 0;
-  /** @param {Action} action */
-  const button = ({ name, label, shortLabel, value, isPrimary, isDisabled, run }) =>
-    html`<button class=${isPrimary ? "button primary" : "button"} type="button" data-do=${name}
+  /** @param {Action} action @param {boolean} isBusy whether its client is waiting for an outcome */
+  const button = ({ name, label, shortLabel, value, isPrimary, isDisabled, run }, isBusy) =>
+    html`<button class=${isPrimary && !isBusy ? "button primary" : "button"} type="button" data-do=${name}
       aria-disabled=${isDisabled ? "true" : nothing} @click=${() => isDisabled || run()}>${
         placeWidth >= FULL_LABELS ? label : (shortLabel ?? label)
       }${value ? html` <span class="next-value">${valueShape(picture.toValue(value, null).style)}${value}</span>` : nothing}</button>`;
   /** @param {Drawing["picture"]["clients"][number]} client */
-  const card = ({ id, name, staleRead }) => {
+  const card = ({ id, name, operation, staleRead }) => {
+    const isBusy = operation?.outcome === "pending" && !picture.isRushing;
     const own = layout.buttonsHeight ? (actions.get(id) ?? []) : [];
     const why = handlers.onWhy && staleRead && whyBox(layout, placeOf(id));
     const box = buttonsBox(layout, placeOf(id));
     return html`${
       own.length
         ? html`<div class="stage-actions needs-connection ${box.height > 60 ? "stacked" : ""}" role="group" data-client=${id}
-          aria-label=${name} .style=${placed(box)}>${repeat(own, (one) => one.name, button)}</div>`
+          aria-label=${name} .style=${placed(box)}>${repeat(
+            own,
+            (one) => one.name,
+            (one) => button(one, isBusy),
+          )}</div>`
         : nothing
     }${
       why

@@ -218,7 +218,9 @@ export class Messages {
 
   /** @param {Dot} dot @param {Drawn} drawn @param {Layout} layout */
   showPath({ id, route, reach, color }, drawn, layout) {
-    const group = this.paths.appendChild(mark("g", { class: "trail", "data-path": id, "data-color": color }));
+    const group = this.paths.appendChild(
+      mark("g", { class: `trail ${route.band}`, "data-path": id, "data-color": color }),
+    );
     group.append(mark("path", { class: "wire ahead", d: pathOf(route, reach) }));
     if (reach === 1) group.append(mark("path", { class: "arrowhead", d: arrowhead(route, layout) }));
     drawn.path = { group, behind: group.appendChild(mark("path", { class: "wire" })), end: ORIGIN };
