@@ -121,7 +121,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     until(people, lambda: all(one.frames for one in viewers))
     assert all(one.frames[0]["is_keyframe"] and one.latest["own_view"]["role"] == "viewer" for one in viewers)
     joined = [one.line.ask("join", {"room": stage}) for one in viewers]
-    assert {(one["room"], one["scenario"]) for one in joined} == {(stage, "five-masters")}
+    assert {(one["room"], one["scenario"]) for one in joined} == {(stage, "five-nodes")}
     owners = site.owners()
     assert (stage, None) not in owners
 
