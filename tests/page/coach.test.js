@@ -221,7 +221,7 @@ test("two majorities can't be pulled apart, but smaller quorums can", async () =
 });
 
 /**
- * Solve a lesson's puzzle from a friend's link, with all clicks at once, or with a pause after each.
+ * Solve a lesson's puzzle from a friend's link, with all clicks at the same time, or with a pause after each.
  * @param {string} slug
  * @param {number} pause_s in seconds at the lesson's speed
  */

@@ -11,7 +11,7 @@ from engine.guarantees import LOST_DISKS, Rule
 from engine.units import MS
 from tests.support.random_runs import SETTINGS, Run
 
-# It needs nothing, so the runs have all settings, and all that can go wrong with them.
+# It needs nothing, so the runs have all settings, and everything that can go wrong with them.
 ANYTHING = Rule("convergence", tuple(SETTINGS["strategy"]), (), (*LOST_DISKS, "promotions"))
 STEPS = 16
 ACTIONS = 6

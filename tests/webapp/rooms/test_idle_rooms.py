@@ -36,7 +36,7 @@ def test_the_clock_rests_while_nothing_is_scheduled(site: Site) -> None:
     last = site.frames[-1]
     site.pass_time(100)
     assert site.keyframe(room).now_us == last.quiet_until_us == last.now_us + REST_AFTER_S * MS
-    # It goes on from there, and doesn't catch up on the time that has passed.
+    # It resumes from there, and doesn't catch up on the time that has passed.
     at_us = site.rooms.submit(room, "t", Write("A", "x", "pear")).at_us
     site.pass_time(0.5)
     assert at_us == last.quiet_until_us

@@ -29,7 +29,7 @@ export function captionIn(view, start) {
  * @param {(operation: string) => void} [explain] without it, a stale read has no button
  */
 export function drawCaption(box, { headline, detail, staleRead }, explain) {
-  // Errors and notices replace the whole text of the box, so the template needs an element of its own.
+  // Errors and notices replace the whole text of the box, so the template needs its own element.
   if (!box.firstElementChild) box.replaceChildren(createElement("span", "caption-text"));
   const why =
     staleRead && explain

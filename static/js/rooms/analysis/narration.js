@@ -117,7 +117,7 @@ class Announcements {
   add(caption, { timeline, isMoving }) {
     const text = captionText(caption);
     const stale = this.waiting.findLast(({ staleRead }) => staleRead && staleRead !== caption.staleRead);
-    // The first caption of a run is no news.
+    // The first caption of a run isn't news.
     if (timeline === this.timeline && text !== this.handled) this.waiting = stale ? [stale, caption] : [caption];
     this.timeline = timeline;
     this.handled = text;
