@@ -104,7 +104,7 @@ const HIDDEN_MS = 300;
 /** Shortest time between two scenes while things move. Messages still move in every frame. */
 const SCENE_MS = 30;
 /** The same with many messages in flight. No one could read faster changes. */
-const CROWDED_MS = 150;
+const CROWDED_MS = 250;
 /**
  * After STILL_MS without movement, check for changes only every RESTING_MS. Input and new frames still show
  * immediately.

@@ -17,7 +17,7 @@ async function openRun(until_ms, commands) {
   const says = async (at_ms, headline, detail) => {
     page.app.playhead.seek(at_ms * 1000);
     page.app.redraw();
-    await page.reads("#caption .headline", headline);
+    await page[typeof headline === "string" ? "reads" : "shows"]("#caption .headline", headline);
     assert.match(page.text("#caption .detail"), detail);
   };
   return { page, says };
@@ -36,7 +36,7 @@ test("a write says who will miss it, and a node that restarts says what it misse
   await says(1, "n5 is down", /4 nodes are up, enough for a write quorum/);
   await says(2, "Ada sends apple v1 to all 5 nodes", /^n5 is down and will miss it\. .* 3 nodes acknowledge it\.$/);
   await says(9, "Ada’s write of apple v1 is OK", /^n1, n2, and n4 acknowledged it, and 3 is enough\.$/);
-  await says(10, "n5 is back, but it missed apple v1", /gets an old answer/);
+  await says(10, "n5 is back, but it missed apple v1", /^Ada’s write was OK without it\. Press Gossip/);
   await says(21, "n1 is back, but it lost its data", /^n1 and n5 are still behind\.$/);
   await says(31, "Every node is back", /^n1 and n5 are still behind\.$/);
 
@@ -70,6 +70,17 @@ test("if an earlier write ends last, the caption stays with the one on the card"
   await says(7, "Ada’s write fails: 0 acknowledged, 3 needed", /Ada’s earlier write of plum is still in progress\.$/);
   await says(59, "Ada’s write fails: 1 acknowledged, 3 needed", /Ada’s earlier write of plum is OK\.$/);
   assert.equal(page.one("#stage g.client[data-client=A]").dataset.outcome, "fail");
+});
+
+test("gossip that carries a value is the point, and a pair that agrees says so", async () => {
+  const { page, says } = await openRun(20, [
+    [1, crash("n5")],
+    [2, write("apple")],
+    [9, restart("n5")],
+    [10, { type: "gossip" }],
+  ]);
+  await says(11.5, /^n\d passes apple v1 on to n5$/, /n\d and n\d already agree\.$/);
+  assert.ok(page.all("#stage .message").some((message) => message.getAttribute("aria-label").endsWith("both v1")));
 });
 
 test("a gossip round ends with a sentence, even if it repairs nothing", async () => {

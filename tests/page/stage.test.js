@@ -150,8 +150,8 @@ test("messages say what they carry, and two rounds look different", async () => 
     [0, { type: "configure", versions: "ask" }],
     [0, WRITE],
   ];
-  assert.deepEqual(await says(0.5, asking), ["1. Ask for versions", "version?"]);
-  assert.deepEqual(await says(2.5, asking), ["2. Store the value", "apple v1"]);
+  assert.deepEqual(await says(0.5, asking), ["1 Ask for versions", "version?"]);
+  assert.deepEqual(await says(2.5, asking), ["2 Store the value", "apple v1"]);
   const missed = [
     [0, { type: "crash", node: "n5" }],
     [0, WRITE],
@@ -270,7 +270,7 @@ test("a partition is one line, and a faulty link is one arrow", async () => {
     page.all("#stage .node").map(({ dataset }) => dataset.node),
     ["n4", "n5", "n1", "n2", "n3"],
   );
-  assert.deepEqual(page.texts("#stage .side-label"), ["2 nodes up: too few to write", "3 nodes up: enough to write"]);
+  assert.deepEqual(page.texts("#stage .side-label"), ["2 nodes: too few to write", "3 nodes: enough to write"]);
   assert.deepEqual(page.all("#stage [data-link]").map(name).sort(), [
     "Link from n1 to n2: 30% lost",
     "Link from n3 to B: cut",

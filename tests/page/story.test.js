@@ -48,6 +48,23 @@ test("a read that had to see a write says why", async () => {
   await page.press("#operations [data-operation=op2] .what");
   await page.shows("#why p", /had to do both, because w \+ r = \d \+ \d > \d/);
   await page.shows("#stage .node.both", "in both");
+
+  // Late acknowledgments aren't in the quorum, for the stage and for the explanation.
+  const operation = (type, more) => ({ type, client: "A", key: "x", ...more });
+  const late = await openPage(
+    await runAt(99, [
+      [0, operation("write", { value: "fig" })],
+      [50, operation("read")],
+    ]),
+  );
+  await late.expand("#history");
+  await late.press("#operations [data-operation=op2] .what");
+  await late.shows("#why p", /had to do both/);
+  const [named] = late.texts("#why p").flatMap((text) => text.match(/.*(?= acknowledged the write)/) ?? []);
+  assert.deepEqual(
+    named.match(/n\d/g),
+    late.all("#stage .node.both").map(({ dataset }) => dataset.node),
+  );
 });
 
 test("FAIL and UNKNOWN say what may still happen", async () => {
@@ -170,7 +187,6 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   await page.fill("#speed", "-1");
   await page.press("#run");
   await page.shows("#caption", sentence);
-  await page.reads("#caption button", "Why?");
   await page.shows("#narration-status", sentence);
   assert.match(page.text("#stage g.client[data-client=B]"), /apple .* Stale/);
   page.one("#stage [data-why=op3]").focus();
@@ -190,7 +206,7 @@ test("a stale read is marked everywhere, with a way to its explanation", async (
   await until(() => page.scene.workload && page.all("#operations.rushing").length);
   await page.command({ type: "read", client: "A", key: "x" });
   await page.shows("#stage g.client .reason", "An earlier read was stale.");
-  await page.gone("#stage g.client:not(.rushing), #caption button");
+  await page.gone("#stage g.client:not(.rushing)");
 });
 
 test("the explanation fits what happened (long)", async () => {

@@ -182,19 +182,17 @@ function fullCard({ operation, earlier, staleRead }, words, place, { picture, la
 /** Name both rounds of an operation, and mark the current one. @param {Operation} operation @param {Box} box */
 function roundsOf({ rounds, round }, box) {
   const isStacked = box.height > 30;
-  const lettering = {
-    size: isStacked ? 11.5 : 13.5,
-    height: isStacked ? 16 : 20,
-    weight: 600,
-    width: box.width / (isStacked ? 1 : 2),
-  };
+  const size = isStacked ? 11.5 : 13.5;
+  const width = box.width / (isStacked ? 1 : 2) - 2 * size;
   let { x } = box;
   return rounds?.map((name, i) => {
-    const text = t("card.step", { round: i + 1, name: t(`card.round.${name}`) });
-    const { width, draw } = pill(i === round ? "round current" : "round", text, lettering);
-    const at = { x: x + width / 2, y: box.y + lettering.height * (isStacked ? i + 0.5 : 0.5) };
-    x += isStacked ? 0 : width;
-    return draw(at);
+    const text = t(`card.round.${name}`);
+    const lettering = /** @type {const} */ ({ size, width, weight: i === round ? 700 : 400, anchor: "start" });
+    const at = { x: x + size * 0.65, y: box.y + (isStacked ? 16 * i + 9 : 12) };
+    x += isStacked ? 0 : fitted(text, lettering).width + 3 * size;
+    return svg`<g class=${i === round ? "round current" : "round"}><circle cx=${at.x} cy=${at.y} r=${size * 0.65}></circle>
+      ${label("number", String(i + 1), at, { size: size * 0.85, weight: 700 })}
+      ${label("", text, { ...at, x: at.x + size }, lettering)}</g>`;
   });
 }
 

@@ -35,9 +35,9 @@ export function drawControls({ picture, layout, actions }, handlers) {
     );
   };
   const placeWidth = layout.cards[0]?.width ?? 0;
-  /** @param {Action} action @param {boolean} isBusy whether its client is waiting for an outcome */
-  const button = ({ name, label, shortLabel, value, isPrimary, isDisabled, run }, isBusy) =>
-    html`<button class=${isPrimary && !isBusy ? "button primary" : "button"} type="button" data-do=${name}
+  /** @param {Action} action */
+  const button = ({ name, label, shortLabel, value, isPrimary, isDisabled, run }) =>
+    html`<button class=${isPrimary ? "button primary" : "button"} type="button" data-do=${name}
       aria-disabled=${isDisabled ? "true" : nothing} @click=${() => isDisabled || run()}>${
         placeWidth >= FULL_LABELS ? label : (shortLabel ?? label)
       }${value ? html` <span class="next-value">${valueShape(picture.toValue(value, null).style)}${value}</span>` : nothing}</button>`;
@@ -50,11 +50,7 @@ export function drawControls({ picture, layout, actions }, handlers) {
     return html`${
       own.length
         ? html`<div class="stage-actions needs-connection ${box.height > 60 ? "stacked" : ""}" role="group" data-client=${id}
-          aria-label=${name} .style=${placed(box)}>${repeat(
-            own,
-            (one) => one.name,
-            (one) => button(one, isBusy),
-          )}</div>`
+          ?data-waiting=${isBusy} aria-label=${name} .style=${placed(box)}>${repeat(own, (one) => one.name, button)}</div>`
         : nothing
     }${
       why

@@ -30,6 +30,7 @@
  * @property {string} look what the element contains
  * @property {string} place its transform
  * @property {Box} box
+ * @property {number} side where its words are: −1 to the left of its position, 0 centered, 1 to the right
  * @property {{ width: number, height: number }} [words] the size that its words need
  */
 import { nothing, svg } from "lit";
@@ -55,7 +56,7 @@ const LEEWAY = 12;
 const LOST_MAX = 40;
 /** By the detail of the nodes: the font size, the height with words, and the size of a bead. */
 const SIZES = {
-  full: { letter: 14, height: 24, bead: 16 },
+  full: { letter: 15, height: 26, bead: 16 },
   compact: { letter: 12, height: 21, bead: 15 },
   slim: { letter: 11, height: 19, bead: 13 },
   bar: { letter: 11, height: 19, bead: 8 },
@@ -79,6 +80,10 @@ export class Messages {
     this.routes = new Map();
     /** @type {Drawing | null} */
     this.drawing = null;
+    /** The drawing of the last frame. @type {Drawing | null} */
+    this.moved = null;
+    /** The messages that were lost recently, as of a drawing. @type {{ drawing?: Drawing, flights: Flight[] }} */
+    this.losses = { flights: [] };
     this.round = 0;
     this.isMoving = true;
     /** The only dot in the tab order while time is paused. @type {Dot | null} */
@@ -121,6 +126,7 @@ export class Messages {
   move(drawing, at_us) {
     const flights = drawing.timeline.flightsBetween(at_us, at_us);
     this.round += 1;
+    this.moved = drawing;
     this.isCrowded = this.isMoving && flights.length > (this.isCrowded ? DOTS_MAX - LEEWAY : DOTS_MAX);
     this.bands.clear();
     /** The path text of the beads that are drawn together, by color. @type {Map<string, string>} */
@@ -130,9 +136,8 @@ export class Messages {
     for (const { id, versions, until_us } of flights) {
       const version = until_us > at_us ? versionAt(versions, at_us) : null;
       const state = version?.fields;
-      const dot = state && (this.dots.get(id) ?? dotOf(id, state, this.routeFor(drawing, state), drawing));
+      const dot = state && (this.dots.get(id) ?? this.add(id, state, drawing));
       if (!dot) continue;
-      this.dots.set(id, dot);
       dot.state = state;
       dot.round = this.round;
       dot.part = Math.min(dot.reach, progress(state, at_us, version.at_us));
@@ -148,12 +153,22 @@ export class Messages {
     for (const dot of this.dots.values()) if (dot.round !== this.round) this.leave(dot);
     this.place(single, drawing);
     const size = SIZES[drawing.layout.detail].bead * 0.7;
+    // If each path keeps its color, the browser has less to restyle.
     if (crowd.size || this.crowd.childElementCount)
       show(
-        [...crowd].map(([color, path]) => svg`<path data-color=${color} stroke-width=${size} d=${path}></path>`),
+        [...crowd.keys()]
+          .sort()
+          .map((color) => svg`<path data-color=${color} stroke-width=${size} d=${crowd.get(color)}></path>`),
         this.crowd,
       );
     if (!this.isMoving && !this.stop) this.makeStop();
+  }
+
+  /** @param {string} id @param {MessageState} state @param {Drawing} drawing */
+  add(id, state, drawing) {
+    const dot = dotOf(id, state, this.routeFor(drawing, state), drawing);
+    if (dot) this.dots.set(id, dot);
+    return dot;
   }
 
   /** Draw dots one by one, with their words if these cover no other dot. @param {Dot[]} dots @param {Drawing} drawing */
@@ -165,20 +180,33 @@ export class Messages {
     // Values come first, and may hide the beads of messages that have none.
     if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value));
     const isMinor = (/** @type {Dot | undefined} */ dot) => !dot?.value && dot?.state.fate !== "held";
-    const boxes = dots.map(({ at }) => around(at, bead, bead));
+    // Arcs run both ways, and cross. While gossip carries a value, those that carry none stay out of its way.
+    const carrier = picture.transfer && dots.find(({ value, route }) => value && route.band === "arcs");
+    const isAside = (/** @type {Dot} */ dot) =>
+      carrier && isMinor(dot) && !selection.is("message", dot.id) && shareSpan(dot.route, carrier.route);
+    const boxes = dots.map((dot) => around(dot.at, isAside(dot) ? 0 : bead, isAside(dot) ? 0 : bead));
     for (const [i, dot] of dots.entries()) {
       const drawn = dot.drawn ?? this.enter(dot, isSmall);
       const isStopped = dot.reach < 1 && dot.part === dot.reach;
-      let look = isStopped ? "stopped" : "bead";
-      if (hasWords && !isStopped) {
+      let look = isAside(dot) ? "hidden" : isStopped ? "stopped" : "bead";
+      if (hasWords && look === "bead") {
         drawn.words ??= wordsOf(dot, layout);
         const { width, height } = drawn.words;
-        const box = around({ ...dot.at, x: clamp(dot.at.x, width / 2, layout.width - width / 2) }, width, height);
-        // Words need more room to appear than to stay, so that they don't flicker.
-        const room = drawn.look.startsWith("words") || !this.isMoving ? box : grown(box, 3);
-        const covers = (/** @type {Box} */ other, /** @type {number} */ k) =>
-          k !== i && !(dot.value && isMinor(dots[k])) && overlaps(room, other);
-        if (!boxes.some(covers)) [look, boxes[i]] = ["words", box];
+        const boxOn = (/** @type {number} */ side) => {
+          const x = clamp(dot.at.x + (side * (width - bead)) / 2, width / 2, layout.width - width / 2);
+          return around({ ...dot.at, x }, width, height);
+        };
+        /** Words need more room to appear than to stay, so that they don't flicker. @param {number} side */
+        const hasRoom = (side) => {
+          const stays = !this.isMoving || (drawn.look.startsWith("words") && side === drawn.side);
+          const room = stays ? boxOn(side) : grown(boxOn(side), 3);
+          return !boxes.some(
+            (other, k) => k !== i && other.width > 0 && !(dot.value && isMinor(dots[k])) && overlaps(room, other),
+          );
+        };
+        // Words would jump if they changed sides, so they only do that in a still picture.
+        const side = (this.isMoving ? [drawn.side] : [0, -1, 1]).find(hasRoom);
+        if (side !== undefined) [look, boxes[i], drawn.side] = ["words", boxOn(side), side];
         else if (
           isMinor(dot) &&
           boxes.some((other, k) => dots[k]?.value && other.width > bead && overlaps(other, around(dot.at, bead, bead)))
@@ -187,12 +215,13 @@ export class Messages {
       }
       drawn.box = /** @type {Box} */ (boxes[i]);
       this.describe(dot, drawn, look, selection.is("message", dot.id), drawing);
-      const place = `translate(${xy({ x: drawn.box.x + drawn.box.width / 2, y: dot.at.y })})`;
-      if (!hasPaths) this.erasePath(dot);
-      if (place === drawn.place && hasPaths === (drawn.path !== null)) continue;
+      const place = `translate(${xy({ x: drawn.box.x + drawn.box.width / 2 - shiftOf(drawn, layout), y: dot.at.y })})`;
+      const hasPath = hasPaths && !isAside(dot);
+      if (!hasPath) this.erasePath(dot);
+      if (place === drawn.place && hasPath === (drawn.path !== null)) continue;
       drawn.place = place;
       drawn.element.setAttribute("transform", place);
-      if (!hasPaths) continue;
+      if (!hasPath) continue;
       // The message hides the end of its solid path, so that only has to catch up now and then.
       const path = drawn.path ?? this.showPath(dot, drawn, layout);
       if (this.isMoving && distance(path.end, dot.at) < bead / 2) continue;
@@ -212,7 +241,7 @@ export class Messages {
     });
     if (!isSmall) set(element, { role: "button", tabindex: -1 });
     this.layer.append(element);
-    dot.drawn = { element, path: null, look: "", place: "", box: around(ORIGIN, 0, 0) };
+    dot.drawn = { element, path: null, look: "", place: "", box: around(ORIGIN, 0, 0), side: 0 };
     return dot.drawn;
   }
 
@@ -233,12 +262,13 @@ export class Messages {
    */
   describe(dot, drawn, look, isSelected, { layout, isSmall }) {
     const { type, source, target, sent_us, due_us, fate, role } = dot.state;
-    const signature = `${look} ${fate} ${due_us} ${isSelected}`;
+    const signature = `${look} ${drawn.side} ${fate} ${due_us} ${isSelected}`;
     if (signature === drawn.look) return;
     drawn.look = signature;
     const { element, box } = drawn;
     const isHeld = fate === "held";
-    const own = around(ORIGIN, box.width, box.height);
+    const shift = shiftOf(drawn, layout);
+    const own = around({ x: shift, y: 0 }, box.width, box.height);
     const bead = () =>
       svg`<circle class=${dot.value ? "bead" : "bead plain"} r=${box.width / (dot.value ? 2 : 3)}></circle>${
         dot.value ? icon("shape", shapeOf(dot.value.style), ORIGIN, box.width * 0.6) : nothing
@@ -249,7 +279,8 @@ export class Messages {
     const corner = { x: own.x + own.width, y: 0 };
     const held = svg`<g class="bars"><circle cx=${corner.x + 4} r="7"></circle>${icon("icon", ICONS.pause, { x: corner.x + 4, y: 0 }, 9)}</g>`;
     show(
-      svg`${rect("halo", grown(own, 4), 14)}<g data-color=${dot.color}>${body}</g>${isHeld ? held : nothing}`,
+      svg`${rect("halo", grown(own, 4), 14)}<g data-color=${dot.color}
+        transform=${shift ? `translate(${shift})` : nothing}>${body}</g>${isHeld ? held : nothing}`,
       element,
     );
     set(element, {
@@ -302,9 +333,13 @@ export class Messages {
    * @param {boolean} isReducedMotion
    */
   markLost(drawing, at_us, fade_us, isReducedMotion) {
-    const flights = fade_us > 0 ? drawing.timeline.flightsBetween(at_us - fade_us, at_us) : [];
     const isLost = (/** @type {Flight} */ { until_us, versions }) =>
       until_us <= at_us && versions.at(-1)?.fields?.fate === "lost";
+    // A loss is a change, so it comes with a new drawing. Until then, the crosses only fade.
+    if (this.losses.drawing !== drawing || !this.isMoving) {
+      const flights = drawing.timeline.flightsBetween(at_us - fade_us, at_us).filter(isLost);
+      this.losses = { drawing, flights: flights.slice(-LOST_MAX) };
+    }
     const draw = (/** @type {Flight} */ flight) => {
       const way = this.routeFor(drawing, flight.versions.at(-1)?.fields);
       if (!way) return nothing;
@@ -312,7 +347,7 @@ export class Messages {
       const at = pointAt(way.route, Math.min(way.reach, lastProgress(flight)));
       return svg`<g data-lost=${flight.id} opacity=${isReducedMotion ? 1 : (1 - age * age).toFixed(2)}>${lostMark(at, drawing.layout)}</g>`;
     };
-    const lost = flights.filter(isLost).slice(-LOST_MAX);
+    const lost = this.losses.flights.filter(({ until_us }) => fade_us > 0 && until_us >= at_us - fade_us);
     if (lost.length || this.lost.childElementCount) show(lost.map(draw), this.lost);
   }
 
@@ -340,6 +375,17 @@ export class Messages {
     );
     return found && `${found.state.source}>${found.state.target}`;
   }
+}
+
+/** Return how far a message's words are to the right of its position. @param {Drawn} drawn @param {Layout} layout */
+function shiftOf({ side, box, look }, { detail }) {
+  return look.startsWith("words") ? (side * (box.width - SIZES[detail].bead)) / 2 : 0;
+}
+
+/** Return true if two routes run above or below each other. @param {Route} a @param {Route} b */
+function shareSpan(a, b) {
+  const [left, right] = [Math.min(b.from.x, b.to.x), Math.max(b.from.x, b.to.x)];
+  return a.band === b.band && Math.min(a.from.x, a.to.x) < right && Math.max(a.from.x, a.to.x) > left;
 }
 
 /** @param {Iterable<Dot>} dots @param {(dot: Dot) => number} away @param {number} most */

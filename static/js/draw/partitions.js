@@ -23,14 +23,15 @@ export function drawPartition({ picture: { sides, areas }, layout }) {
     return svg`<path class="cut-line" d=${jagged([{ x, y: 3 }, ...curve, end], swing)}></path>`;
   });
   const edges = [0, ...cuts.map(({ x }) => x), layout.width];
-  const labels = sides.map(({ up, canWrite }, i) => {
+  const labels = sides.map(({ nodes: { length: all }, up, canWrite }, i) => {
     if (canWrite === null || areas.length) return nothing;
     const [left, right] = [Number(edges[i]) + 12, Number(edges[i + 1]) - 12];
     const anchor = sides.length > 2 ? "middle" : i === 0 ? "end" : "start";
     const verdict = canWrite ? "enough" : "too_few";
+    const facts = { nodes: t(up < all ? "side.up" : "side.nodes", { all }, up) };
     return label(
       "side-label",
-      [t(`side.${verdict}`, {}, up), t(`side.${verdict}_short`, {}, up), ""],
+      [t(`side.${verdict}`, facts), t(`side.${verdict}_short`, facts), ""],
       { x: anchor === "middle" ? (left + right) / 2 : anchor === "end" ? right : left, y: layout.top - 20 },
       { size: 14, weight: 600, width: right - left, anchor },
     );

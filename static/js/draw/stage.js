@@ -60,6 +60,8 @@ export class Stage {
     this.roster = "";
     /** Whether a line that doesn't move runs above the nodes. */
     this.hasArcs = false;
+    /** Whether the clients' cards still show the scene before. */
+    this.areCardsDue = false;
     this.reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
     this.controls = createElement("div", "stage-controls");
     this.svg = mark("svg", isSmall ? { class: "small", "aria-hidden": "true" } : { role: "group" });
@@ -110,15 +112,10 @@ export class Stage {
       isSmall: this.isSmall,
     };
     this.drawing = drawing;
-    for (const [name, layer] of this.layers) {
-      const draw = MARKS[name];
-      if (draw) show(draw(drawing), layer);
-    }
-    if (!this.isSmall) {
-      show(drawControls(drawing, handlers), this.controls);
-      for (const name of ["nodes", "clients"])
-        for (const card of this.layers.get(name)?.children ?? []) nameByText(card);
-    }
+    // With hundreds of messages, nodes and cards take turns, so that no frame has to draw both.
+    this.areCardsDue = shown.isMoving && this.messages.isCrowded && !this.areCardsDue;
+    for (const name of this.layers.keys()) if (name !== "clients") this.drawLayer(name, drawing);
+    if (!this.areCardsDue) this.drawCards(drawing);
     const lines = [
       ...[...linksOf(drawing).keys()].map(endsOf),
       ...picture.trails.map((one) => [one.source, one.target]),
@@ -127,11 +124,27 @@ export class Stage {
     this.messages.draw(drawing);
   }
 
+  /** @param {string} name @param {Drawing} drawing */
+  drawLayer(name, drawing) {
+    const [draw, layer] = [MARKS[name], this.layers.get(name)];
+    if (!draw || !layer) return;
+    show(draw(drawing), layer);
+    if (!this.isSmall) for (const card of layer.children) nameByText(card);
+  }
+
+  /** @param {Drawing} drawing */
+  drawCards(drawing) {
+    this.areCardsDue = false;
+    this.drawLayer("clients", drawing);
+    if (!this.isSmall) show(drawControls(drawing, this.handlers), this.controls);
+  }
+
   /** Draw everything that moves. @param {Shown} shown @param {number} [fade_us] how long to mark a lost message */
   move(shown, fade_us = 0) {
     if (this.drawing?.scene !== shown.scene || !this.roster) this.draw(shown);
     const { svg, messages } = this;
     const drawing = /** @type {Drawing} */ (this.drawing);
+    if (this.areCardsDue && drawing === messages.moved) this.drawCards(drawing);
     svg.setAttribute("data-now-us", String(shown.at_us));
     messages.move(drawing, shown.at_us);
     messages.markLost(drawing, shown.at_us, fade_us, this.reducedMotion.matches);

@@ -173,7 +173,7 @@ export class Player {
     // Only the player that the reader is using may interrupt a screen reader.
     this.caption.setAttribute("aria-live", document.hasFocus() ? "polite" : "off");
     if (stopped && at_us >= stopped.at_us && this.stoppedText) setText(this.caption, this.stoppedText);
-    else drawCaption(this.caption, captionIn(view, title));
+    else drawCaption(this.caption, captionIn(view, { start: title }));
     const isDone = typeof timeline.at("goal", "task", at_us)?.done_us === "number";
     if (isDone && !this.task.classList.contains("done")) notifyHost("done");
     this.task.classList.toggle("done", isDone);

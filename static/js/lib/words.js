@@ -4,6 +4,7 @@ let catalog = {};
 /** The first parts of the codes. A page only gets those that it needs. @type {Set<string | undefined>} */
 let topics = new Set();
 let plurals = new Intl.PluralRules("en");
+let lists = new Intl.ListFormat("en");
 const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 
 /** @param {Record<string, string>} words @param {string} [language] default: the page's language */
@@ -11,6 +12,7 @@ export function useWords(words, language = document.documentElement.lang) {
   catalog = words;
   topics = new Set(Object.keys(words).map((code) => code.split(".")[0]));
   plurals = new Intl.PluralRules(language);
+  lists = new Intl.ListFormat(language);
 }
 
 /** @typedef {Record<string, string | number>} Facts */
@@ -27,7 +29,7 @@ export function t(code, facts = {}, count) {
   const known = count === undefined ? facts : { count, ...facts };
   const variants = Object.entries(facts).map(([name, value]) => `${code}.${name}=${value}`);
   const sentence = pluralForm(variants.find((variant) => variant in catalog) ?? code, count ?? facts.count);
-  return sentence.replace(/\{(\w+)\}/g, (_, name) => show(name, known[name]));
+  return sentence.includes("{") ? sentence.replace(/\{(\w+)\}/g, (_, name) => show(name, known[name])) : sentence;
 }
 
 /** Return true if the catalog has a text. A protocol doesn't have to name everything. @param {string} code */
@@ -104,4 +106,4 @@ export const isolated = (text) =>
   RIGHT_TO_LEFT.test(text) && !text.startsWith("\u2068") ? `\u2068${text}\u2069` : text;
 
 /** Join names, as in "a, b, and c". @param {readonly string[]} names */
-export const listed = (names) => new Intl.ListFormat(document.documentElement.lang).format(names.map(isolated));
+export const listed = (names) => lists.format(names.map(isolated));

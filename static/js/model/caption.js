@@ -10,7 +10,11 @@
  * @typedef {object} Caption
  * @property {(string | Value)[]} headline
  * @property {string} detail
- * @property {string | null} staleRead the read that “Why?” explains
+ * @property {string | null} staleRead the stale read that it tells of
+ *
+ * @typedef {object} Setting where a caption is shown
+ * @property {string} [start] the detail before anything has happened
+ * @property {boolean} [suggests] whether the user is free to press Gossip and Read one, so that it may suggest them
  */
 import { hasLeaderQuorum, hasSiblings, leads, protocolOf, uses } from "../lib/protocols.js";
 import { capitalized, hasText, isolated, listed, noteText, t, textOr } from "../lib/words.js";
@@ -29,16 +33,18 @@ const DETOURS = new Set(["retries", "redirected", "no_leader_known", "write_fall
 
 /**
  * Return the caption of a moment.
- * @param {Picture} picture @param {string} [start] the detail before anything has happened @returns {Caption}
+ * @param {Picture} picture
+ * @param {Setting} [setting]
+ * @returns {Caption}
  */
-export function captionOf(picture, start = "") {
+export function captionOf(picture, { start = "", suggests = false } = {}) {
   const { line, operation, nodes, cluster } = picture;
   if (picture.isRushing && line) {
     const cut = picture.sides.length > 0 && t("caption.workload.cut");
     return caption(t("caption.workload"), [areDown(nodes), cut, t("caption.workload.detail")]);
   }
   if (operation) return aboutOperation(picture, operation);
-  if (line) return isGossip(line.note.code) ? aboutGossip(picture) : aboutNote(picture, line.note);
+  if (line) return isGossip(line.note.code) ? aboutGossip(picture) : aboutNote(picture, line.note, suggests);
   const isEmpty = nodes.every(({ values, otherKeys }) => !values.length && !otherKeys);
   const kind = !isEmpty ? "used" : uses(cluster, "r") ? "leaderless" : "empty";
   return caption(t(`caption.start.${kind}`, {}, nodes.length), [isEmpty ? start : standing(picture)]);
@@ -55,8 +61,7 @@ export function captionOfBoth(first, second, [left = "", right = ""]) {
   return {
     headline: [t("caption.first", { side: left }), " ", ...first.headline],
     detail: t("caption.second", { side: right, sentence: isSame ? second.detail : `${headlineText(second)}.` }),
-    // Its button would follow the sentence about the wrong cluster. The client's card has one, too.
-    staleRead: null,
+    staleRead: first.staleRead,
   };
 }
 
@@ -219,8 +224,14 @@ function failed({ hidesThreshold, nodes, sides }, operation, facts) {
   const stays = about("caption.stays", hidesThreshold ? [] : holders, facts) || newer;
   const rest = phase === "ask" && !state.via ? t("caption.unsent", facts) : stays;
   const isCounted = showsCount(nodes, operation) && have < needed && state.via === by;
-  if (isCounted && isCutOff && state.code === "timeout" && !by && phase !== "write_back")
-    return ["caption.fails.cut", [t("caption.fails.count", facts), rest]];
+  if (isCounted && isCutOff && state.code === "timeout" && !by && phase !== "write_back") {
+    const [other] = sides.find(({ canWrite }) => canWrite)?.clients ?? [];
+    const more = [
+      (phase === "store" && about("caption.fails.stays", holders, facts)) || rest,
+      other && t("caption.fails.other_side", { other: clientName(other) }),
+    ];
+    return ["caption.fails.cut", [t("caption.fails.count", facts), more.filter(Boolean).join(" ")]];
+  }
   return [isCounted ? `caption.fails.${phase}` : "caption.fails", [reason, rest]];
 }
 
@@ -280,7 +291,7 @@ function aboutGossip(picture) {
     const { value, ...ends } = picture.transfer;
     return caption(
       t("caption.gossip.passes", { ...ends, value: CHIP }),
-      [t("caption.gossip.detail"), standing(picture)],
+      [t("caption.gossip.detail"), about("caption.gossip.same", picture.agreeing)],
       [value],
     );
   }
@@ -299,18 +310,28 @@ function aboutGossip(picture) {
   return caption(t("caption.gossip.nothing"), [who, standing(picture)]);
 }
 
-/** @param {Picture} picture @param {NoteState} note */
-function aboutNote(picture, note) {
-  const { nodes, notes, sides, cluster, hidesThreshold } = picture;
+/** @param {Picture} picture @param {NoteState} note @param {boolean} suggests */
+function aboutNote(picture, note, suggests) {
+  const { nodes, clients, notes, sides, cluster, hidesThreshold } = picture;
   const node = nodes.find(({ id }) => id === note.facts.node);
   const newest = nodes.find(({ standing }) => standing === "newest")?.values ?? [];
   const isWiped = notes.some(({ code }) => code === "disk_lost" || code === "disk_wiped");
   if (note.code === "node_up" && isWiped && !node?.values.length && !node?.otherKeys)
     return caption(t("caption.back_wiped", note.facts), [standing(picture)]);
   if (note.code === "node_up" && node?.standing === "behind" && !hasSiblings(cluster)) {
-    const risk =
-      !hidesThreshold && t(uses(cluster, "r") ? "caption.back_behind.risk" : "caption.back_behind.detail", note.facts);
-    return caption(t("caption.back_behind", { node: node.id, value: CHIP }), [risk], newest);
+    const writer = clients.find(
+      ({ operation: write }) =>
+        write?.outcome === "ok" &&
+        !reads(write.state.type) &&
+        valuesText(write.values) === valuesText(newest) &&
+        !write.counted.includes(node.id),
+    );
+    const outlook = !uses(cluster, "r") ? "detail" : suggests ? "try" : "risk";
+    const sentences = [
+      writer && t("caption.back_behind.ok", { client: writer.name }),
+      t(`caption.back_behind.${outlook}`, note.facts),
+    ];
+    return caption(t("caption.back_behind", { node: node.id, value: CHIP }), hidesThreshold ? [] : sentences, newest);
   }
   if (["partitioned", "link_cut"].includes(note.code) && sides.length) {
     const small = sides.filter((side) => side.canWrite === false).flatMap((side) => side.clients.map(clientName));

@@ -33,11 +33,13 @@ export function contentsOf(timeline, id, message, { toValue, hasKeys, key }) {
   // A write has no version until its coordinator or leader gives it one.
   if (type === "client_request" && isWrite && operation.value !== null)
     return { ...words(type), value: toValue(operation.value, version) };
-  if (BATCHES.has(type) && count && !hasKeys) {
+  if (BATCHES.has(type) && !hasKeys) {
     // With only one key, that's the record which the sender had. Holding a message changes its `sent_us`.
     const sent_us = timeline.versions("message", id)[0]?.at_us ?? message.sent_us;
-    const record = timeline.at("record", `${source}/${key}`, sent_us);
-    if (record && !record.siblings.length) return { ...words(type), value: toValue(record.value, record.version) };
+    const [own, other] = [source, message.target].map((node) => timeline.at("record", `${node}/${key}`, sent_us));
+    const value = own && !own.siblings.length ? toValue(own.value, own.version) : null;
+    if (value && count) return { ...words(type), value };
+    if (value && type !== "append" && own?.write === other?.write) return words("same", { version: value.version });
   }
   if (message.value === null) return words(type);
   return count ? words("siblings") : { value: toValue(message.value, version), text: "", acknowledged: null };

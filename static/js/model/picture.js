@@ -34,6 +34,7 @@
  * @property {string[]} shared the nodes in both areas
  * @property {Trail[]} trails
  * @property {{ source: string, target: string, value: Value } | null} transfer a value that gossip is carrying now
+ * @property {string[]} agreeing two nodes that are gossiping now, and have the same values; []: there are none
  * @property {Side[]} sides from left to right; []: no line divides the nodes
  * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
  * @property {boolean} hidesThreshold
@@ -102,7 +103,7 @@ import { contentsOf } from "./message_contents.js";
 import { reads, TOMBSTONE, writes } from "./operations.js";
 import { chosenPair, counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
 import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
-import { paletteOf, versionLabel } from "./values.js";
+import { paletteOf, valuesText, versionLabel } from "./values.js";
 
 /** How many of a node's earlier records to search for writes that it has replaced. */
 const REPLACED_MAX = 20;
@@ -175,25 +176,29 @@ function describe(shown) {
   // Next to each other, the sides of a cut show what each client can still do.
   const traced = !marked ? [] : sides.length ? clients.flatMap((one) => one.operation ?? []) : [marked];
   const hasKeys = scene.records.some((record) => record.key !== key);
-  const transfers = (focus.isGossiping ? timeline.inFlight(at_us) : []).flatMap(([id, message]) => {
+  const nodes = bySide(nodesOf(shown, toValue), sides, "nodes");
+  const exchanges = (focus.isGossiping ? timeline.inFlight(at_us) : []).flatMap(([id, message]) => {
     const { source, target, type } = message;
-    const { value } = contentsOf(timeline, id, message, { toValue, hasKeys, key });
     const isOpen = !scene.links.some((link) => link.source === source && link.target === target);
-    const isHere = scene.nodes.filter((node) => node.id === source || node.id === target).length === 2;
-    return value && isOpen && isHere && type.startsWith("gossip") ? { source, target, value } : [];
+    const [one, other] = nodes.filter((node) => node.id === source || node.id === target);
+    if (!isOpen || !one || !other || !type.startsWith("gossip")) return [];
+    const { value } = contentsOf(timeline, id, message, { toValue, hasKeys, key });
+    return { source, target, value, agrees: !hasKeys && valuesText(one.values) === valuesText(other.values) };
   });
+  const [carrying, idle] = [exchanges.find(({ value }) => value), exchanges.find((one) => !one.value && one.agrees)];
   return {
     key,
     hasKeys,
     cluster,
-    nodes: bySide(nodesOf(shown, toValue), sides, "nodes"),
+    nodes,
     clients: bySide(clients, sides, "clients"),
     ...focus,
     operation,
     areas,
     shared: areas[1]?.operation.counted.filter((node) => areas[0]?.operation.counted.includes(node)) ?? [],
     trails: traced.flatMap((one) => trailsOf(shown, one, one === marked, areas.length > 0)),
-    transfer: transfers[0] ?? null,
+    transfer: carrying?.value ? { source: carrying.source, target: carrying.target, value: carrying.value } : null,
+    agreeing: idle ? [idle.source, idle.target] : [],
     sides,
     isRushing: isRushing(shown),
     hidesThreshold,

@@ -237,11 +237,10 @@ export function overlap(timeline, { write: [writeId, write], read: [readId, read
   ];
   const after = isAfter(write, read);
   const columns = names.sort(inOrder).map((node) => {
-    const ack = answerStatus(writeRequest, "ack", node);
-    const reply = answerStatus(readRequest, "value", node);
+    const isInBoth = isInQuorum(writeRequest, "ack", node) && isInQuorum(readRequest, "value", node);
     const held = counted(readRequest, "value").find((answer) => answer.node === node)?.version ?? null;
     const hasWrite = shows(read, write, writeId, held);
-    const both = ack !== null && reply === "counted" && (hasWrite || (ack === "counted" && after));
+    const both = isInBoth && (hasWrite || after);
     return { node, both, forgot: both && !hasWrite };
   });
   const shifted = columns.length > n;
@@ -268,9 +267,9 @@ function shows(read, write, id, held) {
 }
 
 /** @param {QuorumRequest} request @param {Answer["reply_kind"]} reply_kind @param {string} node */
-function answerStatus(request, reply_kind, node) {
+function isInQuorum(request, reply_kind, node) {
   const answer = counted(request, reply_kind).find((one) => one.node === node);
-  return answer ? (isLate(request, answer) ? "late" : "counted") : null;
+  return answer !== undefined && !isLate(request, answer);
 }
 
 /** Sort n2 before n10. @param {string} a @param {string} b */

@@ -114,9 +114,12 @@ export class ClientControls {
   /** @param {View} view */
   draw({ scene: { cluster, nodes, clients } }) {
     const own = clients.filter(({ id }) => this.mayUse(id));
+    const offered = own.flatMap(({ id }) => (this.app.lessonControls() ?? this).actionsOf(id));
+    const offersReadOne = offered.some(({ name }) => name === "read-one");
+    // A selector with :has() would be checked again whenever a message appears on the stage.
+    byId("panel").classList.toggle("offers-read-one", offersReadOne);
     // If the cards are too small for buttons, these are the only ones.
-    const isOffered = own.some(({ id }) => (this.app.lessonControls() ?? this).actionsOf(id).length > 0);
-    const hasButtons = !isOffered || document.querySelector(".stage-actions") !== null;
+    const hasButtons = !offered.length || document.querySelector(".stage-actions") !== null;
     if (this.hadButtons && !hasButtons) byId("how", HTMLDetailsElement).open = true;
     this.hadButtons = hasButtons;
     show(
@@ -218,14 +221,15 @@ function showStage() {
 }
 
 /**
- * Return the next value for a client that no node stores and no client is about to write, if there is one.
+ * Return the next value for a client that no node or card shows and no client is about to write, if there is one.
  * @param {string} client @param {Map<string, string>} values the next value of each client @param {Scene} [scene]
  */
 function unusedValue(client, values, scene) {
   const place = scene?.clients.find(({ id }) => id === client)?.state.place ?? 0;
   // Clients start far apart in the list, so that students can tell their writes apart.
   const start = VALUES.indexOf(values.get(client) ?? "") + 1 || (4 * place + Math.floor(place / 5)) % VALUES.length;
-  const taken = new Set([...values.values(), ...(scene?.records.map(({ value }) => value) ?? [])]);
+  const inUse = [...(scene?.records ?? []), ...(scene?.clients.flatMap(({ latest }) => latest?.[1] ?? []) ?? [])];
+  const taken = new Set([...values.values(), ...inUse.map(({ value }) => value)]);
   const inOrder = [...VALUES.slice(start), ...VALUES.slice(0, start)];
   return /** @type {string} */ (inOrder.find((value) => !taken.has(value)) ?? inOrder[0]);
 }

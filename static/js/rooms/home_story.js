@@ -105,7 +105,7 @@ export class HomeStory {
       .split(CHIP)
       .map((text, i) => (i % 2 ? pictureOf(shown).toValue(text, null) : text));
     const detail = t(`home_story.detail.${name}`, facts);
-    drawCaption(byId("caption", HTMLElement), { headline, detail, staleRead: null });
+    drawCaption(byId("caption", HTMLElement), { headline, detail });
     const [label, onPress] = (!this.requested && this.offer(beat, view)) || ["home_story.watch"];
     this.onPress = onPress;
     setText(this.button, t(label, facts));

@@ -230,6 +230,8 @@ const CLAIMS = {
   "caption.fails": (_, seen) => seen.is("fail", "FAIL"),
   "caption.fails.cut": (_, seen) => seen.is("fail", "FAIL") && seen.cuts > 0,
   "caption.fails.count": fails,
+  "caption.fails.stays": (facts, seen) => CLAIMS["caption.stays"](facts, seen),
+  "caption.fails.other_side": (_, seen) => seen.sides.some((text) => text.includes("enough")),
   "caption.fails.store": fails,
   "caption.fails.ask": fails,
   "caption.fails.read": fails,
@@ -277,6 +279,7 @@ const CLAIMS = {
     ),
   "caption.gossip.passes": ({ source, target, value }, seen) =>
     seen.messages.some((name) => name.includes(`, ${source} to ${target}`) && name.endsWith(`: ${value}`)),
+  "caption.gossip.same": ({ nodes }, seen) => same(...nodes.match(/n\d+/g).map((id) => seen.node(id).values)),
   "caption.gossip.brought": exist,
   "caption.gossip.got": exist,
   "caption.gossip.asked": exist,
@@ -291,6 +294,7 @@ const CLAIMS = {
     isBehind(seen.node(facts.node)) &&
     seen.nodes.some(({ standing, values }) => standing === "newest" && values.includes(facts.value)),
   "caption.back_behind.risk": ({ node }, seen) => isBehind(seen.node(node)),
+  "caption.back_behind.ok": (_, seen) => seen.is("ok", "OK") && seen.card.verb.includes("wrote"),
   "caption.back_wiped": (facts, seen) => isUp(facts, seen) && !seen.node(facts.node).values.length,
   "caption.cut": ({ count }, seen) => seen.cuts === Number(count) - 1,
   "caption.cut.detail": ({ nodes }, seen) => seen.cuts > 0 && seen.among(nodes, seen.ids(Boolean)),

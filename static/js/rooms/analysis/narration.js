@@ -40,8 +40,9 @@ export class Narration {
 
   /** @param {View} view */
   draw(view) {
-    const caption = captionIn(view, this.start);
-    drawCaption(this.caption, caption, (id) => this.app.explain(id));
+    const suggests = !this.app.boot.lesson && this.app.can("operate") && this.app.can("break");
+    const caption = captionIn(view, { start: this.start, suggests });
+    drawCaption(this.caption, caption);
     this.announcements.add(caption, view);
   }
 

@@ -207,7 +207,8 @@ function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, pro
   if (!promised) return t(both.length ? "why.unpromised_both" : "why.unpromised_none", facts);
   const least = w + r - n;
   if (both.length) return least > 0 ? t("why.had_to", facts, least) : t("why.overlap_by_chance", facts);
-  return t(least > 0 ? "why.not_yet" : "why.none", facts);
+  if (least > 0) return t("why.not_yet", facts);
+  return t(relation === "saw" || relation === "newer" ? "why.none_but_saw" : "why.none", facts);
 }
 
 /**
