@@ -215,7 +215,7 @@ export class Messages {
       }
       drawn.box = /** @type {Box} */ (boxes[i]);
       this.describe(dot, drawn, look, selection.is("message", dot.id), drawing);
-      const place = `translate(${xy({ x: drawn.box.x + drawn.box.width / 2 - shiftOf(drawn, layout), y: dot.at.y })})`;
+      const place = `translate(${xy(dot.at)})`;
       const hasPath = hasPaths && !isAside(dot);
       if (!hasPath) this.erasePath(dot);
       if (place === drawn.place && hasPath === (drawn.path !== null)) continue;
@@ -262,12 +262,13 @@ export class Messages {
    */
   describe(dot, drawn, look, isSelected, { layout, isSmall }) {
     const { type, source, target, sent_us, due_us, fate, role } = dot.state;
-    const signature = `${look} ${drawn.side} ${fate} ${due_us} ${isSelected}`;
+    // The words may be beside the message's position.
+    const shift = Math.round(drawn.box.x + drawn.box.width / 2 - dot.at.x);
+    const signature = `${look} ${shift} ${fate} ${due_us} ${isSelected}`;
     if (signature === drawn.look) return;
     drawn.look = signature;
     const { element, box } = drawn;
     const isHeld = fate === "held";
-    const shift = shiftOf(drawn, layout);
     const own = around({ x: shift, y: 0 }, box.width, box.height);
     const bead = () =>
       svg`<circle class=${dot.value ? "bead" : "bead plain"} r=${box.width / (dot.value ? 2 : 3)}></circle>${
@@ -375,11 +376,6 @@ export class Messages {
     );
     return found && `${found.state.source}>${found.state.target}`;
   }
-}
-
-/** Return how far a message's words are to the right of its position. @param {Drawn} drawn @param {Layout} layout */
-function shiftOf({ side, box, look }, { detail }) {
-  return look.startsWith("words") ? (side * (box.width - SIZES[detail].bead)) / 2 : 0;
 }
 
 /** Return true if two routes run above or below each other. @param {Route} a @param {Route} b */

@@ -211,7 +211,8 @@ const CLAIMS = {
   "caption.store.detail": needs,
   "caption.copies": sends,
   "caption.ask": (facts, seen) => pending(facts, seen) && seen.isInRound(1),
-  "caption.ask.detail": needs,
+  "caption.ask.detail": (facts, seen) =>
+    facts.value ? seen.isInRound(1) && seen.shows(tombstone(facts.value)) : needs(facts, seen),
   "caption.store_second": (facts, seen) => sends(facts, seen) && seen.isInRound(2),
   "caption.again": sends,
   "caption.read": asks,
