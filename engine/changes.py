@@ -6,13 +6,13 @@ entity's last state at or before it. So the browser does not need to know the si
 
 from typing import ClassVar, Literal, TypeAlias, get_args
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 
 from engine.operations import OperationKind
 from engine.outcomes import Word
 from engine.settings import Settings
 from engine.units import Us
-from engine.values import ReplyKind, Siblings, Version
+from engine.values import Level, ReplyKind, Siblings, Version
 
 Fact: TypeAlias = str | int
 Fate: TypeAlias = Literal["in_flight", "held", "delivered", "refused", "lost"]
@@ -35,6 +35,8 @@ class NodeState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="node")
     The node's messages take ``slow`` times as long, and its wall clock is ``skew_us`` ahead. ``role`` and ``term`` are
     up to the protocol. With a single leader, the role is ``leader``, ``follower``, or ``candidate``. That's what the
     node itself believes, so two nodes may both believe that they lead.
+
+    If there are data centers, ``datacenter`` is the name of its own, and ``rack`` counts from 0.
     """
 
     kind: ClassVar[str] = "node"
@@ -44,6 +46,8 @@ class NodeState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="node")
     skew_us: Us = 0
     role: str | None = None
     term: int | None = None
+    datacenter: str | UnsetType = UNSET
+    rack: int | UnsetType = UNSET
 
 
 class ClientState(Struct, frozen=True, tag_field="kind", tag="client"):
@@ -174,6 +178,7 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
 
     If a node coordinates the operation, ``via`` is that node, and the replies it got are in the operation's
     ``coordination``. ``fallbacks`` maps each fallback node to the replica that it fills in for. The two count as one.
+    ``level`` is its consistency level, if the protocol has levels.
     """
 
     kind: ClassVar[str] = "operation"
@@ -197,12 +202,14 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     siblings: tuple[Sibling, ...] = ()
     fallbacks: dict[str, str] = {}
     have: int = 0
+    level: Level | UnsetType = UNSET
 
 
 class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="coordination"):
     """A coordinator's view of a client's operation. The id is ``operation@node``.
 
-    The fields mean the same as in an operation. The client may never learn the outcome.
+    The fields mean the same as in an operation. The client may never learn the outcome. With a ``level``, an answer
+    from the wrong data center doesn't count, so ``counted`` lists the nodes whose answers do in this round.
     """
 
     kind: ClassVar[str] = "coordination"
@@ -220,6 +227,8 @@ class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="co
     code: str
     fallbacks: dict[str, str] = {}
     have: int = 0
+    level: Level | UnsetType = UNSET
+    counted: tuple[str, ...] | UnsetType = UNSET
 
 
 class WorkloadState(Struct, frozen=True, tag_field="kind", tag="workload"):

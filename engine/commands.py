@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, TypeAlias, 
 
 from msgspec import Meta, Struct, defstruct, structs
 
+from engine.datacenters import DatacenterName
 from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind
 from engine.settings import Count, Settings
 from engine.units import SECOND, Us
-from engine.values import ActorId, ClientId, Key, MessageId, NodeId, Value
+from engine.values import ActorId, ClientId, Key, Level, MessageId, NodeId, ReadLevel, Value, WriteLevel
 
 Probability: TypeAlias = Annotated[float, Meta(ge=0, le=1)]
 Mistake: TypeAlias = Literal["skip_write", "overwrite", "hide_record"]
@@ -19,6 +20,15 @@ Mistake: TypeAlias = Literal["skip_write", "overwrite", "hide_record"]
 
 class _Command(Struct, frozen=True, tag_field="type", forbid_unknown_fields=True, omit_defaults=True):
     pass
+
+
+class Options(Struct, frozen=True, gc=False, omit_defaults=True):
+    """What an operation asks for that only some protocols offer. Each is the command's field of the same name."""
+
+    level: Level | None = None
+
+
+NO_OPTIONS = Options()
 
 
 class _Operation(_Command, frozen=True):
@@ -31,6 +41,10 @@ class _Operation(_Command, frozen=True):
         return getattr(self, OPERATION_TYPES[self.kind].quorum)
 
     @property
+    def options(self) -> Options:
+        return Options(*[getattr(self, name, None) for name in Options.__struct_fields__])
+
+    @property
     def asks_one(self) -> bool:
         return getattr(self, "read_from", None) == "one"
 
@@ -39,12 +53,13 @@ class Write(_Operation, frozen=True, tag="write"):
     """Write a value. The write is OK after w acknowledgments.
 
     ``via`` is the node that gets the request, if a coordinator or a leader handles it. By default, the client picks
-    one. ``w`` replaces the cluster's w for this write.
+    one. ``w`` replaces the cluster's w for this write, and ``level`` its ``write_level``.
     """
 
     value: Annotated[Value, Meta(pattern=f"[^{TOMBSTONE}]")]
     via: NodeId | None = None
     w: Count | None = None
+    level: WriteLevel | None = None
 
     kind = "write"
 
@@ -53,7 +68,7 @@ class Read(_Operation, frozen=True, tag="read"):
     """Read a key. The newest of the first r replies wins.
 
     ``via`` works as in a write. ``r`` replaces the cluster's r for this read, even if the cluster's reads ask only one
-    node. It is refused if there is a single leader.
+    node. It is refused if there is a single leader. ``level`` replaces the cluster's ``read_level``.
 
     With ``read_from``, this read asks one random replica, and can't have an ``r``. Like any read with r = 1, it may
     miss a write that was OK, whatever the cluster guarantees for its other reads. A single leader allows it only if
@@ -63,6 +78,7 @@ class Read(_Operation, frozen=True, tag="read"):
     via: NodeId | None = None
     r: Count | None = None
     read_from: Literal["one"] | None = None
+    level: ReadLevel | None = None
 
     kind = "read"
     value: ClassVar[None] = None
@@ -73,11 +89,12 @@ class Delete(_Operation, frozen=True, tag="delete"):
 
     Nodes store and repair a tombstone like any other record, and keep it forever. Otherwise, a replica that missed the
     delete would bring the old value back. With version vectors, it only replaces what its client has seen, and is a
-    sibling of any other value. ``via`` and ``w`` work as in a write.
+    sibling of any other value. ``via``, ``w``, and ``level`` work as in a write.
     """
 
     via: NodeId | None = None
     w: Count | None = None
+    level: WriteLevel | None = None
 
     kind = "delete"
     value: ClassVar[str] = TOMBSTONE
@@ -249,7 +266,10 @@ class AddNode(_Command, frozen=True, tag="add_node"):
     """Add a node. Its name is the next number. It receives its data first, and answers reads after that.
 
     With a single leader, nodes join and leave one at a time, and only while the leader and a majority are up.
+    If there are data centers, it joins the smallest rack of ``datacenter``, or of the first one.
     """
+
+    datacenter: DatacenterName | None = None
 
 
 class RemoveNode(_Command, frozen=True, tag="remove_node"):

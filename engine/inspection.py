@@ -95,7 +95,7 @@ def walk_ring(topology: Topology, key: str, at_us: Us) -> RingWalk:
         span=_degrees(ring.distance(token_of(key), replicas[-1])),
         tokens=tuple(dict.fromkeys(map(_degrees, ring.tokens))),
         replicas=replicas,
-        fallbacks=ring.order(key)[placement.n :][:FALLBACKS],
+        fallbacks=tuple(node for node in ring.order(key) if node not in replicas)[:FALLBACKS],
         moving_from=() if set(old) == set(replicas) else old,
     )
 

@@ -8,7 +8,9 @@ from typing import Annotated, Any, Literal, TypeAlias
 
 from msgspec import Meta, Struct, inspect, structs
 
-from engine.units import MS, SECOND, Us
+from engine.datacenters import DATACENTERS_MAX, Datacenters
+from engine.units import DAY, HOUR, MS, SECOND, Us
+from engine.values import ReadLevel, WriteLevel
 
 NODES_MAX = 50
 CLIENTS_MAX = 26
@@ -33,6 +35,7 @@ def setting(group: Group, description: str, *, is_fixed: bool = False, needs: st
 Count: TypeAlias = Annotated[int, Meta(ge=1, le=NODES_MAX)]
 Timeout: TypeAlias = Annotated[Us, Meta(ge=1, le=60 * SECOND)]
 Period: TypeAlias = Annotated[Us, Meta(ge=0, le=60 * SECOND)]
+Span: TypeAlias = Annotated[Us, Meta(ge=0, le=365 * DAY)]
 ReadRepair: TypeAlias = Literal["off", "async", "blocking"]
 GossipDigestKind: TypeAlias = Literal["versions", "merkle"]
 
@@ -52,6 +55,17 @@ class Settings(Struct, frozen=True, kw_only=True):
     n: Annotated[Count, setting("quorums", "The number of replicas of each key.")]
     w: Annotated[Count, setting("quorums", "The number of acknowledgments that a write needs.")]
     r: Annotated[Count, setting("quorums", "The number of replies that a read needs.")]
+    datacenters: Annotated[
+        Datacenters,
+        setting(
+            "quorums",
+            "Where the nodes and clients are, and how many copies each place keeps. n is their sum. After the first"
+            " operation, nodes can't move. Without any, there is one place.",
+            max_length=DATACENTERS_MAX,
+        ),
+    ] = ()
+    write_level: Annotated[WriteLevel, setting("quorums", "The consistency level of writes. It decides w.")] = "QUORUM"
+    read_level: Annotated[ReadLevel, setting("quorums", "The consistency level of reads. It decides r.")] = "QUORUM"
     write_to: Annotated[
         Literal["all", "exact"], setting("operations", "Send a write to all n replicas, or to exactly w random ones.")
     ] = "all"
@@ -81,6 +95,12 @@ class Settings(Struct, frozen=True, kw_only=True):
     sloppy: Annotated[bool, setting("repair", "Fallback nodes fill in for replicas that don't answer.")] = False
     suspect_after_us: Annotated[Timeout, setting("repair", "The wait before a fallback.", needs="sloppy")] = 50 * MS
     handoff_every_us: Annotated[Timeout, setting("repair", "How often hints are sent.", needs="sloppy")] = 100 * MS
+    hint_window_us: Annotated[
+        Span, setting("repair", "For how long after a replica went down coordinators keep hints for it. 0: no hints.")
+    ] = 3 * HOUR
+    moves_data: Annotated[
+        bool, setting("repair", "If n changes, new replicas get their data before they answer reads.")
+    ] = True
     gossip_every_us: Annotated[Period, setting("gossip", "How often each node gossips. 0: only by hand.")] = 0
     gossip_mode: Annotated[Literal["pull", "push", "push_pull"], setting("gossip", "Which way records move.")] = "pull"
     gossip_fanout: Annotated[Count, setting("gossip", "The number of peers in each round.")] = 1
@@ -90,6 +110,15 @@ class Settings(Struct, frozen=True, kw_only=True):
     failover_us: Annotated[Period, setting("network", "The election timeout. 0: failover is by hand.")] = 0
     timeout_us: Annotated[Timeout, setting("operations", "How long an operation waits.")] = 200 * MS
     retries: Annotated[int, setting("operations", "How many times a request is sent again.", ge=0, le=10)] = 0
+    speculate_after_us: Annotated[
+        Period, setting("operations", "How long a read waits before it asks one more replica. 0: it never does.")
+    ] = 0
+    detect_after_us: Annotated[
+        Period, setting("network", "How long a node must be unreachable before the others know that it's down.")
+    ] = 0
+    far_us: Annotated[
+        Period, setting("network", "How much longer a message takes between data centers.", needs="datacenters")
+    ] = 3 * MS
     latency: Annotated[str, setting("network", "The name of a latency profile.", max_length=32)] = "LNKD-DISK"
     vnodes: Annotated[int, setting("replication", "Virtual nodes per node.", is_fixed=True, ge=1, le=256)] = 16
 

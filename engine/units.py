@@ -6,3 +6,5 @@ Us: TypeAlias = int
 
 MS: Us = 1_000
 SECOND: Us = 1_000_000
+HOUR: Us = 3600 * SECOND
+DAY: Us = 24 * HOUR

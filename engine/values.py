@@ -13,6 +13,15 @@ Value: TypeAlias = Annotated[str, Meta(min_length=1, max_length=64, description=
 
 ReplyKind: TypeAlias = Literal["ack", "stale", "value", "refused"]
 
+WriteLevel: TypeAlias = Literal[
+    "ANY", "ONE", "TWO", "THREE", "QUORUM", "ALL", "LOCAL_ONE", "LOCAL_QUORUM", "EACH_QUORUM"
+]
+ReadLevel: TypeAlias = Literal[
+    "ONE", "TWO", "THREE", "QUORUM", "ALL", "LOCAL_ONE", "LOCAL_QUORUM", "EACH_QUORUM", "SERIAL", "LOCAL_SERIAL"
+]
+Level: TypeAlias = Literal[WriteLevel, ReadLevel]
+"""A consistency level, as in Cassandra: how many replicas have to answer, and where."""
+
 Context: TypeAlias = tuple[tuple[str, int], ...]
 """A version vector: for each writer, how many of its writes are included. It is sorted by writer.
 

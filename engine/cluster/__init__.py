@@ -8,6 +8,7 @@ from engine.cluster.placement import Placement, Topology
 from engine.cluster.protocol import (
     PROTOCOLS,
     Protocol,
+    changed_settings,
     check_settings,
     first_settings,
     has_siblings,

@@ -11,6 +11,7 @@ from msgspec import Struct
 
 from engine.changes import Fact, NoteState, State
 from engine.cluster.placement import Placement
+from engine.datacenters import Datacenter, datacenter_of
 from engine.journal import Journal
 from engine.kernel.network import Message, Network
 from engine.kernel.rng import Streams
@@ -240,6 +241,14 @@ class Actor(Generic[S]):
     def members(self) -> tuple[str, ...]:
         """The nodes that answer requests, in the order in which they joined."""
         return self.placements[0].members
+
+    @property
+    def datacenter(self) -> Datacenter | None:
+        """Its data center, or None if the cluster has none. A node that is leaving stays in its own."""
+        for placement in reversed(self.placements):
+            if own := datacenter_of(placement.datacenters, self.id):
+                return own
+        return next(iter(self.settings.datacenters), None)
 
     def is_member(self, node: str) -> bool:
         """Return True if a node belongs to the cluster, even if it's still joining or already leaving."""

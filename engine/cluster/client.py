@@ -12,7 +12,7 @@ from msgspec import UNSET, Struct, UnsetType
 
 from engine.changes import Answer, Fact, OperationState, siblings
 from engine.cluster.actor import Actor, Role, Timer, handles, handles_refusal
-from engine.commands import OperationCommand
+from engine.commands import NO_OPTIONS, OperationCommand, Options
 from engine.kernel.network import Message
 from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, OperationType
 from engine.outcomes import OUTCOMES, ProtocolError, Refused
@@ -56,6 +56,7 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
     anyone: bool = False
     quorum: int | UnsetType = UNSET
     chosen_for: tuple[int, int, int] | UnsetType = UNSET
+    options: Options | UnsetType = UNSET
 
     @property
     def writes(self) -> bool:
@@ -89,6 +90,7 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
             self.context,
             quorum,
             self.anyone,
+            self.options or NO_OPTIONS,
             now_us,
         )
 
@@ -119,6 +121,7 @@ class Invocation(Struct, eq=False):
     context: Context
     quorum: int | None
     asks_one: bool
+    options: Options
     invoked_us: Us
     responded_us: Us | None = None
     attempt: int = 1
@@ -163,11 +166,16 @@ class ClientRole(Role):
         """Return the versions of a key that the next write supersedes, if the protocol keeps track of them."""
         return ()
 
+    def options(self, command: OperationCommand) -> Options:
+        """Return an operation's options. A client can add its own to those of the command."""
+        return command.options
+
     def invocation(self, operation: str, command: OperationCommand) -> tuple[Any, ...]:
         """Return the first fields of an operation's ``Invocation``."""
         kind, key = command.kind, command.key
-        circumstances = self.host.settings, self.context(key), command.own_quorum, command.asks_one, self.out.now_us
-        return operation, self.host.id, kind, OPERATION_TYPES[kind], key, command.value, *circumstances
+        what = kind, OPERATION_TYPES[kind], key, command.value
+        how = self.host.settings, self.context(key), command.own_quorum, command.asks_one, self.options(command)
+        return operation, self.host.id, *what, *how, self.out.now_us
 
 
 class Client(Actor[Any]):
@@ -277,6 +285,7 @@ class ClientRPC(ClientRole):
                 anyone=self.may_ask_anyone(request),
                 quorum=UNSET if request.quorum is None else request.quorum,
                 chosen_for=UNSET if request.quorum is None else request.settings.quorums,
+                options=UNSET if request.options == NO_OPTIONS else request.options,
             ),
         )
 
@@ -380,5 +389,6 @@ class ClientRPC(ClientRole):
                 attempt=request.attempt,
                 via=request.via,
                 siblings=siblings(request.records) if read else (),
+                level=request.options.level or UNSET,
             ),
         )

@@ -12,8 +12,9 @@ from engine.cluster.client import Client, ClientRequest
 from engine.cluster.connections import ClientConnections
 from engine.cluster.node import Node
 from engine.cluster.placement import Topology
-from engine.cluster.protocol import first_settings, protocol_of
+from engine.cluster.protocol import changed_settings, first_settings, protocol_of
 from engine.cluster.workload import ArrivalDue, WorkloadGenerator
+from engine.datacenters import Datacenters, with_node, without_node
 from engine.journal import Journal
 from engine.kernel.links import Faults, Groups
 from engine.kernel.network import MESSAGES_MAX, Envelope, Message, Network
@@ -50,6 +51,7 @@ class Cluster:
         self._shown_faults: dict[str, LinkState | PartitionState] = {}
         self.network = Network(self.settings.latency)
         self.attach(schedule, streams, journal)
+        self._locate()
         journal.show(0, "cluster", self.settings)
         for client in self.clients:
             self._show_client(client)
@@ -160,8 +162,11 @@ class Cluster:
                 self._show_client(name)
             case commands.Configure():
                 before = self.settings
-                self._set(structs.replace(before, **named(command)), self.topology.members)
+                self._set(changed_settings(before, named(command), self.topology.members), self.topology.members)
                 self._note_settings(before, self.settings)
+                if before.datacenters != self.settings.datacenters:
+                    for node in self.nodes.values():
+                        node.show()
             case commands.Crash():
                 node = self.nodes[command.node]
                 waiting, node.waiting = node.waiting, []
@@ -239,14 +244,35 @@ class Cluster:
                 self._note("promoted", node=command.node)
                 self.protocol.promote(self.nodes[command.node])
             case commands.AddNode():
-                self._add_node()
+                self._add_node(command.datacenter)
             case commands.RemoveNode():
                 node = self.nodes[command.node]
                 if not self.protocol.decommission(node):
                     self._remove(node)
-                self._change_members(tuple(member for member in self.topology.members if member != command.node))
+                members = tuple(member for member in self.topology.members if member != command.node)
+                self._change_members(members, without_node(self.settings.datacenters, command.node))
             case _:
                 assert_never(command)
+        if "detect_after_us" in self.protocol.settings:
+            self._detect_failures()
+
+    def _detect_failures(self) -> None:
+        """Tell each node which others it can't reach."""
+        now_us, is_cut = self._schedule.now_us, self.network.links.is_cut
+        for name, node in self.nodes.items():
+            node.unreachable = {
+                peer: node.unreachable.get(peer, now_us)
+                for peer, other in self.nodes.items()
+                if peer != name and (not other.listens or is_cut(name, peer, now_us) or is_cut(peer, name, now_us))
+            }
+
+    def _locate(self) -> None:
+        """Tell the network who is far from whom."""
+        datacenters = self.settings.datacenters
+        places = {actor: place for place, one in enumerate(datacenters) for actor in (*one.nodes, *one.clients)}
+        leaving = {name: self.network.places.get(name, 0) for name, node in self.nodes.items() if node.leaving}
+        self.network.places = leaving | places if len(datacenters) > 1 else {}
+        self.network.far_us = self.settings.far_us
 
     def _note_settings(self, before: ClusterState, after: ClusterState) -> None:
         """Add the notes about changed settings."""
@@ -255,7 +281,9 @@ class Cluster:
         for field, value in structs.asdict(after).items():
             if field in ("n", "w", "r", "overlap") or value == getattr(before, field):
                 continue
-            if field == "gossip_every_us" and value:
+            if field == "datacenters":
+                self._note("copies_set", copies=", ".join(f"{one.name}: {one.n}" for one in value) or after.n)
+            elif field == "gossip_every_us" and value:
                 self._note("gossip_runs", every_us=value)
             elif field == "gossip_every_us":
                 self._note("gossip_by_hand")
@@ -306,7 +334,7 @@ class Cluster:
         assert envelope is not None
         self._note(code, message=message, type=envelope.body.type, source=envelope.source, target=envelope.target)
 
-    def _add_node(self) -> None:
+    def _add_node(self, datacenter: str | None) -> None:
         self._joined += 1
         node: Node[Any] = Node(f"n{self._joined}", self._joined - 1, self.topology.placements, self.settings)
         self.nodes[node.id] = node
@@ -314,23 +342,28 @@ class Cluster:
         self._install(node)
         self._note("node_joins", node=node.id)
         node.start()
-        self._change_members((*self.topology.members, node.id))
+        self._change_members(
+            (*self.topology.members, node.id), with_node(self.settings.datacenters, node.id, datacenter)
+        )
         # Before the first operation, there's no data to wait for.
-        if not node.is_joining:
+        if not node.is_joining or self.settings.datacenters:
             node.show()
 
-    def _change_members(self, members: tuple[str, ...]) -> None:
+    def _change_members(self, members: tuple[str, ...], datacenters: Datacenters) -> None:
         n = self.settings.n if "n" in self.protocol.settings else len(members)
-        self._set(structs.replace(self.settings, nodes=len(members), n=n), members)
+        settings = structs.replace(self.settings, nodes=len(members), n=n, datacenters=datacenters)
+        self._set(self.protocol.derive(settings), members)
 
     def _set(self, settings: ClusterState, members: tuple[str, ...]) -> None:
         is_same_protocol, topology = settings.strategy == self.settings.strategy, self.topology
-        self.settings = structs.replace(settings, overlap=settings.w + settings.r > settings.n)
+        self.settings = settings
+        self._locate()
         self.network.use(self.settings.latency)
         self._journal.show(self._schedule.now_us, "cluster", self.settings)
         before = topology.placements
         has_data = is_same_protocol and (self.operations > 0 or self.protocol.has_state)
-        topology.change(members, self.settings, self.nodes, has_data=has_data)
+        moves_data = settings.moves_data or "moves_data" not in self.protocol.settings
+        topology.change(members, settings, self.nodes, has_data=has_data, moves_data=moves_data)
         if is_same_protocol:
             self._configure()
             if topology.placements != before and (topology.is_changing or len(before) > 1):

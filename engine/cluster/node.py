@@ -1,6 +1,6 @@
 """A node: a process with a disk, which can crash, freeze, join, and leave. Its roles decide what it does."""
 
-from typing import Literal, TypeVar
+from typing import Any, Literal, TypeVar
 
 from engine.changes import NodeState, RecordState, siblings
 from engine.cluster.actor import Actor, Role, Storage, Timer, Wake, handles
@@ -8,6 +8,7 @@ from engine.cluster.placement import Placement
 from engine.kernel.network import Message
 from engine.outcomes import ProtocolError
 from engine.settings import Settings
+from engine.units import Us
 from engine.values import Siblings
 
 S = TypeVar("S", bound=Storage)
@@ -19,6 +20,7 @@ class Node(Actor[S]):
     Attributes:
         place: Counts from 0, in the order in which the nodes joined.
         set_up_us: When the cluster's protocol was set up: at the beginning, or when the strategy changed.
+        unreachable: Since when it hasn't been able to reach each of these nodes. See ``downtime_us``.
     """
 
     def __init__(self, node: str, place: int, placements: tuple[Placement, ...], settings: Settings) -> None:
@@ -29,6 +31,8 @@ class Node(Actor[S]):
         self.frozen = False
         self.leaving = False
         self.slow = 1
+        self.unreachable: dict[str, Us] = {}
+        self._location: dict[str, Any] = {}
         # What reached a frozen process, in order, and the settings from when it froze.
         self.waiting: list[tuple[str, Message] | Wake] = []
         self._froze_with = settings
@@ -37,6 +41,18 @@ class Node(Actor[S]):
     def is_joining(self) -> bool:
         """Whether the node is still receiving its data, and doesn't answer reads yet."""
         return self.id not in self.members and not self.leaving
+
+    def downtime_us(self, peer: str) -> Us | None:
+        """Return for how long this node has known that a peer is down, or None if it believes that the peer is up.
+
+        It only knows that in a protocol that uses ``detect_after_us``. Real nodes find out from missing heartbeats
+        (Cassandra uses the phi accrual detector of Hayashibara et al. 2004). These would fill the picture, so the
+        cluster tells its nodes instead. A peer that is frozen or cut off looks the same as one that has crashed.
+        """
+        if peer not in self.unreachable:
+            return None
+        downtime_us = self.out.now_us - self.unreachable[peer] - self.settings.detect_after_us
+        return downtime_us if downtime_us >= 0 else None
 
     def store(self, key: str, records: Siblings) -> None:
         """Replace the records of a key on the disk and in the picture. An empty tuple removes the key."""
@@ -59,6 +75,12 @@ class Node(Actor[S]):
         fields = {name: value for role in self.roles for name, value in role.describe().items()}
         if not fields.keys() <= {"role", "term"}:
             raise ProtocolError("describe can only return a role and a term")
+        # A node that has left the ring is still drawn where it was.
+        if not self.leaving:
+            racks = home.racks if (home := self.datacenter) else ()
+            rack = next((number for number, nodes in enumerate(racks) if self.id in nodes), 0)
+            self._location = {"datacenter": home.name, "rack": rack} if home else {}
+        fields |= self._location
         state = NodeState(place=self.place, status=status, slow=self.slow, skew_us=self.skew_us, **fields)
         self.out.show(self.id, state)
 

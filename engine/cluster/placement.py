@@ -8,6 +8,7 @@ from itertools import islice
 
 from msgspec import Struct, structs
 
+from engine.datacenters import Datacenters, spread
 from engine.settings import Settings
 
 TOKEN_SPACE = 2**64
@@ -56,6 +57,9 @@ def hash_ring(nodes: tuple[str, ...], vnodes: int) -> HashRing:
     return HashRing(nodes, vnodes)
 
 
+_spread = lru_cache(maxsize=1024)(spread)
+
+
 class Placement(Struct, frozen=True):
     """The nodes that share the keys, the number of replicas of each key, and its quorums.
 
@@ -68,6 +72,7 @@ class Placement(Struct, frozen=True):
     w: int
     r: int
     epoch: int = 0
+    datacenters: Datacenters = ()
 
     @property
     def ring(self) -> HashRing:
@@ -75,7 +80,19 @@ class Placement(Struct, frozen=True):
 
     def replicas(self, key: str) -> tuple[str, ...]:
         """Return the preference list of a key: the ``n`` nodes that store it."""
-        return hash_ring(self.members, self.vnodes).order(key)[: self.n]
+        order = hash_ring(self.members, self.vnodes).order(key)
+        return _spread(order, self.datacenters) if self.datacenters else order[: self.n]
+
+    def after(self, token: int) -> tuple[str, ...]:
+        """Return the replicas of the keys at a token."""
+        if self.datacenters:
+            return spread(self.ring.after(token, len(self.members)), self.datacenters)
+        return self.ring.after(token, self.n)
+
+    def has_replicas_of(self, other: "Placement") -> bool:
+        """Return True if every key has the same replicas in both."""
+        copies = [[(one.n, one.racks) for one in placement.datacenters] for placement in (self, other)]
+        return (self.members, self.n, copies[0]) == (other.members, other.n, copies[1])
 
     @property
     def repaired(self) -> int:
@@ -92,7 +109,8 @@ class Topology:
     """
 
     def __init__(self, members: tuple[str, ...], settings: Settings) -> None:
-        self.placements: tuple[Placement, ...] = (Placement(members, settings.vnodes, *settings.quorums),)
+        first = Placement(members, settings.vnodes, *settings.quorums, 0, settings.datacenters)
+        self.placements: tuple[Placement, ...] = (first,)
         self.lost: list[str] = []
         self._epoch = 0
 
@@ -105,13 +123,18 @@ class Topology:
         """The nodes that will share the keys when all changes are done."""
         return self.placements[-1].members
 
-    def change(self, members: tuple[str, ...], settings: Settings, nodes: Collection[str], *, has_data: bool) -> None:
-        """Switch to other members or settings: immediately if no data has to move, otherwise once it has moved."""
+    def change(
+        self, members: tuple[str, ...], settings: Settings, nodes: Collection[str], *, has_data: bool, moves_data: bool
+    ) -> None:
+        """Switch to other members or settings: immediately if no data has to move, otherwise once it has moved.
+
+        Without ``moves_data``, another number of copies takes effect immediately, and the data stays where it is.
+        """
         old, latest = self.placements[0], self.placements[-1]
-        new = Placement(members, settings.vnodes, *settings.quorums, old.epoch)
+        new = Placement(members, settings.vnodes, *settings.quorums, old.epoch, settings.datacenters)
         lost = [node for node in old.members if node not in nodes]
-        has_same_replicas = not self.is_changing and (old.members, old.n) == (new.members, new.n)
-        if not has_data or has_same_replicas or old == new:
+        moves_nothing = old.has_replicas_of(new) or (not moves_data and old.members == new.members)
+        if not has_data or (moves_nothing and not self.is_changing) or old == new:
             self.placements = (new,)
         elif structs.replace(new, epoch=latest.epoch) != latest or lost != self.lost:
             self._epoch += 1

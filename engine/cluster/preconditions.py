@@ -9,7 +9,8 @@ from engine import commands
 from engine.cluster.client import PENDING_MAX
 from engine.cluster.cluster import Cluster
 from engine.cluster.node import Node
-from engine.cluster.protocol import check_settings
+from engine.cluster.protocol import changed_settings
+from engine.datacenters import datacenter_of
 from engine.kernel.network import MESSAGES_MAX
 from engine.operations import OPERATION_TYPES
 from engine.outcomes import Refused
@@ -54,7 +55,11 @@ def check(command: commands.Command, cluster: Cluster) -> None:
             raise Refused("unsupported", strategy=settings.strategy)
         case commands.AddNode() if len(cluster.nodes) >= NODES_MAX:
             raise Refused("too_many_nodes", max=NODES_MAX)
+        case commands.AddNode(name) if name and name not in [one.name for one in settings.datacenters]:
+            raise Refused("unknown_datacenter", "datacenter", name=name)
         case commands.RemoveNode():
+            if (home := datacenter_of(settings.datacenters, command.node)) and len(home.nodes) <= home.n:
+                raise Refused("too_many_copies", "node", name=home.name, n=home.n, count=len(home.nodes) - 1)
             needed = settings.n if "n" in protocol.settings else max(settings.w, settings.r)
             if settings.nodes <= needed and not cluster.nodes[command.node].leaving:
                 raise Refused("too_few_nodes", "node", needed=needed)
@@ -114,6 +119,8 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
     if command.via is not None:
         _member(cluster, command.via, "via")
     client.driver.check(command)
+    if getattr(command, "level", None):
+        _check_support(cluster, "write_level" in cluster.protocol.settings, "level")
     if command.asks_one:
         _check_read_from_one(command, cluster)
     if command.own_quorum is not None:
@@ -142,7 +149,10 @@ def _check_configure(command: commands.Configure, cluster: Cluster) -> None:
     for field in FIXED_SETTINGS:
         if cluster.operations and getattr(after, field) != getattr(cluster.settings, field):
             raise Refused("too_late", field, setting=field)
-    check_settings(after)
+    places = [[(one.name, one.racks) for one in settings.datacenters] for settings in (cluster.settings, after)]
+    if cluster.operations and places[0] != places[1]:
+        raise Refused("too_late", "datacenters", setting="datacenters")
+    changed_settings(cluster.settings, changed, cluster.topology.members)
 
 
 def _member(cluster: Cluster, node: str, field: str = "node") -> Node[Any]:

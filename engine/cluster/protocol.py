@@ -1,7 +1,7 @@
 """The interface between a cluster and its replication protocol, and the protocols that ``strategy`` can name."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any, ClassVar
 
 from msgspec import structs
@@ -12,6 +12,7 @@ from engine.cluster.client import Client, ClientRole, ClientRPC
 from engine.cluster.node import Node
 from engine.cluster.placement import Topology
 from engine.commands import Command, Mistake
+from engine.datacenters import check_datacenters
 from engine.guarantees import Guarantees
 from engine.kernel.latency import PROFILES
 from engine.kernel.network import Message
@@ -54,6 +55,11 @@ class Protocol:
     def __init__(self, nodes: Mapping[str, Node[Any]], topology: Topology) -> None:
         self.nodes = nodes
         self.topology = topology
+
+    @classmethod
+    def derive(cls, settings: ClusterState) -> ClusterState:
+        """Return the settings with everything filled in that follows from others."""
+        return structs.replace(settings, overlap=settings.w + settings.r > settings.n)
 
     def node_roles(self, node: Node[Any]) -> tuple[Role, ...]:
         """Create the roles of a node."""
@@ -137,11 +143,26 @@ def has_siblings(settings: Settings) -> bool:
 
 def first_settings(scenario: Scenario) -> ClusterState:
     """Return a scenario's initial settings. Raises Refused if they conflict."""
-    n = scenario.settings.n or scenario.nodes
-    quorums: dict[str, Any] = {"n": n, "w": majority(n), "r": majority(n)}
-    settings = ClusterState(nodes=scenario.nodes, overlap=False, **(quorums | named(scenario.settings)))
-    check_settings(settings)
-    return structs.replace(settings, overlap=settings.w + settings.r > settings.n)
+    changes = named(scenario.settings)
+    n = changes.get("n") or sum(one.n for one in changes.get("datacenters", ())) or scenario.nodes
+    usual = ClusterState(nodes=scenario.nodes, overlap=False, n=n, w=majority(n), r=majority(n))
+    return changed_settings(usual, changes, [f"n{place + 1}" for place in range(scenario.nodes)])
+
+
+def changed_settings(settings: ClusterState, changes: Mapping[str, Any], nodes: Collection[str]) -> ClusterState:
+    """Return the settings of a cluster of these nodes after a change. Raises Refused if they conflict."""
+    after = structs.replace(settings, **changes)
+    check_datacenters(after.datacenters, nodes)
+    if after.datacenters:
+        if "datacenters" not in protocol_of(after).settings:
+            raise Refused("unsupported", "datacenters", strategy=after.strategy)
+        n = sum(one.n for one in after.datacenters)
+        if changes.get("n", n) != n:
+            raise Refused("copies_by_datacenter", "n", n=n)
+        after = structs.replace(after, n=n)
+    after = protocol_of(after).derive(after)
+    check_settings(after)
+    return after
 
 
 def check_settings(settings: ClusterState) -> None:

@@ -90,7 +90,13 @@ class Envelope(Struct, frozen=True, gc=False):
 
 
 class Network:
-    """All messages in flight or held. ``slow`` has the factor of each slow actor."""
+    """All messages in flight or held.
+
+    Attributes:
+        slow: The factor of each slow actor.
+        places: The data center of each actor, if there are several. The default is 0.
+        far_us: How much longer a message takes between data centers.
+    """
 
     def __init__(self, latency: str) -> None:
         self._in_flight: dict[str, Envelope] = {}
@@ -99,6 +105,8 @@ class Network:
         self._sent = 0
         self.links = Links()
         self.slow: dict[str, int] = {}
+        self.places: dict[str, int] = {}
+        self.far_us: Us = 0
         self.profile = PROFILES[latency]
 
     def attach(self, schedule: Schedule, streams: Streams, journal: Journal) -> None:
@@ -123,7 +131,7 @@ class Network:
         now_us, leg, is_faulty = self._schedule.now_us, body.leg, self.links.faulty
         choice, u = self._pair(("latency", source, target, leg))
         ms = self._samplers[leg](choice, u)
-        if is_faulty or self.slow or self._has_sites:
+        if is_faulty or self.slow or self._has_sites or self.places:
             ms = self._delayed_ms(ms, source, target, body)
         due_us = now_us + (round(ms * 1000) or 1)
         name = f"m{self._sent}"
@@ -144,7 +152,9 @@ class Network:
     def _delayed_ms(self, ms: float, source: str, target: str, body: Message) -> float:
         """Add the effects of distance, slow actors, and reordering to a latency."""
         profile = self.profile
-        if profile.sites > 1 and self._site(source, body.operation) != self._site(target, body.operation):
+        if self.places:
+            ms += self.far_us / 1000 * (self.places.get(source, 0) != self.places.get(target, 0))
+        elif profile.sites > 1 and self._site(source, body.operation) != self._site(target, body.operation):
             ms += profile.far_ms
         if self.slow:
             ms *= max(self.slow.get(source, 1), self.slow.get(target, 1))

@@ -37,7 +37,7 @@ class Tally:
         self.fallback_for: dict[str, str] = {}
         self.yes: list[str] = []
         self.no: list[str] = []
-        self._recount()
+        self.recount()
 
     @property
     def replicas(self) -> tuple[str, ...]:
@@ -46,18 +46,23 @@ class Tally:
             return self.quorums[0].replicas
         return tuple(dict.fromkeys(replica for quorum in self.quorums for replica in quorum.replicas))
 
+    def anew(self) -> "Tally":
+        """Return a tally for another round of the same request, without any answers."""
+        return Tally(self.quorums)
+
     def count(self, node: str, *, positive: bool) -> bool:
         """Count a node's answer. Return False if it has already answered or was never asked."""
         if node in self.yes or node in self.no or node not in self.asked:
             return False
         (self.yes if positive else self.no).append(node)
         if len(self.quorums) > 1 or self.fallback_for:
-            self._recount()
+            self.recount()
         elif positive and node in self.quorums[0].replicas:
             self.have += 1
         return True
 
-    def _recount(self) -> None:
+    def recount(self) -> None:
+        """Update ``have`` and ``needed``."""
         hardest = self.quorums[0]
         if len(self.quorums) > 1:
             hardest = max(self.quorums, key=lambda quorum: quorum.needed - self.have_of(quorum))
@@ -71,7 +76,7 @@ class Tally:
         """Switch to these quorums, and add all of their replicas to those asked."""
         self.quorums = quorums
         self.ask(self.replicas)
-        self._recount()
+        self.recount()
 
     def ask_more(self, counts: list[int], preferred: Collection[str]) -> tuple[str, ...]:
         """Ask this many more replicas of each quorum, the preferred ones first. Return the new ones."""

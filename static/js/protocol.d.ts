@@ -139,6 +139,9 @@ export interface ClusterState {
   readonly n: number;
   readonly w: number;
   readonly r: number;
+  readonly datacenters: readonly Datacenter[];
+  readonly write_level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO";
+  readonly read_level: "ALL" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO";
   readonly write_to: "all" | "exact";
   readonly read_from: "all" | "exact" | "one";
   readonly follower_reads: boolean;
@@ -147,6 +150,8 @@ export interface ClusterState {
   readonly sloppy: boolean;
   readonly suspect_after_us: number;
   readonly handoff_every_us: number;
+  readonly hint_window_us: number;
+  readonly moves_data: boolean;
   readonly gossip_every_us: number;
   readonly gossip_mode: "pull" | "push" | "push_pull";
   readonly gossip_fanout: number;
@@ -154,6 +159,9 @@ export interface ClusterState {
   readonly failover_us: number;
   readonly timeout_us: number;
   readonly retries: number;
+  readonly speculate_after_us: number;
+  readonly detect_after_us: number;
+  readonly far_us: number;
   readonly latency: string;
   readonly vnodes: number;
   readonly nodes: number;
@@ -169,6 +177,8 @@ export interface ClusterState {
  * The node's messages take `slow` times as long, and its wall clock is `skew_us` ahead. `role` and `term` are
  * up to the protocol. With a single leader, the role is `leader`, `follower`, or `candidate`. That's what the
  * node itself believes, so two nodes may both believe that they lead.
+ *
+ * If there are data centers, `datacenter` is the name of its own, and `rack` counts from 0.
  */
 export interface NodeState {
   readonly kind: "node";
@@ -178,6 +188,8 @@ export interface NodeState {
   readonly skew_us: number;
   readonly role: string | null;
   readonly term: number | null;
+  readonly datacenter: string;
+  readonly rack: number;
 }
 
 /**
@@ -283,6 +295,7 @@ export interface MessageState {
  *
  * If a node coordinates the operation, `via` is that node, and the replies it got are in the operation's
  * `coordination`. `fallbacks` maps each fallback node to the replica that it fills in for. The two count as one.
+ * `level` is its consistency level, if the protocol has levels.
  */
 export interface OperationState {
   readonly kind: "operation";
@@ -306,12 +319,14 @@ export interface OperationState {
   readonly siblings: readonly Sibling[];
   readonly fallbacks: Record<string, string>;
   readonly have: number;
+  readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO";
 }
 
 /**
  * A coordinator's view of a client's operation. The id is `operation@node`.
  *
- * The fields mean the same as in an operation. The client may never learn the outcome.
+ * The fields mean the same as in an operation. The client may never learn the outcome. With a `level`, an answer
+ * from the wrong data center doesn't count, so `counted` lists the nodes whose answers do in this round.
  */
 export interface CoordinationState {
   readonly kind: "coordination";
@@ -329,6 +344,8 @@ export interface CoordinationState {
   readonly code: string;
   readonly fallbacks: Record<string, string>;
   readonly have: number;
+  readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO";
+  readonly counted: readonly string[];
 }
 
 /**
@@ -1020,7 +1037,7 @@ export interface Error {
  * Write a value. The write is OK after w acknowledgments.
  *
  * `via` is the node that gets the request, if a coordinator or a leader handles it. By default, the client picks
- * one. `w` replaces the cluster's w for this write.
+ * one. `w` replaces the cluster's w for this write, and `level` its `write_level`.
  */
 export interface WriteCommand {
   readonly type: "write";
@@ -1029,13 +1046,14 @@ export interface WriteCommand {
   readonly value: string;
   readonly via?: string | null;
   readonly w?: number | null;
+  readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
 }
 
 /**
  * Read a key. The newest of the first r replies wins.
  *
  * `via` works as in a write. `r` replaces the cluster's r for this read, even if the cluster's reads ask only one
- * node. It is refused if there is a single leader.
+ * node. It is refused if there is a single leader. `level` replaces the cluster's `read_level`.
  *
  * With `read_from`, this read asks one random replica, and can't have an `r`. Like any read with r = 1, it may
  * miss a write that was OK, whatever the cluster guarantees for its other reads. A single leader allows it only if
@@ -1048,6 +1066,7 @@ export interface ReadCommand {
   readonly via?: string | null;
   readonly r?: number | null;
   readonly read_from?: "one" | null;
+  readonly level?: "ALL" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO" | null;
 }
 
 /**
@@ -1055,7 +1074,7 @@ export interface ReadCommand {
  *
  * Nodes store and repair a tombstone like any other record, and keep it forever. Otherwise, a replica that missed the
  * delete would bring the old value back. With version vectors, it only replaces what its client has seen, and is a
- * sibling of any other value. `via` and `w` work as in a write.
+ * sibling of any other value. `via`, `w`, and `level` work as in a write.
  */
 export interface DeleteCommand {
   readonly type: "delete";
@@ -1063,6 +1082,7 @@ export interface DeleteCommand {
   readonly key: string;
   readonly via?: string | null;
   readonly w?: number | null;
+  readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
 }
 
 /**
@@ -1265,9 +1285,11 @@ export interface PromoteCommand {
  * Add a node. Its name is the next number. It receives its data first, and answers reads after that.
  *
  * With a single leader, nodes join and leave one at a time, and only while the leader and a majority are up.
+ * If there are data centers, it joins the smallest rack of `datacenter`, or of the first one.
  */
 export interface AddNodeCommand {
   readonly type: "add_node";
+  readonly datacenter?: string | null;
 }
 
 /**
@@ -1293,6 +1315,9 @@ export interface ConfigureCommand {
   readonly n?: number | null;
   readonly w?: number | null;
   readonly r?: number | null;
+  readonly datacenters?: readonly Datacenter[] | null;
+  readonly write_level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
+  readonly read_level?: "ALL" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO" | null;
   readonly write_to?: "all" | "exact" | null;
   readonly read_from?: "all" | "exact" | "one" | null;
   readonly follower_reads?: boolean | null;
@@ -1301,6 +1326,8 @@ export interface ConfigureCommand {
   readonly sloppy?: boolean | null;
   readonly suspect_after_us?: number | null;
   readonly handoff_every_us?: number | null;
+  readonly hint_window_us?: number | null;
+  readonly moves_data?: boolean | null;
   readonly gossip_every_us?: number | null;
   readonly gossip_mode?: "pull" | "push" | "push_pull" | null;
   readonly gossip_fanout?: number | null;
@@ -1308,6 +1335,9 @@ export interface ConfigureCommand {
   readonly failover_us?: number | null;
   readonly timeout_us?: number | null;
   readonly retries?: number | null;
+  readonly speculate_after_us?: number | null;
+  readonly detect_after_us?: number | null;
+  readonly far_us?: number | null;
   readonly latency?: string | null;
   readonly vnodes?: number | null;
 }

@@ -275,6 +275,7 @@ def test_an_invalid_time_is_refused(sim: Simulation, at_us: Any) -> None:
 
 
 PROBES = (0, 1, 3, 50, 51, 10**6, 10**9, "", "all", "ask", "client", "off", "pull", "merkle", "EVEN", "x" * 40, True)
+PROBES += ("QUORUM", [])
 
 
 def test_configure_has_every_setting_with_the_same_range() -> None:

@@ -7,7 +7,7 @@ come in the middle of an operation, and a message may be held for hundreds of op
 import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from typing import Any, TypeAlias
+from typing import Any, TypeAlias, get_args
 
 from msgspec import structs
 
@@ -21,7 +21,7 @@ from engine.operations import OperationKind, writes
 from engine.outcomes import Refused
 from engine.settings import FIXED_SETTINGS, majority
 from engine.units import MS
-from engine.values import Version
+from engine.values import ReadLevel, Version, WriteLevel
 from tests.support.catalog import note_facts
 
 NOTES = note_facts()
@@ -47,6 +47,16 @@ SETTINGS: dict[str, Sequence[Any]] = {
     "retries": (0, 1, 2),
     "latency": ("EVEN", "UNIFORM", "LNKD-DISK"),
     "vnodes": (1, 16),
+}
+# Those that only Cassandra's protocol uses. They're drawn separately, so that they don't change the runs of the others.
+CASSANDRA_SETTINGS: dict[str, Sequence[Any]] = {
+    "write_level": get_args(WriteLevel),
+    "read_level": get_args(ReadLevel),
+    "hint_window_us": (0, 10 * MS, 1_000 * MS),
+    "detect_after_us": (0, 10 * MS),
+    "speculate_after_us": (0, 3 * MS),
+    "moves_data": (True, False),
+    "far_us": (0, 3 * MS),
 }
 
 
@@ -396,5 +406,6 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Mishandle: ("broken_rules", _mishandle),
 }
 
-if uncovered := {*COMMANDS} - {*MOVES} | {*Configure.__struct_fields__} - {*SETTINGS, "n", "w", "r"}:
+_DRAWN = {*SETTINGS, *CASSANDRA_SETTINGS, "n", "w", "r", "datacenters"}
+if uncovered := {*COMMANDS} - {*MOVES} | {*Configure.__struct_fields__} - _DRAWN:
     raise NotImplementedError(f"The random runs don't use {uncovered}. Add it to MOVES or SETTINGS.")

@@ -1,5 +1,6 @@
 """Endpoints about runs: their changes, logs, and histories, the data inside a node, and what can go wrong in them."""
 
+import json
 from collections.abc import Callable
 from typing import Annotated
 
@@ -7,10 +8,11 @@ from msgspec import Meta, structs
 
 from engine.changes import ClusterState
 from engine.checks.guarantees import promises, replies
-from engine.cluster import check_settings
+from engine.cluster import changed_settings
+from engine.commands import Configure
 from engine.guarantees import PromiseName
-from engine.outcomes import Refused
-from engine.settings import Count, Settings
+from engine.outcomes import Refused, validated
+from engine.settings import Count, Settings, named
 from engine.simulation import SEED_MAX
 from engine.units import SECOND, Us
 from engine.values import Key
@@ -166,9 +168,10 @@ def _is_short(call: ApiCall, room: str) -> bool:
 
 
 class ClusterArguments(Settings, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """A cluster's settings. By default, it has n nodes."""
+    """A cluster's settings. By default, it has n nodes. ``datacenters`` is JSON."""
 
     nodes: Count | None = None
+    datacenters: Annotated[str, Meta(max_length=4000)] = "[]"  # type: ignore[bad-override]
 
 
 class CounterexampleArguments(ClusterArguments, frozen=True, kw_only=True):
@@ -197,6 +200,13 @@ def search(_call: ApiCall, job: FindCounterexample) -> JobStream:
 
 def _checked(query: ClusterArguments) -> ClusterState:
     fields = {name: value for name, value in structs.asdict(query).items() if name in Settings.__struct_fields__}
-    settings = ClusterState(nodes=query.nodes or query.n, overlap=query.w + query.r > query.n, **fields)
-    check_settings(settings)
-    return settings
+    try:
+        datacenters = json.loads(query.datacenters)
+    except (ValueError, RecursionError):
+        raise Refused("invalid", "datacenters", reason="Expected JSON") from None
+    changes = named(validated(fields | {"datacenters": datacenters}, Configure))
+    nodes = query.nodes or query.n
+    settings = ClusterState(nodes=nodes, overlap=False, n=query.n, w=query.w, r=query.r)
+    # Once nodes have joined or left, they can have any names.
+    listed = [node for one in changes["datacenters"] for node in one.nodes]
+    return changed_settings(settings, changes, listed if len(listed) == nodes else [f"n{i + 1}" for i in range(nodes)])

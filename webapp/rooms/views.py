@@ -168,6 +168,8 @@ def _range(name: str, shape: shapes.Type) -> dict[str, Any]:
             return {"switch": True}
         case shapes.IntType(ge=low, le=high):
             return {"min": low, "max": high}
+        case shapes.VarTupleType():
+            return {}  # The data centers have their own controls.
         case shapes.StrType():
             return {"choices": list({"latency": PROFILES, "strategy": PROTOCOLS}[name])}
     raise TypeError(f"no control for {name}: {shape}")

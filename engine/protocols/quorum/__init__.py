@@ -23,7 +23,7 @@ class Leaderless(Protocol):
 
     settings = (
         *Protocol.settings,
-        *("n", "w", "r", "vnodes", "versions", "write_to", "read_from"),
+        *("n", "w", "r", "datacenters", "far_us", "vnodes", "versions", "write_to", "read_from"),
         *("read_repair", "sloppy", "suspect_after_us", "handoff_every_us"),
         *("gossip_every_us", "gossip_mode", "gossip_fanout", "gossip_digest"),
     )
@@ -43,8 +43,11 @@ class Leaderless(Protocol):
         rebalancing = Rebalancing(node)
         hints = Hints(node, rebalancing)
         store, anti_entropy = ReplicaStore(node, rebalancing, hints), AntiEntropy(node, rebalancing)
-        coordinator = (Coordinator(node),) if self.has_coordinator else ()
-        return store, *coordinator, GossipTimer(node), anti_entropy, hints, rebalancing
+        return store, *self.coordinators(node), GossipTimer(node), anti_entropy, hints, rebalancing
+
+    def coordinators(self, node: Replica) -> tuple[Role, ...]:
+        """Create the roles with which a node handles operations for clients."""
+        return ()
 
     # Changes of members
 
@@ -116,6 +119,9 @@ class Coordinated(Leaderless):
     """The client sends each operation to any node, which does that for it."""
 
     name = "coordinator"
+
+    def coordinators(self, node: Replica) -> tuple[Role, ...]:
+        return (Coordinator(node),)
 
     def client_role(self, client: Client) -> ClientRole:
         return CoordinatorClient(client)

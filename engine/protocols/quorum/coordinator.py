@@ -1,7 +1,9 @@
 """A node that handles operations for clients. Any node can do so, for any key."""
 
 from collections.abc import Collection
+from typing import ClassVar
 
+from engine.changes import CoordinationState
 from engine.cluster import ClientReply, ClientRequest, handles
 from engine.protocols.quorum.operation import QuorumOperation
 from engine.protocols.quorum.request import QuorumRequest
@@ -11,6 +13,9 @@ from engine.protocols.tally import coordination
 
 class Coordinator(QuorumRequest):
     """The coordinator of a node. It remembers its outcomes and versions, so that a retry gets the same ones."""
+
+    host: Replica
+    operation_type: ClassVar[type[QuorumOperation]] = QuorumOperation
 
     def __init__(self, host: Replica) -> None:
         super().__init__(host)
@@ -32,7 +37,7 @@ class Coordinator(QuorumRequest):
             # replace a newer value with an old one, so the client gets no answer.
             return
         invoked = request.invocation(client, self.host.settings, self.out.now_us)
-        self.run(QuorumOperation(*invoked, placements=self.host.placements, record=chosen))
+        self.run(self.operation_type(*invoked, placements=self.host.placements, record=chosen))
 
     def choose(self, operation: QuorumOperation) -> None:
         super().choose(operation)
@@ -45,12 +50,16 @@ class Coordinator(QuorumRequest):
         self._concluded = {name: reply for name, reply in self._concluded.items() if name in operations}
 
     def show(self, operation: QuorumOperation) -> None:
-        state = coordination(self.host.id, operation, operation.tally, operation.version, operation.round)
-        self.out.show(f"{operation.id}@{self.host.id}", state)
+        self.out.show(f"{operation.id}@{self.host.id}", self.state_of(operation))
+
+    def state_of(self, operation: QuorumOperation) -> CoordinationState:
+        return coordination(self.host.id, operation, operation.tally, operation.version, operation.round)
 
     def concluded(self, operation: QuorumOperation) -> None:
         self.note("coordinator_answers", operation, code=operation.code, acks=operation.tally.have)
-        reply = ClientReply(operation=operation.id, key=operation.key, records=operation.result, code=operation.code)
+        # A read that fails returns nothing, even if some replicas have replied.
+        records = operation.result if operation.type.writes or operation.code == "quorum_reached" else ()
+        reply = ClientReply(operation=operation.id, key=operation.key, records=records, code=operation.code)
         self._concluded[operation.id] = reply
         self.out.send(operation.client, reply)
 

@@ -68,7 +68,8 @@ class Hints(Role):
     def on_handoff_due(self, timer: HandoffDue) -> None:
         self._unplan()
         for (target, key), records in self.host.storage.hints.items():
-            self.out.send(target, Handoff(key=key, records=records))
+            if self.host.downtime_us(target) is None:
+                self.out.send(target, Handoff(key=key, records=records))
         self._plan()
 
     @handles(Handoff)

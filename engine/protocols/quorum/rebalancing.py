@@ -41,7 +41,7 @@ def transfers(old: Placement, new: Placement, lost: Collection[str]) -> tuple[Tr
     """
     found: dict[Transfer, None] = {}
     for token in sorted({*old.ring.tokens, *new.ring.tokens}):
-        before, after = old.ring.after(token, old.n), new.ring.after(token, new.n)
+        before, after = old.after(token), new.after(token)
         gaining = tuple(node for node in after if node not in before)
         copies = max(0, old.repaired - len(set(before) - set(after)))
         sources = tuple(node for node in before if node not in lost)

@@ -13,6 +13,7 @@ from engine.protocols.quorum.operation import Phase, QuorumOperation
 from engine.protocols.quorum.storage import QuorumStorage
 from engine.protocols.tally import Quorum, Tally
 from engine.settings import Settings
+from engine.units import Us
 from engine.values import Record, ReplyKind, Siblings, Version
 
 OPERATIONS_KEPT = 100
@@ -79,13 +80,16 @@ class QuorumRequest(Role):
             self._put(operation)
 
     def _begin_round(self, operation: QuorumOperation, phase: Phase, number: int, *, sampled: bool = False) -> None:
+        operation.begin_round(phase, number, self.tally_for(operation, phase, sampled=sampled), self.out.now_us)
+
+    def tally_for(self, operation: QuorumOperation, phase: Phase, *, sampled: bool) -> Tally:
         """Ask the replicas that the phase needs, or a random sample of them that's just large enough."""
         quorums = operation.quorums(phase)
         if sampled:
             quorums = tuple(
                 Quorum(self.out.sample(quorum.replicas, quorum.needed, "replicas"), quorum.needed) for quorum in quorums
             )
-        operation.begin_round(phase, number, Tally(quorums), self.out.now_us)
+        return Tally(quorums)
 
     def choose(self, operation: QuorumOperation) -> None:
         """Give the write its version, unless it already has one."""
@@ -132,15 +136,20 @@ class QuorumRequest(Role):
     def _send(self, operation: QuorumOperation) -> None:
         """Send the round's request to everyone who was asked and hasn't answered."""
         self.show(operation)
-        self._send_to(operation, operation.tally.silent)
+        self.send_to(operation, operation.tally.silent)
 
-    def _send_to(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
+    def send_to(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
         plain = operation.request()
         for node in nodes:
             replica = operation.tally.fallback_for.get(node)
             self.out.send(node, operation.request(replica) if replica else plain)
-        if nodes and (operation.settings.sloppy or operation.phase == "write_back"):
-            self.out.wake_after(operation.settings.suspect_after_us, SuspectDue(operation.id, operation.round, nodes))
+        if nodes and (patience_us := self.patience_us(operation)):
+            self.out.wake_after(patience_us, SuspectDue(operation.id, operation.round, nodes))
+
+    def patience_us(self, operation: QuorumOperation) -> Us:
+        """Return how long the current round waits for a node before ``replace``. 0: until it times out."""
+        settings = operation.settings
+        return settings.suspect_after_us if settings.sloppy or operation.phase == "write_back" else 0
 
     # Answers
 
@@ -199,7 +208,7 @@ class QuorumRequest(Role):
         if operation is not None:
             self.note("refused", operation, node=node)
             if request.round == operation.round:
-                self._replace(operation, (node,))
+                self.replace(operation, (node,))
             self._settle(operation)
 
     def _answered(self, node: str, message: messages.RoundMessage, kind: ReplyKind) -> QuorumOperation | None:
@@ -211,7 +220,7 @@ class QuorumRequest(Role):
 
     # Replicas that don't answer
 
-    def _replace(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
+    def replace(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
         """Ask others instead of nodes that refused, or have been silent for too long.
 
         What a read writes back goes to another replica. With sloppy quorums, a replica gets a fallback: the next node
@@ -229,7 +238,7 @@ class QuorumRequest(Role):
             return
         if more:
             self.show(operation)
-            self._send_to(operation, more)
+            self.send_to(operation, more)
 
     # Outcomes
 
@@ -251,7 +260,7 @@ class QuorumRequest(Role):
         elif is_blocking_read and (tally := operation.holders()):
             self._write_back(operation, tally)
         else:
-            self._conclude(operation, "quorum_reached")
+            self.conclude(operation, "quorum_reached")
 
     def _write_back(self, operation: QuorumOperation, tally: Tally) -> None:
         """Write the result to just enough replicas that the next read can't miss it."""
@@ -259,7 +268,7 @@ class QuorumRequest(Role):
         self.note("writes_back", operation, **newest(operation.found), have=tally.have, needed=tally.needed)
         more = tally.ask_more([quorum.needed - tally.have_of(quorum) for quorum in tally.quorums], operation.replies)
         self.show(operation)
-        self._send_to(operation, more)
+        self.send_to(operation, more)
 
     def _impossible(self, operation: QuorumOperation) -> None:
         if operation.superseded_by is not None:
@@ -270,18 +279,18 @@ class QuorumRequest(Role):
                 lasted_us = self.out.now_us - operation.round_began_us
                 self.out.wake_after(1 + self.out.pick(operation.round * lasted_us, "retry"), RetryDue(operation.id))
         elif operation.attempt > operation.settings.retries:
-            self._conclude(operation, "quorum_impossible")
+            self.conclude(operation, "quorum_impossible")
 
     def _try_again(self, operation: QuorumOperation) -> None:
         """Start another round of the same write, with the number after the largest one seen."""
         stored = operation.superseded_by
         assert stored is not None
         operation.record = self._new_record(operation)
-        operation.begin_round("put", operation.round + 1, Tally(operation.tally.quorums), self.out.now_us)
+        operation.begin_round("put", operation.round + 1, operation.tally.anew(), self.out.now_us)
         self.note("write_again", operation, key=operation.key, stored=stored.counter, counter=operation.counter)
         self._send(operation)
 
-    def _conclude(self, operation: QuorumOperation, code: str) -> None:
+    def conclude(self, operation: QuorumOperation, code: str) -> None:
         operation.conclude(code, self.out.now_us)
         self.show(operation)
         self.concluded(operation)
@@ -312,7 +321,7 @@ class QuorumRequest(Role):
     def on_attempt_timeout(self, timer: AttemptTimeout) -> None:
         operation = self.operations[timer.operation]
         if operation.attempt > operation.settings.retries:
-            self._conclude(operation, "timeout")
+            self.conclude(operation, "timeout")
             return
         operation.attempt += 1
         operation.tally.ask_again()
@@ -328,7 +337,7 @@ class QuorumRequest(Role):
     @handles(SuspectDue)
     def on_suspect_due(self, timer: SuspectDue) -> None:
         operation = self.operations[timer.operation]
-        self._replace(operation, tuple(filter(operation.tally.is_missing, timer.nodes)))
+        self.replace(operation, tuple(filter(operation.tally.is_missing, timer.nodes)))
 
     # Changes of the cluster
 
@@ -348,7 +357,7 @@ class QuorumRequest(Role):
                 asked = operation.tally.asked
                 operation.tally.ask_all(operation.quorums(operation.phase))
                 self.show(operation)
-                self._send_to(operation, tuple(node for node in operation.tally.asked if node not in asked))
+                self.send_to(operation, tuple(node for node in operation.tally.asked if node not in asked))
                 self._settle(operation)
 
     # Helpers

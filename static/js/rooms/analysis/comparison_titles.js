@@ -31,11 +31,14 @@ export function titlesOf(original, compared) {
         : title("strategy", cluster.strategy),
     );
   }
+  /** @param {ClusterState} cluster @param {keyof ClusterState} name */
+  const valueOf = (cluster, name) =>
+    name === "datacenters" ? cluster.datacenters.map((one) => `${one.name} ${one.n}`).join(", ") : cluster[name];
   const names = /** @type {(keyof ClusterState)[]} */ (Object.keys(original)).filter(
-    (name) => original[name] !== compared[name] && name !== "overlap" && name !== "nodes",
+    (name) => valueOf(original, name) !== valueOf(compared, name) && name !== "overlap" && name !== "nodes",
   );
   if (!names.length) return [t("sides.first"), t("sides.second")];
-  return clusters.map((cluster) => names.map((name) => title(name, cluster[name])).join(", "));
+  return clusters.map((cluster) => names.map((name) => title(name, valueOf(cluster, name))).join(", "));
 }
 
 /** @param {string} name @param {string | number | boolean} value */

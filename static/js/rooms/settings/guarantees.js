@@ -169,6 +169,9 @@ function wouldSpoil({ hasOpenQuestion, classroom }) {
 /** @param {App} app @param {Record<string, any>} cluster */
 function queryOf({ boot }, cluster) {
   return ["nodes", ...boot.settings.map(({ name }) => name)]
-    .map((name) => `${name}=${encodeURIComponent(cluster[name])}`)
+    .map(
+      (name) =>
+        `${name}=${encodeURIComponent(Array.isArray(cluster[name]) ? JSON.stringify(cluster[name]) : cluster[name])}`,
+    )
     .join("&");
 }

@@ -137,7 +137,11 @@ export async function changeSettings(app, changes) {
 
 /** @param {Setting} setting @param {ClusterState} cluster */
 function applies({ name, needs }, cluster) {
-  return uses(cluster, name) && (!needs || Boolean(currentValue(cluster, needs)));
+  const needed = needs ? currentValue(cluster, needs) : true;
+  // Hints have other causes than sloppy quorums in a protocol that has none.
+  return (
+    uses(cluster, name) && (!uses(cluster, String(needs)) || Boolean(Array.isArray(needed) ? needed.length : needed))
+  );
 }
 
 /** @param {ClusterState} cluster @param {string} name */

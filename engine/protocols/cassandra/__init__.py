@@ -1,0 +1,79 @@
+"""Leaderless replication as in Apache Cassandra and ScyllaDB: consistency levels, strict quorums, and hints.
+
+It's the protocol ``coordinator`` with another coordinator and another client. Replicas, gossip, and changes of members
+are the same (docs/decisions/0048).
+"""
+
+from collections.abc import Sequence
+
+from msgspec import structs
+
+from engine.changes import ClusterState
+from engine.cluster import Client, ClientRole, Request, Role
+from engine.commands import OperationCommand, Options
+from engine.operations import writes
+from engine.protocols.cassandra.coordinator import CassandraCoordinator
+from engine.protocols.cassandra.levels import block_for, overlaps
+from engine.protocols.quorum import Coordinated
+from engine.protocols.quorum.client import CoordinatorClient
+from engine.protocols.quorum.storage import QuorumStorage, Replica
+from engine.values import Level, Siblings
+
+_WITHOUT_LEVELS = ("w", "r", "write_to", "read_from", "sloppy", "suspect_after_us")
+
+
+class CassandraStorage(QuorumStorage):
+    def stored(self, key: str) -> Siblings:
+        """Return the records of a key. Hints are only for their targets."""
+        return self.records.get(key, ())
+
+
+class Driver(CoordinatorClient):
+    """A client that only talks to nodes in its own data center, as the DataStax drivers do by default."""
+
+    def nodes_for(self, request: Request) -> Sequence[str]:
+        home = self.host.datacenter
+        return [node for node in self.host.members if not home or node in home.nodes]
+
+    def check(self, command: OperationCommand) -> None:
+        """Allow any coordinator, also a far one."""
+
+    def options(self, command: OperationCommand) -> Options:
+        options, settings = super().options(command), self.host.settings
+        usual = settings.write_level if writes(command.kind) else settings.read_level
+        return structs.replace(options, level=options.level or usual)
+
+
+class Cassandra(Coordinated):
+    """The client sends each operation to a node in its data center, with a consistency level."""
+
+    name = "cassandra"
+    settings = (
+        *(name for name in Coordinated.settings if name not in _WITHOUT_LEVELS),
+        *("write_level", "read_level", "hint_window_us", "detect_after_us", "speculate_after_us", "moves_data"),
+    )
+    storage = CassandraStorage
+    guarantees = None
+
+    @classmethod
+    def derive(cls, settings: ClusterState) -> ClusterState:
+        """Set w and r to what the levels need in the first data center, as far as there are replicas."""
+        n, datacenters = settings.n, settings.datacenters
+        local = datacenters[0].name if datacenters else None
+
+        def size(level: Level) -> int:
+            return max(1, min(n, sum(block_for(level, n, datacenters, local).values())))
+
+        return structs.replace(
+            settings,
+            w=size(settings.write_level),
+            r=size(settings.read_level),
+            overlap=overlaps(settings, settings.write_level, settings.read_level),
+            sloppy=False,
+        )
+
+    def coordinators(self, node: Replica) -> tuple[Role, ...]:
+        return (CassandraCoordinator(node),)
+
+    def client_role(self, client: Client) -> ClientRole:
+        return Driver(client)

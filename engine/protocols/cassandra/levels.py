@@ -1,0 +1,101 @@
+"""Consistency levels: how many replicas each one waits for, and where.
+
+The rules are those of ``blockFor`` and ``blockForWrite`` in Cassandra's ConsistencyLevel.java.
+"""
+
+from collections.abc import Collection
+
+from engine.datacenters import Datacenters
+from engine.protocols.tally import Quorum, Tally
+from engine.settings import Settings, majority
+from engine.values import Level
+
+_FIXED: dict[Level, int] = {"ANY": 1, "ONE": 1, "TWO": 2, "THREE": 3, "LOCAL_ONE": 1}
+
+
+def is_local(level: Level) -> bool:
+    """Return True if only the replicas in the coordinator's data center count."""
+    return level.startswith("LOCAL_")
+
+
+def block_for(level: Level, n: int, datacenters: Datacenters, local: str | None) -> dict[str | None, int]:
+    """Return how many answers a level needs from each data center, by name. None stands for anywhere.
+
+    That can be more than there are replicas: THREE needs three, even if n is 2.
+
+    Args:
+        local: The coordinator's data center.
+    """
+    copies: dict[str | None, int] = {None: n}
+    if datacenters and level == "EACH_QUORUM":
+        copies = {one.name: one.n for one in datacenters if one.n}
+    elif datacenters and is_local(level):
+        copies = {one.name: one.n for one in datacenters if one.name == local}
+    return {name: _FIXED.get(level) or (count if level == "ALL" else majority(count)) for name, count in copies.items()}
+
+
+def quorums_of(
+    level: Level,
+    replicas: tuple[str, ...],
+    datacenters: Datacenters,
+    local: str | None,
+    *,
+    pending: tuple[str, ...] = (),
+    down: Collection[str] = (),
+) -> tuple[Quorum, ...]:
+    """Return the quorums that a level needs of a key's replicas. No replica is in two of them.
+
+    Args:
+        pending: The nodes that are about to become replicas. A write waits for one more answer for each, so that its
+            quorum is large enough before and after the change.
+        down: The replicas that aren't asked.
+    """
+    nodes = {one.name: one.nodes for one in datacenters}
+    quorums = []
+    for name, needed in block_for(level, len(replicas), datacenters, local).items():
+        there = [node for node in replicas + pending if name is None or node in nodes[name]]
+        more = 0 if level == "ANY" else sum(node in pending for node in there)
+        quorums.append(Quorum(tuple(node for node in there if node not in down), needed + more))
+    return tuple(quorums)
+
+
+def overlaps(settings: Settings, write: Level, read: Level, places: Collection[str] = ()) -> bool:
+    """Return True if every read at one level hears from a replica that acknowledged any write at the other.
+
+    Args:
+        places: The data centers in which the coordinators may be. By default, that's all of them.
+    """
+    datacenters = settings.datacenters
+    copies: dict[str | None, int] = {one.name: one.n for one in datacenters} or {None: settings.n}
+
+    def can_miss(written: dict[str | None, int], asked: dict[str | None, int]) -> bool:
+        # Both have to fit into the replicas without sharing one: in each data center, and in total.
+        fits = all(written.get(name, 0) + asked.get(name, 0) <= n for name, n in copies.items() if name)
+        return fits and sum(written.values()) + sum(asked.values()) <= settings.n
+
+    needs = [[block_for(level, settings.n, datacenters, name) for name in places or copies] for level in (write, read)]
+    return write != "ANY" and not any(can_miss(written, asked) for written in needs[0] for asked in needs[1])
+
+
+class LevelTally(Tally):
+    """The answers for a level. Its quorums are in different data centers, so ``have`` and ``needed`` are sums."""
+
+    def anew(self) -> Tally:
+        return LevelTally(self.quorums, self.asked)
+
+    def recount(self) -> None:
+        self.have, self.needed = len(self.counted), sum(quorum.needed for quorum in self.quorums)
+
+    @property
+    def counted(self) -> tuple[str, ...]:
+        """The nodes whose answers count: the first ones of each quorum."""
+        return tuple(
+            node
+            for quorum in self.quorums
+            for node in [node for node in self.yes if node in quorum.replicas][: quorum.needed]
+        )
+
+    @property
+    def is_unavailable(self) -> bool:
+        """Whether a quorum has fewer replicas than it needs."""
+        return any(len(quorum.replicas) < quorum.needed for quorum in self.quorums)
