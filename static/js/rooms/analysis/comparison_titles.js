@@ -32,13 +32,13 @@ export function titlesOf(original, compared) {
     );
   }
   /** @param {ClusterState} cluster @param {keyof ClusterState} name */
-  const valueOf = (cluster, name) =>
+  const settingOf = (cluster, name) =>
     name === "datacenters" ? cluster.datacenters.map((one) => `${one.name} ${one.n}`).join(", ") : cluster[name];
   const names = /** @type {(keyof ClusterState)[]} */ (Object.keys(original)).filter(
-    (name) => valueOf(original, name) !== valueOf(compared, name) && name !== "overlap" && name !== "nodes",
+    (name) => settingOf(original, name) !== settingOf(compared, name) && name !== "overlap" && name !== "nodes",
   );
   if (!names.length) return [t("sides.first"), t("sides.second")];
-  return clusters.map((cluster) => names.map((name) => title(name, valueOf(cluster, name))).join(", "));
+  return clusters.map((cluster) => names.map((name) => title(name, settingOf(cluster, name))).join(", "));
 }
 
 /** @param {string} name @param {string | number | boolean} value */
