@@ -174,6 +174,7 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "too_many_clients",
         "no_read_quorum",
         "no_follower_reads",
+        *("too_many_copies", "unknown_datacenter", "copies_by_datacenter", "nodes_without_rack"),
         "no_node_down",
         "unknown_strategy",
         "unsupported",

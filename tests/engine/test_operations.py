@@ -16,7 +16,7 @@ from engine.checks.linearizability.monitor import LiveVerdict, Monitor
 from engine.checks.linearizability.search import search
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster.protocol import PROTOCOLS
-from engine.commands import Configure, Crash, Heal, OperationCommand, Partition, Restart
+from engine.commands import Configure, Crash, Heal, OperationCommand, Options, Partition, Restart
 from engine.operations import OPERATION_TYPES, OperationKind, OperationType, reads, writes
 from engine.units import MS
 from tests.support.protocols import chain_replication
@@ -39,7 +39,7 @@ def test_its_command_and_its_texts_fit_its_row(kind: OperationKind) -> None:
     row, command = OPERATION_TYPES[kind], COMMANDS[kind]
     assert command.__struct_config__.tag == kind
     optional = [*["value"] * row.takes_value, *["read_from"] * row.reads]
-    assert set(command.__struct_fields__) == {"client", "key", "via", row.quorum, *optional}
+    assert {*command.__struct_fields__} - {*Options.__struct_fields__} == {"client", "key", "via", row.quorum, *optional}
     texts = TEXTS if row.is_basic else (*TEXTS, "operation.{}.about")
     assert [text.format(kind) for text in texts if text.format(kind) not in ENGLISH.words] == []
 

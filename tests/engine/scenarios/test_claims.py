@@ -371,6 +371,11 @@ def test_node_leaves(run: Run) -> None:
     assert run.values(6) == ["apple"]
 
 
+def test_three_datacenters(run: Run) -> None:
+    assert run.op(2).responded_us < run.op(3).invoked_us
+    assert (run.values(3), run.values(4)) == (["apple"], ["plum"])
+
+
 # All of the tests above
 CLAIMS = {scenario_of(name): test for name, test in globals().items() if name.startswith("test_")}
 
