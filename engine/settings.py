@@ -74,6 +74,9 @@ class Settings(Struct, frozen=True, kw_only=True):
         setting("operations", "Send a read to all n replicas, to exactly r random ones, or to one random replica."),
     ] = "all"
     follower_reads: Annotated[bool, setting("operations", "Any node can answer a read, not just the leader.")] = False
+    confirmed_reads: Annotated[
+        bool, setting("operations", "Before the leader answers a read, a majority confirms that it still leads.")
+    ] = False
     versions: Annotated[
         Literal["counter", "ask", "clock", "vector"],
         setting(

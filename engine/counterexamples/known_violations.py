@@ -187,6 +187,8 @@ def _with_leader(name: PromiseName, settings: ClusterState) -> Iterator[list[Pla
     elif settings.follower_reads:
         seen = [_NEW] if name == "fresh" else [Overlapping(_NEW), _STORED, read_first]
         yield [old, *_keep_behind(nodes[-1:]), *seen, read_last]
+    elif settings.confirmed_reads:
+        yield [old, split(settings.w), Gap(MS), structs.replace(_NEW, via="n1"), election, read_last]
     else:
         seen = [write_last] if name == "fresh" else [Overlapping(write_last), _STORED, read_last]
         yield [old, split(1), election, *seen, read_first]

@@ -145,6 +145,7 @@ export interface ClusterState {
   readonly write_to: "all" | "exact";
   readonly read_from: "all" | "exact" | "one";
   readonly follower_reads: boolean;
+  readonly confirmed_reads: boolean;
   readonly versions: "ask" | "clock" | "counter" | "vector";
   readonly read_repair: "async" | "blocking" | "off";
   readonly sloppy: boolean;
@@ -1321,6 +1322,7 @@ export interface ConfigureCommand {
   readonly write_to?: "all" | "exact" | null;
   readonly read_from?: "all" | "exact" | "one" | null;
   readonly follower_reads?: boolean | null;
+  readonly confirmed_reads?: boolean | null;
   readonly versions?: "ask" | "clock" | "counter" | "vector" | null;
   readonly read_repair?: "async" | "blocking" | "off" | null;
   readonly sloppy?: boolean | null;

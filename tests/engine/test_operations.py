@@ -39,7 +39,13 @@ def test_its_command_and_its_texts_fit_its_row(kind: OperationKind) -> None:
     row, command = OPERATION_TYPES[kind], COMMANDS[kind]
     assert command.__struct_config__.tag == kind
     optional = [*["value"] * row.takes_value, *["read_from"] * row.reads]
-    assert {*command.__struct_fields__} - {*Options.__struct_fields__} == {"client", "key", "via", row.quorum, *optional}
+    assert {*command.__struct_fields__} - {*Options.__struct_fields__} == {
+        "client",
+        "key",
+        "via",
+        row.quorum,
+        *optional,
+    }
     texts = TEXTS if row.is_basic else (*TEXTS, "operation.{}.about")
     assert [text.format(kind) for text in texts if text.format(kind) not in ENGLISH.words] == []
 

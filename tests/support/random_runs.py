@@ -7,6 +7,7 @@ come in the middle of an operation, and a message may be held for hundreds of op
 import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from itertools import chain
 from typing import Any, TypeAlias, get_args
 
 from msgspec import structs
@@ -58,6 +59,10 @@ CASSANDRA_SETTINGS: dict[str, Sequence[Any]] = {
     "moves_data": (True, False),
     "far_us": (0, 3 * MS),
 }
+# Settings that stay off unless a rule needs them, so that they don't change the runs of other rules. By need.
+OPT_IN: dict[str, dict[str, Sequence[Any]]] = {
+    "confirmed_reads": {"confirmed_reads": (False, True), "failover_us": (0, *[20 * MS, 50 * MS] * 3)},
+}
 
 
 def lacks(guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...] | None:
@@ -71,6 +76,7 @@ def scenario(rule: Rule, rng: random.Random, without: str | None = None) -> Scen
     n = rng.choice((1, 2, 2, 3, 3, 3, 4, 5, 5))
     while True:
         settings = {name: rng.choice(values) for name, values in SETTINGS.items()}
+        settings |= {name: rng.choice(values) for need in rule.needs for name, values in OPT_IN.get(need, {}).items()}
         # Quorums that are only just large enough leave no room for mistakes.
         w = rng.choice((majority(n), rng.randint(1, n)))
         r = rng.choice((n - w + 1, rng.randint(1, n)))
@@ -281,6 +287,20 @@ def _crash(run: Run) -> Steps:
         yield from (run.rng.choice((0, 2 * MS, 10 * MS)), commands.Restart(node))
 
 
+def _wipe(run: Run) -> Steps:
+    """Wipe any node. If reads are confirmed, make it forget a new leader, and let only the old one reach it."""
+    if not run.settings.confirmed_reads or len(run.nodes) != 3 or not run.leaders:
+        yield commands.Wipe(run.node())
+        return
+    old, client = run.leaders[0], run.clients[0]
+    others = tuple(node for node in run.nodes if node != old)
+    yield from (commands.Partition(((old,), others)), 3 * run.settings.failover_us)
+    wiped, new = sorted(others, key=run.leaders.__contains__)
+    yield from (commands.Write(client, "x", f"v{len(run.log)}", new), 10 * MS, commands.Read(client, "x", new), 10 * MS)
+    yield from (commands.Partition(((old, wiped), (new,))), commands.Wipe(wiped), 20 * MS)
+    yield from (commands.Read(client, "x", old), 10 * MS)
+
+
 def _restart(run: Run) -> Steps:
     node = run.node("down")
     yield commands.RestartAll() if run.variants.random() < 0.3 else commands.Restart(node)
@@ -387,7 +407,7 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Crash: ("crashes", _crash),
     commands.Restart: ("restarts", _restart),
     commands.RestartAll: ("restarts", _restart),
-    commands.Wipe: ("lost_disks", lambda run: [commands.Wipe(run.node())]),
+    commands.Wipe: ("lost_disks", _wipe),
     commands.Freeze: ("delays", lambda run: [commands.Freeze(run.node())]),
     commands.Thaw: ("delays", lambda run: [commands.Thaw(run.node("frozen"))]),
     commands.Slow: ("delays", lambda run: [commands.Slow(run.node(), run.rng.choice((1, 10, 50)))]),
@@ -406,6 +426,6 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Mishandle: ("broken_rules", _mishandle),
 }
 
-_DRAWN = {*SETTINGS, *CASSANDRA_SETTINGS, "n", "w", "r", "datacenters"}
+_DRAWN = {*SETTINGS, *CASSANDRA_SETTINGS, *chain(*OPT_IN.values()), "n", "w", "r", "datacenters"}
 if uncovered := {*COMMANDS} - {*MOVES} | {*Configure.__struct_fields__} - _DRAWN:
     raise NotImplementedError(f"The random runs don't use {uncovered}. Add it to MOVES or SETTINGS.")

@@ -23,6 +23,7 @@ NEEDS: dict[str, tuple[dict, dict]] = {
     "heartbeats": ({"gossip_every_us": 50_000}, {"gossip_every_us": 0}),
     "leader_reads": ({}, {"follower_reads": True}),
     "same_leader": ({}, {"failover_us": 50_000}),
+    "confirmed_reads": ({"confirmed_reads": True, "failover_us": 50_000}, {"confirmed_reads": False}),
     "leader_knows_all": ({"failover_us": 50_000}, {"w": 1}),
 }
 
@@ -34,7 +35,7 @@ def space_for(rule: Rule, change: str | None = None) -> SearchSpace:
         meets, lacks = NEEDS[need]
         settings |= meets | (lacks if need == change else {})
     faults = FAULT_KINDS if "lost_disks" in (change, *rule.faults) else SearchSpace().faults
-    if (rule.guarantee, change) == ("monotonic_reads", "same_leader"):
+    if rule.guarantee == "monotonic_reads" and change in ("same_leader", "confirmed_reads"):
         # This takes three faults. If each heartbeat can be one, too, the search runs out before it has tried two.
         faults = ("crash", "partition", "reroute")
     space = SearchSpace(
@@ -51,7 +52,9 @@ def unsafe() -> Iterator[tuple[str, SearchSpace]]:
     """Yield a name and a search space for each way to break a row of the table of guarantees."""
     for row, rule in enumerate(RULES, start=1):
         # The search neither promotes leaders nor makes nodes break the rules.
-        for change in (one for one in changes(rule) if one in NEEDS or one == "lost_disks"):
+        # Nor does it move a partition, which a wiped node needs to get from a new leader to an old one.
+        faults = () if "confirmed_reads" in rule.needs else ("lost_disks",)
+        for change in (one for one in changes(rule) if one in NEEDS or one in faults):
             yield f"{row} {rule.guarantee} {'without' if change in NEEDS else 'with'} {change}", space_for(rule, change)
 
 

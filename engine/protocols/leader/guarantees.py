@@ -12,6 +12,9 @@ NEEDS: dict[str, Need] = {
         "The leader stays the leader, even while it's down. After a failover, the old leader may still answer.",
         lambda s: not s.failover_us,
     ),
+    "confirmed_reads": Need(
+        "Before the leader answers a read, a majority confirms that it still leads.", lambda s: s.confirmed_reads
+    ),
     "leader_knows_all": Need(
         "Most nodes have every acknowledged write, so that a new leader has it too. Or the leader never changes.",
         lambda s: not s.failover_us or s.w >= majority(s.nodes),
@@ -27,6 +30,9 @@ RULES = (
     Rule("linearizability", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=LOST_DISKS),
     Rule("monotonic_reads", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=LOST_DISKS),
     Rule("read_your_writes", WITH_LEADER, needs=("leader_reads", "same_leader"), faults=LOST_DISKS),
+    Rule("linearizability", WITH_LEADER, needs=("leader_reads", "confirmed_reads", "leader_knows_all")),
+    Rule("monotonic_reads", WITH_LEADER, needs=("leader_reads", "confirmed_reads")),
+    Rule("read_your_writes", WITH_LEADER, needs=("leader_reads", "confirmed_reads", "leader_knows_all")),
     Rule("no_lost_writes", WITH_LEADER, needs=("leader_knows_all",)),
     Rule("convergence", WITH_LEADER, needs=("heartbeats",), faults=(*KEPT_DISKS, "promotions")),
 )
@@ -50,14 +56,18 @@ class LeaderGuarantees(Guarantees):
 
     def reason(self, name: PromiseName, settings: ClusterState) -> str:
         if name != "available":
-            return "everywhere" if name == "fresh" and settings.w == settings.n else "one_leader"
+            if name == "fresh" and settings.w == settings.n:
+                return "everywhere"
+            return "confirmed" if settings.confirmed_reads and settings.failover_us else "one_leader"
         if self.survives(settings).writes:
             return "election"
         return "no_election" if settings.w < settings.n else "writes_stop"
 
     def risk(self, name: PromiseName, need: str, settings: ClusterState) -> tuple[str, bool]:
         outvoted = settings.nodes - majority(settings.nodes)
+        if need == "same_leader" and settings.confirmed_reads and not settings.follower_reads:
+            need = "leader_knows_all"  # An old leader no longer answers, so that's what is left.
         return need, {"same_leader": outvoted > 0, "leader_knows_all": outvoted >= settings.w}.get(need, True)
 
     def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
-        return {"w": [*sizes, n], "follower_reads": [False], "failover_us": [0, 50_000]}
+        return {"w": [*sizes, n], "follower_reads": [False], "failover_us": [0, 50_000], "confirmed_reads": [True]}

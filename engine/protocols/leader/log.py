@@ -17,7 +17,10 @@ NO_BALLOT: Ballot = (0, "", 0)
 
 
 class LogEntry(Struct, frozen=True, gc=False):
-    """An entry of the replication log: a record, and the ballot of the leader that accepted it."""
+    """An entry of the replication log: a record, and the ballot of the leader that accepted it.
+
+    An entry without a ``key`` changes nothing. It only marks the start of a leader's term.
+    """
 
     ballot: Ballot
     key: str
@@ -56,7 +59,8 @@ LogNode: TypeAlias = Node[LogStorage]
 class Append(Message, frozen=True, gc=False, kw_only=True):
     """Log entries from the leader of ``ballot``. They follow entry ``index``, which has the ballot ``after``.
 
-    ``disk`` is the recipient's disk, and ``epoch`` the latest change of members, as far as the leader knows.
+    ``disk`` is the recipient's disk, and ``epoch`` the latest change of members, as far as the leader knows. With an
+    ``operation``, it's a heartbeat for that read, and the reply repeats the operation.
     """
 
     counted = "entries"

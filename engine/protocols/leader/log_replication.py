@@ -4,6 +4,9 @@ The log is replicated as in Raft (Ongaro and Ousterhout 2014, 5.3). But a write 
 whatever w is, and followers apply entries immediately. So if w is below a majority, a new leader may lack acknowledged
 writes. The old leader discards them when it learns about the new one, and a note reports each lost write.
 
+With ``confirmed_reads``, a read is Raft's ReadIndex (Ongaro, "Consensus: Bridging Theory and Practice", 6.4), as in
+etcd: the leader answers once a majority has replied to a new heartbeat, and has its log up to the read.
+
 A node that has lost its disk only follows until a leader has sent it the log again: it neither leads nor votes.
 """
 
@@ -14,16 +17,16 @@ from engine.cluster import ClientReply, ClientRequest, Invocation, Role, Timer, 
 from engine.protocols.leader.log import NO_BALLOT, Append, AppendReply, Ballot, CatchUp, LogEntry, LogNode
 from engine.protocols.leader.reconfiguration import Confirmations
 from engine.protocols.tally import Quorum, Tally, coordination
-from engine.settings import Settings
+from engine.settings import Settings, majority
 from engine.units import Us
-from engine.values import Record, Version
+from engine.values import Record, Siblings, Version
 
 HEARTBEATS = 4
 """The number of heartbeats in the time after which followers replace a silent leader."""
 
 
 class LeaderTimeout(Timer, frozen=True, gc=False):
-    """The followers have had enough time to acknowledge a write."""
+    """The followers have had enough time to acknowledge a write, or to confirm a read."""
 
     operation: str
 
@@ -40,17 +43,23 @@ class ConfirmationDue(Timer, frozen=True, gc=False):
     """Time to ask the followers again to confirm a change of members."""
 
 
-class PendingWrite(Invocation, eq=False, kw_only=True):
-    """A write that waits for followers. A follower has it if its log has this ``length``."""
+class Waiting(Invocation, eq=False, kw_only=True):
+    """An operation that waits for followers. A follower has its ``records`` if its log has this ``length``.
 
-    record: Record
+    For a read, a follower only counts if it has also ``confirmed`` the leader since the read began.
+    """
+
+    records: Siblings
     length: int
     tally: Tally
+    confirmed: tuple[str, ...] = ()
 
     def acknowledge(self, node: str, at_us: Us) -> bool:
-        """Count a node that has the write. Return False if it was already counted."""
+        """Count a node that has the records. Return False if it was already counted."""
         if is_new := self.tally.count(node, positive=True):
-            self.answers += (Answer(node, at_us, 1, "ack"),)
+            found = self.records[-1] if self.records and self.type.reads else None
+            value, version = (found.value, found.version) if found else (None, None)
+            self.answers += (Answer(node, at_us, 1, self.type.reply_kind, value, version),)
         return is_new
 
 
@@ -70,7 +79,7 @@ class Leadership(Role):
         self._sent: dict[str, int] = {}
         self._matched: dict[str, int] = {}
         self._disks: dict[str, int] = {}
-        self._waiting: dict[str, PendingWrite] = {}
+        self._waiting: dict[str, Waiting] = {}
         self.confirmations = Confirmations(host.id, 0)
 
     def describe(self) -> dict[str, Any]:
@@ -145,8 +154,8 @@ class Leadership(Role):
         if led:
             if self.leader:
                 self.out.note("steps_down", node=self.host.id, leader=ballot[1], term=ballot[0])
-            for write in list(self._waiting.values()):
-                self._conclude(write, "leader_changed")
+            for waiting in list(self._waiting.values()):
+                self._conclude(waiting, "leader_changed")
         self.host.show()
 
     # Heartbeats, and changes of members
@@ -193,12 +202,28 @@ class Leadership(Role):
     def on_client_request(self, client: str, request: ClientRequest) -> None:
         operation, key = request.operation, request.key
         may_read = self.role == "leader" or (request.anyone and not self.host.is_joining)
-        if may_read and not request.writes:
+        if may_read and not request.writes and (request.anyone or not self.host.settings.confirmed_reads):
             self.out.send(client, request.reply(self.host.storage.records.get(key, ())))
         elif self.role != "leader":
             self.out.send(client, ClientReply(operation=operation, key=key, code="not_leader", leader=self.leader))
         elif operation not in self._waiting:
-            self._write(client, request)
+            (self._write if request.writes else self._confirm)(client, request)
+
+    def _confirm(self, client: str, request: ClientRequest) -> None:
+        """Begin a read that returns what the log has now, once it's sure that this log is the newest and will stay."""
+        host, log, now_us = self.host, self._log, self.out.now_us
+        if log and log[-1].ballot != host.storage.ballot:
+            # An earlier leader's entries are only safe once a majority has an entry of this one (Raft, 5.4.2).
+            log.append(LogEntry(host.storage.ballot, "", log[-1].record))
+        tally = Tally(tuple(Quorum(one.members, majority(one.n)) for one in host.placements))
+        invoked, records = request.invocation(client, host.settings, now_us), host.storage.records.get(request.key, ())
+        read = self._waiting[request.operation] = Waiting(*invoked, records=records, length=len(log), tally=tally)
+        self.out.note("leader_confirms", node=host.id, operation=read.id, needed=tally.needed)
+        self.out.wake_after(read.settings.timeout_us, LeaderTimeout(read.id))
+        for node in self.others:
+            self._send_log(node, read.id)
+        read.acknowledge(host.id, now_us)
+        self._settle(read)
 
     def _write(self, client: str, request: ClientRequest) -> None:
         host, key, now_us = self.host, request.key, self.out.now_us
@@ -215,7 +240,7 @@ class Leadership(Role):
         invoked = request.invocation(client, host.settings, now_us)
         own = Invocation(*invoked).quorum
         tally = Tally(tuple(Quorum(one.members, min(own or one.w, one.n)) for one in host.placements))
-        write = PendingWrite(*invoked, record=record, length=len(self._log), tally=tally)
+        write = Waiting(*invoked, records=(record,), length=len(self._log), tally=tally)
         self._note_record("leader_accepts", key, record, needed=write.tally.needed)
         self._waiting[write.id] = write
         self.out.wake_after(write.settings.timeout_us, LeaderTimeout(write.id))
@@ -230,21 +255,24 @@ class Leadership(Role):
         node, counter = self.host.id, record.version.counter
         self.out.note(code, node=node, operation=record.write, key=key, value=record.value, counter=counter, **facts)
 
-    def _settle(self, write: PendingWrite) -> None:
-        if write.tally.verdict == "reached":
-            self._conclude(write, "quorum_reached")
+    def _settle(self, waiting: Waiting) -> None:
+        if waiting.tally.verdict == "reached":
+            self._conclude(waiting, "quorum_reached")
         else:
-            self._show(write)
+            self._show(waiting)
 
-    def _conclude(self, write: PendingWrite, code: str) -> None:
-        del self._waiting[write.id]
-        write.conclude(code, self.out.now_us)
-        self._show(write)
-        self.out.send(write.client, ClientReply(operation=write.id, key=write.key, code=code, records=(write.record,)))
+    def _conclude(self, waiting: Waiting, code: str) -> None:
+        del self._waiting[waiting.id]
+        if waiting.type.reads and code != "quorum_reached":
+            waiting.records = ()
+        waiting.conclude(code, self.out.now_us)
+        self._show(waiting)
+        reply = ClientReply(operation=waiting.id, key=waiting.key, code=code, records=waiting.records)
+        self.out.send(waiting.client, reply)
 
-    def _show(self, write: PendingWrite) -> None:
-        node = self.host.id
-        self.out.show(f"{write.id}@{node}", coordination(node, write, write.tally, write.record.version, 1))
+    def _show(self, waiting: Waiting) -> None:
+        node, version = self.host.id, waiting.records[-1].version if waiting.records else None
+        self.out.show(f"{waiting.id}@{node}", coordination(node, waiting, waiting.tally, version, 1))
 
     @handles(LeaderTimeout)
     def on_leader_timeout(self, timer: LeaderTimeout) -> None:
@@ -256,14 +284,15 @@ class Leadership(Role):
         for node in self.others:
             self._send_log(node)
 
-    def _send_log(self, node: str) -> None:
+    def _send_log(self, node: str, read: str | None = None) -> None:
         """Send a follower the entries that it hasn't been sent. An empty message is still a heartbeat."""
         sent = min(self._sent.get(node, 0), len(self._log))
         after = self._log[sent - 1].ballot if sent else NO_BALLOT
         entries = tuple(self._log[sent:])
         self._sent[node] = len(self._log)
         ballot, disk, epoch = self.host.storage.ballot, self._disks.get(node, 1), self.host.placements[-1].epoch
-        self.out.send(node, Append(ballot=ballot, index=sent, after=after, entries=entries, disk=disk, epoch=epoch))
+        append = Append(operation=read, ballot=ballot, index=sent, after=after, entries=entries, disk=disk, epoch=epoch)
+        self.out.send(node, append)
 
     def _is_on_known_disk(self, node: str, disk: int) -> bool:
         """Return False if a follower's message is about another disk. If that's a new one, send it the whole log."""
@@ -281,15 +310,18 @@ class Leadership(Role):
         is_current = self.role == "leader" and reply.ballot == self.host.storage.ballot
         if not is_current or not self._is_on_known_disk(source, reply.disk):
             return
+        if reply.operation in self._waiting:
+            self._waiting[reply.operation].confirmed += (source,)
         if not reply.accepted:
             self._sent[source] = reply.matched
             self._send_log(source)
             return
         self._matched[source] = max(self._matched.get(source, 0), reply.matched)
         self.confirmations.add(source, reply.epoch)
-        for write in list(self._waiting.values()):
-            if write.length <= reply.matched and write.acknowledge(source, self.out.now_us):
-                self._settle(write)
+        for waiting in list(self._waiting.values()):
+            counts = waiting.length <= reply.matched and (waiting.type.writes or source in waiting.confirmed)
+            if counts and waiting.acknowledge(source, self.out.now_us):
+                self._settle(waiting)
 
     @handles_refusal(Append)
     def on_refused_append(self, source: str, append: Append) -> None:
@@ -320,7 +352,9 @@ class Leadership(Role):
         storage = self.host.storage
         accepted, matched = self._append(append) if append.ballot >= storage.ballot else (False, 0)
         ballot, disk, epoch = storage.ballot, storage.disk, append.epoch
-        self.out.send(source, AppendReply(ballot=ballot, accepted=accepted, matched=matched, disk=disk, epoch=epoch))
+        read = append.operation
+        reply = AppendReply(operation=read, ballot=ballot, accepted=accepted, matched=matched, disk=disk, epoch=epoch)
+        self.out.send(source, reply)
 
     def _append(self, append: Append) -> tuple[bool, int]:
         """Follow the sender. Return whether its entries fit this log, and how much of the log may match its own."""
@@ -353,7 +387,7 @@ class Leadership(Role):
 
     def _discard_entries(self, place: int) -> set[str]:
         """Discard entries that the leader lacks, even acknowledged ones. Return their keys."""
-        lost = self._log[place:]
+        lost = [entry for entry in self._log[place:] if entry.key]
         del self._log[place:]
         for entry in lost:
             self._note_record("write_lost", entry.key, entry.record)
@@ -367,7 +401,7 @@ class Leadership(Role):
                 newest[entry.key] = entry.record
                 if len(newest) == len(keys):
                     break
-        for key in sorted(keys):
+        for key in sorted(keys - {""}):
             stored = (newest[key],) if key in newest else ()
             if self.host.storage.records.get(key, ()) != stored:
                 self.host.store(key, stored)

@@ -19,6 +19,7 @@ const PLAIN = {
   read_from: "all",
   read_repair: "off",
   follower_reads: false,
+  confirmed_reads: false,
   sloppy: false,
   gossip_every_us: 0,
   failover_us: 0,

@@ -48,6 +48,7 @@ def random_cluster(seed: int) -> ClusterState:
         gossip_every_us=pick((0, 0, 20_000)),
         failover_us=pick((0, 50_000)),
         retries=pick((0, 0, 1)),
+        confirmed_reads=pick((False, True)),
     )
 
 
@@ -216,5 +217,7 @@ def test_the_plan_of_a_found_run_breaks_the_promise_again() -> None:
 
 
 def test_a_fix_names_its_price() -> None:
-    fix, *_ = fixes("available", cluster(strategy="leader"))
-    assert (fix.settings, [row.name for row in fix.price]) == ({"failover_us": 50_000}, ["fresh", "monotonic"])
+    best, *others = fixes("available", cluster(strategy="leader"))
+    assert (best.settings, best.price) == ({"failover_us": 50_000, "confirmed_reads": True}, ())
+    fix = next(fix for fix in others if fix.settings == {"failover_us": 50_000})
+    assert [row.name for row in fix.price] == ["fresh", "monotonic"]

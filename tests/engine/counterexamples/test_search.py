@@ -72,7 +72,7 @@ def test_a_counterexample_has_the_fewest_faults(name: str) -> None:
 
 
 def test_nodes_that_have_voted_no_longer_acknowledge_the_old_leader() -> None:
-    space = space_for(next(rule for rule in RULES if "leader_knows_all" in rule.needs))
+    space = space_for(next(rule for rule in RULES if rule.needs == ("leader_knows_all",)))
     # The votes for n2 only arrive after the second write.
     faults = InjectedFault("loss", "m49", 0), InjectedFault("node_delay", "m110", 0)
     assert not Trial(space, space.programs[1], faults).is_violation

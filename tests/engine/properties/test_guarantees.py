@@ -99,6 +99,7 @@ WITH_LEADER = [
     {"strategy": "leader", "follower_reads": follower_reads, "failover_us": failover_us}
     for follower_reads, failover_us in product((False, True), (0, 20_000))
 ]
+WITH_LEADER.append({"strategy": "leader", "confirmed_reads": True, "failover_us": 20_000})
 
 
 @pytest.mark.parametrize("settings", [*LEADERLESS, *WITH_LEADER], ids=str)
