@@ -19,11 +19,15 @@ Fate: TypeAlias = Literal["in_flight", "held", "delivered", "refused", "lost"]
 
 
 class ClusterState(Settings, frozen=True, kw_only=True, tag_field="kind", tag="cluster"):
-    """The current settings. ``overlap`` is true if w + r > n: every read quorum overlaps every write quorum."""
+    """The current settings. ``overlap`` is true if w + r > n: every read quorum overlaps every write quorum.
+
+    ``skipped_us`` is the time that was skipped so far. A *date* is a time on a wall clock plus this.
+    """
 
     kind: ClassVar[str] = "cluster"
     nodes: int
     overlap: bool
+    skipped_us: Us = 0
 
 
 class NodeState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="node"):
@@ -74,7 +78,8 @@ def siblings(records: Siblings) -> tuple[Sibling, ...]:
 class RecordState(Struct, frozen=True, gc=False, tag_field="kind", tag="record"):
     """A node's record of one key. The id is ``node/key``, and ``write`` is the operation that wrote the value.
 
-    If there are siblings, ``siblings`` lists all of them, and the other fields describe the last one.
+    If there are siblings, ``siblings`` lists all of them, and the other fields describe the last one. A value with a
+    TTL expires at the date ``expires_us``. The grace period of a tombstone starts at the date ``deleted_us``.
     """
 
     kind: ClassVar[str] = "record"
@@ -84,6 +89,8 @@ class RecordState(Struct, frozen=True, gc=False, tag_field="kind", tag="record")
     version: Version
     write: str
     siblings: tuple[Sibling, ...] = ()
+    deleted_us: Us | UnsetType = UNSET
+    expires_us: Us | UnsetType = UNSET
 
 
 class HintState(Struct, frozen=True, gc=False, tag_field="kind", tag="hint"):
@@ -178,7 +185,7 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
 
     If a node coordinates the operation, ``via`` is that node, and the replies it got are in the operation's
     ``coordination``. ``fallbacks`` maps each fallback node to the replica that it fills in for. The two count as one.
-    ``level`` is its consistency level, if the protocol has levels.
+    ``level`` is its consistency level, if the protocol has levels. ``ttl_us`` is how long a written value lives.
     """
 
     kind: ClassVar[str] = "operation"
@@ -203,6 +210,7 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     fallbacks: dict[str, str] = {}
     have: int = 0
     level: Level | UnsetType = UNSET
+    ttl_us: Us | UnsetType = UNSET
 
 
 class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="coordination"):

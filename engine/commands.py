@@ -11,10 +11,12 @@ from msgspec import Meta, Struct, defstruct, structs
 from engine.datacenters import DatacenterName
 from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind
 from engine.settings import Count, Settings
-from engine.units import SECOND, Us
+from engine.units import DAY, SECOND, Us
 from engine.values import ActorId, ClientId, Key, Level, MessageId, NodeId, ReadLevel, Value, WriteLevel
 
 Probability: TypeAlias = Annotated[float, Meta(ge=0, le=1)]
+Duration: TypeAlias = Annotated[Us, Meta(ge=1, le=366 * DAY)]
+Timestamp: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
 Mistake: TypeAlias = Literal["skip_write", "overwrite", "hide_record"]
 
 
@@ -26,6 +28,8 @@ class Options(Struct, frozen=True, gc=False, omit_defaults=True):
     """What an operation asks for that only some protocols offer. Each is the command's field of the same name."""
 
     level: Level | None = None
+    timestamp_us: Us | None = None
+    ttl_us: Us | None = None
 
 
 NO_OPTIONS = Options()
@@ -54,12 +58,17 @@ class Write(_Operation, frozen=True, tag="write"):
 
     ``via`` is the node that gets the request, if a coordinator or a leader handles it. By default, the client picks
     one. ``w`` replaces the cluster's w for this write, and ``level`` its ``write_level``.
+
+    Without a leader, the value can expire after ``ttl_us``. If versions come from clocks, ``timestamp_us`` replaces the
+    clock. These are USING TTL and USING TIMESTAMP in CQL.
     """
 
     value: Annotated[Value, Meta(pattern=f"[^{TOMBSTONE}]")]
     via: NodeId | None = None
     w: Count | None = None
     level: WriteLevel | None = None
+    timestamp_us: Timestamp | None = None
+    ttl_us: Duration | None = None
 
     kind = "write"
 
@@ -87,14 +96,15 @@ class Read(_Operation, frozen=True, tag="read"):
 class Delete(_Operation, frozen=True, tag="delete"):
     """Delete a key by writing a tombstone: a record with a new version and the value ∅. Reads then find nothing.
 
-    Nodes store and repair a tombstone like any other record, and keep it forever. Otherwise, a replica that missed the
-    delete would bring the old value back. With version vectors, it only replaces what its client has seen, and is a
-    sibling of any other value. ``via``, ``w``, and ``level`` work as in a write.
+    Nodes store and repair a tombstone like any other record. If they purge it (see ``tombstone_gc``), a replica that
+    missed the delete can bring the old value back. With version vectors, it only replaces what its client has seen, and
+    is a sibling of any other value. The other fields work as in a write.
     """
 
     via: NodeId | None = None
     w: Count | None = None
     level: WriteLevel | None = None
+    timestamp_us: Timestamp | None = None
 
     kind = "delete"
     value: ClassVar[str] = TOMBSTONE
@@ -253,6 +263,30 @@ class Gossip(_Command, frozen=True, tag="gossip"):
     node: NodeId | None = None
 
 
+class Repair(_Command, frozen=True, tag="repair"):
+    """Run a full repair, as with nodetool: collect the records of all replicas, and send each one what it lacks.
+
+    It covers the keys of one node, or else all keys. A key is left out if one of its replicas doesn't answer.
+    """
+
+    node: NodeId | None = None
+
+
+class Compact(_Command, frozen=True, tag="compact"):
+    """Purge the tombstones that ``tombstone_gc`` allows, on one node or on every node that is up."""
+
+    node: NodeId | None = None
+
+
+class SkipTime(_Command, frozen=True, tag="skip_time"):
+    """Skip hours or days in which nothing happens. Tombstones, values with a TTL, hints, and outages get older.
+
+    The time of the run and the timestamps of writes don't jump. A message in flight arrives that much later.
+    """
+
+    duration_us: Duration
+
+
 class Promote(_Command, frozen=True, tag="promote"):
     """Promote a node to leader by hand. The old leader is not asked.
 
@@ -304,7 +338,7 @@ class Configure(_OptionalSettings, frozen=True, tag="configure"):
 
 FaultCommand: TypeAlias = Crash | Restart | RestartAll | Wipe | Freeze | Thaw | Slow | Skew | Partition | Link | Heal
 MessageCommand: TypeAlias = Hold | Release | Drop | Duplicate | Deliver | Mishandle
-AdminCommand: TypeAlias = Gossip | Promote | AddNode | RemoveNode | Configure
+AdminCommand: TypeAlias = Gossip | Repair | Compact | SkipTime | Promote | AddNode | RemoveNode | Configure
 Command: TypeAlias = OperationCommand | Workload | AddClient | FaultCommand | MessageCommand | AdminCommand
 
 COMMANDS: tuple[type[Command], ...] = get_args(Command)

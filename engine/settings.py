@@ -15,7 +15,7 @@ from engine.values import ReadLevel, WriteLevel
 NODES_MAX = 50
 CLIENTS_MAX = 26
 
-Group: TypeAlias = Literal["quorums", "replication", "operations", "repair", "gossip", "network"]
+Group: TypeAlias = Literal["quorums", "replication", "operations", "repair", "deletes", "gossip", "network"]
 """The sections of the dialog, in order. The quorums have sliders of their own."""
 
 
@@ -87,6 +87,19 @@ class Settings(Struct, frozen=True, kw_only=True):
             is_fixed=True,
         ),
     ] = "ask"
+    timestamps: Annotated[
+        Literal["coordinator", "client"],
+        setting("replication", "Whose clock gives a write its timestamp, if versions come from clocks."),
+    ] = "coordinator"
+    ties: Annotated[
+        Literal["writer", "cassandra"],
+        setting(
+            "replication",
+            "What wins if two timestamps are equal. writer: the writer with the higher name. cassandra: a delete, then"
+            " the value that expires last, then the greater value.",
+            is_fixed=True,
+        ),
+    ] = "writer"
     read_repair: Annotated[
         ReadRepair,
         setting(
@@ -103,6 +116,20 @@ class Settings(Struct, frozen=True, kw_only=True):
     ] = 3 * HOUR
     moves_data: Annotated[
         bool, setting("repair", "If n changes, new replicas get their data before they answer reads.")
+    ] = True
+    tombstone_gc: Annotated[
+        Literal["never", "timeout", "repair"],
+        setting(
+            "deletes",
+            "When a tombstone may be purged. timeout: after the grace period. repair: after a repair that reached all"
+            " replicas, and began at least an hour after the grace period.",
+        ),
+    ] = "never"
+    gc_grace_us: Annotated[
+        Span, setting("deletes", "The grace period of tombstones. Hints expire with it.", needs="tombstone_gc")
+    ] = 10 * DAY
+    auto_compaction: Annotated[
+        bool, setting("deletes", "Nodes purge as soon as they may, and not only by hand.", needs="tombstone_gc")
     ] = True
     gossip_every_us: Annotated[Period, setting("gossip", "How often each node gossips. 0: only by hand.")] = 0
     gossip_mode: Annotated[Literal["pull", "push", "push_pull"], setting("gossip", "Which way records move.")] = "pull"

@@ -2,7 +2,9 @@
 
 from typing import Annotated, Literal, TypeAlias
 
-from msgspec import Meta, Struct
+from msgspec import UNSET, Meta, Struct, UnsetType
+
+from engine.units import Us
 
 NodeId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=16, description="A node, such as `n1`.")]
 ClientId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=16, description="A client, such as `A`.")]
@@ -30,28 +32,36 @@ example, (n2, 1), (n2, -3), (n2, 5) are n2's first write and its third to fifth.
 """
 
 
-class Version(Struct, frozen=True, order=True, gc=False):
+class Version(Struct, frozen=True, order=True, gc=False, omit_defaults=True):
     """A version. The higher counter is newer, and if counters are equal, the higher writer.
 
     The writer breaks ties: if two clients pick the same counter at the same time, all nodes still agree on a winner
     (Lamport 1978). With version vectors, a version is the *dot*: the event that created the value, which is the
     writer's counter-th write of the key.
+
+    If the setting ``ties`` is cassandra, there is no writer, and the higher ``tie`` wins.
     """
 
     counter: int
     writer: str
+    tie: tuple[int | str, ...] = ()
 
 
 class Record(Struct, frozen=True, gc=False):
     """A value as a node stores it. ``write`` is the unique id of the write that created it.
 
     With version vectors, ``context`` is what the writer had seen. None means that versions are totally ordered.
+
+    A value with a TTL turns into a tombstone at the date ``expires_us``. The grace period of a tombstone starts at
+    ``deleted_us``. With a TTL, that's the date of the write, as in Cassandra's AbstractCell.purge.
     """
 
     value: str
     version: Version
     write: str
     context: Context | None = None
+    deleted_us: Us | UnsetType = UNSET
+    expires_us: Us | UnsetType = UNSET
 
 
 Siblings: TypeAlias = tuple[Record, ...]

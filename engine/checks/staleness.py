@@ -22,14 +22,14 @@ from engine.checks.history import Operation, WriteId
 from engine.units import Us
 from engine.values import Version
 
-# The order of writes: by the counter and writer of a version, or by (start_us, "") in real time.
-Rank: TypeAlias = tuple[int, str]
+# The order of writes: by the fields of a version, or by (start_us, "") in real time.
+Rank: TypeAlias = tuple[int, str, *tuple[int | str, ...]]
 
 LOWEST: Rank = (-(2**60), "")
 
 
 def rank_of(version: Version | None) -> Rank:
-    return (version.counter, version.writer) if version else LOWEST
+    return (version.counter, version.writer, *version.tie) if version else LOWEST
 
 
 class Acknowledged:

@@ -9,7 +9,7 @@ from typing import Any, ClassVar, Generic, TypeVar
 
 from msgspec import Struct
 
-from engine.changes import Fact, NoteState, State
+from engine.changes import ClusterState, Fact, NoteState, State
 from engine.cluster.placement import Placement
 from engine.datacenters import Datacenter, datacenter_of
 from engine.journal import Journal
@@ -89,6 +89,13 @@ class Outbox:
     def clock_us(self) -> Us:
         """The time on the owner's wall clock, which may be skewed."""
         return max(0, self._schedule.now_us + self._owner.skew_us)
+
+    @property
+    def date_us(self) -> Us:
+        """The owner's wall clock plus all time that was skipped. It tells how old something is."""
+        settings = self._owner.settings
+        assert isinstance(settings, ClusterState)
+        return self.clock_us + settings.skipped_us
 
     def wake_after(self, delay_us: Us, timer: Timer) -> None:
         """Call the timer's handler after this many microseconds. That must be a positive integer."""

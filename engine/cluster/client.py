@@ -390,5 +390,6 @@ class ClientRPC(ClientRole):
                 via=request.via,
                 siblings=siblings(request.records) if read else (),
                 level=request.options.level or UNSET,
+                ttl_us=request.options.ttl_us or UNSET,
             ),
         )

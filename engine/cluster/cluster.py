@@ -203,6 +203,9 @@ class Cluster:
                 else:
                     self._show_client(command.actor)
                 self._note("skewed", actor=command.actor, skew_us=command.skew_us)
+                if "tombstone_gc" in self.protocol.settings:
+                    # What expires when depends on the clock.
+                    actor.configure(self.settings, self.topology.placements)
             case commands.Partition():
                 groups = tuple(group for group in command.groups if group)
                 self._change_links(self.network.links.faults, groups)
@@ -240,6 +243,10 @@ class Cluster:
                 for node in self.nodes.values():
                     if node.listens and command.node in (None, node.id):
                         node.gossip()
+            case commands.Repair() | commands.Compact():
+                self.protocol.maintain(command)
+            case commands.SkipTime():
+                self._skip_time(command.duration_us)
             case commands.Promote():
                 self._note("promoted", node=command.node)
                 self.protocol.promote(self.nodes[command.node])
@@ -255,6 +262,13 @@ class Cluster:
                 assert_never(command)
         if "detect_after_us" in self.protocol.settings:
             self._detect_failures()
+
+    def _skip_time(self, duration_us: int) -> None:
+        for node in self.nodes.values():
+            node.unreachable = {peer: since_us - duration_us for peer, since_us in node.unreachable.items()}
+        self._note("time_skipped", duration_us=duration_us)
+        skipped_us = self.settings.skipped_us + duration_us
+        self._set(structs.replace(self.settings, skipped_us=skipped_us), self.topology.members)
 
     def _detect_failures(self) -> None:
         """Tell each node which others it can't reach."""

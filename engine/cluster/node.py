@@ -60,7 +60,10 @@ class Node(Actor[S]):
         if records:
             self.storage.records[key] = records
             last = records[-1]
-            self.out.show(entity, RecordState(self.id, key, last.value, last.version, last.write, siblings(records)))
+            state = RecordState(
+                self.id, key, last.value, last.version, last.write, siblings(records), last.deleted_us, last.expires_us
+            )
+            self.out.show(entity, state)
         else:
             del self.storage.records[key]
             self.out.gone("record", entity)

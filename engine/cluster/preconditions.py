@@ -36,6 +36,9 @@ def check(command: commands.Command, cluster: Cluster) -> None:
         case commands.Gossip():
             _check_support(cluster, "gossip_every_us" in protocol.settings)
             _check_capacity(cluster)
+        case commands.Repair() | commands.Compact() | commands.SkipTime():
+            _check_support(cluster, "tombstone_gc" in protocol.settings)
+            _check_capacity(cluster)
         case commands.Promote() if not protocol.has_leader:
             raise Refused("no_leader_here", strategy=settings.strategy)
         case commands.Skew():
@@ -84,6 +87,8 @@ def _check_node(command: commands.Command, node: Node[Any]) -> None:
             code = "frozen" if node.frozen else "leaving"
         case commands.Gossip() | commands.Promote() | commands.Mishandle() if not node.listens:
             code = "frozen" if node.frozen else "node_down"
+        case commands.Repair() | commands.Compact() if not node.listens:
+            code = "frozen" if node.frozen else "node_down"
         case _:
             return
     raise Refused(code, "node", node=node.id)
@@ -121,6 +126,12 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
     client.driver.check(command)
     if getattr(command, "level", None):
         _check_support(cluster, "write_level" in cluster.protocol.settings, "level")
+    if getattr(command, "ttl_us", None):
+        _check_support(cluster, "tombstone_gc" in cluster.protocol.settings, "ttl_us")
+    if getattr(command, "timestamp_us", None) is not None:
+        _check_support(cluster, "ties" in cluster.protocol.settings, "timestamp_us")
+        if cluster.settings.versions != "clock":
+            raise Refused("no_timestamps", "timestamp_us")
     if command.asks_one:
         _check_read_from_one(command, cluster)
     if command.own_quorum is not None:

@@ -11,7 +11,7 @@ from engine.cluster.actor import Role, Storage
 from engine.cluster.client import Client, ClientRole, ClientRPC
 from engine.cluster.node import Node
 from engine.cluster.placement import Topology
-from engine.commands import Command, Mistake
+from engine.commands import Command, Compact, Mistake, Repair
 from engine.datacenters import check_datacenters
 from engine.guarantees import Guarantees
 from engine.kernel.latency import PROFILES
@@ -74,6 +74,10 @@ class Protocol:
 
     def promote(self, node: Node[Any]) -> None:
         """Make a node the leader. Only for a protocol that ``has_leader``."""
+        raise NotImplementedError
+
+    def maintain(self, command: Repair | Compact) -> None:
+        """Repair or compact. Only for a protocol that uses ``tombstone_gc``."""
         raise NotImplementedError
 
     def mishandle(self, node: Node[Any], source: str, request: Message, mistake: Mistake) -> None:

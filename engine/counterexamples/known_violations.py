@@ -152,7 +152,8 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
         # The later write gets a lower version. B goes first, because it wins if two counters are equal.
         first = structs.replace(_OLD, client="B")
         read = structs.replace(_READ, r=settings.n)
-        if settings.versions == "clock" and not protocol_of(settings).has_coordinator:
+        own_clocks = settings.timestamps == "client" or not protocol_of(settings).has_coordinator
+        if settings.versions == "clock" and own_clocks:
             yield [Skew("B", 50 * MS), Gap(MS), first, _NEW, read]
         elif settings.versions == "clock":
             yield [Skew("n1", 50 * MS), Gap(MS), structs.replace(first, via="n1"), _NEW, read]

@@ -97,11 +97,12 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
         settings = first_settings(scenario)
         nodes = tuple(f"n{place + 1}" for place in range(self.nodes))
         direct = not protocol_of(settings).has_coordinator
+        own_clocks = direct or settings.timestamps == "client"
         targets: dict[FaultKind, tuple[str, ...]] = {
             "crash": nodes,
             "partition": nodes if not direct or settings.sloppy or settings.gossip_every_us else (),
             "reroute": () if direct else nodes,
-            "skew": () if settings.versions != "clock" else scenario.clients if direct else nodes,
+            "skew": () if settings.versions != "clock" else scenario.clients if own_clocks else nodes,
             "wipe": nodes,
         }
         return tuple(

@@ -10,5 +10,8 @@ CASSANDRA = Configure(
     speculate_after_us=20 * MS,
     timeout_us=2 * SECOND,
     moves_data=False,
+    timestamps="client",
+    ties="cassandra",
+    tombstone_gc="timeout",
 )
-"""Apache Cassandra 5 with the defaults of cassandra.yaml and of a new table."""
+"""Apache Cassandra 5 with the defaults of cassandra.yaml, of a new table, and of its drivers."""

@@ -6,10 +6,13 @@
  * The writer breaks ties: if two clients pick the same counter at the same time, all nodes still agree on a winner
  * (Lamport 1978). With version vectors, a version is the *dot*: the event that created the value, which is the
  * writer's counter-th write of the key.
+ *
+ * If the setting `ties` is cassandra, there is no writer, and the higher `tie` wins.
  */
 export interface Version {
   readonly counter: number;
   readonly writer: string;
+  readonly tie?: readonly (number | string)[];
 }
 
 /**
@@ -132,6 +135,8 @@ export interface OperationType {
 
 /**
  * The current settings. `overlap` is true if w + r > n: every read quorum overlaps every write quorum.
+ *
+ * `skipped_us` is the time that was skipped so far. A *date* is a time on a wall clock plus this.
  */
 export interface ClusterState {
   readonly kind: "cluster";
@@ -147,12 +152,17 @@ export interface ClusterState {
   readonly follower_reads: boolean;
   readonly confirmed_reads: boolean;
   readonly versions: "ask" | "clock" | "counter" | "vector";
+  readonly timestamps: "client" | "coordinator";
+  readonly ties: "cassandra" | "writer";
   readonly read_repair: "async" | "blocking" | "off";
   readonly sloppy: boolean;
   readonly suspect_after_us: number;
   readonly handoff_every_us: number;
   readonly hint_window_us: number;
   readonly moves_data: boolean;
+  readonly tombstone_gc: "never" | "repair" | "timeout";
+  readonly gc_grace_us: number;
+  readonly auto_compaction: boolean;
   readonly gossip_every_us: number;
   readonly gossip_mode: "pull" | "push" | "push_pull";
   readonly gossip_fanout: number;
@@ -167,6 +177,7 @@ export interface ClusterState {
   readonly vnodes: number;
   readonly nodes: number;
   readonly overlap: boolean;
+  readonly skipped_us: number;
 }
 
 /**
@@ -205,7 +216,8 @@ export interface ClientState {
 /**
  * A node's record of one key. The id is `node/key`, and `write` is the operation that wrote the value.
  *
- * If there are siblings, `siblings` lists all of them, and the other fields describe the last one.
+ * If there are siblings, `siblings` lists all of them, and the other fields describe the last one. A value with a
+ * TTL expires at the date `expires_us`. The grace period of a tombstone starts at the date `deleted_us`.
  */
 export interface RecordState {
   readonly kind: "record";
@@ -215,6 +227,8 @@ export interface RecordState {
   readonly version: Version;
   readonly write: string;
   readonly siblings: readonly Sibling[];
+  readonly deleted_us: number;
+  readonly expires_us: number;
 }
 
 /**
@@ -296,7 +310,7 @@ export interface MessageState {
  *
  * If a node coordinates the operation, `via` is that node, and the replies it got are in the operation's
  * `coordination`. `fallbacks` maps each fallback node to the replica that it fills in for. The two count as one.
- * `level` is its consistency level, if the protocol has levels.
+ * `level` is its consistency level, if the protocol has levels. `ttl_us` is how long a written value lives.
  */
 export interface OperationState {
   readonly kind: "operation";
@@ -321,6 +335,7 @@ export interface OperationState {
   readonly fallbacks: Record<string, string>;
   readonly have: number;
   readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO";
+  readonly ttl_us: number;
 }
 
 /**
@@ -1039,6 +1054,9 @@ export interface Error {
  *
  * `via` is the node that gets the request, if a coordinator or a leader handles it. By default, the client picks
  * one. `w` replaces the cluster's w for this write, and `level` its `write_level`.
+ *
+ * Without a leader, the value can expire after `ttl_us`. If versions come from clocks, `timestamp_us` replaces the
+ * clock. These are USING TTL and USING TIMESTAMP in CQL.
  */
 export interface WriteCommand {
   readonly type: "write";
@@ -1048,6 +1066,8 @@ export interface WriteCommand {
   readonly via?: string | null;
   readonly w?: number | null;
   readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
+  readonly timestamp_us?: number | null;
+  readonly ttl_us?: number | null;
 }
 
 /**
@@ -1073,9 +1093,9 @@ export interface ReadCommand {
 /**
  * Delete a key by writing a tombstone: a record with a new version and the value ∅. Reads then find nothing.
  *
- * Nodes store and repair a tombstone like any other record, and keep it forever. Otherwise, a replica that missed the
- * delete would bring the old value back. With version vectors, it only replaces what its client has seen, and is a
- * sibling of any other value. `via`, `w`, and `level` work as in a write.
+ * Nodes store and repair a tombstone like any other record. If they purge it (see `tombstone_gc`), a replica that
+ * missed the delete can bring the old value back. With version vectors, it only replaces what its client has seen, and
+ * is a sibling of any other value. The other fields work as in a write.
  */
 export interface DeleteCommand {
   readonly type: "delete";
@@ -1084,6 +1104,7 @@ export interface DeleteCommand {
   readonly via?: string | null;
   readonly w?: number | null;
   readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
+  readonly timestamp_us?: number | null;
 }
 
 /**
@@ -1273,6 +1294,34 @@ export interface GossipCommand {
 }
 
 /**
+ * Run a full repair, as with nodetool: collect the records of all replicas, and send each one what it lacks.
+ *
+ * It covers the keys of one node, or else all keys. A key is left out if one of its replicas doesn't answer.
+ */
+export interface RepairCommand {
+  readonly type: "repair";
+  readonly node?: string | null;
+}
+
+/**
+ * Purge the tombstones that `tombstone_gc` allows, on one node or on every node that is up.
+ */
+export interface CompactCommand {
+  readonly type: "compact";
+  readonly node?: string | null;
+}
+
+/**
+ * Skip hours or days in which nothing happens. Tombstones, values with a TTL, hints, and outages get older.
+ *
+ * The time of the run and the timestamps of writes don't jump. A message in flight arrives that much later.
+ */
+export interface SkipTimeCommand {
+  readonly type: "skip_time";
+  readonly duration_us: number;
+}
+
+/**
  * Promote a node to leader by hand. The old leader is not asked.
  *
  * A node that has lost its log can only be promoted if no other node has one.
@@ -1324,12 +1373,17 @@ export interface ConfigureCommand {
   readonly follower_reads?: boolean | null;
   readonly confirmed_reads?: boolean | null;
   readonly versions?: "ask" | "clock" | "counter" | "vector" | null;
+  readonly timestamps?: "client" | "coordinator" | null;
+  readonly ties?: "cassandra" | "writer" | null;
   readonly read_repair?: "async" | "blocking" | "off" | null;
   readonly sloppy?: boolean | null;
   readonly suspect_after_us?: number | null;
   readonly handoff_every_us?: number | null;
   readonly hint_window_us?: number | null;
   readonly moves_data?: boolean | null;
+  readonly tombstone_gc?: "never" | "repair" | "timeout" | null;
+  readonly gc_grace_us?: number | null;
+  readonly auto_compaction?: boolean | null;
   readonly gossip_every_us?: number | null;
   readonly gossip_mode?: "pull" | "push" | "push_pull" | null;
   readonly gossip_fanout?: number | null;
@@ -1955,6 +2009,9 @@ export type RoomCommand =
   DeliverCommand |
   MishandleCommand |
   GossipCommand |
+  RepairCommand |
+  CompactCommand |
+  SkipTimeCommand |
   PromoteCommand |
   AddNodeCommand |
   RemoveNodeCommand |

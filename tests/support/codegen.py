@@ -104,6 +104,7 @@ def _declare(struct: Struct, optional: bool) -> str:
     Args:
         optional: Whether fields with defaults can be omitted. That's only for requests, because answers are complete.
     """
+    optional = optional or struct.__struct_config__.omit_defaults
     comment = "".join(f"\n * {line}".rstrip() for line in _doc(struct).splitlines())
     fields = "".join(
         f"  readonly {name}{'?' if optional and may else ''}: {kind};\n" for name, kind, may in _fields(struct)

@@ -21,7 +21,7 @@ from engine.guarantees import Guarantee, Rule
 from engine.operations import OperationKind, writes
 from engine.outcomes import Refused
 from engine.settings import FIXED_SETTINGS, majority
-from engine.units import MS
+from engine.units import DAY, MS
 from engine.values import ReadLevel, Version, WriteLevel
 from tests.support.catalog import note_facts
 
@@ -62,6 +62,15 @@ CASSANDRA_SETTINGS: dict[str, Sequence[Any]] = {
 # Settings that stay off unless a rule needs them, so that they don't change the runs of other rules. By need.
 OPT_IN: dict[str, dict[str, Sequence[Any]]] = {
     "confirmed_reads": {"confirmed_reads": (False, True), "failover_us": (0, *[20 * MS, 50 * MS] * 3)},
+}
+
+# Only the runs about deletes draw these.
+DELETE_SETTINGS: dict[str, Sequence[Any]] = {
+    "tombstone_gc": ("never", "timeout", "repair"),
+    "gc_grace_us": (0, 10 * MS, 10 * DAY),
+    "auto_compaction": (True, True, False),
+    "timestamps": ("coordinator", "client"),
+    "ties": ("writer", "cassandra"),
 }
 
 
@@ -393,6 +402,23 @@ def _configure(run: Run) -> Steps:
         yield from _change_members(run, [change]) if changes_n else [change]
 
 
+def _maintain(run: Run) -> Steps:
+    node = run.rng.choice((None, None, run.node()))
+    yield from (run.rng.choice((commands.Repair, commands.Repair, commands.Compact))(node), 5 * MS)
+
+
+def _skip_time(run: Run) -> Steps:
+    """Let days pass, often after a delete that a replica has missed. No message or operation lasts that long."""
+    if run.rng.random() < 0.5:
+        yield from (*_write(run), 5 * MS, commands.Crash(run.node()), commands.Delete(run.clients[0], "x"))
+    yield from (*map(commands.Release, run.held), *map(commands.Thaw, run.nodes), 300 * MS)
+    while run.messages:
+        yield commands.Drop(next(iter(run.messages)))
+    yield commands.SkipTime(run.rng.choice((1, 5, 10, 11)) * DAY)
+    if run.rng.random() < 0.5:
+        yield from _maintain(run)
+
+
 Move: TypeAlias = Callable[[Run], Iterable[Command | int]]
 
 # For each command: the fault that it is, if any, and a move that uses it.
@@ -403,6 +429,9 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Workload: (None, _workload),
     commands.AddClient: (None, _add_client),
     commands.Gossip: (None, lambda run: [commands.Gossip(run.rng.choice((None, run.node())))]),
+    commands.Repair: ("purges", _maintain),
+    commands.Compact: ("purges", _maintain),
+    commands.SkipTime: ("purges", _skip_time),
     commands.Configure: (None, _configure),
     commands.Crash: ("crashes", _crash),
     commands.Restart: ("restarts", _restart),
@@ -426,6 +455,6 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Mishandle: ("broken_rules", _mishandle),
 }
 
-_DRAWN = {*SETTINGS, *CASSANDRA_SETTINGS, *chain(*OPT_IN.values()), "n", "w", "r", "datacenters"}
+_DRAWN = {*SETTINGS, *DELETE_SETTINGS, *CASSANDRA_SETTINGS, *chain(*OPT_IN.values()), "n", "w", "r", "datacenters"}
 if uncovered := {*COMMANDS} - {*MOVES} | {*Configure.__struct_fields__} - _DRAWN:
     raise NotImplementedError(f"The random runs don't use {uncovered}. Add it to MOVES or SETTINGS.")

@@ -114,6 +114,7 @@ TABLE: dict[str, Rules] = {
     **_each("", "fork rename", _ARRANGING),
     **{f"command.{kind}": _PERMISSIONS[row.permission] for kind, row in OPERATION_TYPES.items()},
     **_each("command.", "crash restart restart_all wipe freeze thaw slow skew promote gossip", _FAULTS),
+    **_each("command.", "repair compact skip_time", _FAULTS),
     **_each("command.", "partition link heal hold release drop duplicate deliver mishandle", _FAULTS),
     **_each("command.", "add_client add_node remove_node workload configure compare", _ARRANGING),
     **_each("command.", "run pause step set_speed", _ARRANGING),

@@ -14,6 +14,7 @@ from msgspec import Struct
 
 from engine.cluster import PROTOCOLS
 from engine.outcomes import Refused
+from engine.units import DAY, HOUR
 from webapp.paths import STATIC
 
 Facts = Mapping[str, str | int]
@@ -121,7 +122,12 @@ def _formed(code: str, facts: Facts, count: str | int | None, language: Language
 
 
 def _show(name: str, value: str | int) -> str:
-    return f"{rounded(value / 1000)} ms" if name.endswith("_us") and isinstance(value, int) else str(value)
+    if not name.endswith("_us") or not isinstance(value, int):
+        return str(value)
+    if value < HOUR:
+        return f"{rounded(value / 1000)} ms"
+    code, unit_us = ("value.hours", HOUR) if value < DAY else ("value.days", DAY)
+    return sentence(code, {"count": 1 if value == unit_us else rounded(value / unit_us)})
 
 
 def counted(number: int, noun: str) -> str:

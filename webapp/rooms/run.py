@@ -17,7 +17,7 @@ from engine.commands import Command, Configure
 from engine.outcomes import ProtocolError, Refused
 from engine.settings import named
 from engine.snapshot import without
-from engine.units import Us
+from engine.units import HOUR, Us
 from webapp.rooms.commands import COMMAND_DECODER, Compare, Pace, PaceCommand, Pause, RoomCommand, RunClock, Step
 from webapp.rooms.scenarios import scenario_of, with_settings
 from webapp.server.plugins import SOURCES, where
@@ -25,6 +25,9 @@ from webapp.store.log_store import Entry, RoomRow
 
 # Limit for the events or changes in a slice of work: about a millisecond. With many patterns to match, there are fewer.
 SLICE = 80
+
+# The clock doesn't run or step toward an event that is further away, such as a purge in ten days. It takes SkipTime.
+HORIZON_US = HOUR // 6
 PATTERNS_PER_SLICE = 10
 
 # This many pattern matches cost as much as one change.
@@ -274,9 +277,9 @@ class Run:
 
     @property
     def next_event_us(self) -> Us | None:
-        """The time of the next event in either cluster, or None."""
+        """The time of the next event in either cluster, or None if there is none within the horizon."""
         due = [cluster.simulation.next_event_us for cluster in self.clusters]
-        return min((at_us for at_us in due if at_us is not None), default=None)
+        return min((at_us for at_us in due if at_us is not None and at_us < self.now_us + HORIZON_US), default=None)
 
     def digest(self) -> str:
         """Return the digest of the first cluster."""

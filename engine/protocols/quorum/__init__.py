@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import ClassVar
 
 from engine.cluster import Client, ClientRole, GossipTimer, Protocol, Role, Topology
-from engine.commands import Command, RemoveNode
+from engine.commands import Command, Compact, RemoveNode, Repair
 from engine.outcomes import Refused
 from engine.protocols.quorum.anti_entropy import AntiEntropy
 from engine.protocols.quorum.client import CoordinatorClient, FanOutClient
@@ -14,8 +14,10 @@ from engine.protocols.quorum.hints import Hints
 from engine.protocols.quorum.merge import lacks
 from engine.protocols.quorum.messages import GetRequest, PutRequest
 from engine.protocols.quorum.rebalancing import Rebalancing, Transfer, transfers
+from engine.protocols.quorum.repair import FullRepair
 from engine.protocols.quorum.replica import ReplicaStore, mishandle
 from engine.protocols.quorum.storage import QuorumStorage, Replica
+from engine.protocols.quorum.tombstones import Compaction
 
 
 class Leaderless(Protocol):
@@ -26,6 +28,7 @@ class Leaderless(Protocol):
         *("n", "w", "r", "datacenters", "far_us", "vnodes", "versions", "write_to", "read_from"),
         *("read_repair", "sloppy", "suspect_after_us", "handoff_every_us"),
         *("gossip_every_us", "gossip_mode", "gossip_fanout", "gossip_digest"),
+        *("ties", "tombstone_gc", "gc_grace_us", "auto_compaction"),
     )
     can_change_members = True
     mistakes: ClassVar = {"skip_write": PutRequest, "overwrite": PutRequest, "hide_record": GetRequest}
@@ -43,15 +46,26 @@ class Leaderless(Protocol):
         rebalancing = Rebalancing(node)
         hints = Hints(node, rebalancing)
         store, anti_entropy = ReplicaStore(node, rebalancing, hints), AntiEntropy(node, rebalancing)
-        return store, *self.coordinators(node), GossipTimer(node), anti_entropy, hints, rebalancing
+        upkeep = Compaction(node), FullRepair(node)
+        return store, *self.coordinators(node), GossipTimer(node), *upkeep, anti_entropy, hints, rebalancing
 
     def coordinators(self, node: Replica) -> tuple[Role, ...]:
         """Create the roles with which a node handles operations for clients."""
         return ()
 
+    def maintain(self, command: Repair | Compact) -> None:
+        nodes = [node for node in self.nodes.values() if node.listens and command.node in (None, node.id)]
+        if isinstance(command, Repair):
+            nodes[0].role(FullRepair).begin(only_own_keys=command.node is not None)
+        else:
+            for node in nodes:
+                node.role(Compaction).compact()
+
     # Changes of members
 
     def check(self, command: Command) -> None:
+        if isinstance(command, Repair | Compact) and not any(node.listens for node in self.nodes.values()):
+            raise Refused("no_node_up")
         if not isinstance(command, RemoveNode):
             return
         node = self.nodes[command.node]
@@ -119,6 +133,7 @@ class Coordinated(Leaderless):
     """The client sends each operation to any node, which does that for it."""
 
     name = "coordinator"
+    settings = (*Leaderless.settings, "timestamps")
 
     def coordinators(self, node: Replica) -> tuple[Role, ...]:
         return (Coordinator(node),)

@@ -2,6 +2,8 @@
 
 from collections.abc import Collection
 
+from msgspec import UNSET, structs
+
 from engine.changes import Fact, OperationState, siblings
 from engine.cluster import Client, ClientRole, ClientRPC
 from engine.commands import OperationCommand
@@ -29,6 +31,17 @@ class CausalClient(ClientRole):
 
 class CoordinatorClient(CausalClient, ClientRPC):
     """A client that lets a random node coordinate each operation."""
+
+    _timestamp_us = 0
+
+    def begin(self, operation: str, command: OperationCommand) -> None:
+        """Add a timestamp if that's up to the client. Like those of Cassandra's drivers, it never goes back."""
+        settings = self.host.settings
+        has_clock = settings.timestamps == "client" and settings.versions == "clock"
+        if has_clock and getattr(command, "timestamp_us", UNSET) is None:
+            self._timestamp_us = max(self._timestamp_us + 1, self.out.clock_us)
+            command = structs.replace(command, timestamp_us=self._timestamp_us)
+        super().begin(operation, command)
 
 
 class FanOutClient(CausalClient, QuorumRequest):
@@ -70,6 +83,7 @@ class FanOutClient(CausalClient, QuorumRequest):
                 siblings(operation.found) if done else (),
                 tally.fallback_for.copy(),
                 tally.have,
+                ttl_us=operation.options.ttl_us or UNSET,
             ),
         )
 

@@ -48,7 +48,7 @@ def _consulted(settings: ClusterState) -> int:
 
 
 def _orders_writes(settings: ClusterState) -> bool:
-    has_one_clock = settings.nodes == 1 and settings.strategy == "coordinator"
+    has_one_clock = settings.nodes == 1 and settings.strategy == "coordinator" and settings.timestamps != "client"
     return has_one_clock or settings.w + _consulted(settings) > settings.n
 
 

@@ -32,26 +32,43 @@ class Hints(Role):
     def store(self, target: str, key: str, records: Siblings) -> None:
         """Store records as a hint for another node."""
         hints, holder = self.host.storage.hints, self.host.id
-        hints[target, key] = merge_all(hints.get((target, key), ()), records)
+        before = hints.get((target, key), ())
+        hints[target, key] = merge_all(before, records)
+        if not any(record in before for record in hints[target, key]):
+            self.host.storage.hinted_us[target, key] = self.out.date_us
         last = hints[target, key][-1]
         self.out.show(f"{holder}/{target}/{key}", HintState(holder, target, key, last.value, last.version, last.write))
         self._plan()
 
     def start(self) -> None:
         self._unplan()
+        self._expire()
         self._redirect()
         self._plan()
 
     def configured(self, before: Settings) -> None:
+        if self.host.listens:
+            self._expire()
         self._redirect()
+
+    def _expire(self) -> None:
+        """Drop the hints that are older than the grace period. They could bring a deleted value back (Hint.isLive)."""
+        storage, settings = self.host.storage, self.host.settings
+        for target, key in list(storage.hints) if settings.tombstone_gc != "never" else ():
+            if storage.hinted_us[target, key] + settings.gc_grace_us <= self.out.date_us:
+                self._remove(target, key)
+                self.out.note("hint_expired", node=self.host.id, target=target, key=key)
+
+    def _remove(self, target: str, key: str) -> Siblings:
+        self.out.gone("hint", f"{self.host.id}/{target}/{key}")
+        del self.host.storage.hinted_us[target, key]
+        return self.host.storage.hints.pop((target, key))
 
     def _redirect(self) -> None:
         """Hand the hints for nodes that have left to the current replicas of their keys."""
         for target, key in list(self.host.storage.hints):
             if not self.host.is_member(target):
-                records = self.host.storage.hints.pop((target, key))
-                self.out.gone("hint", f"{self.host.id}/{target}/{key}")
-                self._rebalancing.store(key, records)
+                self._rebalancing.store(key, self._remove(target, key))
         if not self.host.storage.hints:
             self._unplan()
 
@@ -67,6 +84,7 @@ class Hints(Role):
     @handles(HandoffDue)
     def on_handoff_due(self, timer: HandoffDue) -> None:
         self._unplan()
+        self._expire()
         for (target, key), records in self.host.storage.hints.items():
             if self.host.downtime_us(target) is None:
                 self.out.send(target, Handoff(key=key, records=records))
@@ -82,7 +100,6 @@ class Hints(Role):
     def on_handoff_ack(self, source: str, ack: HandoffAck) -> None:
         hint = self.host.storage.hints.get((source, ack.key))
         if hint is not None and not lacks(ack.records, hint):
-            del self.host.storage.hints[source, ack.key]
-            self.out.gone("hint", f"{self.host.id}/{source}/{ack.key}")
+            self._remove(source, ack.key)
             if not self.host.storage.hints:
                 self._unplan()

@@ -30,7 +30,7 @@ class Tree:
     def __init__(self, versions: dict[str, tuple[Version, ...]]) -> None:
         self._hashes: list[dict[int, int]] = [{} for _ in range(LEVELS + 1)]
         for key, stored in versions.items():
-            text = "\x1f".join((key, *(f"{version.counter}@{version.writer}" for version in stored)))
+            text = "\x1f".join((key, *(f"{one.counter}@{one.writer}{one.tie or ''}" for one in stored)))
             # A 48-bit number in JSON is exact in any language.
             digest = int.from_bytes(hashlib.blake2b(text.encode(), digest_size=6).digest(), "big")
             place = leaf(key)

@@ -13,6 +13,7 @@ from engine.cluster import Placement, Role, Timer, handles
 from engine.protocols.quorum.merge import merge_all
 from engine.protocols.quorum.messages import GossipDigest, GossipPush, TransferAck
 from engine.protocols.quorum.storage import Replica, shared_versions
+from engine.protocols.quorum.tombstones import Compaction
 from engine.values import Siblings
 
 
@@ -142,6 +143,8 @@ class Rebalancing(Role):
         if merged is stored or not merged:
             return False
         host.store(key, merged)
+        if merged[-1].expires_us or len(merged) > 1 or host.storage.purged or host.settings.tombstone_gc != "never":
+            host.role(Compaction).stored(key)
         if host.id not in (replicas := host.replicas(key)):
             self._unconfirmed[key] = replicas
             self._offer([key])
@@ -192,4 +195,6 @@ class Rebalancing(Role):
     def on_move_due(self, timer: MoveDue) -> None:
         self._unplan()
         self._ask([node for transfer in self._missing() for node in transfer.sources])
+        # A tombstone may have been purged in the meantime.
+        self._unconfirmed = {key: nodes for key, nodes in self._unconfirmed.items() if key in self.host.storage.records}
         self._offer(list(self._unconfirmed))

@@ -6,6 +6,7 @@ from engine.protocols.quorum import messages
 from engine.protocols.quorum.hints import Hints
 from engine.protocols.quorum.rebalancing import Rebalancing
 from engine.protocols.quorum.storage import Replica
+from engine.protocols.quorum.tombstones import aged
 
 
 class ReplicaStore(Role):
@@ -41,6 +42,8 @@ class ReplicaStore(Role):
     @handles(messages.GetRequest)
     def on_get_request(self, source: str, get: messages.GetRequest) -> None:
         records, epoch = self.host.storage.stored(get.key), self.host.placements[0].epoch
+        if self.host.storage.hints:
+            records = aged(records, self.out.date_us)
         reply = messages.GetReply(operation=get.operation, key=get.key, records=records, round=get.round, epoch=epoch)
         self.out.send(source, reply)
 

@@ -11,6 +11,7 @@ from engine.protocols.quorum import messages
 from engine.protocols.quorum.merge import largest_counter
 from engine.protocols.quorum.operation import Phase, QuorumOperation
 from engine.protocols.quorum.storage import QuorumStorage
+from engine.protocols.quorum.tombstones import dated, is_purgeable, with_tie
 from engine.protocols.tally import Quorum, Tally
 from engine.settings import Settings
 from engine.units import Us
@@ -110,11 +111,23 @@ class QuorumRequest(Role):
             last = max(last, largest_counter(operation.found))
         elif versions == "clock":
             last = max(last, self.out.clock_us - 1)
-        storage.issued[key] = last + 1
+        elif not last:
+            # A purge may have erased the counter that the client has seen.
+            last = max((number for writer, number in operation.context if writer == self._writer), default=0)
+        if (counter := operation.options.timestamp_us) is None:
+            counter = storage.issued[key] = last + 1
         assert operation.value is not None
-        writer = self.host.id if storage.disk == 1 else f"{self.host.id}.{storage.disk}"
         context = operation.context if versions == "vector" else None
-        return Record(operation.value, Version(last + 1, writer), operation.id, context)
+        record = Record(operation.value, Version(counter, self._writer), operation.id, context)
+        has_ties = versions == "clock" and operation.settings.ties == "cassandra"
+        if has_ties or operation.options.ttl_us or operation.settings.tombstone_gc != "never":
+            record = dated(record, self.out.date_us, operation.options.ttl_us)
+        return with_tie(record) if has_ties else record
+
+    @property
+    def _writer(self) -> str:
+        disk = self.host.storage.disk
+        return self.host.id if disk == 1 else f"{self.host.id}.{disk}"
 
     def _remember_counter(self, reply: messages.RoundMessage) -> None:
         if self.host.settings.versions == "counter":
@@ -257,10 +270,17 @@ class QuorumRequest(Role):
         is_blocking_read = operation.phase == "get" and operation.settings.read_repair == "blocking"
         if operation.phase == "ask":
             self._put(operation)
-        elif is_blocking_read and (tally := operation.holders()):
+        elif is_blocking_read and self._may_repair(operation) and (tally := operation.holders()):
             self._write_back(operation, tally)
         else:
             self.conclude(operation, "quorum_reached")
+
+    def _may_repair(self, operation: QuorumOperation) -> bool:
+        """Return False if a read found a tombstone that may be purged. Replicas would hand it back and forth forever.
+
+        It still wins this read, as in ScyllaDB (scylladb/scylladb#8970). Cassandra's replicas don't even send it.
+        """
+        return not is_purgeable(self.host, operation.key, operation.found)
 
     def _write_back(self, operation: QuorumOperation, tally: Tally) -> None:
         """Write the result to just enough replicas that the next read can't miss it."""
@@ -299,7 +319,7 @@ class QuorumRequest(Role):
 
     def _repair(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
         """Read repair in the background: send what was found to the nodes that replied with less."""
-        if operation.settings.read_repair != "async":
+        if operation.settings.read_repair != "async" or not self._may_repair(operation):
             return
         for node in filter(operation.lags, nodes):
             self.note("repairs", operation, node=node, **newest(operation.found))

@@ -5,14 +5,19 @@ from typing import TypeAlias
 
 from engine.cluster import Node, Storage
 from engine.protocols.quorum.merge import merge_all
+from engine.units import Us
 from engine.values import Record, Siblings, Version
 
 
 class QuorumStorage(Storage):
     def clear(self) -> None:
         super().clear()
-        # Hints, by target and key.
+        # Hints, by target and key, and the date of each.
         self.hints: dict[tuple[str, str], Siblings] = {}
+        self.hinted_us: dict[tuple[str, str], Us] = {}
+        # The date at which the last complete repair of each key began, and its last tombstones that were purged.
+        self.repaired_us: dict[str, Us] = {}
+        self.purged: dict[str, Siblings] = {}
         # The versions chosen as coordinator: the last counter of each key, and the record of each write.
         self.issued: dict[str, int] = {}
         self.chosen: dict[str, Record] = {}

@@ -96,9 +96,16 @@ export function milliseconds(us) {
 /** @param {string} name @param {string | number | undefined} value */
 function show(name, value) {
   if (value === undefined) return `{${name}}`;
-  return name.endsWith("_us") && typeof value === "number"
-    ? `${Number((value / 1000).toPrecision(3))} ms`
-    : isolated(String(value));
+  return name.endsWith("_us") && typeof value === "number" ? duration(value) : isolated(String(value));
+}
+
+export const DAY_US = 86_400_000_000;
+
+/** Format a span of time: "2.5 ms", "3 hours", or "10 days". @param {number} us @returns {string} */
+function duration(us) {
+  const hours = Number(((24 * us) / DAY_US).toPrecision(3));
+  if (hours < 1) return `${Number((us / 1000).toPrecision(3))} ms`;
+  return hours < 24 ? t("value.hours", {}, hours) : t("value.days", {}, Number((hours / 24).toPrecision(3)));
 }
 
 /** Keep Hebrew or Arabic text from changing the order of the words and numbers around it. @param {string} text */

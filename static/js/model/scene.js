@@ -258,7 +258,11 @@ export function lastProgress({ versions, until_us }) {
 
 /** @param {Version} a @param {Version} b negative: a is older */
 export function compare(a, b) {
-  return a.counter - b.counter || (a.writer < b.writer ? -1 : a.writer > b.writer ? 1 : 0);
+  if (a.counter !== b.counter) return a.counter - b.counter;
+  const mine = [a.writer, ...(a.tie ?? [])];
+  const theirs = [b.writer, ...(b.tie ?? [])];
+  const place = mine.findIndex((part, i) => part !== theirs[i]);
+  return place < 0 ? 0 : (mine[place] ?? "") < (theirs[place] ?? "") ? -1 : 1;
 }
 
 /** @param {Version[]} versions */

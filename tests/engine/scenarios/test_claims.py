@@ -376,6 +376,15 @@ def test_three_datacenters(run: Run) -> None:
     assert (run.values(3), run.values(4)) == (["apple"], ["plum"])
 
 
+def test_deleted_value_returns(run: Run) -> None:
+    assert (run.operations["op2"].outcome, run.values(3)) == ("ok", ["plum"])
+    assert [run.entity("record", f"{node}/x").value for node in ("n1", "n2", "n3")] == ["plum"] * 3
+
+
+def test_repaired_in_time(run: Run) -> None:
+    assert (run.operations["op3"].outcome, run.operations["op3"].version) == ("ok", None)
+
+
 # All of the tests above
 CLAIMS = {scenario_of(name): test for name, test in globals().items() if name.startswith("test_")}
 

@@ -35,7 +35,8 @@ export function titlesOf(original, compared) {
   const settingOf = (cluster, name) =>
     name === "datacenters" ? cluster.datacenters.map((one) => `${one.name} ${one.n}`).join(", ") : cluster[name];
   const names = /** @type {(keyof ClusterState)[]} */ (Object.keys(original)).filter(
-    (name) => settingOf(original, name) !== settingOf(compared, name) && name !== "overlap" && name !== "nodes",
+    (name) =>
+      settingOf(original, name) !== settingOf(compared, name) && !["overlap", "nodes", "skipped_us"].includes(name),
   );
   if (!names.length) return [t("sides.first"), t("sides.second")];
   return clusters.map((cluster) => names.map((name) => title(name, settingOf(cluster, name))).join(", "));

@@ -140,7 +140,8 @@ function applies({ name, needs }, cluster) {
   const needed = needs ? currentValue(cluster, needs) : true;
   // Hints have other causes than sloppy quorums in a protocol that has none.
   return (
-    uses(cluster, name) && (!uses(cluster, String(needs)) || Boolean(Array.isArray(needed) ? needed.length : needed))
+    uses(cluster, name) &&
+    (!uses(cluster, String(needs)) || Boolean(Array.isArray(needed) ? needed.length : needed !== "never" && needed))
   );
 }
 

@@ -1,0 +1,166 @@
+"""When values expire and tombstones are purged, and which write wins if two have the same timestamp.
+
+A tombstone takes up space, so real systems purge it after a grace period: gc_grace_seconds in Cassandra, delete_mode in
+Riak. A replica that still has the old value can then bring it back, because nothing says that it was deleted.
+"""
+
+from msgspec import UNSET, structs
+
+from engine.cluster import Actor, Role, Timer, handles
+from engine.operations import TOMBSTONE
+from engine.protocols.quorum.merge import supersedes
+from engine.protocols.quorum.storage import QuorumStorage, Replica
+from engine.settings import Settings
+from engine.units import HOUR, Us
+from engine.values import Record, Siblings, Version
+
+# The time that ScyllaDB allows for late messages and wrong clocks (propagation_delay_in_seconds).
+PROPAGATION_DELAY_US = HOUR
+
+
+def dated(record: Record, date_us: Us, ttl_us: Us | None) -> Record:
+    """Return a new record with its dates, if it's a tombstone or will become one."""
+    if ttl_us:
+        return structs.replace(record, deleted_us=date_us, expires_us=date_us + ttl_us)
+    return structs.replace(record, deleted_us=date_us) if record.value == TOMBSTONE else record
+
+
+def with_tie(record: Record) -> Record:
+    """Return a dated record with a version that decides ties as in Cassandra's Cells.resolveRegular.
+
+    A tombstone beats a value with a TTL, which beats a plain one. Then the later deletion or expiry wins, then the
+    shorter TTL, and then the greater value. If all that is equal, no client can tell which write has won.
+    """
+    kind = 2 if record.value == TOMBSTONE else 1 if record.expires_us else 0
+    written_us = record.deleted_us or 0
+    tie = kind, record.expires_us or written_us, written_us, record.value, _number(record)
+    return structs.replace(record, version=Version(record.version.counter, "", tie))
+
+
+def _number(record: Record) -> int:
+    """Return the position of a record's write among all operations."""
+    return int(record.write.removeprefix("op"))
+
+
+def aged(records: Siblings, date_us: Us) -> Siblings:
+    """Return the records with a tombstone in place of each value that has expired."""
+    return tuple(
+        structs.replace(one, value=TOMBSTONE) if one.expires_us and one.expires_us <= date_us else one
+        for one in records
+    )
+
+
+def _grace_ends_us(records: Siblings, settings: Settings) -> Us | None:
+    """Return the date at which the grace period of all siblings is over, or None unless all are dated tombstones."""
+    dates = [one.deleted_us for one in records if one.value == TOMBSTONE and one.deleted_us is not UNSET]
+    return max(dates) + settings.gc_grace_us if dates and len(dates) == len(records) else None
+
+
+def is_purgeable(actor: Actor[QuorumStorage], key: str, records: Siblings) -> bool:
+    """Return True if these are tombstones that no replica has to keep, as far as this node or client knows.
+
+    ScyllaDB's mode ``repair`` doesn't wait for the grace period, because its repair first delivers all hints. Here,
+    they have to expire, as with only_purge_repaired_tombstones in Cassandra.
+    """
+    mode = actor.settings.tombstone_gc
+    if mode == "never" or (ends_us := _grace_ends_us(records, actor.settings)) is None:
+        return False
+    if mode == "timeout":
+        return ends_us <= actor.out.date_us
+    return ends_us + PROPAGATION_DELAY_US <= actor.storage.repaired_us.get(key, 0)
+
+
+class AgingDue(Timer, frozen=True, gc=False):
+    """Time for a key's value to expire, or for its tombstone to be purged."""
+
+    key: str
+    date_us: Us
+
+
+class Compaction(Role):
+    """The part of a node that lets values expire, and purges tombstones."""
+
+    host: Replica
+
+    def start(self) -> None:
+        self.out.cancel(AgingDue)
+        for key in list(self.host.storage.records):
+            self.age(key)
+
+    def configured(self, before: Settings) -> None:
+        if self.host.listens:
+            self.start()
+
+    def stored(self, key: str) -> None:
+        """React to new records of a key."""
+        records = self.host.storage.records[key]
+        # Only the narration looks at what was purged. The node has forgotten it.
+        for record in records if key in self.host.storage.purged else ():
+            if record.value != TOMBSTONE and any(_deletes(one, record) for one in self.host.storage.purged[key]):
+                del self.host.storage.purged[key]
+                self.out.note("value_returns", node=self.host.id, key=key, value=record.value)
+                break
+        if any(one.expires_us or one.value == TOMBSTONE for one in records):
+            self._plan(key)
+
+    def age(self, key: str) -> None:
+        """Let a key's values expire, purge its tombstones, or plan that for later."""
+        host, date_us = self.host, self.out.date_us
+        before = host.storage.records[key]
+        records = aged(before, date_us)
+        if host.settings.tombstone_gc != "never":
+            # A tombstone may be from a time when none were purged.
+            records = tuple(dated(one, date_us, None) if one.deleted_us is UNSET else one for one in records)
+        if records != before:
+            host.store(key, records)
+        for old, new in zip(before, records, strict=True):
+            if old.value != new.value:
+                self.out.note("expired", node=host.id, key=key, value=old.value)
+        if not (host.settings.auto_compaction and self._purge(key)):
+            self._plan(key)
+
+    def compact(self) -> None:
+        """Purge all tombstones that may be purged."""
+        if not sum(map(self._purge, list(self.host.storage.records))):
+            self.out.note("nothing_to_purge", node=self.host.id)
+
+    def _purge(self, key: str) -> bool:
+        host, storage = self.host, self.host.storage
+        if not is_purgeable(host, key, storage.records[key]):
+            return False
+        storage.purged[key] = storage.records[key]
+        host.store(key, ())
+        if host.settings.versions == "vector" and host.settings.tombstone_gc == "timeout":
+            # Before version 2.1, Riak kept its counters only in the record. They start over, so a tombstone that is
+            # left on another replica seems to have seen the next write (basho/riak_kv#226).
+            storage.issued.pop(key, None)
+        self.out.note("purged", node=host.id, key=key)
+        return True
+
+    def _due_us(self, key: str) -> Us | None:
+        """Return the date at which ``age`` has something to do."""
+        records, settings = self.host.storage.records.get(key, ()), self.host.settings
+        if expiries_us := [one.expires_us for one in records if one.expires_us and one.value != TOMBSTONE]:
+            return min(expiries_us)
+        if settings.tombstone_gc == "never":
+            return None
+        if any(one.value == TOMBSTONE and one.deleted_us is UNSET for one in records):
+            return 0
+        may_purge = settings.tombstone_gc == "timeout" or is_purgeable(self.host, key, records)
+        return _grace_ends_us(records, settings) if settings.auto_compaction and may_purge else None
+
+    def _plan(self, key: str) -> None:
+        if (due_us := self._due_us(key)) is not None:
+            self.out.wake_after(max(1, due_us - self.out.date_us), AgingDue(key, due_us))
+
+    def expects(self, timer: AgingDue) -> bool:
+        return self._due_us(timer.key) == timer.date_us
+
+    @handles(AgingDue)
+    def on_aging_due(self, timer: AgingDue) -> None:
+        self.age(timer.key)
+
+
+def _deletes(tombstone: Record, record: Record) -> bool:
+    # After a purge, versions can start over, so a low one may belong to a new write.
+    return supersedes(tombstone, record) and _number(record) < _number(tombstone)
