@@ -7,6 +7,7 @@ from webapp.challenges.views import feature as challenges
 from webapp.classroom.views import feature as classroom
 from webapp.histories.views import feature as histories
 from webapp.i18n.catalog import ENGLISH
+from webapp.incidents.views import feature as incidents
 from webapp.lessons.views import feature as lessons
 from webapp.rooms.views import feature as rooms
 from webapp.server.feature import assemble
@@ -15,7 +16,7 @@ from webapp.server.site import Site
 from webapp.settings import ServerSettings
 
 # Each feature comes after those that it builds on.
-FEATURES = (rooms, lessons, challenges, histories, accounts, classroom)
+FEATURES = (rooms, lessons, challenges, histories, incidents, accounts, classroom)
 
 # The socket events that the features have registered, and the HTTP status of every error code.
 REQUESTS = {event: request for feature in FEATURES for event, request in feature.requests.items()}

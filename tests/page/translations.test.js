@@ -63,6 +63,9 @@ test("the text of every page is translated", async () => {
   for (const path of [
     ...lessons,
     "glossary",
+    "incidents",
+    "incidents/hint-window",
+    "incidents/hint-window/fix",
     "linearizability",
     "privacy",
     "lessons/quiz",

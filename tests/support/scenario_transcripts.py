@@ -3,7 +3,7 @@
 from pathlib import Path
 from typing import Any
 
-from engine import ENGINE_VERSION, SCENARIOS, Simulation
+from engine import ENGINE_VERSION, SCENARIOS, Scenario, Simulation
 from engine.changes import Change, NoteState, OperationState, RecordState
 from engine.checks import from_changes, linearizable
 from engine.journal import World
@@ -20,8 +20,8 @@ Facts = dict[str, str | int]
 class Run:
     """A scenario that ran to its end. Times are in ms."""
 
-    def __init__(self, name: str, seed: int = SEED) -> None:
-        self.scenario = SCENARIOS[name]
+    def __init__(self, scenario: Scenario | str, seed: int = SEED) -> None:
+        self.scenario = SCENARIOS[scenario] if isinstance(scenario, str) else scenario
         self.sim = Simulation(self.scenario, seed)
         self.sim.run_until(self.scenario.ends_us)
         self.digest = self.sim.digest()

@@ -3,6 +3,7 @@
 import io
 import sys
 from collections.abc import Iterator
+from itertools import product
 from pathlib import Path
 
 from babel.messages.catalog import Catalog
@@ -10,6 +11,7 @@ from babel.messages.pofile import write_po
 
 from engine import SCENARIOS
 from webapp.i18n.translations import PLACEHOLDER, TRANSLATIONS, BadTranslation, SourceText, read_all, sentences
+from webapp.incidents.catalog import incident_runs
 from webapp.lessons import quiz
 from webapp.lessons.lesson import built_in
 from webapp.lessons.prose import source
@@ -28,10 +30,10 @@ msgstr ""
 
 
 def scenarios() -> Iterator[SourceText]:
-    for scenario in SCENARIOS.values():
-        for field in ("title", "claim", "text"):
+    for folder, found in (("engine/scenarios", list(SCENARIOS.values())), ("webapp/incidents", incident_runs())):
+        for scenario, field in product(found, ("title", "claim", "text")):
             if text := getattr(scenario, field):
-                yield SourceText(f"scenario.{scenario.name}.{field}", text, "engine/scenarios")
+                yield SourceText(f"scenario.{scenario.name}.{field}", text, folder)
     yield SourceText(f"scenario.{quiz.NAME}.title", quiz.TITLE, "webapp/lessons/quiz.py")
 
 

@@ -142,11 +142,11 @@ def _sandbox(**boot: Any) -> str:
 def sandbox_boot(**boot: Any) -> dict[str, Any]:
     """Return the initial data for the sandbox's scripts."""
     defaults = {"room": None, "scenario": next(iter(SCENARIOS)), "seed": None, "run": None}
-    scenarios = [_scenario_summary(one) for one in SCENARIOS.values()]
+    scenarios = [scenario_summary(one) for one in SCENARIOS.values()]
     return {**defaults, "scenarios": scenarios, "settings": settings(), **boot}
 
 
-def _scenario_summary(scenario: Scenario) -> dict[str, Any]:
+def scenario_summary(scenario: Scenario) -> dict[str, Any]:
     """Return a scenario in the language of the page."""
     summary = {"name": scenario.name, "ends_us": scenario.ends_us}
     for field, text in (("title", scenario.title), ("claim", scenario.claim), ("text", scenario.text)):

@@ -14,6 +14,7 @@ import msgspec
 
 from engine import SCENARIOS
 from webapp.i18n.catalog import ENGLISH, Language
+from webapp.incidents.catalog import incident_runs
 from webapp.lessons.lesson import Library
 from webapp.static_site import Files, below, downloads, read_files, write_files
 from webapp.static_site.browser.archives import INDEX, MORE
@@ -97,7 +98,7 @@ def prepare_content(lessons: Library, languages: Iterable[Language]) -> tuple[Fi
         steps = [step.id for step in lesson.experiment.steps]
         starts = {step: [lesson.opening(step, show=show) for show in (False, True)] for step in steps}
         data[lesson_file(lesson.slug)] = encode(starts)
-    scenarios = [*SCENARIOS.values(), *(lesson.scenario for lesson in lessons)]
+    scenarios = [*SCENARIOS.values(), *incident_runs(), *(lesson.scenario for lesson in lessons)]
     translations = {}
     for language in others:
         titles = {one.title: language.title(one.name, one.title) for one in scenarios}

@@ -29,6 +29,8 @@ PAGES = (
     "linearizability",
     "privacy",
     "examples",
+    "incidents",
+    "incidents/hint-window/fix",
     "why-your-read-was-old",
     "lessons/quiz?seed=1",
     "teach",

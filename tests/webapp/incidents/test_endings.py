@@ -1,0 +1,133 @@
+"""Check that each incident ends as its source says, and that its fix ends better. Each test has its incident's name."""
+
+from collections import Counter
+from typing import Any
+
+import pytest
+from msgspec import structs
+
+from engine.commands import Crash, Freeze, Read, Write
+from engine.scenario import Scenario, timed
+from engine.units import MS
+from tests.support.scenario_transcripts import Run
+from webapp.incidents.catalog import INCIDENTS
+from webapp.incidents.incident import SEED, Incident, Step
+
+EVERYONE = ("n1", "n2", "n3")
+
+
+@pytest.fixture
+def incident(request: pytest.FixtureRequest) -> Incident:
+    return INCIDENTS[request.node.name.removeprefix("test_").replace("_", "-")]
+
+
+@pytest.fixture
+def run(incident: Incident) -> Run:
+    return Run(incident.run, SEED)
+
+
+@pytest.fixture
+def fixed(incident: Incident) -> Run:
+    return Run(incident.fixed_run, SEED)
+
+
+def varied(scenario: Scenario, steps: list[Step], **fields: Any) -> Run:
+    """Run other steps on the cluster of a scenario."""
+    script = timed(*steps)
+    return Run(structs.replace(scenario, script=script, ends_us=script[-1].at_us + 20 * MS, **fields))
+
+
+def test_every_incident_has_a_test() -> None:
+    assert [name for name in INCIDENTS if f"test_{name.replace('-', '_')}" not in globals()] == []
+
+
+# Replicas that are down or behind
+
+
+def test_hint_window(run: Run, fixed: Run) -> None:
+    assert run.values(1, 2, 3) == ["pear", "plum", "pear"]
+    assert run.held() == {"n1": "plum", "n2": "plum", "n3": "pear"}
+    assert fixed.values(3) == ["plum"] and fixed.held() == dict.fromkeys(EVERYONE, "plum")
+
+
+def test_more_copies(run: Run, fixed: Run) -> None:
+    assert run.values(1, 2, 3) == ["apple", "apple", None] and run.held() == {"n2": "apple"}
+    assert fixed.values(2, 3) == ["apple", "apple"]
+
+
+def test_hanging_replica(run: Run, fixed: Run) -> None:
+    assert (run.op(2).outcome, run.op(2).code, run.took_ms(2)) == ("fail", "timeout", 2 + 8)
+    assert fixed.values(2) == ["apple"] and fixed.took_ms(2) == run.took_ms(1) + 3
+    assert [note["node"] for note in fixed.notes("speculates")] == ["n3"]
+
+
+def test_a_hanging_replica_affects_two_of_three_reads_whose_coordinator_has_no_copy() -> None:
+    def durations(scenario: Scenario) -> Counter[tuple[str, float]]:
+        settings = structs.replace(scenario.settings, n=3, detect_after_us=10_000 * MS)
+        replicas = Run(structs.replace(scenario, nodes=4, settings=settings)).sim.replicas_of("x")
+        (via,) = {*EVERYONE, "n4"} - set(replicas)
+        reads: list[Step] = [(1 + 12 * turn, Read("B", "x", via=via)) for turn in range(150)]
+        run = varied(scenario, [(0, Freeze(replicas[0])), *reads], nodes=4, settings=settings)
+        return Counter((run.op(number).outcome, run.took_ms(number)) for number in range(1, 151))
+
+    incident = INCIDENTS["hanging-replica"]
+    without, speculating = durations(incident.run), durations(incident.fixed_run)
+    assert set(without) == {("ok", 4), ("fail", 10)} and without["fail", 10] == pytest.approx(100, abs=15)
+    assert set(speculating) == {("ok", 4), ("ok", 7)} and speculating["ok", 7] == pytest.approx(100, abs=15)
+
+
+def test_two_copies(run: Run, fixed: Run) -> None:
+    assert run.op(2).code == "unavailable" and fixed.values(2) == ["pear"]
+    writes: list[Step] = [(1 + 5 * turn, Write("A", f"k{turn}", "pear", via="n1")) for turn in range(20)]
+    many = varied(run.scenario, [(0, Crash("n2")), *writes])
+    outcomes = {("n2" in many.sim.replicas_of(one.key), one.outcome) for one in many.operations.values()}
+    assert outcomes == {(True, "fail"), (False, "ok")}
+
+
+def test_failed_write(run: Run, fixed: Run) -> None:
+    assert run.op(2).outcome == "fail" and run.values(3) == ["pear"]
+    assert run.held() == {"n1": "pear", "n2": "pear", "n3": "apple"}
+    assert fixed.values(3, 4) == ["pear", "pear"] and fixed.held() == dict.fromkeys(EVERYONE, "pear")
+
+
+def test_missed_write(run: Run, fixed: Run) -> None:
+    assert run.values(1, 2) == ["apple", None] and "n3" not in run.held()
+    assert (fixed.op(2).level, fixed.op(2).via) == ("ALL", "n3") and fixed.values(2, 3) == ["apple", "apple"]
+    assert fixed.held() == dict.fromkeys(EVERYONE, "apple")
+
+
+# Data centers and zones
+
+
+def test_each_quorum(run: Run, fixed: Run) -> None:
+    assert run.values(1) == ["apple"] and (run.op(2).level, run.op(2).code) == ("EACH_QUORUM", "unavailable")
+    assert fixed.op(2).level == "QUORUM" and fixed.values(2) == ["pear"]
+
+
+def test_far_coordinator(run: Run, fixed: Run) -> None:
+    for one, local, took_ms in ((run, {"n4", "n5", "n6"}, 10), (fixed, set(EVERYONE), 4)):
+        counted = one.entity("coordination", f"op1@{one.op(1).via}", took_ms).counted
+        assert one.values(1) == ["apple"] and one.took_ms(1) == took_ms
+        assert len(counted) == 2 and set(counted) <= local
+
+
+def test_two_zones(run: Run, fixed: Run) -> None:
+    def after_losing_each_zone(scenario: Scenario) -> dict[tuple[str, ...], str]:
+        outcomes = {}
+        for zone in scenario.settings.datacenters[0].racks:
+            write = Write("A", "x", "pear", via=min(set(EVERYONE) - set(zone)))
+            outcomes[zone] = varied(scenario, [*((0, Crash(node)) for node in zone), (1, write)]).op(1).outcome
+        return outcomes
+
+    assert run.op(2).code == "unavailable" and fixed.values(2) == ["pear"]
+    assert after_losing_each_zone(run.scenario) == {("n1", "n2"): "fail", ("n3",): "ok"}
+    assert after_losing_each_zone(fixed.scenario) == {(node,): "ok" for node in EVERYONE}
+
+
+# Leaders
+
+
+def test_manual_failover(run: Run, fixed: Run) -> None:
+    assert run.values(1, 2, 3) == ["80", "91", "80"] and run.held() == dict.fromkeys(EVERYONE, "80")
+    assert run.linearizable() == "lost_write"
+    assert fixed.values(2, 3) == ["91", "91"] and fixed.held() == dict.fromkeys(EVERYONE, "91")

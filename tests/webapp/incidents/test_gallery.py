@@ -1,0 +1,41 @@
+"""The gallery's pages, and the runs that they play."""
+
+import re
+
+import lxml.html
+import pytest
+
+from engine.units import SECOND
+from tests.support.embedded import EmbeddedRun
+from tests.support.http_client import fetch
+from tests.support.scenario_transcripts import Run
+from tests.support.server import UNLIMITED, Server
+from webapp.incidents.catalog import INCIDENTS
+from webapp.incidents.incident import SEED
+
+SETTINGS = UNLIMITED
+
+
+def test_each_report_has_two_sentences_and_its_own_source() -> None:
+    for incident in INCIDENTS.values():
+        assert len(re.findall(r"[.?!]”?(?: |$)", incident.report)) == 2, incident.name
+    assert len({incident.source for incident in INCIDENTS.values()}) == len(INCIDENTS)
+
+
+def test_the_gallery_links_to_each_source_run_and_fix(server: Server) -> None:
+    cards = lxml.html.fromstring(fetch(server, "/incidents").text).xpath("//article")
+    for card, (name, incident) in zip(cards, INCIDENTS.items(), strict=True):
+        assert (card.findtext("h3"), card.findtext("p")) == (incident.title, incident.report)
+        assert card.xpath(".//@href") == [incident.source, f"/incidents/{name}", f"/incidents/{name}/fix"]
+    assert [fetch(server, path).status for path in ("/incidents/none", "/incidents/none/fix")] == [404, 404]
+
+
+@pytest.mark.parametrize("name", INCIDENTS)
+def test_the_player_shows_the_tested_runs_to_their_end_within_a_minute(server: Server, name: str) -> None:
+    for path, scenario in ((name, INCIDENTS[name].run), (f"{name}/fix", INCIDENTS[name].fixed_run)):
+        (element,) = lxml.html.fromstring(fetch(server, f"/incidents/{path}").text).iter("quorum-scope")
+        played, tested = EmbeddedRun({"run": element.attrib["run"]}), Run(scenario, SEED)
+        # The player refuses a step that a scenario would skip.
+        assert played.all("operation") == tested.operations
+        assert "pending" not in {operation.outcome for operation in tested.operations.values()}
+        assert played.ending["at_us"] / float(element.attrib["speed"]) < 60 * SECOND
