@@ -5,7 +5,7 @@
  */
 import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
-import { usesRing } from "./lib/protocols.js";
+import { hasLevels, usesRing } from "./lib/protocols.js";
 import { startRows } from "./lib/rows.js";
 import { loadStyles } from "./lib/styles.js";
 import { ActiveFaults } from "./rooms/active_faults.js";
@@ -69,6 +69,11 @@ export function parts(app) {
       () => comparison().then(({ Comparison }) => new Comparison(app)),
     ),
     new ActiveFaults(app),
+    onFirstView(
+      app,
+      ({ scene: { cluster } }) => hasLevels(cluster) || cluster.datacenters.length > 0,
+      () => import("./rooms/settings/levels.js").then(({ LevelControls }) => new LevelControls(app)),
+    ),
     onFirstView(
       app,
       ({ scene }) => usesRing(scene.cluster),

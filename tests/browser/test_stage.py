@@ -1,5 +1,6 @@
 """The stage with a mouse, and on screens of different sizes. tests/page/stage.test.js checks what it shows."""
 
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -8,7 +9,22 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from engine import Scenario, Simulation
-from engine.commands import Command, Crash, Gossip, Link, Partition, Read, Restart, Skew, Slow
+from engine.commands import (
+    AddClient,
+    AddNode,
+    Command,
+    Crash,
+    Gossip,
+    Heal,
+    Link,
+    Partition,
+    Read,
+    RemoveNode,
+    Restart,
+    Skew,
+    Slow,
+)
+from engine.datacenters import Datacenters, lay_out
 from tests.support import ROOT
 from tests.support.browser.pages import Open
 from tests.support.browser.runs import Configure, Hold, Write, link
@@ -49,15 +65,33 @@ def story(nodes: list[str], clients: list[str]) -> Iterator[Command]:
         yield Write(writer, "x", "mango")
 
 
-def run_of(node_count: int, client_count: int, kind: str = "client") -> dict[str, Any]:
+def story_of_places(nodes: list[str], clients: list[str], datacenters: Datacenters) -> Iterator[Command]:
+    """Yield the usual story, and then what only happens with data centers."""
+    yield from story(nodes, clients)
+    for one in datacenters[:2]:
+        own = (*one.nodes, *one.clients)
+        yield Partition((own, tuple(actor for actor in nodes + clients if actor not in own)))
+        yield Write(clients[0], "x", "pear")
+        yield Read(clients[-1], "x", via=nodes[0], level="ALL")
+    yield Heal()
+    yield AddClient()
+    yield AddNode(datacenters[0].name)
+    yield Write(clients[0], "x", "kiwi", level="EACH_QUORUM")
+    yield RemoveNode(nodes[0])
+    yield Read(clients[-1], "x")
+
+
+def run_of(node_count: int, client_count: int, kind: str = "client", datacenters: Datacenters = ()) -> dict[str, Any]:
     """Return the changes of the story, and moments with messages in flight and after each command's outcome."""
     nodes, clients = [f"n{i + 1}" for i in range(node_count)], [chr(ord("A") + i) for i in range(client_count)]
-    settings = SETTINGS[kind]
+    settings = Configure(strategy=kind, datacenters=datacenters) if datacenters else SETTINGS[kind]
+    if kind == "cassandra":
+        settings = msgspec.structs.replace(settings, write_level="LOCAL_QUORUM", read_level="LOCAL_QUORUM")
     if settings.sloppy:
         settings = msgspec.structs.replace(settings, n=min(3, node_count))
     scenario = Scenario(name="t", title="", claim="", nodes=node_count, clients=tuple(clients), settings=settings)
     simulation, moments = Simulation(scenario, seed=node_count), []
-    for command in story(nodes, clients):
+    for command in story_of_places(nodes, clients, datacenters) if datacenters else story(nodes, clients):
         simulation.apply(command)
         if isinstance(command, Write | Read | Gossip):
             moments += [simulation.now_us + 400, simulation.now_us + 400_000]
@@ -85,6 +119,38 @@ def check_geometry(page: Page, runs: dict[str, dict[str, Any]], screens: list[tu
 def test_nothing_overlaps_with_up_to_nine_nodes(server: Server, open_page: Open, kind: str) -> None:
     runs = {f"{n} nodes, {c} clients": run_of(n, c, kind) for n in range(1, 10) for c in (1, 2, 3)}
     check_geometry(open_page(link(server, until_ms=1)), runs)
+
+
+def places(*sizes: int, racks: int = 1, clients: str = "AB") -> dict[str, Any]:
+    names = ["Virginia", "Frankfurt", "Tokyo", "A very long name for a place"]
+    datacenters = lay_out(dict(zip(names, sizes, strict=False)), racks=racks, clients=clients)
+    return run_of(sum(sizes), len(clients), "cassandra", datacenters)
+
+
+def test_nine_nodes_in_three_data_centers_are_readable_on_a_phone(server: Server, open_page: Open) -> None:
+    page = open_page(link(server, until_ms=32, scenario="three-datacenters"))
+    resize(page, 390, 844)
+    expect(page.locator("#stage .datacenter .name")).to_have_text(["Virginia", "Frankfurt", "Tokyo"])
+    for name in (f"n{i + 1}" for i in range(9)):
+        expect(node(page, name)).to_have_text(re.compile(rf"{name}\s+plum\s+v2\s+\w+"))
+        switch = page.locator(f"[data-switch={name}]").bounding_box()
+        assert switch is not None and switch["width"] >= 36 and switch["height"] >= 24
+    page.locator("[data-datacenter=Tokyo]").get_by_text("Tokyo").click(force=True)
+    expect(page.locator("#stage .datacenter.cut-off .name")).to_have_text(["Tokyo"])
+    check_geometry(page, {"3 + 3 + 3": places(3, 3, 3, racks=3)}, [(390, 844)])
+
+
+@pytest.mark.long
+def test_nothing_overlaps_with_data_centers(server: Server, open_page: Open) -> None:
+    page = open_page(link(server, until_ms=1, scenario="three-datacenters"))
+    expect(page.locator("#stage .datacenter")).to_have_count(3)
+    runs = {
+        "3 + 3 + 3": places(3, 3, 3),
+        "three clients": places(3, 3, 3, racks=2, clients="ABC"),
+        "5 + 1": places(5, 1, racks=2),
+        "four places": places(2, 2, 2, 2, clients="ABCDE"),
+    }
+    check_geometry(page, runs)
 
 
 def test_fifty_nodes_fit(server: Server, open_page: Open) -> None:

@@ -104,7 +104,7 @@ function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture
     ...words,
     verb: picture.hasKeys || state.key !== picture.key ? t("card.of_key", { verb, key: state.key }) : verb,
     blank: values.length ? "" : t(`card.blank.${tense}`),
-    verdict: outcome === "pending" ? count : t(`operation.${outcome}`),
+    verdict: outcome === "pending" ? count : t(`operation.${operation.isUnavailable ? "unavailable" : outcome}`),
     reason: before ? `${t("card.earlier", before)} ${reason}` : reason,
   };
 }
@@ -126,6 +126,7 @@ function reasonOf({ state, outcome, values, counted, have, needed, rounds, round
     return needed === null ? t("card.waits") : t(`card.waits_${answers}`, {}, Math.max(1, needed - have));
   }
   if (outcome === "fail") {
+    if (code === "unavailable") return t("card.unavailable", { node: via ?? "" });
     const isCounted = !via && needed !== null && have < needed && !(isRead && rounds);
     return isCounted ? t(`card.few_${answers}`, { needed }, have) : `${capitalized(textOr(`reason.${code}`, code))}.`;
   }
@@ -149,7 +150,7 @@ function fullCard({ operation, earlier, staleRead }, words, place, { picture, la
     ...(isWide ? { size: 21, height: 40 } : { size: 13.5, height: 23 }),
     width: (right - left) * (isWide ? 0.42 : 0.66),
     weight: outcome === "pending" ? 600 : 700,
-    path: outcome === "pending" || place.width < 130 ? undefined : VERDICT_ICONS[outcome],
+    path: outcome === "pending" || place.width < 130 || operation?.isUnavailable ? undefined : VERDICT_ICONS[outcome],
   });
   const verdictEdge = words.verdict ? right - verdict.width - 4 : right;
   const whyEdge = staleRead && canExplain ? right - WHY.width - 4 : right;
@@ -255,9 +256,10 @@ function tinyCard({ operation }, { letter, verdict }, place) {
 /** @param {Operation | null} operation @param {Place} place @param {Picture} picture @param {Layout} layout */
 function sockets(operation, place, picture, layout) {
   const { width, height } = layout.socket;
-  return picture.nodes.map(({ id }, index) => {
+  const { first, count } = place.sockets ?? { first: 0, count: picture.nodes.length };
+  return picture.nodes.slice(first, first + count).map(({ id }, i) => {
     const reply = operation?.received.find(({ node }) => node === id);
-    const at = { x: socketX(layout, place, index), y: place.y };
+    const at = { x: socketX(layout, place, first + i), y: place.y };
     const [wordings, path] = socketText(id, reply);
     const size = Math.min(12.5, height * 0.52);
     const hasIcon = path && width >= 11 && height > 10;

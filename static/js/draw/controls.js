@@ -36,11 +36,11 @@ export function drawControls({ picture, layout, actions }, handlers) {
   };
   const placeWidth = layout.cards[0]?.width ?? 0;
   /** @param {Action} action */
-  const button = ({ name, label, shortLabel, value, isPrimary, isDisabled, run }) =>
+  const button = ({ name, label, shortLabel, value, level, isPrimary, isDisabled, run }) =>
     html`<button class=${isPrimary ? "button primary" : "button"} type="button" data-do=${name}
       aria-disabled=${isDisabled ? "true" : nothing} @click=${() => isDisabled || run()}>${
         placeWidth >= FULL_LABELS ? label : (shortLabel ?? label)
-      }${value ? html` <span class="next-value">${valueShape(picture.toValue(value, null).style)}${value}</span>` : nothing}</button>`;
+      }${value ? html` <span class="next-value">${valueShape(picture.toValue(value, null).style)}${value}</span>` : nothing}${level ? html` <small>${level}</small>` : nothing}</button>`;
   /** @param {Drawing["picture"]["clients"][number]} client */
   const card = ({ id, name, operation, staleRead }) => {
     const isBusy = operation?.outcome === "pending" && !picture.isRushing;

@@ -8,7 +8,7 @@
 import { captionOf, headlineText } from "../model/caption.js";
 import { pictureOf } from "../model/picture.js";
 import { sceneAt } from "../model/scene.js";
-import { Stage } from "./stage.js";
+import { loadDatacenters, Stage } from "./stage.js";
 import { fit, mark, set } from "./svg.js";
 import { wrap } from "./wrap.js";
 
@@ -47,6 +47,9 @@ const FONT = await fetch(document.querySelector("link[as=font]")?.getAttribute("
   .then(async (answer) => btoa(String.fromCharCode(...new Uint8Array(await answer.arrayBuffer()))))
   .then((data) => `@font-face { font-family: Inter; font-weight: 400 700; src: url(data:font/woff2;base64,${data}); }`)
   .catch(() => "");
+
+// An export draws each picture only once.
+await loadDatacenters();
 
 /** @typedef {{ text: string, width: number, height: number }} Picture */
 

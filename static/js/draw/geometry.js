@@ -4,11 +4,19 @@
  * There are four bands. From the top: the arcs between nodes, the row of nodes, the lane between nodes and clients, and
  * the clients' cards. Paths stay in the first and third, so they can't touch a third node or card.
  *
- * @import { Side } from "../model/picture.js"
+ * @import { Datacenter, Side } from "../model/picture.js"
  *
  * @typedef {{ x: number, y: number }} Point
  * @typedef {{ x: number, y: number, width: number, height: number }} Box
- * @typedef {Box & { index: number, isClient: boolean }} Place a node or a card; index: from the left
+ * @typedef {Box & { id: string, index: number, isClient: boolean, sockets?: { first: number, count: number } }} Place a
+ *   node or a card; index: from the left; sockets: the nodes that a card has one for, by default all
+ * @typedef {{ width: number, gap: number }} Spacing
+ *
+ * @typedef {object} Plan what data centers change in a layout
+ * @property {number} [ceiling]
+ * @property {Spacing} [node]
+ * @property {Spacing} [card] at most
+ * @property {number} [sockets] how many a card has at most
  *
  * @typedef {object} Layout
  * @property {number} width
@@ -16,6 +24,9 @@
  * @property {Map<string, Place>} places by the name of the node or client
  * @property {Place[]} nodes
  * @property {Place[]} cards
+ * @property {(Box & Datacenter)[]} columns the labels of the data centers
+ * @property {number} padding around their nodes and cards
+ * @property {number} ceiling where the arcs begin
  * @property {number} top where the nodes begin
  * @property {number} bottom where they end
  * @property {number} gap between two nodes
@@ -67,29 +78,36 @@ export function scaleOf({ width, height }, letter, hasButtons) {
  * @param {string[]} nodeIds from left to right
  * @param {string[]} clientIds
  * @param {number} actionCount how many buttons a card has at most
+ * @param {Plan} [plan]
  * @returns {Layout}
  */
-export function layOut(width, height, nodeIds, clientIds, actionCount) {
+export function layOut(width, height, nodeIds, clientIds, actionCount, plan = {}) {
+  const { ceiling = 0, sockets = nodeIds.length } = plan;
   const margin = width < 560 ? 8 : 24;
   const inner = width - 2 * margin;
   const count = Math.max(1, clientIds.length);
-  const cardGap = Math.min(width < 560 ? 12 : 36, inner / count / 8);
-  const cardWidth = Math.min(480, (inner - cardGap * (count - 1)) / count);
+  const cardGap = Math.min(plan.card?.gap ?? (width < 560 ? 12 : 36), inner / count / 8);
+  const cardWidth = Math.min(480, plan.card?.width ?? Infinity, (inner - cardGap * (count - 1)) / count);
   const card = cardWidth >= 290 ? "wide" : cardWidth >= 100 ? "narrow" : "tiny";
   const isStacked = card === "narrow" && actionCount > 2 && height >= 520;
   const buttonsHeight = !actionCount || card === "tiny" ? 0 : isStacked ? 96 : card === "wide" ? 50 : 46;
   const foot = Math.min(margin, 16, height / 40);
-  const spare = height - foot - CARD_HEAD[card] - buttonsHeight - ABOVE_CARDS;
+  const spare = height - ceiling - foot - CARD_HEAD[card] - buttonsHeight - ABOVE_CARDS;
   const reasonHeight = card === "wide" && spare >= 22 ? 22 : card === "narrow" && spare >= 32 ? 32 : 0;
   const cardHeight = CARD_HEAD[card] + reasonHeight + buttonsHeight + (card === "wide" ? 14 : 8);
   const cardTop = height - foot - cardHeight;
-  const top = Math.round(clamp(cardTop * 0.24, 46, 130));
-  const nodeHeight = Math.round(clamp(cardTop * 0.37, 68, 200));
+  const top = ceiling + Math.round(clamp((cardTop - ceiling) * 0.24, 46, 130));
+  const nodeHeight = Math.round(clamp((cardTop - ceiling) * 0.37, 68, 200));
   const pitch = Math.min(300, inner / nodeIds.length);
-  const nodeWidth = Math.min(210, pitch - clamp(pitch * (pitch < 100 ? 0.12 : 0.18), 1.5, 36));
-  /** @param {string[]} ids @param {number} step @param {Omit<Place, "x" | "index">} shape @returns {Place[]} */
+  const nodeWidth = plan.node?.width ?? Math.min(210, pitch - clamp(pitch * (pitch < 100 ? 0.12 : 0.18), 1.5, 36));
+  /** @param {string[]} ids @param {number} step @param {Omit<Place, "id" | "x" | "index">} shape @returns {Place[]} */
   const row = (ids, step, shape) =>
-    ids.map((_, index) => ({ ...shape, index, x: (width - shape.width) / 2 + step * (index - (ids.length - 1) / 2) }));
+    ids.map((id, index) => ({
+      ...shape,
+      id,
+      index,
+      x: (width - shape.width) / 2 + step * (index - (ids.length - 1) / 2),
+    }));
   const nodes = row(nodeIds, pitch, { y: top, width: nodeWidth, height: nodeHeight, isClient: false });
   const cards = row(clientIds, cardWidth + cardGap, {
     y: cardTop,
@@ -97,18 +115,22 @@ export function layOut(width, height, nodeIds, clientIds, actionCount) {
     height: cardHeight,
     isClient: true,
   });
-  const step = Math.min(92, (cardWidth - (card === "wide" ? 32 : 8)) / nodeIds.length);
-  const all = [...nodes, ...cards];
+  // A compact node has its name next to its switch.
+  const compact = nodeIds.some(({ length }) => length > 2) ? 70 : 58;
+  const step = Math.min(92, (cardWidth - (card === "wide" ? 32 : 8)) / sockets);
   return {
     width,
     height,
-    places: new Map([...nodeIds, ...clientIds].map((id, i) => [id, /** @type {Place} */ (all[i])])),
+    places: new Map([...nodes, ...cards].map((place) => [place.id, place])),
     nodes,
     cards,
+    columns: [],
+    padding: 0,
+    ceiling,
     top,
     bottom: top + nodeHeight,
-    gap: pitch - nodeWidth,
-    detail: nodeWidth >= 96 ? "full" : nodeWidth >= 58 ? "compact" : nodeWidth >= 26 ? "slim" : "bar",
+    gap: plan.node?.gap ?? pitch - nodeWidth,
+    detail: nodeWidth >= 96 ? "full" : nodeWidth >= compact ? "compact" : nodeWidth >= 26 ? "slim" : "bar",
     card,
     reasonHeight,
     buttonsHeight,
@@ -120,11 +142,12 @@ export function layOut(width, height, nodeIds, clientIds, actionCount) {
 export const center = ({ x, y, width, height }) => ({ x: x + width / 2, y: y + height / 2 });
 
 /**
- * Return the middle of the socket where a node's answers land on a card.
+ * Return the middle of the socket where a node's answers land on a card. Without one, they land next to the others.
  * @param {Layout} layout @param {Place} card @param {number} index the node's
  */
 export function socketX({ socket, nodes }, card, index) {
-  return center(card).x + socket.step * (index - (nodes.length - 1) / 2);
+  const { first, count } = card.sockets ?? { first: 0, count: nodes.length };
+  return center(card).x + socket.step * (clamp(index - first, -0.5, count - 0.5) - (count - 1) / 2);
 }
 
 /**
@@ -168,12 +191,12 @@ export function lane({ bottom, cards, socket, height }, x0, x1) {
  * Return an arc above the nodes. Longer ones are higher, and end farther out, so that they nest.
  * @param {Layout} layout @param {Place} a @param {Place} b @param {number} aside @returns {Route}
  */
-function arc({ top, nodes }, a, b, aside) {
+function arc({ ceiling, top, nodes }, a, b, aside) {
   const reach = Math.max(0, Math.abs(b.index - a.index) - 1) / Math.max(1, nodes.length - 2);
   const inward = (Math.sign(b.index - a.index) || 0.4) * (a.width * 0.3 * (1 - reach) + aside);
   const [x0, x1, y] = [center(a).x + inward, center(b).x - inward, top - STUB];
   // A cubic curve rises three quarters of the way to its control points.
-  const rise = ((top - 2 * STUB - 4) * (a === b ? 0.15 : 0.3 + 0.7 * reach) - aside) / 0.75;
+  const rise = ((top - ceiling - 2 * STUB - 4) * (a === b ? 0.15 : 0.3 + 0.7 * reach) - aside) / 0.75;
   return {
     from: { x: x0, y: top - 1 },
     curve: [
@@ -218,20 +241,36 @@ export function arrowhead({ curve, to }, { detail }) {
 
 /**
  * Return the lines between the sides of a partition. Each runs between two nodes. If every client is on a side, it goes
- * on through the lane and between the cards.
- * @param {Layout} layout @param {Side[]} sides @returns {{ x: number, lane: Route | null }[]}
+ * on through the lane and between the cards. Data centers keep their order, so a side can be in several pieces. Then
+ * the lines leave the arcs open, which connect those.
+ * @param {Layout} layout @param {Side[]} sides @returns {{ x: number, y: number, lane: Route | null }[]} y: its top
  */
 export function cutsOf(layout, sides) {
-  const hasClients = sides.some(({ clients }) => clients.length);
-  /** @param {Place[]} row @param {"nodes" | "clients"} kind @param {number} count how many sides are to the left */
-  const after = (row, kind, count) => {
-    const index = sides.slice(0, count).flatMap((side) => side[kind]).length;
+  const [nodes = [], cards = []] = [layout.nodes, layout.cards].map((row) =>
+    row.map(({ id }) => sides.findIndex((side) => side.nodes.includes(id) || side.clients.includes(id))),
+  );
+  const isSorted = (/** @type {number[]} */ row) => row.every((side, i) => side >= (row[i - 1] ?? 0));
+  const hasLane = cards.length > 0 && isSorted(nodes) && isSorted(cards);
+  /** @param {Place[]} row @param {number} index */
+  const before = (row, index) => {
     const left = row[index - 1];
     return ((left ? left.x + left.width : 0) + (row[index]?.x ?? layout.width)) / 2;
   };
-  return sides.slice(1).map((_, i) => {
-    const x = after(layout.nodes, "nodes", i + 1);
-    return { x, lane: hasClients ? lane(layout, x, after(layout.cards, "clients", i + 1)) : null };
+  return nodes.flatMap((side, i) => {
+    if (!i || side === nodes[i - 1]) return [];
+    const x = before(layout.nodes, i);
+    const index = cards.filter((other) => other < side).length;
+    const [left, right] = [layout.cards[index - 1], layout.cards[index]];
+    // Between data centers, the line only bends if a card is in its way.
+    const room = 2 * layout.padding;
+    const end = room
+      ? clamp(x, left ? left.x + left.width + room : 0, right ? right.x - room : layout.width)
+      : before(layout.cards, index);
+    return {
+      x,
+      y: isSorted(nodes) ? layout.ceiling + 3 : layout.top - STUB,
+      lane: hasLane ? lane(layout, x, end) : null,
+    };
   });
 }
 

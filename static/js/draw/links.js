@@ -19,8 +19,8 @@ const IDLE = { nodes: 7, lines: 32 };
 const APART = 8;
 
 /** @type {Mark} */
-export function drawIdleLinks({ picture: { nodes, clients, areas, sides, trails }, layout }) {
-  const isQuiet = !areas.length && !sides.length && !trails.length;
+export function drawIdleLinks({ picture: { nodes, clients, areas, sides, trails, datacenters }, layout }) {
+  const isQuiet = !datacenters.length && !areas.length && !sides.length && !trails.length;
   return guard([layout, isQuiet], () => {
     const wires = (/** @type {{ id: string }[]} */ sources) =>
       sources

@@ -20,7 +20,7 @@ import { ICONS, label, pill, plate, rect, valueBox } from "./labels.js";
 const SIZES = {
   full: { header: 36, footer: 28, padding: 6, letter: 13 },
   compact: { header: 32, footer: 24, padding: 4, letter: 11.5 },
-  slim: { header: 18, footer: 18, padding: 2, letter: 10.5 },
+  slim: { header: 18, footer: 18, padding: 1.5, letter: 10.5 },
   bar: { header: 14, footer: 0, padding: 0, letter: 9 },
 };
 /** A low node has a smaller header and footer. */
@@ -30,6 +30,8 @@ const SWITCH = 24;
 const TAG = 18;
 /** The width of a number with two digits. Narrower nodes have no name. */
 const NAMED = 12;
+/** The least width in which a hint names its target. */
+const HINT = 48;
 /** The least height of a value. Tags that would leave it less are left out. */
 const VALUE = 24;
 
@@ -128,9 +130,18 @@ function contents(node, place, layout, tags, status, hasSwitch) {
 /** Draw a node's values and hints, one above the other. @param {NodeCard} node @param {Box} disk */
 function stored({ values, hints }, disk) {
   const largest = Math.min(26, Math.max(17, disk.width * 0.17), disk.height / 2);
+  // A coordinator keeps the same write for every replica that missed it.
+  const texts = hints.map(({ value }) => valuesText([value]));
+  const alike = /** @type {[NodeCard["hints"][number]][]} */ (
+    [...new Set(texts)].map((text) => hints.filter((_, i) => texts[i] === text))
+  );
   const all = [
     ...values.map((value) => ({ value, title: "" })),
-    ...hints.map(({ value, target }) => ({ value, title: t("node.hint_for", { target }) })),
+    ...alike.map(([{ value, target }, ...more]) => ({
+      value,
+      title:
+        more.length || disk.width < HINT ? t("node.hint_count", {}, more.length + 1) : t("node.hint_for", { target }),
+    })),
   ];
   if (!all.length) {
     const word = label("", [t("value.none"), "–"], center(disk), { size: largest * 0.8, width: disk.width - 4 });
@@ -161,22 +172,22 @@ function statusOf({ id, state, standing, values }, { operation, shared, isRushin
   if (state.status !== "up") return tag(state.status, t(`node.${state.status}`));
   if (shared.includes(id)) return tag("both", t("node.both"), t("node.both_short"));
   const isHub = !isRushing && operation?.by === id;
-  if (isHub && ["pending", "fail"].includes(operation.outcome) && operation.needed !== null)
+  if (isHub && ["pending", "fail"].includes(operation.outcome) && !operation.isHinted && operation.needed !== null)
     return tag("coordinating", t("card.count", { have: operation.have, needed: operation.needed }));
   if (standing === "behind") {
     const isBlamed = !isRushing && operation?.missed && operation.counted.includes(id);
     return tag(isBlamed ? "behind blamed" : "behind", t("node.behind"), t("node.behind_short"));
   }
-  if (isHub && !state.role) return tag("coordinating", t("node.coordinator"));
+  if (isHub && !state.role) return tag("coordinating", t("node.coordinator"), t("node.coordinator_short"));
   if (values.length > 1) return tag("split", t("node.siblings"));
-  return tag(standing, t(`node.${standing}`), "");
+  return tag(standing, t(`node.${standing}`), standing === "newest" ? t("node.newest_short") : "");
 }
 
 /**
  * Return what else is special about a node, the most important first.
  * @param {NodeCard} node @param {Picture} picture @param {Layout} layout @returns {Tag[]}
  */
-function tagsOf({ state, showsTerm, isHome, otherKeys }, { key, hasKeys }, { detail }) {
+function tagsOf({ state, showsTerm, isHome, otherKeys, rack }, { key, hasKeys }, { detail }) {
   const role = roleName({ role: state.role, term: null });
   const hasTerm = showsTerm && state.term !== null;
   const isOneLine = hasTerm && detail === "full";
@@ -187,6 +198,7 @@ function tagsOf({ state, showsTerm, isHome, otherKeys }, { key, hasKeys }, { det
     { name: "in-term", wordings: [hasTerm && !isOneLine ? t("node.term", { term: Number(state.term) }) : ""] },
     { name: "slow", wordings: [state.slow === 1 ? "" : t("node.slow", { factor: state.slow })] },
     { name: "clock-skew", wordings: [state.skew_us ? ahead(state.skew_us) : ""], path: ICONS.clock },
+    { name: "rack", wordings: rack ? [t("datacenter.rack", { rack }), t("datacenter.rack_short", { rack })] : [""] },
     { name: "replica", wordings: isHome ? [t("node.home"), t("node.home_short")] : [""] },
     { name: "keys", wordings: hasKeys ? [t("node.keys", { key }, otherKeys), ofKey] : [""] },
   ].filter(({ wordings }) => wordings[0]);

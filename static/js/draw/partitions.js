@@ -16,11 +16,11 @@ const TOOTH = 8;
 /** @type {Mark} */
 export function drawPartition({ picture: { sides, areas }, layout }) {
   const cuts = cutsOf(layout, sides);
-  const swing = Math.min(4, layout.gap / 4);
-  const lines = cuts.map(({ x, lane }) => {
+  const swing = Math.min(4, layout.gap / 4 + layout.padding / 2);
+  const lines = cuts.map(({ x, y, lane }) => {
     const curve = lane ? Array.from({ length: 65 }, (_, i) => pointAt(lane, i / 64)) : [];
     const end = lane ? { x: lane.to.x, y: layout.height - 3 } : { x, y: layout.bottom };
-    return svg`<path class="cut-line" d=${jagged([{ x, y: 3 }, ...curve, end], swing)}></path>`;
+    return svg`<path class="cut-line" d=${jagged([{ x, y }, ...curve, end], swing)}></path>`;
   });
   const edges = [0, ...cuts.map(({ x }) => x), layout.width];
   const labels = sides.map(({ nodes: { length: all }, up, canWrite }, i) => {

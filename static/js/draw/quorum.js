@@ -41,7 +41,7 @@ function drawArea({ kind, operation, isOnCard }, layout, isLatest) {
   const isWrite = writes(state.type);
   // The write's area is larger, so both outlines and labels stay visible where they overlap.
   const margin = Math.min(isWrite ? 14 : 8, layout.gap * (isWrite ? 0.48 : 0.25));
-  const line = Math.min(30, (layout.top - 4) / 2);
+  const line = Math.min(30, (layout.top - layout.ceiling - 4) / 2);
   const top = layout.top - line * (isWrite ? 2 : 1) - 2;
   const runs = runsOf(counted.flatMap((node) => layout.places.get(node) ?? [])).map((run) => {
     const [first, last] = /** @type {[Place, Place]} */ ([run[0], run.at(-1)]);

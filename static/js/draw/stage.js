@@ -4,9 +4,9 @@
  * To add something to the stage, write a function like `drawPartition`, and list it in MARKS. What to show is up to
  * model/picture.js, which the caption uses too.
  *
- * @import { Shown } from "../model/picture.js"
+ * @import { Picture, Shown } from "../model/picture.js"
  * @import { Layout } from "./geometry.js"
- * @import { Drawing, Handlers, Mark } from "./stage_types.js"
+ * @import { Action, Drawing, Handlers, Mark } from "./stage_types.js"
  */
 import { createElement } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
@@ -24,12 +24,21 @@ import { drawQuorums } from "./quorum.js";
 import { StageInput } from "./stage_input.js";
 import { mark, set } from "./svg.js";
 
+/** @type {typeof import("./datacenters.js") | undefined} */
+let datacenters;
+
+/** Load what draws data centers. Until then, a stage shows their nodes as one group. */
+export async function loadDatacenters() {
+  datacenters = await import("./datacenters.js");
+}
+
 /**
  * From back to front, by the class of the layer. They're drawn when something has changed. Only messages move in every
  * frame, and draw into their own layers.
  * @type {Record<string, Mark | null>}
  */
 const MARKS = {
+  datacenters: (drawing) => datacenters?.drawDatacenters(drawing),
   idle: drawIdleLinks,
   quorums: drawQuorums,
   cuts: drawPartition,
@@ -96,18 +105,18 @@ export class Stage {
     const { handlers } = this;
     const picture = pictureOf(shown);
     const actions = new Map(picture.clients.map(({ id }) => [id, handlers.actionsOf?.(id) ?? []]));
-    const buttons = Math.max(0, ...[...actions.values()].map(({ length }) => length));
+    // On a phone, two buttons that name their levels need the room of three.
+    const roomFor = (/** @type {Action[]} */ own) =>
+      own.length + Number(this.size.width < 560 && own.some(({ level }) => level));
+    const buttons = Math.max(0, ...[...actions.values()].map(roomFor));
     const drawing = {
       ...shown,
       picture,
-      layout: this.layOut(
-        picture.nodes.map(({ id }) => id),
-        [...actions.keys()],
-        buttons,
-      ),
+      layout: this.layOut(picture, buttons),
       cut: cutLinks(shown.scene),
       actions,
       hasSwitches: handlers.switchOf !== undefined,
+      cutterOf: handlers.cutterOf ?? (() => null),
       canExplain: handlers.onWhy !== undefined,
       isSmall: this.isSmall,
     };
@@ -157,19 +166,27 @@ export class Stage {
 
   /**
    * Return the layout. It's the same object until the size, the nodes, the clients, or their buttons change.
-   * @param {string[]} nodes @param {string[]} clients @param {number} buttons @returns {Layout}
+   * @param {Picture} picture @param {number} buttons @returns {Layout}
    */
-  layOut(nodes, clients, buttons) {
-    const roster = [nodes, clients, buttons].join(" ");
+  layOut(picture, buttons) {
+    const [nodes = [], clients = []] = [picture.nodes, picture.clients].map((cards) => cards.map(({ id }) => id));
+    const { strategy, datacenters: places } = picture.cluster;
+    const roster = [nodes, clients, buttons, places.length && strategy + JSON.stringify(places)].join(" ");
     if (this.drawing && roster === this.roster) return this.drawing.layout;
     if (!this.size.width) {
       const { width, height } = this.box.getBoundingClientRect();
       this.size = { width, height };
     }
-    this.times = scaleOf(this.size, parseFloat(getComputedStyle(this.box).fontSize), buttons > 0);
+    if (places.length && !datacenters) void loadDatacenters().then(() => this.refresh());
+    // The labels of data centers take about a ninth of the smallest picture.
+    const room = { ...this.size, height: this.size.height * (places.length ? 0.88 : 1) };
+    this.times = scaleOf(room, parseFloat(getComputedStyle(this.box).fontSize), buttons > 0);
     // A hidden stage has no size.
     const [width, height] = [this.size.width / this.times || 940, this.size.height / this.times || 590];
-    const layout = layOut(width, height, nodes, clients, buttons);
+    const layout =
+      places.length && datacenters
+        ? datacenters.layOutDatacenters(width, height, picture, buttons)
+        : layOut(width, height, nodes, clients, buttons);
     this.roster = roster;
     set(this.svg, { viewBox: `0 0 ${width} ${height}`, ...this.size, "data-detail": layout.detail });
     set(this.controls, { "data-detail": layout.detail, "data-card": layout.card });

@@ -11,6 +11,7 @@
  * @property {Set<string>} cut the IDs of the links that are cut
  * @property {Map<string, Action[]>} actions the buttons of each client
  * @property {boolean} hasSwitches
+ * @property {(datacenter: string) => (() => void) | null} cutterOf
  * @property {boolean} canExplain whether a stale read has a “Why?” button
  * @property {boolean} isSmall a thumbnail
  *
@@ -22,6 +23,7 @@
  * @property {string} label
  * @property {string} [shortLabel] for a narrow card
  * @property {string} [value] what it writes. It's shown after the label
+ * @property {string} [level] its consistency level. It's shown below the label
  * @property {boolean} [isPrimary]
  * @property {boolean} [isDisabled]
  * @property {() => void} run
@@ -35,6 +37,7 @@
  *   on its sides; missing: there are no lines
  * @property {(client: string) => Action[]} [actionsOf] returns the buttons on a client's card
  * @property {(node: string) => (() => void) | null} [switchOf] returns what a node's power switch does; null: it has none
+ * @property {(datacenter: string) => (() => void) | null} [cutterOf] returns what a click on a data center's label does
  * @property {() => void} [onResize]
  * @property {(operation: string) => void} [onWhy] the user asks why a read was stale; missing: the page can't explain
  *   it

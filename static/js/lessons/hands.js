@@ -16,9 +16,11 @@ import { isOperation, reads } from "../model/operations.js";
 const NARROW = "(max-width: 60rem)";
 
 /** Return the selector of a command's control on the stage or in its bar; "": there is none. @param {Command} command */
-export function stageControl({ type, client, node, disk }) {
+export function stageControl({ type, client, node, disk, groups }) {
   if (isOperation(type)) return `.stage-actions[data-client="${client}"] [data-do="${type}"]`;
   if (type === "restart" || (type === "crash" && disk !== "lost")) return `[data-switch="${node}"]`;
+  const label = type === "partition" ? `[data-members="${groups[0]?.join(" ")}"]` : "";
+  if (label && document.querySelector(label)) return label;
   return type === "heal" ? "#network" : type === "gossip" && !node ? "#gossip" : "";
 }
 
@@ -86,6 +88,11 @@ export class Hands {
   hasSwitch(node) {
     const isAllowed = (/** @type {Command} */ command) => command.node === node && stageControl(command) !== "";
     return this.offers("nodes") && (this.coach.course.step.kind !== "puzzle" || this.commands.some(isAllowed));
+  }
+
+  /** Whether a click on a data center's label cuts it off. */
+  get hasCutters() {
+    return this.offers("nodes") && this.commands.some(({ type }) => type === "partition" || type === "heal");
   }
 
   /** Highlight the controls of these commands, and no others. @param {Command[]} commands */

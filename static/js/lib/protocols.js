@@ -36,6 +36,11 @@ export function uses(cluster, setting) {
   return protocolOf(cluster).settings.includes(setting);
 }
 
+/** Return true if consistency levels say how many replicas an operation needs. @param {Settings} cluster */
+export function hasLevels(cluster) {
+  return uses(cluster, "write_level");
+}
+
 /** Return true if only some nodes store a key, so that the hash ring decides which. @param {ClusterState} cluster */
 export function usesRing(cluster) {
   return cluster.n < cluster.nodes && uses(cluster, "n");

@@ -21,15 +21,24 @@ import { capitalized, hasText, isolated, listed, noteText, t, textOr } from "../
 import { isGossip } from "./focus.js";
 import { reads, TOMBSTONE } from "./operations.js";
 import { clientName, withClientNames } from "./picture.js";
-import { inOrder } from "./quorums.js";
+import { inOrder, isLocal, localOverlap } from "./quorums.js";
 import { valuesText } from "./values.js";
 
 /** The most nodes or pairs to name. */
 const NAMED = 5;
 /** Marks the place of a value in a headline. Its character is private, so no translation has it. */
 export const CHIP = "\ue000";
-/** Notes that say why an operation takes longer. */
-const DETOURS = new Set(["retries", "redirected", "no_leader_known", "write_fallback", "read_fallback"]);
+/** Notes that say what an operation does about a node that doesn't answer. */
+const DETOURS = new Set([
+  "retries",
+  "redirected",
+  "no_leader_known",
+  "write_fallback",
+  "read_fallback",
+  "speculates",
+  "keeps_hint",
+  "no_hint",
+]);
 
 /**
  * Return the caption of a moment.
@@ -136,11 +145,15 @@ function aboutOperation(picture, operation) {
 }
 
 /** @param {Operation} operation */
-function factsOf({ state: { client, type, via }, by, values: [first], have, needed }) {
+function factsOf({ state: { client, type, via }, by, values: [first], have, needed, level = "", place }) {
   const value = first && !reads(type) ? named({ ...first, version: "" }) : "";
   const who = { client: clientName(client), hub: by ?? clientName(client), via: via ?? "" };
-  return { type, what: textOr(`caption.type.${type}`, type), ...who, value, have, needed: needed ?? "" };
+  return { type, what: textOr(`caption.type.${type}`, type), ...who, value, have, needed: needed ?? "", level, place };
 }
+
+/** Return where the replicas that an operation waits for have to be. @param {Operation} operation */
+const scopeOf = ({ level, place }) =>
+  !place ? "one_place" : isLocal(level) ? "local" : level === "EACH_QUORUM" ? "each" : "anywhere";
 
 /** @param {Operation} operation */
 const phaseOf = ({ state, rounds, round }) => rounds?.[round] ?? (reads(state.type) ? "read" : "store");
@@ -175,13 +188,16 @@ function pending({ nodes, line, cluster, hidesThreshold }, operation, facts) {
   const detour = line?.note.facts.operation === id && DETOURS.has(line.note.code) && sentenceOf(line.note);
   if (state.via && !nodes.some((node) => node.id === by && !isDown(node)))
     return [`caption.${reads(state.type) ? "asks" : "sends"}_via`, [detour || t("caption.via.detail", facts)]];
+  if (operation.isUnavailable) return ["caption.unavailable.answers", [t("caption.unavailable.why", facts)]];
+  if (operation.isHinted) return ["caption.hinted.answers", [t("caption.hinted", facts)]];
   const asked = idsOf(nodes, ({ id }) => operation.asked.includes(id));
   const absent = nodes.filter(({ id }) => asked.includes(id) && !counted.includes(id) && !holders.includes(id));
   const down = about(`caption.${phase === "store" && !hidesThreshold ? "will_miss" : "down"}`, idsOf(absent, isDown));
   const isAll = asked.length === nodes.length && asked.length > 2;
   const targets = isAll ? t("caption.all", {}, asked.length) : names(asked);
   const goal = `${phase === "read" && hasSiblings(cluster) ? "collect" : phase}.detail`;
-  const wait = !showsCount(nodes, operation) ? "waits" : !by ? goal : have < Number(needed) ? "coordinates" : "answers";
+  const rule = operation.level && phase !== "ask" ? `level.${scopeOf(operation)}` : "coordinates";
+  const wait = !showsCount(nodes, operation) ? "waits" : !by ? goal : have < Number(needed) ? rule : "answers";
   const store = rounds ? "store_second" : protocolOf(cluster).has_leader ? "copies" : "store";
   return [
     `caption.${isRetry ? "again" : phase === "store" ? store : phase}`,
@@ -194,9 +210,22 @@ function pending({ nodes, line, cluster, hidesThreshold }, operation, facts) {
 function wrote(picture, operation, facts) {
   const counted = countedIn(picture, operation);
   const text = valuesText(operation.values);
-  const hinted = idsOf(picture.nodes, ({ hints }) => hints.some(({ value }) => valuesText([value]) === text));
+  const hintsOn = (/** @type {NodeCard} */ { hints }) => hints.filter(({ value }) => valuesText([value]) === text);
+  const hinted = idsOf(picture.nodes, (node) => hintsOn(node).length);
+  const targets = picture.nodes.flatMap(hintsOn).map(({ target }) => target);
   const acks = about(`caption.${counted.length === operation.needed ? "enough" : "acknowledged"}`, counted, facts);
-  return ["caption.ok", [acks, about("caption.hints", hinted)]];
+  const unhinted = idsOf(picture.nodes, ({ id }) =>
+    picture.notes.some(
+      ({ code, facts }) => code === "no_hint" && facts.operation === operation.id && facts.node === id,
+    ),
+  );
+  const isNear = scopeOf(operation) === "local" && !picture.hidesThreshold;
+  const more = [
+    about("caption.no_hint", unhinted),
+    about(`caption.${operation.level ? "hints_for" : "hints"}`, hinted, { targets: names([...new Set(targets)]) }),
+    isNear && t("caption.level.near_write", facts),
+  ];
+  return ["caption.ok", [operation.isHinted ? t("caption.hinted", facts) : acks, ...more]];
 }
 
 /** @type {Describe} */
@@ -205,6 +234,11 @@ function failed({ hidesThreshold, nodes, sides }, operation, facts) {
   const [phase, needed] = [phaseOf(operation), operation.needed ?? 0];
   if (state.outcome === "unknown")
     return ["caption.unknown", [t("caption.unknown.detail", facts), about("caption.stored", holders, facts)]];
+  if (operation.isUnavailable) {
+    // An earlier attempt may have reached replicas through another coordinator.
+    const isUnsent = !reads(state.type) && state.attempt === 1 && !holders.length;
+    return ["caption.unavailable", [t("caption.unavailable.why", facts), isUnsent && t("caption.unavailable.unsent")]];
+  }
   const having = (/** @type {string[]} */ ...all) =>
     replies.flatMap((one) => (all.includes(one.status) ? one.node : []));
   const refused = having("refused");
@@ -248,7 +282,8 @@ function read(picture, operation, facts) {
     const why =
       (missed.reason === "missed" && about("caption.why.lacked", counted, known)) ||
       t(`caption.why.${missed.reason}`, known);
-    return [`caption.${outcome}`, [why, repairs || (own && !shared.length && t("caption.apart"))]];
+    const near = scopeOf(operation) === "local" && missed.reason !== "outranked" && t("caption.level.near_read", facts);
+    return [`caption.${outcome}`, [why, repairs || near || (own && !shared.length && t("caption.apart"))]];
   }
   const [value] = values;
   if (values.length > 1) return ["caption.reads", [t("caption.siblings.detail", facts), repairs]];
@@ -264,8 +299,13 @@ function read(picture, operation, facts) {
   const n = (!cluster.sloppy && idsOf(nodes, ({ isHome }) => isHome).length) || nodes.length;
   const sizes = { w: write.counted.length, r: counted.length, n };
   const isSure = sizes.w + sizes.r > (cluster.sloppy ? n : cluster.n);
-  const rule = !isSure ? "luck" : sizes.w + sizes.r > n ? "always" : "always_unnumbered";
-  const sentences = [about("caption.shared", shared), repairs || (!hidesThreshold && t(`caption.${rule}`, sizes))];
+  const local = localOverlap(cluster, write, operation);
+  const total = !isSure ? "luck" : sizes.w + sizes.r > n ? "always" : "always_unnumbered";
+  const rule = local ? "always_local" : total;
+  const sentences = [
+    about("caption.shared", shared),
+    repairs || (!hidesThreshold && t(`caption.${rule}`, local ?? sizes)),
+  ];
   return [`caption.overlap.${isDecisive ? "because" : "and"}`, sentences];
 }
 
@@ -339,6 +379,9 @@ function aboutNote(picture, note, suggests) {
       "caption.cut.detail",
       sides.toSorted((a, b) => a.nodes.length - b.nodes.length)[0]?.nodes ?? [],
     );
+    const [alone, ...others] = picture.datacenters.filter(({ isCutOff }) => isCutOff);
+    if (alone && !others.length && sides.length === 2)
+      return caption(t("caption.cut.datacenter", { place: alone.name }), [about("caption.cut.detail", alone.nodes)]);
     return caption(t("caption.cut", { count: sides.length }), [apart, about("caption.cut.small", small)]);
   }
   if (note.code === "node_down") {

@@ -103,15 +103,18 @@ export function lineText(timeline, line) {
  * Say how many replicas have answered, and how many are needed.
  * @param {OperationState} state @param {QuorumRequest} request
  */
-export function count({ type }, { outcome, round, have, needed }) {
+export function count({ type }, { outcome, round, have, needed, level }) {
   const phase = writes(type) ? (round === 0 ? "versions" : "acks") : round > 1 ? "written_back" : "replies";
-  const counts = t(`operation.${phase}`, { have: outcome === "ok" ? needed : Math.min(have, needed), needed });
+  const counts = t(`operation.${phase}`, {
+    have: outcome === "ok" && !level ? needed : Math.min(have, needed),
+    needed,
+  });
   return writes(type) && round > 1 ? `${counts} · ${t("operation.round", { round })}` : counts;
 }
 
-/** Name the coordinator, and how many attempts the operation took. @param {OperationState} state */
-export function through({ via, attempt }) {
-  const parts = [via && t("operation.via", { node: via }), attempt > 1 && t("operation.attempt", { attempt })];
+/** Name the level, the coordinator, and how many attempts the operation took. @param {OperationState} state */
+export function through({ via, attempt, level }) {
+  const parts = [level, via && t("operation.via", { node: via }), attempt > 1 && t("operation.attempt", { attempt })];
   return parts.filter(Boolean).join(" · ");
 }
 
@@ -122,6 +125,7 @@ export function through({ via, attempt }) {
  */
 export function means(state, request, winner, copies, cluster) {
   const { type, outcome } = state;
+  if (request.code === "unavailable") return "";
   if (isUnsent(state, request)) return t("operation.unsent");
   if (outcome === "pending" && request.round === 0) return t("operation.asks_first");
   if (outcome === "ok" && reads(type)) return found(state, winner, cluster);

@@ -26,6 +26,7 @@
  * @property {ClusterState} cluster
  * @property {NodeCard[]} nodes from left to right
  * @property {ClientCard[]} clients from left to right
+ * @property {Datacenter[]} datacenters from left to right; []: all nodes are in one place
  * @property {Line | null} line the latest note that matters; null: nothing has happened, or an operation is selected
  * @property {NoteState[]} notes those of the same operation, gossip round, or node, up to that line
  * @property {boolean} isGossiping whether they're about a gossip round that hasn't ended
@@ -49,6 +50,7 @@
  * @property {"newest" | "behind" | "differs" | "empty" | "aside"} standing differs: another node has a value that may
  *   be newer, older, or concurrent; empty: no node has a value; aside: not a replica
  * @property {boolean} isHome whether it's a replica of the key, while some other node isn't
+ * @property {number} rack its number, from 1; 0: its data center has no other
  * @property {boolean} showsTerm whether there has been more than one term
  * @property {{ target: string, value: Value }[]} hints
  * @property {number} otherKeys how many other keys it stores
@@ -67,6 +69,10 @@
  * @property {"pending" | "ok" | "fail" | "unknown" | "stale" | "inversion"} outcome
  * @property {Value[]} values what it writes, or what it has read
  * @property {string | null} by the coordinator that collects the answers; null: there is none
+ * @property {string} [level] its consistency level
+ * @property {string} place the coordinator's data center; "": there are no others
+ * @property {boolean} isUnavailable whether the coordinator knew that too few replicas were up, and sent nothing
+ * @property {boolean} isHinted whether the coordinator said OK to a write that only a hint has
  * @property {readonly string[]} asked
  * @property {Reply[]} replies what its client or coordinator has from each node
  * @property {Reply[]} received what the client itself has: the same, or only the answer of the node that it asked
@@ -92,10 +98,12 @@
  *   isOnCard: its client's card shows these answers
  * @typedef {{ id: string, source: string, target: string, value: Value | null, lostAt: number | null }} Trail the path
  *   of a message that has ended; lostAt: how far it got, from 0 to 1; null: it arrived
+ * @typedef {{ name: string, n: number, nodes: string[], clients: string[], isCutOff: boolean }} Datacenter n: its
+ *   copies of each key; isCutOff: its nodes reach each other, but no others
  * @typedef {{ nodes: string[], clients: string[], up: number, canWrite: boolean | null }} Side a part of the network
  *   that no message leaves; canWrite: whether enough of its nodes are up; null: it depends on more than that
  */
-import { hasSiblings, protocolOf, uses } from "../lib/protocols.js";
+import { hasLevels, hasSiblings, protocolOf, uses } from "../lib/protocols.js";
 import { textOr } from "../lib/words.js";
 import { outcomeOf } from "./descriptions.js";
 import { focusAt } from "./focus.js";
@@ -176,7 +184,8 @@ function describe(shown) {
   // Next to each other, the sides of a cut show what each client can still do.
   const traced = !marked ? [] : sides.length ? clients.flatMap((one) => one.operation ?? []) : [marked];
   const hasKeys = scene.records.some((record) => record.key !== key);
-  const nodes = bySide(nodesOf(shown, toValue), sides, "nodes");
+  const nodes = inPlace(nodesOf(shown, toValue), sides, cluster);
+  const cards = inPlace(clients, sides, cluster);
   const exchanges = (focus.isGossiping ? timeline.inFlight(at_us) : []).flatMap(([id, message]) => {
     const { source, target, type } = message;
     const isOpen = !scene.links.some((link) => link.source === source && link.target === target);
@@ -191,7 +200,8 @@ function describe(shown) {
     hasKeys,
     cluster,
     nodes,
-    clients: bySide(clients, sides, "clients"),
+    clients: cards,
+    datacenters: datacentersOf(cluster, nodes, cards, sides),
     ...focus,
     operation,
     areas,
@@ -286,6 +296,7 @@ function nodesOf(shown, toValue) {
       counter: record?.version.counter ?? 0,
       standing: standingOf(node),
       isHome: replica === true,
+      rack: Number(cluster.datacenters[homeOf(cluster, id)]?.racks.length) > 1 ? Number(state.rack) + 1 : 0,
       showsTerm,
       hints: hints
         .filter(({ holder }) => holder === id)
@@ -339,6 +350,13 @@ function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }
     outcome: stale ? outcomeOf(timeline, id, state) : state.outcome,
     values,
     by: request.by,
+    level: state.level,
+    place:
+      cluster && request.by && cluster.datacenters.length > 1
+        ? String(cluster.datacenters[homeOf(cluster, request.by)]?.name)
+        : "",
+    isUnavailable: (state.outcome === "pending" ? request : state).code === "unavailable",
+    isHinted: state.level === "ANY" && request.outcome === "ok" && !counted.length,
     asked: request.asked,
     replies,
     received: state.via ? answerOf(state, values[0] ?? null) : replies,
@@ -374,14 +392,15 @@ function repliesOf(request, { type, code }, written, toValue, cluster, countOf) 
   // A snapshot doesn't say in which order the answers of one moment and the outcome came, so count them. A read that
   // writes back had its replies before it ended.
   const isPlain = request.outcome === "ok" && request.asked.length <= (cluster?.n ?? 0);
-  const enough = round < request.round ? (cluster?.r ?? 1) : isPlain ? request.needed : Infinity;
+  const r = request.level ? request.needed : (cluster?.r ?? 1);
+  const enough = round < request.round ? r : isPlain ? request.needed : Infinity;
   /** @param {Answer} answer @returns {Reply["status"]} */
   const statusOf = (answer) => {
     if (answer.reply_kind === "refused") return "refused";
     if (answer.reply_kind === "stale") return "outdated";
     // A client gives up as soon as too many nodes refuse. The answers that follow were too few, not too late.
     const isInTime = code === "quorum_impossible" || !isLate(request, answer);
-    return isInTime && positive.indexOf(answer) < enough ? "counted" : "late";
+    return isInTime && positive.slice(0, enough).includes(answer) ? "counted" : "late";
   };
   /** @type {Map<string, Reply>} */
   const replies = new Map();
@@ -419,13 +438,15 @@ function answerOf(state, value) {
  */
 function areasOf({ timeline, scene: { at_us, key, cluster }, selection }, operation, clients, operationOf) {
   const { id, state } = operation;
-  if (state.outcome !== "ok" || state.key !== key || !uses(cluster, "w") || state.via !== operation.by) return [];
+  const hasQuorum = (uses(cluster, "w") || hasLevels(cluster)) && state.via === operation.by && !operation.isHinted;
+  if (state.outcome !== "ok" || state.key !== key || !hasQuorum) return [];
   // A write is only compared with a read if someone asks.
   const found = reads(state.type) || selection.is("operation", id) ? pairs(timeline, id, state, at_us) : [];
   const pair = chosenPair(found, selection.thing?.pairedWith);
   const both = pair && hasQuorums(timeline, pair, at_us) ? [pair.write, pair.read] : [];
   const isPaired = both.length > 0 && both.every(([, { outcome }]) => outcome === "ok");
-  return (isPaired ? both.map((entry) => operationOf(...entry)) : [operation]).map((one) => ({
+  const paired = isPaired ? both.map((entry) => operationOf(...entry)) : [];
+  return (paired[0]?.isHinted === false ? paired : [operation]).map((one) => ({
     kind: writes(one.state.type) ? "write" : "read",
     operation: one,
     isOnCard: one.by === null && clients.some((client) => client.operation?.id === one.id),
@@ -484,7 +505,7 @@ function trailsOf(
 function sidesOf({ scene, hidesThreshold }) {
   const { nodes, clients, cluster } = scene;
   const cut = cutLinks(scene);
-  const ids = nodes.map(({ id }) => id);
+  const ids = inPlace(nodes, [], cluster).map(({ id }) => id);
   const groups = cut.size ? islands(cut, ids) : [];
   if (groups.flat().length < nodes.length) return [];
   const isApart = (/** @type {string} */ a, /** @type {string} */ b) => cut.has(`${a}>${b}`) && cut.has(`${b}>${a}`);
@@ -493,25 +514,56 @@ function sidesOf({ scene, hidesThreshold }) {
     return reached.length === 1 ? reached[0] : undefined;
   });
   const isCountEnough = uses(cluster, "r") && cluster.n === nodes.length && cluster.write_to === "all";
+  const isFixed = homes.includes(undefined) || cluster.datacenters.length > 0;
   const needed = Math.max(cluster.w, cluster.versions === "ask" ? cluster.r : 0);
   // Keep the clients in their order, because their buttons must not move.
   const rank = (/** @type {string[]} */ group) => (homes.includes(group) ? homes.indexOf(group) : homes.length);
-  return (homes.includes(undefined) ? groups : groups.toSorted((a, b) => rank(a) - rank(b))).map((group) => {
+  return (isFixed ? groups : groups.toSorted((a, b) => rank(a) - rank(b))).map((group) => {
     const up = nodes.filter(({ id, state }) => group.includes(id) && !["down", "frozen"].includes(state.status)).length;
     return {
       nodes: group,
       clients: homes.includes(undefined) ? [] : clients.filter((_, i) => homes[i] === group).map(({ id }) => id),
       up,
-      canWrite: isCountEnough && !hidesThreshold && !homes.includes(undefined) ? up >= needed : null,
+      canWrite: isCountEnough && !hidesThreshold && !isFixed ? up >= needed : null,
     };
   });
 }
 
 /**
- * Put the members of each side next to each other, so that one line can divide them.
- * @template {{ id: string }} T @param {T[]} cards @param {Side[]} sides @param {"nodes" | "clients"} kind
+ * Return the index of a node's or a client's data center. A client that none lists is in the first.
+ * @param {ClusterState} cluster @param {string} id
  */
-function bySide(cards, sides, kind) {
-  const side = (/** @type {T} */ { id }) => sides.findIndex((one) => one[kind].includes(id));
-  return cards.toSorted((a, b) => side(a) - side(b));
+export function homeOf({ datacenters }, id) {
+  return Math.max(
+    0,
+    datacenters.findIndex(({ racks, clients }) => [...racks.flat(), ...clients].includes(id)),
+  );
+}
+
+/**
+ * Put the members of each data center next to each other. In it, do the same for each side, so that one line can divide
+ * them, and then for each rack.
+ * @template {{ id: string }} T @param {T[]} cards @param {Side[]} sides @param {ClusterState} cluster
+ */
+function inPlace(cards, sides, cluster) {
+  const racks = cluster.datacenters.flatMap((one) => one.racks);
+  const home = (/** @type {T} */ { id }) => homeOf(cluster, id);
+  const side = (/** @type {T} */ { id }) =>
+    sides.findIndex((one) => one.nodes.includes(id) || one.clients.includes(id));
+  const rack = (/** @type {T} */ { id }) => racks.findIndex((one) => one.includes(id));
+  return cards.toSorted((a, b) => home(a) - home(b) || side(a) - side(b) || rack(a) - rack(b));
+}
+
+/**
+ * @param {ClusterState} cluster @param {NodeCard[]} nodes @param {ClientCard[]} clients @param {Side[]} sides
+ * @returns {Datacenter[]}
+ */
+function datacentersOf(cluster, nodes, clients, sides) {
+  return cluster.datacenters.map(({ name, n }, i) => {
+    const members = (/** @type {{ id: string }[]} */ cards) =>
+      cards.flatMap(({ id }) => (homeOf(cluster, id) === i ? id : []));
+    const own = members(nodes);
+    const isCutOff = sides.some((side) => side.nodes.join() === own.join());
+    return { name, n, nodes: own, clients: members(clients), isCutOff };
+  });
 }

@@ -15,6 +15,9 @@
  * @property {string} outcome as seen by `by`
  * @property {number} ended_us when `by` knew the outcome; Infinity: pending
  * @property {number} timely how many answers it had by then. More may have arrived in the same moment
+ * @property {string} code the outcome's reason
+ * @property {string} [level] its consistency level
+ * @property {readonly string[]} [counted] with a level: the only nodes whose answers can count
  * @property {Record<string, string>} fallbacks the replica that each fallback node fills in for
  *
  * @typedef {[id: string, state: OperationState]} Entry
@@ -24,6 +27,9 @@
  *   "unanswered"} Relation
  * @typedef {{ write: Entry, read: Entry, relation: Relation }} Pair a write and a read of the same key
  *
+ * @typedef {{ place: string, n: number, w: number, r: number }} LocalOverlap a data center, its copies, and how many
+ *   of them a write and a read need
+ *
  * @typedef {object} Overlap
  * @property {number} n
  * @property {number} w
@@ -31,10 +37,11 @@
  * @property {boolean} promised whether w + r > n guarantees an overlap: the write was acknowledged before the read
  *   started
  * @property {boolean} shifted whether nodes other than the n replicas were contacted
+ * @property {LocalOverlap | undefined} local
  * @property {string[]} both
  * @property {string[]} forgot nodes in both quorums whose reply didn't contain the write
  */
-import { hasSiblings, protocolOf, uses } from "../lib/protocols.js";
+import { hasLevels, hasSiblings, protocolOf, uses } from "../lib/protocols.js";
 import { reads, writes } from "./operations.js";
 import { compare } from "./scene.js";
 
@@ -61,7 +68,10 @@ export function requestOf(timeline, id, state, at_us) {
     const node = replier(state);
     return { ...state, asked: node ? [node] : state.asked, by: null, timely, ended_us: state.responded_us ?? Infinity };
   }
-  return { ...coordination, by, timely, ended_us: ended && ended.at_us <= at_us ? ended.at_us : Infinity };
+  // A read that writes back counts again, but its replies are what matters.
+  const isRead = reads(state.type) && coordination.round > 1;
+  const { counted } = isRead ? (versions.findLast(({ fields }) => fields?.round === 1)?.fields ?? {}) : coordination;
+  return { ...coordination, counted, by, timely, ended_us: ended && ended.at_us <= at_us ? ended.at_us : Infinity };
 }
 
 /**
@@ -81,8 +91,7 @@ export function replier({ via, outcome, answers }) {
 export function hasQuorums(timeline, { write, read }, at_us) {
   const cluster = timeline.at("cluster", "cluster", at_us);
   return (
-    uses(cluster, "w") &&
-    (uses(cluster, "r") || protocolOf(cluster).has_leader) &&
+    (hasLevels(cluster) || (uses(cluster, "w") && (uses(cluster, "r") || protocolOf(cluster).has_leader))) &&
     [write, read].every(([id, state]) => isCounted(state, requestOf(timeline, id, state, at_us), cluster))
   );
 }
@@ -90,10 +99,11 @@ export function hasQuorums(timeline, { write, read }, at_us) {
 /**
  * Return true if the timeline says how many nodes an operation needs, and which have answered. It doesn't if the client
  * asked a node that reports no coordination, except for a read in a cluster with a leader: one node answers that.
+ * A coordinator that answers Unavailable has asked no one.
  * @param {OperationState} state @param {QuorumRequest} request @param {ClusterState | null} cluster
  */
-export function isCounted({ type, via }, { by }, cluster) {
-  return via === by || (reads(type) && protocolOf(cluster).has_leader);
+export function isCounted({ type, via }, { by, code }, cluster) {
+  return (via === by && code !== "unavailable") || (reads(type) && protocolOf(cluster).has_leader);
 }
 
 /**
@@ -109,10 +119,13 @@ export function isLate({ answers, timely, ended_us }, answer) {
  * Return the answers that count toward the quorum: acknowledgments in the current round, or replies to a read.
  * @param {QuorumRequest} request @param {Answer["reply_kind"]} reply_kind
  */
-export function counted({ answers, round }, reply_kind) {
+export function counted({ answers, round, counted: nodes }, reply_kind) {
   // Replies belong to the read's first round. In the second one, the read writes the result back.
   return answers.filter(
-    (answer) => answer.reply_kind === reply_kind && (reply_kind === "value" || answer.round === round),
+    (answer) =>
+      answer.reply_kind === reply_kind &&
+      (reply_kind === "value" || answer.round === round) &&
+      (nodes?.includes(answer.node) ?? true),
   );
 }
 
@@ -121,9 +134,9 @@ export function winnerOf(state, request) {
   if (state.version === null) return null;
   if (!request.by) return state.winner;
   const { version } = state;
-  return (
-    counted(request, "value").find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null
-  );
+  // A reply beyond the quorum can still have the newest value.
+  const replies = counted({ ...request, counted: undefined }, "value");
+  return replies.find((answer) => answer.version && compare(answer.version, version) === 0)?.node ?? null;
 }
 
 /**
@@ -244,17 +257,38 @@ export function overlap(timeline, { write: [writeId, write], read: [readId, read
     return { node, both, forgot: both && !hasWrite };
   });
   const shifted = columns.length > n;
+  const isSame = JSON.stringify(atWrite?.datacenters) === JSON.stringify(atRead?.datacenters);
   return {
     n,
     // A write that looks for the newest version first needs r replies. A read that writes back needs acknowledgments,
     // too.
     w: writeRequest.round === 0 ? (atWrite?.w ?? writeRequest.needed) : writeRequest.needed,
-    r: readRequest.round > 1 ? (atRead?.r ?? readRequest.needed) : readRequest.needed,
+    r: readRequest.round > 1 && !readRequest.level ? (atRead?.r ?? readRequest.needed) : readRequest.needed,
     promised: after && !shifted,
     shifted,
+    local: atRead && isSame ? localOverlap(atRead, writeRequest, readRequest) : undefined,
     both: columns.filter(({ both }) => both).map(({ node }) => node),
     forgot: columns.filter(({ forgot }) => forgot).map(({ node }) => node),
   };
+}
+
+/** Return true if only the replicas in the coordinator's data center count. @param {string} [level] */
+export const isLocal = (level) => Boolean(level?.startsWith("LOCAL_"));
+
+/**
+ * Return a data center in which the levels of a write and a read have to overlap, even if w + r ≤ n.
+ * @param {ClusterState} cluster @param {{ level?: string, by: string | null }[]} requests the write's, and the read's
+ * @returns {LocalOverlap | undefined}
+ */
+export function localOverlap({ datacenters }, ...requests) {
+  const sizes = datacenters.map(({ name, n, racks }) => {
+    const [w = 0, r = 0] = requests.map(({ level, by }) => {
+      const isHere = level === "EACH_QUORUM" || (isLocal(level) && racks.flat().includes(String(by)));
+      return !isHere ? 0 : level === "LOCAL_ONE" ? 1 : Math.floor(n / 2) + 1;
+    });
+    return { place: name, n, w, r };
+  });
+  return sizes.find(({ n, w, r }) => n > 0 && w > 0 && r > 0 && w + r > n);
 }
 
 /**

@@ -149,7 +149,7 @@ export function messagesOf(timeline, id, state, at_us) {
  * @param {number} at_us
  */
 export function roundTrips(timeline, id, state, request, cluster, at_us) {
-  if (!uses(cluster, "w") || !isCounted(state, request, cluster)) return null;
+  if (!(uses(cluster, "w") || state.level) || !isCounted(state, request, cluster)) return null;
   const rounds = new Set([...request.answers.map(({ round }) => round), request.round]).size;
   if (!state.via) return rounds + state.attempt - 1;
   const sent = talliesOf(timeline).sentFor.get(id);

@@ -27,9 +27,15 @@ export function explainWrite(timeline, id, write, at_us) {
   const acks = [...new Set(timely.map(({ node }) => node))];
   const facts = { client: clientName(client), node: replier(write) ?? via ?? "", nodes: list(acks), needed, have };
   // Without a coordinator that began the write, there are no replicas to count.
-  const hasQuorum = via === request.by;
+  const hasQuorum = via === request.by && request.code !== "unavailable";
+  const isHinted = hasQuorum && request.level === "ANY" && !acks.length;
   const result = {
-    ok: () => t(hasQuorum && acks.length ? "why.write.ok" : "why.write.result_ok", facts, needed),
+    ok: () =>
+      t(
+        isHinted ? "why.write.hinted" : hasQuorum && acks.length ? "why.write.ok" : "why.write.result_ok",
+        facts,
+        needed,
+      ),
     fail: () => t("why.write.fail", { reason: t(`reason.${write.code}`) }),
     unknown: () => t("why.write.unknown", facts),
     pending: () => t("why.write.pending"),
@@ -38,10 +44,12 @@ export function explainWrite(timeline, id, write, at_us) {
     hasQuorum && outcome !== "ok"
       ? t(request.round === 0 ? "why.write.versions" : "why.write.acks", facts, acks.length)
       : "";
+  const rule =
+    hasQuorum && request.level && request.round > 0 ? `${request.level}: ${t(`level.${request.level}`)}` : "";
   const paragraphs =
     outcome === "pending"
-      ? [[count]]
-      : [[count, ...obstacles(timeline, write, request)], describeCopies(timeline, id, write, at_us)];
+      ? [[count, rule]]
+      : [[count, rule, ...obstacles(timeline, write, request)], describeCopies(timeline, id, write, at_us)];
   return [result, ...paragraphs.map((sentences) => sentences.join(" ").trim())].filter(Boolean);
 }
 

@@ -9,7 +9,7 @@
  */
 import { html, live, repeat } from "lit";
 import { byId, options, setText } from "../lib/dom.js";
-import { protocolOf, readQuorumOf, uses } from "../lib/protocols.js";
+import { hasLevels, protocolOf, readQuorumOf, uses } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { FURTHER, typeOf } from "../model/operations.js";
@@ -27,6 +27,7 @@ export class ClientControls {
     this.via = byId("how-via", HTMLSelectElement);
     this.w = byId("how-w", HTMLSelectElement);
     this.r = byId("how-r", HTMLSelectElement);
+    this.levels = { w: byId("how-write_level", HTMLSelectElement), r: byId("how-read_level", HTMLSelectElement) };
     /** The next value of each client: suggested, or typed by the user. @type {Map<string, string>} */
     this.values = new Map();
     /** The latest operation of each client when the controls were last drawn. @type {Map<string, string | undefined>} */
@@ -48,7 +49,7 @@ export class ClientControls {
         [...keys].sort().map((name) => [name, ""]),
       );
     });
-    this.r.addEventListener("change", () => app.redraw());
+    for (const field of [this.r, this.levels.w, this.levels.r]) field.addEventListener("change", () => app.redraw());
     byId("add-client", HTMLButtonElement).addEventListener(
       "click",
       () => void app.actions.send({ type: "add_client" }),
@@ -73,15 +74,19 @@ export class ClientControls {
     // Two clusters have different quorums, and a question may be about the quorum.
     const label = hasChoice && !app.view.other && !app.hidesThreshold ? this.readLabel(cluster) : plain;
     const readOne = () => void app.actions.read(client, app.key, { ...chosen("via", this.via), read_from: "one" });
+    /** @param {"w" | "r"} quorum @param {string} usual */
+    const level = (quorum, usual) =>
+      hasLevels(cluster) && !app.view?.other ? (this.how(quorum).level ?? usual) : undefined;
     return [
       {
         name: "write",
         label: t("clients.write"),
+        level: level("w", cluster.write_level),
         value: this.valueOf(client),
         isPrimary: true,
         run: () => this.write(client),
       },
-      { name: "read", label, shortLabel: plain, run: () => this.read(client) },
+      { name: "read", label, shortLabel: plain, level: level("r", cluster.read_level), run: () => this.read(client) },
       ...(hasChoice ? [{ name: "read-one", label: t("clients.read_one"), run: readOne }] : []),
     ];
   }
@@ -94,13 +99,15 @@ export class ClientControls {
     return r === Math.floor(n / 2) + 1 ? t("clients.read_majority") : t("clients.read_some", { r, n });
   }
 
+  /** Return the options that the user has chosen for the next operation. @param {"w" | "r"} quorum the one it needs */
+  how(quorum) {
+    return { ...chosen("via", this.via), ...chosen(quorum, this[quorum]), ...chosen("level", this.levels[quorum]) };
+  }
+
   /** @param {string} client */
   write(client) {
     const { app } = this;
-    void app.actions.write(client, app.key, this.valueOf(client), {
-      ...chosen("via", this.via),
-      ...chosen("w", this.w),
-    });
+    void app.actions.write(client, app.key, this.valueOf(client), this.how("w"));
     this.values.set(client, this.suggest(client));
     if (app.view) this.draw(app.view);
     app.redraw();
@@ -108,7 +115,7 @@ export class ClientControls {
 
   /** @param {string} client */
   read(client) {
-    void this.app.actions.read(client, this.app.key, { ...chosen("via", this.via), ...chosen("r", this.r) });
+    void this.app.actions.read(client, this.app.key, this.how("r"));
   }
 
   /** @param {View} view */
@@ -136,7 +143,8 @@ export class ClientControls {
     );
     this.box.classList.toggle("many", own.length > SHOWN);
     byId("how-via-row", HTMLElement).hidden = !protocolOf(cluster).has_coordinator;
-    for (const name of ["w", "r"]) byId(`how-${name}-row`, HTMLElement).hidden = !uses(cluster, name);
+    for (const name of ["w", "r", "write_level", "read_level"])
+      byId(`how-${name}-row`, HTMLElement).hidden = !uses(cluster, name);
     options(this.via, [["", t("clients.any")], ...nodes.map(({ id }) => /** @type {[string, string]} */ ([id, id]))]);
     options(this.w, counts(cluster.w, cluster.n));
     options(this.r, counts(readQuorumOf(cluster), cluster.n));
@@ -199,8 +207,7 @@ export class ClientControls {
     const { quorum, takes_value } = typeOf(type);
     const send = () => {
       const value = takes_value && { value: this.valueOf(client) };
-      const how = { ...chosen("via", this.via), ...chosen(quorum, this[quorum]) };
-      void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...value, ...how }));
+      void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...value, ...this.how(quorum) }));
       showStage();
     };
     return html`<button class="button" type="button" data-do=${type}
@@ -249,13 +256,13 @@ function counts(usual, most) {
 
 /**
  * Return an option of the next operation, if the user has chosen one and it applies.
- * @param {"via" | "w" | "r"} name
+ * @param {"via" | "w" | "r" | "level"} name
  * @param {HTMLSelectElement} field
- * @returns {{ via?: string, w?: number, r?: number }}
+ * @returns {{ via?: string, w?: number, r?: number, level?: string }}
  */
 function chosen(name, field) {
   if (!field.value || field.closest("label")?.hidden) return {};
-  return { [name]: name === "via" ? field.value : Number(field.value) };
+  return { [name]: name === "w" || name === "r" ? Number(field.value) : field.value };
 }
 
 /** @implements {Part} */

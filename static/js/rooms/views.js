@@ -11,6 +11,7 @@ import { byId, createElement, setText } from "../lib/dom.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { isRushing } from "../model/scene.js";
 import { sideNames } from "./analysis/comparison_titles.js";
+import { datacenterCut } from "./inspector/thing_actions.js";
 
 const VIEWS = ["stage", "spacetime", "both"];
 const STORAGE_KEY = "view";
@@ -118,11 +119,16 @@ export class Stages {
     const takesCommands = () => !isOther || app.comparedBranch === null;
     const hasSwitch = (/** @type {string} */ node) =>
       app.lessonControls()?.hasSwitch(node) ?? (app.can("break") && app.introduced?.has("nodes") !== false);
+    const canCut = () =>
+      takesCommands() &&
+      Number(app.view?.scene.cluster.datacenters.length) > 1 &&
+      (app.lessonControls()?.hasCutters ?? (app.can("break") && app.held === null));
     return new Stage(box, {
       ...this.handlers,
       onWhy: (id) => app.revisit(id, isOther),
       actionsOf: (client) => (takesCommands() ? (app.lessonControls() ?? clients).actionsOf(client) : []),
       switchOf: (node) => (takesCommands() && hasSwitch(node) ? () => togglePower(app, node) : null),
+      cutterOf: (name) => (canCut() ? () => app.view && void app.actions.send(datacenterCut(name, app.view)) : null),
     });
   }
 

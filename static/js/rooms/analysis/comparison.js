@@ -13,7 +13,7 @@
  */
 import { html, keyed, live, nothing, repeat } from "lit";
 import { byId, createElement, setText } from "../../lib/dom.js";
-import { protocolOf, protocols, uses } from "../../lib/protocols.js";
+import { hasLevels, protocolOf, protocols, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
 import { lineText, outcomeOf, staleText, valuesOf, what } from "../../model/descriptions.js";
@@ -150,6 +150,8 @@ export class ComparisonDialog {
     /** @type {Chosen[]} */
     this.chosen = [];
     this.rows = 0;
+    // Data centers have no single field.
+    this.settings = app.boot.settings.filter(({ name }) => name !== "datacenters");
     byId("compare-more", HTMLButtonElement).addEventListener("click", () => {
       this.add();
       /** @type {HTMLElement | undefined} */ ([...this.form.querySelectorAll("select[data-which]")].at(-1))?.focus();
@@ -176,9 +178,10 @@ export class ComparisonDialog {
   add() {
     const isFree = (/** @type {string} */ name) =>
       name !== "strategy" &&
+      !(name === "n" && this.current("datacenters")?.length) &&
       uses(this.app.view?.scene.cluster, name) &&
       !this.chosen.some((other) => other.name === name);
-    const name = this.app.boot.settings.find((setting) => isFree(setting.name))?.name ?? "latency";
+    const name = this.settings.find((setting) => isFree(setting.name))?.name ?? "latency";
     this.chosen.push({ row: this.rows++, name, value: this.current(name) });
     this.draw();
   }
@@ -201,7 +204,6 @@ export class ComparisonDialog {
 
   /** @param {Chosen} chosen */
   row(chosen) {
-    const { boot } = this.app;
     const choose = (/** @type {{ target: HTMLSelectElement }} */ { target: { value: name } }) => {
       Object.assign(chosen, { name, value: this.current(name) });
       this.draw();
@@ -214,12 +216,12 @@ export class ComparisonDialog {
     const onChange = (/** @type {any} */ value) => {
       chosen.value = value;
     };
-    const fields = boot.settings
+    const fields = this.settings
       .filter(({ name }) => name === chosen.name)
       .map((setting) => settingField(setting, chosen.value, { label: nameOf(setting.name), onChange }));
     return html`<div class="compare-row">
       <select data-which aria-label=${t("compare.which")} @change=${choose}>
-        ${boot.settings.map(
+        ${this.settings.map(
           ({ name }) => html`<option value=${name}
           .selected=${live(name === chosen.name)}>${nameOf(name)}</option>`,
         )}
@@ -253,7 +255,12 @@ function presets(cluster) {
   const other = w === 1 ? Math.min(3, n) : 1;
   /** @type {[string, Settings][]} */
   const found = uses(cluster, "w") ? [[t("compare.w_instead", { other, w }), { w: other }]] : [];
-  for (const { name } of protocols.filter((protocol) => protocol !== protocolOf(cluster)))
+  if (hasLevels(cluster)) {
+    const level = cluster.write_level !== "QUORUM" ? "QUORUM" : cluster.datacenters.length > 1 ? "LOCAL_QUORUM" : "ONE";
+    found.push([t("compare.level", { level }), { write_level: level, read_level: level }]);
+  }
+  const fits = (/** @type {string} */ strategy) => !cluster.datacenters.length || uses({ strategy }, "datacenters");
+  for (const { name } of protocols.filter((protocol) => protocol !== protocolOf(cluster) && fits(protocol.name)))
     found.push([t("compare.strategy", { strategy: valueText({ name: "strategy" }, name) }), { strategy: name }]);
   return found;
 }

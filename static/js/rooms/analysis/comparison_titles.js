@@ -4,7 +4,7 @@
  * @import { View } from "../../app.js"
  * @import { ClusterState } from "../../protocol.js"
  */
-import { protocolOf, uses } from "../../lib/protocols.js";
+import { hasLevels, protocolOf, uses } from "../../lib/protocols.js";
 import { capitalized, hasText, t } from "../../lib/words.js";
 import { nameOf, valueText } from "../settings/setting_fields.js";
 
@@ -34,9 +34,9 @@ export function titlesOf(original, compared) {
   /** @param {ClusterState} cluster @param {keyof ClusterState} name */
   const settingOf = (cluster, name) =>
     name === "datacenters" ? cluster.datacenters.map((one) => `${one.name} ${one.n}`).join(", ") : cluster[name];
+  const derived = ["overlap", "nodes", "skipped_us", ...(hasLevels(original) ? ["w", "r"] : [])];
   const names = /** @type {(keyof ClusterState)[]} */ (Object.keys(original)).filter(
-    (name) =>
-      settingOf(original, name) !== settingOf(compared, name) && !["overlap", "nodes", "skipped_us"].includes(name),
+    (name) => settingOf(original, name) !== settingOf(compared, name) && !derived.includes(name),
   );
   if (!names.length) return [t("sides.first"), t("sides.second")];
   return clusters.map((cluster) => names.map((name) => title(name, settingOf(cluster, name))).join(", "));

@@ -26,6 +26,7 @@ import { leads, protocolOf, uses } from "../../lib/protocols.js";
 import { showRow } from "../../lib/rows.js";
 import { t } from "../../lib/words.js";
 import { FURTHER, isOperation, typeOf } from "../../model/operations.js";
+import { homeOf, pictureOf } from "../../model/picture.js";
 import { actorsOf, cutLinks, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
 
 const SLOW_FACTORS = [1, 3, 10];
@@ -130,6 +131,7 @@ function node(id, { scene }) {
       ? [offer("gossip", { key: "g", why: unless("down", "frozen"), commands: [{ type: "gossip", node: id }] })]
       : []),
     isolation(id, scene),
+    ...outages(id, scene),
     ...(protocol.has_leader
       ? [offer("promote", { key: "l", why: whyNotLead, commands: [{ type: "promote", node: id }] })]
       : []),
@@ -183,6 +185,40 @@ function client(id, { scene }) {
     isolation(id, scene),
     ...sections(),
   ];
+}
+
+/**
+ * Crash or restart a node's whole rack, or its whole data center.
+ * @param {string} id @param {Scene} scene @returns {Action[]}
+ */
+function outages(id, { cluster, nodes }) {
+  const home = cluster.datacenters[homeOf(cluster, id)];
+  if (!home) return [];
+  const { name, racks } = home;
+  const rack = racks.findIndex((/** @type {string[]} */ one) => one.includes(id));
+  /** @param {string} code @param {string} place @param {readonly string[]} members @returns {Action} */
+  const outage = (code, place, members) => {
+    const running = nodes.flatMap((one) => (members.includes(one.id) && one.state.status !== "down" ? one.id : []));
+    const type = running.length ? "crash" : "restart";
+    const commands = (running.length ? running : members).map((node) => /** @type {RoomCommand} */ ({ type, node }));
+    return { code, label: t(`action.${type}_all`, { place }), group: "main", commands };
+  };
+  return [
+    ...(racks.length > 1 ? [outage("rack", t("datacenter.rack", { rack: rack + 1 }), racks[rack] ?? [])] : []),
+    outage("datacenter", t("datacenter.all", { name }), racks.flat()),
+  ];
+}
+
+/**
+ * Return the command that cuts off a data center with its clients, or reconnects it.
+ * @param {string} name @param {View} view @returns {RoomCommand}
+ */
+export function datacenterCut(name, view) {
+  const { scene } = view;
+  const { nodes = [], clients = [], isCutOff } = pictureOf(view).datacenters.find((one) => one.name === name) ?? {};
+  const members = [...nodes, ...clients];
+  const groups = isCutOff ? groupsWith(scene.partition, members) : groupsWithout(scene, members);
+  return groups.length ? partition(groups) : { type: "heal" };
 }
 
 /** The inspector has sections for these. */
@@ -289,7 +325,7 @@ function isolation(id, scene) {
   const others = actorsOf(scene).filter((other) => other !== id);
   const cut = cutLinks(scene);
   if (!others.length || others.some((other) => !cut.has(`${id}>${other}`) || !cut.has(`${other}>${id}`))) {
-    return offer("cut_off", { key: "o", commands: [partition(groupsWithout(scene, id))] });
+    return offer("cut_off", { key: "o", commands: [partition(groupsWithout(scene, [id]))] });
   }
   const groups = scene.partition;
   const own = scene.links.filter(
@@ -298,7 +334,7 @@ function isolation(id, scene) {
   return offer("rejoin", {
     key: "o",
     commands: [
-      ...(groups.length ? [partition(groupsWith(groups, id))] : []),
+      ...(groups.length ? [partition(groupsWith(groups, [id]))] : []),
       ...own.map(({ source, target }) => setLink(scene, source, target, { cut: false })),
     ],
   });
@@ -310,25 +346,30 @@ function partition(groups) {
 }
 
 /**
- * Return the partition's groups after isolating one more node or client. Those already isolated stay that way, if the
+ * Return the partition's groups after isolating more nodes or clients. Those already isolated stay that way, if the
  * partition includes all nodes and clients.
  * @param {Scene} scene
- * @param {string} id
+ * @param {string[]} ids
  */
-function groupsWithout(scene, id) {
-  const others = actorsOf(scene).filter((actor) => actor !== id);
-  const groups = scene.partition.map((group) => group.filter((member) => member !== id)).filter(({ length }) => length);
+function groupsWithout(scene, ids) {
+  const others = actorsOf(scene).filter((actor) => !ids.includes(actor));
+  const groups = without(scene.partition, ids);
   const isComplete = others.every((actor) => groups.flat().includes(actor));
-  return [[id], ...(isComplete && groups.length < GROUPS ? groups : [others])];
+  return [ids, ...(isComplete && groups.length < GROUPS ? groups : [others])];
 }
 
 /**
- * Return the groups after moving a node or client to the largest one; []: the partition is healed.
+ * Return the groups after moving nodes or clients to the largest one; []: the partition is healed.
  * @param {readonly string[][]} groups
- * @param {string} id
+ * @param {string[]} ids
  */
-function groupsWith(groups, id) {
-  const rest = groups.map((group) => group.filter((member) => member !== id)).filter(({ length }) => length);
+function groupsWith(groups, ids) {
+  const rest = without(groups, ids);
   const [largest] = rest.toSorted((a, b) => b.length - a.length);
-  return rest.length < 2 ? [] : rest.map((group) => (group === largest ? [...group, id] : group));
+  return rest.length < 2 ? [] : rest.map((group) => (group === largest ? [...group, ...ids] : group));
+}
+
+/** @param {readonly string[][]} groups @param {string[]} ids */
+function without(groups, ids) {
+  return groups.map((group) => group.filter((member) => !ids.includes(member))).filter(({ length }) => length);
 }

@@ -17,6 +17,7 @@ import { clientName, pictureOf } from "../../model/picture.js";
 import {
   chosenPair,
   hasQuorums,
+  isLocal,
   isMissed,
   overlap,
   pairs,
@@ -185,7 +186,7 @@ function relationText(view, { write: [, write], read: [, read], relation }, winn
  * Explain why this could happen, or had to.
  * @param {View} view @param {Pair} pair @param {Overlap} shown
  */
-function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, promised, shifted }) {
+function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, promised, shifted, local }) {
   const {
     write: [, write],
     read: [, read],
@@ -205,6 +206,13 @@ function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, pro
   if (relation === "saw" && write.outcome === "fail") return t("why.not_undone");
   if (shifted) return t(both.length ? "why.shifted_both" : "why.shifted_none", facts);
   if (!promised) return t(both.length ? "why.unpromised_both" : "why.unpromised_none", facts);
+  if (write.level === "ANY") return t("why.level.any");
+  if (local) return t(both.length ? "why.level.had_to" : "why.level.not_yet", { ...facts, ...local });
+  const [here, there] = [write, read].map(
+    ({ via, invoked_us }) => timeline.at("node", String(via), invoked_us)?.datacenter,
+  );
+  if (here && there && here !== there && isLocal(write.level) && isLocal(read.level))
+    return t("why.level.apart", { here, there });
   const least = w + r - n;
   if (both.length) return least > 0 ? t("why.had_to", facts, least) : t("why.overlap_by_chance", facts);
   if (least > 0) return t("why.not_yet", facts);

@@ -30,7 +30,10 @@ export class MoreSettings {
     /** The room in which they were requested. */
     this.room = "";
     this.box.addEventListener("toggle", () => app.redraw());
-    byId("add-node", HTMLButtonElement).addEventListener("click", () => void app.actions.send({ type: "add_node" }));
+    byId("add-node", HTMLButtonElement).addEventListener("click", () => {
+      const datacenter = byId("add-node-to", HTMLSelectElement).value;
+      void app.actions.send({ type: "add_node", ...(datacenter && { datacenter }) });
+    });
   }
 
   /** @param {View} view */

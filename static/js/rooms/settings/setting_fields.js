@@ -26,7 +26,8 @@ export function labelOf(name) {
 export function valueText({ name }, value) {
   if (typeof value === "boolean") return t(value ? "settings.on" : "settings.off");
   if (typeof value === "number") return String(isTime(name) ? value / 1000 : value);
-  return textOr(`setting.${name}.is_${value}`, value);
+  // A level keeps the name that it has in CQL.
+  return name.endsWith("_level") ? value : textOr(`setting.${name}.is_${value}`, value);
 }
 
 /**

@@ -87,6 +87,11 @@ export class SettingsControls {
     return moved === "n" ? { n, w: Math.min(w, n), r: Math.min(r, n) } : { n: Math.max(n, w, r), w, r };
   }
 
+  /** Data centers have their own sliders, whose sum is n. @param {ClusterState} cluster @param {string} name */
+  hasSlider(cluster, name) {
+    return uses(cluster, name) && !(name === "n" && cluster.datacenters.length);
+  }
+
   /** @param {View} view */
   draw({ scene: { cluster }, timeline, at_us, isLive }) {
     this.cluster = cluster;
@@ -98,7 +103,7 @@ export class SettingsControls {
     this.first = { n: first.n, w: first.w, r: first.r };
     for (const [i, slider] of this.sliders.entries()) {
       slider.max = String(nodes);
-      /** @type {HTMLElement} */ (slider.parentElement).hidden = !uses(cluster, String(NAMES[i]));
+      /** @type {HTMLElement} */ (slider.parentElement).hidden = !this.hasSlider(cluster, String(NAMES[i]));
     }
     const asksOne = cluster.read_from === "one" && uses(cluster, "read_from");
     this.fixedR.hidden = !asksOne;
@@ -108,7 +113,8 @@ export class SettingsControls {
     this.show({ n, w, r });
     const quorums = quorumsOf(cluster);
     byId("quorum", HTMLElement).hidden = quorums.length === 0;
-    this.reset.hidden = quorums.length < NAMES.length || (first.n === n && first.w === w && first.r === r);
+    this.reset.hidden =
+      !NAMES.every((name) => this.hasSlider(cluster, name)) || (first.n === n && first.w === w && first.r === r);
     setText(this.reset, t("quorum.was", this.first));
     for (const id of ["gossip", "gossip-card"]) byId(id, HTMLElement).hidden = !uses(cluster, "gossip_every_us");
     this.gossipRun.checked = gossip_every_us > 0;
