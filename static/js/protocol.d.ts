@@ -40,6 +40,20 @@ export interface Sibling {
 }
 
 /**
+ * A data center that keeps `n` copies of each key, spread over its `racks`. Each rack lists its nodes.
+ *
+ * A rack is what fails together, so in a cloud it's an availability zone. A client that no data center lists is in the
+ * first one. Without `gets_hints`, coordinators keep no hints for its nodes.
+ */
+export interface Datacenter {
+  readonly name: string;
+  readonly n: number;
+  readonly racks: readonly readonly string[][];
+  readonly clients: readonly string[];
+  readonly gets_hints: boolean;
+}
+
+/**
  * Whether the room's clock is running, and its speed in virtual seconds per second of wall-clock time.
  */
 export interface Pace {

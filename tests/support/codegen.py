@@ -16,6 +16,7 @@ from engine.changes import STATES, Answer, Change, Sibling
 from engine.checks.guarantees import NEEDS, RULES, survives
 from engine.cluster import first_settings
 from engine.commands import Configure
+from engine.datacenters import Datacenter
 from engine.guarantees import GUARANTEES
 from engine.inspection import Inspection, MerkleLeaf, RingWalk
 from engine.operations import OPERATION_TYPES, OperationType
@@ -36,7 +37,7 @@ from webapp.server.protocol import Done, Error, Reconnect, Rejected
 Struct = type[msgspec.Struct]
 
 ANSWERS: tuple[Struct, ...] = (Joined, Accepted, Branches, Peeked, Shared, Digest, Entered, Done, Rejected, Error)
-_SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Pace, Stopped, MerkleLeaf, Inspection, RingWalk)
+_SHARED: tuple[Struct, ...] = (Version, Answer, Sibling, Datacenter, Pace, Stopped, MerkleLeaf, Inspection, RingWalk)
 
 
 def _name(struct: Struct) -> str:
@@ -200,7 +201,7 @@ def docs() -> str:
         "## Entities\n",
         "A `State` is one of these types.\n",
         *(_section(struct, f"`{struct.kind}`") for struct in STATES),
-        *map(_section, (Version, Answer, Sibling)),
+        *map(_section, (Version, Answer, Sibling, Datacenter)),
         "## Inspections\n",
         "The data inside a node and the hash ring are not part of the frames. To get them, see `inspect` and `ring` in"
         " [HTTP.md](HTTP.md).\n",

@@ -49,7 +49,7 @@ export class DesignBoard {
     ]);
     const clients = ["A", "B"].map((id, place) => [id, { kind: "client", place, skew_us: 0 }]);
     const states = /** @type {[string, NonNullable<Change["fields"]>][]} */ ([
-      ["cluster", { kind: "cluster", n: cluster.nodes, ...cluster }],
+      ["cluster", { kind: "cluster", n: cluster.nodes, datacenters: [], ...cluster }],
       ...nodes,
       ...clients,
     ]);

@@ -195,7 +195,7 @@ function outages(id, { cluster, nodes }) {
   const home = cluster.datacenters[homeOf(cluster, id)];
   if (!home) return [];
   const { name, racks } = home;
-  const rack = racks.findIndex((/** @type {string[]} */ one) => one.includes(id));
+  const rack = racks.findIndex((one) => one.includes(id));
   /** @param {string} code @param {string} place @param {readonly string[]} members @returns {Action} */
   const outage = (code, place, members) => {
     const running = nodes.flatMap((one) => (members.includes(one.id) && one.state.status !== "down" ? one.id : []));
