@@ -16,6 +16,7 @@ from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
 from tests.support.browser.gestures import Mouse
+from tests.support.browser.incidents import watch_a_deleted_value_return
 from tests.support.browser.learner import Learner
 from tests.support.browser.pages import Open, address_of, faster, live, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
@@ -343,3 +344,8 @@ def test_a_cluster_continues_if_the_one_with_the_engine_is_removed(host: StaticH
     expect(player.locator("#task")).to_have_text("Go. (done)")
     page.goto(player.locator("#open").get_attribute("href"))
     page.wait_for_function("window.quorumscope?.view?.scene.nodes[0].state.status === 'down'")
+
+
+@pytest.mark.long
+def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -> None:
+    assert watch_a_deleted_value_return(open_page(host.address, ready=loaded), is_patient=False) == 3

@@ -1,6 +1,6 @@
 """Incidents about replicas that are down, slow, or behind."""
 
-from engine.commands import Configure, Crash, Freeze, Gossip, Read, Restart, Write
+from engine.commands import Configure, Crash, Freeze, Read, Repair, Restart, Write
 from engine.units import MS
 from webapp.incidents.incident import Fix, Incident, cassandra
 
@@ -28,7 +28,7 @@ HINT_WINDOW = Incident(
     fix=Fix(
         "Repair a node after a long outage",
         "The repair brings plum to n3, so the same read returns it.",
-        steps=((18, Gossip("n3")),),
+        steps=((18, Repair("n3")),),
     ),
 )
 
@@ -53,7 +53,7 @@ MORE_COPIES = Incident(
     fix=Fix(
         "Repair right after you add copies",
         "The repair copies apple to the new replica. After that, both reads find it.",
-        steps=((6, Gossip()),),
+        steps=((6, Repair()),),
     ),
 )
 

@@ -6,9 +6,10 @@ from typing import Any
 import pytest
 from msgspec import structs
 
-from engine.commands import Crash, Freeze, Read, Write
+from engine.commands import Crash, Freeze, Read, Repair, SkipTime, Write
+from engine.operations import TOMBSTONE
 from engine.scenario import Scenario, timed
-from engine.units import MS
+from engine.units import HOUR, MS
 from tests.support.scenario_transcripts import Run
 from webapp.incidents.catalog import INCIDENTS
 from webapp.incidents.incident import SEED, Incident, Step
@@ -39,6 +40,54 @@ def varied(scenario: Scenario, steps: list[Step], **fields: Any) -> Run:
 
 def test_every_incident_has_a_test() -> None:
     assert [name for name in INCIDENTS if f"test_{name.replace('-', '_')}" not in globals()] == []
+
+
+# Deletes
+
+
+def test_deleted_row_returns(run: Run, fixed: Run) -> None:
+    assert run.is_before(2, 3) and run.held(at_ms=16) == {"n3": "plum"}
+    assert run.values(3) == ["plum"] and run.held() == dict.fromkeys(EVERYONE, "plum")
+    assert fixed.held(at_ms=16) == {"n1": TOMBSTONE, "n2": TOMBSTONE, "n3": "plum"}
+    assert fixed.values(3) == [None] and fixed.held() == {}
+
+
+def test_flickering_row(run: Run, fixed: Run) -> None:
+    assert run.values(3, 4, 5, 6) == [None, "plum", None, "plum"]
+    assert {run.op(read).level for read in (3, 4, 5, 6)} == {"QUORUM"}
+    assert run.held() == {"n1": "plum", "n2": TOMBSTONE, "n3": "plum"}
+    assert fixed.values(3, 4, 5, 6) == [None] * 4 and fixed.held() == dict.fromkeys(EVERYONE, TOMBSTONE)
+
+
+def test_old_tombstone(run: Run, fixed: Run) -> None:
+    assert run.held(at_ms=12) == {"n3": TOMBSTONE} and run.is_before(3, 4) and run.values(3, 4) == ["pear", None]
+    assert [sibling.value for sibling in fixed.op(4).siblings] == [TOMBSTONE, "pear"]
+    steps = INCIDENTS["old-tombstone"].steps
+    assert "pear" not in varied(run.scenario, [*steps, (25, Repair())]).held().values()
+
+
+# Timestamps
+
+
+def test_same_timestamp(run: Run, fixed: Run) -> None:
+    assert run.is_before(1, 2) and run.values(2, 3) == ["pear", None]
+    assert fixed.values(3) == ["pear"]
+
+
+def test_overtaken_write(run: Run, fixed: Run) -> None:
+    assert run.values(1, 2, 3) == ["apple", "pear", "apple"]
+    assert fixed.values(1, 2, 3) == ["apple", "pear", "pear"]
+
+
+@pytest.mark.parametrize(("short", "long"), [("apple", "plum"), ("plum", "apple")])
+@pytest.mark.parametrize("order", [1, -1])
+def test_of_two_writes_with_one_timestamp_the_later_expiry_wins(short: str, long: str, order: int) -> None:
+    """https://github.com/scylladb/scylladb/issues/14182. The gallery can't show the bug, only this rule."""
+    lives = ((short, HOUR), (long, 3 * HOUR))[::order]
+    first, second = (Write("A", "x", value, timestamp_us=1, ttl_us=ttl_us) for value, ttl_us in lives)
+    later: list[Step] = [(10, SkipTime(2 * HOUR)), (11, Read("B", "x")), (20, SkipTime(2 * HOUR)), (21, Read("B", "x"))]
+    run = varied(INCIDENTS["same-timestamp"].run, [(0, first), (5, second), *later])
+    assert run.values(3, 4) == [long, None]
 
 
 # Replicas that are down or behind
@@ -131,3 +180,11 @@ def test_manual_failover(run: Run, fixed: Run) -> None:
     assert run.values(1, 2, 3) == ["80", "91", "80"] and run.held() == dict.fromkeys(EVERYONE, "80")
     assert run.linearizable() == "lost_write"
     assert fixed.values(2, 3) == ["91", "91"] and fixed.held() == dict.fromkeys(EVERYONE, "91")
+
+
+def test_stale_leader(run: Run, fixed: Run) -> None:
+    """The fix is also what https://github.com/rqlite/rqlite/issues/5 asks for."""
+    assert run.is_before(2, 3) and run.values(2, 3) == ["pear", "apple"]
+    assert (fixed.op(3).outcome, fixed.op(3).value) == ("fail", None) and fixed.linearizable() == "linearizable"
+    healthy = varied(fixed.scenario, [(0, Write("A", "x", "apple", via="n1")), (5, Read("B", "x", via="n1"))])
+    assert healthy.values(2) == ["apple"] and healthy.took_ms(2) == run.took_ms(3) + 2

@@ -30,7 +30,9 @@ def test_the_gallery_links_to_each_source_run_and_fix(server: Server) -> None:
     assert [fetch(server, path).status for path in ("/incidents/none", "/incidents/none/fix")] == [404, 404]
 
 
-@pytest.mark.parametrize("name", INCIDENTS)
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=pytest.mark.long) if place % 5 else name for place, name in enumerate(INCIDENTS)]
+)
 def test_the_player_shows_the_tested_runs_to_their_end_within_a_minute(server: Server, name: str) -> None:
     for path, scenario in ((name, INCIDENTS[name].run), (f"{name}/fix", INCIDENTS[name].fixed_run)):
         (element,) = lxml.html.fromstring(fetch(server, f"/incidents/{path}").text).iter("quorum-scope")

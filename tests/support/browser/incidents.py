@@ -1,0 +1,36 @@
+"""The way from the home page to an incident, with or without a server."""
+
+from playwright.sync_api import Page, expect
+
+# The whole run takes 20 seconds, and a site without a server first starts Python.
+WATCH_MS = 90_000
+
+
+def watch_a_deleted_value_return(page: Page, *, is_patient: bool) -> int:
+    """Go from the home page to the run, check that it plays to the value's return, and count the clicks on the way.
+
+    Args:
+        is_patient: Wait for the end. Otherwise, jump there once the run is playing.
+    """
+    clicks: list[None] = []
+    page.expose_function("countClick", lambda: clicks.append(None))
+    listen = "addEventListener('pointerdown', () => countClick(), true)"
+    page.add_init_script(listen)
+    page.evaluate(listen)
+    page.click("#more > summary")
+    page.get_by_role("link", name="Real incidents").click()
+    first = page.get_by_role("link", name="Watch it happen").first
+    expect(first).to_be_in_viewport()
+    first.click()
+
+    player = page.frame_locator("iframe")
+    expect(player.locator("#play")).to_have_text("Pause", timeout=WATCH_MS)
+    if is_patient:
+        expect(player.locator("#stage")).to_contain_text("deleted", timeout=WATCH_MS)
+    else:
+        player.locator("#scrub").press("End")
+    expect(player.locator("#play")).to_have_text("Play", timeout=WATCH_MS)
+    expect(player.locator("g.node").filter(has_text="plum")).to_have_count(3)
+    expect(player.locator("#caption")).to_contain_text("plum")
+    expect(player.locator("#clock")).to_contain_text("30")
+    return len(clicks)
