@@ -278,6 +278,21 @@ class StaleReadState(Struct, frozen=True, tag_field="kind", tag="stale_read"):
     known_us: Us
 
 
+class SessionState(Struct, frozen=True, tag_field="kind", tag="session"):
+    """The latest read that violated one of a client's session guarantees. The id is ``client/guarantee``.
+
+    That ``operation`` returned an older version of ``key`` than the client had written or read before, which was
+    ``value``. Without this entity, the guarantee has held so far, unless versions have no order, as with siblings.
+    """
+
+    kind: ClassVar[str] = "session"
+    client: str
+    guarantee: Literal["read_your_writes", "monotonic_reads"]
+    operation: str
+    key: str
+    value: str
+
+
 class GoalState(Struct, frozen=True, tag_field="kind", tag="goal"):
     """A goal of the scenario, with the same id. So far, ``count`` of the ``needed`` entities match.
 
@@ -324,6 +339,7 @@ State: TypeAlias = (
     | WorkloadState
     | VerdictState
     | StaleReadState
+    | SessionState
     | GoalState
     | MeasureState
     | NoteState

@@ -12,7 +12,7 @@ from engine.datacenters import DatacenterName
 from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind
 from engine.settings import Count, Settings
 from engine.units import DAY, SECOND, Us
-from engine.values import ActorId, ClientId, Key, Level, MessageId, NodeId, ReadLevel, Value, WriteLevel
+from engine.values import ActorId, ClientId, Key, Level, MessageId, NodeId, ReadLevel, Siblings, Value, WriteLevel
 
 Probability: TypeAlias = Annotated[float, Meta(ge=0, le=1)]
 Duration: TypeAlias = Annotated[Us, Meta(ge=1, le=366 * DAY)]
@@ -25,11 +25,15 @@ class _Command(Struct, frozen=True, tag_field="type", forbid_unknown_fields=True
 
 
 class Options(Struct, frozen=True, gc=False, omit_defaults=True):
-    """What an operation asks for that only some protocols offer. Each is the command's field of the same name."""
+    """What an operation asks for that only some protocols offer. Each is the command's field of the same name.
+
+    A client adds ``at_least``: the newest records that its session has written or read.
+    """
 
     level: Level | None = None
     timestamp_us: Us | None = None
     ttl_us: Us | None = None
+    at_least: Siblings | None = None
 
 
 NO_OPTIONS = Options()
@@ -81,7 +85,7 @@ class Read(_Operation, frozen=True, tag="read"):
 
     With ``read_from``, this read asks one random replica, and can't have an ``r``. Like any read with r = 1, it may
     miss a write that was OK, whatever the cluster guarantees for its other reads. A single leader allows it only if
-    ``follower_reads`` is on.
+    ``follower_reads`` is on. The cluster's ``session`` still applies.
     """
 
     via: NodeId | None = None

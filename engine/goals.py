@@ -19,7 +19,18 @@ GOALS_MAX = 100
 # These entities happen one after another. For others, such as nodes, the last one is the one that changed last.
 EventKind: TypeAlias = Literal["coordination", "message", "note", "operation"]
 Kind: TypeAlias = Literal[
-    EventKind, "client", "cluster", "hint", "link", "node", "partition", "record", "stale_read", "verdict", "workload"
+    EventKind,
+    "client",
+    "cluster",
+    "hint",
+    "link",
+    "node",
+    "partition",
+    "record",
+    "session",
+    "stale_read",
+    "verdict",
+    "workload",
 ]
 What: TypeAlias = Literal["count", "last", "mean", "max", "min", "sum", "share"]
 

@@ -15,7 +15,7 @@ Guarantee: TypeAlias = Literal[
     "linearizability", "monotonic_reads", "read_your_writes", "no_lost_writes", "convergence"
 ]
 CommonFault = Literal["crashes", "restarts", "partitions", "delays", "duplicates", "clock_skew", "member_changes"]
-Fault: TypeAlias = CommonFault | Literal["lost_disks", "promotions"]
+Fault: TypeAlias = CommonFault | Literal["lost_disks", "promotions", "broken_rules"]
 """A promotion is by hand. Members change when nodes are added or removed, or when n changes."""
 
 GUARANTEES: dict[Guarantee, str] = {
@@ -46,6 +46,8 @@ class Rule(Struct, frozen=True):
     strategies: tuple[str, ...]
     needs: tuple[str, ...]
     faults: tuple[Fault, ...] = KEPT_DISKS
+    # The card promises that a read sees every client's writes. A rule that only covers its own isn't enough.
+    is_on_card: bool = True
 
 
 class Survives(Struct, frozen=True):
@@ -102,6 +104,6 @@ class Guarantees:
         unmet = [
             tuple(need for need in rule.needs if need not in waived and not self.needs[need].is_met(settings))
             for rule in self.rules
-            if rule.guarantee == guarantee
+            if rule.guarantee == guarantee and rule.is_on_card
         ]
         return unmet[0] if all(unmet) else ()

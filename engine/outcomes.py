@@ -27,6 +27,7 @@ OUTCOMES: dict[str, Outcome] = {
     "quorum_impossible": Outcome("fail"),
     "timeout": Outcome("fail"),
     "leader_changed": Outcome("fail"),
+    "too_old": Outcome("fail", definite=True),
     "all_refused": Outcome("fail", definite=True),
     "unavailable": Outcome("fail", definite=True),
     "no_leader": Outcome("fail", definite=True),

@@ -77,6 +77,14 @@ class Settings(Struct, frozen=True, kw_only=True):
     confirmed_reads: Annotated[
         bool, setting("operations", "Before the leader answers a read, a majority confirms that it still leads.")
     ] = False
+    session: Annotated[
+        Literal["none", "sticky", "version"],
+        setting(
+            "operations",
+            "What each client does so that its reads don't go back. sticky: they all ask the same replica, until it"
+            " doesn't answer. version: it accepts nothing older than it has written or read, and asks other replicas.",
+        ),
+    ] = "none"
     versions: Annotated[
         Literal["counter", "ask", "clock", "vector"],
         setting(

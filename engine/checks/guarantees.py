@@ -78,6 +78,8 @@ def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
         risks = [stated.risk(name, need, settings) for need in stated.lacks(guarantee, settings)]
         if name == "durable" and settings.w == 1:
             risks.append(("one_copy", True))
+        if name == "monotonic" and not risks and settings.session == "version":
+            return Promise(name, "yes", "session", count)
         if not risks:
             return Promise(name, "yes", "copies" if name == "durable" else stated.reason(name, settings), count)
         risk, is_certain = max(risks, key=lambda risk: risk[1])

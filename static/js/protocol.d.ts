@@ -165,6 +165,7 @@ export interface ClusterState {
   readonly read_from: "all" | "exact" | "one";
   readonly follower_reads: boolean;
   readonly confirmed_reads: boolean;
+  readonly session: "none" | "sticky" | "version";
   readonly versions: "ask" | "clock" | "counter" | "vector";
   readonly timestamps: "client" | "coordinator";
   readonly ties: "cassandra" | "writer";
@@ -419,6 +420,21 @@ export interface StaleReadState {
 }
 
 /**
+ * The latest read that violated one of a client's session guarantees. The id is `client/guarantee`.
+ *
+ * That `operation` returned an older version of `key` than the client had written or read before, which was
+ * `value`. Without this entity, the guarantee has held so far, unless versions have no order, as with siblings.
+ */
+export interface SessionState {
+  readonly kind: "session";
+  readonly client: string;
+  readonly guarantee: "monotonic_reads" | "read_your_writes";
+  readonly operation: string;
+  readonly key: string;
+  readonly value: string;
+}
+
+/**
  * A goal of the scenario, with the same id. So far, `count` of the `needed` entities match.
  *
  * `done_us` is when the goal was met, and `by` is the entity that met it. Once met, a goal stays met.
@@ -468,6 +484,7 @@ export type Change =
   { readonly at_us: number; readonly kind: "workload"; readonly id: string; readonly fields: WorkloadState | null } |
   { readonly at_us: number; readonly kind: "verdict"; readonly id: string; readonly fields: VerdictState | null } |
   { readonly at_us: number; readonly kind: "stale_read"; readonly id: string; readonly fields: StaleReadState | null } |
+  { readonly at_us: number; readonly kind: "session"; readonly id: string; readonly fields: SessionState | null } |
   { readonly at_us: number; readonly kind: "goal"; readonly id: string; readonly fields: GoalState | null } |
   { readonly at_us: number; readonly kind: "measure"; readonly id: string; readonly fields: MeasureState | null } |
   { readonly at_us: number; readonly kind: "note"; readonly id: string; readonly fields: NoteState | null };
@@ -487,6 +504,7 @@ export interface States {
   readonly workload: WorkloadState;
   readonly verdict: VerdictState;
   readonly stale_read: StaleReadState;
+  readonly session: SessionState;
   readonly goal: GoalState;
   readonly measure: MeasureState;
   readonly note: NoteState;
@@ -1092,7 +1110,7 @@ export interface WriteCommand {
  *
  * With `read_from`, this read asks one random replica, and can't have an `r`. Like any read with r = 1, it may
  * miss a write that was OK, whatever the cluster guarantees for its other reads. A single leader allows it only if
- * `follower_reads` is on.
+ * `follower_reads` is on. The cluster's `session` still applies.
  */
 export interface ReadCommand {
   readonly type: "read";
@@ -1386,6 +1404,7 @@ export interface ConfigureCommand {
   readonly read_from?: "all" | "exact" | "one" | null;
   readonly follower_reads?: boolean | null;
   readonly confirmed_reads?: boolean | null;
+  readonly session?: "none" | "sticky" | "version" | null;
   readonly versions?: "ask" | "clock" | "counter" | "vector" | null;
   readonly timestamps?: "client" | "coordinator" | null;
   readonly ties?: "cassandra" | "writer" | null;

@@ -62,6 +62,7 @@ CASSANDRA_SETTINGS: dict[str, Sequence[Any]] = {
 # Settings that stay off unless a rule needs them, so that they don't change the runs of other rules. By need.
 OPT_IN: dict[str, dict[str, Sequence[Any]]] = {
     "confirmed_reads": {"confirmed_reads": (False, True), "failover_us": (0, *[20 * MS, 50 * MS] * 3)},
+    "session": {"session": ("none", "sticky", "version"), "follower_reads": (False, True, True)},
 }
 
 # Only the runs about deletes draw these.
@@ -270,9 +271,10 @@ def _write(run: Run) -> Steps:
 
 
 def _read(run: Run) -> Steps:
-    """Read. Only the guarantees that are about what's stored cover a read from one node."""
+    """Read. Only the guarantees that are about what's stored, and sessions, cover a read from one node."""
     client, key, via, r = _operation(run, run.settings.r)
-    asks_one = run.rule.guarantee in ("no_lost_writes", "convergence") and run.variants.random() < 0.2
+    is_covered = run.rule.guarantee in ("no_lost_writes", "convergence") or "session" in run.rule.needs
+    asks_one = is_covered and run.variants.random() < 0.2
     yield commands.Read(client, key, via, read_from="one") if asks_one else commands.Read(client, key, via, r)
 
 

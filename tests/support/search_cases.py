@@ -23,6 +23,7 @@ NEEDS: dict[str, tuple[dict, dict]] = {
     "heartbeats": ({"gossip_every_us": 50_000}, {"gossip_every_us": 0}),
     "leader_reads": ({}, {"follower_reads": True}),
     "same_leader": ({}, {"failover_us": 50_000}),
+    "session": ({"session": "version", "w": 1, "r": 1, "follower_reads": True}, {"session": "sticky"}),
     "confirmed_reads": ({"confirmed_reads": True, "failover_us": 50_000}, {"confirmed_reads": False}),
     "leader_knows_all": ({"failover_us": 50_000}, {"w": 1}),
 }

@@ -11,7 +11,16 @@ import msgspec
 from msgspec import structs
 
 from engine import SCENARIOS
-from engine.changes import Change, GoalState, MeasureState, NoteState, OperationState, StaleReadState, VerdictState
+from engine.changes import (
+    Change,
+    GoalState,
+    MeasureState,
+    NoteState,
+    OperationState,
+    SessionState,
+    StaleReadState,
+    VerdictState,
+)
 from engine.checks import from_changes
 from engine.checks.guarantees import NEEDS, missing, rules_for
 from engine.cluster import first_settings
@@ -89,7 +98,9 @@ def run(
             elif as_json:
                 for change in changes:
                     # These aren't part of the run. The digest doesn't include them either.
-                    if not isinstance(change.fields, VerdictState | StaleReadState | GoalState | MeasureState):
+                    if not isinstance(
+                        change.fields, VerdictState | StaleReadState | SessionState | GoalState | MeasureState
+                    ):
                         sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")
             else:
                 print_run(changes)

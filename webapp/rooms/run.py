@@ -12,6 +12,7 @@ from engine import Scenario, Scripted, Simulation
 from engine.changes import Change, MessageState, NoteState
 from engine.checks.goal_tracker import LiveGoals
 from engine.checks.linearizability.monitor import LiveVerdict
+from engine.checks.sessions import LiveSessions
 from engine.checks.stale_reads import LiveStaleReads
 from engine.commands import Command, Configure
 from engine.outcomes import ProtocolError, Refused
@@ -134,6 +135,7 @@ class MonitoredCluster:
         self.changes = 0
         self._verdict = LiveVerdict()
         self._stale_reads = LiveStaleReads()
+        self._sessions = LiveSessions()
         self._goals = LiveGoals(simulation.scenario)
         self._match_cost = 0
         self._undrained: list[Change] = []
@@ -163,7 +165,7 @@ class MonitoredCluster:
         changes = self.simulation.take_changes()
         if not changes:
             return 0
-        changes = self._goals.watch(self._verdict.watch(self._stale_reads.watch(changes)))
+        changes = self._goals.watch(self._verdict.watch(self._sessions.watch(self._stale_reads.watch(changes))))
         self._undrained += changes
         self.changes += len(changes)
         before, self._match_cost = self._match_cost, self._goals.comparisons // MATCHES_PER_CHANGE
@@ -180,7 +182,8 @@ class MonitoredCluster:
         self._gather()
         verdict = self._verdict.present()
         stale_reads = [read for read in self._stale_reads.present() if self.simulation.get("operation", read.id)]
-        return [*self.simulation.snapshot(), *stale_reads, *([verdict] if verdict else []), *self._goals.present()]
+        checks = [*stale_reads, *self._sessions.present(), *([verdict] if verdict else [])]
+        return [*self.simulation.snapshot(), *checks, *self._goals.present()]
 
 
 class Comparison(MonitoredCluster):

@@ -15,7 +15,15 @@ class SingleLeader(Protocol):
     """Every node has all keys. A write is OK when w nodes have it, including the leader."""
 
     name = "leader"
-    settings = (*Protocol.settings, "w", "follower_reads", "confirmed_reads", "failover_us", "gossip_every_us")
+    settings = (
+        *Protocol.settings,
+        "w",
+        "follower_reads",
+        "confirmed_reads",
+        "session",
+        "failover_us",
+        "gossip_every_us",
+    )
     has_leader = True
     can_change_members = True
     storage = LogStorage

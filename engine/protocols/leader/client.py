@@ -1,9 +1,10 @@
 """The client of a cluster with a single leader."""
 
-from engine.cluster import Client, ClientReply, ClientRequest, ClientRPC, Request
+from engine.cluster import Client, ClientReply, ClientRequest, Request
+from engine.protocols.sessions import SessionRPC
 
 
-class LeaderClient(ClientRPC):
+class LeaderClient(SessionRPC):
     """A client that remembers who leads. A follower tells it, if it asks the wrong node."""
 
     all_refused = "no_leader"

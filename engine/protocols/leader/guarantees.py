@@ -4,6 +4,7 @@ from typing import Any
 
 from engine.changes import ClusterState
 from engine.guarantees import KEPT_DISKS, LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
+from engine.protocols.sessions import SESSION_NEEDS, session_rules
 from engine.settings import majority
 
 NEEDS: dict[str, Need] = {
@@ -19,6 +20,7 @@ NEEDS: dict[str, Need] = {
         "Most nodes have every acknowledged write, so that a new leader has it too. Or the leader never changes.",
         lambda s: not s.failover_us or s.w >= majority(s.nodes),
     ),
+    **SESSION_NEEDS,
     "heartbeats": Need(
         "The followers gossip with the leader, or it sends heartbeats.",
         lambda s: bool(s.gossip_every_us or s.failover_us),
@@ -33,6 +35,7 @@ RULES = (
     Rule("linearizability", WITH_LEADER, needs=("leader_reads", "confirmed_reads", "leader_knows_all")),
     Rule("monotonic_reads", WITH_LEADER, needs=("leader_reads", "confirmed_reads")),
     Rule("read_your_writes", WITH_LEADER, needs=("leader_reads", "confirmed_reads", "leader_knows_all")),
+    *session_rules(WITH_LEADER),
     Rule("no_lost_writes", WITH_LEADER, needs=("leader_knows_all",)),
     Rule("convergence", WITH_LEADER, needs=("heartbeats",), faults=(*KEPT_DISKS, "promotions")),
 )

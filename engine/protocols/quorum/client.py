@@ -5,17 +5,20 @@ from collections.abc import Collection
 from msgspec import UNSET, structs
 
 from engine.changes import Fact, OperationState, siblings
-from engine.cluster import Client, ClientRole, ClientRPC
+from engine.cluster import Client
 from engine.commands import OperationCommand
 from engine.outcomes import OUTCOMES
-from engine.protocols.quorum.merge import context_of, joined
+from engine.protocols.quorum.merge import context_of, joined, merge_all
 from engine.protocols.quorum.operation import QuorumOperation
 from engine.protocols.quorum.request import QuorumRequest, newest
+from engine.protocols.sessions import SessionClient, SessionRPC
 from engine.values import Context, Siblings
 
 
-class CausalClient(ClientRole):
+class CausalClient(SessionClient):
     """With version vectors, a client remembers which versions of each key it has seen, as its next write's context."""
+
+    merged = staticmethod(merge_all)
 
     def __init__(self, host: Client) -> None:
         super().__init__(host)
@@ -29,7 +32,7 @@ class CausalClient(ClientRole):
         return self._seen.get(key, ())
 
 
-class CoordinatorClient(CausalClient, ClientRPC):
+class CoordinatorClient(CausalClient, SessionRPC):
     """A client that lets a random node coordinate each operation."""
 
     _timestamp_us = 0
@@ -88,6 +91,7 @@ class FanOutClient(CausalClient, QuorumRequest):
         )
 
     def concluded(self, operation: QuorumOperation) -> None:
+        self.ended(operation, operation.result, operation.tally.yes)
         if operation.type.writes or operation.code == "quorum_reached":
             self.learned(operation.key, operation.result)
         if operation.code == "quorum_reached":

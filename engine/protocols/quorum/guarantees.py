@@ -4,6 +4,7 @@ from typing import Any
 
 from engine.changes import ClusterState
 from engine.guarantees import LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
+from engine.protocols.sessions import SESSION_NEEDS, session_rules
 
 NEEDS: dict[str, Need] = {
     "overlap": Need("w + r > n: every read asks a replica that has the last write.", lambda s: s.w + s.r > s.n),
@@ -24,6 +25,7 @@ NEEDS: dict[str, Need] = {
         "Of two versions, one is always newer. With version vectors, a read can return both.",
         lambda s: s.versions != "vector",
     ),
+    **SESSION_NEEDS,
     "gossip": Need("The nodes gossip.", lambda s: bool(s.gossip_every_us)),
 }
 
@@ -34,6 +36,7 @@ RULES = (
     Rule("read_your_writes", LEADERLESS, needs=("overlap", "strict_quorums", "read_quorum", "one_value")),
     Rule("no_lost_writes", LEADERLESS, needs=("overlap", "strict_quorums", "ask_first")),
     Rule("no_lost_writes", LEADERLESS, needs=("version_vectors",)),
+    *session_rules(LEADERLESS, "one_value"),
     Rule("convergence", LEADERLESS, needs=("gossip",), faults=LOST_DISKS),
 )
 
@@ -86,7 +89,7 @@ class QuorumGuarantees(Guarantees):
         # If a request goes to no more nodes than it needs, none of them can be down, unless others are asked next.
         tries_other_nodes = settings.sloppy or settings.retries > 0
         return Survives(
-            reads if tries_other_nodes or settings.read_from == "all" else 0,
+            reads if tries_other_nodes or settings.read_from == "all" or settings.session == "sticky" else 0,
             writes if tries_other_nodes or settings.write_to == "all" else 0,
         )
 

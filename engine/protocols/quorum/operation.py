@@ -8,6 +8,7 @@ from engine.changes import Answer
 from engine.cluster import Invocation, Message, Placement
 from engine.protocols.quorum.merge import lacks, merge_all
 from engine.protocols.quorum.messages import GetRequest, PutRequest, RepairRequest
+from engine.protocols.sessions import is_too_old
 from engine.protocols.tally import Quorum, Tally
 from engine.units import Us
 from engine.values import Record, ReplyKind, Siblings, Version
@@ -74,6 +75,12 @@ class QuorumOperation(Invocation, eq=False):
         """The newest version that made a replica refuse this round's write, if one did."""
         stale = [answer for answer in self.answers if answer.reply_kind == "stale" and answer.round == self.round]
         return max((answer.version for answer in stale if answer.version is not None), default=None)
+
+    @property
+    def is_too_old(self) -> bool:
+        """Whether the replies so far are older than what this read's session has seen."""
+        at_least = self.options.at_least
+        return bool(at_least and is_too_old(self.found, at_least, merge_all(self.found, at_least)))
 
     def quorums(self, phase: Phase) -> tuple[Quorum, ...]:
         """Return the quorums that a phase needs.

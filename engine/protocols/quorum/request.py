@@ -6,7 +6,7 @@ extended to several writers. Each phase is a round with its own tally.
 """
 
 from engine.changes import Fact
-from engine.cluster import Actor, Role, Timer, handles, handles_refusal
+from engine.cluster import Actor, Invocation, Role, Timer, handles, handles_refusal
 from engine.protocols.quorum import messages
 from engine.protocols.quorum.merge import largest_counter
 from engine.protocols.quorum.operation import Phase, QuorumOperation
@@ -60,6 +60,10 @@ class QuorumRequest(Role):
         """Report an operation's outcome."""
         raise NotImplementedError
 
+    def home(self, read: Invocation) -> str:
+        """Return the replica that a sticky session's read has to ask. Its client has chosen this coordinator."""
+        return self.host.id
+
     # Beginning
 
     def run(self, operation: QuorumOperation) -> None:
@@ -86,6 +90,10 @@ class QuorumRequest(Role):
     def tally_for(self, operation: QuorumOperation, phase: Phase, *, sampled: bool) -> Tally:
         """Ask the replicas that the phase needs, or a random sample of them that's just large enough."""
         quorums = operation.quorums(phase)
+        if phase == "get" and operation.settings.session == "sticky":
+            tally = Tally(quorums, ())
+            tally.ask_more([quorum.needed for quorum in quorums], (self.home(operation),))
+            return tally
         if sampled:
             quorums = tuple(
                 Quorum(self.out.sample(quorum.replicas, quorum.needed, "replicas"), quorum.needed) for quorum in quorums
@@ -236,11 +244,14 @@ class QuorumRequest(Role):
     def replace(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
         """Ask others instead of nodes that refused, or have been silent for too long.
 
-        What a read writes back goes to another replica. With sloppy quorums, a replica gets a fallback: the next node
-        on the ring that wasn't asked. A replica that missed a write gets its hint even if the write is already OK.
+        A sticky read, and what a read writes back, go to another replica. With sloppy quorums, a replica gets a
+        fallback: the next node on the ring that wasn't asked.
+        A replica that missed a write gets its hint even if the write is already OK.
         """
         tally = operation.tally
-        if operation.phase == "write_back":
+        settings = operation.settings
+        is_sticky = operation.phase == "get" and settings.session == "sticky" and not settings.sloppy
+        if operation.phase == "write_back" or is_sticky:
             more = tally.ask_instead(nodes, operation.replies) if operation.pending else ()
         elif operation.settings.sloppy and (operation.pending or operation.phase == "put"):
             more = tally.ask_fallbacks(nodes, operation.placements[-1].ring.order(operation.key))
@@ -270,6 +281,9 @@ class QuorumRequest(Role):
         is_blocking_read = operation.phase == "get" and operation.settings.read_repair == "blocking"
         if operation.phase == "ask":
             self._put(operation)
+
+        elif operation.options.at_least and operation.is_too_old:
+            self._ask_further(operation)
         elif is_blocking_read and self._may_repair(operation) and (tally := operation.holders()):
             self._write_back(operation, tally)
         else:
@@ -281,6 +295,18 @@ class QuorumRequest(Role):
         It still wins this read, as in ScyllaDB (scylladb/scylladb#8970). Cassandra's replicas don't even send it.
         """
         return not is_purgeable(self.host, operation.key, operation.found)
+
+    def _ask_further(self, operation: QuorumOperation) -> None:
+        """Wait for one more reply, from any replica, because the session has seen something newer."""
+        tally, replicas = operation.tally, operation.placements[0].replicas(operation.key)
+        asked, quorum = tally.asked, Quorum(replicas, tally.have_of(Quorum(replicas, 0)) + 1)
+        if sum(not tally.is_lost(replica) for replica in replicas) < quorum.needed:
+            self.conclude(operation, "too_old")
+            return
+        tally.ask_all((quorum,))
+        self.note("session_waits", operation)
+        self.show(operation)
+        self.send_to(operation, tally.asked[len(asked) :])
 
     def _write_back(self, operation: QuorumOperation, tally: Tally) -> None:
         """Write the result to just enough replicas that the next read can't miss it."""
@@ -299,7 +325,7 @@ class QuorumRequest(Role):
                 lasted_us = self.out.now_us - operation.round_began_us
                 self.out.wake_after(1 + self.out.pick(operation.round * lasted_us, "retry"), RetryDue(operation.id))
         elif operation.attempt > operation.settings.retries:
-            self.conclude(operation, "quorum_impossible")
+            self.conclude(operation, "too_old" if operation.replies and operation.is_too_old else "quorum_impossible")
 
     def _try_again(self, operation: QuorumOperation) -> None:
         """Start another round of the same write, with the number after the largest one seen."""

@@ -20,6 +20,7 @@ const PLAIN = {
   read_repair: "off",
   follower_reads: false,
   confirmed_reads: false,
+  session: "none",
   sloppy: false,
   gossip_every_us: 0,
   failover_us: 0,

@@ -49,6 +49,7 @@ def random_cluster(seed: int) -> ClusterState:
         failover_us=pick((0, 50_000)),
         retries=pick((0, 0, 1)),
         confirmed_reads=pick((False, True)),
+        session=pick(("none", "none", "sticky", "version")),
     )
 
 

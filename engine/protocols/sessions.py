@@ -1,0 +1,123 @@
+"""What a client can do on its own for read-your-writes and monotonic reads: the setting ``session``.
+
+Source: Terry et al., "Session Guarantees for Weakly Consistent Replicated Data" (PDIS 1994). With ``version``, a client
+remembers what it has written and read, and only accepts a server that has it, or fails (sections 4 and 5). The paper
+does that for all keys together, and this does it for each key. A ``sticky`` client only keeps reading from the same
+replica. That replica can still lack the client's write, and the next one can be behind it, so this guarantees nothing.
+
+If a version is gone for good, after a failover or a purge, a session's reads fail until the key has a higher one.
+"""
+
+from collections.abc import Sequence
+
+from msgspec import structs
+
+from engine.cluster import Client, ClientReply, ClientRole, ClientRPC, Invocation, Request
+from engine.commands import OperationCommand, Options
+from engine.guarantees import LOST_DISKS, Need, Rule
+from engine.operations import TOMBSTONE, reads
+from engine.values import Siblings
+
+SESSION_NEEDS = {
+    "session": Need(
+        "Each client remembers the newest version that it has written or read, and accepts no older one. Its read fails"
+        " if no replica that it reaches has that version.",
+        lambda s: s.session == "version",
+    )
+}
+
+
+def session_rules(strategies: tuple[str, ...], *needs: str) -> tuple[Rule, ...]:
+    """Return the rows for sessions. The client does the checking, so it doesn't matter what the nodes do."""
+    faults = (*LOST_DISKS, "promotions" if "leader" in strategies else "broken_rules")
+    return (
+        Rule("monotonic_reads", strategies, ("session", *needs), faults),
+        Rule("read_your_writes", strategies, ("session", *needs), faults, is_on_card=False),
+    )
+
+
+def is_too_old(found: Siblings, at_least: Siblings, both: Siblings) -> bool:
+    """Return True if a session can't accept what a read found. ``both`` is that, merged with what it knows.
+
+    Finding nothing is as good as finding a tombstone, which the replicas may have purged.
+    """
+    return both != found and (bool(found) or any(record.value != TOMBSTONE for record in at_least))
+
+
+class SessionClient(ClientRole):
+    """A client with a session. It always remembers its versions, so that they count as soon as the setting is on."""
+
+    def __init__(self, host: Client) -> None:
+        super().__init__(host)
+        self._newest: dict[str, Siblings] = {}
+        self._homes: dict[str, str] = {}
+
+    @staticmethod
+    def merged(stored: Siblings, new: Siblings) -> Siblings:
+        """Return what remains of these records, as on a node."""
+        return new if new and (not stored or new[-1].version > stored[-1].version) else stored
+
+    def options(self, command: OperationCommand) -> Options:
+        options = super().options(command)
+        if self.host.settings.session != "version" or not reads(command.kind):
+            return options
+        return structs.replace(options, at_least=self._newest.get(command.key))
+
+    def homes_for(self, read: Invocation) -> Sequence[str]:
+        """Return the nodes that a sticky client can keep to."""
+        return self.host.placements[0].replicas(read.key)
+
+    def home(self, read: Invocation) -> str:
+        """Return the replica that a sticky client keeps to. The first one is random."""
+        homes = self.homes_for(read)
+        if self._homes.get(read.key) not in homes:
+            self._homes[read.key] = homes[self.out.pick(len(homes), "home")]
+        return self._homes[read.key]
+
+    def ended(self, operation: Invocation, records: Siblings, answered: Sequence[str]) -> None:
+        """Remember what an operation wrote or read. If a sticky read got no answer from its replica, switch."""
+        key, is_ok = operation.key, operation.code == "quorum_reached"
+        if is_ok:
+            self._newest[key] = self.merged(self._newest.get(key, ()), records)
+        if operation.settings.session != "sticky" or not operation.type.reads:
+            return
+        before, homes = self._homes.get(key), self.homes_for(operation)
+        served = [node for node in answered if is_ok and node in homes]
+        if before not in served:
+            following = homes[(homes.index(before) + 1) % len(homes)] if before in homes else homes[0]
+            home = self._homes[key] = served[0] if served else following
+            if before and before != home:
+                self.out.note("session_switches", client=self.host.id, operation=operation.id, node=home, before=before)
+
+
+class SessionRPC(SessionClient, ClientRPC):
+    """A client with a session that sends each operation to one node. If the answer is too old, it asks another."""
+
+    def homes_for(self, read: Invocation) -> Sequence[str]:
+        assert isinstance(read, Request)
+        nodes, replicas = self.nodes_for(read), super().homes_for(read)
+        return [node for node in nodes if node in replicas] or nodes or replicas
+
+    def first_node(self, request: Request) -> str:
+        is_sticky = request.settings.session == "sticky" and request.type.reads
+        return self.home(request) if is_sticky else super().first_node(request)
+
+    def on_client_reply(self, node: str, reply: ClientReply) -> None:
+        request, found = self.requests.get(reply.operation), reply.records
+        at_least = request.options.at_least if request and reply.code == "quorum_reached" else None
+        if not request or not at_least or not is_too_old(found, at_least, self.merged(found, at_least)):
+            super().on_client_reply(node, reply)
+        elif node == request.via:  # Otherwise, the client has already moved on.
+            self._answer(request, node, "value", found)
+            self.note("session_rejects", request, node=node)
+            if other := self._another(request):
+                self.send(request, other)
+            else:
+                self.conclude(request, "too_old")
+
+    def conclude(self, request: Request, code: str) -> None:
+        if code == self.all_refused and any(answer.reply_kind == "value" for answer in request.answers):
+            code = "too_old"
+        request.code = code
+        self.ended(request, request.records, (request.replied_by,))
+        super().conclude(request, code)

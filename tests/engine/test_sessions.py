@@ -1,0 +1,118 @@
+"""Sticky clients, sessions that remember their version, and the live check of both."""
+
+from typing import Any
+
+import pytest
+
+from engine.changes import Change, SessionState
+from engine.checks import from_changes, sessions
+from engine.checks.guarantees import RULES
+from engine.checks.sessions import LiveSessions
+from engine.cluster import has_siblings
+from engine.commands import Configure, Crash, Delete, Heal, Partition, Read, Restart, Write
+from tests.support import short_histories
+from tests.support.engine import Story, story_of
+from tests.support.random_runs import Run
+
+CLUSTERS: dict[str, dict[str, Any]] = {
+    "client": {"w": 1, "r": 1, "read_from": "exact", "versions": "counter"},
+    "coordinator": {"w": 1, "r": 1, "read_from": "exact", "versions": "counter"},
+    "cassandra": {"write_level": "ONE", "read_level": "ONE", "versions": "clock", "hint_window_us": 0},
+    "leader": {"w": 1, "follower_reads": True},
+}
+each_strategy = pytest.mark.parametrize("strategy", CLUSTERS)
+
+
+def violations(changes: list[Change]) -> list[SessionState]:
+    return [change.fields for change in LiveSessions().watch(changes) if isinstance(change.fields, SessionState)]
+
+
+def only_n1_has_plum(strategy: str, **settings: Any) -> Story:
+    story = story_of(3, strategy=strategy, **CLUSTERS[strategy] | settings)
+    via = None if strategy == "client" else "n1"
+    story.play(Write("A", "x", "apple", via), Partition((("A", "n1"), ("n2", "n3"))), Write("A", "x", "plum", via))
+    story.play(Heal())
+    return story
+
+
+def read(story: Story, client: str = "A") -> str | None:
+    story.play(Read(client, "x"))
+    return story.last_operation().value if story.last_operation().outcome == "ok" else story.last_operation().code
+
+
+@each_strategy
+def test_a_session_finds_its_own_write_or_fails_and_promises_others_nothing(strategy: str) -> None:
+    story = only_n1_has_plum(strategy)
+    assert {read(story) for _ in range(12)} == {"apple", "plum"}
+    story.play(Configure(session="version"))
+    assert {read(story) for _ in range(12)} == {"plum"}
+    story.play(Crash("n1"))
+    assert (read(story), read(story, "B")) == ("too_old", "apple")
+    story.play(Restart("n1"))
+    assert read(story) == "plum"
+
+
+@pytest.mark.parametrize("strategy", ["client", "coordinator"])
+def test_a_session_works_with_version_vectors_and_the_check_claims_nothing(strategy: str) -> None:
+    story = only_n1_has_plum(strategy, versions="vector")
+    assert "apple" in {read(story) for _ in range(12)}
+    story.play(Configure(session="version"))
+    assert {read(story) for _ in range(12)} == {"plum"}
+    story.notes()
+    assert violations(story.changes) == []
+
+
+@each_strategy
+def test_a_sticky_client_keeps_to_a_replica_and_can_go_back_when_it_switches(strategy: str) -> None:
+    story = only_n1_has_plum(strategy, session="sticky")
+    assert len({read(story, "B") for _ in range(12)}) == 1
+    story.play(Crash("n2"), Crash("n3"))
+    assert read(story, "B") == "plum"
+    story.play(Configure(gossip_every_us=0), Partition((("n1",), ("n2", "n3"))), Restart("n2"))
+    assert {read(story, "B") for _ in range(6)} == {"plum"}
+    story.play(Crash("n1"))
+    assert read(story, "B") == "apple"
+    assert story.notes("session_switches")
+    assert [(one.client, one.guarantee, one.value) for one in violations(story.changes)] == [
+        ("B", "monotonic_reads", "plum")
+    ]
+
+
+def test_a_session_does_not_return_a_value_that_it_has_deleted() -> None:
+    story = story_of(3, session="version", **CLUSTERS["client"])
+    story.play(Write("A", "x", "apple"), Partition((("A", "n1"), ("n2", "n3"))), Delete("A", "x"), Heal())
+    assert {read(story) for _ in range(12)} == {None}
+
+
+@pytest.mark.parametrize(
+    ("history", "word"),
+    [
+        ("w(a)@1 0-1 by A, d()@2 2-3 by A, r() 4-5 by A", "ok"),
+        ("w(a)@1 0-1 by A, d()@2 2-3 by B, r() 4-5 by A", "ok"),
+        ("d()@5 0-1 by A, w(a)@1 2-3 by B, r(a)@1B 4-5 by A", "ok"),
+        ("w(a)@1 0-1 by B, d()@5 2-3 by A, r(a)@1B 4-5 by A", "violated"),
+        ("d()@1 0-1 by B, w(a)@2 2-3 by A, r() 4-5 by A", "violated"),
+        ("w(a)@1 0-1 by A, r() 2-3 by A, d()@2 4-5 by B", "violated"),
+    ],
+)
+def test_a_lower_version_is_right_after_a_later_delete_or_write(history: str, word: str) -> None:
+    assert sessions(short_histories.story(history))["read_your_writes"].word == word
+
+
+@pytest.mark.parametrize("runs", [30, pytest.param(2_000, marks=pytest.mark.long)])
+def test_the_live_check_agrees_with_the_offline_one_for_each_client(runs: int) -> None:
+    rules, words = [rule for rule in RULES if "session" in rule.needs], set()
+    for seed in range(runs):
+        run = Run(rules[seed % len(rules)], seed, without="session")
+        assert not has_siblings(run.settings)
+        history, live = from_changes(run.changes), violations(run.changes)
+        ends = {operation.id: operation.end_us for operation in history}
+        for client in run.clients:
+            # The writes of other clients can explain a read. Without their reads, they violate nothing.
+            own = [one for one in history if one.client == client or one.writes]
+            for code in ("read_your_writes", "monotonic_reads"):
+                verdict = sessions(own)[code]
+                first = [ends[one.operation] for one in live if (one.client, one.guarantee) == (client, code)][:1]
+                assert first == [ends[name] for name in verdict.witness[:1]], (seed, client, code)
+                words.add((code, verdict.word))
+    assert len(words) == 4
