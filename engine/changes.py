@@ -8,6 +8,7 @@ from typing import ClassVar, Literal, TypeAlias, get_args
 
 from msgspec import UNSET, Struct, UnsetType
 
+from engine.datatypes import Part
 from engine.operations import OperationKind
 from engine.outcomes import Word
 from engine.settings import Settings
@@ -75,11 +76,19 @@ def siblings(records: Siblings) -> tuple[Sibling, ...]:
     return tuple(Sibling(one.value, one.version, one.write) for one in records) if len(records) > 1 else ()
 
 
+def parts(records: Siblings) -> tuple[Sibling, ...] | UnsetType:
+    """Return the records of a counter or a set in the form that's shown. Other values have no parts."""
+    if not records or not isinstance(records[0], Part):
+        return UNSET
+    return tuple(Sibling(one.value, one.version, one.write) for one in records)
+
+
 class RecordState(Struct, frozen=True, gc=False, tag_field="kind", tag="record"):
     """A node's record of one key. The id is ``node/key``, and ``write`` is the operation that wrote the value.
 
     If there are siblings, ``siblings`` lists all of them, and the other fields describe the last one. A value with a
     TTL expires at the date ``expires_us``. The grace period of a tombstone starts at the date ``deleted_us``.
+    The ``value`` of a CRDT is what its ``parts`` have together.
     """
 
     kind: ClassVar[str] = "record"
@@ -91,6 +100,7 @@ class RecordState(Struct, frozen=True, gc=False, tag_field="kind", tag="record")
     siblings: tuple[Sibling, ...] = ()
     deleted_us: Us | UnsetType = UNSET
     expires_us: Us | UnsetType = UNSET
+    parts: tuple[Sibling, ...] | UnsetType = UNSET
 
 
 class HintState(Struct, frozen=True, gc=False, tag_field="kind", tag="hint"):
@@ -186,6 +196,7 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     If a node coordinates the operation, ``via`` is that node, and the replies it got are in the operation's
     ``coordination``. ``fallbacks`` maps each fallback node to the replica that it fills in for. The two count as one.
     ``level`` is its consistency level, if the protocol has levels. ``ttl_us`` is how long a written value lives.
+    A read of a counter or a set merges ``parts``.
     """
 
     kind: ClassVar[str] = "operation"
@@ -211,6 +222,7 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     have: int = 0
     level: Level | UnsetType = UNSET
     ttl_us: Us | UnsetType = UNSET
+    parts: tuple[Sibling, ...] | UnsetType = UNSET
 
 
 class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="coordination"):

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, TypeAlias, 
 from msgspec import Meta, Struct, defstruct, structs
 
 from engine.datacenters import DatacenterName
+from engine.datatypes import Draft
 from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind
 from engine.settings import Count, Settings
 from engine.units import DAY, SECOND, Us
@@ -17,6 +18,9 @@ from engine.values import ActorId, ClientId, Key, Level, MessageId, NodeId, Read
 Probability: TypeAlias = Annotated[float, Meta(ge=0, le=1)]
 Duration: TypeAlias = Annotated[Us, Meta(ge=1, le=366 * DAY)]
 Timestamp: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
+Item: TypeAlias = Annotated[
+    str, Meta(max_length=16, pattern=rf"^[^{{}},{TOMBSTONE}]+\Z", description="An item of a set.")
+]
 Mistake: TypeAlias = Literal["skip_write", "overwrite", "hide_record"]
 
 
@@ -34,6 +38,8 @@ class Options(Struct, frozen=True, gc=False, omit_defaults=True):
     timestamp_us: Us | None = None
     ttl_us: Us | None = None
     at_least: Siblings | None = None
+    # The client adds this one, for a counter or a set.
+    draft: Draft | None = None
 
 
 NO_OPTIONS = Options()
@@ -114,7 +120,58 @@ class Delete(_Operation, frozen=True, tag="delete"):
     value: ClassVar[str] = TOMBSTONE
 
 
-OperationCommand: TypeAlias = Write | Read | Delete
+class Increment(_Operation, frozen=True, tag="increment"):
+    """Add an ``amount`` to a counter. It may be negative. ``via``, ``w``, and ``level`` work as in a write.
+
+    An increment isn't idempotent. If its coordinator is silent, a client with ``retries`` sends it to another one, and
+    both may count it.
+    """
+
+    amount: Annotated[int, Meta(ge=-1_000_000, le=1_000_000)] = 1
+    via: NodeId | None = None
+    w: Count | None = None
+    level: WriteLevel | None = None
+
+    kind = "increment"
+
+    @property
+    def value(self) -> str:
+        return f"{self.amount:+}"
+
+
+class _ItemOperation(_Operation, frozen=True):
+    value: Item
+    via: NodeId | None = None
+    w: Count | None = None
+    level: WriteLevel | None = None
+    timestamp_us: Timestamp | None = None
+
+
+class AddItem(_ItemOperation, frozen=True, tag="add_item"):
+    """Add an item to a set. The optional fields work as in a write. By default, the client's clock is the timestamp."""
+
+    kind = "add_item"
+
+
+class RemoveItem(_ItemOperation, frozen=True, tag="remove_item"):
+    """Remove an item from a set. In an observed-remove set, it only undoes the adds that its client has seen."""
+
+    kind = "remove_item"
+
+
+class Clear(_Operation, frozen=True, tag="clear"):
+    """Remove all items from a set. In Cassandra, an INSERT of a whole set begins with this, even in a new row."""
+
+    via: NodeId | None = None
+    w: Count | None = None
+    level: WriteLevel | None = None
+    timestamp_us: Timestamp | None = None
+
+    kind = "clear"
+    value: ClassVar[None] = None
+
+
+OperationCommand: TypeAlias = Write | Read | Delete | Increment | AddItem | RemoveItem | Clear
 """The commands that begin an operation: one for each row of ``OPERATION_TYPES``."""
 
 
@@ -124,6 +181,7 @@ class Workload(_Command, frozen=True, tag="workload"):
     Clients start ``rate`` operations per virtual second on average, at random (exponential) intervals. ``read_share``
     of them are reads. Each operation has a random client and a random key: k1, k2, and so on, or x if ``keys`` is 1. If
     the client is busy, the operation is skipped. Writes store ``value``, with their number in place of the #.
+    On a counter, they add 1 instead. On a set, they add and remove four items.
     """
 
     rate: Annotated[int, Meta(ge=0, le=20_000)]
@@ -330,8 +388,8 @@ else:
 class Configure(_OptionalSettings, frozen=True, tag="configure"):
     """Change any of the cluster's settings. The others stay the same.
 
-    Operations in progress keep the old settings. ``strategy``, ``versions``, and ``vnodes`` can only be set before the
-    first operation.
+    Operations in progress keep the old settings. ``strategy``, ``versions``, ``datatype``, ``merge``, and ``vnodes``
+    can only be set before the first operation.
     """
 
     if TYPE_CHECKING:  # It has the same fields as Settings, each None by default.

@@ -4,13 +4,15 @@ Code asks this table, and never compares the name of an operation. Looking up an
 CONTRIBUTING.md says how to add one.
 """
 
+from functools import partial
 from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
 from engine.values import ReplyKind
 
-OperationKind: TypeAlias = Literal["read", "write", "delete"]
+OperationKind: TypeAlias = Literal["read", "write", "delete", "increment", "add_item", "remove_item", "clear"]
+Datatype: TypeAlias = Literal["register", "counter", "set"]
 
 TOMBSTONE = "∅"
 """The value that a delete stores. No client can write it, and a read that finds it returns nothing."""
@@ -28,6 +30,8 @@ class OperationType(Struct, frozen=True, kw_only=True, gc=False):
         letter: Its short name in diagrams and in JSON histories.
         is_basic: Each client has a button for it. Other operations are among the further controls.
         permission: What a student needs for it. With "operate", they can use it on their own client.
+        datatype: The only kind of value that it works on, or None if it works on all.
+        sign: Whether it puts items into a set (+), or takes them out (-).
     """
 
     writes: bool = False
@@ -38,16 +42,24 @@ class OperationType(Struct, frozen=True, kw_only=True, gc=False):
     letter: str
     is_basic: bool = False
     permission: Literal["operate", "break", "arrange"] = "operate"
+    datatype: Datatype | None = "register"
+    sign: Literal["", "+", "-"] = ""
 
     def __post_init__(self) -> None:
         if self.writes == self.reads:
             raise NotImplementedError("The protocols and the live checks need an operation to either read or write.")
 
 
+_change = partial(OperationType, writes=True, quorum="w", reply_kind="ack")
+
 OPERATION_TYPES: dict[OperationKind, OperationType] = {
-    "read": OperationType(reads=True, quorum="r", reply_kind="value", letter="r", is_basic=True),
+    "read": OperationType(reads=True, quorum="r", reply_kind="value", letter="r", is_basic=True, datatype=None),
     "write": OperationType(writes=True, takes_value=True, quorum="w", reply_kind="ack", letter="w", is_basic=True),
     "delete": OperationType(writes=True, quorum="w", reply_kind="ack", letter="d"),
+    "increment": _change(takes_value=True, letter="i", is_basic=True, datatype="counter"),
+    "add_item": _change(takes_value=True, letter="a", is_basic=True, datatype="set", sign="+"),
+    "remove_item": _change(takes_value=True, letter="x", is_basic=True, datatype="set", sign="-"),
+    "clear": _change(letter="e", datatype="set", sign="-"),
 }
 
 

@@ -9,6 +9,8 @@ from typing import Annotated, Any, Literal, TypeAlias
 from msgspec import Meta, Struct, inspect, structs
 
 from engine.datacenters import DATACENTERS_MAX, Datacenters
+from engine.datatypes import Merge
+from engine.operations import Datatype
 from engine.units import DAY, HOUR, MS, SECOND, Us
 from engine.values import ReadLevel, WriteLevel
 
@@ -108,6 +110,21 @@ class Settings(Struct, frozen=True, kw_only=True):
             is_fixed=True,
         ),
     ] = "writer"
+    datatype: Annotated[
+        Datatype,
+        setting("replication", "What every key holds: a plain value (register), a counter, or a set.", is_fixed=True),
+    ] = "register"
+    merge: Annotated[
+        Merge,
+        setting(
+            "replication",
+            "How a counter or a set merges. It decides versions. crdt: a sum for each writer, or an observed-remove"
+            " set. timestamps: the last write wins for each item, as in Cassandra's sets. With the others, a client"
+            " changes the value that it knows, and writes all of it. siblings: a read returns their union or maximum."
+            " lww: the last write wins.",
+            is_fixed=True,
+        ),
+    ] = "crdt"
     read_repair: Annotated[
         ReadRepair,
         setting(

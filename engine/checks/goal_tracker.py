@@ -72,7 +72,7 @@ class Derived:
         elif change.kind == "record":
             return self._record(change.id, fields)
         elif isinstance(fields, ClusterState):
-            self._ordered = not has_siblings(fields)
+            self._ordered = not has_siblings(fields) and fields.datatype == "register"
         return ()
 
     def _operation(self, operation: str, state: OperationState) -> None:
@@ -83,7 +83,7 @@ class Derived:
             if self._needs_stale and state.outcome == "ok" and operation not in self._ranks:
                 rank = self._ranks[operation] = rank_of(state.version)
                 self._acknowledged[state.key].add(state.responded_us or 0, rank, operation)
-        elif reads(state.type) and state.outcome == "ok" and len(state.siblings) < 2:
+        elif reads(state.type) and state.outcome == "ok" and len(state.siblings) < 2 and not state.parts:
             if self._needs_saw and operation not in self._saw:
                 self._saw[operation] = "nothing" if state.write is None else self._outcomes.get(state.write, "unknown")
             if self._needs_stale and self._ordered and operation not in self._stale:
@@ -94,7 +94,7 @@ class Derived:
 
     def _record(self, record: str, state: State | None) -> Sequence[tuple[str, OperationState]]:
         before = self._writes_in.get(record, ())
-        versions = (state.siblings or (state,)) if isinstance(state, RecordState) else ()
+        versions = (state.parts or state.siblings or (state,)) if isinstance(state, RecordState) else ()
         now = self._writes_in[record] = tuple(dict.fromkeys(version.write for version in versions))
         changed = [write for write in (*before, *now) if (write in before) != (write in now)]
         for write in changed:

@@ -71,7 +71,8 @@ def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
     Like the table, they assume that the settings stay, and that disks are kept.
     """
     stated = protocol_of(settings).guarantees
-    if stated is None:
+    # The rows are about the newest value, which a counter or a set doesn't have.
+    if stated is None or settings.datatype != "register":
         return {}
 
     def row(name: PromiseName, guarantee: Guarantee, count: int) -> Promise:
@@ -108,7 +109,7 @@ class Fix(Struct, frozen=True):
 def fixes(name: PromiseName, settings: ClusterState) -> list[Fix]:
     """Return changes that keep a promise. Those that break the fewest others come first, and of these the smallest."""
     before, stated = promises(settings), protocol_of(settings).guarantees
-    if stated is None:
+    if stated is None or not before:
         return []
     kept = {row.name for row in before.values() if row.holds == "yes"}
     ranked: list[tuple[tuple[int, ...], Fix]] = []

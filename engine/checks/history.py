@@ -25,6 +25,10 @@ WRITES: dict[Kind, bool] = {kind: row.writes for kind, row in OPERATION_TYPES.it
 WRITES |= {"cas": True, "append": True, "put": True, "refused": False, "maybe": True}
 READS = frozenset[Kind](kind for kind, row in OPERATION_TYPES.items() if row.reads)
 TAKES_VALUE = frozenset(WRITES) - {kind for kind, row in OPERATION_TYPES.items() if not row.takes_value}
+# The kinds that change a counter or a set, and which of the two.
+DATATYPES: dict[Kind, str] = {
+    kind: row.datatype for kind, row in OPERATION_TYPES.items() if row.datatype and row.datatype != "register"
+}
 
 # Large enough for Unix time in nanoseconds.
 TIME_MAX = 2**63 - 1
@@ -207,7 +211,10 @@ def from_state(operation: str, state: OperationState, written: Mapping[str, str 
     if not ok and not writes(state.type):
         return None
     write = operation if writes(state.type) else state.write
-    if write and written.get(write, state.value) != state.value:
+    if state.parts or state.type in DATATYPES:
+        # No single write explains a counter or a set.
+        write = state.value
+    elif write and written.get(write, state.value) != state.value:
         # A protocol can put any value under a write's ID. Then the read hasn't seen that write, or any other.
         write = f"{write}:{state.value}"
     has_value = state.value is not None and (state.type in READS or state.type in TAKES_VALUE)

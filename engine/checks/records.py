@@ -19,7 +19,7 @@ def _stored(snapshot: Iterable[Change]) -> dict[str, dict[str, _Stored]]:
     keys: dict[str, dict[str, _Stored]] = defaultdict(dict)
     for change in snapshot:
         if isinstance(record := change.fields, RecordState):
-            versions = record.siblings or (record,)
+            versions = record.parts or record.siblings or (record,)
             keys[record.key][record.node] = frozenset((one.version, one.write) for one in versions)
     return keys
 

@@ -17,7 +17,7 @@ from operator import attrgetter
 from typing import Literal, TypeAlias
 
 from engine.changes import Change, ClusterState, Fact, OperationState, SessionState
-from engine.checks.history import Operation, WriteId, from_state
+from engine.checks.history import DATATYPES, Operation, WriteId, from_state
 from engine.checks.staleness import rank_of
 from engine.checks.verdict import Verdict, distinct, initial, undecidable
 from engine.cluster import has_siblings
@@ -87,6 +87,8 @@ _GUARANTEES: dict[str, tuple[_Selects, _Selects, str, _Fails]] = {
 def sessions(history: Iterable[Operation]) -> dict[str, Verdict]:
     """Return the verdict on each guarantee. Without deletes, that takes O(n log n)."""
     operations = list(history)
+    if merged := next((operation for operation in operations if operation.kind in DATATYPES), None):
+        return dict.fromkeys(_GUARANTEES, Verdict("unknown", "not_merged", {"key": merged.key}))
     return {code: _check(operations, code) for code in _GUARANTEES}
 
 
@@ -160,7 +162,7 @@ class LiveSessions:
             watched.append(change)
             state = change.fields
             if isinstance(state, ClusterState):
-                self._is_ordered = not has_siblings(state)
+                self._is_ordered = not has_siblings(state) and state.datatype == "register"
             elif not isinstance(state, OperationState) or not self._is_ordered:
                 continue
             elif state.outcome == "pending":

@@ -6,6 +6,7 @@ or a failover can't hide a lost write. Between concurrent writes, the higher ver
 Only in that case can a history with a stale read still be linearizable.
 
 A delete is a write. But a read that finds nothing isn't stale if it would have been right to find the latest tombstone.
+Counters and sets have no newest value, so ``engine.checks.bounds`` judges their reads instead.
 """
 
 from collections import defaultdict, deque
@@ -63,6 +64,7 @@ class LiveStaleReads:
     def __init__(self) -> None:
         self._has_vectors = False
         self._has_leader = False
+        self._is_register = True
         self._writes: dict[str, _Write] = {}
         self._latest_delete: dict[str, str] = {}
         self._acknowledged: defaultdict[str, _Newest] = defaultdict(_Newest)
@@ -77,13 +79,14 @@ class LiveStaleReads:
         for change in changes:
             watched.append(change)
             state = change.fields
-            if isinstance(state, OperationState):
+            if isinstance(state, OperationState) and self._is_register:
                 if stale := self._observe(change.id, state, change.at_us):
                     self._latest.append(Change(change.at_us, stale.kind, change.id, stale))
                     watched.append(self._latest[-1])
             elif isinstance(state, ClusterState):
                 self._has_leader = protocol_of(state).has_leader
                 self._has_vectors = has_siblings(state)
+                self._is_register = state.datatype == "register"
         return watched
 
     def present(self) -> list[Change]:

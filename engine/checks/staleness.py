@@ -18,7 +18,7 @@ from typing import TypeAlias
 
 from msgspec import Struct
 
-from engine.checks.history import Operation, WriteId
+from engine.checks.history import DATATYPES, Operation, WriteId
 from engine.units import Us
 from engine.values import Version
 
@@ -85,14 +85,16 @@ def _origin(operation: Operation) -> tuple[str, WriteId | Version | None]:
 
 
 def read_staleness(history: Iterable[Operation], by_version: bool = True) -> tuple[ReadStaleness, ...]:
-    """Measure every read that has ended, in order of invocation, except those that returned siblings.
+    """Measure every read that has ended, in order of invocation, except those of siblings, counters, and sets.
 
     This takes O(n log n).
 
     Args:
         by_version: Order writes by version if possible. Use False if versions aren't totally ordered.
     """
-    ended = [op for op in history if op.end_us is not None]
+    operations = list(history)
+    merged = {op.key for op in operations if op.kind in DATATYPES}
+    ended = [op for op in operations if op.end_us is not None and op.key not in merged]
     reads = sorted((op for op in ended if op.reads and op.siblings == 1), key=attrgetter("start_us"))
     writes = deque(sorted((op for op in ended if op.writes), key=attrgetter("end_us")))
     # The keys whose writes are ordered by real time.

@@ -10,9 +10,10 @@ from typing import Any
 
 from msgspec import UNSET, Struct, UnsetType
 
-from engine.changes import Answer, Fact, OperationState, siblings
+from engine.changes import Answer, Fact, OperationState, parts, siblings
 from engine.cluster.actor import Actor, Role, Timer, handles, handles_refusal
 from engine.commands import NO_OPTIONS, OperationCommand, Options
+from engine.datatypes import as_read
 from engine.kernel.network import Message
 from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, OperationType
 from engine.outcomes import OUTCOMES, ProtocolError, Refused
@@ -140,6 +141,11 @@ class Invocation(Struct, eq=False):
             return self.value
         return found.value if found and found.value != TOMBSTONE else None
 
+    def merged_facts(self) -> dict[str, Fact]:
+        """Return what changes in the notes about a counter or a set, whose versions mean nothing to a reader."""
+        change = self.type.sign + (self.value or "*")
+        return {"merged": "yes", "value": change} if self.type.writes else {"merged": "yes"}
+
     def conclude(self, code: str, at_us: Us) -> None:
         self.code, self.pending, self.responded_us = code, False, at_us
 
@@ -257,11 +263,15 @@ class ClientRPC(ClientRole):
         self._wait(request)
         self.send(request, command.via or self.first_node(request))
 
-    def _another(self, request: Request) -> str | None:
-        """Return a random node that hasn't been tried, or None."""
+    def untried(self, request: Request) -> Sequence[str]:
+        """Return the nodes that the client can ask next."""
         if isinstance(nodes := self.nodes_for(request), str):
             raise ProtocolError("nodes_for must return a list of nodes, not one name")
-        untried = [node for node in nodes if node not in request.tried]
+        return [node for node in nodes if node not in request.tried]
+
+    def _another(self, request: Request) -> str | None:
+        """Return a random node that hasn't been tried, or None."""
+        untried = self.untried(request)
         return untried[self.out.pick(len(untried), "contact")] if untried else None
 
     def _wait(self, request: Request) -> None:
@@ -319,7 +329,7 @@ class ClientRPC(ClientRole):
             self.conclude(request, self.all_refused)
 
     def _answer(self, request: Request, node: str, reply_kind: ReplyKind, records: Siblings) -> None:
-        found = records[-1] if records and reply_kind == "value" else None
+        found = as_read(records)[-1] if records and reply_kind == "value" else None
         value, version = (found.value, found.version) if found else (None, None)
         request.answers += (Answer(node, self.out.now_us, 1, reply_kind, value, version),)
 
@@ -348,7 +358,7 @@ class ClientRPC(ClientRole):
     def conclude(self, request: Request, code: str) -> None:
         request.conclude(code, self.out.now_us)
         self._show(request)
-        word, key, records = OUTCOMES[code].word, request.key, request.records
+        word, key, records = OUTCOMES[code].word, request.key, as_read(request.records)
         node = request.replied_by or request.via
         if word == "fail":
             self.note("result_fail", request, key=key, node=node, code=code)
@@ -363,10 +373,13 @@ class ClientRPC(ClientRole):
         del self.requests[request.id]
 
     def note(self, code: str, request: Request, /, **facts: Fact) -> None:
+        if request.settings.datatype != "register":
+            facts |= request.merged_facts()
         self.out.note(code, client=self.host.id, operation=request.id, **facts)
 
     def _show(self, request: Request) -> None:
-        newest = request.records[-1] if request.records else None
+        records = as_read(request.records) if request.records else ()
+        newest = records[-1] if records else None
         read = request.type.reads
         self.out.show(
             request.id,
@@ -388,7 +401,8 @@ class ClientRPC(ClientRole):
                 responded_us=request.responded_us,
                 attempt=request.attempt,
                 via=request.via,
-                siblings=siblings(request.records) if read else (),
+                siblings=siblings(records) if read else (),
+                parts=parts(request.records) if read and records else UNSET,
                 level=request.options.level or UNSET,
                 ttl_us=request.options.ttl_us or UNSET,
             ),

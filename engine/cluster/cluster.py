@@ -38,6 +38,8 @@ class Cluster:
         """Create a cluster. Raises Refused if the scenario's settings conflict."""
         self.settings = first_settings(scenario)
         self.operations = 0
+        # The items that operations have named, by the key of their set.
+        self.items: dict[str, dict[str, None]] = {}
         self._joined = scenario.nodes
         members = tuple(f"n{place + 1}" for place in range(scenario.nodes))
         self.topology = Topology(members, self.settings)
@@ -149,6 +151,8 @@ class Cluster:
         """Run a command that ``preconditions.check`` has allowed."""
         if isinstance(command, commands.OperationCommand):
             self.operations += 1
+            if self.settings.datatype == "set" and command.value:
+                self.items.setdefault(command.key, {})[command.value] = None
             self.clients[command.client].driver.begin(f"op{self.operations}", command)
             return
         match command:

@@ -2,9 +2,10 @@
 
 from typing import Any, Literal, TypeVar
 
-from engine.changes import NodeState, RecordState, siblings
+from engine.changes import NodeState, RecordState, parts, siblings
 from engine.cluster.actor import Actor, Role, Storage, Timer, Wake, handles
 from engine.cluster.placement import Placement
+from engine.datatypes import Part
 from engine.kernel.network import Message
 from engine.outcomes import ProtocolError
 from engine.settings import Settings
@@ -60,9 +61,19 @@ class Node(Actor[S]):
         if records:
             self.storage.records[key] = records
             last = records[-1]
-            state = RecordState(
-                self.id, key, last.value, last.version, last.write, siblings(records), last.deleted_us, last.expires_us
-            )
+            if isinstance(last, Part) and not last.is_whole:
+                state = RecordState(self.id, key, last.combine(records), last.version, last.write, parts=parts(records))
+            else:
+                state = RecordState(
+                    self.id,
+                    key,
+                    last.value,
+                    last.version,
+                    last.write,
+                    siblings(records),
+                    last.deleted_us,
+                    last.expires_us,
+                )
             self.out.show(entity, state)
         else:
             del self.storage.records[key]

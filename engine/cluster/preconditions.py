@@ -11,6 +11,7 @@ from engine.cluster.cluster import Cluster
 from engine.cluster.node import Node
 from engine.cluster.protocol import changed_settings
 from engine.datacenters import datacenter_of
+from engine.datatypes import ITEMS_MAX
 from engine.kernel.network import MESSAGES_MAX
 from engine.operations import OPERATION_TYPES
 from engine.outcomes import Refused
@@ -123,6 +124,11 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
     _check_capacity(cluster)
     if command.via is not None:
         _member(cluster, command.via, "via")
+    datatype = OPERATION_TYPES[command.kind].datatype
+    if datatype not in (None, cluster.settings.datatype):
+        raise Refused("wrong_datatype", "type", operation=command.kind, datatype=cluster.settings.datatype)
+    if datatype == "set" and len({*cluster.items.get(command.key, ()), command.value} - {None}) > ITEMS_MAX:
+        raise Refused("too_many_items", "value", max=ITEMS_MAX)
     client.driver.check(command)
     if getattr(command, "level", None):
         _check_support(cluster, "write_level" in cluster.protocol.settings, "level")
@@ -130,7 +136,7 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
         _check_support(cluster, "tombstone_gc" in cluster.protocol.settings, "ttl_us")
     if getattr(command, "timestamp_us", None) is not None:
         _check_support(cluster, "ties" in cluster.protocol.settings, "timestamp_us")
-        if cluster.settings.versions != "clock":
+        if cluster.settings.versions != "clock" and (datatype, cluster.settings.merge) != ("set", "timestamps"):
             raise Refused("no_timestamps", "timestamp_us")
     if command.asks_one:
         _check_read_from_one(command, cluster)

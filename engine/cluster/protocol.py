@@ -13,6 +13,7 @@ from engine.cluster.node import Node
 from engine.cluster.placement import Topology
 from engine.commands import Command, Compact, Mistake, Repair
 from engine.datacenters import check_datacenters
+from engine.datatypes import PARTS
 from engine.guarantees import Guarantees
 from engine.kernel.latency import PROFILES
 from engine.kernel.network import Message
@@ -164,6 +165,11 @@ def changed_settings(settings: ClusterState, changes: Mapping[str, Any], nodes: 
         if changes.get("n", n) != n:
             raise Refused("copies_by_datacenter", "n", n=n)
         after = structs.replace(after, n=n)
+    if after.datatype != "register":
+        if "datatype" not in protocol_of(after).settings:
+            raise Refused("unsupported", "datatype", strategy=after.strategy)
+        has_one_winner = PARTS[after.datatype][after.merge].is_whole and after.merge != "siblings"
+        after = structs.replace(after, versions="clock" if has_one_winner else "vector")
     after = protocol_of(after).derive(after)
     check_settings(after)
     return after

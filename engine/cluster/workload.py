@@ -7,10 +7,12 @@ from msgspec import Struct
 
 from engine.changes import WorkloadState
 from engine.cluster.client import PENDING_MAX, Client
-from engine.commands import OperationCommand, Read, Workload, Write
+from engine.commands import AddItem, Increment, OperationCommand, Read, RemoveItem, Workload, Write
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import TIMER, Schedule
 from engine.units import SECOND
+
+ITEMS = ("apple", "plum", "fig", "kiwi")
 
 
 class ArrivalDue(Struct, frozen=True, gc=False):
@@ -66,4 +68,9 @@ class WorkloadGenerator:
         if reads:
             return Read(client.id, key)
         self._values += 1
+        if client.settings.datatype == "counter":
+            return Increment(client.id, key)
+        if client.settings.datatype == "set":
+            change = AddItem if streams.uniform(("workload", "change")) < 0.6 else RemoveItem
+            return change(client.id, key, ITEMS[streams.below(len(ITEMS), ("workload", "item"))])
         return Write(client.id, key, self._template.replace("#", str(self._values)))

@@ -12,6 +12,7 @@ import msgspec
 from msgspec import Struct
 
 from engine.changes import Fate, MessageState
+from engine.datatypes import as_shown
 from engine.journal import Journal
 from engine.kernel.latency import PROFILES, Leg
 from engine.kernel.links import Links
@@ -56,7 +57,7 @@ class Message(Struct, frozen=True, gc=False, kw_only=True):
         """Return the number of records, versions, or hashes in the message, or None if it has at most one record."""
         if self.counted:
             return len(getattr(self, self.counted))
-        return len(self.records) if len(self.records) > 1 else None
+        return len(self.records) if len(self.records) > 1 and len(as_shown(self.records)) > 1 else None
 
 
 class Envelope(Struct, frozen=True, gc=False):
@@ -71,7 +72,7 @@ class Envelope(Struct, frozen=True, gc=False):
 
     def state(self, fate: Fate) -> MessageState:
         body = self.body
-        record = body.records[-1] if body.records else None
+        record = as_shown(body.records)[-1] if body.records else None
         return MessageState(
             body.type,
             body.role,

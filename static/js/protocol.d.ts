@@ -135,6 +135,8 @@ export interface RingWalk {
  *     letter: Its short name in diagrams and in JSON histories.
  *     is_basic: Each client has a button for it. Other operations are among the further controls.
  *     permission: What a student needs for it. With "operate", they can use it on their own client.
+ *     datatype: The only kind of value that it works on, or None if it works on all.
+ *     sign: Whether it puts items into a set (+), or takes them out (-).
  */
 export interface OperationType {
   readonly writes: boolean;
@@ -145,6 +147,8 @@ export interface OperationType {
   readonly letter: string;
   readonly is_basic: boolean;
   readonly permission: "arrange" | "break" | "operate";
+  readonly datatype: "counter" | "register" | "set" | null;
+  readonly sign: "" | "+" | "-";
 }
 
 /**
@@ -169,6 +173,8 @@ export interface ClusterState {
   readonly versions: "ask" | "clock" | "counter" | "vector";
   readonly timestamps: "client" | "coordinator";
   readonly ties: "cassandra" | "writer";
+  readonly datatype: "counter" | "register" | "set";
+  readonly merge: "crdt" | "lww" | "siblings" | "timestamps";
   readonly read_repair: "async" | "blocking" | "off";
   readonly sloppy: boolean;
   readonly suspect_after_us: number;
@@ -233,6 +239,7 @@ export interface ClientState {
  *
  * If there are siblings, `siblings` lists all of them, and the other fields describe the last one. A value with a
  * TTL expires at the date `expires_us`. The grace period of a tombstone starts at the date `deleted_us`.
+ * The `value` of a CRDT is what its `parts` have together.
  */
 export interface RecordState {
   readonly kind: "record";
@@ -244,6 +251,7 @@ export interface RecordState {
   readonly siblings: readonly Sibling[];
   readonly deleted_us: number;
   readonly expires_us: number;
+  readonly parts: readonly Sibling[];
 }
 
 /**
@@ -326,11 +334,12 @@ export interface MessageState {
  * If a node coordinates the operation, `via` is that node, and the replies it got are in the operation's
  * `coordination`. `fallbacks` maps each fallback node to the replica that it fills in for. The two count as one.
  * `level` is its consistency level, if the protocol has levels. `ttl_us` is how long a written value lives.
+ * A read of a counter or a set merges `parts`.
  */
 export interface OperationState {
   readonly kind: "operation";
   readonly client: string;
-  readonly type: "delete" | "read" | "write";
+  readonly type: "add_item" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
   readonly key: string;
   readonly value: string | null;
   readonly version: Version | null;
@@ -351,6 +360,7 @@ export interface OperationState {
   readonly have: number;
   readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO";
   readonly ttl_us: number;
+  readonly parts: readonly Sibling[];
 }
 
 /**
@@ -363,7 +373,7 @@ export interface CoordinationState {
   readonly kind: "coordination";
   readonly node: string;
   readonly operation: string;
-  readonly type: "delete" | "read" | "write";
+  readonly type: "add_item" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
   readonly key: string;
   readonly value: string | null;
   readonly version: Version | null;
@@ -887,7 +897,7 @@ export interface DesignScore {
  * An operation in an activity. `nodes` made up its quorum, in order. A `stale` read has `missed` a newer value.
  */
 export interface OperationResult {
-  readonly type: "delete" | "read" | "write";
+  readonly type: "add_item" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
   readonly status: "fail" | "ok" | "overwritten" | "pending" | "stale" | "unknown";
   readonly value: string | null;
   readonly nodes: readonly string[];
@@ -1140,11 +1150,69 @@ export interface DeleteCommand {
 }
 
 /**
+ * Add an `amount` to a counter. It may be negative. `via`, `w`, and `level` work as in a write.
+ *
+ * An increment isn't idempotent. If its coordinator is silent, a client with `retries` sends it to another one, and
+ * both may count it.
+ */
+export interface IncrementCommand {
+  readonly type: "increment";
+  readonly client: string;
+  readonly key: string;
+  readonly amount?: number;
+  readonly via?: string | null;
+  readonly w?: number | null;
+  readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
+}
+
+/**
+ * Add an item to a set. The optional fields work as in a write. By default, the client's clock is the timestamp.
+ */
+export interface AddItemCommand {
+  readonly type: "add_item";
+  readonly client: string;
+  readonly key: string;
+  readonly value: string;
+  readonly via?: string | null;
+  readonly w?: number | null;
+  readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
+  readonly timestamp_us?: number | null;
+}
+
+/**
+ * Remove an item from a set. In an observed-remove set, it only undoes the adds that its client has seen.
+ */
+export interface RemoveItemCommand {
+  readonly type: "remove_item";
+  readonly client: string;
+  readonly key: string;
+  readonly value: string;
+  readonly via?: string | null;
+  readonly w?: number | null;
+  readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
+  readonly timestamp_us?: number | null;
+}
+
+/**
+ * Remove all items from a set. In Cassandra, an INSERT of a whole set begins with this, even in a new row.
+ */
+export interface ClearCommand {
+  readonly type: "clear";
+  readonly client: string;
+  readonly key: string;
+  readonly via?: string | null;
+  readonly w?: number | null;
+  readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
+  readonly timestamp_us?: number | null;
+}
+
+/**
  * Start a workload, or replace the current one. A `rate` of 0 stops it.
  *
  * Clients start `rate` operations per virtual second on average, at random (exponential) intervals. `read_share`
  * of them are reads. Each operation has a random client and a random key: k1, k2, and so on, or x if `keys` is 1. If
  * the client is busy, the operation is skipped. Writes store `value`, with their number in place of the #.
+ * On a counter, they add 1 instead. On a set, they add and remove four items.
  */
 export interface WorkloadCommand {
   readonly type: "workload";
@@ -1388,8 +1456,8 @@ export interface RemoveNodeCommand {
 /**
  * Change any of the cluster's settings. The others stay the same.
  *
- * Operations in progress keep the old settings. `strategy`, `versions`, and `vnodes` can only be set before the
- * first operation.
+ * Operations in progress keep the old settings. `strategy`, `versions`, `datatype`, `merge`, and `vnodes`
+ * can only be set before the first operation.
  */
 export interface ConfigureCommand {
   readonly type: "configure";
@@ -1408,6 +1476,8 @@ export interface ConfigureCommand {
   readonly versions?: "ask" | "clock" | "counter" | "vector" | null;
   readonly timestamps?: "client" | "coordinator" | null;
   readonly ties?: "cassandra" | "writer" | null;
+  readonly datatype?: "counter" | "register" | "set" | null;
+  readonly merge?: "crdt" | "lww" | "siblings" | "timestamps" | null;
   readonly read_repair?: "async" | "blocking" | "off" | null;
   readonly sloppy?: boolean | null;
   readonly suspect_after_us?: number | null;
@@ -2022,6 +2092,10 @@ export type RoomCommand =
   WriteCommand |
   ReadCommand |
   DeleteCommand |
+  IncrementCommand |
+  AddItemCommand |
+  RemoveItemCommand |
+  ClearCommand |
   WorkloadCommand |
   AddClientCommand |
   CrashCommand |

@@ -9,7 +9,9 @@ from engine import SCENARIOS, Scenario, Simulation
 from engine.commands import (
     COMMANDS,
     AddClient,
+    AddItem,
     AddNode,
+    Clear,
     Command,
     Compact,
     Configure,
@@ -22,12 +24,14 @@ from engine.commands import (
     Gossip,
     Heal,
     Hold,
+    Increment,
     Link,
     Mishandle,
     Partition,
     Promote,
     Read,
     Release,
+    RemoveItem,
     RemoveNode,
     Repair,
     Restart,
@@ -58,6 +62,10 @@ BAD: list[tuple[Any, str, str | None]] = [
     (Write("A", "x", "v" * 65), "invalid", "value"),
     (Write("A", "x", 5), "invalid", "value"),
     (Write("Z", "x", "v"), "unknown_client", "client"),
+    (Increment("A", "x", 10**7), "invalid", "amount"),
+    (AddItem("A", "x", "a, b"), "invalid", "value"),
+    (RemoveItem("A", "x", ""), "invalid", "value"),
+    (Clear("A", "x"), "wrong_datatype", "type"),
     (Write("n1", "x", "v"), "unknown_client", "client"),
     (Write("A", "x", "v", via="n9"), "unknown_node", "via"),
     (Read("A", "x", via="B"), "unknown_node", "via"),
@@ -183,6 +191,7 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "no_read_quorum",
         "no_follower_reads",
         *("too_many_copies", "unknown_datacenter", "copies_by_datacenter", "nodes_without_rack"),
+        *("counter_level", "too_many_items"),
         "no_node_down",
         "unknown_strategy",
         "unsupported",
@@ -284,7 +293,7 @@ def test_an_invalid_time_is_refused(sim: Simulation, at_us: Any) -> None:
 
 
 PROBES = (0, 1, 3, 50, 51, 10**6, 10**9, "", "all", "ask", "client", "off", "pull", "merkle", "EVEN", "x" * 40, True)
-PROBES += ("QUORUM", [])
+PROBES += ("QUORUM", [], "set", "crdt")
 
 
 def test_configure_has_every_setting_with_the_same_range() -> None:
@@ -327,5 +336,5 @@ def test_logged_commands_omit_defaults(command: Command, text: str) -> None:
 
 def test_the_union_has_every_command(story: Story) -> None:
     """A Command type that isn't in the union can't be executed."""
-    assert len(set(COMMANDS)) == len(COMMANDS) == 27
+    assert len(set(COMMANDS)) == len(COMMANDS) == 34
     assert isinstance(Gossip(), Command)

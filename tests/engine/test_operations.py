@@ -25,6 +25,8 @@ from webapp.histories.jepsen import write_edn
 from webapp.i18n.catalog import ENGLISH, narrate, sentence
 
 COMMANDS = {command.kind: command for command in get_args(OperationCommand)}
+# test_datatypes.py has the others.
+ON_REGISTERS = [kind for kind, row in OPERATION_TYPES.items() if row.datatype in (None, "register")]
 TEXTS = ("operation.{}", "action.{}", "move.{}", "move.{}_key", "history.kind.{}")
 TEXTS += ("walkthrough.{}", "walkthrough.{}_via", "card.{}.pending", "card.{}.ok", "card.{}.tried")
 
@@ -38,7 +40,7 @@ def test_each_operation_has_one_row_one_command_and_its_own_letter() -> None:
 def test_its_command_and_its_texts_fit_its_row(kind: OperationKind) -> None:
     row, command = OPERATION_TYPES[kind], COMMANDS[kind]
     assert command.__struct_config__.tag == kind
-    optional = [*["value"] * row.takes_value, *["read_from"] * row.reads]
+    optional = [*["amount" if row.datatype == "counter" else "value"] * row.takes_value, *["read_from"] * row.reads]
     assert {*command.__struct_fields__} - {*Options.__struct_fields__} == {
         "client",
         "key",
@@ -51,7 +53,7 @@ def test_its_command_and_its_texts_fit_its_row(kind: OperationKind) -> None:
 
 
 def test_an_unknown_operation_is_an_error_and_not_a_read() -> None:
-    unknown: Any = "increment"
+    unknown: Any = "multiply"
     for ask in (reads, writes):
         with pytest.raises(KeyError):
             ask(unknown)
@@ -88,7 +90,7 @@ def random_run(strategy: str, seed: int) -> list[Change]:
     settings = Configure(strategy=strategy, timeout_us=8 * MS, **{name: rng.choice(of) for name, of in choices.items()})
     sim = Simulation(Scenario(name="t", title="", claim="", nodes=3, settings=settings), seed)
     for step in range(30):
-        kind, node = rng.choice(list(OPERATION_TYPES)), f"n{rng.randint(1, 3)}"
+        kind, node = rng.choice(ON_REGISTERS), f"n{rng.randint(1, 3)}"
         value = [f"v{step}"] * OPERATION_TYPES[kind].takes_value
         apart = Partition((("B", node), ("A", *sorted({"n1", "n2", "n3"} - {node}))))
         fault = rng.choice((Crash(node), Restart(node), Restart(node), apart, apart, Heal()))
@@ -123,5 +125,5 @@ def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], runs: 
             assert [text for text in texts if "  " in text or " ." in text or " ," in text] == []
             succeeded |= {operation.kind for operation in history if operation.end_us is not None}
             words[word] += 1
-        assert succeeded == set(OPERATION_TYPES), strategy
+        assert succeeded == set(ON_REGISTERS), strategy
     assert min(words["ok"], words["violated"], words["unknown"]) >= runs / 5, words

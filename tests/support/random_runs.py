@@ -107,6 +107,7 @@ class Run:
         without: A need that the cluster lacks from the beginning.
         fault: A fault that happens although the rule doesn't cover it.
         skipped: Steps to leave out, to make a run shorter.
+        fixed: Settings that aren't drawn, such as ``datatype``.
 
     Attributes:
         log: The accepted commands, each with its time.
@@ -115,11 +116,18 @@ class Run:
     """
 
     def __init__(
-        self, rule: Rule, seed: int, without: str | None = None, fault: str | None = None, skipped: Iterable[int] = ()
+        self,
+        rule: Rule,
+        seed: int,
+        without: str | None = None,
+        fault: str | None = None,
+        skipped: Iterable[int] = (),
+        fixed: dict[str, Any] | None = None,
     ) -> None:
         self.rng = rng = random.Random(seed)
         self.rule, self.faults = rule, {*rule.faults, fault}
         self.scenario = scenario(rule, rng, without)
+        self.scenario = structs.replace(self.scenario, settings=structs.replace(self.scenario.settings, **fixed or {}))
         self.sim = Simulation(self.scenario, seed)
         self.deletes = random.Random(f"deletes {seed}")
         self.delete_share = self.deletes.choice((0, 0.2, 0.5))
@@ -266,6 +274,16 @@ def _operation(run: Run, quorum: int) -> tuple[str, str, str | None, int | None]
 def _write(run: Run) -> Steps:
     """Write or delete. So every fault that comes in the middle of a write also comes in the middle of a delete."""
     client, key, via, w = _operation(run, run.settings.w)
+    if run.settings.datatype != "register":
+        item, amount = run.variants.choice("abc"), run.variants.choice((1, 1, 5, -2))
+        counts = [commands.Increment(client, key, amount, via, w)]
+        sets = [
+            kind(client, key, item, via, w) for kind in (commands.AddItem, commands.AddItem, commands.RemoveItem) * 3
+        ]
+        yield run.variants.choice(
+            counts if run.settings.datatype == "counter" else [*sets, commands.Clear(client, key)]
+        )
+        return
     is_delete = run.deletes.random() < run.delete_share
     yield commands.Delete(client, key, via, w) if is_delete else commands.Write(client, key, f"v{len(run.log)}", via, w)
 
@@ -427,6 +445,7 @@ Move: TypeAlias = Callable[[Run], Iterable[Command | int]]
 MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Write: (None, _write),
     commands.Delete: (None, _write),
+    **dict.fromkeys((commands.Increment, commands.AddItem, commands.RemoveItem, commands.Clear), (None, _write)),
     commands.Read: (None, _read),
     commands.Workload: (None, _workload),
     commands.AddClient: (None, _add_client),
@@ -458,5 +477,6 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
 }
 
 _DRAWN = {*SETTINGS, *DELETE_SETTINGS, *CASSANDRA_SETTINGS, *chain(*OPT_IN.values()), "n", "w", "r", "datacenters"}
+_DRAWN |= {"datatype", "merge"}  # tests/engine/test_datatypes.py fixes them.
 if uncovered := {*COMMANDS} - {*MOVES} | {*Configure.__struct_fields__} - _DRAWN:
     raise NotImplementedError(f"The random runs don't use {uncovered}. Add it to MOVES or SETTINGS.")

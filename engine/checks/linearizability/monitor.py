@@ -10,7 +10,8 @@ from itertools import accumulate
 from operator import attrgetter, itemgetter
 
 from engine.changes import Change, OperationState, VerdictState
-from engine.checks.history import TAKES_VALUE, HistoryError, Operation, from_state
+from engine.checks.bounds import BOUNDS, Bounds, within_bounds
+from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation, from_state
 from engine.checks.linearizability.search import BUDGET, search, search_order
 from engine.checks.linearizability.zones import LINEARIZABLE, Register, zone_order
 from engine.checks.verdict import Verdict, Word
@@ -26,9 +27,9 @@ class Monitor:
     """
 
     def __init__(self) -> None:
-        self._registers: defaultdict[str, Register] = defaultdict(Register)
+        self._registers: defaultdict[str, Register | Bounds] = defaultdict(Register)
         # The registers that may have each verdict other than ok, in the order in which they gave a reason for it.
-        self._flagged: dict[Word, dict[Register, None]] = {"violated": {}, "unknown": {}}
+        self._flagged: dict[Word, dict[Register | Bounds, None]] = {"violated": {}, "unknown": {}}
         self._now_us: Us | None = None
         self._written: dict[str, str | None] = {}
         self._ended: set[str] = set()
@@ -70,7 +71,7 @@ class Monitor:
         register.respond(operation)
         if register.verdict.word == "violated":
             self._flagged["violated"][register] = None
-        if operation.siblings > 1:
+        if operation.siblings > 1 or register.verdict.word == "unknown":
             self._flagged["unknown"][register] = None
         return self.verdict
 
@@ -91,9 +92,11 @@ class Monitor:
             self._ended.add(change.id)
         return self.verdict if operation is None or operation.end_us is None else self.observe(operation)
 
-    def _register(self, operation: Operation) -> Register:
+    def _register(self, operation: Operation) -> Register | Bounds:
         if operation.kind not in OPERATION_TYPES:
             raise HistoryError("unknown_op", "kind", value=operation.kind, known=", ".join(OPERATION_TYPES))
+        if operation.kind in DATATYPES and not isinstance(self._registers[operation.key], Bounds):
+            self._registers[operation.key] = BOUNDS[DATATYPES[operation.kind]]()
         return self._registers[operation.key]
 
 
@@ -155,12 +158,12 @@ def linearizable_by_key(history: Iterable[Operation], budget: int = BUDGET) -> d
 def linearization(history: Iterable[Operation], budget: int = BUDGET) -> list[Operation] | None:
     """Return an order in which a single copy could have run the operations, or None unless the verdict is ok.
 
-    Operations without a response are left out if they don't take effect in this order.
+    Counters and sets have none. Operations without a response are left out if they don't take effect in this order.
     """
     points: list[tuple[Us, Operation]] = []
     for operations in by_key(history).values():
         verdict = _zones(operations)
-        if verdict not in (None, LINEARIZABLE) or any(op.siblings > 1 for op in operations):
+        if verdict not in (None, LINEARIZABLE) or any(op.siblings > 1 or op.kind in DATATYPES for op in operations):
             return None
         has_zones = verdict and all(op.kind in TAKES_VALUE for op in operations if op.writes)
         order = zone_order(operations) if has_zones else search_order(operations, budget)
@@ -181,6 +184,8 @@ def by_key(history: Iterable[Operation]) -> dict[str, list[Operation]]:
 
 def _zones(history: list[Operation]) -> Verdict | None:
     """Return the verdict of the fast check, or None if it can't judge this key."""
+    if merged := within_bounds(history):
+        return merged
     register = Register()
     try:
         for operation in history:

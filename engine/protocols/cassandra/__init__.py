@@ -12,6 +12,7 @@ from engine.changes import ClusterState
 from engine.cluster import Client, ClientRole, Request, Role
 from engine.commands import OperationCommand, Options
 from engine.operations import writes
+from engine.outcomes import Refused
 from engine.protocols.cassandra.coordinator import CassandraCoordinator
 from engine.protocols.cassandra.levels import block_for, overlaps
 from engine.protocols.quorum import Coordinated
@@ -36,7 +37,9 @@ class Driver(CoordinatorClient):
         return [node for node in self.host.members if not home or node in home.nodes]
 
     def check(self, command: OperationCommand) -> None:
-        """Allow any coordinator, also a far one."""
+        """Allow any coordinator, also a far one. Counters need a replica (ConsistencyLevel.validateCounterForWrite)."""
+        if self.host.settings.datatype == "counter" and self.options(command).level == "ANY":
+            raise Refused("counter_level", "level")
 
     def options(self, command: OperationCommand) -> Options:
         options, settings = super().options(command), self.host.settings

@@ -1,39 +1,60 @@
 """The clients of leaderless replication. They send their requests to the replicas, or to a coordinator."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 
 from msgspec import UNSET, structs
 
-from engine.changes import Fact, OperationState, siblings
-from engine.cluster import Client
-from engine.commands import OperationCommand
+from engine.changes import Fact, OperationState, parts, siblings
+from engine.cluster import Client, Request
+from engine.commands import OperationCommand, Options
+from engine.datatypes import PARTS, Shard, as_read
+from engine.operations import OPERATION_TYPES
 from engine.outcomes import OUTCOMES
 from engine.protocols.quorum.merge import context_of, joined, merge_all
 from engine.protocols.quorum.operation import QuorumOperation
+from engine.protocols.quorum.parts import draft
 from engine.protocols.quorum.request import QuorumRequest, newest
 from engine.protocols.sessions import SessionClient, SessionRPC
 from engine.values import Context, Siblings
 
 
 class CausalClient(SessionClient):
-    """With version vectors, a client remembers which versions of each key it has seen, as its next write's context."""
+    """With version vectors, a client remembers which versions of each key it has seen, as its next write's context.
+
+    Of a counter or a set, it remembers the parts.
+    """
 
     merged = staticmethod(merge_all)
 
     def __init__(self, host: Client) -> None:
         super().__init__(host)
         self._seen: dict[str, Context] = {}
+        self._parts: dict[str, Siblings] = {}
 
     def learned(self, key: str, records: Siblings) -> None:
-        if self.host.settings.versions == "vector":
+        if self.host.settings.datatype != "register":
+            self._parts[key] = merge_all(self._parts.get(key, ()), records)
+        elif self.host.settings.versions == "vector":
             self._seen[key] = joined(self._seen.get(key, ()), context_of(records))
 
     def context(self, key: str) -> Context:
         return self._seen.get(key, ())
 
+    def options(self, command: OperationCommand) -> Options:
+        options, settings = super().options(command), self.host.settings
+        if settings.datatype == "register" or not OPERATION_TYPES[command.kind].writes:
+            return options
+        known = self._parts.get(command.key, ())
+        clock_us = self.out.clock_us if options.timestamp_us is None else options.timestamp_us
+        return structs.replace(options, draft=draft(command, known, settings, clock_us))
+
 
 class CoordinatorClient(CausalClient, SessionRPC):
-    """A client that lets a random node coordinate each operation."""
+    """A client that lets a random node coordinate each operation.
+
+    It retries an increment of a CRDT through another node, as a driver does if it's told that the statement is
+    idempotent. That node can't know whether the first one has counted it.
+    """
 
     _timestamp_us = 0
 
@@ -45,6 +66,23 @@ class CoordinatorClient(CausalClient, SessionRPC):
             self._timestamp_us = max(self._timestamp_us + 1, self.out.clock_us)
             command = structs.replace(command, timestamp_us=self._timestamp_us)
         super().begin(operation, command)
+
+    def is_bound(self, request: Request) -> bool:
+        return request.type.writes and not _is_increment(request)
+
+    def untried(self, request: Request) -> Sequence[str]:
+        nodes = super().untried(request)
+        return [node for node in nodes if node != request.via] if request.via and _is_increment(request) else nodes
+
+    def conclude(self, request: Request, code: str) -> None:
+        # Only the last node is sure that it has written nothing.
+        is_unsure = request.may_have_begun and code != "quorum_reached" and _is_increment(request)
+        super().conclude(request, "no_answer" if is_unsure and OUTCOMES[code].definite else code)
+
+
+def _is_increment(request: Request) -> bool:
+    settings = request.settings
+    return request.options.draft is not None and PARTS[settings.datatype][settings.merge] is Shard
 
 
 class FanOutClient(CausalClient, QuorumRequest):
@@ -61,7 +99,8 @@ class FanOutClient(CausalClient, QuorumRequest):
         # Show a read's result only once it has its answer. Until then, a newer value may still arrive.
         writes = operation.type.writes
         done = not writes and operation.code == "quorum_reached"
-        record = operation.record if writes else operation.found[-1] if done and operation.found else None
+        found = as_read(operation.found) if done else ()
+        record = operation.record if writes else found[-1] if found else None
         tally = operation.tally
         self.out.show(
             operation.id,
@@ -83,10 +122,11 @@ class FanOutClient(CausalClient, QuorumRequest):
                 operation.responded_us,
                 operation.attempt,
                 None,
-                siblings(operation.found) if done else (),
+                siblings(found) if done else (),
                 tally.fallback_for.copy(),
                 tally.have,
                 ttl_us=operation.options.ttl_us or UNSET,
+                parts=parts(operation.found) if done else UNSET,
             ),
         )
 
@@ -100,7 +140,7 @@ class FanOutClient(CausalClient, QuorumRequest):
             self._note_failure(operation)
 
     def _note_success(self, operation: QuorumOperation) -> None:
-        key, found = operation.key, operation.found
+        key, found = operation.key, as_read(operation.found)
         needed = operation.tally.needed if operation.type.writes else len(operation.replies)
         if operation.type.writes:
             self.note("write_ok", operation, key=key, **newest(operation.result), needed=needed)

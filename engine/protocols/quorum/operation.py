@@ -6,6 +6,7 @@ from msgspec import field
 
 from engine.changes import Answer
 from engine.cluster import Invocation, Message, Placement
+from engine.datatypes import as_read
 from engine.protocols.quorum.merge import lacks, merge_all
 from engine.protocols.quorum.messages import GetRequest, PutRequest, RepairRequest
 from engine.protocols.sessions import is_too_old
@@ -129,7 +130,7 @@ class QuorumOperation(Invocation, eq=False):
                 return False
         elif any(known.node == node and known.round == attempt for known in self.answers):
             return False
-        found = records[-1] if records and reply_kind in ("value", "stale") else None
+        found = as_read(records)[-1] if records and reply_kind in ("value", "stale") else None
         value, version = (found.value, found.version) if found else (None, None)
         self.answers += (Answer(node, at_us, attempt, reply_kind, value, version),)
         if reply_kind == "value" and self.pending and attempt == self.round:

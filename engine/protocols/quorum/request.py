@@ -7,9 +7,11 @@ extended to several writers. Each phase is a round with its own tally.
 
 from engine.changes import Fact
 from engine.cluster import Actor, Invocation, Role, Timer, handles, handles_refusal
+from engine.datatypes import as_read
 from engine.protocols.quorum import messages
 from engine.protocols.quorum.merge import largest_counter
 from engine.protocols.quorum.operation import Phase, QuorumOperation
+from engine.protocols.quorum.parts import new_part
 from engine.protocols.quorum.storage import QuorumStorage
 from engine.protocols.quorum.tombstones import dated, is_purgeable, with_tie
 from engine.protocols.tally import Quorum, Tally
@@ -112,6 +114,8 @@ class QuorumRequest(Role):
         disk is lost, it signs with a new name, because it may have forgotten what it signed before.
         """
         key, versions, storage = operation.key, operation.settings.versions, self.host.storage
+        if operation.options.draft:
+            return new_part(operation, self._writer, storage)
         last = storage.issued.get(key, 0)
         if versions == "counter":
             last = max(last, self._counters.get(key, 0), largest_counter(storage.records.get(key, ())))
@@ -200,11 +204,11 @@ class QuorumRequest(Role):
         operation = self._answered(node, reply, "value")
         if operation is None:
             return
-        records, have, needed = reply.records, operation.tally.have, operation.tally.needed
+        records, have, needed = as_read(reply.records), operation.tally.have, operation.tally.needed
         if not operation.pending or operation.round != reply.round:
             self.note("late_reply", operation, node=node)
             if operation.type.reads and operation.code == "quorum_reached":
-                operation.replies[node] = records
+                operation.replies[node] = reply.records
                 self._repair(operation, (node,))
         elif not records:
             self.note("reply_empty", operation, node=node, have=have, needed=needed)
@@ -409,6 +413,8 @@ class QuorumRequest(Role):
     # Helpers
 
     def note(self, code: str, operation: QuorumOperation, /, **facts: Fact) -> None:
+        if operation.settings.datatype != "register":
+            facts |= operation.merged_facts()
         self.out.emit(code, {"client": self.host.id, "operation": operation.id, **facts})
 
     def stop(self) -> None:
@@ -417,4 +423,4 @@ class QuorumRequest(Role):
 
 def newest(records: Siblings) -> dict[str, Fact]:
     """Return the facts of a note about these records."""
-    return {"value": records[-1].value, "counter": records[-1].version.counter}
+    return {"value": as_read(records)[-1].value, "counter": records[-1].version.counter}

@@ -21,6 +21,8 @@ class QuorumStorage(Storage):
         # The versions chosen as coordinator: the last counter of each key, and the record of each write.
         self.issued: dict[str, int] = {}
         self.chosen: dict[str, Record] = {}
+        # The sum of the increments that it has written, by key.
+        self.sums: dict[str, int] = {}
 
     def entities(self, node: str) -> Iterator[tuple[str, str]]:
         yield from super().entities(node)

@@ -133,7 +133,9 @@ function reasonOf({ state, outcome, values, counted, have, needed, rounds, round
   if (values.length > 1) return t("card.siblings", {}, values.length);
   if (via) return t("card.from", { nodes: state.answers.at(-1)?.node ?? via });
   const nodes = counted.length > NAMED ? t("card.nodes", {}, counted.length) : listed(counted);
-  return t(!isRead ? "card.acknowledged" : counted.length > 1 ? "card.newest_from" : "card.from", { nodes });
+  return t(!isRead ? "card.acknowledged" : counted.length > 1 && !state.parts ? "card.newest_from" : "card.from", {
+    nodes,
+  });
 }
 
 /**
@@ -294,5 +296,5 @@ function socketText(node, reply) {
   if (count > 1) return [[t("card.values", {}, count), `${count}×`]];
   if (kind === "ack") return [[node], ICONS.ok];
   if (!value) return [[t("card.none"), "–"]];
-  return kind === "value" ? [[value.version], shapeOf(value.style)] : [[value.version]];
+  return kind === "value" ? [[value.version || value.text], shapeOf(value.style)] : [[value.version]];
 }

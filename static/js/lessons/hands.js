@@ -74,7 +74,7 @@ export class Hands {
     return offered
       .filter((command) => command !== undefined)
       .map((command, i) => ({
-        name: i > 0 && !reads(command.type) ? `${command.type}-${i}` : command.type,
+        name: offered.slice(0, i).some((other) => other?.type === command.type) ? `${command.type}-${i}` : command.type,
         label: t(`hands.${command.type}`),
         value: command.value,
         isPrimary: targets.includes(command),

@@ -63,7 +63,7 @@ function settingLabel(name, value) {
  * @param {Command} expected
  */
 export function matches(command, expected) {
-  const fields = Object.keys(command.type === "configure" ? command : { ...command, ...expected });
+  const fields = Object.keys(command.type === "configure" ? command : Object.assign({}, command, expected));
   return fields.every(
     (field) => JSON.stringify(command[field] ?? DEFAULTS[field]) === JSON.stringify(expected[field] ?? DEFAULTS[field]),
   );

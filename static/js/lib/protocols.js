@@ -11,7 +11,7 @@
  * @property {boolean} has_coordinator whether a client sends each operation to one node
  * @property {boolean} can_change_members
  *
- * @typedef {{ strategy?: string, versions?: string } | null | undefined} Settings those of a cluster, or some of them
+ * @typedef {{ strategy?: string, versions?: string, datatype?: string, merge?: string } | null | undefined} Settings those of a cluster, or some of them
  */
 
 /** The default comes first. @type {Protocol[]} */
@@ -67,6 +67,16 @@ export function hasLeaderQuorum(cluster) {
 /** Return true if a key can have several concurrent values, whose versions have no order. @param {Settings} cluster */
 export function hasSiblings(cluster) {
   return cluster?.versions === "vector" && uses(cluster, "versions");
+}
+
+/** Return true if the keys hold counters or sets. @param {Settings} cluster */
+export function merges(cluster) {
+  return (cluster?.datatype ?? "register") !== "register";
+}
+
+/** Return true if a change of a counter or a set sends only its own part, not the whole value. @param {Settings} cluster */
+export function sendsParts(cluster) {
+  return merges(cluster) && hasSiblings(cluster) && cluster?.merge !== "siblings";
 }
 
 /** Return true if a node believes that it leads. @param {{ role: string | null } | null | undefined} node */

@@ -16,10 +16,10 @@
  * @property {string} [start] the detail before anything has happened
  * @property {boolean} [suggests] whether the user is free to press Gossip and Read one, so that it may suggest them
  */
-import { hasLeaderQuorum, hasSiblings, leads, protocolOf, uses } from "../lib/protocols.js";
+import { hasLeaderQuorum, hasSiblings, leads, merges, protocolOf, sendsParts, uses } from "../lib/protocols.js";
 import { capitalized, hasText, isolated, listed, noteText, t, textOr } from "../lib/words.js";
 import { isGossip } from "./focus.js";
-import { reads, TOMBSTONE } from "./operations.js";
+import { reads, TOMBSTONE, typeOf } from "./operations.js";
 import { clientName, withClientNames } from "./picture.js";
 import { inOrder, isLocal, localOverlap } from "./quorums.js";
 import { valuesText } from "./values.js";
@@ -131,6 +131,8 @@ function aboutOperation(picture, operation) {
   const { state, outcome, values } = operation;
   const describe = outcome === "pending" ? pending : state.outcome !== "ok" ? failed : reads(state.type) ? read : wrote;
   const [code, sentences, facts] = describe(picture, operation, factsOf(operation));
+  if (state.via && state.attempt > 1 && typeOf(state.type).datatype === "counter" && sendsParts(picture.cluster))
+    sentences.unshift(t("caption.resent"));
   const earlier = picture.clients.find(({ id }) => id === state.client)?.earlier;
   const known = factsOf(earlier ?? operation);
   // The card shows the latest operation, even if an earlier one has just ended.
@@ -198,7 +200,8 @@ function pending({ nodes, line, cluster, hidesThreshold }, operation, facts) {
   const goal = `${phase === "read" && hasSiblings(cluster) ? "collect" : phase}.detail`;
   const rule = operation.level && phase !== "ask" ? `level.${scopeOf(operation)}` : "coordinates";
   const wait = !showsCount(nodes, operation) ? "waits" : !by ? goal : have < Number(needed) ? rule : "answers";
-  const store = rounds ? "store_second" : protocolOf(cluster).has_leader ? "copies" : "store";
+  const isWhole = merges(cluster) && !sendsParts(cluster);
+  const store = isWhole ? "store_whole" : rounds ? "store_second" : protocolOf(cluster).has_leader ? "copies" : "store";
   return [
     `caption.${isRetry ? "again" : phase === "store" ? store : phase}`,
     [detour || (isRetry && t("caption.again.detail")) || down, t(`caption.${wait}`, facts, needed ?? 0)],
@@ -286,6 +289,7 @@ function read(picture, operation, facts) {
     return [`caption.${outcome}`, [why, repairs || near || (own && !shared.length && t("caption.apart"))]];
   }
   const [value] = values;
+  if (merges(cluster)) return merged(cluster, operation, repairs);
   if (values.length > 1) return ["caption.reads", [t("caption.siblings.detail", facts), repairs]];
   if (!value) return ["caption.reads", [about("caption.empty", counted)]];
   const isDeleted = value.text === TOMBSTONE;
@@ -307,6 +311,20 @@ function read(picture, operation, facts) {
     repairs || (!hidesThreshold && t(`caption.${rule}`, local ?? sizes)),
   ];
   return [`caption.overlap.${isDecisive ? "because" : "and"}`, sentences];
+}
+
+/**
+ * Describe a read of a counter or a set: what it lacks or has too much of, and how its value came about.
+ * @param {Picture["cluster"]} cluster @param {Operation} operation @param {string} repairs @returns {ReturnType<Describe>}
+ */
+function merged(cluster, { wrong, values }, repairs) {
+  const { datatype, merge } = cluster;
+  const rule = values.length && t(`caption.merge.${hasSiblings(cluster) ? `${datatype}_${merge}` : "lww"}`);
+  if (!wrong || !hasText(`caption.${wrong.code}`)) return ["caption.reads", [rule, repairs]];
+  const facts = { ...wrong.facts, other: clientName(String(wrong.facts.writer)) };
+  // Only a client that writes the whole set can put an item back without adding it.
+  const code = wrong.code === "item_back" && sendsParts(cluster) ? "item_stays" : wrong.code;
+  return [`caption.${code}`, [t(`caption.${wrong.code}.detail`, facts), rule], facts];
 }
 
 /** @param {Picture} picture */

@@ -46,6 +46,15 @@ export function valuesOf({ value, siblings }) {
 }
 
 /**
+ * List the parts of a counter or a set, each with its writer: "n1: 3 · n2: 1".
+ * @param {NonNullable<OperationState["parts"]>} parts
+ */
+export function partsText(parts) {
+  // In a set, the name of the item follows that of the writer.
+  return parts.map(({ value, version }) => `${version.writer.split(" ")[0]}: ${isolated(value)}`).join(" · ");
+}
+
+/**
  * Return what a read found, as a fact for a text. If it found only tombstones, that's one ∅, which picks a variant.
  * @param {Pick<OperationState, "value" | "siblings" | "version">} read
  */
@@ -154,6 +163,7 @@ function found(state, winner, cluster) {
   const { value, version, siblings } = state;
   if (siblings.length > 1) return t("operation.got_siblings", { value: foundBy(state) }, siblings.length);
   if (version === null) return t("operation.got_nothing");
+  if (state.parts) return t("operation.got_merged", { value: value ?? "", parts: partsText(state.parts) });
   return t("operation.got", { value: value ?? "", version: versionLabel(version, cluster), winner: winner ?? "" });
 }
 
@@ -175,7 +185,8 @@ export function cost(state, messages, trips, isLed) {
 /** @param {Answer | undefined} answer @param {ClusterState} cluster */
 export function sign(answer, cluster) {
   if (!answer) return "";
-  if (answer.reply_kind === "value") return answer.version ? ` ${versionLabel(answer.version, cluster)}` : " –";
+  if (answer.reply_kind === "value")
+    return answer.version ? ` ${versionLabel(answer.version, cluster) || answer.value}` : " –";
   return { ack: " ✓", stale: " !", refused: " ×" }[answer.reply_kind];
 }
 
@@ -184,7 +195,7 @@ export function describe(node, answer, cluster) {
   const reply_kind = !answer ? "none" : answer.reply_kind === "value" && !answer.version ? "empty" : answer.reply_kind;
   return t(`operation.answer.${reply_kind}`, {
     node,
-    version: answer?.version ? versionLabel(answer.version, cluster) : "",
+    version: answer?.version ? versionLabel(answer.version, cluster) || String(answer.value) : "",
   });
 }
 

@@ -11,7 +11,9 @@ export const OPERATION_TYPES = {
     "reply_kind": "value",
     "letter": "r",
     "is_basic": true,
-    "permission": "operate"
+    "permission": "operate",
+    "datatype": null,
+    "sign": ""
   },
   "write": {
     "writes": true,
@@ -21,7 +23,9 @@ export const OPERATION_TYPES = {
     "reply_kind": "ack",
     "letter": "w",
     "is_basic": true,
-    "permission": "operate"
+    "permission": "operate",
+    "datatype": "register",
+    "sign": ""
   },
   "delete": {
     "writes": true,
@@ -31,6 +35,56 @@ export const OPERATION_TYPES = {
     "reply_kind": "ack",
     "letter": "d",
     "is_basic": false,
-    "permission": "operate"
+    "permission": "operate",
+    "datatype": "register",
+    "sign": ""
+  },
+  "increment": {
+    "writes": true,
+    "reads": false,
+    "takes_value": true,
+    "quorum": "w",
+    "reply_kind": "ack",
+    "letter": "i",
+    "is_basic": true,
+    "permission": "operate",
+    "datatype": "counter",
+    "sign": ""
+  },
+  "add_item": {
+    "writes": true,
+    "reads": false,
+    "takes_value": true,
+    "quorum": "w",
+    "reply_kind": "ack",
+    "letter": "a",
+    "is_basic": true,
+    "permission": "operate",
+    "datatype": "set",
+    "sign": "+"
+  },
+  "remove_item": {
+    "writes": true,
+    "reads": false,
+    "takes_value": true,
+    "quorum": "w",
+    "reply_kind": "ack",
+    "letter": "x",
+    "is_basic": true,
+    "permission": "operate",
+    "datatype": "set",
+    "sign": "-"
+  },
+  "clear": {
+    "writes": true,
+    "reads": false,
+    "takes_value": false,
+    "quorum": "w",
+    "reply_kind": "ack",
+    "letter": "e",
+    "is_basic": false,
+    "permission": "operate",
+    "datatype": "set",
+    "sign": "-"
   }
 };

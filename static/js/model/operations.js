@@ -1,7 +1,7 @@
 /**
  * Ask the table of operations what an operation means. Other scripts don't compare the names of operations.
  *
- * @import { OperationState, OperationType } from "../protocol.js"
+ * @import { ClusterState, OperationState, OperationType, RecordState } from "../protocol.js"
  */
 import { OPERATION_TYPES } from "./operation_types.js";
 
@@ -10,10 +10,38 @@ import { OPERATION_TYPES } from "./operation_types.js";
 /** The value that a delete stores: see engine/operations.py. */
 export const TOMBSTONE = "∅";
 
-/** The operations that have no button in each client's row. */
-export const FURTHER = Object.keys(OPERATION_TYPES)
-  .filter(isOperation)
-  .filter((kind) => !typeOf(kind).is_basic);
+/** Return the operations that only work on a cluster's data type. @param {ClusterState} cluster @param {boolean} isBasic */
+const kindsFor = ({ datatype = "register" }, isBasic) =>
+  Object.keys(OPERATION_TYPES)
+    .filter(isOperation)
+    .filter((kind) => typeOf(kind).datatype === datatype && typeOf(kind).is_basic === isBasic);
+
+/** Return the operations that have a button in each client's row, next to Read. @param {ClusterState} cluster */
+export const changesIn = (cluster) => kindsFor(cluster, true);
+
+/** Return the operations that have no button in each client's row. @param {ClusterState} cluster */
+export const furtherIn = (cluster) => kindsFor(cluster, false);
+
+/**
+ * Return an operation's value as a chip shows it: "-apple" takes an item out of a set.
+ * @param {Pick<OperationState, "type" | "value">} state
+ */
+export function signed({ type, value }) {
+  const { sign } = typeOf(type);
+  return !sign ? value : value === null ? TOMBSTONE : sign + value;
+}
+
+/**
+ * Return true if a record has a write. A writer's sum also has its earlier increments.
+ * @param {RecordState} record @param {string} id @param {OperationState} state
+ */
+export function holds(record, id, { type, key, version }) {
+  const sums = typeOf(type).datatype === "counter" && record.key === key ? (record.parts ?? []) : [];
+  return (
+    (record.parts ?? [record, ...record.siblings]).some(({ write }) => write === id) ||
+    sums.some((sum) => sum.version.writer === version?.writer && sum.version.counter >= version.counter)
+  );
+}
 
 /** Return true if a command of this type begins an operation. @param {string} type @returns {type is OperationKind} */
 export function isOperation(type) {

@@ -3,7 +3,7 @@
  * Neither counts anything itself.
  *
  * @import { Facts } from "../lib/words.js"
- * @import { Answer, ClusterState, MessageState, NoteState, OperationState, RecordState, Version } from "../protocol.js"
+ * @import { Answer, ClusterState, MessageState, NoteState, OperationState, RecordState, VerdictState, Version } from "../protocol.js"
  * @import { QuorumRequest } from "./quorums.js"
  * @import { Scene, SceneNode } from "./scene.js"
  * @import { Selection } from "./selection.js"
@@ -85,6 +85,7 @@
  * @property {string[]} holders the nodes that show what it wrote
  * @property {{ value: Value, client: string, reason: string } | null} missed the newer value that a stale read didn't
  *   return, and the client that had written or read it
+ * @property {VerdictState | null} wrong why a read of a counter or a set can't be right, if the verdict is about it
  *
  * @typedef {object} Reply
  * @property {string} node
@@ -103,12 +104,12 @@
  * @typedef {{ nodes: string[], clients: string[], up: number, canWrite: boolean | null }} Side a part of the network
  *   that no message leaves; canWrite: whether enough of its nodes are up; null: it depends on more than that
  */
-import { hasLevels, hasSiblings, protocolOf, uses } from "../lib/protocols.js";
+import { hasLevels, hasSiblings, merges, protocolOf, uses } from "../lib/protocols.js";
 import { textOr } from "../lib/words.js";
 import { outcomeOf } from "./descriptions.js";
 import { focusAt } from "./focus.js";
 import { contentsOf } from "./message_contents.js";
-import { reads, TOMBSTONE, writes } from "./operations.js";
+import { holds, reads, signed, TOMBSTONE, writes } from "./operations.js";
 import { chosenPair, counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
 import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
 import { paletteOf, valuesText, versionLabel } from "./values.js";
@@ -234,6 +235,7 @@ function valuesIn({ scene, timeline }, selected) {
     .flatMap(({ value, version }) => (version ? { value, ...version } : []));
   /** Return true if only its writer tells a version of the key from another. @param {string} text @param {Version} version */
   const isTied = (text, { counter, writer }) =>
+    !merges(scene.cluster) &&
     versions.some((one) => one.counter === counter && one.writer !== writer) &&
     (text === "" || versions.some((one) => one.value === text));
   return (text, version, withWriter) => ({
@@ -247,7 +249,9 @@ function valuesIn({ scene, timeline }, selected) {
  * Return the values of a record or an operation: none, one, or its siblings.
  * @param {RecordState | OperationState} state @returns {readonly { value: string, version: Version | null }[]}
  */
-function siblingsOf({ value, version, siblings }) {
+function siblingsOf(state) {
+  const { version, siblings } = state;
+  const value = "type" in state ? signed(state) : state.value;
   if (siblings.length > 1) return siblings;
   // A read that finds a tombstone returns no value, but has a version.
   return value === null && version === null ? [] : [{ value: value ?? TOMBSTONE, version }];
@@ -260,7 +264,7 @@ function siblingsOf({ value, version, siblings }) {
  */
 function siblingStandings({ timeline, scene: { nodes, key, at_us } }) {
   const writesIn = (/** @type {RecordState} */ record) =>
-    (record.siblings.length ? record.siblings : [record]).map(({ write }) => write);
+    (record.parts ?? (record.siblings.length ? record.siblings : [record])).map(({ write }) => write);
   const replaced = new Set();
   for (const { id, record } of nodes) {
     const earlier = timeline.versions("record", `${id}/${key}`).filter((version) => version.at_us <= at_us);
@@ -325,7 +329,7 @@ function overlapping({ operations, workload }, id, { client, invoked_us }) {
  * @param {Shown} shown @param {string} id @param {OperationState} state @param {Picture["toValue"]} toValue
  * @returns {Operation}
  */
-function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }, id, state, toValue) {
+function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesThreshold }, id, state, toValue) {
   const request = requestOf(timeline, id, state, at_us);
   const cluster = timeline.at("cluster", "cluster", state.invoked_us) ?? timeline.at("cluster", "cluster", at_us);
   const isRead = reads(state.type);
@@ -367,9 +371,8 @@ function describeOperation({ timeline, scene: { at_us, nodes }, hidesThreshold }
     rounds: asksFirst ? ["ask", "store"] : writesBack ? ["read", "write_back"] : null,
     round: writesBack || (asksFirst && request.round > 0) ? 1 : 0,
     isRetry: !isRead && request.round > 1,
-    holders: nodes
-      .filter(({ record }) => record && [record, ...record.siblings].some(({ write }) => write === id))
-      .map((node) => node.id),
+    holders: nodes.filter(({ record }) => record && holds(record, id, state)).map((node) => node.id),
+    wrong: merges(cluster) && verdict?.witness[0] === id ? verdict : null,
     missed: stale && {
       value: toValue(stale.value, timeline.at("operation", stale.write, at_us)?.version ?? null),
       client: stale.client,
@@ -459,7 +462,7 @@ function areasOf({ timeline, scene: { at_us, key, cluster }, selection }, operat
  * @returns {Trail[]}
  */
 function trailsOf(
-  { timeline, scene: { at_us, links, key, nodes } },
+  { timeline, scene: { at_us, links, key, nodes, cluster } },
   { id, state, by, counted, replies, values },
   isFocus,
   hasAreas,
@@ -484,7 +487,11 @@ function trailsOf(
     const record = nodes.find((one) => one.id === node)?.record;
     const isHint = timeline.all("hint", at_us).some(([, hint]) => hint.holder === node && hint.value === value?.text);
     const isShown =
-      !value || count > 1 || isHint || (record && siblingsOf(record).some((one) => one.value === value.text));
+      !value ||
+      count > 1 ||
+      isHint ||
+      (merges(cluster) && !isRead) ||
+      (record && siblingsOf(record).some((one) => one.value === value.text));
     return state.key === key && isShown && (status === "outdated" || counted.includes(node));
   };
   // Above the nodes, an area says the same as the arrows, which would cross its label.

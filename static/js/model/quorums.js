@@ -41,7 +41,7 @@
  * @property {string[]} both
  * @property {string[]} forgot nodes in both quorums whose reply didn't contain the write
  */
-import { hasLevels, hasSiblings, protocolOf, uses } from "../lib/protocols.js";
+import { hasLevels, hasSiblings, merges, protocolOf, uses } from "../lib/protocols.js";
 import { reads, writes } from "./operations.js";
 import { compare } from "./scene.js";
 
@@ -146,6 +146,8 @@ export function winnerOf(state, request) {
  * @param {Timeline} timeline @param {string} id @param {OperationState} state @param {number} at_us @returns {Pair[]}
  */
 export function pairs(timeline, id, state, at_us) {
+  // No single write explains a counter or a set.
+  if (merges(timeline.at("cluster", "cluster", at_us))) return [];
   // Only earlier writes matter for a read, and many operations may have followed it.
   const until_us = reads(state.type) ? state.invoked_us : at_us;
   const others = timeline

@@ -86,7 +86,7 @@ export function sceneAt(timeline, at_us, chosenKey) {
     verdict: timeline.at("verdict", "verdict", at_us),
     workload: timeline.at("workload", "workload", at_us),
     copies: countBy(records, (record) =>
-      record.siblings.map((sibling) => sibling.write).concat(record.siblings.length ? [] : record.write),
+      (record.parts ?? (record.siblings.length ? record.siblings : [record])).map(({ write }) => write),
     ),
   };
 }

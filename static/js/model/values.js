@@ -10,7 +10,7 @@
  *
  * @typedef {number | "deleted"} Style picks a color and a shape
  */
-import { uses } from "../lib/protocols.js";
+import { hasSiblings, merges, uses } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { TOMBSTONE } from "./operations.js";
 
@@ -75,12 +75,14 @@ export function paletteOf(timeline) {
 }
 
 /**
- * Name a version: "v2", or the time on its writer's clock if the last write wins.
+ * Name a version: "v2", or the time on its writer's clock if the last write wins. What is merged from several
+ * parts has no version: "".
  * @param {Version} version
  * @param {ClusterState | null} cluster
  * @param {boolean} [withWriter] whether another version has the same number, so that only the writer tells them apart
  */
 export function versionLabel({ counter, writer }, cluster, withWriter = false) {
+  if (merges(cluster) && hasSiblings(cluster) && !withWriter) return "";
   const isTime = cluster?.versions === "clock" && uses(cluster, "versions");
   const version = isTime
     ? t("value.time", { ms: Number((counter / 1000).toFixed(counter < 100_000 ? 2 : 1)) })

@@ -5,8 +5,10 @@
  * @import { QuorumRequest } from "./quorums.js"
  * @import { Timeline } from "./timeline.js"
  */
+
 import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { listed, t } from "../lib/words.js";
+import { holds, signed } from "./operations.js";
 import { clientName } from "./picture.js";
 import { counted, inOrder, replier, requestOf } from "./quorums.js";
 import { compare } from "./scene.js";
@@ -92,16 +94,15 @@ function obstacles(timeline, write, quorum) {
  * @param {OperationState} write
  * @param {number} at_us
  */
-function describeCopies(timeline, id, { key, value, version }, at_us) {
+function describeCopies(timeline, id, write, at_us) {
+  const { key, version } = write;
   const records = timeline
     .all("record", at_us)
     .map(([, record]) => record)
     .filter((record) => record.key === key);
-  const holders = new Set(
-    records.filter((record) => [record, ...record.siblings].some(({ write }) => write === id)).map(({ node }) => node),
-  );
+  const holders = new Set(records.filter((record) => holds(record, id, write)).map(({ node }) => node));
   for (const [, hint] of timeline.all("hint", at_us)) if (hint.write === id) holders.add(hint.holder);
-  const stored = t("why.write.stored", { nodes: list([...holders]), value: value ?? "" }, holders.size);
+  const stored = t("why.write.stored", { nodes: list([...holders]), value: signed(write) ?? "" }, holders.size);
   const [top] = records.sort((a, b) => compare(b.version, a.version));
   if (!top || !version || top.write === id || compare(top.version, version) <= 0) return [stored];
   // Counters don't order version vectors, or the writes of two leaders.

@@ -9,10 +9,10 @@
  */
 import { html, live, repeat } from "lit";
 import { byId, options, setText } from "../lib/dom.js";
-import { hasLevels, protocolOf, readQuorumOf, uses } from "../lib/protocols.js";
+import { hasLevels, merges, protocolOf, readQuorumOf, uses } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
-import { FURTHER, typeOf } from "../model/operations.js";
+import { changesIn, furtherIn, typeOf } from "../model/operations.js";
 import { VALUES } from "../model/values.js";
 
 /** With more clients than this, the list scrolls. */
@@ -69,7 +69,9 @@ export class ClientControls {
     const { cluster } = app.view.scene;
     const asksOne = uses(cluster, "read_from") && cluster.read_from === "one";
     const canAskOne = uses(cluster, "follower_reads") ? cluster.follower_reads : uses(cluster, "read_from");
-    const hasChoice = canAskOne && !asksOne && app.introduced?.has("read-one") !== false;
+    const changes = changesIn(cluster);
+    // A card has room for three buttons.
+    const hasChoice = canAskOne && !asksOne && changes.length < 2 && app.introduced?.has("read-one") !== false;
     const plain = t(asksOne && !app.view.other ? "clients.read_one" : "clients.read");
     // Two clusters have different quorums, and a question may be about the quorum.
     const label = hasChoice && !app.view.other && !app.hidesThreshold ? this.readLabel(cluster) : plain;
@@ -78,14 +80,14 @@ export class ClientControls {
     const level = (quorum, usual) =>
       hasLevels(cluster) && !app.view?.other ? (this.how(quorum).level ?? usual) : undefined;
     return [
-      {
-        name: "write",
-        label: t("clients.write"),
+      ...changes.map((type, i) => ({
+        name: type,
+        label: t(`clients.${type}`),
         level: level("w", cluster.write_level),
-        value: this.valueOf(client),
-        isPrimary: true,
-        run: () => this.write(client),
-      },
+        value: this.operandOf(client, type),
+        isPrimary: i === 0,
+        run: () => this.write(client, type),
+      })),
       { name: "read", label, shortLabel: plain, level: level("r", cluster.read_level), run: () => this.read(client) },
       ...(hasChoice ? [{ name: "read-one", label: t("clients.read_one"), run: readOne }] : []),
     ];
@@ -104,11 +106,26 @@ export class ClientControls {
     return { ...chosen("via", this.via), ...chosen(quorum, this[quorum]), ...chosen("level", this.levels[quorum]) };
   }
 
-  /** @param {string} client */
-  write(client) {
+  /**
+   * Return the value for a client's next change; undefined: it needs none. A removal takes the client's value if the
+   * set has it, and otherwise the set's first item.
+   * @param {string} client @param {string} type
+   */
+  operandOf(client, type) {
+    const { datatype, sign } = typeOf(type);
+    const value = datatype === "counter" ? undefined : this.valueOf(client);
+    if (sign !== "-") return value;
+    const sets = this.app.view?.scene.records.filter(({ key }) => key === this.app.key) ?? [];
+    const items = sets.flatMap((record) => record.value.slice(1, -1).split(", ")).filter(Boolean);
+    return items.find((item) => item === value) ?? items[0] ?? value;
+  }
+
+  /** @param {string} client @param {string} type @param {string} [value] */
+  write(client, type, value = this.operandOf(client, type)) {
     const { app } = this;
-    void app.actions.write(client, app.key, this.valueOf(client), this.how("w"));
-    this.values.set(client, this.suggest(client));
+    const how = this.how("w");
+    void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...(value && { value }), ...how }));
+    if (typeOf(type).sign !== "-") this.values.set(client, this.suggest(client));
     if (app.view) this.draw(app.view);
     app.redraw();
   }
@@ -133,12 +150,12 @@ export class ClientControls {
       repeat(
         own,
         ({ id }) => id,
-        ({ id }) => this.row(id),
+        ({ id }) => this.row(id, cluster),
       ),
       this.box,
     );
     show(
-      FURTHER.flatMap((type) => own.map(({ id }) => this.furtherButton(type, id))),
+      furtherIn(cluster).flatMap((type) => own.map(({ id }) => this.furtherButton(type, id))),
       byId("further-operations", HTMLElement),
     );
     this.box.classList.toggle("many", own.length > SHOWN);
@@ -172,13 +189,16 @@ export class ClientControls {
     return values.get(client)?.trim() || unusedValue(client, values, app.view?.scene);
   }
 
-  /** @param {string} id */
-  row(id) {
+  /** @param {string} id @param {ClusterState} cluster */
+  row(id, cluster) {
     const { app, values } = this;
     const placeholder = this.valueOf(id);
+    const changes = changesIn(cluster);
+    const hasField = this.operandOf(id, String(changes[0])) !== undefined;
     const write = (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
-      this.write(id);
+      const type = event.submitter?.dataset.do ?? String(changes[0]);
+      this.write(id, type, hasField ? this.valueOf(id) : undefined);
       showStage();
     };
     const read = () => {
@@ -193,9 +213,12 @@ export class ClientControls {
     };
     return html`<form class="client-row" data-client=${id} @submit=${write}>
       <span class="badge" aria-label=${t("clients.name", { client: id })}>${id}</span>
-      <input maxlength="64" autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: id })}
+      <input ?hidden=${!hasField} maxlength=${merges(cluster) ? 16 : 64} autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: id })}
         placeholder=${placeholder} .value=${live(values.get(id) ?? "")} @input=${type}>
-      <button class="button" data-do="write" aria-label=${t("clients.write_of", { client: id })}>${t("clients.write")}</button>
+      ${changes.map(
+        (type) => html`<button class="button" data-do=${type}
+          aria-label=${t(`clients.${type}_of`, { client: id })}>${t(`clients.${type}`)}</button>`,
+      )}
       <button class="button" type="button" data-do="read" aria-label=${t("clients.read_of", { client: id })}
         @click=${read}>${t("clients.read")}</button>
     </form>`;

@@ -36,6 +36,8 @@ def test_each_need_is_necessary_and_each_uncovered_fault_matters(rule: Rule, cha
 
 def test_the_random_runs_really_use_every_command() -> None:
     unused = set(COMMANDS)
+    for seed, datatype in product(range(3), ("counter", "set")):
+        unused -= {type(command) for _, command in Run(RULES[0], seed, fixed={"datatype": datatype}).log}
     for seed, rule in product(range(100), (RULES[0], RULES[-1])):
         unused -= {type(command) for _, command in Run(rule, seed, fault=changes(rule)[-1]).log}
         if not unused:

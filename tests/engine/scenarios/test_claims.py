@@ -6,7 +6,9 @@ import msgspec
 import pytest
 
 from engine import SCENARIOS
+from engine.checks import linearizable
 from engine.checks.guarantees import promises
+from engine.checks.history import from_states
 from engine.cluster import first_settings
 from engine.units import MS
 from engine.values import Version
@@ -374,6 +376,32 @@ def test_node_leaves(run: Run) -> None:
 def test_three_datacenters(run: Run) -> None:
     assert run.op(2).responded_us < run.op(3).invoked_us
     assert (run.values(3), run.values(4)) == (["apple"], ["plum"])
+
+
+# Counters and sets
+
+
+def last_read(run: Run) -> tuple[str | None, str]:
+    """Return what the last operation read, and the code of the verdict. All operations must be OK."""
+    assert {operation.outcome for operation in run.operations.values()} == {"ok"}
+    return [*run.operations.values()][-1].value, linearizable(from_states(run.operations)).code
+
+
+def test_cart_siblings(run: Run) -> None:
+    assert last_read(run) == ("{apple, plum}", "item_back")
+    assert [one.value for one in run.entity("record", "n1/x").siblings] == ["{apple, plum}", "{}"]
+
+
+def test_cart_crdt(run: Run) -> None:
+    assert last_read(run) == ("{plum}", "linearizable")
+
+
+def test_counted_twice(run: Run) -> None:
+    assert last_read(run) == ("2", "counted_twice")
+
+
+def test_set_timestamps(run: Run) -> None:
+    assert last_read(run) == ("{plum}", "item_missing")
 
 
 def test_deleted_value_returns(run: Run) -> None:

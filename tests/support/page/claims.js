@@ -7,7 +7,7 @@
 import { readFileSync } from "node:fs";
 
 const words = (name) => JSON.parse(readFileSync(new URL(`../../../static/words/en/${name}.json`, import.meta.url)));
-const WORDS = { ...words("notes"), ...words("why"), ...words("caption") };
+const WORDS = { ...words("notes"), ...words("why"), ...words("datatypes"), ...words("caption") };
 
 const textOf = (element) => (element?.textContent ?? "").replace(/\s+/g, " ").trim();
 const all = (root, selector) => [...root.querySelectorAll(selector)];
@@ -167,6 +167,7 @@ const fails = ({ have, needed }, seen) => {
   return seen.is("fail", "FAIL") && (isOnCard || seen.nodes.some(({ text }) => text.endsWith(` ${have} of ${needed}`)));
 };
 const reads = (outcome) => (facts, seen) => seen.is(outcome) && seen.shows(facts.value);
+const hasItem = ({ value, item }) => value.split(/[{}]|, /).includes(item);
 const overlaps = (facts, seen) =>
   reads("ok")(facts, seen) && seen.areas.read.some((id) => seen.areas.write.includes(id));
 const apart = (_, { areas }) => !areas.read.some((id) => areas.write.includes(id));
@@ -267,6 +268,18 @@ const CLAIMS = {
   "caption.apart": apart,
   "caption.apart.luck": apart,
   "caption.repairs": exist,
+  "caption.store_whole": asks,
+  "caption.counted_twice": reads("ok"),
+  "caption.counted_twice.detail": ({ sum }, seen) => Math.abs(seen.card.values[0]) > 0 && !seen.shows(sum),
+  "caption.sum_too_low": reads("ok"),
+  "caption.sum_too_low.detail": ({ sum }, seen) => parseInt(seen.card.values[0] ?? "0", 10) < Number(sum),
+  "caption.sum_too_high": reads("ok"),
+  "caption.sum_too_high.detail": ({ sum }, seen) => parseInt(seen.card.values[0] ?? "0", 10) > Number(sum),
+  "caption.item_missing": (facts, seen) => reads("ok")(facts, seen) && !hasItem(facts),
+  "caption.item_back": (facts, seen) => reads("ok")(facts, seen) && hasItem(facts),
+  "caption.item_stays": (facts, seen) => CLAIMS["caption.item_back"](facts, seen),
+  "caption.item_missing.detail": ({ other }, seen) => seen.cards.some(({ name }) => name === other),
+  "caption.item_back.detail": (facts, seen) => CLAIMS["caption.item_missing.detail"](facts, seen),
   "caption.stale": reads("stale"),
   "caption.inversion": reads("inversion"),
   "caption.why.lacked": (facts, seen) => counted(facts, seen) && missed(facts, seen),
@@ -331,13 +344,13 @@ const CLIENT = "Ada|Ben|Cleo|Dev";
 const NODES = `\\d+ nodes|(?:(?:${NODE}|${CLIENT})(?:, and |, | and )?)+`;
 const FACTS = [
   [/^(node|via|peer|silent|leader|candidate)$/, NODE],
-  [/^(count|have|needed|w|r|n|sum|term|factor)$/, "\\d+"],
+  [/^(count|have|needed|w|r|n|sum|term|factor)$/, "-?\\d+"],
   [/^other$/, CLIENT],
   [/^(client|hub|source|target|actor)$/, `${NODE}|${CLIENT}`],
   [/^nodes$/, NODES],
   [/^targets$/, `all \\d+ nodes|${NODES}`],
-  [/^what$/, "read|delete|write(?: of \\w+)?"],
-  [/^(value|newer)$/, "[^,]+?"],
+  [/^what$/, "read|delete|clear|(?:write|change|increment)(?: of [+-]?\\w+)?"],
+  [/^(value|newer)$/, "\\{.*?\\}[^,]*?|[^,]+?"],
   [/./, ".+?"],
 ];
 const SENTENCE_END = /\.(?: |$)/;

@@ -190,7 +190,7 @@ class Trial:
             if who is not None:
                 more = {"where": place.where, "is_mine": mine}
                 for kind, row in OPERATION_TYPES.items():
-                    value = {"value": "v"} if row.takes_value else {}
+                    value = {"value": "v"} if row.takes_value and row.datatype != "counter" else {}
                     self.check(f"command.{kind}", place.person.command(kind, client=who, key="x", **value), **more)
 
     def of_the_class(self, person: Person) -> None:

@@ -24,7 +24,7 @@ import {
   through,
   what,
 } from "../../model/descriptions.js";
-import { reads } from "../../model/operations.js";
+import { holds, reads } from "../../model/operations.js";
 import { pictureOf } from "../../model/picture.js";
 import { inOrder, isCounted, requestOf, winnerOf } from "../../model/quorums.js";
 import { isRushing } from "../../model/scene.js";
@@ -99,7 +99,7 @@ export class OperationCards {
           ? siblings.map((one) => html`<li>${valueChip(toValue(one.value, one.version, true))}</li>`)
           : ""
       }</ul>
-      <p class="means">${means(state, request, winner, scene.copies.get(id) ?? 0, cluster)}</p>
+      <p class="means">${means(state, request, winner, scene.records.filter((record) => holds(record, id, state)).length, cluster)}</p>
       <p class="reason">${reason(state, request)}</p>
       <p class="cost">${price}</p>
     </li>`;

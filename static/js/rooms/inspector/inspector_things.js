@@ -25,7 +25,7 @@ import { merklePicture } from "../../draw/merkle_tree.js";
 import { hasLeaderQuorum, uses } from "../../lib/protocols.js";
 import { facts, more, table, unlessTyped } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
-import { linkText, outcomeOf, roleName, what } from "../../model/descriptions.js";
+import { linkText, outcomeOf, partsText, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { clientName } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
@@ -324,7 +324,8 @@ const heads = (...names) => names.map((name) => t(`inspector.${name}`));
 
 /** @param {RecordState[]} records @param {View["scene"]} scene */
 function recordTable(records, { records: all, cluster }) {
-  const rows = records.map(({ key, value, version, siblings }) => {
+  const rows = records.map(({ key, value, version, siblings, parts }) => {
+    if (parts) return [key, value, partsText(parts)];
     const newer = new Set(
       all
         .filter((other) => other.key === key && compare(other.version, version) > 0)
@@ -338,7 +339,8 @@ function recordTable(records, { records: all, cluster }) {
       newer ? t("inspector.newer_exist", {}, newer) : t("inspector.newest"),
     ];
   });
-  return table(t("inspector.records"), heads("key", "value", "version", "freshness"), rows, { isTitled: true });
+  const more = records[0]?.parts ? ["parts"] : ["version", "freshness"];
+  return table(t("inspector.records"), heads("key", "value", ...more), rows, { isTitled: true });
 }
 
 /** @param {View["scene"]["hints"]} hints @param {View["scene"]} scene */
@@ -382,7 +384,7 @@ let tree = null;
 function treeOf(app, { scene, at_us }, id) {
   tree ??= new Lookup(app);
   const records = scene.records.filter((record) => record.node === id);
-  const versions = records.map(({ key, version, siblings }) => [key, version, siblings]);
+  const versions = records.map(({ key, version, siblings, parts }) => [key, version, siblings, parts]);
   tree.follow(`inspect?node=${encodeURIComponent(id)}`, at_us, [scene.cluster.strategy, versions]);
   return { answer: tree.answer, problem: tree.problem || (tree.answer?.node === id ? "" : t("inspector.asking")) };
 }

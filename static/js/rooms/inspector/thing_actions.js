@@ -25,7 +25,7 @@ import { toast } from "../../lib/dom.js";
 import { leads, protocolOf, uses } from "../../lib/protocols.js";
 import { showRow } from "../../lib/rows.js";
 import { t } from "../../lib/words.js";
-import { FURTHER, isOperation, typeOf } from "../../model/operations.js";
+import { changesIn, furtherIn, isOperation, typeOf } from "../../model/operations.js";
 import { homeOf, pictureOf } from "../../model/picture.js";
 import { actorsOf, cutLinks, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
 
@@ -173,9 +173,11 @@ function client(id, { scene }) {
   if (!scene.clients.some((one) => one.id === id)) return [];
   const { key } = scene;
   return [
-    offer("write", { label: t("action.write", { key }), key: "w", opens: "value" }),
+    ...changesIn(scene.cluster).map((type, i) =>
+      offer(type, { label: t(`action.${type}`, { key }), key: i ? undefined : "w", opens: "value" }),
+    ),
     offer("read", { label: t("action.read", { key }), key: "r", commands: [{ type: "read", client: id, key }] }),
-    ...FURTHER.map((type) =>
+    ...furtherIn(scene.cluster).map((type) =>
       offer(type, {
         label: t(`action.${type}`, { key }),
         group: "rest",

@@ -9,7 +9,7 @@
 import { html, live, nothing, render, repeat } from "lit";
 import { selectedSide } from "../../app.js";
 import { byId } from "../../lib/dom.js";
-import { leads, protocolOf } from "../../lib/protocols.js";
+import { leads, merges, protocolOf } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
 import { foundBy, reason, staleText, what } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
@@ -47,6 +47,7 @@ export class Why {
     const isAnother = id !== this.operation;
     this.operation = id;
     const state = view.timeline.at("operation", id, view.at_us);
+    const { cluster } = view.scene;
     const found = state ? pairs(view.timeline, id, state, view.at_us) : [];
     const pair = chosenPair(found, thing.pairedWith);
     const shown = pair && hasQuorums(view.timeline, pair, view.at_us) ? overlap(view.timeline, pair, view.at_us) : null;
@@ -54,7 +55,7 @@ export class Why {
     const alone = state && writes(state.type) ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
     const sentences = [
       ...(state ? ownOutcome(view, id, state, pair) : []),
-      ...(pair ? explain(view, pair, shown) : [t(alone)]),
+      ...(pair ? explain(view, pair, shown) : [merges(cluster) ? t(`setting.merge.${cluster.merge}`) : t(alone)]),
       stale && view.scene.verdict?.word === "ok" ? t("verdict.either_order") : "",
     ].filter(Boolean);
     render(

@@ -8,7 +8,7 @@
  */
 import { html, nothing } from "lit";
 import { byId, setText, toast } from "../../lib/dom.js";
-import { protocolOf, uses } from "../../lib/protocols.js";
+import { merges, protocolOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { capitalized, t, textOr } from "../../lib/words.js";
 import { labelOf, settingField, valueText } from "./setting_fields.js";
@@ -140,6 +140,8 @@ export async function changeSettings(app, changes) {
 
 /** @param {Setting} setting @param {ClusterState} cluster */
 function applies({ name, needs }, cluster) {
+  // The way in which a counter or a set merges decides its versions.
+  if (name === (merges(cluster) ? "versions" : "merge")) return false;
   const needed = needs ? currentValue(cluster, needs) : true;
   // Hints have other causes than sloppy quorums in a protocol that has none.
   return (
