@@ -40,7 +40,10 @@ LOST_DISKS: tuple[Fault, ...] = (*KEPT_DISKS, "lost_disks")
 
 
 class Rule(Struct, frozen=True):
-    """One row: with these strategies, a guarantee holds if everything that it needs is in place."""
+    """One row: with these strategies, a guarantee holds if everything that it needs is in place.
+
+    A rule that ``is_local`` only covers operations whose coordinators are all in the same data center.
+    """
 
     guarantee: Guarantee
     strategies: tuple[str, ...]
@@ -48,6 +51,7 @@ class Rule(Struct, frozen=True):
     faults: tuple[Fault, ...] = KEPT_DISKS
     # The card promises that a read sees every client's writes. A rule that only covers its own isn't enough.
     is_on_card: bool = True
+    is_local: bool = False
 
 
 class Survives(Struct, frozen=True):
@@ -55,6 +59,13 @@ class Survives(Struct, frozen=True):
 
     reads: int
     writes: int
+
+    @property
+    def reason(self) -> str:
+        """The card's code for what a crash stops."""
+        if self.reads:
+            return "enough_left" if self.writes else "writes_stop"
+        return "reads_stop" if self.writes else "both_stop"
 
 
 PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable", "once"]
@@ -82,6 +93,18 @@ class Guarantees:
         """Return how many replies a read waits for."""
         return 1
 
+    def copies(self, settings: ClusterState) -> int:
+        """Return on how many disks a write is when it's OK, at least."""
+        return settings.w
+
+    def shared(self, settings: ClusterState) -> int:
+        """Return how many nodes the quorums of a write and a read have in common, at least."""
+        return max(0, settings.w + self.replies(settings) - settings.n)
+
+    def is_possible(self, settings: ClusterState) -> bool:
+        """Return False if reads or writes fail even while all nodes are up."""
+        return True
+
     def renumbers_writes(self, settings: ClusterState) -> bool:
         """Return True if a write that replicas turn down is sent again with a higher version."""
         return False
@@ -104,6 +127,6 @@ class Guarantees:
         unmet = [
             tuple(need for need in rule.needs if need not in waived and not self.needs[need].is_met(settings))
             for rule in self.rules
-            if rule.guarantee == guarantee and rule.is_on_card
+            if rule.guarantee == guarantee and rule.is_on_card and not rule.is_local
         ]
         return unmet[0] if all(unmet) else ()

@@ -35,7 +35,8 @@ def rules_for(settings: ClusterState) -> dict[Guarantee, Rule]:
     stated = protocol_of(settings).guarantees
     rules: dict[Guarantee, list[Rule]] = {}
     for rule in stated.rules if stated else ():
-        rules.setdefault(rule.guarantee, []).append(rule)
+        if not rule.is_local:
+            rules.setdefault(rule.guarantee, []).append(rule)
     return {name: min(rows, key=lambda rule: len(missing(rule, settings))) for name, rows in rules.items()}
 
 
@@ -68,16 +69,19 @@ class Promise(Struct, frozen=True):
 def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
     """Return the rows of the card, or none if the protocol states no guarantees.
 
-    Like the table, they assume that the settings stay, and that disks are kept.
+    Like the table, they assume that the settings stay, and that disks are kept. If a level can never be met, that's
+    the only row: the others would hold just because nothing happens.
     """
     stated = protocol_of(settings).guarantees
     # The rows are about the newest value, which a counter or a set doesn't have.
     if stated is None or settings.datatype != "register":
         return {}
+    if not stated.is_possible(settings):
+        return {"available": Promise("available", "no", "never", 0)}
 
     def row(name: PromiseName, guarantee: Guarantee, count: int) -> Promise:
         risks = [stated.risk(name, need, settings) for need in stated.lacks(guarantee, settings)]
-        if name == "durable" and settings.w == 1:
+        if name == "durable" and count == 1:
             risks.append(("one_copy", True))
         if name == "monotonic" and not risks and settings.session == "version":
             return Promise(name, "yes", "session", count)
@@ -89,9 +93,9 @@ def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
     crashes = min(structs.astuple(stated.survives(settings)))
     rows = [
         Promise("available", "yes" if crashes else "no", stated.reason("available", settings), crashes),
-        row("fresh", "read_your_writes", max(0, settings.w + stated.replies(settings) - settings.n)),
+        row("fresh", "read_your_writes", stated.shared(settings)),
         row("monotonic", "monotonic_reads", 0),
-        row("durable", "no_lost_writes", settings.w),
+        row("durable", "no_lost_writes", stated.copies(settings)),
     ]
     # With w = 1, a replica that has stored the first try has also made it OK.
     if stated.renumbers_writes(settings) and settings.w > 1:
@@ -114,7 +118,9 @@ def fixes(name: PromiseName, settings: ClusterState) -> list[Fix]:
     kept = {row.name for row in before.values() if row.holds == "yes"}
     ranked: list[tuple[tuple[int, ...], Fix]] = []
     for change in _changes(stated, settings):
-        changed = structs.replace(settings, **change)
+        changed = protocol_of(settings).derive(structs.replace(settings, **change))
+        if not stated.is_possible(changed):
+            continue
         after = promises(changed)
         if not stated.renumbers_writes(changed) if name == "once" else after[name].holds == "yes":
             price = tuple(row for row in after.values() if row.holds != "yes" and row.name in kept)
@@ -124,7 +130,8 @@ def fixes(name: PromiseName, settings: ClusterState) -> list[Fix]:
 
 
 def _changes(stated: Guarantees, settings: ClusterState) -> Iterator[dict[str, Any]]:
-    for n in sorted({settings.n, max(settings.n, min(3, settings.nodes))}):
+    # With data centers, n is the sum of their copies.
+    for n in sorted({settings.n, max(settings.n, 0 if settings.datacenters else min(3, settings.nodes))}):
         sizes = sorted({2, majority(n), n - settings.w + 1, n - settings.r + 1, n - 1} - {0, n + 1})
         options = stated.options(n, sizes)
         for values in product(*(dict.fromkeys((getattr(settings, field), *more)) for field, more in options.items())):

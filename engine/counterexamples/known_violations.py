@@ -4,7 +4,8 @@ A search takes exponentially longer with each fault, and a stale read takes r of
 A plan is only a guess: it counts if its run breaks the promise, and it keeps only the faults that it needs for that.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import product
 
 from msgspec import structs
 
@@ -14,10 +15,13 @@ from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import first_settings, protocol_of
 from engine.commands import Crash, Drop, Heal, Hold, Partition, Read, Release, Skew, Wipe, Write
 from engine.counterexamples.fault_plan import Gap, Intercept, Overlapping, PlannedRun, PlanStep, plan_of
+from engine.datacenters import datacenter_of
 from engine.guarantees import PromiseName
 from engine.operations import reads, writes
+from engine.protocols.cassandra.levels import quorums_of
 from engine.scenario import Scenario
 from engine.units import MS, SECOND
+from engine.values import Level
 
 # Elections, and requests that go to random replicas, need a lucky seed. Stop trying after this many changes.
 EFFORT_MAX = 150_000
@@ -34,13 +38,16 @@ _STORED = Gap(7 * MS)
 def known_violation(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
     """Return a run that breaks a promise, or None. The cluster needs clients A and B, and EVEN latency."""
     settings = first_settings(cluster)
-    has_leader = protocol_of(settings).has_leader
+    protocol = protocol_of(settings)
     seed = effort = 0
     while effort < EFFORT_MAX:
         seed += 1
         dry_run = PlannedRun(cluster, seed, _OPERATIONS.get(name, [_OLD, _NEW, _READ]))
         effort += len(dry_run.changes)
-        plans = _with_leader(name, settings) if has_leader else _leaderless(name, settings, dry_run)
+        if "read_level" in protocol.settings:
+            plans = _with_levels(name, settings, dry_run.simulation.replicas_of("x"), seed)
+        else:
+            plans = _with_leader(name, settings) if protocol.has_leader else _leaderless(name, settings, dry_run)
         runs = [PlannedRun(cluster, seed, plan) for plan in plans]
         effort += sum(len(run.changes) for run in runs)
         if broken := [_shrunk(name, run) for run in runs if breach(name, run) is not None]:
@@ -73,7 +80,8 @@ def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
     """Return the ``client`` and the ``value`` that a run lets down in the end, or None if it keeps the promise."""
     *earlier, (last_id, last) = run.operations.items()
     if name == "available":
-        return {"client": last.client} if last.outcome != "ok" and earlier[0][1].outcome == "ok" else None
+        has_worked = not earlier or earlier[0][1].outcome == "ok"
+        return {"client": last.client} if last.outcome != "ok" and has_worked else None
     if name == "once":
         seen = [
             state.write for state in run.operations.values() if state.outcome == "ok" and state.client == last.client
@@ -169,6 +177,97 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
             ]
             delays += _delay("get_request" if settings.versions == "ask" else "put_request", "op2", informed)
             yield [*delays, first, _NEW, read]
+
+
+def _apart(
+    settings: ClusterState, replicas: tuple[str, ...], first: tuple[Level, str], second: tuple[Level, str]
+) -> list[str]:
+    """Return replicas that are enough for the second request, and that the first can do without, or none.
+
+    Each request is a level and a coordinator. The second coordinator and the replicas near it come first.
+    """
+    datacenters, via = settings.datacenters, second[1]
+    spared, needed = (
+        quorums_of(level, replicas, datacenters, home.name if (home := datacenter_of(datacenters, node)) else None)
+        for level, node in (first, second)
+    )
+    near = home.nodes if home else ()
+    chosen: set[str] = set()
+    for node in sorted(replicas, key=lambda node: (node != via, node not in near, node == first[1])):
+        helps = any(node in one.replicas and len(chosen.intersection(one.replicas)) < one.needed for one in needed)
+        if helps and (first[0] == "ANY" or all(len({*one.replicas} - chosen - {node}) >= one.needed for one in spared)):
+            chosen.add(node)
+    is_enough = via in chosen and all(len(chosen.intersection(one.replicas)) >= one.needed for one in needed)
+    return [node for node in replicas if node in chosen] if is_enough else []
+
+
+def _with_levels(
+    name: PromiseName, settings: ClusterState, replicas: tuple[str, ...], seed: int
+) -> Iterator[list[PlanStep]]:
+    """Yield plans in which two requests miss each other. Each seed tries other coordinators, those of A and B first."""
+
+    def via(operation: Write | Read, node: str) -> Write | Read:
+        return structs.replace(operation, via=node)
+
+    def others(nodes: Sequence[str]) -> tuple[str, ...]:
+        return tuple(node for node in _nodes(settings) if node not in nodes)
+
+    def near(client: str) -> list[str]:
+        """Return two replicas of each data center, beginning with the client's."""
+        places = sorted(settings.datacenters, key=lambda one: client not in one.clients)
+        groups = [[node for node in replicas if node in one.nodes] for one in places] or [replicas]
+        return [group[place] for place in (0, 1) for group in groups if place < len(group)]
+
+    reason = promises(settings)[name].reason
+    far_us = settings.far_us if len(settings.datacenters) > 1 else 0
+    stored, detected = Gap(_STORED.us + 5 * far_us), Gap(MS + settings.detect_after_us)
+    first, read_all = structs.replace(_OLD, client="B"), structs.replace(_READ, level="ALL")
+    node = near("A")[(seed - 1) % len(near("A"))]
+    if name == "available":
+        for last in (_NEW, _REPLACING, _READ, structs.replace(_READ, client="A"), via(_NEW, node), via(_READ, node)):
+            crashed = _nodes(settings)[(seed - 1) % settings.nodes]
+            yield [last] if reason == "never" else [_OLD, stored, Crash(crashed), detected, last]
+    elif name == "once":
+        late = _delay("put_request", "op1", others([node]))
+        released = [structs.replace(one, action=Release) for one in late]
+        write, read = Overlapping(via(_OLD, node)), via(_READ, node)
+        yield [*late, write, stored, read, via(_REPLACING, node), stored, *released, Gap(3 * stored.us), read]
+    elif reason == "one_copy":
+        yield [_OLD, stored, *_keep_behind(others([node]), Drop), via(_NEW, node), Wipe(node)]
+    elif reason == "clocks":
+        ahead = [Skew(actor, 50 * MS + 10 * far_us) for actor in ("B", node)]
+        yield [*ahead, Gap(MS), via(first, node), _NEW, read_all]
+    else:
+        repaired = settings.read_level if settings.read_repair == "blocking" else "ONE"
+        earlier = repaired if name == "monotonic" else settings.write_level
+        later = settings.write_level if name == "durable" and settings.versions == "counter" else settings.read_level
+        cases = [
+            (one, other, behind)
+            for other, one in product(near("A" if name == "durable" else "B"), near("B" if name == "durable" else "A"))
+            if (behind := _apart(settings, replicas, (earlier, one), (later, other)))
+            and (one not in behind or earlier == "ANY")
+        ]
+        if not cases:
+            return
+        one, other, behind = cases[(seed - 1) % len(cases)]
+        # A coordinator asks the nearest replicas that it can reach.
+        cut = [Partition((others(behind), tuple(behind))), detected]
+        begun, write, read = [via(_OLD, one), stored, *_keep_behind(behind)], via(_NEW, one), via(_READ, other)
+        if name == "fresh":
+            yield [*begun, write, read]
+            yield [*begun, write, *cut, read]
+        elif name == "monotonic":
+            partial, sees = [*begun, Overlapping(write), stored], via(_READ, one)
+            yield [*partial, sees, read]
+            yield [*partial, sees, *cut, read]
+            yield [*partial, *cut, sees, read]
+        else:
+            # After two writes, the counter is higher than the next writer's, whoever wins a tie.
+            late = [step for operation in ("op1", "op2") for step in _delay("put_request", operation, behind)]
+            late += [step for step in _keep_behind(behind) if step.type not in ("put_request", "repair_request")]
+            written = [*late, via(first, one), via(structs.replace(first, value="fig"), one)]
+            yield [*written, via(_NEW, other), read_all]
+            yield [*written, *cut, via(_NEW, other), Heal(), Gap(MS), read_all]
 
 
 def _with_leader(name: PromiseName, settings: ClusterState) -> Iterator[list[PlanStep]]:

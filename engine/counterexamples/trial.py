@@ -242,7 +242,8 @@ class Trial(Simulation):
             self._do(commands.Configure(follower_reads=False))
         start_us = self.now_us
         r = settings.n if "r" in self._cluster.protocol.settings else None
-        self._complete(commands.Read(first.client, first.key, r=r))
+        level = "ALL" if "read_level" in self._cluster.protocol.settings else None
+        self._complete(commands.Read(first.client, first.key, r=r, level=level))
         reads = [operation for operation in self._history() if operation.start_us == start_us]
         return linearizable(writes + reads) if reads else durable(writes, self.snapshot())
 

@@ -236,12 +236,15 @@ def guarantees() -> str:
         "The members change when you add or remove a node, or change n. A row can only hold if its needs are still met"
         " afterward: with a leader and four nodes, w = 2 is no longer a majority. If you change w or r but not n, no"
         " data moves, so a read can miss an earlier write. Promoting a leader by hand is a failover, too.\n",
+        "With `cassandra`, a row also covers requests whose own level asks for more, but not for less. It covers"
+        " another number of copies only with `moves_data`. Cassandra itself leaves the data where it is, so reads can"
+        " miss earlier writes until a repair.\n",
     ]
     for guarantee, meaning in GUARANTEES.items():
         rows = [
             (
                 " or ".join(f"`{name}`" for name in rule.strategies),
-                "<br>".join(NEEDS[need].meaning for need in rule.needs),
+                "<br>".join([NEEDS[need].meaning for need in rule.needs] + [_ONE_PLACE] * rule.is_local),
                 ", ".join(fault for fault in rule.faults if fault != "member_changes").replace("_", " "),
                 "yes" if "member_changes" in rule.faults else "no",
             )
@@ -256,17 +259,20 @@ def guarantees() -> str:
     parts += [
         "## Crashes\n",
         "This is how many nodes can be down at the same time while reads and writes still succeed, whichever nodes they"
-        " are. The examples have five nodes.\n",
+        " are. The examples have five nodes."
+        " With data centers, it's the number for the place that can spare the fewest.\n",
         _table(("settings", "reads survive", "writes survive"), map(_survived, _EXAMPLES)),
     ]
     return "\n".join(parts)
 
 
+_ONE_PLACE = "**All coordinators are in the same data center.**"
 _EXAMPLES: tuple[dict[str, object], ...] = (
     {"n": 3, "w": 2, "r": 2},
     {"n": 3, "w": 1, "r": 1, "versions": "counter"},
     {"n": 3, "w": 3, "r": 1, "versions": "counter"},
     {"n": 3, "w": 2, "r": 2, "sloppy": True},
+    {"n": 3, "strategy": "cassandra", "versions": "clock", "write_level": "QUORUM", "read_level": "ONE"},
     {"w": 3, "strategy": "leader"},
     {"w": 3, "strategy": "leader", "failover_us": 50_000},
 )

@@ -15,14 +15,16 @@ from msgspec import structs
 from engine import Scenario, Simulation, commands
 from engine.changes import Change, ClusterState, MessageState, NodeState, NoteState, OperationState
 from engine.checks.guarantees import missing
-from engine.cluster import first_settings, protocol_of
+from engine.cluster import PROTOCOLS, first_settings, protocol_of
 from engine.commands import COMMANDS, Command, Configure
+from engine.datacenters import Datacenters, datacenter_of, lay_out
 from engine.guarantees import Guarantee, Rule
 from engine.operations import OperationKind, writes
 from engine.outcomes import Refused
+from engine.protocols.cassandra.levels import quorums_of
 from engine.settings import FIXED_SETTINGS, majority
 from engine.units import DAY, MS
-from engine.values import ReadLevel, Version, WriteLevel
+from engine.values import Level, ReadLevel, Version, WriteLevel
 from tests.support.catalog import note_facts
 
 NOTES = note_facts()
@@ -64,7 +66,6 @@ OPT_IN: dict[str, dict[str, Sequence[Any]]] = {
     "confirmed_reads": {"confirmed_reads": (False, True), "failover_us": (0, *[20 * MS, 50 * MS] * 3)},
     "session": {"session": ("none", "sticky", "version"), "follower_reads": (False, True, True)},
 }
-
 # Only the runs about deletes draw these.
 DELETE_SETTINGS: dict[str, Sequence[Any]] = {
     "tombstone_gc": ("never", "timeout", "repair"),
@@ -73,6 +74,46 @@ DELETE_SETTINGS: dict[str, Sequence[Any]] = {
     "timestamps": ("coordinator", "client"),
     "ties": ("writer", "cassandra"),
 }
+# The levels whose quorums contain one of another level, with any number of copies. So does ALL.
+STRONGER: dict[Level, tuple[Level, ...]] = {
+    "ANY": ("ONE", "LOCAL_QUORUM"),
+    "ONE": ("TWO", "LOCAL_ONE", "QUORUM"),
+    "TWO": ("THREE",),
+    "QUORUM": ("EACH_QUORUM",),
+    "LOCAL_ONE": ("LOCAL_QUORUM",),
+    "LOCAL_QUORUM": ("EACH_QUORUM",),
+}
+
+
+def has_levels(rule: Rule) -> bool:
+    return "read_level" in PROTOCOLS[rule.strategies[0]].settings
+
+
+def is_possible(settings: ClusterState) -> bool:
+    stated = protocol_of(settings).guarantees
+    return stated is None or stated.is_possible(settings)
+
+
+def datacenters(rng: random.Random, copies: Sequence[int], *, is_local: bool = False) -> Datacenters:
+    """Draw the nodes and racks of data centers with these copies. With ``is_local``, all clients are in the first."""
+    nodes = [max(1, n + rng.choice((0, 0, 1))) for n in copies]
+    names = {f"dc{place + 1}": n for place, n in enumerate(copies)}
+    drawn = lay_out(names, nodes=nodes, racks=rng.randint(1, 3), clients=() if is_local else "ABC")
+    return tuple(structs.replace(one, gets_hints=rng.random() < 0.9) for one in drawn)
+
+
+def with_datacenters(drawn: Scenario, places: Datacenters) -> Scenario:
+    nodes = sum(len(one.nodes) for one in places)
+    return structs.replace(drawn, nodes=nodes, settings=structs.replace(drawn.settings, datacenters=places, n=None))
+
+
+def _with_levels(rule: Rule, drawn: Scenario, rng: random.Random) -> Scenario:
+    """Add Cassandra's settings to a cluster, and usually data centers."""
+    more = {name: rng.choice(values) for name, values in CASSANDRA_SETTINGS.items()}
+    drawn = structs.replace(drawn, settings=structs.replace(drawn.settings, **more))
+    count = rng.choice((2, 3) if rule.is_local else (0, 1, 2, 2, 3))
+    copies = [rng.choice((1, 2, 3, 3) if place == 0 else (0, 1, 2, 3, 3)) for place in range(count)]
+    return with_datacenters(drawn, datacenters(rng, copies, is_local=rule.is_local)) if copies else drawn
 
 
 def lacks(guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...] | None:
@@ -93,7 +134,11 @@ def scenario(rule: Rule, rng: random.Random, without: str | None = None) -> Scen
         settings |= {"strategy": rng.choice(rule.strategies), "n": n, "w": w, "r": r}
         nodes = n if settings["strategy"] == "leader" else n + rng.randint(0, 2)
         drawn = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**settings))
-        unmet = missing(rule, first_settings(drawn))
+        if has_levels(rule):
+            drawn = _with_levels(rule, drawn, rng)
+        if not is_possible(first := first_settings(drawn)):
+            continue
+        unmet = missing(rule, first)
         if unmet == ((without,) if without else ()):
             return drawn
         if without and not unmet:
@@ -127,6 +172,13 @@ class Run:
         self.rng = rng = random.Random(seed)
         self.rule, self.faults = rule, {*rule.faults, fault}
         self.scenario = scenario(rule, rng, without)
+        self.places = random.Random(f"places {seed}")
+        n = self.scenario.settings.n
+        can_spread = "datacenters" in PROTOCOLS[rule.strategies[0]].settings and not has_levels(rule)
+        # The runs that violate a guarantee have stored seeds, so they stay in one place.
+        if can_spread and n and not (without or fault) and self.places.random() < 0.3:
+            first = self.places.randint(1, n)
+            self.scenario = with_datacenters(self.scenario, datacenters(self.places, (first, n - first)))
         self.scenario = structs.replace(self.scenario, settings=structs.replace(self.scenario.settings, **fixed or {}))
         self.sim = Simulation(self.scenario, seed)
         self.deletes = random.Random(f"deletes {seed}")
@@ -147,6 +199,7 @@ class Run:
             for needed, move in dict.fromkeys(MOVES.values())
             if needed in self.faults | {None} and (rng.random() < share or needed == fault is not None)
         ]
+        moves += [_leave_data] if fault == "unmoved_data" else []
         # A later write hides that an earlier one was lost, so some runs have few.
         usual = rng.choice(((_write, _read), (_write, *[_read] * 7)))
         pauses = rng.choice(((0, 500, MS, 3 * MS), (0, MS, 3 * MS, 10 * MS, 60 * MS)))
@@ -156,6 +209,7 @@ class Run:
             # Each step has its own random numbers, so leaving one out changes the others as little as possible.
             self.rng = rng = random.Random(seed * 100 + step)
             self.deletes.seed(f"deletes {seed} {step}")
+            self.places.seed(f"places {seed} {step}")
             self.variants.seed(f"variants {seed} {step}")
             for part in rng.choice(moves if moves and rng.random() < 0.5 else usual)(self):
                 self.do(part)
@@ -207,6 +261,18 @@ class Run:
         if "leader_knows_all" in self.rule.needs and self.settings.failover_us and writes(kind):
             lacking = sum(all(entry.record.write != write for entry in reversed(disk.log)) for disk in disks)
             return lacking >= majority(placement.n)
+        if has_levels(self.rule):
+            need = "levels_overlap" if writes(kind) else "reads_overlap"
+            replicas = placement.replicas(key)
+            held = {node: nodes[node].storage.records.get(key, ()) for node in replicas if node in nodes}
+            behind = {node for node, records in held.items() if all(one.version < version for one in records)}
+            return any(name.startswith(need) for name in self.rule.needs) and any(
+                all(
+                    len(behind.intersection(quorum.replicas)) >= quorum.needed
+                    for quorum in quorums_of(self.settings.read_level, replicas, placement.datacenters, local)
+                )
+                for local in [one.name for one in placement.datacenters[: 1 if self.rule.is_local else None]] or [None]
+            )
         if ("overlap" if writes(kind) else "write_back") in self.rule.needs:
             lacking = sum(all(record.version < version for record in disk.records.get(key, ())) for disk in disks)
             return lacking >= placement.r
@@ -238,6 +304,19 @@ class Run:
         fitting = [node for node, state in self.nodes.items() if state.status in statuses]
         return self.rng.choice(fitting or [*self.nodes, *self.leaders])
 
+    def coordinator(self) -> str | None:
+        """Choose a node for an operation, or leave that to the client. A local rule only covers the first place."""
+        via = self.rng.choice((self.node(), None))
+        if via and self.rule.is_local and "far_coordinators" not in self.faults:
+            return via if via in self.settings.datacenters[0].nodes else None
+        return via
+
+    def level(self, usual: Level) -> Any:
+        """Sometimes choose an operation's own level. A weaker one would change the row."""
+        if not has_levels(self.rule) or self.places.random() >= self.own_share:
+            return None
+        return self.places.choice((*STRONGER.get(usual, ()), "ALL"))
+
     def actor(self) -> str:
         return self.rng.choice([*self.clients, *self.nodes])
 
@@ -256,7 +335,7 @@ class Run:
         """Return True if other settings lack the same needs, and can do without the same ones."""
         both = self.settings, structs.replace(self.settings, **changed)
         guarantee = self.rule.guarantee
-        return len({(missing(self.rule, one), lacks(guarantee, one) == ()) for one in both}) == 1
+        return len({(missing(self.rule, one), lacks(guarantee, one) == (), is_possible(one)) for one in both}) == 1
 
 
 # Moves. Each returns commands and pauses.
@@ -268,7 +347,7 @@ def _operation(run: Run, quorum: int) -> tuple[str, str, str | None, int | None]
     """Choose a client, a key, a node to go through, and sometimes an own quorum. A smaller one would change the row."""
     rng = run.rng
     own = rng.randint(quorum, run.settings.n) if rng.random() < run.own_share else None
-    return rng.choice(run.clients), rng.choice("xxxy"), rng.choice((run.node(), None)), own
+    return rng.choice(run.clients), rng.choice("xxxy"), run.coordinator(), None if has_levels(run.rule) else own
 
 
 def _write(run: Run) -> Steps:
@@ -285,7 +364,9 @@ def _write(run: Run) -> Steps:
         )
         return
     is_delete = run.deletes.random() < run.delete_share
-    yield commands.Delete(client, key, via, w) if is_delete else commands.Write(client, key, f"v{len(run.log)}", via, w)
+    value = f"v{len(run.log)}"
+    write = commands.Delete(client, key, via, w) if is_delete else commands.Write(client, key, value, via, w)
+    yield structs.replace(write, level=run.level(run.settings.write_level))
 
 
 def _read(run: Run) -> Steps:
@@ -293,7 +374,10 @@ def _read(run: Run) -> Steps:
     client, key, via, r = _operation(run, run.settings.r)
     is_covered = run.rule.guarantee in ("no_lost_writes", "convergence") or "session" in run.rule.needs
     asks_one = is_covered and run.variants.random() < 0.2
-    yield commands.Read(client, key, via, read_from="one") if asks_one else commands.Read(client, key, via, r)
+    if has_levels(run.rule):
+        yield commands.Read(client, key, via, level="ONE" if asks_one else run.level(run.settings.read_level))
+    else:
+        yield commands.Read(client, key, via, read_from="one") if asks_one else commands.Read(client, key, via, r)
 
 
 def _workload(run: Run) -> Steps:
@@ -342,6 +426,9 @@ def _partition(run: Run) -> Steps:
     spare = [node for node in run.sim.replicas_of("x") if node in run.nodes and node not in run.leaders]
     rng.shuffle(spare)
     cut = rng.choice(([actor for actor in actors if rng.random() < 0.5], spare[: run.settings.n - run.settings.w]))
+    if run.settings.datacenters and run.places.random() < 0.4:
+        place = run.places.choice(run.settings.datacenters)
+        cut = [actor for actor in actors if datacenter_of((place,), actor)]
     yield commands.Partition((tuple(cut), tuple(actor for actor in actors if actor not in cut)))
 
 
@@ -362,6 +449,15 @@ def _drop(run: Run) -> Steps:
             run.wait(MS // 2)
     yield from map(commands.Drop, run.flying("put_request")[1:])
     yield from (2 * MS, *_read(run), 5 * MS)
+    if has_levels(run.rule):
+        yield from _reads_in_turn(run)
+
+
+def _reads_in_turn(run: Run) -> Steps:
+    """Let one client read a few times. A coordinator asks few replicas, so it takes several to miss a write."""
+    client = run.rng.choice(run.clients)
+    for _ in range(3):
+        yield from (commands.Read(client, "x", run.coordinator()), 4 * MS + 2 * run.settings.far_us)
 
 
 def _duplicate(run: Run) -> Steps:
@@ -374,6 +470,11 @@ def _duplicate(run: Run) -> Steps:
 
 def _mishandle(run: Run) -> Steps:
     mistake = run.rng.choice(("skip_write", "overwrite", "hide_record"))
+    if has_levels(run.rule) and mistake == "hide_record":
+        # Reads ask few replicas, and are soon over.
+        run.do(*_reads_in_turn(run), *_read(run))
+        for _ in range(10):
+            yield from (*(commands.Mishandle(message, mistake) for message in run.flying("get_request")), MS // 2)
     yield commands.Mishandle(run.message("get_request" if mistake == "hide_record" else "put_request"), mistake)
 
 
@@ -390,8 +491,9 @@ def _change_members(run: Run, changes: Iterable[Command]) -> Steps:
 
 
 def _add_node(run: Run) -> Steps:
-    if len(run.nodes) < NODES_MAX:
-        yield from _change_members(run, [commands.AddNode()] * run.rng.randint(1, 2))
+    names = [one.name for one in run.settings.datacenters]
+    if len(run.nodes) < NODES_MAX + 2 * len(names):
+        yield from _change_members(run, [commands.AddNode(run.places.choice(names or [None]))] * run.rng.randint(1, 2))
 
 
 def _remove_node(run: Run) -> Steps:
@@ -406,12 +508,42 @@ def _remove_node(run: Run) -> Steps:
     yield from _change_members(run, victims())
 
 
+def _other_copies(run: Run, n: int) -> list[dict[str, Any]]:
+    """Return changes of the number of copies: to n, or in one data center. w and r change with it, but levels stay."""
+    places, change = run.settings.datacenters, {}
+    if places:
+        chosen = run.places.choice(places)
+        changed = structs.replace(chosen, n=run.places.randint(chosen is places[0], len(chosen.nodes)))
+        change = {"datacenters": tuple(changed if one is chosen else one for one in places)}
+        n = run.settings.n - chosen.n + changed.n
+    if n == run.settings.n:
+        return []
+    if has_levels(run.rule):
+        return [change | {"n": n}]
+    return [change | {"n": n, "w": w, "r": r} for w in range(1, n + 1) for r in range(1, n + 1)]
+
+
+def _leave_data(run: Run) -> Steps:
+    """Change the number of copies as Cassandra does: the data stays where it is."""
+    options = _other_copies(run, run.rng.randint(1, run.settings.nodes))
+    changes = [Configure(**option, moves_data=False) for option in options if run.keeps_needs(**option)]
+    yield from (*_change_members(run, changes), *_write(run))
+
+
 def _configure(run: Run) -> Steps:
     """Change n with w and r, or another setting. The table doesn't cover other quorums for the same n."""
     rng, n = run.rng, run.rng.randint(1, run.settings.nodes)
     changes_n = "member_changes" in run.faults and n != run.settings.n and run.settings.strategy != "leader"
+    # Without moving data, another n is a fault of its own.
+    changes_n &= run.settings.moves_data or not has_levels(run.rule)
+    options: list[dict[str, Any]]
     if changes_n:
-        options = [{"n": n, "w": w, "r": r} for w in range(1, n + 1) for r in range(1, n + 1)]
+        options = _other_copies(run, n)
+    elif has_levels(run.rule) and rng.random() < 0.4:
+        name = rng.choice([name for name in CASSANDRA_SETTINGS if not name.endswith("_level")])
+        # A write at ANY that is in progress keeps its hints.
+        is_stuck = name == "hint_window_us" and run.settings.write_level == "ANY"
+        options = [{name: value} for value in CASSANDRA_SETTINGS[name] if not is_stuck]
     else:
         name = rng.choice([name for name in SETTINGS if name not in FIXED_SETTINGS])
         # Without failover, a cluster that has just lost its leader would never get one.

@@ -6,13 +6,24 @@ from engine.checks.guarantees import RULES, missing
 from engine.cluster import first_settings
 from engine.commands import Configure
 from engine.counterexamples import FAULT_KINDS, SearchSpace
+from engine.datacenters import lay_out
 from engine.guarantees import Rule
 from tests.engine.properties.guarantees import changes
 from webapp.cli.run import parse_operations
 
+_LOCAL = {
+    "n": 4,
+    "datacenters": lay_out({"dc1": 3, "dc2": 1}, clients=()),
+    "write_level": "LOCAL_QUORUM",
+    "read_level": "LOCAL_QUORUM",
+}
 # For each need: the settings that meet it, if the defaults don't, and settings that lack it.
 NEEDS: dict[str, tuple[dict, dict]] = {
     "overlap": ({}, {"w": 1}),
+    "levels_overlap": ({}, {"write_level": "ONE"}),
+    "reads_overlap": ({}, {"write_level": "ALL", "read_level": "ONE"}),
+    "levels_overlap_locally": (_LOCAL, {"write_level": "LOCAL_ONE"}),
+    "reads_overlap_locally": (_LOCAL, {"read_level": "LOCAL_ONE"}),
     "strict_quorums": ({}, {"sloppy": True}),
     "read_quorum": ({}, {"read_from": "one"}),
     "write_back": ({"read_repair": "blocking"}, {"read_repair": "off"}),
@@ -39,8 +50,10 @@ def space_for(rule: Rule, change: str | None = None) -> SearchSpace:
     if rule.guarantee == "monotonic_reads" and change in ("same_leader", "confirmed_reads"):
         # This takes three faults. If each heartbeat can be one, too, the search runs out before it has tried two.
         faults = ("crash", "partition", "reroute")
+    if rule.is_local and change != "far_coordinators":
+        faults = tuple(kind for kind in faults if kind != "reroute")
     space = SearchSpace(
-        nodes=5 if change == "strict_quorums" else 3,
+        nodes=5 if change == "strict_quorums" else settings["n"],
         settings=Configure(**settings),
         guarantee=rule.guarantee,
         faults=faults,
@@ -54,7 +67,7 @@ def unsafe() -> Iterator[tuple[str, SearchSpace]]:
     for row, rule in enumerate(RULES, start=1):
         # The search neither promotes leaders nor makes nodes break the rules.
         # Nor does it move a partition, which a wiped node needs to get from a new leader to an old one.
-        faults = () if "confirmed_reads" in rule.needs else ("lost_disks",)
+        faults = () if "confirmed_reads" in rule.needs else ("lost_disks", "far_coordinators")
         for change in (one for one in changes(rule) if one in NEEDS or one in faults):
             yield f"{row} {rule.guarantee} {'without' if change in NEEDS else 'with'} {change}", space_for(rule, change)
 

@@ -21,6 +21,7 @@ from webapp.server.jobs import Answer, Emit
 
 FIXES_TRIED = 40
 TIMEOUT_MIN_US = 200 * MS
+FAR_MAX_US = 100 * MS
 
 _WRITE, _READ = Write("A", "x", "pear"), Read("B", "x")
 
@@ -35,7 +36,9 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
     # Any latency allows the same orders of messages, and an even one is the easiest to follow.
     fields: dict[str, Any] = {field: getattr(settings, field) for field in Configure.__struct_fields__}
     # A run takes its steps one after another, which a timeout that was chosen for watching may not allow.
-    even = structs.replace(Configure(**fields), latency="EVEN", timeout_us=max(settings.timeout_us, TIMEOUT_MIN_US))
+    far_us = min(settings.far_us, FAR_MAX_US)
+    timeout_us = max(settings.timeout_us, TIMEOUT_MIN_US, 20 * far_us if len(settings.datacenters) > 1 else 0)
+    even = structs.replace(Configure(**fields), latency="EVEN", timeout_us=timeout_us, far_us=far_us)
     return SearchSpace(nodes=settings.nodes, settings=even, guarantee=guarantee, operations=operations)
 
 
@@ -45,7 +48,7 @@ def break_promise(name: PromiseName, settings: ClusterState, emit: Emit) -> Answ
     promise = promises(settings).get(name)
     if promise and promise.holds == "no" and (run := known_violation(name, space.scenario((_WRITE, _READ)))):
         scenario, seed = run.scenario, run.simulation.seed
-        conclusion = Sentence(f"guarantees.broken.{name}", breach(name, run) or {})
+        conclusion = Sentence(f"guarantees.broken.{name}", (breach(name, run) or {}) | {"reason": promise.reason})
     elif name in ("available", "once"):
         return {"broken": None, "runs": 0}
     else:
@@ -75,7 +78,8 @@ def _fixed(name: PromiseName, settings: ClusterState, broken: Scenario, seed: in
         run = PlannedRun(cluster, seed, plan)
         if breach(name, run) is None and not _revives_a_failed_write(run):
             has_failed = any(operation.outcome in ("fail", "unknown") for operation in run.operations.values())
-            conclusion = Sentence(f"guarantees.fixed.{'by_failing' if has_failed else name}")
+            facts = {"reason": promise.reason} if (promise := promises(settings).get(name)) else {}
+            conclusion = Sentence(f"guarantees.fixed.{'by_failing' if has_failed else name}", {**facts})
             return structs.asdict(fix) | {"run": walkthrough(run.scenario, seed, conclusion)}
     return None
 

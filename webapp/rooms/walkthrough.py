@@ -151,8 +151,8 @@ def _outcome(operation: OperationState, fan_out: OperationState | CoordinationSt
     if operation.outcome != "ok":
         return Sentence(f"walkthrough.{operation.outcome}", facts | {"code": operation.code})
     if writes(operation.type):
-        code = "acknowledged"
         nodes = [one.node for one in fan_out.answers if one.reply_kind == "ack" and one.round == fan_out.round]
+        code = "acknowledged" if nodes else "only_hint"
     elif fan_out.round > 1:
         code, nodes = "repaired", [answer.node for answer in fan_out.answers if answer.reply_kind == "ack"]
     else:

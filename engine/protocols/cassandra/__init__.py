@@ -14,7 +14,9 @@ from engine.commands import OperationCommand, Options
 from engine.operations import writes
 from engine.outcomes import Refused
 from engine.protocols.cassandra.coordinator import CassandraCoordinator
+from engine.protocols.cassandra.guarantees import CassandraGuarantees
 from engine.protocols.cassandra.levels import block_for, overlaps
+from engine.protocols.cassandra.streaming import strict_transfers
 from engine.protocols.quorum import Coordinated
 from engine.protocols.quorum.client import CoordinatorClient
 from engine.protocols.quorum.storage import QuorumStorage, Replica
@@ -41,6 +43,11 @@ class Driver(CoordinatorClient):
         if self.host.settings.datatype == "counter" and self.options(command).level == "ANY":
             raise Refused("counter_level", "level")
 
+    def conclude(self, request: Request, code: str) -> None:
+        """Conclude an operation. Unavailable is only about one attempt: another one may store a write after all."""
+        is_open = code == "unavailable" and request.writes and request.may_have_begun
+        super().conclude(request, "quorum_impossible" if is_open else code)
+
     def options(self, command: OperationCommand) -> Options:
         options, settings = super().options(command), self.host.settings
         usual = settings.write_level if writes(command.kind) else settings.read_level
@@ -55,8 +62,9 @@ class Cassandra(Coordinated):
         *(name for name in Coordinated.settings if name not in _WITHOUT_LEVELS),
         *("write_level", "read_level", "hint_window_us", "detect_after_us", "speculate_after_us", "moves_data"),
     )
+    transfers = staticmethod(strict_transfers)
     storage = CassandraStorage
-    guarantees = None
+    guarantees = CassandraGuarantees()
 
     @classmethod
     def derive(cls, settings: ClusterState) -> ClusterState:

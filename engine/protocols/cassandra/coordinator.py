@@ -4,8 +4,8 @@ from msgspec import structs
 
 from engine.changes import CoordinationState
 from engine.cluster import Node, Placement, Timer, handles
-from engine.datacenters import Datacenters, datacenter_of
-from engine.protocols.cassandra.levels import LevelTally, quorums_of
+from engine.datacenters import datacenter_of
+from engine.protocols.cassandra.levels import LevelTally, overlaps, quorums_of
 from engine.protocols.quorum.coordinator import Coordinator
 from engine.protocols.quorum.hints import Hints
 from engine.protocols.quorum.operation import Phase, QuorumOperation
@@ -24,14 +24,21 @@ def level_quorums(
     level: Level, key: str, placements: tuple[Placement, ...], local: str | None, down: tuple[str, ...], *, writes: bool
 ) -> tuple[Quorum, ...]:
     """Return the quorums of a request for a key. Only a request that ``writes`` involves pending replicas."""
-    replicas = placements[0].replicas(key)
-    pending = tuple(node for node in placements[-1].replicas(key) if writes and node not in replicas)
-    # The old replicas decide the sizes. A node that is joining only has its place in the new ones.
-    places = {one.name: one.racks for one in placements[-1].datacenters}
-    datacenters: Datacenters = tuple(
-        structs.replace(one, racks=one.racks + places[one.name]) for one in placements[0].datacenters
-    )
-    return quorums_of(level, replicas, datacenters, local, pending=pending, down=down)
+    old, new = placements[0], placements[-1]
+    if not writes or old is new:
+        return quorums_of(level, old.replicas(key), old.datacenters, local, down=down)
+    # The write needs a quorum before the change and after it. That's the same, unless the number of copies changes.
+    needed: dict[frozenset[str], Quorum] = {}
+    for own, other in ((old, new), (new, old)):
+        replicas = own.replicas(key)
+        pending = tuple(node for node in other.replicas(key) if node not in replicas)
+        # A node that is joining or leaving only has its place in one of them.
+        places = {one.name: one.racks for one in other.datacenters}
+        datacenters = tuple(structs.replace(one, racks=one.racks + places[one.name]) for one in own.datacenters)
+        for quorum in quorums_of(level, replicas, datacenters, local, pending=pending, down=down):
+            known = needed.setdefault(nodes := frozenset(quorum.replicas), quorum)
+            needed[nodes] = Quorum(known.replicas, max(known.needed, quorum.needed))
+    return tuple(needed.values())
 
 
 class LevelOperation(QuorumOperation, eq=False):
@@ -51,7 +58,16 @@ class LevelOperation(QuorumOperation, eq=False):
 
     def quorums(self, phase: Phase) -> tuple[Quorum, ...]:
         level = self.settings.read_level if phase == "ask" else self.level
-        return level_quorums(level, self.key, self.placements, self.local, self.down, writes=phase == "put")
+        # If no later read may miss what this one found, the replicas that are about to answer reads need it, too.
+        writes = phase == "put" or (phase == "write_back" and self._has_to_be_monotonic)
+        return level_quorums(level, self.key, self.placements, self.local, self.down, writes=writes)
+
+    @property
+    def _has_to_be_monotonic(self) -> bool:
+        if len(self.placements) == 1 or not self.found:
+            return False
+        old = structs.replace(self.settings, n=self.placements[0].n, datacenters=self.placements[0].datacenters)
+        return overlaps(old, self.level, self.level, (self.local,) if self.local else ())
 
     def holders(self) -> Tally | None:
         """Count the replicas that replied with what this read found. Return None if all of them did.
@@ -59,7 +75,7 @@ class LevelOperation(QuorumOperation, eq=False):
         So a blocking repair updates every replica that replied with less (BlockingPartitionRepair.java).
         """
         holders = tuple(node for node in self.tally.yes if not self.lags(node))
-        tally = LevelTally(self.tally.quorums, holders)
+        tally = LevelTally(self.quorums("write_back"), holders)
         for node in holders:
             tally.count(node, positive=True)
         return None if tally.verdict == "reached" else tally
@@ -176,7 +192,8 @@ class CassandraCoordinator(Coordinator):
         """
         assert isinstance(operation, LevelOperation)
         settings, hints, key = operation.settings, self.host.storage.hints, operation.key
-        for node in nodes if settings.hint_window_us else ():
+        # A node that has left in the meantime would never take its hint.
+        for node in filter(self.host.is_member, nodes if settings.hint_window_us else ()):
             home = datacenter_of(settings.datacenters, node)
             if (home and not home.gets_hints) or hints.get((node, key)) == operation.result:
                 continue

@@ -59,22 +59,44 @@ def quorums_of(
     return tuple(quorums)
 
 
-def overlaps(settings: Settings, write: Level, read: Level, places: Collection[str] = ()) -> bool:
-    """Return True if every read at one level hears from a replica that acknowledged any write at the other.
+def shared(settings: Settings, write: Level, read: Level, places: Collection[str] = ()) -> int:
+    """Return how many replicas that acknowledged a write at one level a read at the other hears from, at least.
 
     Args:
         places: The data centers in which the coordinators may be. By default, that's all of them.
     """
     datacenters = settings.datacenters
+    if write == "ANY" and settings.hint_window_us and (not datacenters or any(one.gets_hints for one in datacenters)):
+        return 0
     copies: dict[str | None, int] = {one.name: one.n for one in datacenters} or {None: settings.n}
 
-    def can_miss(written: dict[str | None, int], asked: dict[str | None, int]) -> bool:
-        # Both have to fit into the replicas without sharing one: in each data center, and in total.
-        fits = all(written.get(name, 0) + asked.get(name, 0) <= n for name, n in copies.items() if name)
-        return fits and sum(written.values()) + sum(asked.values()) <= settings.n
+    def in_both(written: dict[str | None, int], asked: dict[str | None, int]) -> int:
+        # They share what doesn't fit into the replicas side by side: in each data center, or in total.
+        in_places = sum(max(0, written.get(name, 0) + asked.get(name, 0) - n) for name, n in copies.items())
+        return max(in_places, sum(written.values()) + sum(asked.values()) - settings.n)
 
     needs = [[block_for(level, settings.n, datacenters, name) for name in places or copies] for level in (write, read)]
-    return write != "ANY" and not any(can_miss(written, asked) for written in needs[0] for asked in needs[1])
+    return min(in_both(written, asked) for written in needs[0] for asked in needs[1])
+
+
+def overlaps(settings: Settings, write: Level, read: Level, places: Collection[str] = ()) -> bool:
+    """Return True if every read at one level hears from a replica that acknowledged any write at the other."""
+    return shared(settings, write, read, places) > 0
+
+
+def homes(settings: Settings) -> Datacenters:
+    """Return the data centers that have clients. The first one has all that aren't listed."""
+    return tuple(one for place, one in enumerate(settings.datacenters) if one.clients or not place)
+
+
+def spare(settings: Settings, level: Level) -> int:
+    """Return how many replicas a level can do without in the worst place. Below 0, some client can never meet it."""
+    copies = {None: settings.n} | {one.name: one.n for one in settings.datacenters}
+    return min(
+        copies[name] - needed
+        for local in [one.name for one in homes(settings)] or [None]
+        for name, needed in block_for(level, settings.n, settings.datacenters, local).items()
+    )
 
 
 class LevelTally(Tally):

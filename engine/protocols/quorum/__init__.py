@@ -33,6 +33,7 @@ class Leaderless(Protocol):
     can_change_members = True
     mistakes: ClassVar = {"skip_write": PutRequest, "overwrite": PutRequest, "hide_record": GetRequest}
     mishandle = staticmethod(mishandle)
+    transfers = staticmethod(transfers)
     storage = QuorumStorage
     guarantees = QuorumGuarantees()
 
@@ -81,7 +82,7 @@ class Leaderless(Protocol):
         for key in (*storage.records, *(key for _, key in storage.hints)):
             others = (self.nodes.get(name) for name in self.topology.placements[0].replicas(key) if name != node.id)
             copies = tuple(record for other in others if other for record in other.storage.records.get(key, ()))
-            if lacks(copies, storage.stored(key)):
+            if lacks(copies, storage.with_hints(key)):
                 raise Refused("only_copy", "node", node=node.id, key=key)
 
     def decommission(self, node: Replica) -> bool:
@@ -95,7 +96,7 @@ class Leaderless(Protocol):
 
     def rebalance(self) -> None:
         old, new = self.topology.placements[0], self.topology.placements[-1]
-        self._transfers = transfers(old, new, self.topology.lost) if self.topology.is_changing else ()
+        self._transfers = self.transfers(old, new, self.topology.lost) if self.topology.is_changing else ()
         self._progress = []
         for node in self.nodes.values():
             node.role(Rebalancing).receive(new.epoch, self._transfers)

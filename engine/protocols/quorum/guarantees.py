@@ -98,10 +98,7 @@ class QuorumGuarantees(Guarantees):
 
     def reason(self, name: PromiseName, settings: ClusterState) -> str:
         if name == "available":
-            left = self.survives(settings)
-            if left.reads:
-                return "enough_left" if left.writes else "writes_stop"
-            return "reads_stop" if left.writes else "both_stop"
+            return self.survives(settings).reason
         if name == "monotonic":
             return "asks_all" if settings.r == settings.n else "repairs"
         # A read that finds the highest version has done its part. If a later write got a lower one, that write is lost.

@@ -28,13 +28,16 @@ class QuorumStorage(Storage):
         yield from super().entities(node)
         yield from (("hint", f"{node}/{target}/{key}") for target, key in self.hints)
 
-    def stored(self, key: str) -> Siblings:
+    def with_hints(self, key: str) -> Siblings:
         """Return everything that this node has for a key: its records and its hints."""
         stored = self.records.get(key, ())
         for (_, hinted), records in self.hints.items():
             if hinted == key:
                 stored = merge_all(stored, records)
         return stored
+
+    # What a read finds here. A fallback answers with its hints.
+    stored = with_hints
 
 
 Replica: TypeAlias = Node[QuorumStorage]

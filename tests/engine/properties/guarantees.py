@@ -6,6 +6,7 @@ is added, and one run has to violate the guarantee.
 
     python -m tests.engine.properties.guarantees          # 2,000 runs for each rule
     python -m tests.engine.properties.guarantees 10000
+    python -m tests.engine.properties.guarantees 2000 cassandra   # only the rules with this in their name
 
 If a run breaks a rule, it's made as short as possible, and printed.
 """
@@ -28,7 +29,7 @@ from engine.outcomes import OUTCOMES
 from engine.protocols.quorum.merge import has_seen
 from engine.units import MS
 from engine.values import Version
-from tests.support.random_runs import KEYS, Run
+from tests.support.random_runs import KEYS, Run, has_levels
 
 VIOLATIONS = Path(__file__).with_name("violations.json")
 RUNS = 2_000
@@ -61,7 +62,7 @@ def _no_lost_writes(run: Run) -> Verdict:
         return max(verdicts, key=lambda verdict: verdict.word != "ok")
     for _ in range(20):  # An election may be in progress.
         before = len(run.changes)
-        run.do(*(Read("A", key) for key in KEYS), 20 * MS)
+        run.do(*(Read("A", key) for key in KEYS), 20 * MS + 4 * run.settings.far_us * bool(run.settings.datacenters))
         reads = [operation for operation in from_changes(run.changes[before:]) if operation.reads]
         if len(reads) == len(KEYS):
             return linearizable([*written, *reads])
@@ -170,6 +171,10 @@ def changes(rule: Rule) -> tuple[str, ...]:
         faults.append("promotions")
     elif rule.guarantee != "convergence":
         faults.append("broken_rules")
+    if rule.is_local:
+        faults = ["far_coordinators"]  # Other faults break it just as they break the rule for all places.
+    elif has_levels(rule) and any(need.endswith("_overlap") for need in rule.needs):
+        faults.insert(0, "unmoved_data")
     return (*rule.needs, *(fault for fault in faults if fault not in rule.faults))
 
 
@@ -191,34 +196,40 @@ def shortest(rule: Rule, seed: int) -> str:
     return "\n".join(lines + [f"{at_us:>9} {command}" for at_us, command in run.log])
 
 
+def name_of(rule: Rule) -> str:
+    return f"{rule.guarantee} ({', '.join(rule.strategies)}) with {', '.join(rule.needs)}"
+
+
 def known_violations() -> list[dict[str, int]]:
     """Return a seed for each way to violate each rule, in the order of RULES."""
-    return json.loads(VIOLATIONS.read_bytes()) if VIOLATIONS.exists() else [{} for _ in RULES]
+    stored = json.loads(VIOLATIONS.read_bytes())
+    return [stored.get(name_of(rule), {}) for rule in RULES]
 
 
-def main(runs: int) -> int:
-    """Check all rules, print the results, and save the seeds that violate. Return the number of wrong claims."""
+def main(runs: int, only: str = "") -> int:
+    """Check the rules, print the results, and save the seeds that violate. Return the number of wrong claims."""
     wrong = 0
     start_s = time.monotonic()
     parts = [range(start, min(start + 100, runs)) for start in range(0, runs, 100)]
-    found: list[dict[str, int]] = []
+    found = dict(zip(map(name_of, RULES), known_violations(), strict=True))
+    rules = [rule for rule in RULES if only in name_of(rule)]
     with ProcessPoolExecutor() as pool:
-        holding = [[pool.submit(find, rule, part) for part in parts] for rule in RULES]
+        holding = [[pool.submit(find, rule, part) for part in parts] for rule in rules]
         violating = [
             {change: pool.submit(find, rule, [known.get(change, 0), *range(TRIES)], change) for change in changes(rule)}
-            for rule, known in zip(RULES, known_violations(), strict=True)
+            for rule, known in ((rule, found[name_of(rule)]) for rule in rules)
         ]
-        for rule, held, violated in zip(RULES, holding, violating, strict=True):
+        for rule, held, violated in zip(rules, holding, violating, strict=True):
             seeds = [seed for part in held if (seed := part.result()) is not None]
             wrong += bool(seeds)
             result = f"VIOLATED: {shortest(rule, seeds[0])}" if seeds else f"holds in {runs} runs"
-            print(f"{rule.guarantee} ({', '.join(rule.strategies)}): {result}", flush=True)
-            found.append({})
+            print(f"{name_of(rule)}: {result}", flush=True)
+            found[name_of(rule)] = {}
             for change, search in violated.items():
                 seed = search.result()
                 wrong += seed is None
                 if seed is not None:
-                    found[-1][change] = seed
+                    found[name_of(rule)][change] = seed
                 result = "NO VIOLATION FOUND" if seed is None else f"violated by seed {seed}"
                 print(f"    {'without' if change in NEEDS else 'with'} {change}: {result}", flush=True)
     VIOLATIONS.write_text(json.dumps(found, indent=1) + "\n")
@@ -227,4 +238,4 @@ def main(runs: int) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(int(sys.argv[1]) if len(sys.argv) > 1 else RUNS))
+    sys.exit(main(int(sys.argv[1]) if len(sys.argv) > 1 else RUNS, *sys.argv[2:]))

@@ -38,7 +38,7 @@ def test_the_random_runs_really_use_every_command() -> None:
     unused = set(COMMANDS)
     for seed, datatype in product(range(3), ("counter", "set")):
         unused -= {type(command) for _, command in Run(RULES[0], seed, fixed={"datatype": datatype}).log}
-    for seed, rule in product(range(100), (RULES[0], RULES[-1])):
+    for seed, rule in product(range(100), (RULES[0], next(rule for rule in RULES if "leader" in rule.strategies))):
         unused -= {type(command) for _, command in Run(rule, seed, fault=changes(rule)[-1]).log}
         if not unused:
             break

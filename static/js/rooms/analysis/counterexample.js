@@ -30,8 +30,8 @@ export class CounterexampleDialog {
   }
 
   /** @param {Row} row @param {ClusterState} cluster @param {{ broken: Walkthrough, fix: Fix | null }} found */
-  open({ name }, cluster, { broken, fix }) {
-    this.showHead(t(`guarantees.no.${name}`), cluster);
+  open({ name, reason }, cluster, { broken, fix }) {
+    this.showHead(t(`guarantees.no.${name}`, { reason }), cluster);
     void this.player.load(broken, fix ? this.offer(cluster, fix) : nothing);
     this.dialog.showModal();
   }
@@ -53,7 +53,7 @@ export class CounterexampleDialog {
       this.showHead(t("guarantees.again", change), fixed, meanings.join(" ").trim());
       void this.player.load(run, ending, step);
     };
-    const costs = price.map(({ holds, name }) => t(`guarantees.${holds}.${name}`)).join(" · ");
+    const costs = price.map(({ holds, name, reason }) => t(`guarantees.${holds}.${name}`, { reason })).join(" · ");
     return html`${costs ? html`<p class="soft">${t("guarantees.price", { costs })}</p>` : nothing}
       <button class="button primary" type="button" @click=${replay}>${t("guarantees.fix", change)}</button>`;
   }

@@ -108,7 +108,9 @@ export class GuaranteesCard {
   /** Say whether the quorums have to overlap. */
   sum() {
     const { cluster, promises, replies = 0 } = this.shown ?? {};
-    if (!cluster || !promises?.length || !uses(cluster, "w") || !uses(cluster, "r")) return nothing;
+    if (!cluster || !promises?.length) return nothing;
+    if (uses(cluster, "read_level")) return sumOfLevels(cluster, promises);
+    if (!uses(cluster, "w") || !uses(cluster, "r")) return nothing;
     const { n, w } = cluster;
     // A fallback node isn't one of the n replicas.
     const hasFallbacks =
@@ -139,11 +141,14 @@ export class GuaranteesCard {
     const press = () => (search?.stop ? this.cancel() : this.showMe(row, cluster));
     // If a write waits for every replica, any one of them is up to date.
     const needsQuorum = name === "fresh" ? cluster.w < cluster.n : name === "monotonic" && cluster.n > 1;
-    const exception = needsQuorum ? html`<span class="soft read-one-note">${t("guarantees.read_one")}</span>` : nothing;
+    const exception =
+      needsQuorum && uses(cluster, "read_from")
+        ? html`<span class="soft read-one-note">${t("guarantees.read_one")}</span>`
+        : nothing;
     return html`<li data-promise=${name} data-holds=${holds}>
       ${keyed(holds, html`<span class="promise-sign" aria-hidden="true">${SIGNS[holds]}</span>`)}
       <div aria-live="polite" aria-busy=${Boolean(search?.stop)}>
-        <strong id="promise-${name}">${t(`guarantees.${holds}.${name}`, {}, count)}</strong>
+        <strong id="promise-${name}">${t(`guarantees.${holds}.${name}`, { reason }, count)}</strong>
         <span class="soft">${search?.text || t(`guarantees.why.${reason}`, {}, count)}</span>
         ${
           holds === "yes"
@@ -153,6 +158,19 @@ export class GuaranteesCard {
       </div>
     </li>`;
   }
+}
+
+/**
+ * Say whether the levels have to overlap. Their sizes don't tell, because it matters where the replicas are.
+ * @param {ClusterState} cluster @param {Row[]} promises
+ */
+function sumOfLevels({ write_level, read_level }, promises) {
+  const fresh = promises.find(({ name }) => name === "fresh");
+  if (!fresh) return nothing;
+  const overlaps = fresh.holds === "yes";
+  return html`<p class="overlap" id="overlap" data-overlaps=${overlaps}>
+    <strong dir="ltr">${write_level} + ${read_level}</strong>
+    ${t(overlaps ? "guarantees.overlap" : "guarantees.no_overlap", { reason: fresh.reason })}</p>`;
 }
 
 /**

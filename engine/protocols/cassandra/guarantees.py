@@ -1,0 +1,130 @@
+"""Which consistency levels give which guarantee.
+
+A level counts replicas in some places, so "w + r > n" becomes a question of where the coordinators are. Monotonic reads
+are what Cassandra's documentation calls monotonic quorum reads (Read repair, and CASSANDRA-2494).
+"""
+
+from collections.abc import Callable
+from typing import Any
+
+from engine.changes import ClusterState
+from engine.guarantees import LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
+from engine.protocols.cassandra.levels import block_for, homes, overlaps, shared, spare
+from engine.protocols.quorum import guarantees as quorum
+from engine.values import Level
+
+
+def _overlap_locally(settings: ClusterState, first: Level) -> bool:
+    """Return True if a level overlaps with that of reads whenever both coordinators are in the same data center."""
+    places = [(one.name,) for one in settings.datacenters] or [()]
+    return all(overlaps(settings, first, settings.read_level, place) for place in places)
+
+
+NEEDS: dict[str, Need] = {
+    **{name: quorum.NEEDS[name] for name in ("write_back", "ask_first", "version_vectors", "one_value", "gossip")},
+    "levels_overlap": Need(
+        "The levels of writes and reads share a replica, wherever their coordinators are: QUORUM and QUORUM,"
+        " EACH_QUORUM and LOCAL_QUORUM, or ALL and ONE. A hint isn't a replica, so ANY shares none.",
+        lambda s: overlaps(s, s.write_level, s.read_level),
+    ),
+    "reads_overlap": Need(
+        "Any two reads share a replica, wherever their coordinators are: QUORUM, EACH_QUORUM, or ALL.",
+        lambda s: overlaps(s, s.read_level, s.read_level),
+    ),
+    "levels_overlap_locally": Need(
+        "The levels of writes and reads share a replica if their coordinators are in the same data center:"
+        " LOCAL_QUORUM and LOCAL_QUORUM.",
+        lambda s: _overlap_locally(s, s.write_level),
+    ),
+    "reads_overlap_locally": Need(
+        "Two reads share a replica if their coordinators are in the same data center: LOCAL_QUORUM.",
+        lambda s: _overlap_locally(s, s.read_level),
+    ),
+}
+
+WITH_LEVELS = ("cassandra",)
+RULES = (
+    Rule("linearizability", WITH_LEVELS, needs=("levels_overlap", "reads_overlap", "ask_first", "write_back")),
+    Rule("monotonic_reads", WITH_LEVELS, needs=("write_back", "reads_overlap", "one_value")),
+    Rule("monotonic_reads", WITH_LEVELS, needs=("write_back", "reads_overlap_locally", "one_value"), is_local=True),
+    Rule("read_your_writes", WITH_LEVELS, needs=("levels_overlap", "one_value")),
+    Rule("read_your_writes", WITH_LEVELS, needs=("levels_overlap_locally", "one_value"), is_local=True),
+    Rule("no_lost_writes", WITH_LEVELS, needs=("levels_overlap", "ask_first")),
+    Rule("no_lost_writes", WITH_LEVELS, needs=("version_vectors",)),
+    Rule("convergence", WITH_LEVELS, needs=("gossip",), faults=LOST_DISKS),
+)
+
+
+def _asks_all(settings: ClusterState) -> bool:
+    return shared(settings, settings.read_level, settings.read_level) >= settings.n
+
+
+def _orders_writes(settings: ClusterState) -> bool:
+    """Return True if a write with an old counter meets a replica that objects."""
+    return settings.versions == "counter" and overlaps(settings, settings.write_level, settings.write_level)
+
+
+# A read that returns siblings has the latest write among them.
+_ALWAYS: dict[tuple[str, ...], Callable[[ClusterState], bool]] = {("one_value",): lambda _: True}
+WAIVERS: dict[Guarantee, dict[tuple[str, ...], Callable[[ClusterState], bool]]] = {
+    "read_your_writes": _ALWAYS,
+    "monotonic_reads": _ALWAYS | {("write_back",): _asks_all},
+    "no_lost_writes": {("levels_overlap", "ask_first"): _orders_writes},
+}
+
+
+class CassandraGuarantees(Guarantees):
+    rules = RULES
+    needs = NEEDS
+    waivers = WAIVERS
+
+    def replies(self, settings: ClusterState) -> int:
+        return settings.r
+
+    def copies(self, settings: ClusterState) -> int:
+        n, datacenters = settings.n, settings.datacenters
+        places = [one.name for one in datacenters if one.n] or [None]
+        return min(sum(block_for(settings.write_level, n, datacenters, place).values()) for place in places)
+
+    def shared(self, settings: ClusterState) -> int:
+        return shared(settings, settings.write_level, settings.read_level)
+
+    def is_possible(self, settings: ClusterState) -> bool:
+        return min(spare(settings, settings.write_level), spare(settings, settings.read_level)) >= 0
+
+    def survives(self, settings: ClusterState) -> Survives:
+        """Count crashes in the worst place, once they're detected. ANY counts as ONE, because the hint window ends."""
+        # A client only asks the nodes of its own data center to coordinate.
+        coordinators = min((len(one.nodes) for one in homes(settings)), default=settings.nodes)
+        reads = min(coordinators - 1, spare(settings, settings.read_level))
+        writes = min(coordinators - 1, spare(settings, settings.write_level))
+        return Survives(max(0, reads), max(0, min(reads, writes) if settings.versions == "ask" else writes))
+
+    def renumbers_writes(self, settings: ClusterState) -> bool:
+        return settings.versions == "counter"
+
+    def reason(self, name: PromiseName, settings: ClusterState) -> str:
+        if name == "available":
+            reason = self.survives(settings).reason
+            return "once_detected" if reason == "enough_left" and settings.detect_after_us else reason
+        if name == "monotonic":
+            return "asks_all" if _asks_all(settings) else "repairs"
+        if self.lacks("no_lost_writes", settings):
+            return f"shared_but_{self.risk('durable', 'ask_first', settings)[0]}"
+        return "shared"
+
+    def risk(self, name: PromiseName, need: str, settings: ClusterState) -> tuple[str, bool]:
+        if name == "durable":
+            return "clocks" if settings.versions == "clock" else "outranked", settings.nodes > 1
+        if need == "write_back":
+            return need, True
+        if NEEDS[f"{need}_locally"].is_met(settings):
+            return "other_datacenter" if name == "fresh" else "changes_datacenter", True
+        if name == "monotonic":
+            return need, True
+        return "only_hint" if overlaps(settings, "ONE", settings.read_level) else "overlap", True
+
+    def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
+        # Not EACH_QUORUM: it stops if any data center is cut off, and the card has no row for that price.
+        levels = ["QUORUM", "LOCAL_QUORUM", "ONE"]
+        return {"write_level": levels, "read_level": levels, "read_repair": ["blocking"], "versions": ["ask"]}

@@ -1,0 +1,136 @@
+"""The guarantees card is true for consistency levels and data centers."""
+
+import random
+from itertools import combinations
+from typing import Any
+
+import pytest
+from msgspec import structs
+
+from engine import Scenario
+from engine.changes import ClusterState
+from engine.checks.guarantees import fixes, promises, survives
+from engine.cluster import first_settings
+from engine.commands import Crash, Read, Write
+from engine.counterexamples import find
+from engine.datacenters import lay_out
+from engine.scenarios.presets import CASSANDRA
+from engine.units import MS
+from tests.engine.cassandra.outcomes import Ring, rows
+from tests.engine.counterexamples.test_promises import seeds, sentences_of
+from tests.support.random_runs import CASSANDRA_SETTINGS, datacenters
+from webapp.i18n.catalog import ENGLISH
+from webapp.rooms.counterexamples import break_promise, space_of
+
+
+def cluster(rf: list[int], write: str, read: str, nodes: list[int] | None = None, **more: Any) -> ClusterState:
+    places = lay_out({f"dc{place + 1}": n for place, n in enumerate(rf)}, nodes=nodes or ())
+    settings = structs.replace(CASSANDRA, **{"datacenters": places, "write_level": write, "read_level": read} | more)
+    return first_settings(Scenario(name="t", title="", claim="", nodes=sum(nodes or rf), settings=settings))
+
+
+def card(settings: ClusterState) -> dict[str, str]:
+    return {name: f"{row.holds}: {row.reason}" for name, row in promises(settings).items()}
+
+
+def random_cluster(seed: int) -> ClusterState:
+    rng = random.Random(seed)
+    places = datacenters(rng, [rng.choice((1, 2, 3, 3, 3)) for _ in range(rng.randint(1, 3))])
+    more = {name: rng.choice(values) for name, values in CASSANDRA_SETTINGS.items()}
+    more |= {
+        "datacenters": places,
+        "versions": rng.choice(("clock", "clock", "ask", "counter", "vector")),
+        "read_repair": rng.choice(("blocking", "blocking", "off", "async")),
+        "far_us": rng.choice((3 * MS, 40 * MS)),
+    }
+    nodes = [len(one.nodes) for one in places]
+    return cluster([one.n for one in places], more["write_level"], more["read_level"], nodes, **more)
+
+
+def test_the_card_agrees_with_cassandras_tests() -> None:
+    for row in rows("strong_one_dc", "strong_two_dcs"):
+        fresh = promises(cluster(row["rf"], row["write"], row["read"], row["nodes"]))["fresh"]
+        # Cassandra's test only adds up counts. But a quorum in each data center does meet every local quorum.
+        meets = (row["write"], row["read"]) == ("EACH_QUORUM", "LOCAL_QUORUM")
+        assert fresh.holds == ("yes" if row["test_requires_latest_from_every_node"] or meets else "no"), row
+
+
+def test_local_quorums_are_fresh_only_within_one_data_center() -> None:
+    assert card(cluster([3, 3, 3], "LOCAL_QUORUM", "LOCAL_QUORUM")) == {
+        "available": "yes: enough_left",
+        "fresh": "no: other_datacenter",
+        "monotonic": "no: changes_datacenter",
+        "durable": "no: clocks",
+    }
+    assert card(cluster([3, 3], "LOCAL_QUORUM", "LOCAL_ONE"))["fresh"] == "no: overlap"
+    assert card(cluster([3], "LOCAL_QUORUM", "LOCAL_QUORUM"))["fresh"] == "yes: shared_but_clocks"
+
+
+def test_the_counts_are_those_of_the_worst_place() -> None:
+    assert promises(cluster([3, 3], "EACH_QUORUM", "LOCAL_QUORUM"))["fresh"].count == 1
+    assert promises(cluster([3, 3], "EACH_QUORUM", "EACH_QUORUM"))["fresh"].count == 2
+    assert promises(cluster([5, 3], "LOCAL_QUORUM", "ONE", versions="vector"))["durable"].count == 2
+
+
+def test_a_hint_is_neither_readable_nor_durable() -> None:
+    rows = card(cluster([3], "ANY", "ALL", versions="vector"))
+    assert (rows["fresh"], rows["durable"]) == ("no: only_hint", "no: one_copy")
+    assert card(cluster([3], "ANY", "ALL", hint_window_us=0))["fresh"].startswith("yes")
+
+
+@pytest.mark.parametrize(
+    "settings", [cluster([2], "THREE", "ONE"), cluster([3, 0], "ALL", "LOCAL_ONE", [3, 1])], ids=("THREE", "no copies")
+)
+def test_a_level_that_can_never_be_met_promises_nothing(settings: ClusterState) -> None:
+    assert card(settings) == {"available": "no: never"}
+    assert sentences_of(break_promise("available", settings, print)["broken"])[-1].startswith("Every node is up")
+
+
+@pytest.mark.parametrize(
+    ("rf", "nodes", "level"),
+    [
+        ([3, 1], [3, 1], "ONE"),
+        ([3, 2], [3, 2], "LOCAL_QUORUM"),
+        *(
+            pytest.param([3, 3], [3, 4], level, marks=pytest.mark.long)
+            for level in ("TWO", "QUORUM", "ALL", "LOCAL_ONE", "LOCAL_QUORUM", "EACH_QUORUM")
+        ),
+    ],
+)
+def test_a_level_survives_exactly_this_many_crashes(rf: list[int], nodes: list[int], level: str) -> None:
+    def works(down: tuple[str, ...]) -> bool:
+        ring = Ring(rf, nodes, write_level=level, read_level=level)
+        ring.do(*map(Crash, down))
+        operations = [one for client in "AB" for one in (Write(client, "x", "pear"), Read(client, "x"))]
+        return all(ring.run(one).outcome == "ok" for one in operations)
+
+    stated, names = survives(cluster(rf, level, level, nodes)), [f"n{place + 1}" for place in range(sum(nodes))]
+    assert stated.reads == stated.writes
+    assert all(map(works, combinations(names, stated.reads)))
+    assert not all(map(works, combinations(names, stated.reads + 1)))
+
+
+def _shows_each_cross(settings: ClusterState) -> None:
+    for name, promise in promises(settings).items():
+        assert {f"guarantees.{promise.holds}.{name}", f"guarantees.why.{promise.reason}"} <= ENGLISH.words.keys()
+        if promise.holds == "no":
+            answer = break_promise(name, settings, lambda _: pytest.fail("It needs a search"))
+            assert answer["broken"] and sentences_of(answer["broken"]), promise
+            assert not fixes(name, settings) or sentences_of(answer["fix"]["run"])[-1].startswith("Same "), promise
+
+
+@pytest.mark.parametrize("seed", seeds(2, 300))
+def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int) -> None:
+    _shows_each_cross(random_cluster(seed))
+
+
+def test_nine_nodes_in_three_data_centers_need_no_search() -> None:
+    _shows_each_cross(cluster([3, 3, 3], "LOCAL_QUORUM", "LOCAL_QUORUM"))
+
+
+@pytest.mark.parametrize("seed", seeds(0, 40))
+def test_the_search_breaks_no_check_mark(seed: int) -> None:
+    settings = random_cluster(seed)
+    for name, promise in promises(settings).items():
+        if promise.holds == "yes" and name != "available":
+            assert find(space_of(name, settings), runs_max=300).counterexample is None, promise
