@@ -6,14 +6,14 @@ entity's last state at or before it. So the browser does not need to know the si
 
 from typing import ClassVar, Literal, TypeAlias, get_args
 
-from msgspec import UNSET, Struct, UnsetType
+from msgspec import UNSET, Struct, UnsetType, structs
 
 from engine.datatypes import Part
 from engine.operations import OperationKind
 from engine.outcomes import Word
 from engine.settings import Settings
 from engine.units import Us
-from engine.values import Level, ReplyKind, Siblings, Version
+from engine.values import Level, ReplyKind, Siblings, Step, Version
 
 Fact: TypeAlias = str | int
 Fate: TypeAlias = Literal["in_flight", "held", "delivered", "refused", "lost"]
@@ -197,6 +197,9 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     ``coordination``. ``fallbacks`` maps each fallback node to the replica that it fills in for. The two count as one.
     ``level`` is its consistency level, if the protocol has levels. ``ttl_us`` is how long a written value lives.
     A read of a counter or a set merges ``parts``.
+
+    A compare-and-set has ``expected``. Once it is OK, it has ``applied``, and ``saw`` is the value that it found. If it
+    was not applied, ``write`` and ``version`` belong to that value, as in a read.
     """
 
     kind: ClassVar[str] = "operation"
@@ -223,6 +226,16 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     level: Level | UnsetType = UNSET
     ttl_us: Us | UnsetType = UNSET
     parts: tuple[Sibling, ...] | UnsetType = UNSET
+    expected: str | UnsetType | None = UNSET
+    applied: bool | UnsetType = UNSET
+    saw: str | UnsetType | None = UNSET
+
+    @property
+    def effect(self) -> "OperationState":
+        """The operation as the checks see it: a compare-and-set that was not applied has only read."""
+        if self.applied is not False:
+            return self
+        return structs.replace(self, type="read", value=self.saw or None, expected=UNSET)
 
 
 class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="coordination"):
@@ -230,6 +243,7 @@ class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="co
 
     The fields mean the same as in an operation. The client may never learn the outcome. With a ``level``, an answer
     from the wrong data center doesn't count, so ``counted`` lists the nodes whose answers do in this round.
+    With Paxos, ``steps`` says what each round so far was for, and ``level`` is that of the current one.
     """
 
     kind: ClassVar[str] = "coordination"
@@ -249,6 +263,7 @@ class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="co
     have: int = 0
     level: Level | UnsetType = UNSET
     counted: tuple[str, ...] | UnsetType = UNSET
+    steps: tuple[Step, ...] | UnsetType = UNSET
 
 
 class WorkloadState(Struct, frozen=True, tag_field="kind", tag="workload"):

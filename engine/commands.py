@@ -13,7 +13,19 @@ from engine.datatypes import Draft
 from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind
 from engine.settings import Count, Settings
 from engine.units import DAY, SECOND, Us
-from engine.values import ActorId, ClientId, Key, Level, MessageId, NodeId, ReadLevel, Siblings, Value, WriteLevel
+from engine.values import (
+    ActorId,
+    ClientId,
+    Key,
+    Level,
+    MessageId,
+    NodeId,
+    ReadLevel,
+    SerialLevel,
+    Siblings,
+    Value,
+    WriteLevel,
+)
 
 Probability: TypeAlias = Annotated[float, Meta(ge=0, le=1)]
 Duration: TypeAlias = Annotated[Us, Meta(ge=1, le=366 * DAY)]
@@ -40,6 +52,8 @@ class Options(Struct, frozen=True, gc=False, omit_defaults=True):
     at_least: Siblings | None = None
     # The client adds this one, for a counter or a set.
     draft: Draft | None = None
+    expected: str | None = None
+    serial_level: SerialLevel | None = None
 
 
 NO_OPTIONS = Options()
@@ -171,7 +185,25 @@ class Clear(_Operation, frozen=True, tag="clear"):
     value: ClassVar[None] = None
 
 
-OperationCommand: TypeAlias = Write | Read | Delete | Increment | AddItem | RemoveItem | Clear
+class CompareAndSet(_Operation, frozen=True, tag="cas"):
+    """Write a value only if the key has the value ``expected``, or without ``expected``, if it has none.
+
+    An OK says whether it was applied, and what it saw. With quorums alone, it is a read and then a write, so two
+    clients can both succeed. The strategy cassandra runs Paxos at ``serial_level``, and commits at ``level``. ``via``
+    and ``w`` work as in a write. It is refused with a single leader, and with version vectors.
+    """
+
+    value: Annotated[Value, Meta(pattern=f"[^{TOMBSTONE}]")]
+    expected: Annotated[Value, Meta(pattern=f"[^{TOMBSTONE}]")] | None = None
+    via: NodeId | None = None
+    w: Count | None = None
+    level: WriteLevel | None = None
+    serial_level: SerialLevel | None = None
+
+    kind = "cas"
+
+
+OperationCommand: TypeAlias = Write | Read | Delete | CompareAndSet | Increment | AddItem | RemoveItem | Clear
 """The commands that begin an operation: one for each row of ``OPERATION_TYPES``."""
 
 

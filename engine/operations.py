@@ -11,7 +11,7 @@ from msgspec import Struct
 
 from engine.values import ReplyKind
 
-OperationKind: TypeAlias = Literal["read", "write", "delete", "increment", "add_item", "remove_item", "clear"]
+OperationKind: TypeAlias = Literal["read", "write", "delete", "cas", "increment", "add_item", "remove_item", "clear"]
 Datatype: TypeAlias = Literal["register", "counter", "set"]
 
 TOMBSTONE = "∅"
@@ -24,6 +24,8 @@ class OperationType(Struct, frozen=True, kw_only=True, gc=False):
     Attributes:
         writes: It gives the key a new version. If it doesn't end with OK, it may still take effect at any later time.
         reads: It returns what the key has. If it doesn't end with OK, it says nothing, and the checks leave it out.
+        compares: It only writes if the key has the value ``expected``. Otherwise, it ends as a read: see
+            ``OperationState.effect``.
         takes_value: Its command has a ``value``.
         quorum: The setting with the size of its quorum.
         reply_kind: The positive answer of a node.
@@ -36,6 +38,7 @@ class OperationType(Struct, frozen=True, kw_only=True, gc=False):
 
     writes: bool = False
     reads: bool = False
+    compares: bool = False
     takes_value: bool = False
     quorum: Literal["w", "r"]
     reply_kind: ReplyKind
@@ -47,7 +50,7 @@ class OperationType(Struct, frozen=True, kw_only=True, gc=False):
 
     def __post_init__(self) -> None:
         if self.writes == self.reads:
-            raise NotImplementedError("The protocols and the live checks need an operation to either read or write.")
+            raise NotImplementedError("An operation begins as a read or as a write. One that does both compares.")
 
 
 _change = partial(OperationType, writes=True, quorum="w", reply_kind="ack")
@@ -60,6 +63,7 @@ OPERATION_TYPES: dict[OperationKind, OperationType] = {
     "add_item": _change(takes_value=True, letter="a", is_basic=True, datatype="set", sign="+"),
     "remove_item": _change(takes_value=True, letter="x", is_basic=True, datatype="set", sign="-"),
     "clear": _change(letter="e", datatype="set", sign="-"),
+    "cas": OperationType(writes=True, compares=True, takes_value=True, quorum="w", reply_kind="ack", letter="cas"),
 }
 
 

@@ -28,6 +28,7 @@ OUTCOMES: dict[str, Outcome] = {
     "timeout": Outcome("fail"),
     "leader_changed": Outcome("fail"),
     "too_old": Outcome("fail", definite=True),
+    "preempted": Outcome("fail"),
     "all_refused": Outcome("fail", definite=True),
     "unavailable": Outcome("fail", definite=True),
     "no_leader": Outcome("fail", definite=True),

@@ -12,7 +12,7 @@ from engine.datacenters import DATACENTERS_MAX, Datacenters
 from engine.datatypes import Merge
 from engine.operations import Datatype
 from engine.units import DAY, HOUR, MS, SECOND, Us
-from engine.values import ReadLevel, WriteLevel
+from engine.values import ReadLevel, SerialLevel, WriteLevel
 
 NODES_MAX = 50
 CLIENTS_MAX = 26
@@ -68,6 +68,9 @@ class Settings(Struct, frozen=True, kw_only=True):
     ] = ()
     write_level: Annotated[WriteLevel, setting("quorums", "The consistency level of writes. It decides w.")] = "QUORUM"
     read_level: Annotated[ReadLevel, setting("quorums", "The consistency level of reads. It decides r.")] = "QUORUM"
+    serial_level: Annotated[
+        SerialLevel, setting("operations", "Which majority decides a compare-and-set: of all or of local replicas.")
+    ] = "SERIAL"
     write_to: Annotated[
         Literal["all", "exact"], setting("operations", "Send a write to all n replicas, or to exactly w random ones.")
     ] = "all"

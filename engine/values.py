@@ -18,11 +18,15 @@ ReplyKind: TypeAlias = Literal["ack", "stale", "value", "refused"]
 WriteLevel: TypeAlias = Literal[
     "ANY", "ONE", "TWO", "THREE", "QUORUM", "ALL", "LOCAL_ONE", "LOCAL_QUORUM", "EACH_QUORUM"
 ]
+SerialLevel: TypeAlias = Literal["SERIAL", "LOCAL_SERIAL"]
 ReadLevel: TypeAlias = Literal[
-    "ONE", "TWO", "THREE", "QUORUM", "ALL", "LOCAL_ONE", "LOCAL_QUORUM", "EACH_QUORUM", "SERIAL", "LOCAL_SERIAL"
+    "ONE", "TWO", "THREE", "QUORUM", "ALL", "LOCAL_ONE", "LOCAL_QUORUM", "EACH_QUORUM", SerialLevel
 ]
 Level: TypeAlias = Literal[WriteLevel, ReadLevel]
 """A consistency level, as in Cassandra: how many replicas have to answer, and where."""
+
+Step: TypeAlias = Literal["prepare", "finish", "catch_up", "read", "repair", "propose", "commit", "back_off"]
+"""What a round of Paxos is for."""
 
 Context: TypeAlias = tuple[tuple[str, int], ...]
 """A version vector: for each writer, how many of its writes are included. It is sorted by writer.

@@ -68,7 +68,7 @@ class Derived:
         """Add a change. Return the writes that are now on more or fewer nodes."""
         fields = change.fields
         if isinstance(fields, OperationState):
-            self._operation(change.id, fields)
+            self._operation(change.id, fields.effect)
         elif change.kind == "record":
             return self._record(change.id, fields)
         elif isinstance(fields, ClusterState):

@@ -18,12 +18,13 @@ from engine.units import Us
 from engine.values import Version
 
 WriteId: TypeAlias = str | int
-Kind: TypeAlias = Literal[OperationKind, "cas", "append", "put", "refused", "maybe"]
+Kind: TypeAlias = Literal[OperationKind, "append", "put", "refused", "maybe"]
 
 # Whether each kind can change its key. Those that aren't in the table of operations only occur in files of other tools.
 WRITES: dict[Kind, bool] = {kind: row.writes for kind, row in OPERATION_TYPES.items()}
-WRITES |= {"cas": True, "append": True, "put": True, "refused": False, "maybe": True}
+WRITES |= {"append": True, "put": True, "refused": False, "maybe": True}
 READS = frozenset[Kind](kind for kind, row in OPERATION_TYPES.items() if row.reads)
+COMPARES = frozenset[Kind](kind for kind, row in OPERATION_TYPES.items() if row.compares)
 TAKES_VALUE = frozenset(WRITES) - {kind for kind, row in OPERATION_TYPES.items() if not row.takes_value}
 # The kinds that change a counter or a set, and which of the two.
 DATATYPES: dict[Kind, str] = {
@@ -96,7 +97,7 @@ class Operation(Struct, frozen=True, gc=False):
 
     - an operation of the simulator, such as read or write
     - append
-    - cas: compare-and-set, which found the value ``expected``
+    - cas: compare-and-set, which found the value ``expected``. If a write has ``shown``, it compares that
     - put: a write that succeeded because the key was at version ``expected``; the next version is one higher
     - refused: a put that didn't happen, because the key was at another version
     - maybe: a put that happened if the key was at that version; its client doesn't know
@@ -141,6 +142,11 @@ class Operation(Struct, frozen=True, gc=False):
     def reads(self) -> bool:
         """Whether ``value`` is what it found."""
         return self.kind in READS
+
+    @property
+    def compares(self) -> bool:
+        """Whether it only takes effect if the key has the value ``expected``."""
+        return self.kind in COMPARES
 
     @property
     def label(self) -> WriteId:
@@ -207,7 +213,7 @@ def from_state(operation: str, state: OperationState, written: Mapping[str, str 
 
     ``written`` has the value of each write so far, by its ID.
     """
-    ok = state.outcome == "ok"
+    ok, state = state.outcome == "ok", state.effect
     if not ok and not writes(state.type):
         return None
     write = operation if writes(state.type) else state.write
@@ -229,6 +235,7 @@ def from_state(operation: str, state: OperationState, written: Mapping[str, str 
         shown=state.value if has_value else None,
         version=state.version,
         siblings=max(1, len(state.siblings)),
+        expected=state.expected or None,
     )
 
 
@@ -359,12 +366,12 @@ def _operation(name: str, op: _Op) -> Operation:
         raise HistoryError("unknown_op", "type", value=clipped(op.type), known=", ".join(_TYPES))
     if op.type == "ok" and op.end is None:
         raise HistoryError("ok_without_end", "end")
-    if isinstance(op.value, tuple) != (kind == "cas"):
+    if isinstance(op.value, tuple) != (kind in COMPARES):
         raise HistoryError("not_old_and_new", "value")
     if kind in ("put", "refused", "maybe") and op.version is None:
         raise HistoryError("no_version", "version")
     expected, value = op.value if isinstance(op.value, tuple) else (op.version, op.value)
-    _check_digits("value" if kind == "cas" else "version", expected)
+    _check_digits("value" if kind in COMPARES else "version", expected)
     _check_digits("value", value)
     if op.siblings < 1 or (op.siblings > 1 and kind not in READS):
         raise HistoryError("out_of_range", "siblings", value=op.siblings, min=1, max=TIME_MAX if kind in READS else 1)
@@ -392,7 +399,7 @@ def to_json(name: int | str, operations: Iterable[Operation]) -> bytes:
 
 def op_json(operation: Operation) -> dict[str, object]:
     """Return an operation as one of the ``ops`` of a line of JSON."""
-    is_cas = operation.kind == "cas"
+    is_cas = operation.compares
     op: dict[str, object] = {
         "client": operation.client,
         "op": _NAMES.get(operation.kind, operation.kind),

@@ -8,7 +8,7 @@ retry is the same write with the same id, never a second write.
 from collections.abc import Collection, Sequence
 from typing import Any
 
-from msgspec import UNSET, Struct, UnsetType
+from msgspec import UNSET, Struct, UnsetType, structs
 
 from engine.changes import Answer, Fact, OperationState, parts, siblings
 from engine.cluster.actor import Actor, Role, Timer, handles, handles_refusal
@@ -103,6 +103,10 @@ def _check_records(records: object, *, is_required: bool) -> None:
         raise ProtocolError("a reply says that a write is OK, but it lacks the record that was written")
 
 
+def _visible(found: Record | None) -> str | None:
+    return found.value if found and found.value != TOMBSTONE else None
+
+
 class Invocation(Struct, eq=False):
     """An operation that has begun. It keeps the settings that it began with.
 
@@ -139,7 +143,22 @@ class Invocation(Struct, eq=False):
         """Return the value that the client writes, or that it reads from the newest record that was found."""
         if self.type.writes:
             return self.value
-        return found.value if found and found.value != TOMBSTONE else None
+        return _visible(found)
+
+    def allows(self, found: Siblings) -> bool:
+        """Return True if an operation may write after it has found these records."""
+        return not self.type.compares or _visible(found[-1] if found else None) == self.options.expected
+
+    def with_comparison(self, state: OperationState, result: Siblings) -> OperationState:
+        """Add what a compare-and-set expects, and how it ended. ``result`` is its own record, or else what it found."""
+        state = structs.replace(state, expected=self.options.expected)
+        if state.outcome != "ok":
+            return state
+        found = result[-1] if result else None
+        if found and found.write == self.id:
+            return structs.replace(state, applied=True, saw=self.options.expected)
+        write, version = (found.write, found.version) if found else (None, None)
+        return structs.replace(state, applied=False, saw=_visible(found), write=write, version=version)
 
     def merged_facts(self) -> dict[str, Fact]:
         """Return what changes in the notes about a counter or a set, whose versions mean nothing to a reader."""
@@ -306,7 +325,8 @@ class ClientRPC(ClientRole):
         request = self.requests.get(reply.operation)
         if request is None:
             return
-        _check_records(reply.records, is_required=request.writes and reply.code == "quorum_reached")
+        has_written = request.writes and not request.type.compares and reply.code == "quorum_reached"
+        _check_records(reply.records, is_required=has_written)
         self._answer(request, node, request.type.reply_kind, reply.records)
         request.records, request.replied_by = reply.records, node
         if reply.code == "quorum_reached":
@@ -357,11 +377,13 @@ class ClientRPC(ClientRole):
 
     def conclude(self, request: Request, code: str) -> None:
         request.conclude(code, self.out.now_us)
-        self._show(request)
+        state = self._show(request)
         word, key, records = OUTCOMES[code].word, request.key, as_read(request.records)
         node = request.replied_by or request.via
         if word == "fail":
             self.note("result_fail", request, key=key, node=node, code=code)
+        elif state.applied is False:
+            self.note("not_applied", request, key=key, saw=state.saw or "")
         elif word != "ok" or not records:
             self.note("result_empty" if word == "ok" else "result_unknown", request, key=key, node=node)
         elif len(records) > 1:
@@ -377,33 +399,34 @@ class ClientRPC(ClientRole):
             facts |= request.merged_facts()
         self.out.note(code, client=self.host.id, operation=request.id, **facts)
 
-    def _show(self, request: Request) -> None:
+    def _show(self, request: Request) -> OperationState:
         records = as_read(request.records) if request.records else ()
         newest = records[-1] if records else None
         read = request.type.reads
-        self.out.show(
-            request.id,
-            OperationState(
-                client=self.host.id,
-                type=request.kind,
-                key=request.key,
-                value=request.client_value(newest),
-                version=newest.version if newest else None,
-                write=(newest.write if newest else None) if read else request.id,
-                asked=(request.via,),
-                needed=1,
-                round=1,
-                answers=request.answers,
-                outcome=OUTCOMES[request.code].word,
-                code=request.code,
-                winner=request.replied_by if read and newest else None,
-                invoked_us=request.invoked_us,
-                responded_us=request.responded_us,
-                attempt=request.attempt,
-                via=request.via,
-                siblings=siblings(records) if read else (),
-                parts=parts(request.records) if read and records else UNSET,
-                level=request.options.level or UNSET,
-                ttl_us=request.options.ttl_us or UNSET,
-            ),
+        state = OperationState(
+            client=self.host.id,
+            type=request.kind,
+            key=request.key,
+            value=request.client_value(newest),
+            version=newest.version if newest else None,
+            write=(newest.write if newest else None) if read else request.id,
+            asked=(request.via,),
+            needed=1,
+            round=1,
+            answers=request.answers,
+            outcome=OUTCOMES[request.code].word,
+            code=request.code,
+            winner=request.replied_by if read and newest else None,
+            invoked_us=request.invoked_us,
+            responded_us=request.responded_us,
+            attempt=request.attempt,
+            via=request.via,
+            siblings=siblings(records) if read else (),
+            parts=parts(request.records) if read and records else UNSET,
+            level=request.options.level or UNSET,
+            ttl_us=request.options.ttl_us or UNSET,
         )
+        if request.type.compares:
+            state = request.with_comparison(state, request.records)
+        self.out.show(request.id, state)
+        return state

@@ -9,7 +9,7 @@ from engine import commands
 from engine.cluster.client import PENDING_MAX
 from engine.cluster.cluster import Cluster
 from engine.cluster.node import Node
-from engine.cluster.protocol import changed_settings
+from engine.cluster.protocol import changed_settings, has_siblings
 from engine.datacenters import datacenter_of
 from engine.datatypes import ITEMS_MAX
 from engine.kernel.network import MESSAGES_MAX
@@ -138,6 +138,12 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
         _check_support(cluster, "ties" in cluster.protocol.settings, "timestamp_us")
         if cluster.settings.versions != "clock" and (datatype, cluster.settings.merge) != ("set", "timestamps"):
             raise Refused("no_timestamps", "timestamp_us")
+    if OPERATION_TYPES[command.kind].compares:
+        _check_support(cluster, cluster.protocol.has_compare_and_set, "type")
+        if has_siblings(cluster.settings):
+            raise Refused("no_single_value", "type")
+        if command.options.serial_level:
+            _check_support(cluster, "serial_level" in cluster.protocol.settings, "serial_level")
     if command.asks_one:
         _check_read_from_one(command, cluster)
     if command.own_quorum is not None:

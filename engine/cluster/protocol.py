@@ -37,6 +37,7 @@ class Protocol:
         has_leader: Whether one node leads, and a learner can ``promote`` another.
         has_coordinator: Whether a client sends each operation to one node, and not to the replicas.
         can_change_members: Whether nodes can join and leave. See ``rebalance``.
+        has_compare_and_set: Whether it can run an operation that ``compares``.
         mistakes: The rules that a learner can make a node break, each with the request that it's about.
         storage: The class of the disks.
         guarantees: Its rows of the table of guarantees, or None if it promises nothing.
@@ -48,6 +49,7 @@ class Protocol:
     has_leader: ClassVar[bool] = False
     has_coordinator: ClassVar[bool] = True
     can_change_members: ClassVar[bool] = False
+    has_compare_and_set: ClassVar[bool] = False
     mistakes: ClassVar[Mapping[Mistake, type[Message]]] = {}
     storage: ClassVar[type[Storage]] = Storage
     guarantees: ClassVar[Guarantees | None] = None

@@ -129,6 +129,8 @@ export interface RingWalk {
  * Attributes:
  *     writes: It gives the key a new version. If it doesn't end with OK, it may still take effect at any later time.
  *     reads: It returns what the key has. If it doesn't end with OK, it says nothing, and the checks leave it out.
+ *     compares: It only writes if the key has the value `expected`. Otherwise, it ends as a read: see
+ *         `OperationState.effect`.
  *     takes_value: Its command has a `value`.
  *     quorum: The setting with the size of its quorum.
  *     reply_kind: The positive answer of a node.
@@ -141,6 +143,7 @@ export interface RingWalk {
 export interface OperationType {
   readonly writes: boolean;
   readonly reads: boolean;
+  readonly compares: boolean;
   readonly takes_value: boolean;
   readonly quorum: "r" | "w";
   readonly reply_kind: "ack" | "refused" | "stale" | "value";
@@ -165,6 +168,7 @@ export interface ClusterState {
   readonly datacenters: readonly Datacenter[];
   readonly write_level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO";
   readonly read_level: "ALL" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO";
+  readonly serial_level: "LOCAL_SERIAL" | "SERIAL";
   readonly write_to: "all" | "exact";
   readonly read_from: "all" | "exact" | "one";
   readonly follower_reads: boolean;
@@ -335,11 +339,14 @@ export interface MessageState {
  * `coordination`. `fallbacks` maps each fallback node to the replica that it fills in for. The two count as one.
  * `level` is its consistency level, if the protocol has levels. `ttl_us` is how long a written value lives.
  * A read of a counter or a set merges `parts`.
+ *
+ * A compare-and-set has `expected`. Once it is OK, it has `applied`, and `saw` is the value that it found. If it
+ * was not applied, `write` and `version` belong to that value, as in a read.
  */
 export interface OperationState {
   readonly kind: "operation";
   readonly client: string;
-  readonly type: "add_item" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
+  readonly type: "add_item" | "cas" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
   readonly key: string;
   readonly value: string | null;
   readonly version: Version | null;
@@ -361,6 +368,9 @@ export interface OperationState {
   readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO";
   readonly ttl_us: number;
   readonly parts: readonly Sibling[];
+  readonly expected: string | null;
+  readonly applied: boolean;
+  readonly saw: string | null;
 }
 
 /**
@@ -368,12 +378,13 @@ export interface OperationState {
  *
  * The fields mean the same as in an operation. The client may never learn the outcome. With a `level`, an answer
  * from the wrong data center doesn't count, so `counted` lists the nodes whose answers do in this round.
+ * With Paxos, `steps` says what each round so far was for, and `level` is that of the current one.
  */
 export interface CoordinationState {
   readonly kind: "coordination";
   readonly node: string;
   readonly operation: string;
-  readonly type: "add_item" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
+  readonly type: "add_item" | "cas" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
   readonly key: string;
   readonly value: string | null;
   readonly version: Version | null;
@@ -387,6 +398,7 @@ export interface CoordinationState {
   readonly have: number;
   readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO";
   readonly counted: readonly string[];
+  readonly steps: readonly ("back_off" | "catch_up" | "commit" | "finish" | "prepare" | "propose" | "read" | "repair")[];
 }
 
 /**
@@ -897,7 +909,7 @@ export interface DesignScore {
  * An operation in an activity. `nodes` made up its quorum, in order. A `stale` read has `missed` a newer value.
  */
 export interface OperationResult {
-  readonly type: "add_item" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
+  readonly type: "add_item" | "cas" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
   readonly status: "fail" | "ok" | "overwritten" | "pending" | "stale" | "unknown";
   readonly value: string | null;
   readonly nodes: readonly string[];
@@ -1147,6 +1159,25 @@ export interface DeleteCommand {
   readonly w?: number | null;
   readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
   readonly timestamp_us?: number | null;
+}
+
+/**
+ * Write a value only if the key has the value `expected`, or without `expected`, if it has none.
+ *
+ * An OK says whether it was applied, and what it saw. With quorums alone, it is a read and then a write, so two
+ * clients can both succeed. The strategy cassandra runs Paxos at `serial_level`, and commits at `level`. `via`
+ * and `w` work as in a write. It is refused with a single leader, and with version vectors.
+ */
+export interface CompareAndSetCommand {
+  readonly type: "cas";
+  readonly client: string;
+  readonly key: string;
+  readonly value: string;
+  readonly expected?: string | null;
+  readonly via?: string | null;
+  readonly w?: number | null;
+  readonly level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
+  readonly serial_level?: "LOCAL_SERIAL" | "SERIAL" | null;
 }
 
 /**
@@ -1468,6 +1499,7 @@ export interface ConfigureCommand {
   readonly datacenters?: readonly Datacenter[] | null;
   readonly write_level?: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "ONE" | "QUORUM" | "THREE" | "TWO" | null;
   readonly read_level?: "ALL" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO" | null;
+  readonly serial_level?: "LOCAL_SERIAL" | "SERIAL" | null;
   readonly write_to?: "all" | "exact" | null;
   readonly read_from?: "all" | "exact" | "one" | null;
   readonly follower_reads?: boolean | null;
@@ -2092,6 +2124,7 @@ export type RoomCommand =
   WriteCommand |
   ReadCommand |
   DeleteCommand |
+  CompareAndSetCommand |
   IncrementCommand |
   AddItemCommand |
   RemoveItemCommand |

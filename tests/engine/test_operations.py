@@ -17,7 +17,7 @@ from engine.checks.linearizability.search import search
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster.protocol import PROTOCOLS
 from engine.commands import Configure, Crash, Heal, OperationCommand, Options, Partition, Restart
-from engine.operations import OPERATION_TYPES, OperationKind, OperationType, reads, writes
+from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, OperationType, reads, writes
 from engine.units import MS
 from tests.support.protocols import chain_replication
 from webapp.histories import read_histories
@@ -92,6 +92,10 @@ def random_run(strategy: str, seed: int) -> list[Change]:
     for step in range(30):
         kind, node = rng.choice(ON_REGISTERS), f"n{rng.randint(1, 3)}"
         value = [f"v{step}"] * OPERATION_TYPES[kind].takes_value
+        if OPERATION_TYPES[kind].compares:
+            stored = sim.get("record", f"{node}/x")
+            # The same text is written more than once, so that several writes can meet a condition.
+            value = [f"v{rng.randint(0, step)}", stored.value if stored and stored.value != TOMBSTONE else None]
         apart = Partition((("B", node), ("A", *sorted({"n1", "n2", "n3"} - {node}))))
         fault = rng.choice((Crash(node), Restart(node), Restart(node), apart, apart, Heal()))
         with suppress(Refused):
@@ -125,5 +129,10 @@ def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], runs: 
             assert [text for text in texts if "  " in text or " ." in text or " ," in text] == []
             succeeded |= {operation.kind for operation in history if operation.end_us is not None}
             words[word] += 1
-        assert succeeded == set(ON_REGISTERS), strategy
+        offered = {
+            kind
+            for kind in ON_REGISTERS
+            if PROTOCOLS[strategy].has_compare_and_set or not OPERATION_TYPES[kind].compares
+        }
+        assert succeeded == offered, strategy
     assert min(words["ok"], words["violated"], words["unknown"]) >= runs / 5, words

@@ -55,6 +55,7 @@ SETTINGS: dict[str, Sequence[Any]] = {
 CASSANDRA_SETTINGS: dict[str, Sequence[Any]] = {
     "write_level": get_args(WriteLevel),
     "read_level": get_args(ReadLevel),
+    "serial_level": ("SERIAL", "LOCAL_SERIAL"),
     "hint_window_us": (0, 10 * MS, 1_000 * MS),
     "detect_after_us": (0, 10 * MS),
     "speculate_after_us": (0, 3 * MS),
@@ -369,6 +370,13 @@ def _write(run: Run) -> Steps:
     yield structs.replace(write, level=run.level(run.settings.write_level))
 
 
+def _compare_and_set(run: Run) -> Steps:
+    """Expect a value that some node has, or none."""
+    client, key, via, _ = _operation(run, run.settings.w)
+    record = run.sim.get("record", f"{run.node()}/{key}")
+    yield commands.CompareAndSet(client, key, f"v{len(run.log)}", record.value if record else None, via)
+
+
 def _read(run: Run) -> Steps:
     """Read. Only the guarantees that are about what's stored, and sessions, cover a read from one node."""
     client, key, via, r = _operation(run, run.settings.r)
@@ -578,6 +586,7 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Write: (None, _write),
     commands.Delete: (None, _write),
     **dict.fromkeys((commands.Increment, commands.AddItem, commands.RemoveItem, commands.Clear), (None, _write)),
+    commands.CompareAndSet: ("conditions", _compare_and_set),
     commands.Read: (None, _read),
     commands.Workload: (None, _workload),
     commands.AddClient: (None, _add_client),

@@ -188,7 +188,7 @@ def _excerpt(operations: list[Operation], verdict: Verdict, witness: list[Operat
 
 def _arrows(witness: list[Operation]) -> list[tuple[Operation, Operation]]:
     """If a witness is about two values, return the closest pair of operations that puts each before the other."""
-    if len({op.value for op in witness}) != 2 or any(op.kind not in OPERATION_TYPES for op in witness):
+    if len({op.value for op in witness}) != 2 or any(op.kind not in OPERATION_TYPES or op.compares for op in witness):
         return []
     gaps_us = {
         (earlier, later): later.start_us - earlier.end_us

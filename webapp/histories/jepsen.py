@@ -14,7 +14,18 @@ from typing import Any, TypeAlias
 from msgspec import Struct
 
 from engine.checks import History, HistoryError, Operation
-from engine.checks.history import ONLY_KEY, READS, TAKES_VALUE, TIME_MAX, Kind, Note, WriteId, beginning_with, clipped
+from engine.checks.history import (
+    COMPARES,
+    ONLY_KEY,
+    READS,
+    TAKES_VALUE,
+    TIME_MAX,
+    Kind,
+    Note,
+    WriteId,
+    beginning_with,
+    clipped,
+)
 from engine.operations import OPERATION_TYPES
 from webapp.histories.edn import Keyword, Map, is_number, read_forms, written
 
@@ -23,7 +34,7 @@ Event: TypeAlias = Mapping[str, Any]
 
 TYPES = ("invoke", "ok", "fail", "info")
 KINDS: dict[str, Kind] = {kind: kind for kind in OPERATION_TYPES}
-KINDS |= {"cas": "cas", "get": "read", "put": "write", "append": "append"}
+KINDS |= {"get": "read", "put": "write", "append": "append"}
 
 
 def events_in_edn(text: str) -> Iterator[tuple[int, object]]:
@@ -200,7 +211,7 @@ class _Reader:
                 end_us=None if call.end is None else times[call.end],
                 shown=call.shown,
                 siblings=call.siblings,
-                expected=empty if call.expected is None and call.f == "cas" else call.expected,
+                expected=empty if call.expected is None and call.f in COMPARES else call.expected,
             )
             (failed if call.has_failed else operations).append(operation)
         odd = {"no_completion": [call.line for call in self._pending.values()]} | self._odd
@@ -231,13 +242,13 @@ def _arguments(event: Event, kind: Kind) -> tuple[WriteId | None, WriteId | None
     key, value, expected = event.get("key"), event.get("value"), None
     # jepsen.independent tests several keys at a time: [key value], and [key [old new]].
     if key is None and isinstance(value, list):
-        if len(value) == 2 and (kind != "cas" or isinstance(value[1], list)):
+        if len(value) == 2 and (kind not in COMPARES or isinstance(value[1], list)):
             key, value = _plain_name(value[0], "key"), value[1]
-        elif len(value) == 3 and kind == "cas":
+        elif len(value) == 3 and kind in COMPARES:
             key, value = _plain_name(value[0], "key"), value[1:]
     elif key is not None:
         key = _plain_name(key, "key")
-    if kind == "cas":
+    if kind in COMPARES:
         if not isinstance(value, list) or len(value) != 2:
             raise HistoryError("not_old_and_new", ":value")
         expected, value = value
@@ -282,13 +293,14 @@ def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
         value = operation.shown if is_clear else operation.value
         if operation.reads and not has_ended:
             value = None
+        argument = [operation.expected, value] if operation.compares else value
         event: dict[str, object] = {
             "index": index,
             "time": 1000 * at_us,
             "type": Keyword("ok" if has_ended else "invoke"),
             "process": processes[place],
             "f": Keyword(operation.kind),
-            "value": [operation.key, value] if has_keys else value,
+            "value": [operation.key, argument] if has_keys else argument,
             "client": operation.client,
         }
         if value is not None and not is_clear:

@@ -102,7 +102,7 @@ def _other_initial(operations: list[Operation], budget: int) -> WriteId | None:
         op.value if op.reads else op.expected
         for op in rest
         # In a simulation, values are the IDs of writes, and keys begin empty.
-        if (op.reads or op.kind == "cas") and op.start_us <= first_end_us and op.end_us is not None and op.shown is None
+        if (op.reads or op.compares) and op.start_us <= first_end_us and op.end_us is not None and op.shown is None
     )
     for value in [value for value in found if value not in (None, "")][:GUESSES_MAX]:
         (verdict,) = linearizable_by_key(beginning_with(value, rest), budget).values()
@@ -188,6 +188,9 @@ def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
 
 
 def _request(op: OperationState) -> str:
+    if OPERATION_TYPES[op.type].compares:
+        result = f": not applied, saw {op.saw or 'nothing'}" if op.applied is False else ""
+        return f"change {op.key} from {op.expected or 'nothing'} to {op.value}{result}"
     if not (reads(op.type) or OPERATION_TYPES[op.type].takes_value):
         return f"{op.type} {op.key}"
     if op.value is None and not op.siblings:
@@ -208,10 +211,10 @@ def describe_operation(op: Operation) -> str:
         return f"read {op.key}: {op.siblings} values"
     if op.reads and op.value in (None, ""):
         return f"{op.kind} {op.key}: nothing"
+    if op.compares:
+        return f"change {op.key} from {'nil' if op.expected is None else quoted(op.expected)} to {op.label}"
     if op.kind in OPERATION_TYPES:
         return f"{op.kind} {op.key}{'' if op.value is None else f' = {op.label}'}"
-    if op.kind == "cas":
-        return f"change {op.key} from {'nil' if op.expected is None else quoted(op.expected)} to {op.label}"
     if op.kind == "append":
         return f"append {op.label} to {op.key}"
     version = "" if op.expected is None else f", if the version is {op.expected}"

@@ -48,7 +48,7 @@ def where(error: BaseException) -> str:
 
 def described_protocols() -> list[dict[str, Any]]:
     """Return what each protocol has, for static/js/lib/protocols.js. The default comes first."""
-    fields = ("name", "has_leader", "has_coordinator", "can_change_members")
+    fields = ("name", "has_leader", "has_coordinator", "can_change_members", "has_compare_and_set")
     return [
         {field: getattr(protocol, field) for field in fields}
         | {"settings": ["strategy", "latency", *protocol.settings]}

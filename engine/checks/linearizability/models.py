@@ -44,13 +44,29 @@ class Budget:
 
 def model(operations: Sequence[Operation], start: WriteId | None, budget: Budget) -> tuple[list[Step], State]:
     """Return the step of each operation on a key, and the key's initial state. All of it may raise OverBudget."""
-    observed = [op.value if op.reads else op.expected for op in operations if op.reads or op.kind == "cas"]
+    accepted = _accepted(operations)
+    observed = [op.value for op in operations if op.reads] + [value for some in accepted.values() for value in some]
     has_appends = any(operation.kind == "append" for operation in operations)
     values = _Texts(observed, budget) if has_appends else _Values(observed)
-    steps = [values.step(operation) for operation in operations]
-    if any(operation.kind != "cas" and operation.expected is not None for operation in operations):
+    states = {expected: frozenset(map(values.state, some)) for expected, some in accepted.items()}
+    steps = [_only_in(states[op.expected], values.step(op)) if op.compares else values.step(op) for op in operations]
+    if any(not operation.compares and operation.expected is not None for operation in operations):
         return list(map(_versioned, operations, steps)), (values.state(start), 0)
     return steps, values.state(start)
+
+
+def _accepted(operations: Sequence[Operation]) -> dict[WriteId | None, list[WriteId | None]]:
+    """Return the values that pass each comparison. In a run, those are the IDs of all writes of the expected text."""
+    shown = {op.value: op.shown for op in operations if op.writes and op.shown is not None}
+    accepted = {op.expected: [] if op.expected in shown else [op.expected] for op in operations if op.compares}
+    for value, text in shown.items():
+        if text in accepted:
+            accepted[text].append(value)
+    return accepted
+
+
+def _only_in(states: frozenset[State], step: Step) -> Step:
+    return lambda state: step(state) if state in states else None
 
 
 class _Values:
@@ -66,8 +82,6 @@ class _Values:
         after = self.state(operation.value)
         if operation.reads:
             return {after: after}.get
-        if operation.kind == "cas":
-            return {self.state(operation.expected): after}.get
         return lambda _: after
 
 
@@ -119,7 +133,7 @@ class _Texts(_Values):
 def _versioned(operation: Operation, step: Step) -> Step:
     """Add a version that every write increases by one, as in the key-value service of MIT 6.5840 since 2025."""
     kind = operation.kind
-    expected = None if kind == "cas" else operation.expected
+    expected = None if operation.compares else operation.expected
 
     def versioned(state: tuple[State, int]) -> State | None:
         value, version = state

@@ -12,6 +12,7 @@ from operator import attrgetter, itemgetter
 from engine.changes import Change, OperationState, VerdictState
 from engine.checks.bounds import BOUNDS, Bounds, within_bounds
 from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation, from_state
+from engine.checks.linearizability.conditions import ConditionalRegister
 from engine.checks.linearizability.search import BUDGET, search, search_order
 from engine.checks.linearizability.zones import LINEARIZABLE, Register, zone_order
 from engine.checks.verdict import Verdict, Word
@@ -27,9 +28,9 @@ class Monitor:
     """
 
     def __init__(self) -> None:
-        self._registers: defaultdict[str, Register | Bounds] = defaultdict(Register)
-        # The registers that may have each verdict other than ok, in the order in which they gave a reason for it.
-        self._flagged: dict[Word, dict[Register | Bounds, None]] = {"violated": {}, "unknown": {}}
+        self._registers: defaultdict[str, Register | ConditionalRegister | Bounds] = defaultdict(Register)
+        # The keys that may have each verdict other than ok, in the order in which they gave a reason for it.
+        self._flagged: dict[Word, dict[str, None]] = {"violated": {}, "unknown": {}}
         self._now_us: Us | None = None
         self._written: dict[str, str | None] = {}
         self._ended: set[str] = set()
@@ -37,10 +38,10 @@ class Monitor:
     @property
     def verdict(self) -> Verdict:
         """The first violation of any key. Without one, the first key that can't be judged, or else ok."""
-        for word, registers in self._flagged.items():
-            for register in registers:
-                if register.verdict.word == word:
-                    return register.verdict
+        for word, keys in self._flagged.items():
+            for key in keys:
+                if (verdict := self._registers[key].verdict).word == word:
+                    return verdict
         return LINEARIZABLE
 
     def begin(self, operation: Operation) -> None:
@@ -69,10 +70,10 @@ class Monitor:
         self._now_us = end_us
         register = self._register(operation)
         register.respond(operation)
-        if register.verdict.word == "violated":
-            self._flagged["violated"][register] = None
-        if operation.siblings > 1 or register.verdict.word == "unknown":
-            self._flagged["unknown"][register] = None
+        if (word := register.verdict.word) != "ok":
+            self._flagged[word][operation.key] = None
+        if operation.siblings > 1:
+            self._flagged["unknown"][operation.key] = None
         return self.verdict
 
     def observe_change(self, change: Change) -> Verdict:
@@ -92,12 +93,15 @@ class Monitor:
             self._ended.add(change.id)
         return self.verdict if operation is None or operation.end_us is None else self.observe(operation)
 
-    def _register(self, operation: Operation) -> Register | Bounds:
+    def _register(self, operation: Operation) -> Register | ConditionalRegister | Bounds:
         if operation.kind not in OPERATION_TYPES:
             raise HistoryError("unknown_op", "kind", value=operation.kind, known=", ".join(OPERATION_TYPES))
-        if operation.kind in DATATYPES and not isinstance(self._registers[operation.key], Bounds):
-            self._registers[operation.key] = BOUNDS[DATATYPES[operation.kind]]()
-        return self._registers[operation.key]
+        register = self._registers[operation.key]
+        if operation.compares and isinstance(register, Register):
+            register = self._registers[operation.key] = ConditionalRegister(register)
+        elif operation.kind in DATATYPES and not isinstance(register, Bounds):
+            register = self._registers[operation.key] = BOUNDS[DATATYPES[operation.kind]]()
+        return register
 
 
 class LiveVerdict(Monitor):
@@ -189,7 +193,7 @@ def _zones(history: list[Operation]) -> Verdict | None:
     register = Register()
     try:
         for operation in history:
-            if operation.kind not in OPERATION_TYPES or (operation.reads and operation.expected is not None):
+            if operation.kind not in OPERATION_TYPES or operation.compares or operation.expected is not None:
                 return None
             if operation.writes:
                 register.begin(operation)

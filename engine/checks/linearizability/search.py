@@ -300,6 +300,12 @@ def _explain(offending: Operation, others: Sequence[Operation], history: Sequenc
     if rivals:
         code = "same_version"
         facts |= {"writer": offending.client, "other": rivals[0].client, "version": offending.expected or 0}
+    elif offending.compares and offending.shown is not None:
+        code = "applied_wrongly"
+        facts |= {"client": offending.client, "value": offending.label, "expected": offending.expected or ""}
+        if len(others) == 1 and others[0].compares and others[0].expected == offending.expected:
+            code = "both_applied"
+            facts |= {"other": others[0].client, "newer": others[0].label}
     elif offending.reads:
         found_nothing = offending.value in (None, "")
         if not found_nothing:
@@ -322,13 +328,13 @@ def _explain(offending: Operation, others: Sequence[Operation], history: Sequenc
 
 def _source(offending: Operation, history: Sequence[Operation]) -> Operation | None:
     """Return the write that most likely created the value that the offending operation found."""
-    found = offending.expected if offending.kind == "cas" else offending.value
+    found = offending.expected if offending.compares else offending.value
     writes = [
         op
         for op in history
         if op.writes
         and op.id != offending.id
         and op.start_us <= (offending.end_us or 0)
-        and (op.value == found or (op.kind == "append" and str(found).endswith(str(op.value))))
+        and (found in (op.value, op.shown or op.value) or (op.kind == "append" and str(found).endswith(str(op.value))))
     ]
-    return max(writes, key=attrgetter("start_us"), default=None) if offending.reads or offending.kind == "cas" else None
+    return max(writes, key=attrgetter("start_us"), default=None) if offending.reads or offending.compares else None

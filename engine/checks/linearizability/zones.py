@@ -96,7 +96,7 @@ class _EmptyReads:
     def __init__(self) -> None:
         self.deletes_began_us: list[Us] = []
         # The empty reads, and each zone at its first response, in order of time.
-        self._responses: list[Zone | Operation] = []
+        self.responses: list[Zone | Operation] = []
         self._last_read = -1
         # The order after each of the first responses, and when the deletes that are then borrowed took effect.
         self._orders: list[_Order] = []
@@ -104,10 +104,10 @@ class _EmptyReads:
 
     def add(self, response: Zone | Operation) -> None:
         if isinstance(response, Zone):
-            response.place = len(self._responses)
+            response.place = len(self.responses)
         else:
-            self._last_read = len(self._responses)
-        self._responses.append(response)
+            self._last_read = len(self.responses)
+        self.responses.append(response)
 
     def rewind(self, zone: Zone) -> None:
         """Forget the part of the order that depends on a zone."""
@@ -121,12 +121,12 @@ class _EmptyReads:
     def unexplained(self) -> tuple[Operation, Zone] | None:
         """Return the first read that no delete explains, and the last value that was in effect before it began."""
         while len(self._orders) <= self._last_read:
-            response = self._responses[len(self._orders)]
+            response = self.responses[len(self._orders)]
             order = structs.replace(self._orders[-1], borrowed_us=None, returned_us=None) if self._orders else _Order()
             if isinstance(response, Zone):
                 self._place(order, response)
             elif not self._explain(order, response):
-                zones = (one for one in reversed(self._responses) if isinstance(one, Zone) and not _is_delete(one))
+                zones = (one for one in reversed(self.responses) if isinstance(one, Zone) and not _is_delete(one))
                 return response, next(zone for zone in zones if zone.first_us < response.start_us)
             self._orders.append(order)
         return None
@@ -227,6 +227,24 @@ class Register:
                 self.verdict = _not_deleted(operation, self._zones[operation.value], *unexplained)
             if self.verdict.word == "violated":
                 self._tied = [operation]
+
+    def has_write(self, value: WriteId) -> bool:
+        """Return True if a write of this value has begun."""
+        return value in self._zones
+
+    def summary(self, count_max: int) -> list[Operation] | None:
+        """Return fewer operations that allow the same orders of writes, or None if there are still too many.
+
+        Of the reads of a value, only the one that ends first and the one that begins last matter.
+        """
+        responses = self._empty_reads.responses
+        if max(len(self._zones), len(responses)) > count_max:
+            return None
+        operations = [one for one in responses if isinstance(one, Operation)]
+        for zone in self._zones.values():
+            operations += [one for one in (zone.first, zone.last) if one and one.reads]
+            operations += [zone.write] if zone.write else []
+        return list(dict.fromkeys(operations))
 
     def _read(self, operation: Operation) -> None:
         zone, deletes_began_us = self._zones.get(operation.value), self._empty_reads.deletes_began_us

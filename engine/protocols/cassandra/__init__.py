@@ -11,12 +11,13 @@ from msgspec import structs
 from engine.changes import ClusterState
 from engine.cluster import Client, ClientRole, Request, Role
 from engine.commands import OperationCommand, Options
-from engine.operations import writes
+from engine.operations import OPERATION_TYPES, writes
 from engine.outcomes import Refused
-from engine.protocols.cassandra.coordinator import CassandraCoordinator
 from engine.protocols.cassandra.guarantees import CassandraGuarantees
 from engine.protocols.cassandra.levels import block_for, overlaps
 from engine.protocols.cassandra.streaming import strict_transfers
+from engine.protocols.cassandra.transactions import CassandraAcceptor, CassandraProposer, TransactionCoordinator
+from engine.protocols.paxos import PaxosStorage
 from engine.protocols.quorum import Coordinated
 from engine.protocols.quorum.client import CoordinatorClient
 from engine.protocols.quorum.storage import QuorumStorage, Replica
@@ -25,7 +26,7 @@ from engine.values import Level, Siblings
 _WITHOUT_LEVELS = ("w", "r", "write_to", "read_from", "sloppy", "suspect_after_us")
 
 
-class CassandraStorage(QuorumStorage):
+class CassandraStorage(QuorumStorage, PaxosStorage):
     def stored(self, key: str) -> Siblings:
         """Return the records of a key. Hints are only for their targets."""
         return self.records.get(key, ())
@@ -42,6 +43,8 @@ class Driver(CoordinatorClient):
         """Allow any coordinator, also a far one. Counters need a replica (ConsistencyLevel.validateCounterForWrite)."""
         if self.host.settings.datatype == "counter" and self.options(command).level == "ANY":
             raise Refused("counter_level", "level")
+        if OPERATION_TYPES[command.kind].compares and self.host.settings.versions != "clock":
+            raise Refused("needs_timestamps", "type")
 
     def conclude(self, request: Request, code: str) -> None:
         """Conclude an operation. Unavailable is only about one attempt: another one may store a write after all."""
@@ -51,6 +54,8 @@ class Driver(CoordinatorClient):
     def options(self, command: OperationCommand) -> Options:
         options, settings = super().options(command), self.host.settings
         usual = settings.write_level if writes(command.kind) else settings.read_level
+        if OPERATION_TYPES[command.kind].compares:
+            options = structs.replace(options, serial_level=options.serial_level or settings.serial_level)
         return structs.replace(options, level=options.level or usual)
 
 
@@ -61,6 +66,7 @@ class Cassandra(Coordinated):
     settings = (
         *(name for name in Coordinated.settings if name not in _WITHOUT_LEVELS),
         *("write_level", "read_level", "hint_window_us", "detect_after_us", "speculate_after_us", "moves_data"),
+        "serial_level",
     )
     transfers = staticmethod(strict_transfers)
     storage = CassandraStorage
@@ -84,7 +90,7 @@ class Cassandra(Coordinated):
         )
 
     def coordinators(self, node: Replica) -> tuple[Role, ...]:
-        return (CassandraCoordinator(node),)
+        return TransactionCoordinator(node), CassandraProposer(node), CassandraAcceptor(node)
 
     def client_role(self, client: Client) -> ClientRole:
         return Driver(client)

@@ -3,7 +3,7 @@
 from msgspec import structs
 
 from engine.changes import CoordinationState
-from engine.cluster import Node, Placement, Timer, handles
+from engine.cluster import Invocation, Node, Placement, Timer, handles
 from engine.datacenters import datacenter_of
 from engine.protocols.cassandra.levels import LevelTally, overlaps, quorums_of
 from engine.protocols.quorum.coordinator import Coordinator
@@ -12,7 +12,7 @@ from engine.protocols.quorum.operation import Phase, QuorumOperation
 from engine.protocols.quorum.request import AttemptTimeout, RetryDue, SuspectDue
 from engine.protocols.tally import Quorum, Tally
 from engine.units import Us
-from engine.values import Level
+from engine.values import Level, Siblings
 
 
 def known_down(node: Node) -> tuple[str, ...]:
@@ -191,16 +191,22 @@ class CassandraCoordinator(Coordinator):
         A hint counts for no level but ANY, and no read sees it.
         """
         assert isinstance(operation, LevelOperation)
+        if self.store_hints(operation, operation.result, nodes) and operation.level == "ANY" and operation.pending:
+            self.conclude(operation, "quorum_reached")
+
+    def store_hints(self, operation: Invocation, records: Siblings, nodes: tuple[str, ...]) -> bool:
+        """Store the hints that are allowed. Return True if there are any."""
         settings, hints, key = operation.settings, self.host.storage.hints, operation.key
+        has_stored = False
         # A node that has left in the meantime would never take its hint.
         for node in filter(self.host.is_member, nodes if settings.hint_window_us else ()):
             home = datacenter_of(settings.datacenters, node)
-            if (home and not home.gets_hints) or hints.get((node, key)) == operation.result:
+            if (home and not home.gets_hints) or hints.get((node, key)) == records:
                 continue
             if (self.host.downtime_us(node) or 0) > settings.hint_window_us:
                 self.note("no_hint", operation, node=node)
                 continue
-            self.host.role(Hints).store(node, key, operation.result)
+            self.host.role(Hints).store(node, key, records)
             self.note("keeps_hint", operation, node=node)
-            if operation.level == "ANY" and operation.pending:
-                self.conclude(operation, "quorum_reached")
+            has_stored = True
+        return has_stored

@@ -31,6 +31,7 @@ class Leaderless(Protocol):
         *("ties", "tombstone_gc", "gc_grace_us", "auto_compaction"),
     )
     can_change_members = True
+    has_compare_and_set = True
     mistakes: ClassVar = {"skip_write": PutRequest, "overwrite": PutRequest, "hide_record": GetRequest}
     mishandle = staticmethod(mishandle)
     transfers = staticmethod(transfers)

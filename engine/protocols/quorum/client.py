@@ -102,33 +102,33 @@ class FanOutClient(CausalClient, QuorumRequest):
         found = as_read(operation.found) if done else ()
         record = operation.record if writes else found[-1] if found else None
         tally = operation.tally
-        self.out.show(
-            operation.id,
-            OperationState(
-                operation.client,
-                operation.kind,
-                operation.key,
-                operation.client_value(record),
-                record.version if record else None,
-                operation.id if writes else record.write if record else None,
-                tally.asked,
-                tally.needed,
-                operation.round,
-                operation.answers,
-                OUTCOMES[operation.code].word,
-                operation.code,
-                operation.winner if done else None,
-                operation.invoked_us,
-                operation.responded_us,
-                operation.attempt,
-                None,
-                siblings(found) if done else (),
-                tally.fallback_for.copy(),
-                tally.have,
-                ttl_us=operation.options.ttl_us or UNSET,
-                parts=parts(operation.found) if done else UNSET,
-            ),
+        state = OperationState(
+            operation.client,
+            operation.kind,
+            operation.key,
+            operation.client_value(record),
+            record.version if record else None,
+            operation.id if writes else record.write if record else None,
+            tally.asked,
+            tally.needed,
+            operation.round,
+            operation.answers,
+            OUTCOMES[operation.code].word,
+            operation.code,
+            operation.winner if done else None,
+            operation.invoked_us,
+            operation.responded_us,
+            operation.attempt,
+            None,
+            siblings(found) if done else (),
+            tally.fallback_for.copy(),
+            tally.have,
+            ttl_us=operation.options.ttl_us or UNSET,
+            parts=parts(operation.found) if done else UNSET,
         )
+        if operation.type.compares:
+            state = operation.with_comparison(state, operation.result)
+        self.out.show(operation.id, state)
 
     def concluded(self, operation: QuorumOperation) -> None:
         self.ended(operation, operation.result, operation.tally.yes)
@@ -142,7 +142,9 @@ class FanOutClient(CausalClient, QuorumRequest):
     def _note_success(self, operation: QuorumOperation) -> None:
         key, found = operation.key, as_read(operation.found)
         needed = operation.tally.needed if operation.type.writes else len(operation.replies)
-        if operation.type.writes:
+        if operation.type.writes and not operation.record:
+            self.note("not_applied", operation, key=key, saw=found[-1].value if found else "")
+        elif operation.type.writes:
             self.note("write_ok", operation, key=key, **newest(operation.result), needed=needed)
         elif not found:
             self.note("read_empty", operation, key=key, needed=needed)

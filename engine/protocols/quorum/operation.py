@@ -61,9 +61,9 @@ class QuorumOperation(Invocation, eq=False):
     @property
     def result(self) -> Siblings:
         """The records that the operation has written or read."""
-        if self.type.writes:
-            return (self.record,) if self.record else ()
-        return self.found
+        if self.record:
+            return (self.record,)
+        return self.found if self.type.reads or self.code == "quorum_reached" else ()
 
     @property
     def version(self) -> Version | None:

@@ -3,6 +3,9 @@
 A write may first *ask* a quorum for its versions, and then *puts*. A read *gets*, and may *write back* what it found
 before it answers. These are the two phases of ABD (Attiya, Bar-Noy, Dolev 1995), which Lynch and Shvartsman (1997)
 extended to several writers. Each phase is a round with its own tally.
+
+A compare-and-set always asks first, and only puts if it finds what it expects. Nothing keeps another write from coming
+in between: quorums can't implement it (Herlihy, "Wait-Free Synchronization", 1991).
 """
 
 from engine.changes import Fact
@@ -80,9 +83,9 @@ class QuorumRequest(Role):
         if operation.type.reads:
             self._begin_round(operation, "get", 1, sampled=operation.read_from != "all")
             self._announce("read_begins", operation)
-        elif operation.record is None and settings.versions == "ask":
+        elif operation.record is None and (settings.versions == "ask" or operation.type.compares):
             self._begin_round(operation, "ask", 0)
-            self._announce("asks_first", operation)
+            self._announce("compares_first" if operation.type.compares else "asks_first", operation)
         else:
             self._put(operation)
 
@@ -283,7 +286,7 @@ class QuorumRequest(Role):
 
     def _reached(self, operation: QuorumOperation) -> None:
         is_blocking_read = operation.phase == "get" and operation.settings.read_repair == "blocking"
-        if operation.phase == "ask":
+        if operation.phase == "ask" and operation.allows(operation.found):
             self._put(operation)
 
         elif operation.options.at_least and operation.is_too_old:
@@ -412,7 +415,7 @@ class QuorumRequest(Role):
 
     # Helpers
 
-    def note(self, code: str, operation: QuorumOperation, /, **facts: Fact) -> None:
+    def note(self, code: str, operation: Invocation, /, **facts: Fact) -> None:
         if operation.settings.datatype != "register":
             facts |= operation.merged_facts()
         self.out.emit(code, {"client": self.host.id, "operation": operation.id, **facts})

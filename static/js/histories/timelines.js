@@ -80,7 +80,7 @@ export function classOf(bar) {
 export const valueName = (value) => value || t("history.nothing");
 
 /** @param {Pick<Bar, "kind">} bar */
-const isWriting = ({ kind }) => (isOperation(kind) ? writes(kind) : ["cas", "append", "put", "maybe"].includes(kind));
+const isWriting = ({ kind }) => (isOperation(kind) ? writes(kind) : ["append", "put", "maybe"].includes(kind));
 
 /** @param {Chart} chart */
 const keysOf = ({ bars }) => (bars.length ? [...new Set(bars.map(({ key }) => key))].sort() : ["x"]);

@@ -6,6 +6,7 @@ export const OPERATION_TYPES = {
   "read": {
     "writes": false,
     "reads": true,
+    "compares": false,
     "takes_value": false,
     "quorum": "r",
     "reply_kind": "value",
@@ -18,6 +19,7 @@ export const OPERATION_TYPES = {
   "write": {
     "writes": true,
     "reads": false,
+    "compares": false,
     "takes_value": true,
     "quorum": "w",
     "reply_kind": "ack",
@@ -30,6 +32,7 @@ export const OPERATION_TYPES = {
   "delete": {
     "writes": true,
     "reads": false,
+    "compares": false,
     "takes_value": false,
     "quorum": "w",
     "reply_kind": "ack",
@@ -42,6 +45,7 @@ export const OPERATION_TYPES = {
   "increment": {
     "writes": true,
     "reads": false,
+    "compares": false,
     "takes_value": true,
     "quorum": "w",
     "reply_kind": "ack",
@@ -54,6 +58,7 @@ export const OPERATION_TYPES = {
   "add_item": {
     "writes": true,
     "reads": false,
+    "compares": false,
     "takes_value": true,
     "quorum": "w",
     "reply_kind": "ack",
@@ -66,6 +71,7 @@ export const OPERATION_TYPES = {
   "remove_item": {
     "writes": true,
     "reads": false,
+    "compares": false,
     "takes_value": true,
     "quorum": "w",
     "reply_kind": "ack",
@@ -78,6 +84,7 @@ export const OPERATION_TYPES = {
   "clear": {
     "writes": true,
     "reads": false,
+    "compares": false,
     "takes_value": false,
     "quorum": "w",
     "reply_kind": "ack",
@@ -86,5 +93,18 @@ export const OPERATION_TYPES = {
     "permission": "operate",
     "datatype": "set",
     "sign": "-"
+  },
+  "cas": {
+    "writes": true,
+    "reads": false,
+    "compares": true,
+    "takes_value": true,
+    "quorum": "w",
+    "reply_kind": "ack",
+    "letter": "cas",
+    "is_basic": false,
+    "permission": "operate",
+    "datatype": "register",
+    "sign": ""
   }
 };

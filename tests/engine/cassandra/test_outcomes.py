@@ -6,7 +6,19 @@ from typing import Any
 import pytest
 from msgspec import structs
 
-from engine.commands import AddNode, Configure, Crash, Deliver, Drop, Freeze, Read, RemoveNode, Restart, Write
+from engine.commands import (
+    AddNode,
+    CompareAndSet,
+    Configure,
+    Crash,
+    Deliver,
+    Drop,
+    Freeze,
+    Read,
+    RemoveNode,
+    Restart,
+    Write,
+)
 from engine.units import MS
 from tests.engine.cassandra.outcomes import Ring, rows
 
@@ -34,15 +46,18 @@ def test_a_level_waits_for_as_many_answers() -> None:
 
 def test_a_write_waits_for_a_pending_replica_too() -> None:
     for row in rows("acks_needed"):
-        if "SERIAL" in row["level"]:
-            continue
         ring = Ring(row["rf"])
         ring.run(write("ONE", "n1", key="other"))
         new = f"n{sum(row['rf']) + 1}"
         # A node that is frozen never gets its data, so it stays pending.
         ring.do(AddNode(), Configure(detect_after_us=60_000 * MS), Freeze(new))
         key = next(key for key in map(str, range(99)) if new in ring.sim.walk_ring(key).replicas)
-        ring.run(write(row["level"], "n1", key=key))
+        if "SERIAL" in row["level"]:
+            ring.do(CompareAndSet("A", key, "plum", via="n1", serial_level=row["level"]))
+            ring.sim.step()
+            assert ring.coordination().steps == ("prepare",)
+        else:
+            ring.run(write(row["level"], "n1", key=key))
         assert ring.coordination().needed == row["write_acks_with_one_pending"], row
 
 

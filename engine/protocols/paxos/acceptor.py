@@ -1,0 +1,83 @@
+"""A replica's side of Paxos."""
+
+from typing import Any
+
+from msgspec import Struct, field
+
+from engine.cluster import Node, Role, Storage, handles
+from engine.protocols.paxos import messages
+from engine.protocols.paxos.messages import NO_BALLOT, PaxosMessage, Proposal
+from engine.values import Siblings, Version
+
+
+class PaxosState(Struct):
+    """What a replica knows about a key's transactions, like a row of Cassandra's table system.paxos.
+
+    Attributes:
+        ballots: Those of all records that it has accepted. A copy of such a request must not be rejected later, because
+            a rejection tells the coordinator that this replica never had its record.
+    """
+
+    promised: Version = NO_BALLOT
+    accepted: Proposal = Proposal()
+    committed: Proposal = Proposal()
+    ballots: set[Version] = field(default_factory=set)
+
+
+class PaxosStorage(Storage):
+    def clear(self) -> None:
+        super().clear()
+        self.paxos: dict[str, PaxosState] = {}
+        # The operations whose record this node has proposed, as their coordinator.
+        self.proposed: set[str] = set()
+
+
+class Acceptor(Role):
+    """The part of a node that promises, accepts, and commits. All of its state is on the disk."""
+
+    host: Node[Any]
+
+    def store(self, key: str, records: Siblings) -> None:
+        """Store committed records like any others, so they lose to a plain write with a later timestamp."""
+        raise NotImplementedError
+
+    def state(self, key: str) -> PaxosState:
+        storage: PaxosStorage = self.host.storage
+        return storage.paxos.setdefault(key, PaxosState())
+
+    @handles(messages.Prepare)
+    def on_prepare(self, source: str, prepare: messages.Prepare) -> None:
+        state = self.state(prepare.key)
+        if prepare.ballot < state.promised:
+            self.answer(source, prepare, messages.Reject, promised=state.promised)
+            return
+        state.promised = prepare.ballot
+        self.answer(source, prepare, messages.Promise, accepted=state.accepted, committed=state.committed)
+
+    @handles(messages.PaxosRead)
+    def on_paxos_read(self, source: str, read: messages.PaxosRead) -> None:
+        self.answer(source, read, messages.PaxosValue, records=self.host.storage.records.get(read.key, ()))
+
+    @handles(messages.Propose)
+    def on_propose(self, source: str, propose: messages.Propose) -> None:
+        state, ballot = self.state(propose.key), propose.ballot
+        if ballot >= state.promised:
+            state.promised, state.accepted = ballot, Proposal(ballot, propose.records)
+            if propose.records:
+                state.ballots.add(ballot)
+        elif ballot not in state.ballots:
+            self.answer(source, propose, messages.Reject, promised=state.promised)
+            return
+        self.answer(source, propose, messages.Accept)
+
+    @handles(messages.Commit)
+    def on_commit(self, source: str, commit: messages.Commit) -> None:
+        state = self.state(commit.key)
+        if commit.chosen > state.committed.ballot:
+            state.committed = Proposal(commit.chosen, commit.records)
+        self.store(commit.key, commit.records)
+        self.answer(source, commit, messages.CommitAck)
+
+    def answer(self, source: str, request: PaxosMessage, kind: type[PaxosMessage], **fields: Any) -> None:
+        reply = kind(operation=request.operation, key=request.key, round=request.round, ballot=request.ballot, **fields)
+        self.out.send(source, reply)

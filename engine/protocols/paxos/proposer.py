@@ -1,0 +1,359 @@
+"""A coordinator's side of Paxos."""
+
+from collections.abc import Collection
+from operator import attrgetter
+from typing import Any
+
+from msgspec import field, structs
+
+from engine.changes import Answer, CoordinationState
+from engine.cluster import ClientReply, ClientRequest, Invocation, Node, Role, Timer, handles, handles_refusal
+from engine.protocols.paxos import messages
+from engine.protocols.paxos.messages import NO_BALLOT, PaxosMessage, Proposal
+from engine.protocols.tally import Quorum, Tally, coordination
+from engine.settings import Settings
+from engine.values import Record, ReplyKind, Siblings, Step, Version
+
+
+class Transaction(Invocation, eq=False):
+    """A compare-and-set or a serial read, as its coordinator knows it.
+
+    Attributes:
+        steps: What each round so far was for.
+        proposal: What the current round proposes or commits.
+        replies: The replies of this round, by node.
+        found: The newest records that the read has found.
+        rival: The highest ballot of any rejection.
+    """
+
+    steps: tuple[Step, ...] = ()
+    tally: Tally = Tally((Quorum((), 1),))
+    ballot: Version = NO_BALLOT
+    proposal: Proposal = Proposal()
+    replies: dict[str, Any] = field(default_factory=dict)
+    promisers: tuple[str, ...] = ()
+    found: Siblings = ()
+    rival: Version = NO_BALLOT
+
+    @property
+    def step(self) -> Step:
+        return self.steps[-1]
+
+    @property
+    def is_own(self) -> bool:
+        """Whether the proposal has this transaction's record."""
+        return any(record.write == self.id for record in self.proposal.records)
+
+
+class TransactionTimeout(Timer, frozen=True, gc=False):
+    operation: str
+
+
+class RoundDue(Timer, frozen=True, gc=False):
+    """Time to end a pause, or to ask more replicas for a read."""
+
+    operation: str
+    round: int
+
+
+class Proposer(Role):
+    """Run transactions for clients.
+
+    "Not applied" and "unavailable" are only reported if no replica can have accepted the transaction's record.
+    Otherwise, a later transaction may still finish it, so the failure is indeterminate (CASSANDRA-15350).
+    """
+
+    host: Node[Any]
+
+    def __init__(self, host: Node[Any]) -> None:
+        super().__init__(host)
+        self.transactions: dict[str, Transaction] = {}
+        self._epochs = [placement.epoch for placement in host.placements]
+
+    # For the protocol
+
+    def tally_for(self, transaction: Transaction, step: Step) -> Tally:
+        """Return the replicas that prepare, propose, or commit goes to, and how many of them have to agree."""
+        raise NotImplementedError
+
+    def is_available(self, transaction: Transaction) -> bool:
+        """Return True if enough replicas are up for all rounds."""
+        raise NotImplementedError
+
+    def next_ballot(self, key: str, rival: Version) -> Version:
+        """Return a ballot above the rival's that this node has never used."""
+        raise NotImplementedError
+
+    def merge(self, found: Siblings, more: Siblings) -> Siblings:
+        """Return the newest of these records."""
+        raise NotImplementedError
+
+    def missed(self, transaction: Transaction, nodes: tuple[str, ...]) -> None:
+        """React to replicas that have missed the transaction's own commit."""
+
+    def state_of(self, transaction: Transaction) -> CoordinationState:
+        version = transaction.ballot if transaction.is_own else None
+        state = coordination(self.host.id, transaction, transaction.tally, version, len(transaction.steps))
+        return structs.replace(state, steps=transaction.steps)
+
+    # The rounds
+
+    def begin(self, client: str, request: ClientRequest) -> None:
+        """Handle a client's request. A repeated request doesn't start a second transaction."""
+        if known := self.transactions.get(request.operation):
+            if not known.pending:
+                self._reply(known)
+            return
+        storage = self.host.storage
+        transaction = Transaction(*request.invocation(client, self.host.settings, self.out.now_us))
+        self.transactions[transaction.id] = transaction
+        if transaction.id in storage.proposed or (request.writes and request.attempt > 1 and storage.disk > 1):
+            # An attempt before a crash may have been chosen. Comparing again could apply it twice, or deny it.
+            self.conclude(transaction, "preempted")
+        elif not self.is_available(transaction):
+            self.conclude(transaction, "unavailable")
+        else:
+            self.out.wake_after(transaction.settings.timeout_us, TransactionTimeout(transaction.id))
+            self.prepare(transaction)
+
+    def prepare(self, transaction: Transaction) -> None:
+        transaction.ballot = self.next_ballot(transaction.key, transaction.rival)
+        transaction.proposal, transaction.found = Proposal(), ()
+        self._begin_round(transaction, "prepare", self.tally_for(transaction, "prepare"))
+
+    def promised(self, transaction: Transaction) -> None:
+        """Make sure that a majority has stored everything that was chosen before. Then read."""
+        transaction.promisers = tuple(transaction.tally.yes)
+        promises = {node: transaction.replies[node] for node in transaction.promisers}
+        accepted = max((promise.accepted for promise in promises.values()), key=attrgetter("ballot"))
+        committed = max((promise.committed for promise in promises.values()), key=attrgetter("ballot"))
+        behind = tuple(node for node, promise in promises.items() if promise.committed != committed)
+        if accepted.records and accepted.ballot > committed.ballot:
+            # It may have been chosen, so its client may be right to think that it happened.
+            self.propose(transaction, accepted.records[0], "finish")
+        elif behind:
+            # A new proposal replaces the accepted one. Cassandra prepares again after this, and ScyllaDB goes on.
+            transaction.proposal = committed
+            self._begin_round(transaction, "catch_up", _all_of(behind))
+        else:
+            self.read(transaction)
+
+    def read(self, transaction: Transaction) -> None:
+        """Read from as few replicas as possible: those that promised first."""
+        tally = self.tally_for(transaction, "prepare")
+        tally.asked = transaction.promisers
+        transaction.proposal = Proposal()
+        if patience_us := transaction.settings.speculate_after_us:
+            self.out.wake_after(patience_us, RoundDue(transaction.id, len(transaction.steps) + 1))
+        self._begin_round(transaction, "read", tally)
+
+    def _repair(self, transaction: Transaction) -> None:
+        """Update the replicas that replied with less, as any read does. That only happens after plain writes."""
+        replies = {node: transaction.replies[node].records for node in transaction.tally.yes}
+        for records in replies.values():
+            transaction.found = self.merge(transaction.found, records)
+        behind = tuple(node for node, records in replies.items() if records != transaction.found)
+        if behind and transaction.settings.read_repair != "off":
+            transaction.proposal = Proposal(records=transaction.found)
+            self._begin_round(transaction, "repair", _all_of(behind))
+        else:
+            self.compare(transaction)
+
+    def compare(self, transaction: Transaction) -> None:
+        """Propose the transaction's record if the condition holds, and otherwise nothing.
+
+        Without that empty proposal, a record that only a minority has accepted could be finished after a serial read or
+        a failed condition has reported that it isn't there (CASSANDRA-12126).
+        """
+        record = None
+        if transaction.value is not None and transaction.allows(transaction.found):
+            record = Record(transaction.value, transaction.ballot, transaction.id)
+            self.host.storage.proposed.add(transaction.id)
+        self.propose(transaction, record, "propose")
+
+    def propose(self, transaction: Transaction, record: Record | None, step: Step) -> None:
+        """Propose a record. Its timestamp is the ballot's, whatever the key had before (ScyllaDB's issue 7975)."""
+        records = (structs.replace(record, version=transaction.ballot),) if record else ()
+        transaction.proposal = Proposal(transaction.ballot, records)
+        self._begin_round(transaction, step, self.tally_for(transaction, "propose"))
+
+    def _reached(self, transaction: Transaction) -> None:
+        match transaction.step:
+            case "prepare":
+                self.promised(transaction)
+            case "catch_up":
+                self.read(transaction)
+            case "read":
+                self._repair(transaction)
+            case "repair":
+                self.compare(transaction)
+            case "propose" | "finish" if transaction.proposal.records:
+                self._begin_round(transaction, "commit", self.tally_for(transaction, "commit"))
+            case "commit" if not transaction.is_own:
+                self.prepare(transaction)
+            case _:
+                self.conclude(transaction, "quorum_reached")
+
+    def rejected(self, transaction: Transaction) -> None:
+        """Try again after a random pause, unless a replica may have accepted the transaction's record."""
+        tally = transaction.tally
+        rejections = sum(isinstance(reply, messages.Reject) for reply in transaction.replies.values())
+        if not transaction.is_own or rejections == len(tally.asked):
+            self.back_off(transaction)
+        elif tally.verdict == "impossible" and rejections < len(tally.yes) + len(tally.no):
+            self.conclude(transaction, "preempted")
+
+    def back_off(self, transaction: Transaction) -> None:
+        """Let the rival finish. Cassandra waits for up to 100 ms. Here, the pause grows with the time spent so far."""
+        longest_us = 1 + min(4 * (self.out.now_us - transaction.invoked_us), transaction.settings.timeout_us // 4)
+        transaction.proposal = Proposal()
+        self._begin_round(transaction, "back_off", Tally(transaction.tally.quorums, asked=()))
+        self.out.wake_after(1 + self.out.pick(longest_us, "back off"), RoundDue(transaction.id, len(transaction.steps)))
+
+    # Messages
+
+    def _begin_round(self, transaction: Transaction, step: Step, tally: Tally) -> None:
+        transaction.steps += (step,)
+        transaction.tally, transaction.replies = tally, {}
+        records = transaction.proposal.records
+        name = "propose_nothing" if step == "propose" and not records else step
+        self.note("paxos", transaction, step=name, value=records[-1].value if records else "", needed=tally.needed)
+        self._send(transaction, tally.asked)
+        if step == "commit" and transaction.is_own:
+            self.missed(
+                transaction, tuple(node for node in self.host.replicas(transaction.key) if node not in tally.asked)
+            )
+
+    def _send(self, transaction: Transaction, nodes: tuple[str, ...]) -> None:
+        self._show(transaction)
+        kind = _REQUESTS.get(transaction.step, messages.Commit)
+        fields: dict[str, Any] = {"chosen": transaction.proposal.ballot} if kind is messages.Commit else {}
+        fields |= {
+            "round": len(transaction.steps),
+            "ballot": transaction.ballot,
+            "records": transaction.proposal.records,
+        }
+        for node in nodes:
+            self.out.send(node, kind(operation=transaction.id, key=transaction.key, **fields))
+
+    @handles(messages.Promise, messages.Reject, messages.PaxosValue, messages.Accept, messages.CommitAck)
+    def on_reply(self, node: str, reply: PaxosMessage) -> None:
+        self._count(node, reply, _REPLY_KINDS.get(type(reply), "ack"))
+
+    @handles_refusal(messages.Prepare, messages.PaxosRead, messages.Propose, messages.Commit)
+    def on_refusal(self, node: str, request: PaxosMessage) -> None:
+        self._count(node, request, "refused")
+
+    def _count(self, node: str, message: PaxosMessage, kind: ReplyKind) -> None:
+        transaction = self.transactions.get(message.operation)
+        # After a crash, rounds have the same numbers again, but not the same ballots.
+        if transaction is None or (message.round, message.ballot) != (len(transaction.steps), transaction.ballot):
+            return
+        tally = transaction.tally
+        if not tally.count(node, positive=kind in ("ack", "value")):
+            return
+        transaction.replies[node] = message
+        found = message.records[-1] if message.records and kind == "value" else None
+        value, version = (found.value, found.version) if found else (None, None)
+        if isinstance(message, messages.Reject):
+            version, transaction.rival = message.promised, max(transaction.rival, message.promised)
+        transaction.answers += (Answer(node, self.out.now_us, message.round, kind, value, version),)
+        self._show(transaction)
+        if not transaction.pending:
+            return
+        if tally.verdict == "reached":
+            self._reached(transaction)
+        elif any(isinstance(reply, messages.Reject) for reply in transaction.replies.values()):
+            self.rejected(transaction)
+        elif tally.verdict == "impossible":
+            self.conclude(transaction, "quorum_impossible")
+        elif kind == "refused" and transaction.step == "read":
+            self._ask_others(transaction)
+
+    def _ask_others(self, transaction: Transaction) -> None:
+        tally = transaction.tally
+        others = tuple(node for node in tally.replicas if node not in tally.asked)
+        tally.ask(others)
+        self._send(transaction, others)
+
+    # Timeouts
+
+    def expects(self, timer: TransactionTimeout | RoundDue) -> bool:
+        transaction = self.transactions.get(timer.operation)
+        if transaction is None:
+            return False
+        if isinstance(timer, RoundDue):
+            return transaction.pending and timer.round == len(transaction.steps)
+        return transaction.pending or bool(_unconfirmed(transaction))
+
+    @handles(RoundDue)
+    def on_round_due(self, timer: RoundDue) -> None:
+        transaction = self.transactions[timer.operation]
+        if transaction.step == "back_off":
+            self.prepare(transaction)
+        else:
+            self._ask_others(transaction)
+
+    @handles(TransactionTimeout)
+    def on_transaction_timeout(self, timer: TransactionTimeout) -> None:
+        transaction = self.transactions[timer.operation]
+        self.missed(transaction, _unconfirmed(transaction))
+        if transaction.pending:
+            self.conclude(transaction, "timeout")
+
+    def configured(self, before: Settings) -> None:
+        """Give up if the replicas change. Their promises don't move with the data, as in Cassandra before 4.1."""
+        epochs, self._epochs = self._epochs, [placement.epoch for placement in self.host.placements]
+        for transaction in self.transactions.values() if epochs != self._epochs else ():
+            if transaction.pending:
+                self.conclude(transaction, "quorum_impossible")
+
+    # Outcomes
+
+    def conclude(self, transaction: Transaction, code: str) -> None:
+        transaction.conclude(code, self.out.now_us)
+        self._show(transaction)
+        self.note("coordinator_answers", transaction, code=code, acks=transaction.tally.have)
+        self._reply(transaction)
+
+    def _reply(self, transaction: Transaction) -> None:
+        found = transaction.found if transaction.code == "quorum_reached" else ()
+        records = transaction.proposal.records if transaction.is_own else found
+        reply = ClientReply(operation=transaction.id, key=transaction.key, records=records, code=transaction.code)
+        self.out.send(transaction.client, reply)
+
+    def _show(self, transaction: Transaction) -> None:
+        self.out.show(f"{transaction.id}@{self.host.id}", self.state_of(transaction))
+
+    def note(self, code: str, transaction: Transaction, /, **facts: Any) -> None:
+        self.out.note(code, client=self.host.id, operation=transaction.id, key=transaction.key, **facts)
+
+    def forget_except(self, operations: Collection[str]) -> None:
+        self.host.storage.proposed &= set(operations)
+        self.transactions = {
+            name: transaction
+            for name, transaction in self.transactions.items()
+            if name in operations or transaction.pending or _unconfirmed(transaction)
+        }
+
+    def stop(self) -> None:
+        self.transactions = {}
+
+
+_REQUESTS: dict[Step, type[PaxosMessage]] = {
+    "prepare": messages.Prepare,
+    "read": messages.PaxosRead,
+    "propose": messages.Propose,
+    "finish": messages.Propose,
+}
+_REPLY_KINDS: dict[type[PaxosMessage], ReplyKind] = {messages.Reject: "stale", messages.PaxosValue: "value"}
+
+
+def _all_of(nodes: tuple[str, ...]) -> Tally:
+    return Tally((Quorum(nodes, len(nodes)),))
+
+
+def _unconfirmed(transaction: Transaction) -> tuple[str, ...]:
+    """Return the replicas that were sent the transaction's own commit, and haven't acknowledged it."""
+    tally, has_committed = transaction.tally, transaction.is_own and transaction.step == "commit"
+    return tuple(node for node in tally.asked if has_committed and node not in tally.yes)

@@ -1,0 +1,270 @@
+"""Compare-and-set and serial reads: Cassandra's own cases, and random runs with and without planted bugs."""
+
+import random
+from collections import Counter
+from contextlib import suppress
+from typing import Any
+
+import pytest
+from msgspec import structs
+
+from engine import Refused, commands
+from engine.changes import Change, MessageState, OperationState, RecordState, VerdictState
+from engine.checks import Operation, from_changes, linearizable
+from engine.checks.linearizability.conditions import WRITES_MAX
+from engine.checks.linearizability.monitor import LiveVerdict
+from engine.commands import CompareAndSet, Crash, Drop, Read, Restart, Skew, Write
+from engine.outcomes import OUTCOMES
+from engine.protocols import cassandra
+from engine.protocols.cassandra.transactions import CassandraAcceptor, CassandraProposer
+from engine.protocols.paxos import Transaction
+from engine.protocols.paxos.messages import Propose
+from engine.units import MS
+from tests.engine.cassandra.outcomes import Ring, rows
+from tests.support.engine import story_of
+
+REQUESTS = ("prepare", "paxos_read", "propose", "commit")
+REPLIES = ("promise", "reject", "paxos_value", "accept", "commit_ack")
+
+
+def run_losing(ring: Ring, command: commands.Command, lost_to: dict[str, list[str]]) -> OperationState:
+    ring.do(command)
+    while ring.last_operation().outcome == "pending":
+        ring.do(*(Drop(one) for kind, nodes in lost_to.items() for node in nodes for one in ring.flying(kind, node)))
+        ring.sim.step()
+    return ring.last_operation()
+
+
+def live_verdict(changes: list[Change]) -> VerdictState:
+    return [one.fields for one in LiveVerdict().watch(changes) if isinstance(one.fields, VerdictState)][-1]
+
+
+@pytest.mark.parametrize("row", rows("compare_and_set"), ids=lambda row: row["source"]["test"])
+def test_it_ends_as_in_cassandra(row: dict[str, Any]) -> None:
+    ring = Ring([3])
+    for step in row["steps"]:
+        ring.do(*map(Crash, ("n1", "n2", "n3")[step.get("alive", 3) :]))
+        via = step.get("via", "n1")
+        if step["op"] == "serial read":
+            read = run_losing(ring, Read("A", "x", via, level="SERIAL"), step.get("lost_to", {}))
+            assert (read.outcome, read.value) == ("ok", step["result"] and str(step["result"]))
+            continue
+        _, value, _, expected = step["op"].split()
+        command = CompareAndSet("A", "x", value, None if expected == "absent" else expected, via)
+        ended = run_losing(ring, command, step.get("lost_to", {}))
+        assert {True: "applied", False: "not applied"}.get(ended.applied, ended.code) == step["result"]  # type: ignore[arg-type]
+
+
+def test_it_takes_four_round_trips_and_a_failed_condition_three() -> None:
+    ring = Ring([3])
+    assert ring.run(CompareAndSet("A", "x", "Ada")).applied is True
+    assert ring.coordination().steps == ("prepare", "read", "propose", "commit")
+    late = ring.run(CompareAndSet("B", "x", "Ben"))
+    assert (late.outcome, late.applied, late.saw, late.write) == ("ok", False, "Ada", "op1")
+    assert ring.coordination().steps == ("prepare", "read", "propose")
+
+
+def test_a_commit_loses_to_a_plain_write_with_a_later_timestamp() -> None:
+    ring = Ring([3])
+    ring.play(Skew("n1", 1_000 * MS), Skew("A", 1_000 * MS), Write("A", "x", "free", via="n1"))
+    assert ring.run(CompareAndSet("B", "x", "Ben", "free", via="n2")).applied is True
+    assert ring.run(Read("B", "x", level="SERIAL")).value == "free"
+
+
+def test_a_commit_waits_for_its_level_and_leaves_hints() -> None:
+    ring = Ring([3])
+    ring.do(Crash("n3"))
+    assert ring.run(CompareAndSet("A", "x", "Ada", via="n1", level="ALL")).code == "unavailable"
+    assert ring.run(CompareAndSet("A", "x", "Ada", via="n1", level="ONE")).applied is True
+    assert ring.coordination().needed == 1
+    ring.play(Restart("n3"))
+    assert ring.holders("Ada") == ["n1", "n2", "n3"]
+
+
+@pytest.mark.parametrize(("level", "winners"), [("SERIAL", 1), ("LOCAL_SERIAL", 2)])
+def test_two_data_centers_can_both_say_yes_locally(level: str, winners: int) -> None:
+    ring = Ring([3, 3], serial_level=level, far_us=20 * MS)
+    ring.do(CompareAndSet("A", "x", "Ada"), CompareAndSet("B", "x", "Ben"))
+    ring.wait(3_000)
+    assert sum(ring.state("operation", name).applied is True for name in ("op1", "op2")) == winners
+
+
+@pytest.mark.parametrize("strategy", ["client", "coordinator"])
+def test_with_quorums_alone_both_win(strategy: str) -> None:
+    sim = story_of(3, strategy=strategy).sim
+    for client in "AB":
+        sim.apply(CompareAndSet(client, "x", client))
+    sim.run_until(50 * MS)
+    sim.apply(CompareAndSet("A", "x", "again"))
+    sim.run_until(100 * MS)
+    assert [sim.get("operation", f"op{number}").applied for number in (1, 2, 3)] == [True, True, False]  # type: ignore[union-attr]
+    assert live_verdict(sim.take_changes()).code == "both_applied"
+
+
+def test_the_live_check_gives_up_on_a_long_history() -> None:
+    sim = story_of(1).sim
+    for number in range(WRITES_MAX + 1):
+        sim.apply(Write("A", "x", str(number)))
+        sim.run_until(sim.now_us + 5 * MS)
+    sim.apply(CompareAndSet("A", "x", "plum", str(WRITES_MAX)))
+    sim.run_until(sim.now_us + 5 * MS)
+    assert live_verdict(sim.take_changes()).code == "too_many_writes"
+
+
+def test_what_cannot_compare_is_refused() -> None:
+    command = CompareAndSet("A", "x", "Ada")
+    assert story_of(3, strategy="leader").refusal(command) == "unsupported"
+    assert story_of(3, versions="vector").refusal(command) == "no_single_value"
+    assert story_of(3).refusal(CompareAndSet("A", "x", "Ada", serial_level="SERIAL")) == "unsupported"
+    assert Ring([3], versions="counter").refusal(command) == "needs_timestamps"
+
+
+# Random runs
+
+
+def random_run(seed: int) -> list[Change]:
+    """Let two or three clients contend for a key, with faults in every phase. Values repeat."""
+    rng = random.Random(seed)
+    rf = rng.choice(([3], [3], [3], [2], [4], [5], [2, 1]))
+    settings = {
+        "latency": rng.choice(("EVEN", "UNIFORM", "LNKD-DISK")),
+        "write_level": rng.choice(("ANY", "ONE", "QUORUM", "QUORUM", "ALL")),
+        "timeout_us": rng.choice((15, 40, 100)) * MS,
+        "detect_after_us": rng.choice((0, 1_000 * MS)),
+        "retries": rng.choice((0, 1)),
+    }
+    sim = Ring(rf, seed=seed, **settings).sim
+    sim.apply(commands.AddClient())
+    clients, nodes = "ABC"[: rng.choice((2, 3))], [f"n{place + 1}" for place in range(sum(rf))]
+    lossy = rng.sample(REQUESTS + REPLIES, rng.randint(0, 3))
+    shares = {kind: rng.choice((0, 0.05, 0.15)) for kind in (commands.Duplicate, commands.Hold, Crash)}
+    changes: list[Change] = []
+    held: list[str] = []
+
+    def do(*some: commands.Command) -> None:
+        for command in some:
+            with suppress(Refused):
+                sim.apply(command)
+
+    def advance(ms: int) -> None:
+        for _ in range(ms):
+            sim.run_until(sim.now_us + MS)
+            changes.extend(new := sim.take_changes())
+            for change in new:
+                if isinstance(sent := change.fields, MessageState) and sent.fate == "in_flight":
+                    disturb(change.id, sent)
+
+    def disturb(name: str, sent: MessageState) -> None:
+        if rng.random() < shares[commands.Duplicate]:
+            do(commands.Duplicate(name))
+        if sent.type in ("promise", "accept") and rng.random() < shares[Crash]:
+            do(Crash(sent.source), Restart(sent.source))
+        if sent.type in lossy and rng.random() < 0.5:
+            do(Drop(name))
+        elif rng.random() < shares[commands.Hold]:
+            do(commands.Hold(name))
+            held.append(name)
+
+    do(*(Skew(node, rng.randint(-30 * MS, 30 * MS)) for node in nodes if rng.random() < 0.3))
+    for step in range(rng.randint(4, 12)):
+        client, node, record = rng.choice(clients), rng.choice(nodes), sim.get("record", f"{rng.choice(nodes)}/x")
+        value = f"v{rng.choice((step, step, 0))}"
+        change = CompareAndSet(client, "x", value, record.value if record else None, node)  # type: ignore[union-attr]
+        do(change if rng.random() < 0.65 else Read(client, "x", node, level="SERIAL"))
+        advance(rng.choice((0, 1, 3, 6, 12, 25)))
+        if rng.random() < 3 * shares[Crash]:
+            do(Crash(node := rng.choice(nodes)))
+            advance(rng.choice((0, 0, 2, 10)))
+            do(Restart(node))
+        while held and rng.random() < 0.6:
+            do(commands.Deliver(held.pop(rng.randrange(len(held)))))
+    do(*map(commands.Release, held))
+    sim.run_until(sim.now_us + 150 * MS)
+    # Different majorities have to agree in the end.
+    for node in rng.sample(nodes, 2):
+        do(Crash(node), Read("A", "x", level="SERIAL"))
+        sim.run_until(sim.now_us + 150 * MS)
+        do(Restart(node))
+    return changes + sim.take_changes()
+
+
+def is_right(changes: list[Change]) -> bool:
+    """Return True if a run is linearizable, and no node stored what its client was told didn't happen.
+
+    Also, the next operation that is OK must settle whether a failed one has taken effect.
+    """
+    word = linearizable(from_changes(changes)).word
+    assert live_verdict(changes).word == word != "unknown"
+    ended = {one.id: one.fields for one in changes if isinstance(one.fields, OperationState)}
+    denied = {name for name, op in ended.items() if OUTCOMES[op.code].definite and op.applied is not True}
+    stored = {one.fields.write for one in changes if isinstance(one.fields, RecordState)}
+
+    def settled(operation: Operation) -> Operation:
+        failed = ended[operation.id]
+        if failed.outcome != "fail" or operation.id not in stored:
+            return operation
+        later = (op for op in ended.values() if op.outcome == "ok" and op.invoked_us > (failed.responded_us or 0))
+        return structs.replace(operation, end_us=min((op.responded_us or 0 for op in later), default=None))
+
+    return word == "ok" and not stored & denied and linearizable(map(settled, from_changes(changes))).word == "ok"
+
+
+@pytest.mark.parametrize("runs", [40, pytest.param(10_000, marks=pytest.mark.long)])
+def test_random_runs_are_linearizable(runs: int) -> None:
+    seen: Counter[object] = Counter()
+    for seed in range(runs):
+        changes = random_run(seed)
+        assert is_right(changes), seed
+        states = [one.fields for one in changes]
+        seen.update({op.applied if op.outcome == "ok" else op.code for op in states if isinstance(op, OperationState)})
+        seen.update({one.type for one in states if isinstance(one, MessageState) and one.fate == "lost"})
+    assert all(seen[what] >= runs / 20 for what in (True, False, "timeout", "preempted", *REQUESTS, *REPLIES)), seen
+
+
+class ForgetsInACrash(CassandraAcceptor):
+    def stop(self) -> None:
+        self.host.storage.paxos.clear()
+
+
+class BreaksPromises(CassandraAcceptor):
+    def on_propose(self, source: str, propose: Propose) -> None:
+        self.state(propose.key).promised = propose.ballot
+        super().on_propose(source, propose)
+
+
+class IgnoresEarlierProposals(CassandraProposer):
+    def promised(self, transaction: Transaction) -> None:
+        transaction.promisers = tuple(transaction.tally.yes)
+        self.read(transaction)
+
+
+class ProposesNothing(CassandraProposer):
+    """Cassandra before CASSANDRA-12126."""
+
+    def compare(self, transaction: Transaction) -> None:
+        if transaction.writes and transaction.allows(transaction.found):
+            super().compare(transaction)
+        else:
+            self.conclude(transaction, "quorum_reached")
+
+
+class AlwaysTriesAgain(CassandraProposer):
+    def rejected(self, transaction: Transaction) -> None:
+        self.back_off(transaction)
+
+
+@pytest.mark.parametrize(
+    ("bug", "seed"),
+    [
+        (ForgetsInACrash, 0),
+        (BreaksPromises, 0),
+        (IgnoresEarlierProposals, 0),
+        (ProposesNothing, 0),
+        (AlwaysTriesAgain, 0),
+    ],
+)
+@pytest.mark.parametrize("knows_seed", [True, pytest.param(False, marks=pytest.mark.long)])
+@pytest.mark.long
+def test_a_planted_bug_is_caught(bug: type, seed: int, knows_seed: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(cassandra, bug.__base__.__name__, bug)  # type: ignore[union-attr]
+    assert any(not is_right(random_run(one)) for one in range(seed if knows_seed else 0, 10_000))
