@@ -1,12 +1,12 @@
 """The gallery's incidents, by topic. tests/webapp/incidents checks how each run ends."""
 
 from engine.scenario import Scenario
-from webapp.incidents import clocks, copies, deletes, leaders, places
+from webapp.incidents import clocks, copies, deletes, leaders, places, timeouts
 from webapp.incidents.incident import Incident
 
 TOPICS: dict[str, list[Incident]] = {
     module.__name__.rpartition(".")[2]: [one for one in vars(module).values() if isinstance(one, Incident)]
-    for module in (deletes, clocks, copies, places, leaders)
+    for module in (deletes, clocks, timeouts, copies, places, leaders)
 }
 INCIDENTS = {incident.name: incident for incidents in TOPICS.values() for incident in incidents}
 

@@ -1,6 +1,6 @@
 """Incidents in which timestamps put writes in the wrong order."""
 
-from engine.commands import Delete, Hold, Read, Release, Write
+from engine.commands import AddItem, Clear, CompareAndSet, Delete, Hold, Read, Release, Skew, Write
 from engine.units import MS
 from webapp.incidents.incident import Fix, Incident, cassandra
 
@@ -49,5 +49,60 @@ OVERTAKEN_WRITE = Incident(
         "Take timestamps from the client",
         "The driver now sends its own timestamps by default. Apple still arrives last, but it’s older, so pear stays.",
         {"timestamps": "client"},
+    ),
+)
+
+EARLY_TRANSACTION = Incident(
+    name="early-transaction",
+    system="ScyllaDB",
+    source="https://github.com/scylladb/scylladb/issues/7975",
+    title="A transaction that’s older than the write before it",
+    report=(
+        "A user updated a row with a lightweight transaction, soon after another operation on it. The change log showed"
+        " that the update had the lower timestamp."
+    ),
+    text=(
+        "This is one way to get there. Ada’s clock is 50 ms ahead when she writes apple. Ben’s compare-and-set gets its"
+        " timestamp from n2’s clock. He hears that it was applied, but pear loses to apple."
+    ),
+    settings=cassandra(timeout_us=20 * MS),
+    steps=(
+        (0, Skew("A", 50 * MS)),
+        (1, Write("A", "x", "apple", via="n1")),
+        (12, CompareAndSet("B", "x", "pear", expected="apple", via="n2")),
+        (23, Read("B", "x", via="n2")),
+    ),
+    fix=Fix(
+        "Don’t mix transactions with plain writes",
+        "Ada uses a compare-and-set, too. Paxos gives each one a higher timestamp than the last, so pear stays.",
+        steps=((1, CompareAndSet("A", "x", "apple", via="n1")),),
+    ),
+)
+
+LOST_ITEMS = Incident(
+    name="lost-items",
+    system="ScyllaDB",
+    source="https://github.com/scylladb/scylladb/issues/7082",
+    title="A set loses items that it acknowledged",
+    report=(
+        "A Jepsen test created a row with a set, and added items to it with timestamps that were off by about a second."
+        " Roughly a third of the acknowledged items were missing at the end."
+    ),
+    text=(
+        "Creating a set first clears it with a tombstone, and Ada’s clock is 10 ms ahead when she does that. Ben’s"
+        " apple gets an earlier timestamp than the tombstone, so only plum is left."
+    ),
+    settings=cassandra(datatype="set", merge="timestamps"),
+    steps=(
+        (0, Skew("A", 10 * MS)),
+        (1, Clear("A", "x", via="n1")),
+        (6, AddItem("B", "x", "apple", via="n2")),
+        (12, AddItem("B", "x", "plum", via="n2")),
+        (17, Read("B", "x", via="n2")),
+    ),
+    fix=Fix(
+        "Keep the clocks in sync",
+        "With accurate timestamps, the test lost nothing. Here, too, both items come after the tombstone.",
+        steps=((0, Skew("A", 0)),),
     ),
 )

@@ -14,7 +14,9 @@ export const TOMBSTONE = "∅";
 const kindsFor = ({ datatype = "register" }, isBasic) =>
   Object.keys(OPERATION_TYPES)
     .filter(isOperation)
-    .filter((kind) => typeOf(kind).datatype === datatype && typeOf(kind).is_basic === isBasic && !typeOf(kind).compares);
+    .filter(
+      (kind) => typeOf(kind).datatype === datatype && typeOf(kind).is_basic === isBasic && !typeOf(kind).compares,
+    );
 
 /** Return the operations that have a button in each client's row, next to Read. @param {ClusterState} cluster */
 export const changesIn = (cluster) => kindsFor(cluster, true);

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from msgspec import structs
 
-from engine.commands import Crash, Freeze, Read, Repair, SkipTime, Write
+from engine.commands import CompareAndSet, Crash, Freeze, Heal, Link, Read, Repair, SkipTime, Write
 from engine.operations import TOMBSTONE
 from engine.scenario import Scenario, timed
 from engine.units import HOUR, MS
@@ -79,6 +79,18 @@ def test_overtaken_write(run: Run, fixed: Run) -> None:
     assert fixed.values(1, 2, 3) == ["apple", "pear", "pear"]
 
 
+def test_early_transaction(run: Run, fixed: Run) -> None:
+    first, second = run.op(1).version, run.op(2).version
+    assert run.is_before(1, 2) and run.op(2).applied is True and first and second and second < first
+    assert run.values(3) == ["apple"]
+    assert fixed.op(2).applied is True and fixed.values(3) == ["pear"]
+
+
+def test_lost_items(run: Run, fixed: Run) -> None:
+    assert run.is_before(1, 2) and run.values(2, 3, 4) == ["apple", "plum", "{plum}"]
+    assert fixed.values(4) == ["{apple, plum}"]
+
+
 @pytest.mark.parametrize(("short", "long"), [("apple", "plum"), ("plum", "apple")])
 @pytest.mark.parametrize("order", [1, -1])
 def test_of_two_writes_with_one_timestamp_the_later_expiry_wins(short: str, long: str, order: int) -> None:
@@ -88,6 +100,26 @@ def test_of_two_writes_with_one_timestamp_the_later_expiry_wins(short: str, long
     later: list[Step] = [(10, SkipTime(2 * HOUR)), (11, Read("B", "x")), (20, SkipTime(2 * HOUR)), (21, Read("B", "x"))]
     run = varied(INCIDENTS["same-timestamp"].run, [(0, first), (5, second), *later])
     assert run.values(3, 4) == [long, None]
+
+
+# Timeouts and retries
+
+
+def test_counted_twice(run: Run, fixed: Run) -> None:
+    assert run.op(1).attempt == 2 and run.values(1, 2) == ["+1", "2"]
+    assert fixed.op(1).outcome == "unknown" and fixed.values(2) == ["1"]
+
+
+def test_unsettled_transaction(run: Run, fixed: Run) -> None:
+    assert run.op(1).code == "timeout" and run.values(2) == [None]
+    assert (run.op(3).applied, run.op(3).saw) == (False, "apple") and run.held() == dict.fromkeys(EVERYONE, "apple")
+    assert (fixed.op(2).applied, fixed.op(2).saw) == (False, "apple")
+
+    # If the proposal itself is lost, Ada hears the same, but it never happens.
+    lost: list[Step] = [(4.5, Link("n1", node, loss=1)) for node in ("n2", "n3")]
+    retry: list[Step] = [(19, Heal()), (19, Crash("n1")), (20, CompareAndSet("B", "x", "pear", via="n2"))]
+    other = varied(run.scenario, [(0, CompareAndSet("A", "x", "apple", via="n1")), *lost, *retry])
+    assert other.op(1).code == "timeout" and other.op(2).applied is True and set(other.held().values()) == {"pear"}
 
 
 # Replicas that are down or behind
