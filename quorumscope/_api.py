@@ -63,10 +63,12 @@ from engine.pbs import Staleness
 from engine.units import MS, SECOND
 from engine.values import Record, Version
 from quorumscope._checks import Verdict, check, read_histories, write_history
+from quorumscope._mycluster import assess
 from quorumscope._search import Counterexample, SearchResult, find, search
 from quorumscope._simulation import Simulation
 from quorumscope._text import explained
 from webapp import __version__
+from webapp.rooms.mycluster.assessment import Assessment
 
 staleness = explained()(pbs.staleness)
 # Process pools find a function by its module and name.
@@ -134,6 +136,9 @@ __all__ = [  # noqa: RUF022 (sorted by topic)
     "SearchSpace",
     "find",
     "search",
+    # Your own cluster
+    "Assessment",
+    "assess",
     # Your own protocol
     "Client",
     "ClientRPC",

@@ -67,6 +67,7 @@ test("the text of every page is translated", async () => {
     "incidents/hint-window",
     "incidents/hint-window/fix",
     "linearizability",
+    "my-cluster",
     "privacy",
     "lessons/quiz",
     "embed/scenario/overlap",

@@ -5,6 +5,7 @@ import re
 import sys
 from collections.abc import Iterable
 from pathlib import Path
+from typing import IO, Any, get_args
 
 import click
 import msgspec
@@ -29,9 +30,11 @@ from engine.counterexamples import FAULT_KINDS, SearchResult, SearchSpace, searc
 from engine.counterexamples.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
 from engine.counterexamples.space import FaultKind, Program
 from engine.guarantees import GUARANTEES, Guarantee
-from engine.outcomes import Refused
-from engine.settings import NODES_MAX
+from engine.outcomes import Refused, validated
+from engine.scenarios.presets import PRESETS
+from engine.settings import NODES_MAX, named
 from engine.simulation import SEED_MAX
+from engine.values import ReadLevel, WriteLevel
 from webapp.cli.console import Progress, fail, loads_protocols, settings_or_fail
 from webapp.histories import facts_of_stop
 from webapp.histories.jepsen import write_edn
@@ -40,8 +43,11 @@ from webapp.histories.verdicts import aligned, run_rows, violation_sentence
 from webapp.i18n.catalog import counted, explain, narrate, sentence
 from webapp.rooms import replay
 from webapp.rooms.embed import parse_settings
+from webapp.rooms.mycluster.assessment import Assessment, assess
+from webapp.rooms.mycluster.cluster import Choices, set_up
+from webapp.rooms.mycluster.cql import BYTES_MAX
 from webapp.rooms.run import Run
-from webapp.rooms.scenarios import log_of, row_of
+from webapp.rooms.scenarios import log_of, row_of, with_settings
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import Entry, RoomRow
 
@@ -163,11 +169,22 @@ def scenarios(as_json: bool) -> None:
 COUNT = click.IntRange(1, NODES_MAX)
 
 
+def _levels(levels: object) -> click.Choice[str]:
+    return click.Choice(get_args(levels), case_sensitive=False)
+
+
 @click.command()
 @click.option("-n", "--n", type=COUNT, help="The replication factor. [default: all nodes]")
 @click.option("-w", "--w", type=COUNT, help="The write quorum. [default: a majority]")
 @click.option("-r", "--r", type=COUNT, help="The read quorum. [default: a majority]")
-@click.option("--nodes", type=COUNT, help="The number of nodes. [default: n, or 3]")
+@click.option("--nodes", type=COUNT, help="The number of nodes, in each data center. [default: n, or 3]")
+@click.option("--keyspace", type=click.File("rb"), help="A file with CREATE KEYSPACE in CQL, or - for standard input.")
+@click.option("--preset", type=click.Choice(list(PRESETS)), help="Start with the settings of a well-known system.")
+@click.option("--write-level", type=_levels(WriteLevel), metavar="LEVEL", help="Such as ONE. [default: QUORUM]")
+@click.option("--read-level", type=_levels(ReadLevel), metavar="LEVEL", help="Such as LOCAL_QUORUM. [default: QUORUM]")
+@click.option("--zones", type=COUNT, help="The racks or zones in each data center. [default: 3]")
+@click.option("--distance-ms", type=int, help="The distance between data centers, one way. [default: 40]")
+@click.option("--datacenter", metavar="NAME", help="Where client A is. [default: the first one]")
 @click.option("--set", "settings", metavar="NAME=VALUE", multiple=True, help="Change a setting, as in `run`.")
 @click.option("--guarantee", type=click.Choice(list(GUARANTEES)), default="linearizability", show_default=True)
 @click.option("--operations", help='Such as "A writes apple, B reads". [default: a few short sequences]')
@@ -188,6 +205,7 @@ COUNT = click.IntRange(1, NODES_MAX)
 @loads_protocols
 def find(
     nodes: int | None,
+    keyspace: IO[bytes] | None,
     settings: tuple[str, ...],
     guarantee: Guarantee,
     operations: str | None,
@@ -198,7 +216,7 @@ def find(
     log: Path | None,
     as_json: bool,
     exit_code: bool,
-    **quorums: int | None,
+    **options: Any,
 ) -> None:
     """Find a run that violates a guarantee.
 
@@ -219,12 +237,24 @@ def find(
 
     Finding nothing doesn't prove that the settings are safe. For the exact limits, see docs/PYTHON.md.
 
+    With --keyspace, --preset, or a level, this first prints the cluster's guarantees, which failures it survives, and
+    what reads and writes cost.
+
     \b
+      quorumscope find --keyspace shop.cql --write-level LOCAL_QUORUM --read-level LOCAL_ONE
       quorumscope find --n 3 --w 1 --r 1 --log stale.jsonl
       quorumscope find --set versions=clock --guarantee no_lost_writes
       quorumscope find --fault loss --fault wipe
     """
-    configure = settings_from((*settings, *(f"{name}={size}" for name, size in quorums.items() if size)))
+    configure = settings_from((*settings, *(f"{name}={size}" for name in "nwr" if (size := options.pop(name)))))
+    choices = {name: value for name, value in options.items() if value is not None}
+    assessment = _assessed(choices | {"nodes": nodes}, keyspace, configure) if choices or keyspace else None
+    if assessment:
+        # Any latency allows the same orders of messages. With the default times, a run is easy to watch.
+        plain = structs.replace(assessment.scenario.settings, latency=None, far_us=None, timeout_us=None)
+        nodes, configure = assessment.scenario.nodes, structs.replace(plain, **named(configure))
+        if not as_json:
+            click.echo(f"{assessment}\n")
     space = SearchSpace(
         nodes=nodes or configure.n or 3,
         settings=configure,
@@ -243,7 +273,8 @@ def find(
     found = result.counterexample
     link = f"{site}/run#{replay.pack(*log_of(found.scenario, found.seed))}" if found else None
     if as_json:
-        click.echo(msgspec.json.encode(structs.asdict(result) | {"link": link}))
+        more = {"cluster": assessment} if assessment else {}
+        click.echo(msgspec.json.encode(structs.asdict(result) | {"link": link} | more))
     elif found:
         print_run(replay.stream(*log_of(found.scenario, found.seed)))
         click.echo(f"\n{violation_sentence(found.verdict)}\n")
@@ -258,6 +289,18 @@ def find(
             fail(f"Couldn't save the log: {error}")
     if exit_code:
         sys.exit({"found": 1, "out_of_runs": 3}.get(result.status, 0))
+
+
+def _assessed(choices: dict[str, Any], keyspace: IO[bytes] | None, settings: Configure) -> Assessment:
+    """Assess a preset or a keyspace, with these settings on top. If that's refused, exit with an error message."""
+    try:
+        cql = keyspace.read(BYTES_MAX + 1).decode(errors="replace") if keyspace else None
+        cluster = set_up(validated(choices, Choices), cql)
+        return assess(structs.replace(cluster, scenario=with_settings(cluster.scenario, settings)))
+    except Refused as refused:
+        is_option = refused.field in ("keyspace", *Choices.__struct_fields__)
+        option = f"--{refused.field}: ".replace("_", "-") if is_option else ""
+        fail(option + explain(refused, with_field=not is_option))
 
 
 def parse_operations(text: str) -> Program:
@@ -288,7 +331,8 @@ def _print_search(space: SearchSpace, result: SearchResult) -> None:
         steps = (f"{op.client} writes {op.value}" if isinstance(op, Write) else f"{op.client} reads" for op in program)
         click.echo(f"  Operations: {', '.join(steps)}")
     settings = first_settings(space.scenario(space.programs[0]))
-    if needs := missing(rules_for(settings)[space.guarantee], settings):
+    rule = rules_for(settings).get(space.guarantee)
+    if rule and (needs := missing(rule, settings)):
         click.echo("\nTo get this guarantee, change the settings so that the following is true:")
         for need in needs:
             click.echo(f"  {NEEDS[need].meaning}")

@@ -18,6 +18,8 @@ from engine.units import SECOND, Us
 from engine.values import Key
 from webapp.rooms import jobs
 from webapp.rooms.embed import EmbedRequest
+from webapp.rooms.mycluster import cql
+from webapp.rooms.mycluster.cluster import Choices
 from webapp.rooms.protocol import Moment
 from webapp.rooms.registry import Rooms
 from webapp.rooms.run import WORK_MAX
@@ -196,6 +198,14 @@ def counterexample(_call: ApiCall, query: CounterexampleArguments) -> JobStream:
 def search(_call: ApiCall, job: FindCounterexample) -> JobStream:
     """Stream the search that the request body describes."""
     return JobStream(lambda: job)
+
+
+@endpoints.route("POST", "/my-cluster/assess", Choices)
+def assess_cluster(call: ApiCall, choices: Choices) -> JobStream:
+    """Assess the keyspace in the request body. Without one, assess the preset."""
+    too_long = Refused("invalid", "keyspace", reason=f"expected at most {cql.TEXT_MAX:,} characters")
+    body = call.body(cql.BYTES_MAX, too_long)
+    return JobStream(lambda: jobs.AssessCluster(choices, body.decode(errors="replace") or None))
 
 
 def _checked(query: ClusterArguments) -> ClusterState:

@@ -11,18 +11,21 @@ from msgspec import inspect as shapes
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import SCENARIOS
-from engine.cluster import PROTOCOLS
+from engine.cluster import PROTOCOLS, first_settings
 from engine.kernel.latency import PROFILES
 from engine.outcomes import Refused
 from engine.scenario import Scenario
-from engine.settings import SETTINGS, Settings
+from engine.scenarios.presets import PRESETS
+from engine.settings import NODES_MAX, SETTINGS, Settings
 from engine.simulation import SEED_MAX
+from engine.values import ReadLevel, WriteLevel
 from webapp.i18n.catalog import LANG
 from webapp.i18n.languages import current_language
 from webapp.paths import STATIC
 from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
 from webapp.rooms.embed import EmbedOptions, parse_options
 from webapp.rooms.endpoints import LogAccess, endpoints
+from webapp.rooms.mycluster.cluster import DISTANCE_MAX_MS, PLAIN_LEVELS, Choices, has_levels
 from webapp.rooms.protocol import ROOM_REQUESTS
 from webapp.rooms.registry import Rooms, RoomTicker
 from webapp.rooms.scenarios import built_in
@@ -173,6 +176,16 @@ def _range(name: str, shape: shapes.Type) -> dict[str, Any]:
         case shapes.StrType():
             return {"choices": list({"latency": PROFILES, "strategy": PROTOCOLS}[name])}
     raise TypeError(f"no control for {name}: {shape}")
+
+
+@feature.get("/my-cluster")
+def my_cluster() -> str:
+    """Show the form that assesses a cluster. Its inputs are in the URL's fragment."""
+    with_levels = [name for name, preset in PRESETS.items() if has_levels(first_settings(preset))]
+    boot = {"settings": settings(), "with_levels": with_levels, "plain_levels": PLAIN_LEVELS}
+    levels = {"write_level": get_args(WriteLevel), "read_level": get_args(ReadLevel)}
+    limits = {"nodes": (1, NODES_MAX), "zones": (1, NODES_MAX), "distance_ms": (0, DISTANCE_MAX_MS)}
+    return page("rooms/my_cluster", boot, presets=PRESETS, levels=levels, limits=limits, usual=Choices())
 
 
 @feature.get("/embed")

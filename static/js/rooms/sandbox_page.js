@@ -17,6 +17,8 @@ const strategy = boot.room || boot.run ? null : query.get("strategy");
 
 const app = openPage(boot, boot, ({ joined }, { room, title }) => {
   if (joined === null && strategy) void app.actions.configure({ strategy });
+  // A room from a link is paused, unless the link is to a cluster in which nothing has happened yet.
+  if (joined === null && query.has("start")) void app.connection.command({ type: "run" });
   addRecentRoom({ id: room, title });
   const path = `r/${room}`;
   if (joined === null) history.replaceState(null, "", withCurrentLanguage(path));

@@ -6,10 +6,12 @@ import msgspec
 import pytest
 
 from engine import SCENARIOS
+from engine.changes import OperationState
 from engine.checks import linearizable
 from engine.checks.guarantees import promises
 from engine.checks.history import from_states
 from engine.cluster import first_settings
+from engine.commands import Command, Crash, Read, Write
 from engine.units import MS
 from engine.values import Version
 from tests.support.scenario_transcripts import Run
@@ -411,6 +413,35 @@ def test_deleted_value_returns(run: Run) -> None:
 
 def test_repaired_in_time(run: Run) -> None:
     assert (run.operations["op3"].outcome, run.operations["op3"].version) == ("ok", None)
+
+
+# Presets
+
+
+def outcomes_after(run: Run, *commands: Command) -> list[OperationState]:
+    """Continue a run that has no script, and return its operations."""
+    for command in commands:
+        run.sim.apply(command)
+        run.sim.run_until(run.sim.now_us + 20 * MS)
+    return list({c.id: c.fields for c in run.sim.take_changes() if isinstance(c.fields, OperationState)}.values())
+
+
+def test_dynamo(run: Run) -> None:
+    down = map(Crash, run.sim.replicas_of("x")[:2])
+    assert run.entity("cluster", "cluster").quorums == (3, 2, 2)
+    assert [one.outcome for one in outcomes_after(run, *down, Write("A", "x", "apple"))] == ["ok"]
+
+
+def test_cassandra(run: Run) -> None:
+    (racks,) = (one.racks for one in run.entity("cluster", "cluster").datacenters)
+    assert all(len({*rack} & {*run.sim.replicas_of(key)}) == 1 for rack in racks for key in "xyz")
+    write, read = outcomes_after(run, *map(Crash, racks[0]), Write("A", "x", "apple"), Read("B", "x"))
+    assert (write.level, write.outcome, read.value) == ("QUORUM", "ok", "apple")
+
+
+def test_riak(run: Run) -> None:
+    *_, read = outcomes_after(run, Write("A", "x", "apple"), Write("B", "x", "pear"), Read("A", "x"))
+    assert {one.value for one in read.siblings} == {"apple", "pear"}
 
 
 # All of the tests above

@@ -19,7 +19,7 @@ import { titlesOf } from "./comparison_titles.js";
 import { WalkthroughPlayer } from "./walkthrough.js";
 
 export class CounterexampleDialog {
-  /** @param {App} app */
+  /** @param {App | null} app without a room, a fix can only be watched */
   constructor(app) {
     this.app = app;
     this.dialog = document.body.appendChild(createElement("dialog", "dialog counterexample"));
@@ -42,10 +42,10 @@ export class CounterexampleDialog {
     const change = { settings: titlesOf(cluster, fixed)[1] ?? "" };
     const use = () => {
       this.dialog.close();
-      void changeSettings(this.app, settings);
+      if (this.app) void changeSettings(this.app, settings);
     };
     const ending =
-      this.app.can("arrange") && !this.app.boot.lesson
+      this.app?.can("arrange") && !this.app.boot.lesson
         ? html`<button class="button primary" type="button" @click=${use}>${t("guarantees.use")}</button>`
         : nothing;
     const replay = () => {

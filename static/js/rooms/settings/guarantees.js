@@ -19,9 +19,14 @@ import { lines } from "../../model/history.js";
 const SIGNS = { yes: "✓", no: "✗", unproven: "?" };
 
 export class GuaranteesCard {
-  /** @param {App} app @param {boolean} isLinked whether to scroll to the card once it has its rows */
-  constructor(app, isLinked) {
+  /**
+   * @param {App | null} app null on a page without a room
+   * @param {boolean} isLinked whether to scroll to the card once it has its rows
+   * @param {{ name: string }[]} settings all that a cluster has
+   */
+  constructor(app, isLinked, settings) {
     this.app = app;
+    this.settings = settings;
     this.isLinked = isLinked;
     this.root = byId("guarantees", HTMLElement);
     this.styled = loadStyles("guarantees");
@@ -40,13 +45,13 @@ export class GuaranteesCard {
     /** @type {CounterexampleDialog | null} */
     this.counterexample = null;
     this.isWithheld = false;
-    app.classroom?.on(["class"], () => app.redraw());
+    app?.classroom?.on(["class"], () => app.redraw());
   }
 
   /** Show the guarantees of these settings. @param {ClusterState} cluster */
   update(cluster) {
-    const isWithheld = wouldSpoil(this.app);
-    const query = queryOf(this.app, cluster);
+    const isWithheld = this.app !== null && wouldSpoil(this.app);
+    const query = queryOf(this.settings, cluster);
     if (query === this.query && isWithheld === this.isWithheld) return;
     this.isWithheld = isWithheld;
     this.query = query;
@@ -86,7 +91,7 @@ export class GuaranteesCard {
       const { CounterexampleDialog } = await import("../analysis/counterexample.js");
       this.counterexample ??= new CounterexampleDialog(this.app);
       let last;
-      for await (last of lines(`guarantees/counterexample?promise=${row.name}&${queryOf(this.app, cluster)}`, {
+      for await (last of lines(`guarantees/counterexample?promise=${row.name}&${queryOf(this.settings, cluster)}`, {
         signal: stop.signal,
       })) {
         if (last.runs) report(t("guarantees.searching", {}, last.runs));
@@ -102,7 +107,7 @@ export class GuaranteesCard {
 
   render() {
     show(this.isWithheld ? html`<p class="soft">${t("guarantees.withheld")}</p>` : this.content(), this.root);
-    show(this.isWithheld ? nothing : this.sum(), byId("quorum-sum", HTMLElement));
+    if (this.app) show(this.isWithheld ? nothing : this.sum(), byId("quorum-sum", HTMLElement));
   }
 
   /** Say whether the quorums have to overlap. */
@@ -184,9 +189,9 @@ function wouldSpoil({ hasOpenQuestion, classroom }) {
   );
 }
 
-/** @param {App} app @param {Record<string, any>} cluster */
-function queryOf({ boot }, cluster) {
-  return ["nodes", ...boot.settings.map(({ name }) => name)]
+/** @param {{ name: string }[]} settings @param {Record<string, any>} cluster */
+function queryOf(settings, cluster) {
+  return ["nodes", ...settings.map(({ name }) => name)]
     .map(
       (name) =>
         `${name}=${encodeURIComponent(Array.isArray(cluster[name]) ? JSON.stringify(cluster[name]) : cluster[name])}`,

@@ -68,8 +68,7 @@ export class Scenarios {
     const { boot, joined } = this.app;
     const scenario = boot.scenarios.find(({ name }) => name === joined?.scenario);
     byId("about", HTMLElement).hidden = !scenario || scenario === boot.scenarios[0];
-    if (!scenario) return;
-    const { title, claim, text } = scenario;
+    const { title, claim, text } = scenario ?? { title: joined?.title ?? "", claim: "", text: "" };
     const texts = { "scenario-name": title, "about-claim": claim, "about-text": text };
     for (const [id, shown] of Object.entries(texts)) setText(byId(id, HTMLElement), shown);
   }

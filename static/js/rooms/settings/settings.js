@@ -135,7 +135,9 @@ export class SettingsControls {
       setText(byId(`show-${name}`, HTMLElement), value);
     }
     if (!cluster || this.app.introduced?.has("quorum") === false) return;
-    this.card ??= import("./guarantees.js").then(({ GuaranteesCard }) => new GuaranteesCard(this.app, this.isLinked));
+    this.card ??= import("./guarantees.js").then(
+      ({ GuaranteesCard }) => new GuaranteesCard(this.app, this.isLinked, this.app.boot.settings),
+    );
     void this.card.then((card) => card.update({ ...cluster, ...quorum }));
   }
 }

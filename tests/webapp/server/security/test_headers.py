@@ -29,6 +29,7 @@ PAGES = (
     "linearizability",
     "privacy",
     "examples",
+    "my-cluster",
     "incidents",
     "incidents/hint-window/fix",
     "why-your-read-was-old",

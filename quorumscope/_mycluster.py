@@ -1,0 +1,26 @@
+"""Assess a preset or a keyspace."""
+
+from typing import Any
+
+from engine.outcomes import Refused, validated
+from quorumscope._text import explained
+from webapp.rooms.mycluster import assessment
+from webapp.rooms.mycluster.assessment import Assessment
+from webapp.rooms.mycluster.cluster import Choices, set_up
+
+
+@explained()
+def assess(keyspace: str | None = None, **choices: Any) -> Assessment:
+    """Return a cluster's guarantees, the failures that it survives, and what its operations cost.
+
+    Args:
+        keyspace: ``CREATE KEYSPACE`` in CQL, or the output of ``DESCRIBE``. Without it, the cluster is the preset's.
+        choices: ``preset``, ``write_level``, ``read_level``, ``nodes`` and ``zones`` per data center, ``distance_ms``
+            between them (one way), and the client's ``datacenter``.
+
+    Raises:
+        Refused: An argument is invalid. For a mistake in the CQL, the facts have its ``line`` and ``column``.
+    """
+    if not isinstance(keyspace, str | None):
+        raise Refused("invalid", "keyspace", reason="Expected `str`")
+    return assessment.assess(set_up(validated(choices, Choices), keyspace))

@@ -1,0 +1,30 @@
+"""The layout of “My cluster”. tests/page/my_cluster.test.js has what it says and does."""
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.server import Server
+
+pytestmark = [pytest.mark.browser, pytest.mark.long]
+
+
+def answered(page: Page) -> None:
+    expect(page.locator("#answer[aria-busy=false] #failures table")).to_be_visible()
+
+
+@pytest.mark.parametrize(("viewport", "scheme"), [(DESKTOP, "light"), (PHONE, "dark")])
+def test_answers_and_mistakes_are_accessible(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
+    page = open_page(f"{server.address}my-cluster", viewport, scheme, ready=answered)
+    page.press("#example", "Enter")
+    page.select_option("#read_level", "LOCAL_ONE")
+    page.press("[type=submit]", "Enter")
+    expect(page.locator("#summary")).to_contain_text("LOCAL_ONE")
+    expect(page.locator("#summary h2")).to_be_in_viewport()
+    check_accessible(page)
+    page.fill("#keyspace", f"CREATE KEYSPACE shop WITH {'x' * 200}")
+    page.press("#keyspace", "Tab")
+    expect(page.locator("#keyspace-problem mark")).to_be_visible()
+    check_accessible(page)
+    assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]

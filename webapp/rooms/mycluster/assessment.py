@@ -1,0 +1,192 @@
+"""Which failures a cluster survives, and what its operations cost. Both come from runs, not from formulas."""
+
+import math
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from itertools import count
+from typing import Literal, TypeAlias, get_args
+
+from msgspec import Struct, structs
+
+from engine import Scenario, Simulation
+from engine.changes import ClusterState, OperationState
+from engine.checks.guarantees import Promise, promises
+from engine.cluster import first_settings
+from engine.cluster.placement import Placement, token_of
+from engine.commands import Crash, OperationCommand, Read, Write
+from engine.datacenters import Datacenters, lay_out
+from engine.units import MS, SECOND
+from webapp.i18n.catalog import ENGLISH, Facts, sentence
+from webapp.rooms.mycluster.cluster import MyCluster
+
+SAMPLES_MAX = 1_000
+# The most samples times replicas. That takes a browser a few seconds.
+MESSAGES_MAX = 4_500
+
+Survival: TypeAlias = Literal["yes", "failover", "no"]
+"""From best to worst. "failover": the operation only works for a client in another data center."""
+
+
+class Failure(Struct, frozen=True):
+    """Whether reads and writes of every key still work if any one node or zone is down, or this ``datacenter``."""
+
+    kind: Literal["node", "zone", "datacenter"]
+    datacenter: str
+    reads: Survival
+    writes: Survival
+
+
+class Latency(Struct, frozen=True):
+    """How long an operation takes for its client while all nodes are up: the median, and the 99th percentile."""
+
+    p50_ms: float
+    p99_ms: float
+
+
+class Assessment(Struct, frozen=True):
+    """What can go wrong in a cluster. To read it, print it.
+
+    Attributes:
+        scenario: The cluster, for a ``Simulation``.
+        places: Each data center's name, and how many copies, nodes, and zones it has. The client is in the first one.
+        promises: The rows of the guarantees card.
+        reads: What a read costs, from ``samples`` of them. It's None if one of them wasn't OK. So is ``writes``.
+        notes: The catalog's codes for what was assumed or left out. Those in ``simplified`` apply to the whole preset.
+    """
+
+    scenario: Scenario
+    settings: ClusterState
+    places: list[Facts]
+    promises: list[Promise]
+    failures: list[Failure]
+    reads: Latency | None
+    writes: Latency | None
+    samples: int
+    notes: list[str]
+    simplified: list[str]
+
+    def __str__(self) -> str:
+        def say(code: str, **facts: str | int) -> str:
+            return sentence(f"mycluster.{code}", facts)
+
+        def promise(row: Promise) -> tuple[str, ...]:
+            codes = f"guarantees.{row.holds}.{row.name}", f"guarantees.why.{row.reason}"
+            return row.holds, *(sentence(code, {"count": row.count, "reason": row.reason}) for code in codes)
+
+        def table(*rows: tuple[str, ...]) -> list[str]:
+            widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+            return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
+
+        client = [say("from", name=self.places[0]["name"])] if len(self.places) > 1 else []
+        failover = [say("failover_how")] if any("failover" in (one.reads, one.writes) for one in self.failures) else []
+        failures = [
+            (say(f"down.{one.kind}", name=one.datacenter), say(f"works.{one.reads}"), say(f"works.{one.writes}"))
+            for one in self.failures
+        ]
+        costs = [
+            (say(name), *((f"{ms:.1f} ms" for ms in structs.astuple(cost)) if cost else (say("works.no"), "")))
+            for name, cost in (("reads", self.reads), ("writes", self.writes))
+        ]
+        parts = {
+            self.scenario.title: [*(say("place", **place) for place in self.places), *map(sentence, self.notes)],
+            sentence("guarantees.heading"): table(*map(promise, self.promises)),
+            say("failures"): [*table((say("down"), say("reads"), say("writes")), *failures), *client, *failover],
+            say("costs"): [
+                *table((say("operation"), say("p50"), say("p99")), *costs),
+                say("costs_how", count=self.samples, latency=self.settings.latency),
+            ],
+            say("simplified"): [sentence(code) for code in self.simplified],
+        }
+        return "\n\n".join("\n  ".join([title, *lines]) for title, lines in parts.items())
+
+
+def assess(cluster: MyCluster) -> Assessment:
+    """Run a cluster with each failure, and without any. Raises Refused if its settings conflict."""
+    scenario, settings = cluster.scenario, first_settings(cluster.scenario)
+    places = settings.datacenters or lay_out({"": settings.n}, nodes=[settings.nodes], racks=cluster.zones)
+    failures = list(_failures(scenario, places))
+    samples = min(SAMPLES_MAX, MESSAGES_MAX // settings.n)
+    simulation = Simulation(scenario, 1)
+    writes = _latency(simulation, [Write("A", f"k{number}", "apple") for number in range(samples)])
+    reads = _latency(simulation, [Read("A", f"k{number}") for number in range(samples)])
+    notes = [*cluster.notes, *(["zones_ignored"] if not settings.datacenters and cluster.zones > 1 else [])]
+    return Assessment(
+        scenario,
+        settings,
+        [{"name": one.name, "n": one.n, "nodes": len(one.nodes), "zones": len(one.racks)} for one in places],
+        list(promises(settings).values()),
+        failures,
+        reads,
+        writes,
+        samples,
+        [f"mycluster.note.{note}" for note in notes],
+        [code for code in ENGLISH.words if code.startswith(f"mycluster.{cluster.preset}.")],
+    )
+
+
+def _failures(scenario: Scenario, places: Datacenters) -> Iterator[Failure]:
+    """Yield the worst case of a node, that of a zone, and the loss of each data center."""
+    settings = first_settings(scenario)
+    members = tuple(node for one in places for node in one.nodes)
+    placement = Placement(members, settings.vnodes, *settings.quorums, 0, settings.datacenters)
+    ranges = [frozenset(placement.after(token)) for token in placement.ring.tokens]
+    # Each data center gets a client, to find out whether a failover would help.
+    clients = tuple(f"c{number}" for number in range(len(places)))
+    homes = tuple(structs.replace(one, clients=(c,)) for one, c in zip(settings.datacenters, clients, strict=False))
+    even = structs.replace(scenario.settings, datacenters=homes, latency="EVEN")
+    scenario = structs.replace(scenario, clients=clients, settings=even)
+
+    def worst(*choices: Sequence[tuple[str, ...]]) -> list[Survival]:
+        """Of each list of groups, crash the one that holds the most replicas of any key, and use that key."""
+        results = []
+        for groups in choices:
+            lost = {group: [len(replicas.intersection(group)) for replicas in ranges] for group in groups}
+            group = max(groups, key=lambda group: max(lost[group]))
+            key = _key_with(max(lost[group]), lost[group], placement.ring.tokens)
+            results.append(_survival(scenario, group, key))
+        return [max(column, key=get_args(Survival).index) for column in zip(*results, strict=True)]
+
+    yield Failure("node", "", *worst(*([(node,) for node in one.nodes] for one in places)))
+    yield Failure("zone", "", *worst(*(one.racks for one in places)))
+    for one in places:
+        yield Failure("datacenter", one.name, *worst([one.nodes]))
+
+
+def _key_with(wanted: int, numbers: list[int], tokens: list[int]) -> str:
+    """Return a key in a range of the ring that has this number. Each range ends at one of the tokens."""
+    keys = (f"k{number}" for number in count())
+    return next(key for key in keys if numbers[bisect_left(tokens, token_of(key)) % len(tokens)] == wanted)
+
+
+def _survival(scenario: Scenario, down: tuple[str, ...], key: str) -> list[Survival]:
+    """Write a key and crash some nodes. Return whether a read then finds the value, and whether a write is OK."""
+    simulation, clients = Simulation(scenario, 1), scenario.clients
+    _run(simulation, Write(clients[0], key, "apple"))
+    for node in down:
+        simulation.apply(Crash(node))
+    simulation.run_until(simulation.now_us + (scenario.settings.detect_after_us or 0))
+    # A sloppy read can be OK without any replica, but then it finds nothing.
+    reads = (_run(simulation, Read(client, key)).value == "apple" for client in clients)
+    writes = (_run(simulation, Write(client, key, "plum")).outcome == "ok" for client in clients)
+    return ["yes" if next(works) else "failover" if any(works) else "no" for works in (reads, writes)]
+
+
+def _latency(simulation: Simulation, commands: list[OperationCommand]) -> Latency | None:
+    times_us = []
+    for command in commands:
+        operation = _run(simulation, command)
+        if operation.outcome != "ok" or operation.responded_us is None:
+            return None
+        times_us.append(operation.responded_us - operation.invoked_us)
+    times_us.sort()
+    return Latency(*(times_us[math.ceil(share * len(times_us)) - 1] / MS for share in (0.5, 0.99)))
+
+
+def _run(simulation: Simulation, command: OperationCommand) -> OperationState:
+    """Run an operation until it has an outcome, and its last messages have had time to arrive."""
+    simulation.apply(command)
+    while True:
+        simulation.run_until(simulation.now_us + SECOND // 2)
+        for change in simulation.take_changes():
+            if isinstance(change.fields, OperationState) and change.fields.outcome != "pending":
+                return change.fields

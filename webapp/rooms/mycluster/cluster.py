@@ -1,0 +1,113 @@
+"""Turn a preset or a keyspace, and a few choices, into a cluster."""
+
+from typing import Annotated, Literal
+
+from msgspec import Meta, Struct, structs
+
+from engine import Scenario
+from engine.changes import ClusterState
+from engine.cluster import first_settings, protocol_of
+from engine.commands import Configure
+from engine.datacenters import DatacenterName, lay_out
+from engine.outcomes import Refused
+from engine.protocols.cassandra.levels import block_for
+from engine.scenarios.presets import PRESETS, for_watching
+from engine.settings import NODES_MAX, Count
+from engine.units import MS, SECOND
+from engine.values import Level, ReadLevel, WriteLevel
+from webapp.rooms.commands import SPEED_DEFAULT
+from webapp.rooms.mycluster.cql import read_keyspace
+from webapp.rooms.scenarios import RoomStart
+
+ZONES_DEFAULT = 3
+DISTANCE_MAX_MS = 200
+# The levels that are just a number of replicas, so that any protocol with w and r has them.
+PLAIN_LEVELS: tuple[Level, ...] = ("ONE", "TWO", "THREE", "QUORUM", "ALL")
+# In the sandbox, a message to another data center takes at most about this many seconds.
+CROSSING_S = 4
+
+
+class Choices(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """What a keyspace doesn't say about a cluster.
+
+    Attributes:
+        nodes: How many each data center has. By default, it has one for each copy, and at least one in each zone.
+        zones: How many racks or availability zones each data center has. The default is 3.
+        distance_ms: How much longer a message takes to another data center, one way.
+        datacenter: Where the client is. The default is the first one.
+    """
+
+    preset: Literal["essay", "dynamo", "cassandra", "riak"] = "cassandra"
+    write_level: WriteLevel = "QUORUM"
+    read_level: ReadLevel = "QUORUM"
+    nodes: Count | None = None
+    zones: Count | None = None
+    distance_ms: Annotated[int, Meta(ge=0, le=DISTANCE_MAX_MS)] = 40
+    datacenter: DatacenterName | None = None
+
+
+class MyCluster(Struct, frozen=True):
+    """A cluster. If it has data centers, client A is in the first one.
+
+    Attributes:
+        zones: Without data centers, the nodes are in this many zones, but replicas are chosen without regard to them.
+        statements: The CQL that was used.
+        notes: As in ``Keyspace``.
+    """
+
+    preset: str
+    scenario: Scenario
+    zones: int
+    statements: str
+    notes: list[str]
+
+    def sandbox(self) -> RoomStart:
+        """Return a room with this cluster, at a speed at which an operation takes seconds."""
+        speed = (self.scenario.settings.far_us or 0) / SECOND / CROSSING_S
+        return RoomStart(scenario=for_watching(self.scenario), seed=1, speed=max(SPEED_DEFAULT, speed))
+
+
+def has_levels(settings: ClusterState) -> bool:
+    return "write_level" in protocol_of(settings).settings
+
+
+def set_up(choices: Choices, cql: str | None = None) -> MyCluster:
+    """Return the preset, or the keyspace in ``cql``, with these choices. Raises Refused."""
+    preset = PRESETS[choices.preset]
+    usual = first_settings(preset)
+    if cql is not None and not has_levels(usual):
+        raise Refused("no_keyspaces", "preset")
+    keyspace = None if cql is None else read_keyspace(cql)
+    own = {one.name: one.n for one in usual.datacenters} or {"": preset.settings.n or choices.nodes or usual.n}
+    copies = keyspace.copies if keyspace else own
+    if (home := choices.datacenter or next(iter(copies))) not in copies:
+        raise Refused("unknown_datacenter", "datacenter", name=home)
+    copies = {home: copies[home]} | copies
+    zones = choices.zones or max(ZONES_DEFAULT, keyspace.racks if keyspace else 0)
+    nodes = [choices.nodes or max(n, zones, 0 if keyspace else preset.nodes) for n in copies.values()]
+    if choices.nodes and choices.nodes < max(copies.values()):
+        raise Refused("fewer_nodes_than_copies", "nodes", n=max(copies.values()))
+    if sum(nodes) > NODES_MAX:
+        raise Refused("cluster_too_large", "nodes", nodes=sum(nodes), max=NODES_MAX)
+
+    n, datacenters = sum(copies.values()), lay_out(copies, nodes=nodes, racks=zones) if home else ()
+    settings = structs.replace(preset.settings, n=None if home else n, datacenters=datacenters or None)
+    if len(copies) > 1:
+        settings = structs.replace(settings, far_us=choices.distance_ms * MS)
+    settings = _with_levels(settings, choices, n, has_levels(usual))
+    title = f"{preset.title}: {keyspace.name[:48]}" if keyspace and keyspace.name.isprintable() else preset.title
+    scenario = Scenario(name="my-cluster", title=title, claim="", nodes=sum(nodes), settings=settings)
+    statements, notes = ("\n".join(keyspace.statements), keyspace.notes) if keyspace else ("", set())
+    return MyCluster(choices.preset, scenario, min(zones, sum(nodes)), statements, sorted(notes))
+
+
+def _with_levels(settings: Configure, choices: Choices, n: int, has_levels: bool) -> Configure:
+    """Set the levels. If the protocol has none, set w and r to what they need."""
+    for field, quorum, level in (("write_level", "w", choices.write_level), ("read_level", "r", choices.read_level)):
+        if not has_levels and level not in PLAIN_LEVELS:
+            raise Refused("unknown_level", field, levels=", ".join(PLAIN_LEVELS))
+        needed = block_for(level, n, (), None)[None]
+        if needed > n:
+            raise Refused("level_too_high", field, level=level, needed=needed, n=n)
+        settings = structs.replace(settings, **({field: level} if has_levels else {quorum: needed}))
+    return settings
