@@ -135,7 +135,7 @@ def test_nine_nodes_in_three_data_centers_are_readable_on_a_phone(server: Server
         expect(node(page, name)).to_have_text(re.compile(rf"{name}\s+plum\s+v2\s+\w+"))
         switch = page.locator(f"[data-switch={name}]").bounding_box()
         assert switch is not None and switch["width"] >= 36 and switch["height"] >= 24
-    page.locator("[data-datacenter=Tokyo]").get_by_text("Tokyo").click(force=True)
+    page.locator("[data-datacenter=Tokyo]").click()
     expect(page.locator("#stage .datacenter.cut-off .name")).to_have_text(["Tokyo"])
     check_geometry(page, {"3 + 3 + 3": places(3, 3, 3, racks=3)}, [(390, 844)])
 

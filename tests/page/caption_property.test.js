@@ -18,7 +18,8 @@ registerHooks({
   resolve: (name, context, next) =>
     next(name === "lit" ? import.meta.resolve("../../static/vendor/lit.js") : name, context),
 });
-const { Stage } = await import("../../static/js/draw/stage.js");
+const { loadDatacenters, Stage } = await import("../../static/js/draw/stage.js");
+await loadDatacenters();
 const { captionIn, drawCaption } = await import("../../static/js/rooms/analysis/caption.js");
 
 /** The sentence that each of a learner's actions must end with. */
@@ -29,7 +30,7 @@ const ENDINGS = {
   crash: ({ node }) => new RegExp(`^${node} is down`),
   restart: ({ node }) => new RegExp(`^${node} is back`),
   restart_all: () => /^Every node is back/,
-  partition: () => /^The network is cut/,
+  partition: () => /^The network is cut|^\w+ is cut off/,
   heal: () => /^The network is healed/,
 };
 
@@ -82,7 +83,7 @@ test("the stage shows each number, outcome, value, and node in the caption, and 
       const news = said.filter(({ at_us }) => at_us >= from_us && at_us < to_us);
       // Doing it a second time changes nothing: cutting or healing the network, or gossiping alone.
       const before = said.findLast(({ at_us }) => at_us < from_us);
-      if (/^The network|no one to ask/.test(before.text)) news.push(before);
+      if (/^The network|^\w+ is cut off|no one to ask/.test(before.text)) news.push(before);
       if (!news.some(({ text }) => ENDINGS[command.type](command).test(text)))
         problems.push({ seed: run.seed, at_us: from_us, command, news });
     }

@@ -10,6 +10,7 @@ from msgspec import structs
 from engine.commands import Read, Write
 from engine.counterexamples import InjectedFault
 from engine.counterexamples.space import FaultKind, Program
+from engine.datacenters import lay_out
 from engine.guarantees import Guarantee
 from engine.units import MS
 from webapp.challenges.rules import Availability, BreakChallenge, BuildChallenge, Safety, cluster_of, with_operations
@@ -18,6 +19,7 @@ _ADA_WRITES, _BEN_WRITES = Write("A", "x", "pear"), Write("B", "x", "plum")
 _ADA_READS, _BEN_READS = Read("A", "x"), Read("B", "x")
 _ONE_READ = (_ADA_WRITES, _BEN_READS)
 _OWN_READ = (_ADA_WRITES, _ADA_READS)
+_FAR_READ = (_ADA_WRITES, Read("A", "x", via="n4"))
 _TWO_READS = (_ADA_WRITES, _BEN_READS, _BEN_READS)
 _FAILOVER_US = 20 * MS
 
@@ -82,6 +84,7 @@ def _counts(least: int, most: int, price: int = 1) -> tuple[tuple[int, int], ...
 _FRESH = Safety("fresh", "read_your_writes", ("delay",), _OWN_READ)
 _REPAIR = (("off", 0), ("async", 1), ("blocking", 3))
 _GOSSIP = ((0, 0), (50 * MS, 4))
+_TWO_SHORES = lay_out({"Virginia": 3, "Tokyo": 3})
 _SLOPPY = ((False, 0), (True, 2))
 
 BUILD = (
@@ -130,6 +133,16 @@ BUILD = (
         prices={"n": _counts(2, 5), "sloppy": _SLOPPY, "versions": (("clock", 0), ("ask", 1), ("vector", 3))},
         requirements=(Availability("write", 3), Safety("durable", "no_lost_writes", ("crash", "skew"))),
         best={"n": 2, "sloppy": True, "versions": "vector"},
+    ),
+    BuildChallenge(
+        "two_shores",
+        fixed={"nodes": 6, "strategy": "cassandra", "hint_window_us": 0, "datacenters": _TWO_SHORES},
+        prices={
+            "write_level": (("LOCAL_QUORUM", 1), ("QUORUM", 2), ("EACH_QUORUM", 3), ("ALL", 4)),
+            "read_level": (("LOCAL_ONE", 0), ("LOCAL_QUORUM", 2), ("QUORUM", 5)),
+        },
+        requirements=(Availability("write", 1), Safety("far", "read_your_writes", ("loss",), _FAR_READ)),
+        best={"write_level": "EACH_QUORUM", "read_level": "LOCAL_QUORUM"},
     ),
     BuildChallenge(
         "no_way_back",

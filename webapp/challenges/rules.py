@@ -14,6 +14,7 @@ from engine.commands import Configure, Drop, Hold, Read, Release, Write
 from engine.counterexamples import InjectedFault, SearchSpace, find
 from engine.counterexamples.space import LASTING_DELAYS, FaultKind, Program
 from engine.counterexamples.trial import Trial
+from engine.datacenters import Datacenters
 from engine.guarantees import Guarantee
 from engine.operations import OperationKind, reads, writes
 from engine.outcomes import Refused
@@ -271,7 +272,7 @@ class BuildChallenge(Struct, frozen=True, tag_field="kind", tag="build"):
     """
 
     slug: str
-    fixed: Design
+    fixed: Mapping[str, SettingValue | Datacenters]
     prices: Mapping[str, tuple[tuple[SettingValue, int], ...]]
     requirements: tuple[Availability | Safety, ...]
     best: Design

@@ -272,7 +272,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     near: tuple[NearMiss, ...] = ()
     scenario: Setup | None = None
     speed: Speed | None = None
-    allowed: tuple[dict[str, Scalar | tuple[Scalar, ...]], ...] = ()
+    allowed: tuple[dict[str, Scalar | tuple[Scalar | tuple[str, ...], ...]], ...] = ()
     actions: Annotated[int, Meta(ge=0, le=20)] = 0
     view: Picture | None = None
     select: Id | None = None
@@ -288,7 +288,10 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         """The commands that each entry of ``allowed`` stands for. Raises msgspec.ValidationError."""
         rows = []
         for rule in self.allowed:
-            combinations = product(*(value if isinstance(value, tuple) else (value,) for value in rule.values()))
+            # The groups of a partition are a list, too, but they're one value.
+            combinations = product(
+                *(value if isinstance(value, tuple) and name != "groups" else (value,) for name, value in rule.items())
+            )
             rows.append([dict(zip(rule, values, strict=True)) for values in combinations])
         return msgspec.convert(rows, list[list[Command]])
 

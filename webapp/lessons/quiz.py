@@ -20,6 +20,7 @@ from engine import commands
 from engine.changes import Change, Fact, HintState, MessageState, OperationState, RecordState
 from engine.cluster import first_settings, protocol_of
 from engine.commands import Command, Configure, Read, Write
+from engine.datacenters import lay_out
 from engine.operations import reads
 from engine.scenario import Scenario, Scripted, timed
 from engine.settings import GossipDigestKind, ReadRepair, majority, named
@@ -350,6 +351,29 @@ def across_partition(draft: Draft) -> Question | None:
         return None
     why = phrase(f"other_side.{_read_result(draft, run)}", value=draft.new, count=held, needed=r)
     return _read_question(draft, run, phrase("other_side", client="B"), why)
+
+
+def across_datacenters(draft: Draft) -> Question | None:
+    """Ask what a client reads after a write in another data center, while one of three data centers is cut off."""
+    nodes = draft.nodes_with_old(9)
+    datacenters = lay_out({"Virginia": 3, "Frankfurt": 3, "Tokyo": 3})
+    alone = draft.choice(datacenters)
+    inside = (*alone.clients, *alone.nodes)
+    draft.at(12, commands.Partition((inside, tuple(one for one in ("A", "B", *nodes) if one not in inside))))
+    draft.at(13, write("A", draft.new))
+    draft.at(30, read("B"))
+    settings = Configure(
+        strategy="cassandra",
+        versions="clock",
+        datacenters=datacenters,
+        write_level=draft.choice(("LOCAL_QUORUM", "LOCAL_QUORUM", "QUORUM", "QUORUM", "EACH_QUORUM")),
+        read_level=draft.choice(("LOCAL_QUORUM", "QUORUM")),
+    )
+    run = draft.run(nodes, settings, asked_ms=12.5, ends_ms=42)
+    right = _read_result(draft, run)
+    code = "unsent" if right == "old" and run.operations[1].outcome != "ok" else right
+    why = phrase(f"far.{code}", value=draft.new, place=alone.name, level=f"{settings.write_level}")
+    return _read_question(draft, run, phrase("far", client="B"), why)
 
 
 def random_replica(draft: Draft) -> Question | None:
@@ -703,14 +727,15 @@ class ClusterPicture(Struct, frozen=True):
 
     Attributes:
         changes: A snapshot for the stage.
-        r: None if there's a leader, or if reads ask only one node.
+        w: None if there are consistency levels.
+        r: The same. Also None if there's a leader, or if reads ask only one node.
         rules: A sentence for each of the scenario's other settings.
     """
 
     at_us: Us
     changes: list[Change]
     n: int
-    w: int
+    w: int | None
     r: int | None
     rules: tuple[Sentence, ...]
 
@@ -766,13 +791,16 @@ def picture(question: Question) -> ClusterPicture:
     sim.run_until(start.clock_us)
     settings = start.scenario.settings
     n = settings.n or start.scenario.nodes
-    no_r = "r" not in protocol_of(first_settings(start.scenario)).settings or settings.read_from == "one"
+    used = protocol_of(first_settings(start.scenario)).settings
+    no_r = "r" not in used or settings.read_from == "one"
     rules = tuple(
         phrase(f"rule.{name}.is_{value}".lower() if isinstance(value, str | bool) else f"rule.{name}", **{name: value})
         for name, value in named(settings).items()
-        if name not in ("n", "w", "r")
+        # The stage shows the data centers.
+        if name not in ("n", "w", "r", "datacenters")
     )
-    w, r = settings.w or majority(n), None if no_r else settings.r or majority(n)
+    w = settings.w or majority(n) if "w" in used else None
+    r = None if no_r else settings.r or majority(n)
     return ClusterPicture(start.clock_us, sim.snapshot(), n, w, r, rules)
 
 
@@ -815,6 +843,7 @@ _HARD = {
     "new-old-inversion": (second_read,),
     "sloppy-quorums": (hinted_handoff, across_partition),
     "how-stale": (stale_reads,),
+    "data-centers": (across_datacenters,),
 }
 LEVELS = (Level("easy", 3, _EASY), Level("medium", 4, _MEDIUM), Level("hard", 3, _HARD))
 MAKERS = {lesson: makers for level in LEVELS for lesson, makers in level.makers.items()}

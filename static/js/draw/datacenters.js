@@ -18,7 +18,7 @@ import { label, pill, rect } from "./labels.js";
 const HEAD = 44;
 const TOP = 6;
 /** A card gets this wide if there's room, even if its data center is narrower. */
-const CARD = 184;
+const CARD = 310;
 const CUT = "M10.5 1.5 5 6l6 4-5.5 4.5";
 
 /**
@@ -109,11 +109,12 @@ export function drawDatacenters({ picture, layout, cutterOf }) {
       event.stopPropagation();
       toggle?.();
     };
-    return svg`<g class=${isCutOff ? "datacenter cut-off" : "datacenter"} data-datacenter=${name}
+    return svg`<path class=${isCutOff ? "ground cut-off" : "ground"} d=${outline(layout, column, clients)}></path>
+      <g class=${isCutOff ? "datacenter cut-off" : "datacenter"} data-datacenter=${name}
       data-members=${[...nodes, ...clients].join(" ")} role=${toggle ? "button" : nothing} tabindex=${toggle ? 0 : nothing}
       aria-description=${toggle ? t(isCutOff ? "datacenter.heals" : "datacenter.cuts", { name }) : nothing}
       @click=${() => toggle?.()} @keydown=${press}>
-      <path class="ground" d=${outline(layout, column, clients)}></path>${rect("halo", column, 12)}
+      ${rect("halo", column, 12)}
       ${label("name", name, { x: x + inset, y: y + 16 }, { ...text, size: 15, weight: 700 })}
       ${label("copies", state, { x: x + inset, y: y + 33 }, { ...text, size: 12.5 })}
       ${hasButton ? button.draw({ x: x + width - inset - button.width / 2, y: center(column).y }) : nothing}</g>`;

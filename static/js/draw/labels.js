@@ -183,7 +183,9 @@ export function valueBox(value, box, largest, title = "") {
     width: box.width - Math.min(largest * 0.6, box.width * 0.12),
     height: box.height - Math.max(2, box.height * 0.1),
   };
-  const [head, version] = [piece("title", title, 500), piece("version", value.version, 500)];
+  // A clock time can be wider than a slim node, and must not push out the word.
+  const hasVersion = widthOf(value.version, 500) * Math.min(LEGIBLE, largest) <= room.width;
+  const [head, version] = [piece("title", title, 500), piece("version", hasVersion ? value.version : "", 500)];
   const sized = (/** @type {Piece[][]} */ lines) => {
     const rows = [head, ...lines].filter((row) => row.length);
     const height = rows.reduce((sum, row) => sum + rowHeight(row), 0);

@@ -492,7 +492,9 @@ function trailsOf(
       isHint ||
       (merges(cluster) && !isRead) ||
       (record && siblingsOf(record).some((one) => one.value === value.text));
-    return state.key === key && isShown && (status === "outdated" || counted.includes(node));
+    // A coordinator has no sockets, so after an OK, only its arrows say who counted.
+    const isObjection = status === "outdated" && !(by && state.outcome === "ok");
+    return state.key === key && isShown && (isObjection || counted.includes(node));
   };
   // Above the nodes, an area says the same as the arrows, which would cross its label.
   for (const { node, kind, status, value, count } of by && hasAreas ? [] : replies.filter(isDrawn))

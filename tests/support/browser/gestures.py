@@ -13,6 +13,7 @@ from engine.commands import (
     Freeze,
     Gossip,
     Heal,
+    Partition,
     Promote,
     Read,
     Restart,
@@ -213,6 +214,8 @@ class Gestures:
                     self._act("node", node, "gossip")
             case Heal():
                 self.hands.press(self.page.locator("#network[data-do=heal]"))
+            case Partition(groups):
+                self.hands.press(self.page.locator(f"#stage [data-members='{' '.join(groups[0])}']"))
             case Workload():
                 self._load(command)
             case Configure():
@@ -288,6 +291,8 @@ class Gestures:
                 continue
             if name in ("n", "w", "r"):
                 self.hands.slide(self.page.locator(f"#set-{name}"), value)
+            elif name.endswith("_level"):
+                self.hands.choose(self.page.locator(f"#set-{name}"), value)
             else:
                 reveal(self.page, "#settings-list", self.hands.press)
                 # The field is blank until it's drawn.

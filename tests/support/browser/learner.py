@@ -7,7 +7,7 @@ from typing import Any
 
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
-from engine.commands import Configure, Crash, Gossip, Link, Promote, Read, Restart, Workload, Write
+from engine.commands import Configure, Crash, Gossip, Link, Partition, Promote, Read, Restart, Workload, Write
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
 from tests.support.browser.pages import address_of, watch
 from tests.support.server import Server
@@ -262,7 +262,7 @@ class Learner:
         if isinstance(cue.command, Write | Read):
             buttons = self.page.locator(f"#stage .stage-actions[data-client={cue.command.client}] button")
             return buttons.filter(has_text=cue.command.value or "Read")
-        on_stage = (Crash, Gossip, Read, Restart, Write)
+        on_stage = (Crash, Gossip, Partition, Read, Restart, Write)
         options = [command for row in self.step.options for command in row if not isinstance(command, on_stage)]
         buttons = self.section.locator(".options button")
         return buttons.nth(options.index(cue.command)) if cue.command in options else None

@@ -7,7 +7,14 @@
 import { readFileSync } from "node:fs";
 
 const words = (name) => JSON.parse(readFileSync(new URL(`../../../static/words/en/${name}.json`, import.meta.url)));
-const WORDS = { ...words("notes"), ...words("why"), ...words("datatypes"), ...words("caption") };
+const WORDS = {
+  ...words("notes"),
+  ...words("why"),
+  ...words("datatypes"),
+  ...words("cassandra"),
+  ...words("datacenters"),
+  ...words("caption"),
+};
 
 const textOf = (element) => (element?.textContent ?? "").replace(/\s+/g, " ").trim();
 const all = (root, selector) => [...root.querySelectorAll(selector)];
@@ -50,6 +57,12 @@ export function readStage(svg) {
     cards,
     areas,
     sides,
+    places: all(svg, ".datacenter").map((place) => ({
+      name: textOf(place.querySelector(".name")),
+      copies: parseInt(textOf(place.querySelector(".copies")), 10) || 0,
+      members: place.dataset.members.split(" "),
+      isCutOff: textOf(place).includes("cut off"),
+    })),
     messages: all(svg, ".message").map((message) => message.getAttribute("aria-label")),
     cuts: all(svg, ".cut-line").length,
     trails: all(svg, ".trails .trail:not(.broken)").flatMap(({ dataset }) => dataset.trail.match(/n\d+/g)),
@@ -66,6 +79,10 @@ class Seen {
 
   node(id) {
     return this.nodes.find((node) => node.id === id);
+  }
+
+  place(name) {
+    return this.places.find((place) => place.name === name);
   }
 
   ids(fits) {
@@ -187,6 +204,12 @@ const earlier =
     const name = { read: "a read", delete: "tombstone" }[what] ?? what.replace("write of ", "");
     return new RegExp(`^Earlier: ${name}, ${outcome}`, "i").test(seen.card.reason);
   };
+const coordinates = ({ needed = "1" }, seen) => seen.nodes.some(({ text }) => text.endsWith(` of ${needed}`));
+/** Whether the coordinator is in this data center, and so are the nodes of the area, if there is one. */
+const isNear = (kind) => (facts, seen) => {
+  const { members } = seen.place(facts.place);
+  return facts.level.startsWith("LOCAL_") && (seen.areas[kind] ?? []).every((id) => members.includes(id));
+};
 /** The sentence repeats a command, with numbers or names that the stage doesn't draw. */
 const notDrawn = () => true;
 
@@ -206,7 +229,27 @@ const CLAIMS = {
   "caption.sends_via": (facts, seen) => sends(facts, seen) && CLAIMS["caption.asks_via"](facts, seen),
   "caption.via.detail": pending,
   "caption.waits": pending,
-  "caption.coordinates": ({ needed = "1" }, seen) => seen.nodes.some(({ text }) => text.endsWith(` of ${needed}`)),
+  "caption.coordinates": coordinates,
+  "caption.level.one_place": (facts, seen) => coordinates(facts, seen) && seen.places.length < 2,
+  "caption.level.anywhere": (facts, seen) => coordinates(facts, seen) && !/LOCAL|EACH/.test(facts.level),
+  "caption.level.each": (facts, seen) => coordinates(facts, seen) && facts.level === "EACH_QUORUM",
+  "caption.level.local": ({ needed, place }, seen) =>
+    seen.place(place).members.some((id) => seen.node(id)?.text.endsWith(` of ${needed}`)),
+  "caption.level.near_write": isNear("write"),
+  "caption.level.near_read": isNear("read"),
+  "caption.always_local": ({ w, r, n, place }, seen) => {
+    const { copies, members } = seen.place(place);
+    const inside = (area) => area.filter((id) => members.includes(id)).length;
+    return copies === Number(n) && inside(seen.areas.write) >= w && inside(seen.areas.read) >= r && +w + +r > copies;
+  },
+  "caption.unavailable": (_, seen) => seen.is("fail", "Unavailable"),
+  "caption.unavailable.answers": pending,
+  "caption.unavailable.why": ({ hub }, seen) => seen.card.reason.includes(hub),
+  "caption.unavailable.unsent": (_, seen) => seen.is("fail", "Unavailable"),
+  "caption.hinted.answers": pending,
+  "caption.hinted": (_, seen) => !seen.areas.write,
+  "caption.hints_for": (facts, seen) => CLAIMS["caption.hints"](facts, seen),
+  "caption.cut.datacenter": ({ place }, seen) => seen.cuts > 0 && seen.place(place).isCutOff,
   "caption.answers": pending,
   "caption.store": asks,
   "caption.store.detail": needs,
@@ -310,7 +353,8 @@ const CLAIMS = {
   "caption.back_behind.risk": ({ node }, seen) => isBehind(seen.node(node)),
   "caption.back_behind.ok": (_, seen) => seen.is("ok", "OK") && seen.card.verb.includes("wrote"),
   "caption.back_wiped": (facts, seen) => isUp(facts, seen) && !seen.node(facts.node).values.length,
-  "caption.cut": ({ count }, seen) => seen.cuts === Number(count) - 1,
+  // Data centers keep their order, so a part can be in several pieces.
+  "caption.cut": ({ count }, seen) => seen.cuts === count - 1 || (seen.places.length > 1 && seen.cuts >= count),
   "caption.cut.detail": ({ nodes }, seen) => seen.cuts > 0 && seen.among(nodes, seen.ids(Boolean)),
   "caption.cut.small": (_, seen) => seen.sides.some((text) => text.includes("too few")),
   "caption.note.node_up": isUp,
@@ -333,9 +377,9 @@ const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_deliver
   caption.note.read_fallback caption.note.node_leaves caption.note.held caption.note.released caption.note.dropped
   caption.note.duplicated caption.note.delivered_by_hand caption.note.partitioned note.redirected note.no_leader_known
   caption.note.campaigns caption.note.votes note.promoted note.node_joins note.follower_leaves note.link_cut note.link_faulty
-  note.link_restored`;
+  note.link_restored note.speculates note.keeps_hint note.no_hint caption.no_hint`;
 for (const code of NAMES_ONLY.split(/\s+/)) CLAIMS[code] = exist;
-for (const code of "settings setting gossip_runs timeout_set latency_set skewed".split(" "))
+for (const code of "settings setting gossip_runs copies_set timeout_set latency_set skewed".split(" "))
   CLAIMS[`note.${code}`] = notDrawn;
 CLAIMS["log.copies"] = notDrawn;
 
@@ -346,6 +390,7 @@ const FACTS = [
   [/^(node|via|peer|silent|leader|candidate)$/, NODE],
   [/^(count|have|needed|w|r|n|sum|term|factor)$/, "-?\\d+"],
   [/^other$/, CLIENT],
+  [/^(level|place)$/, "\\w+"],
   [/^(client|hub|source|target|actor)$/, `${NODE}|${CLIENT}`],
   [/^nodes$/, NODES],
   [/^targets$/, `all \\d+ nodes|${NODES}`],

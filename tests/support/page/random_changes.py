@@ -6,6 +6,7 @@ import sys
 import msgspec
 
 from engine import commands
+from engine.changes import ClusterState
 from engine.checks.stale_reads import LiveStaleReads
 from engine.guarantees import LOST_DISKS, Rule
 from engine.units import MS
@@ -13,19 +14,25 @@ from tests.support.random_runs import SETTINGS, Run
 
 # It needs nothing, so the runs have all settings, and everything that can go wrong with them.
 ANYTHING = Rule("convergence", tuple(SETTINGS["strategy"]), (), (*LOST_DISKS, "promotions"))
+WITH_LEVELS = msgspec.structs.replace(ANYTHING, strategies=("cassandra",))
 STEPS = 16
 ACTIONS = 6
 
 
 def describe(seed: int) -> dict[str, object]:
     """Return a hectic run, in which a learner then takes some actions, and waits for the end of each."""
-    run, rng = Run(ANYTHING, seed, skipped=range(STEPS, 50)), random.Random(f"actions {seed}")
+    rule = WITH_LEVELS if seed % 3 == 2 else ANYTHING
+    run, rng = Run(rule, seed, skipped=range(STEPS, 50)), random.Random(f"actions {seed}")
     run.do(commands.Configure(gossip_every_us=0, failover_us=0, latency="EVEN", timeout_us=20 * MS))
     run.do(*(commands.Slow(node, 1) for node in run.nodes), 200 * MS)
     actions = []
     for i in range(ACTIONS):
         client, began_us, before = rng.choice(run.clients), run.sim.now_us, len(run.log)
         groups = tuple(run.nodes)[:1], tuple(run.nodes)[1:]
+        cluster = next(one.fields for one in reversed(run.changes) if isinstance(one.fields, ClusterState))
+        if places := [one for one in cluster.datacenters if 0 < len(one.nodes) < len(run.nodes)]:
+            alone = (*(place := rng.choice(places)).nodes, *place.clients)
+            groups = alone, tuple(one for one in (*run.nodes, *run.clients) if one not in alone)
         command = rng.choice(
             (
                 commands.Write(client, "x", f"w{i}"),

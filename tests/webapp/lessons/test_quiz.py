@@ -169,7 +169,7 @@ def both_ways(question: Question, seen: Seen) -> bool:
 
 
 TRUE: dict[str, Callable[[Question, Seen], bool]] = {
-    **dict.fromkeys(("failover", "newest", "after", "after_fail", "second", "other_side"), a_read),
+    **dict.fromkeys(("failover", "newest", "after", "after_fail", "second", "other_side", "far"), a_read),
     "missing": a_write,
     "holds": holds,
     "one_of": one_of,
@@ -203,6 +203,7 @@ def as_stated(question: Question, seed: int) -> Question:
     settings = {name: ms[seed % 2] * MS for name, ms in timers.items()}
     for rule in cluster.rules:
         settings |= rule.facts
+    settings["datacenters"] = question.start.scenario.settings.datacenters  # The stage shows them.
     scenario = replace(question.start.scenario, settings=Configure(n=cluster.n, w=cluster.w, r=cluster.r, **settings))
     return replace(question, start=replace(question.start, scenario=scenario, seed=seed))
 
@@ -309,7 +310,7 @@ def test_a_quiz_asks_about_ten_lessons_and_every_lesson_comes_up() -> None:
         assert levels == ["easy"] * 3 + ["medium"] * 4 + ["hard"] * 3
         met.update(lessons)
     assert set(met) == set(MAKERS)
-    assert len(MAKERS) == 16
+    assert len(MAKERS) == 17
 
 
 def test_easy_questions_are_short_and_none_asks_for_a_version(many: dict[str, list[Made]]) -> None:
