@@ -17,7 +17,7 @@ from engine.commands import Crash, OperationCommand, Read, Write
 from engine.datacenters import Datacenters, lay_out
 from engine.units import MS, SECOND
 from webapp.i18n.catalog import ENGLISH, Facts, sentence
-from webapp.rooms.mycluster.cluster import MyCluster
+from webapp.rooms.mycluster.cluster import MyCluster, has_levels
 
 SAMPLES_MAX = 1_000
 # The most samples times replicas. That takes a browser a few seconds.
@@ -87,13 +87,21 @@ class Assessment(Struct, frozen=True):
             (say(name), *((f"{ms:.1f} ms" for ms in structs.astuple(cost)) if cost else (say("works.no"), "")))
             for name, cost in (("reads", self.reads), ("writes", self.writes))
         ]
+        settings = self.settings
+        write, read = f"w = {settings.w}", f"r = {settings.r}"
+        if has_levels(settings):
+            write, read = settings.write_level, settings.read_level
         parts = {
-            self.scenario.title: [*(say("place", **place) for place in self.places), *map(sentence, self.notes)],
+            self.scenario.title: [
+                say("levels", write_level=write, read_level=read),
+                *(say("place", **place) for place in self.places),
+                *map(sentence, self.notes),
+            ],
             sentence("guarantees.heading"): table(*map(promise, self.promises)),
             say("failures"): [*table((say("down"), say("reads"), say("writes")), *failures), *client, *failover],
             say("costs"): [
                 *table((say("operation"), say("p50"), say("p99")), *costs),
-                say("costs_how", count=self.samples, latency=self.settings.latency),
+                say("costs_how", count=self.samples, latency=settings.latency),
             ],
             say("simplified"): [sentence(code) for code in self.simplified],
         }
@@ -109,7 +117,8 @@ def assess(cluster: MyCluster) -> Assessment:
     simulation = Simulation(scenario, 1)
     writes = _latency(simulation, [Write("A", f"k{number}", "apple") for number in range(samples)])
     reads = _latency(simulation, [Read("A", f"k{number}") for number in range(samples)])
-    notes = [*cluster.notes, *(["zones_ignored"] if not settings.datacenters and cluster.zones > 1 else [])]
+    ignores_zones = not settings.datacenters and 1 < cluster.zones < settings.nodes and settings.n > 1
+    notes = [*cluster.notes, *(["zones_ignored"] if ignores_zones else [])]
     return Assessment(
         scenario,
         settings,

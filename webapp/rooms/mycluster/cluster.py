@@ -31,7 +31,7 @@ class Choices(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     """What a keyspace doesn't say about a cluster.
 
     Attributes:
-        nodes: How many each data center has. By default, it has one for each copy, and at least one in each zone.
+        nodes: How many each data center has. By default, a keyspace gets enough for its copies and zones.
         zones: How many racks or availability zones each data center has. The default is 3.
         distance_ms: How much longer a message takes to another data center, one way.
         datacenter: Where the client is. The default is the first one.
@@ -84,7 +84,7 @@ def set_up(choices: Choices, cql: str | None = None) -> MyCluster:
         raise Refused("unknown_datacenter", "datacenter", name=home)
     copies = {home: copies[home]} | copies
     zones = choices.zones or max(ZONES_DEFAULT, keyspace.racks if keyspace else 0)
-    nodes = [choices.nodes or max(n, zones, 0 if keyspace else preset.nodes) for n in copies.values()]
+    nodes = [choices.nodes or (max(n, zones) if keyspace else preset.nodes) for n in copies.values()]
     if choices.nodes and choices.nodes < max(copies.values()):
         raise Refused("fewer_nodes_than_copies", "nodes", n=max(copies.values()))
     if sum(nodes) > NODES_MAX:

@@ -67,11 +67,13 @@ def test_no_other_node_zone_or_key_is_worse(cql: str, nodes: int, zones: int, le
     found = qs.assess(cql, **levels(level, level, nodes=nodes, zones=zones))
     places = found.settings.datacenters or lay_out({"all": 3}, nodes=[nodes], racks=zones)
     singles, racks = [(node,) for one in places for node in one.nodes], [rack for one in places for rack in one.racks]
+    replicas_of = qs.Simulation(found.scenario).replicas_of
+    keys = {frozenset(replicas_of(key)): key for key in map(str, range(5000))}
     for failure, groups in zip(found.failures, (singles, racks), strict=False):
         outcomes = set[str]()
         for group in groups:
             simulation = qs.Simulation(found.scenario)
-            for command in (*map(qs.Crash, group), *(qs.Write("A", f"key{number}", "x") for number in range(60))):
+            for command in (*map(qs.Crash, group), *(qs.Write("A", key, "x") for key in keys.values())):
                 simulation.apply(command)
                 simulation.run()
             outcomes |= {operation.outcome for operation in simulation.operations.values()}
@@ -129,7 +131,7 @@ def test_find_assesses_a_keyspace_and_then_finds_a_run() -> None:
     arguments = ["find", "--keyspace", "-", "--write-level", "one", "--read-level", "ONE"]
     result = CliRunner().invoke(main, arguments, input=SIMPLE)
     assert result.exit_code == 0
-    for part in ("Copies: 3, nodes: 3", "Any one zone", "99th percentile", "digest", "This run violates"):
+    for part in ("Writes use ONE", "Copies: 3, nodes: 3", "Any one zone", "99th percentile", "digest", "This run violates"):
         assert part in result.output
 
     result = CliRunner().invoke(main, arguments, input=SIMPLE.replace("3", "\n'3/1'"))
