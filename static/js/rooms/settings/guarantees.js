@@ -173,7 +173,7 @@ function sumOfLevels({ write_level, read_level }, promises) {
   const fresh = promises.find(({ name }) => name === "fresh");
   if (!fresh) return nothing;
   const overlaps = fresh.holds === "yes";
-  return html`<p class="overlap" id="overlap" data-overlaps=${overlaps}>
+  return html`<p class="overlap of-levels" id="overlap" data-overlaps=${overlaps}>
     <strong dir="ltr">${write_level} + ${read_level}</strong>
     ${t(overlaps ? "guarantees.overlap" : "guarantees.no_overlap", { reason: fresh.reason })}</p>`;
 }

@@ -131,7 +131,14 @@ def test_find_assesses_a_keyspace_and_then_finds_a_run() -> None:
     arguments = ["find", "--keyspace", "-", "--write-level", "one", "--read-level", "ONE"]
     result = CliRunner().invoke(main, arguments, input=SIMPLE)
     assert result.exit_code == 0
-    for part in ("Writes use ONE", "Copies: 3, nodes: 3", "Any one zone", "99th percentile", "digest", "This run violates"):
+    for part in (
+        "Writes use ONE",
+        "Copies: 3, nodes: 3",
+        "Any one zone",
+        "99th percentile",
+        "digest",
+        "This run violates",
+    ):
         assert part in result.output
 
     result = CliRunner().invoke(main, arguments, input=SIMPLE.replace("3", "\n'3/1'"))
