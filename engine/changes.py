@@ -198,7 +198,7 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     ``level`` is its consistency level, if the protocol has levels. ``ttl_us`` is how long a written value lives.
     A read of a counter or a set merges ``parts``.
 
-    A compare-and-set has ``expected``. Once it is OK, it has ``applied``, and ``saw`` is the value that it found. If it
+    A compare-and-set has ``expected``. Once it is OK, it has ``applied``, and ``found`` is what the key had. If it
     was not applied, ``write`` and ``version`` belong to that value, as in a read.
     """
 
@@ -228,14 +228,14 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     parts: tuple[Sibling, ...] | UnsetType = UNSET
     expected: str | UnsetType | None = UNSET
     applied: bool | UnsetType = UNSET
-    saw: str | UnsetType | None = UNSET
+    found: str | UnsetType | None = UNSET
 
     @property
     def effect(self) -> "OperationState":
         """The operation as the checks see it: a compare-and-set that was not applied has only read."""
         if self.applied is not False:
             return self
-        return structs.replace(self, type="read", value=self.saw or None, expected=UNSET)
+        return structs.replace(self, type="read", value=self.found or None, expected=UNSET)
 
 
 class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="coordination"):

@@ -156,9 +156,9 @@ class Invocation(Struct, eq=False):
             return state
         found = result[-1] if result else None
         if found and found.write == self.id:
-            return structs.replace(state, applied=True, saw=self.options.expected)
+            return structs.replace(state, applied=True, found=self.options.expected)
         write, version = (found.write, found.version) if found else (None, None)
-        return structs.replace(state, applied=False, saw=_visible(found), write=write, version=version)
+        return structs.replace(state, applied=False, found=_visible(found), write=write, version=version)
 
     def merged_facts(self) -> dict[str, Fact]:
         """Return what changes in the notes about a counter or a set, whose versions mean nothing to a reader."""
@@ -383,7 +383,7 @@ class ClientRPC(ClientRole):
         if word == "fail":
             self.note("result_fail", request, key=key, node=node, code=code)
         elif state.applied is False:
-            self.note("not_applied", request, key=key, saw=state.saw or "")
+            self.note("not_applied", request, key=key, saw=state.found or "")
         elif word != "ok" or not records:
             self.note("result_empty" if word == "ok" else "result_unknown", request, key=key, node=node)
         elif len(records) > 1:

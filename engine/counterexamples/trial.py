@@ -131,7 +131,7 @@ class Trial(Simulation):
         self._execute(command)
         self.script.append(Scripted(self.now_us, command))
 
-    def _complete(self, operation: commands.Write | commands.Read) -> None:
+    def _complete(self, operation: commands.OperationCommand) -> None:
         """Run an operation to its outcome, without faults."""
         self._do(operation)
         while self._cluster.clients[operation.client].driver.pending:
@@ -193,7 +193,7 @@ class Trial(Simulation):
         # Operations whose times touch would count as concurrent.
         self._wait(MS + ELECTION_TIMEOUTS * self._cluster.settings.failover_us)
 
-    def _operate(self, turn: int, operation: commands.Write | commands.Read) -> None:
+    def _operate(self, turn: int, operation: commands.OperationCommand) -> None:
         """Run an operation to its outcome, and apply the faults of the messages that are sent until then."""
         in_flight, client = self._cluster.network.in_flight, self._cluster.clients[operation.client]
         seen = set(in_flight)

@@ -11,12 +11,25 @@ from engine.scenarios import (
     presets,
     quorums,
     repair,
+    transactions,
     versions,
 )
 
 SCENARIOS: dict[str, Scenario] = {
     scenario.name: scenario
-    for module in (quorums, faults, repair, versions, leader, placement, deletes, datacenters, datatypes, presets)
+    for module in (
+        quorums,
+        faults,
+        repair,
+        versions,
+        leader,
+        placement,
+        deletes,
+        datacenters,
+        datatypes,
+        transactions,
+        presets,
+    )
     for scenario in vars(module).values()
     if isinstance(scenario, Scenario)
 }

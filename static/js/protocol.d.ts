@@ -340,7 +340,7 @@ export interface MessageState {
  * `level` is its consistency level, if the protocol has levels. `ttl_us` is how long a written value lives.
  * A read of a counter or a set merges `parts`.
  *
- * A compare-and-set has `expected`. Once it is OK, it has `applied`, and `saw` is the value that it found. If it
+ * A compare-and-set has `expected`. Once it is OK, it has `applied`, and `found` is what the key had. If it
  * was not applied, `write` and `version` belong to that value, as in a read.
  */
 export interface OperationState {
@@ -370,7 +370,7 @@ export interface OperationState {
   readonly parts: readonly Sibling[];
   readonly expected: string | null;
   readonly applied: boolean;
-  readonly saw: string | null;
+  readonly found: string | null;
 }
 
 /**

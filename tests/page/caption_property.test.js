@@ -25,6 +25,7 @@ const { captionIn, drawCaption } = await import("../../static/js/rooms/analysis/
 /** The sentence that each of a learner's actions must end with. */
 const ENDINGS = {
   write: ({ value }) => new RegExp(`write of ${value} .*is OK|write fails|write is UNKNOWN`),
+  cas: () => /is applied|^Not applied|compare-and-set (fails|is UNKNOWN)|too small|Unavailable/,
   read: () => /^\w+ reads |read fails|read is UNKNOWN/,
   gossip: () => /^Gossip brought|^This gossip round changed nothing|asked for missed writes/,
   crash: ({ node }) => new RegExp(`^${node} is down`),

@@ -7,7 +7,7 @@ from typing import Any
 
 from msgspec import structs
 
-from engine.commands import Read, Write
+from engine.commands import CompareAndSet, Read, Write
 from engine.counterexamples import InjectedFault
 from engine.counterexamples.space import FaultKind, Program
 from engine.datacenters import lay_out
@@ -66,6 +66,14 @@ BREAK = (
     ),
     _break("double_vision", (*_ONE_READ, _BEN_WRITES, _ADA_READS), _each("crash", "n1 n2", 1), versions="vector"),
     _break("coup", (_ADA_WRITES,), _each("partition", "n1 n2", 0), "no_lost_writes", nodes=5, w=2, **_FAILOVER),
+    _break(
+        "unfinished_business",
+        (CompareAndSet("A", "x", "pear", via="n1"), _BEN_WRITES, Read("B", "x", level="SERIAL")),
+        _each("loss", "m13 m14", 0),
+        strategy="cassandra",
+        versions="clock",
+        timeout_us=20 * MS,
+    ),
     _break("now_you_see_it", _TWO_READS, _each("crash", "n1 n2", 0) + _each("crash", "n1", 1), "monotonic_reads"),
     _break(
         "perfect_crime",

@@ -189,7 +189,7 @@ def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
 
 def _request(op: OperationState) -> str:
     if OPERATION_TYPES[op.type].compares:
-        result = f": not applied, saw {op.saw or 'nothing'}" if op.applied is False else ""
+        result = f": not applied, saw {op.found or 'nothing'}" if op.applied is False else ""
         return f"change {op.key} from {op.expected or 'nothing'} to {op.value}{result}"
     if not (reads(op.type) or OPERATION_TYPES[op.type].takes_value):
         return f"{op.type} {op.key}"

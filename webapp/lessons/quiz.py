@@ -664,6 +664,19 @@ def _two_writers(draft: Draft, run: QuizRun, code: str, **facts: Fact) -> Questi
     return Question(run.start, phrase("writers"), choices, right, phrase(code, a=a, b=b, value=remaining[0], **facts))
 
 
+def last_seat(draft: Draft) -> Question | None:
+    """Ask whose compare-and-set is applied, with quorums alone or with Paxos. The two may overlap."""
+    strategy, gap_ms = draft.choice(("coordinator", "cassandra")), draft.choice((1, 1, 12))
+    draft.at(2, commands.CompareAndSet("A", KEY, draft.old, via="n1"))
+    draft.at(2 + gap_ms, commands.CompareAndSet("B", KEY, draft.new, via="n3"))
+    run = draft.run(draft.nodes(3), Configure(strategy=strategy, versions="clock"), asked_ms=1, ends_ms=50)
+    a, b = (operation.applied is True for operation in run.operations)
+    right = "both" if a and b else "a" if a else "b"
+    choices = {choice: phrase(f"choice.applied_{choice}") for choice in ("a", "b", "both")}
+    asks, why = phrase(f"seat.{strategy}"), phrase(f"seat.{right}", value=draft.old)
+    return Question(run.start, asks, choices, right, why, in_order=True)
+
+
 def gossip_rounds(draft: Draft) -> Question | None:
     """Ask how many nodes gossip can reach at most. Peers are random, so only this limit is certain."""
     nodes = draft.nodes(16)
@@ -844,6 +857,7 @@ _HARD = {
     "sloppy-quorums": (hinted_handoff, across_partition),
     "how-stale": (stale_reads,),
     "data-centers": (across_datacenters,),
+    "compare-and-set": (last_seat,),
 }
 LEVELS = (Level("easy", 3, _EASY), Level("medium", 4, _MEDIUM), Level("hard", 3, _HARD))
 MAKERS = {lesson: makers for level in LEVELS for lesson, makers in level.makers.items()}

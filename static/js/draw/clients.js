@@ -92,7 +92,8 @@ function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture
   }
   const { state, outcome, values, have, needed } = operation;
   const tense = state.outcome === "pending" || state.outcome === "ok" ? state.outcome : "tried";
-  const verb = t(`card.${state.type}.${tense}`);
+  const verb = t(state.applied === false ? "card.found" : `card.${state.type}.${tense}`);
+  const word = operation.isUnavailable ? "unavailable" : state.applied === false ? "too_late" : outcome;
   const count = state.via || needed === null ? "" : t("card.count", { have: Math.min(have, needed), needed });
   const before = earlier && {
     what: reads(earlier.state.type) ? t("card.a_read") : earlier.values.map(wordOf).join(),
@@ -104,13 +105,13 @@ function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture
     ...words,
     verb: picture.hasKeys || state.key !== picture.key ? t("card.of_key", { verb, key: state.key }) : verb,
     blank: values.length ? "" : t(`card.blank.${tense}`),
-    verdict: outcome === "pending" ? count : t(`operation.${operation.isUnavailable ? "unavailable" : outcome}`),
+    verdict: outcome === "pending" ? count : t(`operation.${word}`),
     reason: before ? `${t("card.earlier", before)} ${reason}` : reason,
   };
 }
 
 /** Say why a client sees what it sees. @param {Operation} operation */
-function reasonOf({ state, outcome, values, counted, have, needed, rounds, round, missed }) {
+function reasonOf({ state, outcome, values, counted, have, needed, rounds, round, steps, missed }) {
   const { via, code, type } = state;
   const isRead = reads(type);
   const answers = isRead || (rounds && round === 0) ? "replies" : "acks";
@@ -121,7 +122,12 @@ function reasonOf({ state, outcome, values, counted, have, needed, rounds, round
   }
   if (outcome === "unknown") return t("card.unknown", { node: via ?? "" });
   if (outcome === "pending") {
-    if (via) return t("card.waits_for", { node: via });
+    const step = steps?.at(-1);
+    if (via)
+      return t(step ? "card.waits_for_paxos" : "card.waits_for", {
+        node: via,
+        step: step ? t(`card.step.${step}`) : "",
+      });
     if (rounds) return t("card.round", { round: round + 1, name: t(`card.round.${rounds[round]}`) });
     return needed === null ? t("card.waits") : t(`card.waits_${answers}`, {}, Math.max(1, needed - have));
   }
@@ -130,6 +136,11 @@ function reasonOf({ state, outcome, values, counted, have, needed, rounds, round
     const isCounted = !via && needed !== null && have < needed && !(isRead && rounds);
     return isCounted ? t(`card.few_${answers}`, { needed }, have) : `${capitalized(textOr(`reason.${code}`, code))}.`;
   }
+  if (state.applied !== undefined)
+    return t(state.applied ? "card.applied" : "card.not_applied", {
+      expected: state.expected ?? "",
+      value: state.value ?? "",
+    });
   if (values.length > 1) return t("card.siblings", {}, values.length);
   if (via) return t("card.from", { nodes: state.answers.at(-1)?.node ?? via });
   const nodes = counted.length > NAMED ? t("card.nodes", {}, counted.length) : listed(counted);
@@ -148,11 +159,15 @@ function fullCard({ operation, earlier, staleRead }, words, place, { picture, la
   const [left, right] = [place.x + sizes.padding, place.x + place.width - sizes.padding];
   const [titleY, resultY] = [place.y + sizes.titleY, place.y + sizes.resultY];
   const outcome = operation?.outcome ?? "pending";
-  const verdict = pill(`verdict ${outcome}`, words.verdict, {
+  const isDenied = operation?.state.applied === false;
+  const verdict = pill(`verdict ${isDenied ? "unknown" : outcome}`, words.verdict, {
     ...(isWide ? { size: 21, height: 40 } : { size: 13.5, height: 23 }),
     width: (right - left) * (isWide ? 0.42 : 0.66),
     weight: outcome === "pending" ? 600 : 700,
-    path: outcome === "pending" || place.width < 130 || operation?.isUnavailable ? undefined : VERDICT_ICONS[outcome],
+    path:
+      outcome === "pending" || place.width < 130 || operation?.isUnavailable || isDenied
+        ? undefined
+        : VERDICT_ICONS[outcome],
   });
   const verdictEdge = words.verdict ? right - verdict.width - 4 : right;
   const whyEdge = staleRead && canExplain ? right - WHY.width - 4 : right;

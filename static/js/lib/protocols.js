@@ -10,6 +10,7 @@
  * @property {boolean} has_leader
  * @property {boolean} has_coordinator whether a client sends each operation to one node
  * @property {boolean} can_change_members
+ * @property {boolean} has_compare_and_set
  *
  * @typedef {{ strategy?: string, versions?: string, datatype?: string, merge?: string } | null | undefined} Settings those of a cluster, or some of them
  */

@@ -129,7 +129,8 @@ function standing({ nodes, cluster, hasKeys, key }) {
 /** @param {Picture} picture @param {Operation} operation @returns {Caption} */
 function aboutOperation(picture, operation) {
   const { state, outcome, values } = operation;
-  const describe = outcome === "pending" ? pending : state.outcome !== "ok" ? failed : reads(state.type) ? read : wrote;
+  const succeeded = state.applied !== undefined ? compared : reads(state.type) ? read : wrote;
+  const describe = outcome === "pending" ? pending : state.outcome !== "ok" ? failed : succeeded;
   const [code, sentences, facts] = describe(picture, operation, factsOf(operation));
   if (state.via && state.attempt > 1 && typeOf(state.type).datatype === "counter" && sendsParts(picture.cluster))
     sentences.unshift(t("caption.resent"));
@@ -191,6 +192,12 @@ function pending({ nodes, line, cluster, hidesThreshold }, operation, facts) {
   if (state.via && !nodes.some((node) => node.id === by && !isDown(node)))
     return [`caption.${reads(state.type) ? "asks" : "sends"}_via`, [detour || t("caption.via.detail", facts)]];
   if (operation.isUnavailable) return ["caption.unavailable.answers", [t("caption.unavailable.why", facts)]];
+  const step = operation.steps?.at(-1);
+  if (step) {
+    const name = operation.isDecided ? "answers" : step;
+    return [`caption.paxos.${name}`, [t(`caption.paxos.${name}.detail`, facts)]];
+  }
+  if (phase === "compare" && operation.isDecided) return ["caption.paxos.answers", []];
   if (operation.isHinted) return ["caption.hinted.answers", [t("caption.hinted", facts)]];
   const asked = idsOf(nodes, ({ id }) => operation.asked.includes(id));
   const absent = nodes.filter(({ id }) => asked.includes(id) && !counted.includes(id) && !holders.includes(id));
@@ -232,6 +239,16 @@ function wrote(picture, operation, facts) {
 }
 
 /** @type {Describe} */
+function compared(_, { state: { applied, expected }, steps, values }, facts) {
+  const rounds = steps?.filter((step) => step !== "back_off").length;
+  const how = rounds ? t("caption.paxos.cost", {}, rounds) : applied && t("caption.applied.unguarded");
+  const known = { ...facts, expected: expected ?? "" };
+  if (applied) return ["caption.applied", [t("caption.applied.detail", known), how]];
+  const found = values.length && values[0]?.text !== TOMBSTONE ? "" : "_empty";
+  return [`caption.not_applied${found}`, [t("caption.not_applied.detail", known), how]];
+}
+
+/** @type {Describe} */
 function failed({ hidesThreshold, nodes, sides }, operation, facts) {
   const { state, by, replies, counted, holders, have } = operation;
   const [phase, needed] = [phaseOf(operation), operation.needed ?? 0];
@@ -241,6 +258,10 @@ function failed({ hidesThreshold, nodes, sides }, operation, facts) {
     // An earlier attempt may have reached replicas through another coordinator.
     const isUnsent = !reads(state.type) && state.attempt === 1 && !holders.length;
     return ["caption.unavailable", [t("caption.unavailable.why", facts), isUnsent && t("caption.unavailable.unsent")]];
+  }
+  if (operation.steps) {
+    const isOpen = !reads(state.type) && operation.steps.includes("propose") && t("caption.paxos.open");
+    return ["caption.fails", [`${capitalized(textOr(`reason.${state.code}`, state.code))}.`, isOpen]];
   }
   const having = (/** @type {string[]} */ ...all) =>
     replies.flatMap((one) => (all.includes(one.status) ? one.node : []));
@@ -259,7 +280,7 @@ function failed({ hidesThreshold, nodes, sides }, operation, facts) {
   // What a failed write leaves behind can be the answer to an open question.
   const newer = state.via ? "" : about("caption.had_newer", having("outdated"));
   const stays = about("caption.stays", hidesThreshold ? [] : holders, facts) || newer;
-  const rest = phase === "ask" && !state.via ? t("caption.unsent", facts) : stays;
+  const rest = ["ask", "compare"].includes(phase) && !state.via ? t("caption.unsent", facts) : stays;
   const isCounted = showsCount(nodes, operation) && have < needed && state.via === by;
   if (isCounted && isCutOff && state.code === "timeout" && !by && phase !== "write_back") {
     const [other] = sides.find(({ canWrite }) => canWrite)?.clients ?? [];

@@ -8,7 +8,7 @@
  */
 import { hasLeaderQuorum } from "../lib/protocols.js";
 import { hasText, isolated, milliseconds, noteText, t, textOr } from "../lib/words.js";
-import { reads, TOMBSTONE, writes } from "./operations.js";
+import { reads, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { endsOf } from "./scene.js";
 import { versionLabel } from "./values.js";
 
@@ -33,8 +33,8 @@ export function roleName({ role, term }) {
  * @param {OperationState} state
  * @param {(client: string) => string} [name] what to call a client; by default, its ID
  */
-export function what({ client, type, key, value }, name = String) {
-  return t(`operation.${type}`, { client: name(client), key, value: value ?? "" });
+export function what({ client, type, key, value, expected }, name = String) {
+  return t(`operation.${type}`, { client: name(client), key, value: value ?? "", expected: expected ?? "" });
 }
 
 /**
@@ -112,8 +112,10 @@ export function lineText(timeline, line) {
  * Say how many replicas have answered, and how many are needed.
  * @param {OperationState} state @param {QuorumRequest} request
  */
-export function count({ type }, { outcome, round, have, needed, level }) {
-  const phase = writes(type) ? (round === 0 ? "versions" : "acks") : round > 1 ? "written_back" : "replies";
+export function count({ type }, { outcome, round, have, needed, level, steps }) {
+  if (steps) return steps.map((step) => t(`card.step.${step}`)).join(" → ");
+  const asked = typeOf(type).compares ? "replies" : "versions";
+  const phase = writes(type) ? (round === 0 ? asked : "acks") : round > 1 ? "written_back" : "replies";
   const counts = t(`operation.${phase}`, {
     have: outcome === "ok" && !level ? needed : Math.min(have, needed),
     needed,
@@ -135,8 +137,11 @@ export function through({ via, attempt, level }) {
 export function means(state, request, winner, copies, cluster) {
   const { type, outcome } = state;
   if (request.code === "unavailable") return "";
-  if (isUnsent(state, request)) return t("operation.unsent");
-  if (outcome === "pending" && request.round === 0) return t("operation.asks_first");
+  if (isUnsent(state, request)) return t("operation.unsent", { type });
+  if (state.applied === false) return t("operation.not_applied", { saw: state.found ?? "" });
+  if (state.applied && request.steps) return t("operation.applied_paxos", { messages: 2 * request.asked.length + 2 });
+  if (outcome === "pending" && request.round === 0) return t("operation.asks_first", { type });
+  if (outcome === "fail" && request.steps && writes(type)) return "";
   if (outcome === "ok" && reads(type)) return found(state, winner, cluster);
   if (outcome === "fail" && reads(type)) return t("operation.read_failed");
   if (reads(type) || (outcome !== "fail" && outcome !== "unknown")) return "";

@@ -28,8 +28,10 @@ export function contentsOf(timeline, id, message, { toValue, hasKeys, key }) {
     text: hasText(`carries.${code}`) ? t(`carries.${code}`, facts, count ?? undefined) : readable(type),
     acknowledged: type === "put_ack" && written ? toValue(written, null) : null,
   });
-  if (type === "get_request" && isWrite) return words("version_request");
-  if (type === "put_stale" || (type === "get_reply" && isWrite))
+  if (["propose", "commit"].includes(type)) return words(type, { value: message.value ?? "" });
+  const wantsVersion = isWrite && !typeOf(operation.type).compares;
+  if (type === "get_request" && wantsVersion) return words("version_request");
+  if (type === "put_stale" || (type === "get_reply" && wantsVersion))
     return version ? words("version", { version: toValue("", version).version }) : words("get_reply");
   if (type.endsWith("_ack") || (type === "client_reply" && isWrite)) return words(type);
   // A write has no version until its coordinator or leader gives it one.

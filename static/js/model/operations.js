@@ -3,6 +3,7 @@
  *
  * @import { ClusterState, OperationState, OperationType, RecordState } from "../protocol.js"
  */
+import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { OPERATION_TYPES } from "./operation_types.js";
 
 /** @typedef {OperationState["type"]} OperationKind */
@@ -14,15 +15,20 @@ export const TOMBSTONE = "∅";
 const kindsFor = ({ datatype = "register" }, isBasic) =>
   Object.keys(OPERATION_TYPES)
     .filter(isOperation)
-    .filter(
-      (kind) => typeOf(kind).datatype === datatype && typeOf(kind).is_basic === isBasic && !typeOf(kind).compares,
-    );
+    .filter((kind) => typeOf(kind).datatype === datatype && typeOf(kind).is_basic === isBasic);
 
 /** Return the operations that have a button in each client's row, next to Read. @param {ClusterState} cluster */
 export const changesIn = (cluster) => kindsFor(cluster, true);
 
 /** Return the operations that have no button in each client's row. @param {ClusterState} cluster */
-export const furtherIn = (cluster) => kindsFor(cluster, false);
+export const furtherIn = (cluster) =>
+  kindsFor(cluster, false).filter(
+    (kind) => !typeOf(kind).compares || (protocolOf(cluster).has_compare_and_set && !hasSiblings(cluster)),
+  );
+
+/** Return a compare-and-set that wasn't applied as the read that it turned out to be. @param {OperationState} state */
+export const effectOf = (state) =>
+  state.applied === false ? { ...state, type: /** @type {const} */ ("read"), value: state.found ?? null } : state;
 
 /**
  * Return an operation's value as a chip shows it: "-apple" takes an item out of a set.

@@ -73,13 +73,15 @@
  * @property {string} place the coordinator's data center; "": there are no others
  * @property {boolean} isUnavailable whether the coordinator knew that too few replicas were up, and sent nothing
  * @property {boolean} isHinted whether the coordinator said OK to a write that only a hint has
+ * @property {boolean} isDecided whether its coordinator knows the outcome, which its client may not yet
  * @property {readonly string[]} asked
  * @property {Reply[]} replies what its client or coordinator has from each node
  * @property {Reply[]} received what the client itself has: the same, or only the answer of the node that it asked
  * @property {string[]} counted the nodes whose answers count
  * @property {number} have how many answers count
  * @property {number | null} needed null: unknown, or hidden
- * @property {["ask", "store"] | ["read", "write_back"] | null} rounds their names, if there are two
+ * @property {readonly string[]} [steps] what each round of Paxos so far was for
+ * @property {["ask" | "compare", "store"] | ["read", "write_back"] | null} rounds their names, if there are two
  * @property {0 | 1} round the index of the current one
  * @property {boolean} isRetry whether it's a write that was sent again with a higher version
  * @property {string[]} holders the nodes that show what it wrote
@@ -109,7 +111,7 @@ import { textOr } from "../lib/words.js";
 import { outcomeOf } from "./descriptions.js";
 import { focusAt } from "./focus.js";
 import { contentsOf } from "./message_contents.js";
-import { holds, reads, signed, TOMBSTONE, writes } from "./operations.js";
+import { effectOf, holds, reads, signed, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { chosenPair, counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
 import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
 import { paletteOf, valuesText, versionLabel } from "./values.js";
@@ -222,7 +224,9 @@ function describe(shown) {
  * @param {Shown} shown @param {OperationState | null} selected @returns {Picture["toValue"]}
  */
 function valuesIn({ scene, timeline }, selected) {
-  const operations = [...scene.clients.flatMap(({ latest }) => latest?.[1] ?? []), ...(selected ? [selected] : [])];
+  const operations = [...scene.clients.flatMap(({ latest }) => latest?.[1] ?? []), ...(selected ? [selected] : [])].map(
+    effectOf,
+  );
   const all = [
     ...[...scene.nodes.flatMap(({ record }) => record ?? []), ...operations].flatMap(siblingsOf),
     ...scene.hints,
@@ -332,7 +336,8 @@ function overlapping({ operations, workload }, id, { client, invoked_us }) {
 function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesThreshold }, id, state, toValue) {
   const request = requestOf(timeline, id, state, at_us);
   const cluster = timeline.at("cluster", "cluster", state.invoked_us) ?? timeline.at("cluster", "cluster", at_us);
-  const isRead = reads(state.type);
+  const effect = effectOf(state);
+  const isRead = reads(effect.type);
   /** An answer only has its last sibling, but its message has their number. @param {Answer} answer */
   const countOf = ({ node, at_us: when_us, reply_kind }) => {
     const arrived = reply_kind === "value" && hasSiblings(cluster) ? timeline.flightsBetween(when_us, when_us) : [];
@@ -340,13 +345,15 @@ function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesTh
     return messages.find((one) => one?.operation === id && one.source === node && one.role === "reply")?.count ?? 1;
   };
   const values =
-    isRead && state.outcome !== "ok" ? [] : siblingsOf(state).map((one) => toValue(one.value, one.version));
+    isRead && state.outcome !== "ok" ? [] : siblingsOf(effect).map((one) => toValue(one.value, one.version));
   // Marking acknowledgments as late would tell how many were needed.
   const unlimited = hidesThreshold && !isRead ? { timely: Infinity, needed: Infinity } : {};
-  const replies = repliesOf({ ...request, ...unlimited }, state, values[0] ?? null, toValue, cluster, countOf);
+  const replies = repliesOf({ ...request, ...unlimited }, effect, values[0] ?? null, toValue, cluster, countOf);
   const counted = replies.filter(({ status }) => status === "counted").map(({ node }) => node);
   const stale = timeline.at("stale_read", id, at_us);
-  const asksFirst = !isRead && cluster?.versions === "ask" && uses(cluster, "versions");
+  const { compares } = typeOf(state.type);
+  const asksFirst =
+    !isRead && !request.steps && (compares || (cluster?.versions === "ask" && uses(cluster, "versions")));
   const writesBack = isRead && request.round > 1;
   return {
     id,
@@ -360,15 +367,18 @@ function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesTh
         ? String(cluster.datacenters[homeOf(cluster, request.by)]?.name)
         : "",
     isUnavailable: (state.outcome === "pending" ? request : state).code === "unavailable",
-    isHinted: state.level === "ANY" && request.outcome === "ok" && !counted.length,
+    isHinted: state.level === "ANY" && !compares && request.outcome === "ok" && !counted.length,
     asked: request.asked,
     replies,
-    received: state.via ? answerOf(state, values[0] ?? null) : replies,
+    received: state.via ? answerOf(effect, values[0] ?? null) : replies,
     counted,
     // A replica and its fallback count as one.
-    have: writesBack ? request.have : new Set(counted.map((node) => request.fallbacks[node] ?? node)).size,
+    have:
+      writesBack || request.steps ? request.have : new Set(counted.map((node) => request.fallbacks[node] ?? node)).size,
     needed: hidesThreshold || !isCounted(state, request, cluster) ? null : request.needed,
-    rounds: asksFirst ? ["ask", "store"] : writesBack ? ["read", "write_back"] : null,
+    steps: request.steps,
+    isDecided: request.outcome !== "pending",
+    rounds: asksFirst ? [compares ? "compare" : "ask", "store"] : writesBack ? ["read", "write_back"] : null,
     round: writesBack || (asksFirst && request.round > 0) ? 1 : 0,
     isRetry: !isRead && request.round > 1,
     holders: nodes.filter(({ record }) => record && holds(record, id, state)).map((node) => node.id),
@@ -442,7 +452,7 @@ function answerOf(state, value) {
 function areasOf({ timeline, scene: { at_us, key, cluster }, selection }, operation, clients, operationOf) {
   const { id, state } = operation;
   const hasQuorum = (uses(cluster, "w") || hasLevels(cluster)) && state.via === operation.by && !operation.isHinted;
-  if (state.outcome !== "ok" || state.key !== key || !hasQuorum) return [];
+  if (state.outcome !== "ok" || state.key !== key || !hasQuorum || state.applied === false) return [];
   // A write is only compared with a read if someone asks.
   const found = reads(state.type) || selection.is("operation", id) ? pairs(timeline, id, state, at_us) : [];
   const pair = chosenPair(found, selection.thing?.pairedWith);
@@ -468,7 +478,7 @@ function trailsOf(
   hasAreas,
 ) {
   const hub = by ?? state.client;
-  const isRead = reads(state.type);
+  const isRead = reads(effectOf(state).type);
   /** @type {Map<string, Trail>} */
   const trails = new Map();
   /** @param {string} source @param {string} target @param {Value | null} value @param {number | null} lostAt */

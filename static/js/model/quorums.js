@@ -12,6 +12,7 @@
  * @property {number} have how many replicas have answered in this round
  * @property {number} round 0 while a write looks for the newest version
  * @property {readonly Answer[]} answers
+ * @property {readonly string[]} [steps] what each round of Paxos was for. The other fields are about one of them
  * @property {string} outcome as seen by `by`
  * @property {number} ended_us when `by` knew the outcome; Infinity: pending
  * @property {number} timely how many answers it had by then. More may have arrived in the same moment
@@ -42,7 +43,7 @@
  * @property {string[]} forgot nodes in both quorums whose reply didn't contain the write
  */
 import { hasLevels, hasSiblings, merges, protocolOf, uses } from "../lib/protocols.js";
-import { reads, writes } from "./operations.js";
+import { effectOf, reads, writes } from "./operations.js";
 import { compare } from "./scene.js";
 
 /** How many operations to search for the other half of a pair, and how many pairs to offer. */
@@ -68,10 +69,19 @@ export function requestOf(timeline, id, state, at_us) {
     const node = replier(state);
     return { ...state, asked: node ? [node] : state.asked, by: null, timely, ended_us: state.responded_us ?? Infinity };
   }
+  const ended_us = ended && ended.at_us <= at_us ? ended.at_us : Infinity;
+  if (coordination.steps) {
+    // The round that matters is the current one, or the read that gave the result.
+    const { steps, outcome, code } = coordination;
+    const round = state.outcome === "ok" && reads(effectOf(state).type) ? steps.lastIndexOf("read") + 1 : steps.length;
+    const then = round < steps.length ? versions.findLast(({ fields }) => fields?.round === round)?.fields : null;
+    const answers = coordination.answers.filter((one) => one.round === round).map((one) => ({ ...one, round: 1 }));
+    return { ...coordination, ...then, steps, outcome, code, answers, round: 1, by, timely: Infinity, ended_us };
+  }
   // A read that writes back counts again, but its replies are what matters.
   const isRead = reads(state.type) && coordination.round > 1;
   const { counted } = isRead ? (versions.findLast(({ fields }) => fields?.round === 1)?.fields ?? {}) : coordination;
-  return { ...coordination, counted, by, timely, ended_us: ended && ended.at_us <= at_us ? ended.at_us : Infinity };
+  return { ...coordination, counted, by, timely, ended_us };
 }
 
 /**
@@ -148,11 +158,14 @@ export function winnerOf(state, request) {
 export function pairs(timeline, id, state, at_us) {
   // No single write explains a counter or a set.
   if (merges(timeline.at("cluster", "cluster", at_us))) return [];
+  if (state.applied === false) return [];
   // Only earlier writes matter for a read, and many operations may have followed it.
   const until_us = reads(state.type) ? state.invoked_us : at_us;
   const others = timeline
     .operationsBy(until_us, SEARCHED_MAX)
-    .filter(([, other]) => other.key === state.key && writes(other.type) !== writes(state.type));
+    .filter(
+      ([, other]) => other.key === state.key && other.applied !== false && writes(other.type) !== writes(state.type),
+    );
   const ordered = !hasSiblings(timeline.at("cluster", "cluster", at_us));
   if (writes(state.type)) {
     return others

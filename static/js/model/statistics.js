@@ -150,7 +150,9 @@ export function messagesOf(timeline, id, state, at_us) {
  */
 export function roundTrips(timeline, id, state, request, cluster, at_us) {
   if (!(uses(cluster, "w") || state.level) || !isCounted(state, request, cluster)) return null;
-  const rounds = new Set([...request.answers.map(({ round }) => round), request.round]).size;
+  const rounds =
+    request.steps?.filter((step) => step !== "back_off").length ??
+    new Set([...request.answers.map(({ round }) => round), request.round]).size;
   if (!state.via) return rounds + state.attempt - 1;
   const sent = talliesOf(timeline).sentFor.get(id);
   const requests = countUntil(sent?.requests ?? [], at_us, (sent_us) => sent_us) || state.attempt;

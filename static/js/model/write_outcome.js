@@ -24,12 +24,13 @@ import { versionLabel } from "./values.js";
 export function explainWrite(timeline, id, write, at_us) {
   const request = requestOf(timeline, id, write, at_us);
   const { outcome, client, via } = write;
-  const { needed, have } = request;
+  const { needed, have, steps } = request;
+  if (write.applied === false) return [t("operation.not_applied", { saw: write.found ?? "" })];
   const timely = counted(request, "ack").filter((answer) => answer.at_us <= request.ended_us);
   const acks = [...new Set(timely.map(({ node }) => node))];
   const facts = { client: clientName(client), node: replier(write) ?? via ?? "", nodes: list(acks), needed, have };
   // Without a coordinator that began the write, there are no replicas to count.
-  const hasQuorum = via === request.by && request.code !== "unavailable";
+  const hasQuorum = via === request.by && request.code !== "unavailable" && (!steps || outcome === "ok");
   const isHinted = hasQuorum && request.level === "ANY" && !acks.length;
   const result = {
     ok: () =>
@@ -44,14 +45,17 @@ export function explainWrite(timeline, id, write, at_us) {
   }[outcome]();
   const count =
     hasQuorum && outcome !== "ok"
-      ? t(request.round === 0 ? "why.write.versions" : "why.write.acks", facts, acks.length)
+      ? t(request.round === 0 ? "why.write.versions" : "why.write.acks", { ...facts, type: write.type }, acks.length)
       : "";
   const rule =
     hasQuorum && request.level && request.round > 0 ? `${request.level}: ${t(`level.${request.level}`)}` : "";
   const paragraphs =
     outcome === "pending"
       ? [[count, rule]]
-      : [[count, rule, ...obstacles(timeline, write, request)], describeCopies(timeline, id, write, at_us)];
+      : [
+          [count, rule, ...(steps ? [] : obstacles(timeline, write, request))],
+          describeCopies(timeline, id, write, at_us),
+        ];
   return [result, ...paragraphs.map((sentences) => sentences.join(" ").trim())].filter(Boolean);
 }
 

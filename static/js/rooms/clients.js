@@ -27,6 +27,7 @@ export class ClientControls {
     this.via = byId("how-via", HTMLSelectElement);
     this.w = byId("how-w", HTMLSelectElement);
     this.r = byId("how-r", HTMLSelectElement);
+    this.expected = byId("how-expected", HTMLInputElement);
     this.levels = { w: byId("how-write_level", HTMLSelectElement), r: byId("how-read_level", HTMLSelectElement) };
     /** The next value of each client: suggested, or typed by the user. @type {Map<string, string>} */
     this.values = new Map();
@@ -50,6 +51,7 @@ export class ClientControls {
       );
     });
     for (const field of [this.r, this.levels.w, this.levels.r]) field.addEventListener("change", () => app.redraw());
+    this.expected.addEventListener("input", () => app.redraw());
     byId("add-client", HTMLButtonElement).addEventListener(
       "click",
       () => void app.actions.send({ type: "add_client" }),
@@ -69,7 +71,10 @@ export class ClientControls {
     const { cluster } = app.view.scene;
     const asksOne = uses(cluster, "read_from") && cluster.read_from === "one";
     const canAskOne = uses(cluster, "follower_reads") ? cluster.follower_reads : uses(cluster, "read_from");
-    const changes = changesIn(cluster);
+    // A compare-and-set gets a button on the cards once the run has had one.
+    const isInUse = (/** @type {string} */ type) =>
+      typeOf(type).compares && app.view?.scene.operations.some(([, state]) => state.type === type);
+    const changes = [...changesIn(cluster), ...furtherIn(cluster).filter(isInUse)];
     // A card has room for three buttons.
     const hasChoice = canAskOne && !asksOne && changes.length < 2 && app.introduced?.has("read-one") !== false;
     const plain = t(asksOne && !app.view.other ? "clients.read_one" : "clients.read");
@@ -82,9 +87,11 @@ export class ClientControls {
     return [
       ...changes.map((type, i) => ({
         name: type,
-        label: t(`clients.${type}`),
-        level: level("w", cluster.write_level),
-        value: this.operandOf(client, type),
+        label: t(`clients.${type}`, { expected: this.expected.value.trim() }),
+        level: typeOf(type).compares
+          ? level("w", cluster.write_level) && cluster.serial_level
+          : level("w", cluster.write_level),
+        value: typeOf(type).compares ? undefined : this.operandOf(client, type),
         isPrimary: i === 0,
         run: () => this.write(client, type),
       })),
@@ -123,7 +130,8 @@ export class ClientControls {
   /** @param {string} client @param {string} type @param {string} [value] */
   write(client, type, value = this.operandOf(client, type)) {
     const { app } = this;
-    const how = this.how("w");
+    const expected = typeOf(type).compares && this.expected.value.trim();
+    const how = { ...this.how("w"), ...(expected && { expected }) };
     void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...(value && { value }), ...how }));
     if (typeOf(type).sign !== "-") this.values.set(client, this.suggest(client));
     if (app.view) this.draw(app.view);
@@ -159,6 +167,7 @@ export class ClientControls {
       byId("further-operations", HTMLElement),
     );
     this.box.classList.toggle("many", own.length > SHOWN);
+    byId("how-expected-row", HTMLElement).hidden = !furtherIn(cluster).some((type) => typeOf(type).compares);
     byId("how-via-row", HTMLElement).hidden = !protocolOf(cluster).has_coordinator;
     for (const name of ["w", "r", "write_level", "read_level"])
       byId(`how-${name}-row`, HTMLElement).hidden = !uses(cluster, name);
@@ -229,8 +238,8 @@ export class ClientControls {
     const { app } = this;
     const { quorum, takes_value } = typeOf(type);
     const send = () => {
-      const value = takes_value && { value: this.valueOf(client) };
-      void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...value, ...this.how(quorum) }));
+      if (takes_value) this.write(client, type);
+      else void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...this.how(quorum) }));
       showStage();
     };
     return html`<button class="button" type="button" data-do=${type}

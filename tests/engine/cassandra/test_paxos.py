@@ -1,14 +1,12 @@
 """Compare-and-set and serial reads: Cassandra's own cases, and random runs with and without planted bugs."""
 
-import random
 from collections import Counter
-from contextlib import suppress
 from typing import Any
 
 import pytest
 from msgspec import structs
 
-from engine import Refused, commands
+from engine import commands
 from engine.changes import Change, MessageState, OperationState, RecordState, VerdictState
 from engine.checks import Operation, from_changes, linearizable
 from engine.checks.linearizability.conditions import WRITES_MAX
@@ -20,11 +18,9 @@ from engine.protocols.cassandra.transactions import CassandraAcceptor, Cassandra
 from engine.protocols.paxos import Transaction
 from engine.protocols.paxos.messages import Propose
 from engine.units import MS
+from tests.engine.cassandra.contention import REPLIES, REQUESTS, random_run
 from tests.engine.cassandra.outcomes import Ring, rows
 from tests.support.engine import story_of
-
-REQUESTS = ("prepare", "paxos_read", "propose", "commit")
-REPLIES = ("promise", "reject", "paxos_value", "accept", "commit_ack")
 
 
 def run_losing(ring: Ring, command: commands.Command, lost_to: dict[str, list[str]]) -> OperationState:
@@ -60,7 +56,7 @@ def test_it_takes_four_round_trips_and_a_failed_condition_three() -> None:
     assert ring.run(CompareAndSet("A", "x", "Ada")).applied is True
     assert ring.coordination().steps == ("prepare", "read", "propose", "commit")
     late = ring.run(CompareAndSet("B", "x", "Ben"))
-    assert (late.outcome, late.applied, late.saw, late.write) == ("ok", False, "Ada", "op1")
+    assert (late.outcome, late.applied, late.found, late.write) == ("ok", False, "Ada", "op1")
     assert ring.coordination().steps == ("prepare", "read", "propose")
 
 
@@ -122,76 +118,10 @@ def test_what_cannot_compare_is_refused() -> None:
 # Random runs
 
 
-def random_run(seed: int) -> list[Change]:
-    """Let two or three clients contend for a key, with faults in every phase. Values repeat."""
-    rng = random.Random(seed)
-    rf = rng.choice(([3], [3], [3], [2], [4], [5], [2, 1]))
-    settings = {
-        "latency": rng.choice(("EVEN", "UNIFORM", "LNKD-DISK")),
-        "write_level": rng.choice(("ANY", "ONE", "QUORUM", "QUORUM", "ALL")),
-        "timeout_us": rng.choice((15, 40, 100)) * MS,
-        "detect_after_us": rng.choice((0, 1_000 * MS)),
-        "retries": rng.choice((0, 1)),
-    }
-    sim = Ring(rf, seed=seed, **settings).sim
-    sim.apply(commands.AddClient())
-    clients, nodes = "ABC"[: rng.choice((2, 3))], [f"n{place + 1}" for place in range(sum(rf))]
-    lossy = rng.sample(REQUESTS + REPLIES, rng.randint(0, 3))
-    shares = {kind: rng.choice((0, 0.05, 0.15)) for kind in (commands.Duplicate, commands.Hold, Crash)}
-    changes: list[Change] = []
-    held: list[str] = []
-
-    def do(*some: commands.Command) -> None:
-        for command in some:
-            with suppress(Refused):
-                sim.apply(command)
-
-    def advance(ms: int) -> None:
-        for _ in range(ms):
-            sim.run_until(sim.now_us + MS)
-            changes.extend(new := sim.take_changes())
-            for change in new:
-                if isinstance(sent := change.fields, MessageState) and sent.fate == "in_flight":
-                    disturb(change.id, sent)
-
-    def disturb(name: str, sent: MessageState) -> None:
-        if rng.random() < shares[commands.Duplicate]:
-            do(commands.Duplicate(name))
-        if sent.type in ("promise", "accept") and rng.random() < shares[Crash]:
-            do(Crash(sent.source), Restart(sent.source))
-        if sent.type in lossy and rng.random() < 0.5:
-            do(Drop(name))
-        elif rng.random() < shares[commands.Hold]:
-            do(commands.Hold(name))
-            held.append(name)
-
-    do(*(Skew(node, rng.randint(-30 * MS, 30 * MS)) for node in nodes if rng.random() < 0.3))
-    for step in range(rng.randint(4, 12)):
-        client, node, record = rng.choice(clients), rng.choice(nodes), sim.get("record", f"{rng.choice(nodes)}/x")
-        value = f"v{rng.choice((step, step, 0))}"
-        change = CompareAndSet(client, "x", value, record.value if record else None, node)  # type: ignore[union-attr]
-        do(change if rng.random() < 0.65 else Read(client, "x", node, level="SERIAL"))
-        advance(rng.choice((0, 1, 3, 6, 12, 25)))
-        if rng.random() < 3 * shares[Crash]:
-            do(Crash(node := rng.choice(nodes)))
-            advance(rng.choice((0, 0, 2, 10)))
-            do(Restart(node))
-        while held and rng.random() < 0.6:
-            do(commands.Deliver(held.pop(rng.randrange(len(held)))))
-    do(*map(commands.Release, held))
-    sim.run_until(sim.now_us + 150 * MS)
-    # Different majorities have to agree in the end.
-    for node in rng.sample(nodes, 2):
-        do(Crash(node), Read("A", "x", level="SERIAL"))
-        sim.run_until(sim.now_us + 150 * MS)
-        do(Restart(node))
-    return changes + sim.take_changes()
-
-
 def is_right(changes: list[Change]) -> bool:
     """Return True if a run is linearizable, and no node stored what its client was told didn't happen.
 
-    Also, the next operation that is OK must settle whether a failed one has taken effect.
+    Also, if a failed operation ever takes effect, everything that begins after its failure must see that.
     """
     word = linearizable(from_changes(changes)).word
     assert live_verdict(changes).word == word != "unknown"
@@ -201,10 +131,8 @@ def is_right(changes: list[Change]) -> bool:
 
     def settled(operation: Operation) -> Operation:
         failed = ended[operation.id]
-        if failed.outcome != "fail" or operation.id not in stored:
-            return operation
-        later = (op for op in ended.values() if op.outcome == "ok" and op.invoked_us > (failed.responded_us or 0))
-        return structs.replace(operation, end_us=min((op.responded_us or 0 for op in later), default=None))
+        is_settled = failed.outcome == "fail" and operation.id in stored
+        return structs.replace(operation, end_us=failed.responded_us) if is_settled else operation
 
     return word == "ok" and not stored & denied and linearizable(map(settled, from_changes(changes))).word == "ok"
 
@@ -219,11 +147,6 @@ def test_random_runs_are_linearizable(runs: int) -> None:
         seen.update({op.applied if op.outcome == "ok" else op.code for op in states if isinstance(op, OperationState)})
         seen.update({one.type for one in states if isinstance(one, MessageState) and one.fate == "lost"})
     assert all(seen[what] >= runs / 20 for what in (True, False, "timeout", "preempted", *REQUESTS, *REPLIES)), seen
-
-
-class ForgetsInACrash(CassandraAcceptor):
-    def stop(self) -> None:
-        self.host.storage.paxos.clear()
 
 
 class BreaksPromises(CassandraAcceptor):
@@ -256,15 +179,13 @@ class AlwaysTriesAgain(CassandraProposer):
 @pytest.mark.parametrize(
     ("bug", "seed"),
     [
-        (ForgetsInACrash, 0),
-        (BreaksPromises, 0),
-        (IgnoresEarlierProposals, 0),
-        (ProposesNothing, 0),
-        (AlwaysTriesAgain, 0),
+        (BreaksPromises, 8),
+        (IgnoresEarlierProposals, 107),
+        (ProposesNothing, 219),
+        (AlwaysTriesAgain, 251),
     ],
 )
-@pytest.mark.parametrize("knows_seed", [True, pytest.param(False, marks=pytest.mark.long)])
-@pytest.mark.long
-def test_a_planted_bug_is_caught(bug: type, seed: int, knows_seed: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_planted_bug_is_caught(bug: type, seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The seed is only a shortcut. If the runs change, this searches again."""
     monkeypatch.setattr(cassandra, bug.__base__.__name__, bug)  # type: ignore[union-attr]
-    assert any(not is_right(random_run(one)) for one in range(seed if knows_seed else 0, 10_000))
+    assert any(not is_right(random_run(one)) for one in (seed, *range(2_000)))

@@ -380,6 +380,24 @@ def test_three_datacenters(run: Run) -> None:
     assert (run.values(3), run.values(4)) == (["apple"], ["plum"])
 
 
+# Compare-and-set
+
+
+def test_last_seat(run: Run) -> None:
+    assert (run.op(1).applied, run.op(2).applied, run.linearizable()) == (True, True, "both_applied")
+
+
+def test_last_seat_with_paxos(run: Run) -> None:
+    assert (run.op(1).applied, run.op(1).found, run.op(2).applied) == (False, "Lou", True)
+    assert run.entity("coordination", "op1@n1").steps[:4] == ("prepare", "read", "propose", "back_off")
+    assert run.entity("coordination", "op2@n3").steps == ("prepare", "read", "propose", "commit")
+
+
+def test_paxos_and_plain_writes(run: Run) -> None:
+    assert (run.op(1).applied, run.op(2).outcome, run.values(3)) == (True, "ok", ["Kim"])
+    assert run.linearizable() != "linearizable"
+
+
 # Counters and sets
 
 

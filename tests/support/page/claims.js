@@ -13,6 +13,7 @@ const WORDS = {
   ...words("datatypes"),
   ...words("cassandra"),
   ...words("datacenters"),
+  ...words("paxos"),
   ...words("caption"),
 };
 
@@ -201,7 +202,7 @@ const inTerm = ({ node, term }, seen) => term === "1" || seen.node(node).text.in
 const earlier =
   (outcome) =>
   ({ what }, seen) => {
-    const name = { read: "a read", delete: "tombstone" }[what] ?? what.replace("write of ", "");
+    const name = { read: "a read", delete: "tombstone" }[what] ?? what.replace(/^.* of /, "");
     return new RegExp(`^Earlier: ${name}, ${outcome}`, "i").test(seen.card.reason);
   };
 const coordinates = ({ needed = "1" }, seen) => seen.nodes.some(({ text }) => text.endsWith(` of ${needed}`));
@@ -323,6 +324,17 @@ const CLAIMS = {
   "caption.item_stays": (facts, seen) => CLAIMS["caption.item_back"](facts, seen),
   "caption.item_missing.detail": ({ other }, seen) => seen.cards.some(({ name }) => name === other),
   "caption.item_back.detail": (facts, seen) => CLAIMS["caption.item_missing.detail"](facts, seen),
+  "caption.compare": (facts, seen) => pending(facts, seen) && seen.isInRound(1),
+  "caption.compare.detail": (facts, seen) => seen.isInRound(1) && seen.shows(facts.value),
+  "caption.fails.compare": fails,
+  "caption.applied": (facts, seen) => seen.is("ok", "OK") && seen.shows(facts.value),
+  "caption.applied.detail": ({ expected = "empty" }, seen) => seen.card.reason.includes(`Applied: it was ${expected}.`),
+  "caption.not_applied": (facts, seen) => seen.is("ok", "Not applied") && seen.shows(facts.value),
+  "caption.not_applied_empty": (_, seen) =>
+    seen.is("ok", "Not applied") && seen.card.values.every((one) => one.startsWith("tombstone")),
+  "caption.not_applied.detail": (_, seen) => seen.is("ok", "Not applied"),
+  "caption.paxos.cost": ({ count }, seen) => seen.is("ok") && Number(count) >= (seen.card.verdict === "OK" ? 4 : 3),
+  "caption.paxos.answers": pending,
   "caption.stale": reads("stale"),
   "caption.inversion": reads("inversion"),
   "caption.why.lacked": (facts, seen) => counted(facts, seen) && missed(facts, seen),
@@ -373,6 +385,11 @@ const CLAIMS = {
   "note.steps_down": (facts, seen) => !leads(facts, seen) && inTerm(facts, seen),
   "note.client_joins": (_, seen) => seen.card !== undefined,
 };
+for (const step of "prepare read propose commit finish catch_up repair back_off".split(" ")) {
+  CLAIMS[`caption.paxos.${step}`] = ({ hub }, seen) =>
+    seen.card.reason.includes(`Waiting for ${hub}. Paxos: ${step.replace("_", " ")}.`);
+  CLAIMS[`caption.paxos.${step}.detail`] = pending;
+}
 const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_delivered caption.note.retries caption.note.write_fallback
   caption.note.read_fallback caption.note.node_leaves caption.note.held caption.note.released caption.note.dropped
   caption.note.duplicated caption.note.delivered_by_hand caption.note.partitioned note.redirected note.no_leader_known
@@ -394,7 +411,7 @@ const FACTS = [
   [/^(client|hub|source|target|actor)$/, `${NODE}|${CLIENT}`],
   [/^nodes$/, NODES],
   [/^targets$/, `all \\d+ nodes|${NODES}`],
-  [/^what$/, "read|delete|clear|(?:write|change|increment)(?: of [+-]?\\w+)?"],
+  [/^what$/, "read|delete|clear|(?:write|change|increment|compare-and-set)(?: of [+-]?\\w+)?"],
   [/^(value|newer)$/, "\\{.*?\\}[^,]*?|[^,]+?"],
   [/./, ".+?"],
 ];

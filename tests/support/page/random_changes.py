@@ -10,6 +10,7 @@ from engine.changes import ClusterState
 from engine.checks.stale_reads import LiveStaleReads
 from engine.guarantees import LOST_DISKS, Rule
 from engine.units import MS
+from tests.engine.cassandra.contention import random_run
 from tests.support.random_runs import SETTINGS, Run
 
 # It needs nothing, so the runs have all settings, and everything that can go wrong with them.
@@ -21,6 +22,8 @@ ACTIONS = 6
 
 def describe(seed: int) -> dict[str, object]:
     """Return a hectic run, in which a learner then takes some actions, and waits for the end of each."""
+    if seed % 9 == 1:
+        return {"seed": seed, "changes": LiveStaleReads().watch(random_run(seed)), "actions": []}
     rule = WITH_LEVELS if seed % 3 == 2 else ANYTHING
     run, rng = Run(rule, seed, skipped=range(STEPS, 50)), random.Random(f"actions {seed}")
     run.do(commands.Configure(gossip_every_us=0, failover_us=0, latency="EVEN", timeout_us=20 * MS))
@@ -44,6 +47,8 @@ def describe(seed: int) -> dict[str, object]:
                 rng.choice((commands.RestartAll(), commands.Heal(), commands.Partition(groups))),
             )
         )
+        if isinstance(command, commands.Write) and i % 2:
+            command = commands.CompareAndSet(client, "x", f"w{i}", f"w{i - 1}" if seed % 2 else None)
         # If no node could ask another one, the page says so, and sends no command.
         can_ask = any(node.status == "up" and node.role != "leader" for node in run.nodes.values())
         if can_ask or not isinstance(command, commands.Gossip):

@@ -112,8 +112,8 @@ def test_counted_twice(run: Run, fixed: Run) -> None:
 
 def test_unsettled_transaction(run: Run, fixed: Run) -> None:
     assert run.op(1).code == "timeout" and run.values(2) == [None]
-    assert (run.op(3).applied, run.op(3).saw) == (False, "apple") and run.held() == dict.fromkeys(EVERYONE, "apple")
-    assert (fixed.op(2).applied, fixed.op(2).saw) == (False, "apple")
+    assert (run.op(3).applied, run.op(3).found) == (False, "apple") and run.held() == dict.fromkeys(EVERYONE, "apple")
+    assert (fixed.op(2).applied, fixed.op(2).found) == (False, "apple")
 
     # If the proposal itself is lost, Ada hears the same, but it never happens.
     lost: list[Step] = [(4.5, Link("n1", node, loss=1)) for node in ("n2", "n3")]

@@ -9,7 +9,7 @@ import pytest
 from msgspec.structs import replace
 
 from engine.changes import MessageState, OperationState, RecordState
-from engine.commands import Configure, Read, Write
+from engine.commands import Configure, OperationCommand
 from engine.kernel.latency import PROFILES, Profile, Uniform
 from engine.units import MS
 from webapp.i18n.catalog import ENGLISH, sentence
@@ -125,6 +125,11 @@ def writers(question: Question, seen: Seen) -> bool:
     return set(held) == set(question.choices[question.right].facts.values())
 
 
+def applied(question: Question, seen: Seen) -> bool:
+    clients = "".join(operation.client for operation in seen.operations() if operation.applied is True)
+    return clients == {"a": "A", "b": "B", "both": "AB"}[question.right]
+
+
 def takes(question: Question, seen: Seen) -> bool:
     operation = seen.last()
     assert operation.responded_us is not None
@@ -178,6 +183,7 @@ TRUE: dict[str, Callable[[Question, Seen], bool]] = {
     "coordinator": lambda question, seen: question.right == seen.last().outcome,
     "crashes": crashes,
     "copies": lambda question, seen: question.right == str(seen.holding(fact(question, "value"))),
+    **dict.fromkeys(("seat.coordinator", "seat.cassandra"), applied),
     "writers": writers,
     "commit": commit,
     "gossip": rumor,
@@ -240,7 +246,7 @@ def test_no_command_of_the_script_is_refused(drawn: dict[Key, Question]) -> None
     """Scenarios skip commands that are refused. Then the question's story would be wrong."""
     for key, question in drawn.items():
         script = [one.command for one in question.start.scenario.script]
-        required = sum(isinstance(command, Write | Read) for command in script)
+        required = sum(isinstance(command, OperationCommand) for command in script)
         assert len(Seen(packed(question)).operations()) == required, key
 
 
@@ -310,7 +316,7 @@ def test_a_quiz_asks_about_ten_lessons_and_every_lesson_comes_up() -> None:
         assert levels == ["easy"] * 3 + ["medium"] * 4 + ["hard"] * 3
         met.update(lessons)
     assert set(met) == set(MAKERS)
-    assert len(MAKERS) == 17
+    assert len(MAKERS) == 18
 
 
 def test_easy_questions_are_short_and_none_asks_for_a_version(many: dict[str, list[Made]]) -> None:

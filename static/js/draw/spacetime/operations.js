@@ -158,11 +158,11 @@ function endOf(versions) {
 }
 
 /** @param {OperationState} state @param {Timeline} timeline */
-function textOf({ type, key, value, version, outcome, siblings, invoked_us }, timeline) {
+function textOf({ type, key, value, version, outcome, siblings, invoked_us, applied }, timeline) {
   const { letter, takes_value } = typeOf(type);
   const hasValue = takes_value || (reads(type) && outcome === "ok");
   const known = hasValue ? `=${isolated(valuesOf({ value, siblings }))}` : "";
   const cluster = timeline.at("cluster", "cluster", invoked_us);
   const which = version && (hasValue || writes(type)) ? ` ${versionLabel(version, cluster)}` : "";
-  return `${letter} ${isolated(key)}${known}${which}`;
+  return `${letter} ${isolated(key)}${known}${applied === false ? ` ${t("operation.too_late")}` : which}`;
 }

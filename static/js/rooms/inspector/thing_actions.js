@@ -177,13 +177,16 @@ function client(id, { scene }) {
       offer(type, { label: t(`action.${type}`, { key }), key: i ? undefined : "w", opens: "value" }),
     ),
     offer("read", { label: t("action.read", { key }), key: "r", commands: [{ type: "read", client: id, key }] }),
-    ...furtherIn(scene.cluster).map((type) =>
-      offer(type, {
-        label: t(`action.${type}`, { key }),
-        group: "rest",
-        commands: [/** @type {RoomCommand} */ ({ type, client: id, key })],
-      }),
-    ),
+    // Those that take a value are in the panel, next to the clients' values.
+    ...furtherIn(scene.cluster)
+      .filter((type) => !typeOf(type).takes_value)
+      .map((type) =>
+        offer(type, {
+          label: t(`action.${type}`, { key }),
+          group: "rest",
+          commands: [/** @type {RoomCommand} */ ({ type, client: id, key })],
+        }),
+      ),
     isolation(id, scene),
     ...sections(),
   ];

@@ -1,0 +1,119 @@
+scenario:
+  nodes: 3
+  clients: [A, B]
+  settings: {strategy: coordinator, versions: clock, latency: EVEN}
+  comparison: {strategy: cassandra}
+speed: 0.002
+steps:
+  - id: claim
+    kind: claim
+
+  - id: race
+    kind: do
+    controls: [clients]
+    tasks:
+      - {id: both, kind: operation, where: {type: cas, client: B, outcome: pending}, after: ada-asks, until: first}
+    proofs:
+      - {id: ada-asks, kind: operation, where: {type: cas, client: A}}
+    near:
+      - {id: one-by-one, kind: operation, where: {outcome: ok}, until: both,
+         example: [{command: {type: cas, client: A, key: x, value: Kim}}]}
+    script:
+      - {at_ms: 0, task: both, command: {type: cas, client: A, key: x, value: Kim}}
+      - {at_ms: 0, task: both, command: {type: cas, client: B, key: x, value: Lou}}
+    lasts_ms: 0.4
+    stops: true
+
+  - id: guess
+    kind: predict
+    choices: [one, both, none]
+    right: both
+    proof: both-applied
+    lasts_ms: 6
+
+  - id: count
+    kind: number
+    proofs:
+      - {id: first, kind: operation, where: {type: cas, applied: true}}
+      - {id: both-applied, kind: operation, where: {type: cas, applied: true}, at_least: 2}
+    numbers:
+      - {id: sold, kind: operation, where: {type: cas, applied: true}, until: both-applied, what: count, is: 2}
+
+  - id: change
+    kind: change
+    tasks:
+      - {id: looks, kind: operation, where: {type: read, client: A, outcome: ok}, after: both-applied}
+    near:
+      - {id: ben-reads, kind: operation, where: {type: read, client: B}, after: both-applied, until: looks,
+         example: [{command: {type: read, client: B, key: x}}]}
+    script:
+      - {at_ms: 16, task: looks, command: {type: read, client: A, key: x}}
+    lasts_ms: 21
+
+  - id: price
+    kind: number
+    numbers:
+      - {id: winners, kind: operation, where: {type: cas, applied: true}, what: count, is: 2, comparison: 1}
+      - {id: took, kind: operation, where: {type: cas, applied: true}, what: min, of: took_ms, is: 6, comparison: 10}
+
+  - id: plain
+    kind: do
+    tasks:
+      - {id: forced, kind: operation, where: {type: write, client: A, value: Kim, outcome: ok}, after: looks}
+    near:
+      - {id: only-reads, kind: operation, where: {type: read, client: B}, after: looks, until: forced,
+         example: [{command: {type: read, client: B, key: x}}]}
+    script:
+      - {at_ms: 0, task: forced, command: {type: write, client: A, key: x, value: Kim}}
+    lasts_ms: 5
+
+  - id: mixed
+    kind: number
+    numbers:
+      - {id: kept, kind: record, where: {value: Lou}, together: true, what: count, is: 0, comparison: 0}
+      - {id: quick, kind: operation, where: {type: write, outcome: ok}, what: last, of: took_ms, is: 4, comparison: 4}
+
+  - id: why
+    kind: why
+
+  - id: puzzle
+    kind: puzzle
+    scenario:
+      nodes: 6
+      clients: [A, B]
+      settings:
+        strategy: cassandra
+        versions: clock
+        latency: EVEN
+        far_us: 1000
+        serial_level: LOCAL_SERIAL
+        write_level: LOCAL_QUORUM
+        datacenters:
+          - {name: Boston, n: 3, racks: [[n1, n2, n3]], clients: [A]}
+          - {name: Lisbon, n: 3, racks: [[n4, n5, n6]], clients: [B]}
+    allowed:
+      - {type: cas, client: A, key: x, value: Kim}
+      - {type: cas, client: B, key: x, value: Lou}
+      - {type: crash, node: [n1, n4]}
+      - {type: partition, groups: [[n1, n2, n3, A], [n4, n5, n6, B]]}
+    actions: 3
+    tasks:
+      - {id: kim, kind: operation, where: {type: cas, client: A, applied: true}}
+      - {id: won, kind: operation, where: {type: cas, client: B, applied: true}, after: kim}
+    near:
+      - {id: taken, kind: operation, where: {type: cas, applied: false},
+         example: [{command: {type: cas, client: A, key: x, value: Kim}}, {at_ms: 12, command: {type: cas, client: B, key: x, value: Lou}}]}
+      - {id: ben-early, kind: operation, where: {type: cas, client: B}, until: kim,
+         example: [{command: {type: cas, client: B, key: x, value: Lou}}]}
+      - {id: crashed, kind: node, where: {status: down},
+         example: [{command: {type: crash, node: n1}}]}
+    script:
+      - {at_ms: 0, command: {type: partition, groups: [[n1, n2, n3, A], [n4, n5, n6, B]]}}
+      - {at_ms: 1, command: {type: cas, client: A, key: x, value: Kim}}
+      - {at_ms: 12, command: {type: cas, client: B, key: x, value: Lou}}
+    lasts_ms: 23
+
+stated:
+  two: [clients, sold]
+  three: nodes
+  four: general
