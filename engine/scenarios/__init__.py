@@ -1,7 +1,7 @@
 """The built-in scenarios, by name. Every scenario that one of these modules defines is listed, in that order."""
 
 from engine.scenario import Scenario
-from engine.scenarios import (
+from engine.scenarios import (sessions,
     datacenters,
     datatypes,
     deletes,
@@ -23,6 +23,7 @@ SCENARIOS: dict[str, Scenario] = {
         repair,
         versions,
         leader,
+        sessions,
         placement,
         deletes,
         datacenters,

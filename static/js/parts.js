@@ -50,6 +50,7 @@ export function parts(app) {
   new Views(app);
   const narration = new Narration(app);
   const measure = byId("measure", HTMLDetailsElement);
+  const history = byId("history", HTMLDetailsElement);
   const clients = new ClientControls(app);
   return [
     new Stages(app, clients),
@@ -69,6 +70,14 @@ export function parts(app) {
       () => comparison().then(({ Comparison }) => new Comparison(app)),
     ),
     new ActiveFaults(app),
+    onFirstView(
+      app,
+      ({ scene }) => scene.cluster.session !== "none" || (app.introduced?.has("sessions") ?? history.open),
+      () =>
+        Promise.all([import("./rooms/analysis/sessions.js"), loadStyles("sessions")]).then(
+          ([{ Sessions }]) => new Sessions(app),
+        ),
+    ),
     onFirstView(
       app,
       ({ scene: { cluster } }) => hasLevels(cluster) || cluster.datacenters.length > 0,

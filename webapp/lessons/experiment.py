@@ -184,6 +184,7 @@ CONTROLS = (
     "operations",
     "quorum",
     "read-one",
+    "sessions",
     "spacetime",
     "time",
     "verdict",

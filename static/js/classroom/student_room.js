@@ -19,7 +19,18 @@ const ELSEWHERE = new Set(["not_your_room", "class_ended"]);
 const RETRY_MS = 1000;
 const RETRY_MAX_MS = 16000;
 
-const TO_LOOK = ["hash-ring", "spacetime", "time", "inspector", "operations", "log", "verdict", "conditions", "lab"];
+const TO_LOOK = [
+  "hash-ring",
+  "sessions",
+  "spacetime",
+  "time",
+  "inspector",
+  "operations",
+  "log",
+  "verdict",
+  "conditions",
+  "lab",
+];
 const TO_OPERATE = ["clients", "read-one", "how"];
 const TO_BREAK = ["nodes", "gossip", "deliveries"];
 

@@ -34,7 +34,7 @@ const DETOURS = new Set([
   "redirected",
   "no_leader_known",
   "write_fallback",
-  "read_fallback",
+  "read_fallback", "leader_confirms",
   "speculates",
   "keeps_hint",
   "no_hint",
@@ -138,7 +138,9 @@ function aboutOperation(picture, operation) {
   const known = factsOf(earlier ?? operation);
   // The card shows the latest operation, even if an earlier one has just ended.
   const aside = earlier && t(`caption.earlier.${earlier.state.outcome}`, { ...known, what: t("caption.what", known) });
-  const said = [...sentences.filter(Boolean).slice(0, aside ? 1 : 2), ...(aside ? [aside] : [])];
+  const session = aboutSession(picture, operation);
+  const ranked = session ? [sentences.find(Boolean), session] : sentences;
+  const said = [...ranked.filter(Boolean).slice(0, aside ? 1 : 2), ...(aside ? [aside] : [])];
   const key = said.length && (picture.hasKeys || state.key !== picture.key) && t("caption.key", { key: state.key });
   const chips = values.length > 2 ? t("caption.siblings", {}, values.length) : listed(values.map(() => CHIP));
   return {
@@ -152,6 +154,15 @@ function factsOf({ state: { client, type, via }, by, values: [first], have, need
   const value = first && !reads(type) ? named({ ...first, version: "" }) : "";
   const who = { client: clientName(client), hub: by ?? clientName(client), via: via ?? "" };
   return { type, what: textOr(`caption.type.${type}`, type), ...who, value, have, needed: needed ?? "", level, place };
+}
+
+/** Say what a read's session has bought, and what it cost. @param {Picture} picture @param {Operation} operation */
+function aboutSession({ notes }, operation) {
+  const { id, state, session } = operation;
+  const own = notes.filter(({ code, facts }) => facts.operation === id && code.startsWith("session_"));
+  const kind = state.code === "too_old" ? "too_old" : `${session}.${state.outcome}${own.length ? ".detour" : ""}`;
+  const code = own.at(-1)?.code === "session_switches" ? "switches" : kind;
+  return hasText(`caption.session.${code}`) && t(`caption.session.${code}`, { ...own.at(-1)?.facts, ...factsOf(operation) });
 }
 
 /** Return where the replicas that an operation waits for have to be. @param {Operation} operation */
@@ -263,6 +274,7 @@ function failed({ hidesThreshold, nodes, sides }, operation, facts) {
     const isOpen = !reads(state.type) && operation.steps.includes("propose") && t("caption.paxos.open");
     return ["caption.fails", [`${capitalized(textOr(`reason.${state.code}`, state.code))}.`, isOpen]];
   }
+  if (operation.isConfirmed) return ["caption.fails", [t("caption.unconfirmed", facts)]];
   const having = (/** @type {string[]} */ ...all) =>
     replies.flatMap((one) => (all.includes(one.status) ? one.node : []));
   const refused = having("refused");
@@ -311,6 +323,7 @@ function read(picture, operation, facts) {
   }
   const [value] = values;
   if (merges(cluster)) return merged(cluster, operation, repairs);
+  if (operation.isConfirmed) return ["caption.reads", [about("caption.confirmed", counted, facts)]];
   if (values.length > 1) return ["caption.reads", [t("caption.siblings.detail", facts), repairs]];
   if (!value) return ["caption.reads", [about("caption.empty", counted)]];
   const isDeleted = value.text === TOMBSTONE;

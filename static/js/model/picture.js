@@ -74,6 +74,8 @@
  * @property {boolean} isUnavailable whether the coordinator knew that too few replicas were up, and sent nothing
  * @property {boolean} isHinted whether the coordinator said OK to a write that only a hint has
  * @property {boolean} isDecided whether its coordinator knows the outcome, which its client may not yet
+ * @property {ClusterState["session"]} session what its client does so that this read doesn't go back
+ * @property {boolean} isConfirmed whether it's a read for which the leader asks a majority if it still leads
  * @property {readonly string[]} asked
  * @property {Reply[]} replies what its client or coordinator has from each node
  * @property {Reply[]} received what the client itself has: the same, or only the answer of the node that it asked
@@ -368,6 +370,8 @@ function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesTh
         : "",
     isUnavailable: (state.outcome === "pending" ? request : state).code === "unavailable",
     isHinted: state.level === "ANY" && !compares && request.outcome === "ok" && !counted.length,
+    session: isRead && cluster && uses(cluster, "session") ? cluster.session : "none",
+    isConfirmed: isRead && request.by !== null && cluster !== null && protocolOf(cluster).has_leader,
     asked: request.asked,
     replies,
     received: state.via ? answerOf(effect, values[0] ?? null) : replies,

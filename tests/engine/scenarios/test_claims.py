@@ -462,6 +462,19 @@ def test_riak(run: Run) -> None:
     assert {one.value for one in read.siblings} == {"apple", "pear"}
 
 
+def test_sticky_client(run: Run) -> None:
+    assert [run.values(number) for number in (3, 4, 5)] == [["plum"], ["plum"], ["apple"]]
+
+
+def test_session_version(run: Run) -> None:
+    assert (run.values(3), run.values(4), run.op(5).code) == (["plum"], ["apple"], "too_old")
+    assert run.op(3).answers[0].value == "apple"
+
+
+def test_confirmed_read(run: Run) -> None:
+    assert (run.values(2), run.op(3).outcome, run.op(4).outcome) == (["apple"], "ok", "fail")
+
+
 # All of the tests above
 CLAIMS = {scenario_of(name): test for name, test in globals().items() if name.startswith("test_")}
 

@@ -14,6 +14,7 @@ const WORDS = {
   ...words("cassandra"),
   ...words("datacenters"),
   ...words("paxos"),
+  ...words("sessions"),
   ...words("caption"),
 };
 
@@ -186,6 +187,7 @@ const fails = ({ have, needed }, seen) => {
 };
 const reads = (outcome) => (facts, seen) => seen.is(outcome) && seen.shows(facts.value);
 const hasItem = ({ value, item }) => value.split(/[{}]|, /).includes(item);
+const hasRead = (_, seen) => ["ok", "stale", "inversion"].some((one) => seen.is(one)) && seen.card.verb.includes("read");
 const overlaps = (facts, seen) =>
   reads("ok")(facts, seen) && seen.areas.read.some((id) => seen.areas.write.includes(id));
 const apart = (_, { areas }) => !areas.read.some((id) => areas.write.includes(id));
@@ -312,6 +314,15 @@ const CLAIMS = {
   "caption.apart": apart,
   "caption.apart.luck": apart,
   "caption.repairs": exist,
+  "caption.confirmed": counted,
+  "caption.unconfirmed": (_, seen) => seen.is("fail", "FAIL"),
+  "note.leader_confirms": pending,
+  "caption.session.switches": (_, seen) => !seen.is("pending") && seen.card.verb.includes("read"),
+  "caption.session.sticky.ok": hasRead,
+  "caption.session.version.pending.detour": pending,
+  "caption.session.version.ok": hasRead,
+  "caption.session.version.ok.detour": hasRead,
+  "caption.session.too_old": (_, seen) => seen.is("fail", "FAIL"),
   "caption.store_whole": asks,
   "caption.counted_twice": reads("ok"),
   "caption.counted_twice.detail": ({ sum }, seen) => Math.abs(seen.card.values[0]) > 0 && !seen.shows(sum),

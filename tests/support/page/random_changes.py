@@ -28,6 +28,8 @@ def describe(seed: int) -> dict[str, object]:
     run, rng = Run(rule, seed, skipped=range(STEPS, 50)), random.Random(f"actions {seed}")
     run.do(commands.Configure(gossip_every_us=0, failover_us=0, latency="EVEN", timeout_us=20 * MS))
     run.do(*(commands.Slow(node, 1) for node in run.nodes), 200 * MS)
+    extras = random.Random(f"sessions {seed}")
+    run.do(commands.Configure(session=extras.choice(("none", "sticky", "version")), confirmed_reads=seed % 2 == 1), MS)
     actions = []
     for i in range(ACTIONS):
         client, began_us, before = rng.choice(run.clients), run.sim.now_us, len(run.log)
