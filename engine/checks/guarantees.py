@@ -91,8 +91,9 @@ def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
         return Promise(name, "no" if is_certain else "unproven", risk, count)
 
     crashes = min(structs.astuple(stated.survives(settings)))
+    why = "unless_session" if crashes and settings.session == "version" else stated.reason("available", settings)
     rows = [
-        Promise("available", "yes" if crashes else "no", stated.reason("available", settings), crashes),
+        Promise("available", "yes" if crashes else "no", why, crashes),
         row("fresh", "read_your_writes", stated.shared(settings)),
         row("monotonic", "monotonic_reads", 0),
         row("durable", "no_lost_writes", stated.copies(settings)),

@@ -162,7 +162,7 @@ class LiveSessions:
             watched.append(change)
             state = change.fields
             if isinstance(state, ClusterState):
-                self._is_ordered = not has_siblings(state) and state.datatype == "register" and state.datatype == "register"
+                self._is_ordered = not has_siblings(state) and state.datatype == "register"
             elif not isinstance(state, OperationState) or not self._is_ordered:
                 continue
             elif state.outcome == "pending":

@@ -5,7 +5,7 @@ remembers what it has written and read, and only accepts a server that has it, o
 does that for all keys together, and this does it for each key. A ``sticky`` client only keeps reading from the same
 replica. That replica can still lack the client's write, and the next one can be behind it, so this guarantees nothing.
 
-If a version is gone for good, after a failover or a purge, a session's reads fail until the key has a higher one.
+If a version is lost, after a failover or a purge, a session's reads fail until the key has a higher one.
 """
 
 from collections.abc import Sequence

@@ -1,7 +1,7 @@
 """The built-in scenarios, by name. Every scenario that one of these modules defines is listed, in that order."""
 
 from engine.scenario import Scenario
-from engine.scenarios import (sessions,
+from engine.scenarios import (
     datacenters,
     datatypes,
     deletes,
@@ -11,6 +11,7 @@ from engine.scenarios import (sessions,
     presets,
     quorums,
     repair,
+    sessions,
     transactions,
     versions,
 )

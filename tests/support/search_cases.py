@@ -11,6 +11,7 @@ from engine.guarantees import Rule
 from tests.engine.properties.guarantees import changes
 from webapp.cli.run import parse_operations
 
+_ONE = {"write_level": "ONE", "read_level": "ONE"}
 _LOCAL = {
     "n": 4,
     "datacenters": lay_out({"dc1": 3, "dc2": 1}, clients=()),
@@ -34,7 +35,7 @@ NEEDS: dict[str, tuple[dict, dict]] = {
     "heartbeats": ({"gossip_every_us": 50_000}, {"gossip_every_us": 0}),
     "leader_reads": ({}, {"follower_reads": True}),
     "same_leader": ({}, {"failover_us": 50_000}),
-    "session": ({"session": "version", "w": 1, "r": 1, "follower_reads": True}, {"session": "sticky"}),
+    "session": ({"session": "version", "w": 1, "r": 1, "follower_reads": True, **_ONE}, {"session": "sticky"}),
     "confirmed_reads": ({"confirmed_reads": True, "failover_us": 50_000}, {"confirmed_reads": False}),
     "leader_knows_all": ({"failover_us": 50_000}, {"w": 1}),
 }

@@ -74,6 +74,15 @@ BREAK = (
         versions="clock",
         timeout_us=20 * MS,
     ),
+    _break(
+        "sticky",
+        _TWO_READS,
+        _each("crash", "n2", 0) + _each("crash", "n3", 2),
+        "monotonic_reads",
+        w=1,
+        r=1,
+        session="sticky",
+    ),
     _break("now_you_see_it", _TWO_READS, _each("crash", "n1 n2", 0) + _each("crash", "n1", 1), "monotonic_reads"),
     _break(
         "perfect_crime",

@@ -325,6 +325,28 @@ def second_read(draft: Draft) -> Question | None:
     return _read_question(draft, run, phrase("second", client="B", value=draft.new), why)
 
 
+def with_session(draft: Draft) -> Question | None:
+    """Ask what a client with a session reads, if only one node has the latest write, and that node may be down."""
+    nodes = draft.nodes_with_old(3, 4)
+    holder, client = draft.choice(nodes), draft.choice("ABB")
+    others = [node for node in nodes if node != holder]
+    is_sticky = draft.random() < 0.4
+    has_read = is_sticky or (client == "B" and draft.random() < 0.5)
+    draft.at(4, *map(commands.Crash, others))
+    draft.at(5, write("A", draft.new))
+    if has_read:
+        draft.at(9, read(client))
+    draft.at(19, *map(commands.Restart, others))
+    # If the client knows nothing and all nodes are up, the answer would be luck.
+    is_down = draft.random() < 0.6 or not (has_read or client == "A")
+    draft.at(21, commands.Crash(holder if is_down else draft.choice(others)))
+    draft.at(22, read(client))
+    settings = Configure(w=1, r=1, session="sticky" if is_sticky else "version")
+    run = draft.run(nodes, settings, asked_ms=20, ends_ms=30)
+    why = phrase(f"session.{settings.session}_{_read_result(draft, run)}", client=client, node=holder, value=draft.new)
+    return _read_question(draft, run, phrase("session", client=client), why)
+
+
 def across_partition(draft: Draft) -> Question | None:
     """Ask about a read on the other side of a network partition, with or without a sloppy quorum."""
     nodes = draft.nodes_with_old(5)
@@ -848,6 +870,7 @@ _MEDIUM = {
     "two-writers": (two_clocks, two_versions),
     "gossip-at-scale": (gossip_rounds, compared_keys),
     "leader-or-leaderless": (leader_or_leaderless,),
+    "sessions": (with_session,),
 }
 # Follow single messages through time.
 _HARD = {

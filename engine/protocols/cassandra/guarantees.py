@@ -11,6 +11,7 @@ from engine.changes import ClusterState
 from engine.guarantees import LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
 from engine.protocols.cassandra.levels import block_for, homes, overlaps, shared, spare
 from engine.protocols.quorum import guarantees as quorum
+from engine.protocols.sessions import SESSION_NEEDS, session_rules
 from engine.values import Level
 
 
@@ -22,6 +23,7 @@ def _overlap_locally(settings: ClusterState, first: Level) -> bool:
 
 NEEDS: dict[str, Need] = {
     **{name: quorum.NEEDS[name] for name in ("write_back", "ask_first", "version_vectors", "one_value", "gossip")},
+    **SESSION_NEEDS,
     "levels_overlap": Need(
         "The levels of writes and reads share a replica, wherever their coordinators are: QUORUM and QUORUM,"
         " EACH_QUORUM and LOCAL_QUORUM, or ALL and ONE. A hint isn't a replica, so ANY shares none.",
@@ -51,6 +53,7 @@ RULES = (
     Rule("read_your_writes", WITH_LEVELS, needs=("levels_overlap_locally", "one_value"), is_local=True),
     Rule("no_lost_writes", WITH_LEVELS, needs=("levels_overlap", "ask_first")),
     Rule("no_lost_writes", WITH_LEVELS, needs=("version_vectors",)),
+    *session_rules(WITH_LEVELS, "one_value"),
     Rule("convergence", WITH_LEVELS, needs=("gossip",), faults=LOST_DISKS),
 )
 

@@ -34,7 +34,8 @@ const DETOURS = new Set([
   "redirected",
   "no_leader_known",
   "write_fallback",
-  "read_fallback", "leader_confirms",
+  "read_fallback",
+  "leader_confirms",
   "speculates",
   "keeps_hint",
   "no_hint",
@@ -162,7 +163,9 @@ function aboutSession({ notes }, operation) {
   const own = notes.filter(({ code, facts }) => facts.operation === id && code.startsWith("session_"));
   const kind = state.code === "too_old" ? "too_old" : `${session}.${state.outcome}${own.length ? ".detour" : ""}`;
   const code = own.at(-1)?.code === "session_switches" ? "switches" : kind;
-  return hasText(`caption.session.${code}`) && t(`caption.session.${code}`, { ...own.at(-1)?.facts, ...factsOf(operation) });
+  return (
+    hasText(`caption.session.${code}`) && t(`caption.session.${code}`, { ...own.at(-1)?.facts, ...factsOf(operation) })
+  );
 }
 
 /** Return where the replicas that an operation waits for have to be. @param {Operation} operation */

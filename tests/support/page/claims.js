@@ -187,7 +187,8 @@ const fails = ({ have, needed }, seen) => {
 };
 const reads = (outcome) => (facts, seen) => seen.is(outcome) && seen.shows(facts.value);
 const hasItem = ({ value, item }) => value.split(/[{}]|, /).includes(item);
-const hasRead = (_, seen) => ["ok", "stale", "inversion"].some((one) => seen.is(one)) && seen.card.verb.includes("read");
+const hasRead = (_, seen) =>
+  ["ok", "stale", "inversion"].some((one) => seen.is(one)) && seen.card.verb.includes("read");
 const overlaps = (facts, seen) =>
   reads("ok")(facts, seen) && seen.areas.read.some((id) => seen.areas.write.includes(id));
 const apart = (_, { areas }) => !areas.read.some((id) => areas.write.includes(id));

@@ -174,7 +174,7 @@ def both_ways(question: Question, seen: Seen) -> bool:
 
 
 TRUE: dict[str, Callable[[Question, Seen], bool]] = {
-    **dict.fromkeys(("failover", "newest", "after", "after_fail", "second", "other_side", "far"), a_read),
+    **dict.fromkeys(("failover", "newest", "after", "after_fail", "second", "other_side", "far", "session"), a_read),
     "missing": a_write,
     "holds": holds,
     "one_of": one_of,

@@ -145,7 +145,8 @@ export class GuaranteesCard {
     const label = t(search?.stop ? "guarantees.cancel" : holds === "no" ? "guarantees.show" : "guarantees.search");
     const press = () => (search?.stop ? this.cancel() : this.showMe(row, cluster));
     // If a write waits for every replica, any one of them is up to date.
-    const needsQuorum = name === "fresh" ? cluster.w < cluster.n : name === "monotonic" && cluster.n > 1;
+    const needsQuorum =
+      name === "fresh" ? cluster.w < cluster.n : name === "monotonic" && cluster.n > 1 && reason !== "session";
     const exception =
       needsQuorum && uses(cluster, "read_from")
         ? html`<span class="soft read-one-note">${t("guarantees.read_one")}</span>`
