@@ -6,7 +6,7 @@ from typing import Literal, TypeAlias, get_args
 from msgspec import Struct, structs
 
 from engine.cluster import first_settings, protocol_of
-from engine.commands import CompareAndSet, Configure, Read, Write
+from engine.commands import CompareAndSet, Configure, Increment, Read, Write
 from engine.guarantees import Guarantee
 from engine.kernel.network import Envelope
 from engine.scenario import Scenario
@@ -19,7 +19,7 @@ FaultKind: TypeAlias = Literal[
 FAULT_KINDS: tuple[FaultKind, ...] = get_args(FaultKind)
 LASTING_DELAYS: tuple[FaultKind, ...] = ("link_delay", "node_delay")
 
-Program: TypeAlias = tuple[Write | Read | CompareAndSet, ...]
+Program: TypeAlias = tuple[Write | Read | CompareAndSet | Increment, ...]
 """Operations that take turns: each starts after the one before it has ended or timed out."""
 
 _UNSCRIPTED = Scenario(name="counterexample", title="Counterexample", claim="")

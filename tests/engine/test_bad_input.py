@@ -191,7 +191,7 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "no_read_quorum",
         "no_follower_reads",
         *("too_many_copies", "unknown_datacenter", "copies_by_datacenter", "nodes_without_rack"),
-        *("counter_level", "too_many_items"),
+        *("counter_level", "not_serial", "too_many_items"),
         "no_node_down",
         "unknown_strategy",
         "unsupported",

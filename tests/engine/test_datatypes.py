@@ -91,7 +91,7 @@ def test_unavailable_is_not_definite_after_a_retry() -> None:
     story.do(Link("n1", "A", loss=1), Increment("A", "x", via="n1", level="ALL"))
     story.wait(5)
     story.play(Crash("n1"))
-    assert story.last_operation().outcome == "unknown"
+    assert story.last_operation().code == "quorum_impossible"
     assert read(story) == "1"
 
 
@@ -102,6 +102,7 @@ def test_what_does_not_fit_is_refused() -> None:
         "wrong_datatype"
     }
     assert counter.refusal(Increment("A", "x", level="ANY")) == "counter_level"
+    assert counter.refusal(Read("A", "x", level="SERIAL")) == "not_serial"
     assert counter.refusal(Configure(strategy="leader")) == "unsupported"
     counter.do(Increment("A", "x"))
     assert counter.refusal(Configure(merge="lww")) == "too_late"

@@ -1,6 +1,6 @@
 /**
  * Words and picture come from the same moment: in random runs, the stage shows everything that the caption says.
- * CAPTION_SEEDS has the first seed, and how many runs to check.
+ * CAPTION_SEEDS has the first seed, and how many runs to check, or several such pairs with commas between them.
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -71,7 +71,7 @@ function* momentsOf({ seed, changes, actions }) {
 test("the stage shows each number, outcome, value, and node in the caption, and each action ends with a sentence", () => {
   const counts = { runs: 0, moments: 0, claims: 0, actions: 0 };
   const problems = [];
-  for (const run of randomRuns(process.env.CAPTION_SEEDS ?? "0 4")) {
+  for (const run of (process.env.CAPTION_SEEDS ?? "0 4,1000000 2").split(",").flatMap(randomRuns)) {
     const said = [];
     for (const { at_us, caption, stage } of momentsOf(run)) {
       const { wrong, checked } = checkCaption(caption, stage);

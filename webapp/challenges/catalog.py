@@ -7,7 +7,7 @@ from typing import Any
 
 from msgspec import structs
 
-from engine.commands import CompareAndSet, Read, Write
+from engine.commands import CompareAndSet, Increment, Read, Write
 from engine.counterexamples import InjectedFault
 from engine.counterexamples.space import FaultKind, Program
 from engine.datacenters import lay_out
@@ -50,6 +50,15 @@ BREAK = (
     _break("two_against_four", _ONE_READ, _each("crash", "n1 n2", 0), nodes=4, w=2, r=2),
     _break("wrong_clock", (_BEN_WRITES, *_ONE_READ), _each("skew", "B", 0), decoys=("crash",), versions="clock"),
     _break("own_post", _OWN_READ, _each("delay", "m9", 2), "read_your_writes", **_FOLLOWER_READS),
+    _break(
+        "double_count",
+        (Increment("A", "x"), _BEN_READS),
+        _each("loss", "m8", 0),
+        strategy="coordinator",
+        datatype="counter",
+        retries=1,
+        timeout_us=5 * MS,
+    ),
     _break("amnesia", _ONE_READ, _each("wipe", "n4", 0), nodes=5, write_to="exact"),
     _break(
         "beyond_repair", _ONE_READ, _each("loss", "m7", 0) + _each("loss", "m18", 1), "convergence", read_repair="async"

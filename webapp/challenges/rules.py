@@ -76,7 +76,8 @@ def cluster_of(design: Mapping[str, Any]) -> SearchSpace:
 
 def with_operations(space: SearchSpace, operations: Program) -> SearchSpace:
     """Add operations, and a value for stale reads to find. With two writes, they can find the first one."""
-    old_value = "apple" if sum(writes(one.kind) for one in operations) == 1 else None
+    is_register = space.settings.datatype in (None, "register")
+    old_value = "apple" if sum(writes(one.kind) for one in operations) == 1 and is_register else None
     return structs.replace(space, operations=operations, old_value=old_value)
 
 

@@ -21,6 +21,7 @@ from engine.changes import Change, Fact, HintState, MessageState, OperationState
 from engine.cluster import first_settings, protocol_of
 from engine.commands import Command, Configure, Read, Write
 from engine.datacenters import lay_out
+from engine.datatypes import items_of
 from engine.operations import reads
 from engine.scenario import Scenario, Scripted, timed
 from engine.settings import GossipDigestKind, ReadRepair, majority, named
@@ -699,6 +700,38 @@ def last_seat(draft: Draft) -> Question | None:
     return Question(run.start, asks, choices, right, why, in_order=True)
 
 
+def shared_cart(draft: Draft) -> Question | None:
+    """Ask whether a removed item is back after another client has added one, with or without reading first."""
+    merge, reads_first = draft.choice(("siblings", "siblings", "crdt", "lww")), draft.random() < 0.3
+    draft.at(0, commands.AddItem("A", KEY, draft.old))
+    draft.at(4, read("B"))
+    # The last write only loses the added item if it's the removal.
+    draft.at(19 if merge == "lww" else 9, commands.RemoveItem("A", KEY, draft.old))
+    if reads_first:
+        draft.at(13, read("B"))
+    draft.at(16, commands.AddItem("B", KEY, draft.new))
+    draft.at(23, read("A"))
+    settings = Configure(versions="clock" if merge == "lww" else "vector", datatype="set", merge=merge)
+    run = draft.run(draft.nodes(3), settings, asked_ms=8, ends_ms=27)
+    choices = {"0": phrase("choice.no_items"), "1": phrase("choice.only", value=draft.new)}
+    choices["2"] = phrase("choice.both_values", value=draft.old, other=draft.new)
+    why = phrase(f"cart.{'seen' if reads_first and merge == 'siblings' else merge}", old=draft.old)
+    return Question(run.start, phrase("cart"), choices, f"{len(items_of(run.last.value))}", why)
+
+
+def retried_increment(draft: Draft) -> Question | None:
+    """Ask for a counter's value after a retry. Either the first request was lost, or its answer."""
+    amount, lost = draft.randint(2, 5), draft.choice(("request", "answer"))
+    draft.at(0, commands.Link(*(("A", "n1") if lost == "request" else ("n1", "A")), cut=True))
+    draft.at(2, commands.Increment("A", KEY, amount, "n1"))
+    draft.at(16, read("B", "n2"))
+    settings = Configure(strategy="coordinator", versions="vector", datatype="counter", retries=1, timeout_us=5 * MS)
+    run = draft.run(draft.nodes(3), settings, asked_ms=1, ends_ms=22)
+    choices = {f"{count}": phrase("choice.reads", value=count) for count in (0, amount, 2 * amount)}
+    why = phrase(f"retried.{lost}", amount=amount)
+    return Question(run.start, phrase("retried"), choices, run.last.value or "0", why, in_order=True)
+
+
 def gossip_rounds(draft: Draft) -> Question | None:
     """Ask how many nodes gossip can reach at most. Peers are random, so only this limit is certain."""
     nodes = draft.nodes(16)
@@ -871,6 +904,7 @@ _MEDIUM = {
     "gossip-at-scale": (gossip_rounds, compared_keys),
     "leader-or-leaderless": (leader_or_leaderless,),
     "sessions": (with_session,),
+    "values-that-merge": (shared_cart, retried_increment),
 }
 # Follow single messages through time.
 _HARD = {

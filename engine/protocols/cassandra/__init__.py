@@ -41,8 +41,11 @@ class Driver(CoordinatorClient):
 
     def check(self, command: OperationCommand) -> None:
         """Allow any coordinator, also a far one. Counters need a replica (ConsistencyLevel.validateCounterForWrite)."""
-        if self.host.settings.datatype == "counter" and self.options(command).level == "ANY":
+        datatype, level = self.host.settings.datatype, self.options(command).level
+        if datatype == "counter" and level == "ANY":
             raise Refused("counter_level", "level")
+        if datatype != "register" and level in ("SERIAL", "LOCAL_SERIAL"):
+            raise Refused("not_serial", "level")
         if OPERATION_TYPES[command.kind].compares and self.host.settings.versions != "clock":
             raise Refused("needs_timestamps", "type")
 

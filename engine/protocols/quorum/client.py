@@ -74,11 +74,6 @@ class CoordinatorClient(CausalClient, SessionRPC):
         nodes = super().untried(request)
         return [node for node in nodes if node != request.via] if request.via and _is_increment(request) else nodes
 
-    def conclude(self, request: Request, code: str) -> None:
-        # Only the last node is sure that it has written nothing.
-        is_unsure = request.may_have_begun and code != "quorum_reached" and _is_increment(request)
-        super().conclude(request, "no_answer" if is_unsure and OUTCOMES[code].definite else code)
-
 
 def _is_increment(request: Request) -> bool:
     settings = request.settings

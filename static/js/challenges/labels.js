@@ -14,6 +14,7 @@ import { listLink } from "./links.js";
 const SIZES = ["nodes", "n", "w", "r"];
 /** The other settings that are worth a mention, unless they have these values. */
 const PLAIN = {
+  datatype: "register",
   versions: "counter",
   write_to: "all",
   read_from: "all",

@@ -53,7 +53,7 @@ export function contentsOf(timeline, id, message, { toValue, hasKeys, key }) {
     const [own, other] = [source, message.target].map((node) => timeline.at("record", `${node}/${key}`, sent_us));
     const value = own && !own.siblings.length ? toValue(own.value, own.version) : null;
     if (value && count) return { ...words(type), value };
-    if (value && type !== "append" && !own?.parts && own?.write === other?.write)
+    if (value?.version && type !== "append" && own?.write === other?.write)
       return words("same", { version: value.version });
   }
   if (message.value === null) return words(type);

@@ -241,12 +241,15 @@ function valuesIn({ scene, timeline }, selected) {
     .flatMap(({ value, version }) => (version ? { value, ...version } : []));
   /** Return true if only its writer tells a version of the key from another. @param {string} text @param {Version} version */
   const isTied = (text, { counter, writer }) =>
-    !merges(scene.cluster) &&
     versions.some((one) => one.counter === counter && one.writer !== writer) &&
     (text === "" || versions.some((one) => one.value === text));
   return (text, version, withWriter) => ({
     text,
-    version: version ? versionLabel(version, scene.cluster, withWriter || isTied(text, version)) : "",
+    // Next to a sum, a version would look like a part of it.
+    version:
+      version && !merges(scene.cluster)
+        ? versionLabel(version, scene.cluster, withWriter || isTied(text, version))
+        : "",
     style: palette.styleOf(text),
   });
 }

@@ -90,7 +90,9 @@ export class ClientControls {
         label: t(`clients.${type}`, { expected: this.expected.value.trim() }),
         level: typeOf(type).compares
           ? level("w", cluster.write_level) && cluster.serial_level
-          : level("w", cluster.write_level),
+          : i
+            ? undefined
+            : level("w", cluster.write_level),
         value: typeOf(type).compares ? undefined : this.operandOf(client, type),
         isPrimary: i === 0,
         run: () => this.write(client, type),
@@ -122,8 +124,7 @@ export class ClientControls {
     const { datatype, sign } = typeOf(type);
     const value = datatype === "counter" ? undefined : this.valueOf(client);
     if (sign !== "-") return value;
-    const sets = this.app.view?.scene.records.filter(({ key }) => key === this.app.key) ?? [];
-    const items = sets.flatMap((record) => record.value.slice(1, -1).split(", ")).filter(Boolean);
+    const items = itemsIn(this.app.view?.scene);
     return items.find((item) => item === value) ?? items[0] ?? value;
   }
 
@@ -220,7 +221,7 @@ export class ClientControls {
       values.set(id, target.value);
       app.redraw();
     };
-    return html`<form class="client-row" data-client=${id} @submit=${write}>
+    return html`<form class="client-row ${changes.length > 1 ? "two-lines" : ""}" data-client=${id} @submit=${write}>
       <span class="badge" aria-label=${t("clients.name", { client: id })}>${id}</span>
       <input ?hidden=${!hasField} maxlength=${merges(cluster) ? 16 : 64} autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: id })}
         placeholder=${placeholder} .value=${live(values.get(id) ?? "")} @input=${type}>
@@ -259,6 +260,13 @@ function showStage() {
   document.querySelector(".world")?.scrollIntoView({ block: "nearest" });
 }
 
+/** Return the items that any node has in the set on screen. @param {Scene} [scene] */
+function itemsIn(scene) {
+  const sets = scene?.cluster.datatype === "set" ? scene.nodes.flatMap(({ record }) => record ?? []) : [];
+  const texts = sets.flatMap((record) => [record, ...record.siblings]).map(({ value }) => value.slice(1, -1));
+  return texts.flatMap((text) => (text ? text.split(", ") : []));
+}
+
 /**
  * Return the next value for a client that no node or card shows and no client is about to write, if there is one.
  * @param {string} client @param {Map<string, string>} values the next value of each client @param {Scene} [scene]
@@ -268,7 +276,7 @@ function unusedValue(client, values, scene) {
   // Clients start far apart in the list, so that students can tell their writes apart.
   const start = VALUES.indexOf(values.get(client) ?? "") + 1 || (4 * place + Math.floor(place / 5)) % VALUES.length;
   const inUse = [...(scene?.records ?? []), ...(scene?.clients.flatMap(({ latest }) => latest?.[1] ?? []) ?? [])];
-  const taken = new Set([...values.values(), ...inUse.map(({ value }) => value)]);
+  const taken = new Set([...values.values(), ...itemsIn(scene), ...inUse.map(({ value }) => value)]);
   const inOrder = [...VALUES.slice(start), ...VALUES.slice(0, start)];
   return /** @type {string} */ (inOrder.find((value) => !taken.has(value)) ?? inOrder[0]);
 }

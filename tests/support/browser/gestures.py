@@ -7,6 +7,7 @@ from msgspec import structs
 from playwright.sync_api import Locator, Page, expect
 
 from engine.commands import (
+    AddItem,
     Command,
     Configure,
     Crash,
@@ -16,6 +17,7 @@ from engine.commands import (
     Partition,
     Promote,
     Read,
+    RemoveItem,
     Restart,
     Skew,
     Wipe,
@@ -195,7 +197,7 @@ class Gestures:
         match command:
             case _ if button is not None:
                 self.hands.press(button)
-            case Write() | Read():
+            case Write() | Read() | AddItem() | RemoveItem():
                 self._ask(command)
             case Crash(node, "kept") | Restart(node):
                 switch = self.page.locator(f"#stage [data-switch={self.instead.get(node, node)}]")
@@ -237,12 +239,12 @@ class Gestures:
         # A hidden card still has its old title.
         expect(title).to_be_visible()
 
-    def _ask(self, command: Write | Read) -> None:
+    def _ask(self, command: Write | Read | AddItem | RemoveItem) -> None:
         if self.page.locator("#key").input_value() != command.key:
             self.hands.type(reveal(self.page, "#key", self.hands.press), command.key)
-        name = "write" if isinstance(command, Write) else "read-one" if command.read_from else "read"
+        name = "read-one" if command.asks_one else command.kind
         row = self.page.locator(f"form[data-client={command.client}]")
-        if isinstance(command, Write) and row.locator("input").input_value() != command.value:
+        if command.value and row.locator("input").input_value() != command.value:
             reveal(self.page, "#clients", self.hands.press)
             self.hands.type(row.locator("input"), command.value)
         # The panel has the buttons if the card is too small for them. In a lesson, the card has only the story's.

@@ -7,7 +7,7 @@ from typing import Any
 
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
-from engine.commands import Configure, Crash, Gossip, Link, Partition, Promote, Read, Restart, Workload, Write
+from engine.commands import Configure, Crash, Gossip, Link, OperationCommand, Partition, Promote, Restart, Workload
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
 from tests.support.browser.pages import address_of, watch
 from tests.support.server import Server
@@ -259,10 +259,10 @@ class Learner:
 
     def _option(self, cue: Cue) -> Locator | None:
         """Return the button for a puzzle's action, or None if it has a switch or the button in the bar."""
-        if isinstance(cue.command, Write | Read):
+        if isinstance(cue.command, OperationCommand):
             buttons = self.page.locator(f"#stage .stage-actions[data-client={cue.command.client}] button")
             return buttons.filter(has_text=cue.command.value or "Read")
-        on_stage = (Crash, Gossip, Partition, Read, Restart, Write)
+        on_stage = Crash | Gossip | Partition | Restart | OperationCommand
         options = [command for row in self.step.options for command in row if not isinstance(command, on_stage)]
         buttons = self.section.locator(".options button")
         return buttons.nth(options.index(cue.command)) if cue.command in options else None

@@ -152,6 +152,15 @@ class Seen {
   stores({ nodes, value }) {
     const word = tombstone(value);
     const fits = (node) => node.values.some((one) => isValue(word, one));
+    // A change of a counter or a set is merged into what the node shows.
+    if (/^[+-]/.test(word) || this.card.verb.includes("clear"))
+      return (
+        isValue(word, this.card.values[0]) &&
+        this.among(
+          nodes,
+          this.ids(({ values }) => values.length),
+        )
+      );
     // Tombstones of other deletes have the same word.
     return (
       isValue(word, this.card.values[0]) &&
@@ -205,7 +214,9 @@ const inTerm = ({ node, term }, seen) => term === "1" || seen.node(node).text.in
 const earlier =
   (outcome) =>
   ({ what }, seen) => {
-    const name = { read: "a read", delete: "tombstone" }[what] ?? what.replace(/^.* of /, "");
+    const name =
+      { read: "a read", delete: "tombstone", clear: "tombstone" }[what] ??
+      what.replace(/^.* of /, "").replace("+", "\\+");
     return new RegExp(`^Earlier: ${name}, ${outcome}`, "i").test(seen.card.reason);
   };
 const coordinates = ({ needed = "1" }, seen) => seen.nodes.some(({ text }) => text.endsWith(` of ${needed}`));

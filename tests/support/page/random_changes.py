@@ -4,9 +4,11 @@ import random
 import sys
 
 import msgspec
+from msgspec import structs
 
 from engine import commands
 from engine.changes import ClusterState
+from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.stale_reads import LiveStaleReads
 from engine.guarantees import LOST_DISKS, Rule
 from engine.units import MS
@@ -15,9 +17,11 @@ from tests.support.random_runs import SETTINGS, Run
 
 # It needs nothing, so the runs have all settings, and everything that can go wrong with them.
 ANYTHING = Rule("convergence", tuple(SETTINGS["strategy"]), (), (*LOST_DISKS, "promotions"))
-WITH_LEVELS = msgspec.structs.replace(ANYTHING, strategies=("cassandra",))
+WITH_LEVELS = structs.replace(ANYTHING, strategies=("cassandra",))
 STEPS = 16
 ACTIONS = 6
+# Runs from this seed on have a counter or a set.
+MERGED = 1_000_000
 
 
 def describe(seed: int) -> dict[str, object]:
@@ -25,7 +29,10 @@ def describe(seed: int) -> dict[str, object]:
     if seed % 9 == 1:
         return {"seed": seed, "changes": LiveStaleReads().watch(random_run(seed)), "actions": []}
     rule = WITH_LEVELS if seed % 3 == 2 else ANYTHING
-    run, rng = Run(rule, seed, skipped=range(STEPS, 50)), random.Random(f"actions {seed}")
+    merge = ("crdt", "siblings", "timestamps", "lww")[seed // 2 % 4]
+    fixed = {"datatype": ("counter", "set")[seed % 2], "merge": merge} if seed >= MERGED else None
+    rule = structs.replace(rule, strategies=("client", "coordinator", "cassandra")) if fixed else rule
+    run, rng = Run(rule, seed, skipped=range(STEPS, 50), fixed=fixed), random.Random(f"actions {seed}")
     run.do(commands.Configure(gossip_every_us=0, failover_us=0, latency="EVEN", timeout_us=20 * MS))
     run.do(*(commands.Slow(node, 1) for node in run.nodes), 200 * MS)
     extras = random.Random(f"sessions {seed}")
@@ -57,7 +64,7 @@ def describe(seed: int) -> dict[str, object]:
             run.do(command, 100 * MS)
         if len(run.log) > before:
             actions.append({"from_us": began_us, "to_us": run.sim.now_us, "command": command})
-    return {"seed": seed, "changes": LiveStaleReads().watch(run.changes), "actions": actions}
+    return {"seed": seed, "changes": LiveStaleReads().watch(LiveVerdict().watch(run.changes)), "actions": actions}
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from engine.changes import MessageState, OperationState, RecordState
 from engine.commands import Configure, OperationCommand
+from engine.datatypes import set_text
 from engine.kernel.latency import PROFILES, Profile, Uniform
 from engine.units import MS
 from webapp.i18n.catalog import ENGLISH, sentence
@@ -175,6 +176,8 @@ def both_ways(question: Question, seen: Seen) -> bool:
 
 TRUE: dict[str, Callable[[Question, Seen], bool]] = {
     **dict.fromkeys(("failover", "newest", "after", "after_fail", "second", "other_side", "far", "session"), a_read),
+    "retried": a_read,
+    "cart": lambda question, seen: seen.last().value == set_text(question.choices[question.right].facts.values()),
     "missing": a_write,
     "holds": holds,
     "one_of": one_of,
@@ -316,7 +319,7 @@ def test_a_quiz_asks_about_ten_lessons_and_every_lesson_comes_up() -> None:
         assert levels == ["easy"] * 3 + ["medium"] * 4 + ["hard"] * 3
         met.update(lessons)
     assert set(met) == set(MAKERS)
-    assert len(MAKERS) == 18
+    assert len(MAKERS) == 20
 
 
 def test_easy_questions_are_short_and_none_asks_for_a_version(many: dict[str, list[Made]]) -> None:

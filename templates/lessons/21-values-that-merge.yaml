@@ -1,0 +1,99 @@
+scenario:
+  nodes: 3
+  clients: [A, B]
+  settings: {w: 2, r: 2, latency: EVEN, datatype: set, merge: siblings}
+  comparison: {merge: crdt}
+  prepared:
+    - {type: add_item, client: A, key: x, value: apple}
+    - {type: read, client: B, key: x}
+hides_quorums: true
+steps:
+  - id: claim
+    kind: claim
+
+  - id: shop
+    kind: do
+    controls: [clients]
+    tasks:
+      - {id: removed, kind: operation, where: {type: remove_item, client: A, value: apple, outcome: ok}}
+    near:
+      - {id: looked, kind: operation, where: {type: read, client: A}, until: removed,
+         example: [{command: {type: read, client: A, key: x}}]}
+    script:
+      - {at_ms: 0, task: removed, command: {type: remove_item, client: A, key: x, value: apple}}
+    lasts_ms: 3
+
+  - id: guess
+    kind: predict
+    choices: [plum, both, empty]
+    right: both
+    proof: back
+
+  - id: checkout
+    kind: do
+    tasks:
+      - {id: added, kind: operation, where: {type: add_item, client: B, value: plum, outcome: ok}, after: removed}
+      - {id: back, kind: operation, where: {type: read, client: A, outcome: ok, value: "{apple, plum}"}, after: added}
+    near:
+      - {id: peeked, kind: operation, where: {type: read, client: B}, after: removed, until: back,
+         example: [{command: {type: read, client: B, key: x}}]}
+    script:
+      - {at_ms: 0, task: added, command: {type: add_item, client: B, key: x, value: plum}}
+      - {at_ms: 3, task: back, command: {type: read, client: A, key: x}}
+    lasts_ms: 6
+
+  - id: count
+    kind: number
+    select: back
+    numbers:
+      - {id: cart, kind: operation, where: {type: read, client: A, outcome: ok}, after: added, what: last, of: value, is: "{apple, plum}", comparison: "{plum}"}
+
+  - id: change
+    kind: change
+    tasks:
+      - {id: ben-reads, kind: operation, where: {type: read, client: B, outcome: ok}, after: back}
+    near:
+      - {id: ada-again, kind: operation, where: {type: read, client: A}, after: back, until: ben-reads,
+         example: [{command: {type: read, client: A, key: x}}]}
+    script:
+      - {at_ms: 0, task: ben-reads, command: {type: read, client: B, key: x}}
+    lasts_ms: 3
+
+  - id: price
+    kind: number
+    numbers:
+      - {id: merged, kind: operation, where: {type: read, client: B, outcome: ok}, after: added, what: last, of: value, is: "{apple, plum}", comparison: "{plum}"}
+
+  - id: why
+    kind: why
+
+  - id: puzzle
+    kind: puzzle
+    scenario:
+      nodes: 3
+      clients: [A, B]
+      settings: {strategy: coordinator, w: 2, r: 2, latency: EVEN, datatype: counter, retries: 1, timeout_us: 4000}
+    allowed:
+      - {type: increment, client: A, key: x, via: n1}
+      - {type: read, client: B, key: x}
+      - {type: link, source: A, target: n1, loss: 1}
+      - {type: link, source: n1, target: A, loss: 1}
+    actions: 3
+    tasks:
+      - {id: retried, kind: operation, where: {type: increment, attempt: 2, outcome: ok}}
+      - {id: won, kind: operation, where: {type: read, client: B, outcome: ok, value: "2"}, after: retried}
+    near:
+      - {id: first-try, kind: operation, where: {type: increment, attempt: 1, outcome: ok},
+         example: [{command: {type: increment, client: A, key: x, via: n1}}]}
+      - {id: wrong-way, kind: link, where: {source: A, target: n1},
+         example: [{command: {type: link, source: A, target: n1, loss: 1}}]}
+    script:
+      - {at_ms: 0, command: {type: link, source: n1, target: A, loss: 1}}
+      - {at_ms: 1, command: {type: increment, client: A, key: x, via: n1}}
+      - {at_ms: 12, command: {type: read, client: B, key: x}}
+    lasts_ms: 17
+
+stated:
+  "2": general
+  two: clients
+  three: nodes
