@@ -123,7 +123,8 @@ class Matcher:
     def __init__(self, kind: str, where: Where, derived: Derived, of: str | None = None) -> None:
         self._arguments = kind, where, derived, of
         self.read = None if of is None else derived.reader(kind, of)
-        plain = {field for state in STATES if state.kind == kind for field in state.__struct_fields__} - {"id"}
+        plain = {field for state in STATES if state.kind == kind for field in state.__struct_fields__}
+        plain -= {"id", *DERIVED.get(kind, ())}
         self._plain = [(attrgetter(name), _holds(test)) for name, test in where.items() if name in plain]
         self._others = [(derived.reader(kind, name), _holds(test)) for name, test in where.items() if name not in plain]
 
