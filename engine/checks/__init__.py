@@ -6,7 +6,7 @@ it.
 
 from engine.checks.history import History, HistoryError, Operation, from_changes, from_json, to_json
 from engine.checks.linearizability.monitor import linearizable
-from engine.checks.records import converged, durable
+from engine.checks.records import converged, durable, stays_deleted
 from engine.checks.sessions import sessions
 from engine.checks.verdict import Verdict
 
@@ -21,5 +21,6 @@ __all__ = [
     "from_json",
     "linearizable",
     "sessions",
+    "stays_deleted",
     "to_json",
 ]

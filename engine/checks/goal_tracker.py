@@ -15,6 +15,7 @@ from typing import Any, TypeAlias, get_args
 from msgspec import UNSET
 
 from engine.changes import STATES, Change, ClusterState, GoalState, MeasureState, OperationState, RecordState, State
+from engine.checks.empty_reads import EmptyReads
 from engine.checks.staleness import LOWEST, Acknowledged, Rank, rank_of
 from engine.cluster import has_siblings
 from engine.goals import DERIVED, Bounds, EventKind, Goal, Measure, Pattern, Saw, Test, Where
@@ -54,6 +55,7 @@ class Derived:
         # The kinds of entity that ``observe`` needs.
         self.kinds = {kind for kind, is_needed in needed.items() if is_needed}
         self._ordered = True
+        self._empty_reads = EmptyReads()
         self._acknowledged: defaultdict[str, Acknowledged] = defaultdict(Acknowledged)
         self._ranks: dict[str, Rank] = {}
         self._stale: dict[str, int] = {}
@@ -68,7 +70,7 @@ class Derived:
         """Add a change. Return the writes that are now on more or fewer nodes."""
         fields = change.fields
         if isinstance(fields, OperationState):
-            self._operation(change.id, fields.effect)
+            self._operation(change.id, self._empty_reads.explained(change.id, fields).effect)
         elif change.kind == "record":
             return self._record(change.id, fields)
         elif isinstance(fields, ClusterState):

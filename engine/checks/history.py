@@ -13,7 +13,8 @@ import msgspec
 from msgspec import UNSET, Struct, UnsetType, structs
 
 from engine.changes import Change, Fact, OperationState
-from engine.operations import OPERATION_TYPES, OperationKind, writes
+from engine.checks.empty_reads import EmptyReads
+from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, writes
 from engine.units import Us
 from engine.values import Version
 
@@ -205,6 +206,10 @@ def from_changes(changes: Iterable[Change]) -> list[Operation]:
 def from_states(states: Mapping[str, OperationState]) -> list[Operation]:
     """Return the history of a run, given the last state of each operation by its ID."""
     written = {name: state.value for name, state in states.items() if writes(state.type)}
+    if any(state.ttl_us or state.skipped_us is not UNSET for state in states.values()):
+        empty_reads = EmptyReads()
+        order = sorted(states, key=lambda name: -1 if name in written else states[name].responded_us or 0)
+        states = {**states, **{name: empty_reads.explained(name, states[name]) for name in order}}
     return [operation for name, state in states.items() if (operation := from_state(name, state, written))]
 
 
@@ -220,6 +225,9 @@ def from_state(operation: str, state: OperationState, written: Mapping[str, str 
     if state.parts or state.type in DATATYPES:
         # No single write explains a counter or a set.
         write = state.value
+    elif state.ttl_us and not writes(state.type):
+        # The read found that this write has expired: see EmptyReads.
+        state = structs.replace(state, value=TOMBSTONE)
     elif write and written.get(write, state.value) != state.value:
         # A protocol can put any value under a write's ID. Then the read hasn't seen that write, or any other.
         write = f"{write}:{state.value}"

@@ -2,12 +2,14 @@
 
 import operator
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import TypeAlias
 
-from engine.changes import Change, Fact, RecordState
+from engine.changes import Change, ClusterState, Fact, RecordState
 from engine.checks.history import Operation
 from engine.checks.verdict import Verdict
+from engine.cluster import has_siblings
+from engine.operations import TOMBSTONE
 from engine.values import Version
 
 _Stored: TypeAlias = frozenset[tuple[Version, str]]
@@ -54,7 +56,7 @@ def durable(
     """Check whether each acknowledged write, or a newer version of its key, is on the disk of at least one node.
 
     The witness of a violation is the lost write that was acknowledged first. If a write without a version isn't on any
-    disk, it may have been replaced, so the verdict is unknown.
+    disk, it may have been replaced, so the verdict is unknown. The run must not have purged any tombstones.
 
     Args:
         newer: Whether the first version has rightly replaced the second. The default is the total order of versions.
@@ -73,3 +75,30 @@ def durable(
             return Verdict("violated", "lost_from_disk", facts, (write.id,))
         doubt = doubt or Verdict("unknown", "no_versions", facts | {"client": write.client}, (write.id,))
     return doubt or Verdict("ok", "durable")
+
+
+def stays_deleted(
+    history: Sequence[Operation], snapshot: Sequence[Change], replicas: Callable[[str], tuple[str, ...]]
+) -> Verdict:
+    """Check that no value that an acknowledged delete has replaced is on all replicas. Repair them first.
+
+    A delete replaces the older writes that have a lower version. With version vectors, these are the values that its
+    client had written or read. The witness of a violation is the delete, and then the write.
+    """
+    has_vectors = any(isinstance(one.fields, ClusterState) and has_siblings(one.fields) for one in snapshot)
+    records = [one.fields for one in snapshot if isinstance(one.fields, RecordState)]
+    live = {one.write for record in records for one in record.siblings or (record,) if one.value != TOMBSTONE}
+    stored, by_id = _stored(snapshot), {operation.id: operation for operation in history}
+    for delete in history:
+        if not delete.writes or delete.value is not None or delete.end_us is None or delete.version is None:
+            continue
+        ended = (one for one in history if one.end_us is not None and one.end_us < delete.start_us)
+        seen = {one.value for one in ended if one.client == delete.client}
+        copies = [stored[delete.key].get(node, frozenset()) for node in replicas(delete.key)]
+        for version, name in sorted(frozenset.intersection(*copies)):
+            if name not in live or (write := by_id[name]).start_us > delete.end_us:
+                continue
+            if name in seen if has_vectors else version < delete.version:
+                facts: dict[str, Fact] = {"key": delete.key, "client": delete.client, "value": write.label}
+                return Verdict("violated", "resurrected", facts, (delete.id, name))
+    return Verdict("ok", "stays_deleted")

@@ -17,6 +17,7 @@ from operator import attrgetter
 from typing import Literal, TypeAlias
 
 from engine.changes import Change, ClusterState, Fact, OperationState, SessionState
+from engine.checks.empty_reads import EmptyReads
 from engine.checks.history import DATATYPES, Operation, WriteId, from_state
 from engine.checks.staleness import rank_of
 from engine.checks.verdict import Verdict, distinct, initial, undecidable
@@ -148,6 +149,7 @@ class LiveSessions:
 
     def __init__(self) -> None:
         self._is_ordered = True
+        self._empty_reads = EmptyReads()
         # By client, key, and guarantee: the newest operation that has ended, after the newest from an earlier moment.
         self._newest: dict[tuple[str, str, str], tuple[Operation, ...]] = {}
         # For each operation in progress, what it must not go back behind, by guarantee.
@@ -182,13 +184,13 @@ class LiveSessions:
     def _begin(self, name: str, state: OperationState) -> None:
         known = (reversed(self._newest.get((state.client, state.key, code), ())) for code in _LIVE)
         self._pending[name] = [next((one for one in ended if one.end_us != state.invoked_us), None) for ended in known]
-        if write := from_state(name, state, {}):
+        if write := from_state(name, self._empty_reads.explained(name, state), {}):
             self._writes.add(write)
 
     def _end(self, name: str, state: OperationState) -> Iterator[SessionState]:
         before = self._pending.pop(name)
-        operation = from_state(name, state, {})
-        if operation is None or operation.end_us is None:
+        operation = from_state(name, self._empty_reads.explained(name, state), {})
+        if operation is None or operation.end_us is None or operation.siblings > 1:
             return
         if operation.writes:
             self._writes.add(operation)

@@ -14,6 +14,7 @@ from collections import defaultdict, deque
 from msgspec import Struct
 
 from engine.changes import Change, ClusterState, OperationState, StaleReadState
+from engine.checks.empty_reads import EmptyReads
 from engine.checks.staleness import LOWEST, Rank, rank_of
 from engine.cluster import has_siblings, protocol_of
 from engine.journal import OPERATIONS_KEPT
@@ -65,6 +66,7 @@ class LiveStaleReads:
         self._has_vectors = False
         self._has_leader = False
         self._is_register = True
+        self._empty_reads = EmptyReads()
         self._writes: dict[str, _Write] = {}
         self._latest_delete: dict[str, str] = {}
         self._acknowledged: defaultdict[str, _Newest] = defaultdict(_Newest)
@@ -80,7 +82,7 @@ class LiveStaleReads:
             watched.append(change)
             state = change.fields
             if isinstance(state, OperationState) and self._is_register:
-                if stale := self._observe(change.id, state.effect, change.at_us):
+                if stale := self._observe(change.id, self._empty_reads.explained(change.id, state).effect, change.at_us):
                     self._latest.append(Change(change.at_us, stale.kind, change.id, stale))
                     watched.append(self._latest[-1])
             elif isinstance(state, ClusterState):

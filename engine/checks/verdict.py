@@ -6,6 +6,7 @@ from msgspec import Struct
 
 from engine.changes import Fact
 from engine.checks.history import Operation
+from engine.operations import TOMBSTONE
 
 Word: TypeAlias = Literal["ok", "violated", "unknown"]
 
@@ -40,5 +41,7 @@ def distinct(*operations: str | None) -> tuple[str, ...]:
 
 
 def undecidable(read: Operation) -> Verdict:
-    """Return the verdict on a read that returned siblings."""
+    """Return the verdict on a read that returned siblings, or that several expired values could explain."""
+    if read.shown == TOMBSTONE:
+        return Verdict("unknown", "expiry", {"key": read.key, "reader": read.client}, (read.id,))
     return Verdict("unknown", "siblings", {"key": read.key, "reader": read.client, "count": read.siblings}, (read.id,))

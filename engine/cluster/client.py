@@ -165,6 +165,11 @@ class Invocation(Struct, eq=False):
         change = self.type.sign + (self.value or "*")
         return {"merged": "yes", "value": change} if self.type.writes else {"merged": "yes"}
 
+    def skipped_us(self, now: Any) -> Us | UnsetType:
+        """Return the field of this name of the operation's state. ``now`` has the cluster's current settings."""
+        settings: Any = self.settings if self.type.writes else now
+        return settings.skipped_us if settings.skipped_us or settings.tombstone_gc != "never" else UNSET
+
     def conclude(self, code: str, at_us: Us) -> None:
         self.code, self.pending, self.responded_us = code, False, at_us
 
@@ -425,6 +430,7 @@ class ClientRPC(ClientRole):
             parts=parts(request.records) if read and records else UNSET,
             level=request.options.level or UNSET,
             ttl_us=request.options.ttl_us or UNSET,
+            skipped_us=request.skipped_us(self.host.settings),
         )
         if request.type.compares:
             state = request.with_comparison(state, request.records)

@@ -193,6 +193,7 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         *("too_many_copies", "unknown_datacenter", "copies_by_datacenter", "nodes_without_rack"),
         *("counter_level", "not_serial", "too_many_items"),
         "no_node_down",
+        "no_node_up",
         "unknown_strategy",
         "unsupported",
         "wrong_node",
@@ -293,7 +294,7 @@ def test_an_invalid_time_is_refused(sim: Simulation, at_us: Any) -> None:
 
 
 PROBES = (0, 1, 3, 50, 51, 10**6, 10**9, "", "all", "ask", "client", "off", "pull", "merkle", "EVEN", "x" * 40, True)
-PROBES += ("QUORUM", [], "set", "crdt")
+PROBES += ("QUORUM", [], "set", "crdt", "writer", "never")
 
 
 def test_configure_has_every_setting_with_the_same_range() -> None:

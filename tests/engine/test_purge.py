@@ -64,6 +64,12 @@ def test_merkle_trees_tell_equal_timestamps_apart() -> None:
     assert values(story) == [TOMBSTONE] * 3
 
 
+def test_a_repair_needs_a_node() -> None:
+    story = story_of(1)
+    story.do(Crash("n1"))
+    assert story.refusal(Repair()) == story.refusal(Compact()) == "no_node_up"
+
+
 def test_a_leader_has_none_of_this() -> None:
     story = story_of(3, strategy="leader")
     for command in (Repair(), Compact(), SkipTime(DAY), Write("A", "x", "plum", ttl_us=1)):

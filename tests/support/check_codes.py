@@ -44,6 +44,9 @@ REASONS: dict[str, tuple[str, ...]] = {
     "diverged": ("key", "nodes", "others"),
     "missing": ("key", "nodes", "others"),
     "durable": (),
+    "stays_deleted": (),
+    "resurrected": ("key", "client", "value"),
+    "expiry": ("key", "reader"),
     "lost_from_disk": ("key", "writer", "value", "operation"),
 }
 

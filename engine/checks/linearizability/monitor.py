@@ -12,6 +12,7 @@ from operator import attrgetter, itemgetter
 from engine.changes import Change, OperationState, VerdictState
 from engine.checks.bounds import BOUNDS, Bounds, within_bounds
 from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation, from_state
+from engine.checks.empty_reads import EmptyReads
 from engine.checks.linearizability.conditions import ConditionalRegister
 from engine.checks.linearizability.search import BUDGET, search, search_order
 from engine.checks.linearizability.zones import LINEARIZABLE, Register, zone_order
@@ -34,6 +35,7 @@ class Monitor:
         self._now_us: Us | None = None
         self._written: dict[str, str | None] = {}
         self._ended: set[str] = set()
+        self._empty_reads = EmptyReads()
 
     @property
     def verdict(self) -> Verdict:
@@ -85,7 +87,7 @@ class Monitor:
         state = change.fields
         if not isinstance(state, OperationState) or change.id in self._ended:
             return self.verdict
-        operation = from_state(change.id, state, self._written)
+        operation = from_state(change.id, self._empty_reads.explained(change.id, state), self._written)
         if operation is not None and operation.writes and change.id not in self._written:
             self._written[change.id] = state.value
             self.begin(operation)

@@ -120,6 +120,7 @@ class FanOutClient(CausalClient, QuorumRequest):
             tally.have,
             ttl_us=operation.options.ttl_us or UNSET,
             parts=parts(operation.found) if done else UNSET,
+            skipped_us=operation.skipped_us(self.host.settings),
         )
         if operation.type.compares:
             state = operation.with_comparison(state, operation.result)
