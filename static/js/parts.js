@@ -5,7 +5,7 @@
  */
 import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
-import { hasLevels, usesRing } from "./lib/protocols.js";
+import { hasLevels, purges, usesRing } from "./lib/protocols.js";
 import { startRows } from "./lib/rows.js";
 import { loadStyles } from "./lib/styles.js";
 import { ActiveFaults } from "./rooms/active_faults.js";
@@ -82,6 +82,11 @@ export function parts(app) {
       app,
       ({ scene: { cluster } }) => hasLevels(cluster) || cluster.datacenters.length > 0,
       () => import("./rooms/settings/levels.js").then(({ LevelControls }) => new LevelControls(app)),
+    ),
+    onFirstView(
+      app,
+      ({ scene }) => purges(scene.cluster),
+      () => import("./rooms/upkeep.js").then(({ Upkeep }) => new Upkeep(app)),
     ),
     onFirstView(
       app,

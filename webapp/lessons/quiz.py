@@ -26,7 +26,7 @@ from engine.operations import reads
 from engine.scenario import Scenario, Scripted, timed
 from engine.settings import GossipDigestKind, ReadRepair, majority, named
 from engine.simulation import Simulation
-from engine.units import MS, Us
+from engine.units import DAY, MS, Us
 from webapp.i18n.catalog import rounded
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import RoomStart
@@ -613,6 +613,27 @@ def hinted_handoff(draft: Draft) -> Question | None:
     return _stored_question(draft, run, node, why)
 
 
+def after_delete(draft: Draft) -> Question | None:
+    """Ask what a read returns after a node missed a delete. The repair may come after the grace period."""
+    nodes = draft.nodes_with_old(3, 4, 5)
+    node, mode = draft.choice(nodes), draft.choice(("timeout", "timeout", "timeout", "repair"))
+    is_wiped = draft.random() < 0.25
+    away, later = draft.choice(((2, 3), (4, 5), (7, 1), (3, 9), (8, 4), (6, 6), (12, 1)))
+    draft.at(5, commands.Crash(node, "lost" if is_wiped else "kept"))
+    draft.at(6, commands.Delete("A", KEY))
+    draft.at(10, commands.SkipTime(away * DAY))
+    draft.at(12, commands.Restart(node))
+    draft.at(14, commands.SkipTime(later * DAY))
+    draft.at(16, commands.Repair())
+    draft.at(23, read("B"))
+    run = draft.run(nodes, Configure(tombstone_gc=mode), asked_ms=9, ends_ms=28)
+    right = "old" if run.last.value else "nothing"
+    choices = {"old": phrase("choice.reads", value=draft.old), "nothing": phrase("choice.holds_nothing")}
+    code = "back" if right == "old" else "wiped" if is_wiped else "kept" if mode == "repair" else "in_time"
+    why = phrase(f"deleted.{code}", node=node, value=draft.old, days=away + later)
+    return Question(run.start, phrase("deleted"), choices, right, why)
+
+
 def missed_writes(draft: Draft) -> Question | None:
     """Ask what a node stores in the end, if it was down for one or two of three writes."""
     nodes = draft.nodes(3, 4, 5)
@@ -848,7 +869,7 @@ def _sentence(group: list[Command]) -> Sentence:
             code = "disk_lost"
         case _ if isinstance(first, commands.OperationCommand) and first.via:
             code += "_via"
-    nodes = [getattr(command, "node", "") for command in group]
+    nodes = [getattr(command, "node", None) or "" for command in group]
     return Sentence(f"quiz.story.{code}", named(first) | {"nodes": names(nodes), "count": len(nodes)})
 
 
@@ -901,6 +922,7 @@ _MEDIUM = {
     "tune-w-r-n": (slow_nodes,),
     "fail-is-not-undone": (copies, after_fail),
     "two-writers": (two_clocks, two_versions),
+    "deletes": (after_delete,),
     "gossip-at-scale": (gossip_rounds, compared_keys),
     "leader-or-leaderless": (leader_or_leaderless,),
     "sessions": (with_session,),

@@ -187,7 +187,7 @@ function statusOf({ id, state, standing, values }, { operation, shared, isRushin
  * Return what else is special about a node, the most important first.
  * @param {NodeCard} node @param {Picture} picture @param {Layout} layout @returns {Tag[]}
  */
-function tagsOf({ state, showsTerm, isHome, otherKeys, rack }, { key, hasKeys }, { detail }) {
+function tagsOf({ timeLeft, state, showsTerm, isHome, otherKeys, rack }, { key, hasKeys }, { detail }) {
   const role = roleName({ role: state.role, term: null });
   const hasTerm = showsTerm && state.term !== null;
   const isOneLine = hasTerm && detail === "full";
@@ -196,6 +196,7 @@ function tagsOf({ state, showsTerm, isHome, otherKeys, rack }, { key, hasKeys },
   return [
     { name: path ? "leader" : "role", wordings: isOneLine ? [roleName(state), role] : [role], path },
     { name: "in-term", wordings: [hasTerm && !isOneLine ? t("node.term", { term: Number(state.term) }) : ""] },
+    { name: "time-left", wordings: timeLeft },
     { name: "slow", wordings: [state.slow === 1 ? "" : t("node.slow", { factor: state.slow })] },
     { name: "clock-skew", wordings: [state.skew_us ? ahead(state.skew_us) : ""], path: ICONS.clock },
     { name: "rack", wordings: rack ? [t("datacenter.rack", { rack }), t("datacenter.rack_short", { rack })] : [""] },

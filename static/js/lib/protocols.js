@@ -47,6 +47,11 @@ export function usesRing(cluster) {
   return cluster.n < cluster.nodes && uses(cluster, "n");
 }
 
+/** Return true if nodes can purge tombstones. @param {ClusterState} cluster */
+export function purges(cluster) {
+  return cluster.tombstone_gc !== "never" && uses(cluster, "tombstone_gc");
+}
+
 /** Return which of n, w, and r have an effect. @param {Settings} cluster */
 export function quorumsOf(cluster) {
   return /** @type {const} */ (["n", "w", "r"]).filter((name) => uses(cluster, name));

@@ -5,6 +5,7 @@
  * @import { Facts } from "../lib/words.js"
  * @import { NoteState } from "../protocol.js"
  * @import { NodeCard, Operation, Picture } from "./picture.js"
+ * @import { News } from "./tombstones.js"
  * @import { Value } from "./values.js"
  *
  * @typedef {object} Caption
@@ -54,6 +55,7 @@ export function captionOf(picture, { start = "", suggests = false } = {}) {
     return caption(t("caption.workload"), [areDown(nodes), cut, t("caption.workload.detail")]);
   }
   if (operation) return aboutOperation(picture, operation);
+  if (line && picture.news) return aboutNews(picture, picture.news);
   if (line) return isGossip(line.note.code) ? aboutGossip(picture) : aboutNote(picture, line.note, suggests);
   const isEmpty = nodes.every(({ values, otherKeys }) => !values.length && !otherKeys);
   const kind = !isEmpty ? "used" : uses(cluster, "r") ? "leaderless" : "empty";
@@ -362,6 +364,19 @@ function merged(cluster, { wrong, values }, repairs) {
   // Only a client that writes the whole set can put an item back without adding it.
   const code = wrong.code === "item_back" && sendsParts(cluster) ? "item_stays" : wrong.code;
   return [`caption.${code}`, [t(`caption.${wrong.code}.detail`, facts), rule], facts];
+}
+
+/** @param {Picture} picture @param {News} news */
+function aboutNews({ nodes, key, hasKeys }, news) {
+  const values = nodes.find(({ id }) => id === news.nodes[0])?.values.slice(-1);
+  const holders = idsOf(nodes, (node) => node.values.some(({ text }) => text !== TOMBSTONE));
+  const headline = about(`caption.news.${news.code}`, news.nodes, { value: CHIP });
+  const left = news.code === "purged" && about("caption.news.left", holders);
+  return caption(
+    headline,
+    [t(`caption.news.${news.code}_detail`), hasKeys && t("caption.news.key", { key }), left],
+    values,
+  );
 }
 
 /** @param {Picture} picture */

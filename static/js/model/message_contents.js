@@ -10,7 +10,7 @@ import { hasText, readable, t } from "../lib/words.js";
 import { signed, typeOf, writes } from "./operations.js";
 
 /** Messages with a number of records, which end with the sender's newest one. */
-const BATCHES = new Set(["gossip_delta", "gossip_push", "append"]);
+const BATCHES = new Set(["gossip_delta", "gossip_push", "append", "validation_reply", "stream_request"]);
 
 /**
  * @param {Timeline} timeline @param {string} id @param {MessageState} message

@@ -8,6 +8,7 @@
  * @import { Scene, SceneNode } from "./scene.js"
  * @import { Selection } from "./selection.js"
  * @import { Line, Timeline } from "./timeline.js"
+ * @import { News } from "./tombstones.js"
  * @import { Value } from "./values.js"
  *
  * @typedef {object} Shown a moment on screen
@@ -30,6 +31,7 @@
  * @property {Line | null} line the latest note that matters; null: nothing has happened, or an operation is selected
  * @property {NoteState[]} notes those of the same operation, gossip round, or node, up to that line
  * @property {boolean} isGossiping whether they're about a gossip round that hasn't ended
+ * @property {News | null} news what has just become of a tombstone or a value with a TTL
  * @property {Operation | null} operation the one that the moment is about. It's on its client's card
  * @property {Area[]} areas the operation's quorum. Before a read's, that of the write which it returned or missed
  * @property {string[]} shared the nodes in both areas
@@ -53,6 +55,7 @@
  * @property {number} rack its number, from 1; 0: its data center has no other
  * @property {boolean} showsTerm whether there has been more than one term
  * @property {{ target: string, value: Value }[]} hints
+ * @property {string[]} timeLeft wordings of the time until its value expires, or its tombstone can be purged
  * @property {number} otherKeys how many other keys it stores
  *
  * @typedef {object} ClientCard
@@ -116,6 +119,7 @@ import { contentsOf } from "./message_contents.js";
 import { effectOf, holds, reads, signed, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { chosenPair, counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
 import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
+import { newsOf, timeLeft } from "./tombstones.js";
 import { paletteOf, valuesText, versionLabel } from "./values.js";
 
 /** How many of a node's earlier records to search for writes that it has replaced. */
@@ -208,6 +212,7 @@ function describe(shown) {
     clients: cards,
     datacenters: datacentersOf(cluster, nodes, cards, sides),
     ...focus,
+    news: newsOf(timeline, scene),
     operation,
     areas,
     shared: areas[1]?.operation.counted.filter((node) => areas[0]?.operation.counted.includes(node)) ?? [],
@@ -314,6 +319,7 @@ function nodesOf(shown, toValue) {
       hints: hints
         .filter(({ holder }) => holder === id)
         .map(({ target, value, version }) => ({ target, value: toValue(value, version) })),
+      timeLeft: timeLeft(node, shown.scene),
       otherKeys: records.filter((one) => one.node === id && one.key !== key).length,
     };
   });

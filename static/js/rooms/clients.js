@@ -9,7 +9,7 @@
  */
 import { html, live, repeat } from "lit";
 import { byId, options, setText } from "../lib/dom.js";
-import { hasLevels, merges, protocolOf, readQuorumOf, uses } from "../lib/protocols.js";
+import { hasLevels, merges, protocolOf, purges, readQuorumOf, uses } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { changesIn, furtherIn, typeOf } from "../model/operations.js";
@@ -28,6 +28,7 @@ export class ClientControls {
     this.w = byId("how-w", HTMLSelectElement);
     this.r = byId("how-r", HTMLSelectElement);
     this.expected = byId("how-expected", HTMLInputElement);
+    this.ttl = byId("how-ttl", HTMLSelectElement);
     this.levels = { w: byId("how-write_level", HTMLSelectElement), r: byId("how-read_level", HTMLSelectElement) };
     /** The next value of each client: suggested, or typed by the user. @type {Map<string, string>} */
     this.values = new Map();
@@ -75,8 +76,10 @@ export class ClientControls {
     const isInUse = (/** @type {string} */ type) =>
       typeOf(type).compares && app.view?.scene.operations.some(([, state]) => state.type === type);
     const changes = [...changesIn(cluster), ...furtherIn(cluster).filter(isInUse)];
+    const deletes = purges(cluster) && cluster.datatype === "register" && changes.length < 2;
     // A card has room for three buttons.
-    const hasChoice = canAskOne && !asksOne && changes.length < 2 && app.introduced?.has("read-one") !== false;
+    const hasChoice =
+      canAskOne && !asksOne && changes.length < 2 && !deletes && app.introduced?.has("read-one") !== false;
     const plain = t(asksOne && !app.view.other ? "clients.read_one" : "clients.read");
     // Two clusters have different quorums, and a question may be about the quorum.
     const label = hasChoice && !app.view.other && !app.hidesThreshold ? this.readLabel(cluster) : plain;
@@ -98,6 +101,7 @@ export class ClientControls {
         run: () => this.write(client, type),
       })),
       { name: "read", label, shortLabel: plain, level: level("r", cluster.read_level), run: () => this.read(client) },
+      ...(deletes ? [{ name: "delete", label: t("clients.delete"), run: () => this.send("delete", client) }] : []),
       ...(hasChoice ? [{ name: "read-one", label: t("clients.read_one"), run: readOne }] : []),
     ];
   }
@@ -132,7 +136,8 @@ export class ClientControls {
   write(client, type, value = this.operandOf(client, type)) {
     const { app } = this;
     const expected = typeOf(type).compares && this.expected.value.trim();
-    const how = { ...this.how("w"), ...(expected && { expected }) };
+    const ttl = typeOf(type).compares ? {} : chosen("ttl_us", this.ttl);
+    const how = { ...this.how("w"), ...(expected && { expected }), ...ttl };
     void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...(value && { value }), ...how }));
     if (typeOf(type).sign !== "-") this.values.set(client, this.suggest(client));
     if (app.view) this.draw(app.view);
@@ -234,13 +239,19 @@ export class ClientControls {
     </form>`;
   }
 
+  /** Start any operation. @param {string} type @param {string} client */
+  send(type, client) {
+    const { app } = this;
+    const { quorum, takes_value } = typeOf(type);
+    if (takes_value) this.write(client, type);
+    else void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...this.how(quorum) }));
+  }
+
   /** Return the button for an operation that isn't in the client's row. @param {string} type @param {string} client */
   furtherButton(type, client) {
     const { app } = this;
-    const { quorum, takes_value } = typeOf(type);
     const send = () => {
-      if (takes_value) this.write(client, type);
-      else void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...this.how(quorum) }));
+      this.send(type, client);
       showStage();
     };
     return html`<button class="button" type="button" data-do=${type}
@@ -256,7 +267,7 @@ export class ClientControls {
 }
 
 /** On a phone, the panel is below the stage, so an operation that starts there would play out of sight. */
-function showStage() {
+export function showStage() {
   document.querySelector(".world")?.scrollIntoView({ block: "nearest" });
 }
 
@@ -296,13 +307,13 @@ function counts(usual, most) {
 
 /**
  * Return an option of the next operation, if the user has chosen one and it applies.
- * @param {"via" | "w" | "r" | "level"} name
+ * @param {"via" | "w" | "r" | "level" | "ttl_us"} name
  * @param {HTMLSelectElement} field
  * @returns {{ via?: string, w?: number, r?: number, level?: string }}
  */
 function chosen(name, field) {
   if (!field.value || field.closest("label")?.hidden) return {};
-  return { [name]: name === "w" || name === "r" ? Number(field.value) : field.value };
+  return { [name]: name === "via" || name === "level" ? field.value : Number(field.value) };
 }
 
 /** @implements {Part} */

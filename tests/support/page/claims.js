@@ -15,6 +15,7 @@ const WORDS = {
   ...words("datacenters"),
   ...words("paxos"),
   ...words("sessions"),
+  ...words("tombstones"),
   ...words("caption"),
 };
 
@@ -230,6 +231,24 @@ const notDrawn = () => true;
 
 /** For each text of the catalog, without its variant: what the stage must show. */
 const CLAIMS = {
+  "caption.news.purged": ({ nodes }, seen) =>
+    seen.among(
+      nodes,
+      seen.ids(({ values }) => !values.length),
+    ),
+  "caption.news.left": ({ nodes }, seen) =>
+    seen.fit(nodes, ({ values }) => values.some((one) => !isValue("tombstone", one))),
+  "caption.news.expired": ({ nodes }, seen) =>
+    seen.among(
+      nodes,
+      seen.ids(({ values }) => values.some((one) => isValue("tombstone", one))),
+    ),
+  "caption.news.value_returns": ({ nodes, value }, seen) =>
+    seen.among(
+      nodes,
+      seen.ids(({ values }) => values.some((one) => isValue(one, value))),
+    ),
+  "caption.news.key": ({ key }, seen) => seen.nodes[0].text.includes(`key ${key}`),
   "caption.start.leaderless": ({ count }, seen) => seen.ids((node) => !node.values.length).length === Number(count),
   "caption.start.empty": (facts, seen) => CLAIMS["caption.start.leaderless"](facts, seen),
   "caption.start.used": ({ count }, seen) => seen.nodes.length === Number(count),

@@ -22,7 +22,7 @@
  * @property {"value" | "links" | "clock"} [opens] the part of the page for the details
  */
 import { toast } from "../../lib/dom.js";
-import { leads, protocolOf, uses } from "../../lib/protocols.js";
+import { leads, protocolOf, purges, uses } from "../../lib/protocols.js";
 import { showRow } from "../../lib/rows.js";
 import { t } from "../../lib/words.js";
 import { changesIn, furtherIn, isOperation, typeOf } from "../../model/operations.js";
@@ -130,6 +130,9 @@ function node(id, { scene }) {
     ...(uses(cluster, "gossip_every_us")
       ? [offer("gossip", { key: "g", why: unless("down", "frozen"), commands: [{ type: "gossip", node: id }] })]
       : []),
+    ...(purges(cluster) ? /** @type {const} */ (["repair", "compact"]) : []).map((type) =>
+      offer(type, { why: unless("down", "frozen"), commands: [{ type, node: id }] }),
+    ),
     isolation(id, scene),
     ...outages(id, scene),
     ...(protocol.has_leader

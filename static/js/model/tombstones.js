@@ -1,0 +1,59 @@
+/**
+ * How long tombstones and values with a TTL have left, and what has just become of them.
+ *
+ * @import { Scene, SceneNode } from "./scene.js"
+ * @import { Timeline } from "./timeline.js"
+ *
+ * @typedef {{ code: "purged" | "expired" | "value_returns", nodes: string[], value: string }} News
+ */
+import { purges } from "../lib/protocols.js";
+import { DAY_US, milliseconds, t } from "../lib/words.js";
+import { isGossip } from "./focus.js";
+import { TOMBSTONE } from "./operations.js";
+
+const HOUR_US = DAY_US / 24;
+/** How many notes to search. */
+const SEARCHED = 100;
+
+/** Say when a node's record expires or can be purged; []: never. The second wording is shorter. @param {SceneNode} node @param {Scene} scene */
+export function timeLeft({ record, state }, { cluster, at_us }) {
+  if (record?.deleted_us === undefined || record.siblings.length) return [];
+  const isTombstone = record.value === TOMBSTONE;
+  if (isTombstone && !purges(cluster)) return [];
+  const date_us = isTombstone ? record.deleted_us + cluster.gc_grace_us : Number(record.expires_us);
+  const end_us = date_us - cluster.skipped_us - state.skew_us;
+  const left_us = end_us - at_us;
+  if (left_us <= 0)
+    return [
+      t(isTombstone ? `node.grace_over.${cluster.tombstone_gc}` : "node.expired"),
+      t("node.left_days", { count: 0 }),
+    ];
+  // A scene lasts until the next event, so a countdown in milliseconds would soon be wrong.
+  if (left_us < HOUR_US / 2) return [t("node.until", { ms: Number(milliseconds(end_us)) })];
+  const unit_us = left_us < DAY_US ? HOUR_US : DAY_US;
+  const count = Math.round(left_us / unit_us);
+  return [
+    t("node.left", { left_us: count * unit_us }),
+    t(unit_us === DAY_US ? "node.left_days" : "node.left_hours", { count }),
+  ];
+}
+
+/**
+ * Return the purge, expiry, or returning value that a moment is about. The repair or gossip that brings a value back
+ * goes on for a while, but the value stays the news.
+ * @param {Timeline} timeline @param {Scene} scene @returns {News | null}
+ */
+export function newsOf(timeline, { at_us, key, nodes }) {
+  const notes = timeline.notesBy(at_us, SEARCHED).map(({ note }) => note);
+  const kept = notes.filter(({ code }) => !isGossip(code) && code !== "repair_done" && code !== "nothing_to_purge");
+  const { code, facts } = kept.at(-1) ?? {};
+  if (code !== "value_returns" && ((code !== "purged" && code !== "expired") || kept.at(-1) !== notes.at(-1)))
+    return null;
+  const value = String(facts?.value ?? "");
+  const now = { purged: undefined, expired: TOMBSTONE, value_returns: value }[code];
+  const same = kept.slice(kept.findLastIndex((note) => note.code !== code) + 1);
+  const named = nodes.filter(
+    ({ id, record }) => record?.value === now && same.some((one) => one.facts.node === id && one.facts.key === key),
+  );
+  return named.length ? { code, nodes: named.map(({ id }) => id), value } : null;
+}

@@ -1,0 +1,60 @@
+/**
+ * The card for a cluster that purges tombstones. Days would never pass at the speed of a run, so it can skip them.
+ * Such a cluster also offers a TTL for writes.
+ *
+ * @import { App, Part, View } from "../app.js"
+ * @import { RoomCommand } from "../protocol.js"
+ */
+import { html, nothing } from "lit";
+import { byId, options } from "../lib/dom.js";
+import { purges } from "../lib/protocols.js";
+import { show } from "../lib/templates.js";
+import { DAY_US, t } from "../lib/words.js";
+import { showStage } from "./clients.js";
+
+/** The first one is short enough to watch. */
+const TTLS_US = [10_000, DAY_US, 30 * DAY_US];
+
+/** @implements {Part} */
+export class Upkeep {
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.card = byId("upkeep", HTMLElement);
+    /** @type {[string, string][]} */
+    const ttls = TTLS_US.map((ttl_us) => [String(ttl_us), t("upkeep.ttl", { ttl_us })]);
+    options(byId("how-ttl", HTMLSelectElement), [["", t("upkeep.no_ttl")], ...ttls]);
+  }
+
+  /** @param {View} view */
+  draw({ scene: { cluster } }) {
+    this.card.hidden = !purges(cluster);
+    byId("how-ttl-row", HTMLElement).hidden = this.card.hidden || cluster.datatype !== "register";
+    if (this.card.hidden) return;
+    const { gc_grace_us, skipped_us, tombstone_gc, auto_compaction } = cluster;
+    const past_us = (Math.floor(gc_grace_us / DAY_US) + 1) * DAY_US;
+    /** @type {RoomCommand[]} */
+    const commands = [...new Set([DAY_US, past_us])].map((duration_us) => ({ type: "skip_time", duration_us }));
+    commands.push({ type: "repair" });
+    if (!auto_compaction) commands.push({ type: "compact" });
+    show(
+      html`<div class="row">
+          <h2 id="upkeep-title">${t("upkeep.title")}</h2>
+          ${skipped_us ? html`<span class="soft">${t("upkeep.skipped", { skipped_us })}</span>` : nothing}
+        </div>
+        <p class="soft">${t(`upkeep.${tombstone_gc}`, { gc_grace_us })}</p>
+        <div class="row">${this.app.can("break") ? commands.map((command) => this.button(command)) : nothing}</div>`,
+      this.card,
+    );
+  }
+
+  /** @param {RoomCommand} command */
+  button(command) {
+    const send = () => {
+      void this.app.actions.send(command);
+      showStage();
+    };
+    const facts = command.type === "skip_time" ? { duration_us: command.duration_us } : undefined;
+    return html`<button class="button" type="button" data-do=${command.type} @click=${send}>${t(`move.${command.type}`, facts)}</button>`;
+  }
+}

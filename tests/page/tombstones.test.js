@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { checkCaption, readStage } from "../support/page/claims.js";
+import { openPage, runAt, until } from "../support/page/page.js";
+
+const STORY = { scenario: "deleted-value-returns" };
+const DAY_US = 86_400_000_000;
+
+/** Wait for a headline, and check the whole caption against the stage. */
+async function says(page, headline) {
+  await page.reads("#caption .headline", headline);
+  const { document } = page;
+  const stage = readStage(document.querySelector("#stage"));
+  assert.deepEqual(checkCaption(document.querySelector("#caption"), stage).wrong, []);
+}
+
+test("a beginner's sandbox has nothing about tombstones", async () => {
+  const page = await openPage();
+  assert.equal(page.all("#upkeep, #how-ttl-row, .stage-actions [data-do=delete]").length, 0);
+});
+
+test("the story shows the time left, the purge, and the value that comes back", async () => {
+  const page = await openPage(await runAt(26, [], STORY));
+  await until(() => page.app.view.timeline.from_us === 0);
+  const seek = (ms) => {
+    page.app.playhead.seek(ms * 1000);
+    page.app.redraw();
+  };
+  seek(8);
+  await page.shows("[data-node=n1]", /10 days left/);
+  seek(10);
+  await says(page, "n1 and n2 purge their tombstones");
+  assert.match(page.text("#caption .detail"), /n3 still has a value/);
+  seek(21);
+  await says(page, "plum v1 is back on n1 and n2");
+});
+
+test("one click lets the grace period pass", async () => {
+  const page = await openPage(await runAt(7, [], STORY));
+  await page.shows("#upkeep", /after 10 days/);
+  assert.deepEqual(page.texts("#upkeep button"), ["Skip 1 day", "Skip 11 days", "Repair"]);
+  page.all("#upkeep button")[1].click();
+  await page.shows("#upkeep", /11 days skipped/);
+  await says(page, "n1 and n2 purge their tombstones");
+});
+
+test("a value with a TTL shows its time, and expires", async () => {
+  const commands = [
+    [0, { type: "configure", latency: "EVEN", tombstone_gc: "timeout" }],
+    [0, { type: "write", client: "A", key: "x", value: "fig", ttl_us: DAY_US }],
+  ];
+  const page = await openPage(await runAt(5, commands));
+  await page.shows("[data-node=n1]", /1 day left/);
+  await page.command({ type: "skip_time", duration_us: DAY_US });
+  await says(page, "The value expires on n1, n2, n3, n4, and n5");
+  await page.shows("[data-node=n1]", /9 days left/);
+});
