@@ -12,10 +12,10 @@ from msgspec import Struct
 from engine.changes import ClusterState
 
 Guarantee: TypeAlias = Literal[
-    "linearizability", "monotonic_reads", "read_your_writes", "no_lost_writes", "convergence"
+    "linearizability", "monotonic_reads", "read_your_writes", "no_lost_writes", "stays_deleted", "convergence"
 ]
 CommonFault = Literal["crashes", "restarts", "partitions", "delays", "duplicates", "clock_skew", "member_changes"]
-Fault: TypeAlias = CommonFault | Literal["lost_disks", "promotions", "broken_rules"]
+Fault: TypeAlias = CommonFault | Literal["lost_disks", "promotions", "broken_rules", "skipped_days"]
 """A promotion is by hand. Members change when nodes are added or removed, or when n changes."""
 
 GUARANTEES: dict[Guarantee, str] = {
@@ -24,6 +24,8 @@ GUARANTEES: dict[Guarantee, str] = {
     "monotonic_reads": "A client never reads an older version than it has read before.",
     "read_your_writes": "A client reads its own last acknowledged write, or a newer version.",
     "no_lost_writes": "An acknowledged write stays until a later write replaces it.",
+    "stays_deleted": "After a delete is OK, the replicas never settle on a value that its tombstone has replaced. All"
+    " other guarantees assume that no tombstone is purged, no hint expires, and no write has its own timestamp.",
     "convergence": "When the writes and faults end, all replicas of a key soon have the same value.",
 }
 
@@ -68,8 +70,9 @@ class Survives(Struct, frozen=True):
         return "reads_stop" if self.writes else "both_stop"
 
 
-PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable", "once"]
-"""The rows of the guarantees card. It only has "once" if a write can take effect twice."""
+PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable", "deleted", "once"]
+"""The rows of the guarantees card. It only has "once" if a write can take effect twice, and "deleted" if
+tombstones can be purged."""
 
 
 class Guarantees:

@@ -32,7 +32,12 @@ class EmptyReads:
 
     def explained(self, name: str, state: OperationState) -> OperationState:
         """Add a state of an operation, and return it as the checks should see it."""
+        if state.applied is False:
+            self._writes[state.key].pop(name, None)
+            state = state.effect
         if writes(state.type):
+            if state.expected is None and state.key in self._expiring_keys:
+                state = self._after_expiry(state)
             self._writes[state.key][name] = state
             if state.ttl_us:
                 self._expiring_keys.add(state.key)
@@ -54,19 +59,30 @@ class EmptyReads:
         acknowledged_us = write.responded_us if write.outcome == "ok" else None
         return min(_NEVER if acknowledged_us is None else acknowledged_us, self._read_us.get(name, _NEVER))
 
-    def _empty(self, read: OperationState) -> OperationState:
-        written, end_us = self._writes[read.key], read.responded_us or 0
+    def _causes(self, read: OperationState, end_us: Us) -> list[str]:
+        """Return the writes that may have emptied a key by a time, unless the latest known one has replaced them."""
+        written = self._writes[read.key]
         known = (one for name, one in reversed(written.items()) if self._known_us(name, one) < read.invoked_us)
         if (latest := next(known, None)) is None:
-            return read
-        # The writes that have emptied the key, unless the latest one has replaced them.
-        causes = [
+            return []
+        return [
             name
             for name in self._emptying[read.key]
             if self._known_us(name, write := written[name]) >= latest.invoked_us
             and write.invoked_us + (write.skipped_us or 0) + (write.ttl_us or 0) <= end_us + (read.skipped_us or 0)
             and write.invoked_us <= end_us
         ]
+
+    def _after_expiry(self, cas: OperationState) -> OperationState:
+        """Let a compare-and-set that needs an empty key expect the expired value instead, as with a lease."""
+        written = self._writes[cas.key]
+        causes = self._causes(cas, (cas.responded_us or 0) if cas.outcome == "ok" else _NEVER)
+        last = written[causes[-1]] if causes else None
+        return structs.replace(cas, expected=last.value) if last and last.ttl_us else cas
+
+    def _empty(self, read: OperationState) -> OperationState:
+        written, end_us = self._writes[read.key], read.responded_us or 0
+        causes = self._causes(read, end_us)
         if not any(written[name].ttl_us for name in causes):
             deletes = [(version, name) for name in causes if (version := written[name].version)]
             if read.version or not deletes:

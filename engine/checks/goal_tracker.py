@@ -70,7 +70,7 @@ class Derived:
         """Add a change. Return the writes that are now on more or fewer nodes."""
         fields = change.fields
         if isinstance(fields, OperationState):
-            self._operation(change.id, self._empty_reads.explained(change.id, fields).effect)
+            self._operation(change.id, self._empty_reads.explained(change.id, fields))
         elif change.kind == "record":
             return self._record(change.id, fields)
         elif isinstance(fields, ClusterState):

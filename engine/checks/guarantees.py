@@ -98,10 +98,22 @@ def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
         row("monotonic", "monotonic_reads", 0),
         row("durable", "no_lost_writes", stated.copies(settings)),
     ]
+    if settings.tombstone_gc != "never" and "tombstone_gc" in protocol_of(settings).settings:
+        rows.append(_stays_deleted(stated, settings))
     # With w = 1, a replica that has stored the first try has also made it OK.
     if stated.renumbers_writes(settings) and settings.w > 1:
         rows.append(Promise("once", "no", "renumbered", 0))
     return {row.name: row for row in rows}
+
+
+def _stays_deleted(stated: Guarantees, settings: ClusterState) -> Promise:
+    if not stated.lacks("stays_deleted", settings):
+        return Promise("deleted", "yes", "repaired_first", 0)
+    if settings.tombstone_gc == "repair":
+        return Promise("deleted", "unproven", "hints_expire", 0)
+    # If a delete needs every replica, it takes a late message or a hint.
+    can_miss = stated.copies(settings) < settings.n and settings.n > 1
+    return Promise("deleted", "no", "purged", 0) if can_miss else Promise("deleted", "unproven", "late_write", 0)
 
 
 class Fix(Struct, frozen=True):
@@ -118,12 +130,13 @@ def fixes(name: PromiseName, settings: ClusterState) -> list[Fix]:
         return []
     kept = {row.name for row in before.values() if row.holds == "yes"}
     ranked: list[tuple[tuple[int, ...], Fix]] = []
-    for change in _changes(stated, settings):
+    purging: list[dict[str, Any]] = [{"tombstone_gc": "repair"}, {"tombstone_gc": "never"}]
+    for change in purging if name == "deleted" else _changes(stated, settings):
         changed = protocol_of(settings).derive(structs.replace(settings, **change))
         if not stated.is_possible(changed):
             continue
         after = promises(changed)
-        if not stated.renumbers_writes(changed) if name == "once" else after[name].holds == "yes":
+        if name not in after or after[name].holds == "yes":
             price = tuple(row for row in after.values() if row.holds != "yes" and row.name in kept)
             distance = (changed.w - settings.w) ** 2 + (changed.r - settings.r) ** 2
             ranked.append(((len(price), len(change.keys() - {"w", "r"}), distance), Fix(change, price)))

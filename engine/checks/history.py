@@ -208,7 +208,8 @@ def from_states(states: Mapping[str, OperationState]) -> list[Operation]:
     written = {name: state.value for name, state in states.items() if writes(state.type)}
     if any(state.ttl_us or state.skipped_us is not UNSET for state in states.values()):
         empty_reads = EmptyReads()
-        order = sorted(states, key=lambda name: -1 if name in written else states[name].responded_us or 0)
+        ends_us = {name: state.responded_us or 0 for name, state in states.items() if not writes(state.effect.type)}
+        order = sorted(states, key=lambda name: ends_us.get(name, -1))
         states = {**states, **{name: empty_reads.explained(name, states[name]) for name in order}}
     return [operation for name, state in states.items() if (operation := from_state(name, state, written))]
 

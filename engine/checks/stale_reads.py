@@ -82,7 +82,7 @@ class LiveStaleReads:
             watched.append(change)
             state = change.fields
             if isinstance(state, OperationState) and self._is_register:
-                if stale := self._observe(change.id, self._empty_reads.explained(change.id, state).effect, change.at_us):
+                if stale := self._observe(change.id, self._empty_reads.explained(change.id, state), change.at_us):
                     self._latest.append(Change(change.at_us, stale.kind, change.id, stale))
                     watched.append(self._latest[-1])
             elif isinstance(state, ClusterState):

@@ -6,7 +6,7 @@ from typing import TypeAlias
 from msgspec import Struct, structs
 
 from engine.changes import Change, MessageState, OperationState
-from engine.commands import Command, Drop, Hold, OperationCommand, Release
+from engine.commands import Command, Drop, Hold, OperationCommand, Release, Restart
 from engine.outcomes import Refused
 from engine.scenario import Scenario, Scripted
 from engine.simulation import Simulation
@@ -75,6 +75,8 @@ class PlannedRun:
                     self._apply(Release(message))
             case Intercept():
                 self._intercepts[step.type, step.target, step.operation] = step
+            case Restart(node) if getattr(self.simulation.get("node", node), "status", "") != "down":
+                pass  # A shorter plan has left out the crash.
             case _ if isinstance(step, OperationCommand):
                 self._perform(Overlapping(step))
                 while next(reversed(self.operations.values())).outcome == "pending":

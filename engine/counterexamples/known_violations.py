@@ -10,17 +10,34 @@ from itertools import product
 from msgspec import structs
 
 from engine.changes import ClusterState, Fact, HintState, MessageState, RecordState, StaleReadState
+from engine.checks import from_changes, stays_deleted
 from engine.checks.guarantees import promises, replies
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import first_settings, protocol_of
-from engine.commands import Crash, Drop, Heal, Hold, Partition, Read, Release, Skew, Wipe, Write
+from engine.commands import (
+    Compact,
+    Crash,
+    Delete,
+    Drop,
+    Heal,
+    Hold,
+    Partition,
+    Read,
+    Release,
+    Repair,
+    Restart,
+    Skew,
+    SkipTime,
+    Wipe,
+    Write,
+)
 from engine.counterexamples.fault_plan import Gap, Intercept, Overlapping, PlannedRun, PlanStep, plan_of
 from engine.datacenters import datacenter_of
 from engine.guarantees import PromiseName
 from engine.operations import reads, writes
 from engine.protocols.cassandra.levels import quorums_of
 from engine.scenario import Scenario
-from engine.units import MS, SECOND
+from engine.units import DAY, MS, SECOND
 from engine.values import Level
 
 # Elections, and requests that go to random replicas, need a lucky seed. Stop trying after this many changes.
@@ -44,7 +61,9 @@ def known_violation(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
         seed += 1
         dry_run = PlannedRun(cluster, seed, _OPERATIONS.get(name, [_OLD, _NEW, _READ]))
         effort += len(dry_run.changes)
-        if "read_level" in protocol.settings:
+        if name == "deleted":
+            plans = _missed_delete(settings, dry_run.simulation.replicas_of("x"))
+        elif "read_level" in protocol.settings:
             plans = _with_levels(name, settings, dry_run.simulation.replicas_of("x"), seed)
         else:
             plans = _with_leader(name, settings) if protocol.has_leader else _leaderless(name, settings, dry_run)
@@ -82,6 +101,10 @@ def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
     if name == "available":
         has_worked = not earlier or earlier[0][1].outcome == "ok"
         return {"client": last.client} if last.outcome != "ok" and has_worked else None
+    if name == "deleted":
+        history, simulation = from_changes(run.changes), run.simulation
+        verdict = stays_deleted(history, simulation.snapshot(), simulation.replicas_of)
+        return verdict.facts if verdict.word == "violated" else None
     if name == "once":
         seen = [
             state.write for state in run.operations.values() if state.outcome == "ok" and state.client == last.client
@@ -120,6 +143,21 @@ def _recipients(run: PlannedRun, kind: str, operation: str) -> list[str]:
     """Return the nodes that got these requests. They answer in the same order."""
     sent = (change.fields for change in run.changes if isinstance(change.fields, MessageState))
     return [*dict.fromkeys(one.target for one in sent if (one.type, one.operation) == (kind, operation))]
+
+
+def _missed_delete(settings: ClusterState, replicas: tuple[str, ...]) -> Iterator[list[PlanStep]]:
+    settled = Gap(_STORED.us + 4 * settings.far_us * (len(settings.datacenters) > 1))
+    days: list[PlanStep] = [settled, SkipTime(min(settings.gc_grace_us, 365 * DAY) + DAY), Gap(MS)]
+    days += [] if settings.auto_compaction else [Compact(), Gap(MS)]
+    delete, repaired = Delete("A", "x"), [Repair(), settled, _READ]
+    for node in dict.fromkeys((replicas[-1], replicas[0])):
+        yield [_OLD, settled, Crash(node), Gap(MS), delete, *days, Restart(node), Gap(MS), *repaired]
+    # The delete may need that node to learn the latest version.
+    lost = [
+        structs.replace(one, operation="op2") if one.type == "put_request" else one
+        for one in _keep_behind(replicas[-1:], Drop)
+    ]
+    yield [_OLD, settled, *lost, delete, *days, *repaired]
 
 
 def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) -> Iterator[list[PlanStep]]:

@@ -6,7 +6,7 @@ from typing import Literal, TypeAlias, get_args
 from msgspec import Struct, structs
 
 from engine.cluster import first_settings, protocol_of
-from engine.commands import CompareAndSet, Configure, Increment, Read, Write
+from engine.commands import CompareAndSet, Configure, Delete, Increment, Read, Write
 from engine.guarantees import Guarantee
 from engine.kernel.network import Envelope
 from engine.scenario import Scenario
@@ -19,7 +19,7 @@ FaultKind: TypeAlias = Literal[
 FAULT_KINDS: tuple[FaultKind, ...] = get_args(FaultKind)
 LASTING_DELAYS: tuple[FaultKind, ...] = ("link_delay", "node_delay")
 
-Program: TypeAlias = tuple[Write | Read | CompareAndSet | Increment, ...]
+Program: TypeAlias = tuple[Write | Read | Delete | CompareAndSet | Increment, ...]
 """Operations that take turns: each starts after the one before it has ended or timed out."""
 
 _UNSCRIPTED = Scenario(name="counterexample", title="Counterexample", claim="")
@@ -32,6 +32,7 @@ PROGRAMS: dict[Guarantee, tuple[Program, ...]] = {
     "read_your_writes": ((_A_WRITES, _A_READS), (_A_WRITES, _B_WRITES, _B_READS)),
     # B comes first, because it wins if two versions have the same counter.
     "no_lost_writes": ((_A_WRITES,), (_B_WRITES, _A_WRITES)),
+    "stays_deleted": ((_A_WRITES, Delete("A", "x")),),
     "convergence": ((_A_WRITES,), (_A_WRITES, _B_WRITES)),
 }
 
@@ -83,7 +84,7 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
     @property
     def checks_disks(self) -> bool:
         """Whether the guarantee depends on what happens after the last operation."""
-        return self.guarantee in ("no_lost_writes", "convergence")
+        return self.guarantee in ("no_lost_writes", "stays_deleted", "convergence")
 
     def scenario(self, program: Program) -> Scenario:
         """Return the cluster, with the clients of a program."""

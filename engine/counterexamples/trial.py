@@ -9,7 +9,7 @@ from msgspec import structs
 
 from engine import commands
 from engine.changes import OperationState
-from engine.checks import Operation, Verdict, converged, durable, linearizable, sessions
+from engine.checks import Operation, Verdict, converged, durable, linearizable, sessions, stays_deleted
 from engine.checks.history import from_states
 from engine.cluster import has_siblings
 from engine.cluster.actor import Role, Wake
@@ -25,7 +25,7 @@ from engine.protocols.quorum.operation import QuorumOperation
 from engine.protocols.quorum.request import QuorumRequest
 from engine.scenario import Scenario, Scripted
 from engine.simulation import Simulation
-from engine.units import MS, SECOND, Us
+from engine.units import DAY, MS, SECOND, Us
 
 SKEW_US = 10 * SECOND
 # How long to wait for the last messages of a turn. With frequent gossip, the network is never empty.
@@ -225,6 +225,8 @@ class Trial(Simulation):
         if not self._space.checks_disks:
             history = self._history()
             return linearizable(history) if guarantee == "linearizability" else sessions(history)[guarantee]
+        if guarantee == "stays_deleted":
+            return self._stays_deleted()
         if settings.sloppy:
             # Wait for the hints.
             self._wait(self._space.nodes * settings.suspect_after_us + 2 * settings.handoff_every_us + QUIET_US)
@@ -246,6 +248,17 @@ class Trial(Simulation):
         self._complete(commands.Read(first.client, first.key, r=r, level=level))
         reads = [operation for operation in self._history() if operation.start_us == start_us]
         return linearizable(writes + reads) if reads else durable(writes, self.snapshot())
+
+    def _stays_deleted(self) -> Verdict:
+        """Let the grace period pass before any hint is delivered, and check what a repair then spreads."""
+        settings = self._cluster.settings
+        self._do(commands.SkipTime(min(settings.gc_grace_us, 365 * DAY) + DAY))
+        if not settings.auto_compaction:
+            self._do(commands.Compact())
+        self._wait(MS)
+        self._do(commands.Repair())
+        self._wait_for_messages()
+        return stays_deleted(self._history(), self.snapshot(), self.replicas_of)
 
     def _convergence(self) -> Verdict:
         settings = self._cluster.settings

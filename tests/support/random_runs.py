@@ -117,6 +117,9 @@ def _with_levels(rule: Rule, drawn: Scenario, rng: random.Random) -> Scenario:
     return with_datacenters(drawn, datacenters(rng, copies, is_local=rule.is_local)) if copies else drawn
 
 
+OPT_IN |= dict.fromkeys(("keeps_tombstones", "purges_after_repair"), DELETE_SETTINGS)
+
+
 def lacks(guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...] | None:
     """Return the needs that this cluster neither meets nor can do without, or None if only the table can tell."""
     stated = protocol_of(settings).guarantees
@@ -198,7 +201,7 @@ class Run:
         moves = [
             move
             for needed, move in dict.fromkeys(MOVES.values())
-            if needed in self.faults | {None} and (rng.random() < share or needed == fault is not None)
+            if needed in self.faults | {None} and (rng.random() < share or needed in (fault or "", "skipped_days"))
         ]
         moves += [_leave_data] if fault == "unmoved_data" else []
         # A later write hides that an earlier one was lost, so some runs have few.
@@ -367,6 +370,8 @@ def _write(run: Run) -> Steps:
     is_delete = run.deletes.random() < run.delete_share
     value = f"v{len(run.log)}"
     write = commands.Delete(client, key, via, w) if is_delete else commands.Write(client, key, value, via, w)
+    if "skipped_days" in run.faults and not is_delete:
+        write = structs.replace(write, ttl_us=run.deletes.choice((None, None, None, 5 * MS, DAY)))
     yield structs.replace(write, level=run.level(run.settings.write_level))
 
 
@@ -570,7 +575,14 @@ def _maintain(run: Run) -> Steps:
 def _skip_time(run: Run) -> Steps:
     """Let days pass, often after a delete that a replica has missed. No message or operation lasts that long."""
     if run.rng.random() < 0.5:
-        yield from (*_write(run), 5 * MS, commands.Crash(run.node()), commands.Delete(run.clients[0], "x"))
+        # If all replicas are down, only hints can make it OK.
+        down = run.sim.replicas_of("x") if run.settings.write_level == "ANY" else [run.node()]
+        yield from (*_write(run), 15 * MS, *map(commands.Crash, down), commands.Delete(run.clients[0], "x"))
+        if "broken_rules" in run.faults:
+            yield run.variants.choice((0, MS, 3 * MS))
+            yield from (commands.Mishandle(message, "skip_write") for message in run.flying("put_request"))
+        if "lost_disks" in run.faults:
+            yield from (10 * MS, *(commands.Wipe(node) for node, state in run.nodes.items() if state.status == "up"))
     yield from (*map(commands.Release, run.held), *map(commands.Thaw, run.nodes), 300 * MS)
     while run.messages:
         yield commands.Drop(next(iter(run.messages)))
@@ -591,9 +603,9 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Workload: (None, _workload),
     commands.AddClient: (None, _add_client),
     commands.Gossip: (None, lambda run: [commands.Gossip(run.rng.choice((None, run.node())))]),
-    commands.Repair: ("purges", _maintain),
-    commands.Compact: ("purges", _maintain),
-    commands.SkipTime: ("purges", _skip_time),
+    commands.Repair: ("skipped_days", _maintain),
+    commands.Compact: ("skipped_days", _maintain),
+    commands.SkipTime: ("skipped_days", _skip_time),
     commands.Configure: (None, _configure),
     commands.Crash: ("crashes", _crash),
     commands.Restart: ("restarts", _restart),
@@ -617,7 +629,7 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Mishandle: ("broken_rules", _mishandle),
 }
 
-_DRAWN = {*SETTINGS, *DELETE_SETTINGS, *CASSANDRA_SETTINGS, *chain(*OPT_IN.values()), "n", "w", "r", "datacenters"}
+_DRAWN = {*SETTINGS, *CASSANDRA_SETTINGS, *chain(*OPT_IN.values()), "n", "w", "r", "datacenters"}
 _DRAWN |= {"datatype", "merge"}  # tests/engine/test_datatypes.py fixes them.
 if uncovered := {*COMMANDS} - {*MOVES} | {*Configure.__struct_fields__} - _DRAWN:
     raise NotImplementedError(f"The random runs don't use {uncovered}. Add it to MOVES or SETTINGS.")

@@ -7,7 +7,7 @@ from typing import Any
 
 from msgspec import structs
 
-from engine.commands import CompareAndSet, Increment, Read, Write
+from engine.commands import CompareAndSet, Delete, Increment, Read, Write
 from engine.counterexamples import InjectedFault
 from engine.counterexamples.space import FaultKind, Program
 from engine.datacenters import lay_out
@@ -62,6 +62,14 @@ BREAK = (
     _break("amnesia", _ONE_READ, _each("wipe", "n4", 0), nodes=5, write_to="exact"),
     _break(
         "beyond_repair", _ONE_READ, _each("loss", "m7", 0) + _each("loss", "m18", 1), "convergence", read_repair="async"
+    ),
+    _break(
+        "undead",
+        (_ADA_WRITES, Delete("A", "x"), _BEN_READS),
+        _each("crash", "n3", 1) + _each("crash", "n3", 2),
+        "stays_deleted",
+        read_repair="async",
+        tombstone_gc="timeout",
     ),
     _break("two_captains", (_ADA_WRITES, _BEN_WRITES, _ADA_READS), _each("partition", "n1", 1), **_FAILOVER),
     _break("understudies", _ONE_READ, _each("crash", "n1 n2 n6", 0), nodes=6, n=3, w=3, r=3, sloppy=True),

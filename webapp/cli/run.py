@@ -328,7 +328,9 @@ def _print_search(space: SearchSpace, result: SearchResult) -> None:
         click.echo(f"The search stopped before it had tried all runs with {unfinished}. Try a higher --max-runs.")
     click.echo(f"Tried {counted(result.runs, 'run')} with seed {space.seed}.\n  Faults: {', '.join(space.faults)}")
     for program in space.programs:
-        steps = (f"{op.client} writes {op.value}" if isinstance(op, Write) else f"{op.client} reads" for op in program)
+        steps = (
+            f"{op.client} writes {op.value}" if isinstance(op, Write) else f"{op.client} {op.kind}s" for op in program
+        )
         click.echo(f"  Operations: {', '.join(steps)}")
     settings = first_settings(space.scenario(space.programs[0]))
     rule = rules_for(settings).get(space.guarantee)

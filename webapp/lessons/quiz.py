@@ -614,7 +614,7 @@ def hinted_handoff(draft: Draft) -> Question | None:
 
 
 def after_delete(draft: Draft) -> Question | None:
-    """Ask what a read returns after a node missed a delete. The repair may come after the grace period."""
+    """Ask what a node stores in the end if it missed a delete. The repair may come after the grace period."""
     nodes = draft.nodes_with_old(3, 4, 5)
     node, mode = draft.choice(nodes), draft.choice(("timeout", "timeout", "timeout", "repair"))
     is_wiped = draft.random() < 0.25
@@ -625,13 +625,14 @@ def after_delete(draft: Draft) -> Question | None:
     draft.at(12, commands.Restart(node))
     draft.at(14, commands.SkipTime(later * DAY))
     draft.at(16, commands.Repair())
-    draft.at(23, read("B"))
-    run = draft.run(nodes, Configure(tombstone_gc=mode), asked_ms=9, ends_ms=28)
-    right = "old" if run.last.value else "nothing"
-    choices = {"old": phrase("choice.reads", value=draft.old), "nothing": phrase("choice.holds_nothing")}
-    code = "back" if right == "old" else "wiped" if is_wiped else "kept" if mode == "repair" else "in_time"
+    run = draft.run(nodes, Configure(tombstone_gc=mode), asked_ms=9, ends_ms=24)
+    record = run.records().get(node)
+    right = "nothing" if record is None else "old" if record.value == draft.old else "tombstone"
+    choices = {"old": phrase("choice.holds", value=draft.old)}
+    choices |= {name: phrase(f"choice.holds_{name}") for name in ("tombstone", "nothing")}
+    code = right if record else "wiped" if mode == "timeout" else "kept"
     why = phrase(f"deleted.{code}", node=node, value=draft.old, days=away + later)
-    return Question(run.start, phrase("deleted"), choices, right, why)
+    return Question(run.start, phrase("deleted", node=node), choices, right, why)
 
 
 def missed_writes(draft: Draft) -> Question | None:

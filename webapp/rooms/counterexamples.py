@@ -30,6 +30,7 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
     """Return where to search for a run that breaks a promise. It has no check for "available" and "once"."""
     goals: dict[PromiseName, tuple[Guarantee, Program]] = {
         "fresh": ("linearizability", (_WRITE, _READ)),
+        "deleted": ("stays_deleted", ()),
         "monotonic": ("monotonic_reads", (_WRITE, _READ, _READ)),
     }
     guarantee, operations = goals.get(name, ("no_lost_writes", ()))

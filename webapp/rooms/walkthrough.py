@@ -27,6 +27,7 @@ _MESSAGE_FAULTS = ("held", "dropped", "released")
 _TURNING_POINTS = frozenset(
     {"node_down", "node_up", "node_frozen", "node_thawed", "node_slow", "disk_lost", "disk_wiped", "skewed"}
     | {"partitioned", "healed", "link_cut", "link_restored", "leads", "write_lost", "write_again", "hint_delivered"}
+    | {"time_skipped", "repair_done", "repair_fails"}
 )
 
 
@@ -92,6 +93,9 @@ class _Narrator:
                     self._operation_of[change.id] = state.operation
                 case RecordState():
                     self._records[state.node, state.key] = state
+                case None if change.kind == "record":
+                    node, _, key = change.id.partition("/")
+                    self._records.pop((node, key), None)
                 case StaleReadState(reason="outranked"):
                     events.append(Sentence("walkthrough.outranked", {"value": state.value}))
                 case CoordinationState():
@@ -133,6 +137,8 @@ class _Narrator:
                 if fault not in self._mentioned:
                     self._mentioned.add(fault)
                     groups.setdefault((note.code, facts["type"]), []).append(str(facts["target"]))
+            elif note.code in ("purged", "value_returns"):
+                groups.setdefault((note.code, ""), []).append(str(facts["node"]))
             elif note.code in ("write_fallback", "read_fallback"):
                 groups.setdefault(("fallback", ""), []).append(str(facts["node"]))
         for (code, kind), nodes in groups.items():

@@ -24,6 +24,8 @@ def _overlap_locally(settings: ClusterState, first: Level) -> bool:
 NEEDS: dict[str, Need] = {
     **{name: quorum.NEEDS[name] for name in ("write_back", "ask_first", "version_vectors", "one_value", "gossip")},
     **SESSION_NEEDS,
+    **{name: quorum.NEEDS[name] for name in ("keeps_tombstones", "purges_after_repair")},
+    "on_replica": Need("The level of writes isn't ANY, for which a hint is enough.", lambda s: s.write_level != "ANY"),
     "levels_overlap": Need(
         "The levels of writes and reads share a replica, wherever their coordinators are: QUORUM and QUORUM,"
         " EACH_QUORUM and LOCAL_QUORUM, or ALL and ONE. A hint isn't a replica, so ANY shares none.",
@@ -54,6 +56,7 @@ RULES = (
     Rule("no_lost_writes", WITH_LEVELS, needs=("levels_overlap", "ask_first")),
     Rule("no_lost_writes", WITH_LEVELS, needs=("version_vectors",)),
     *session_rules(WITH_LEVELS, "one_value"),
+    *quorum.delete_rules(WITH_LEVELS, "on_replica"),
     Rule("convergence", WITH_LEVELS, needs=("gossip",), faults=LOST_DISKS),
 )
 
@@ -72,6 +75,7 @@ _ALWAYS: dict[tuple[str, ...], Callable[[ClusterState], bool]] = {("one_value",)
 WAIVERS: dict[Guarantee, dict[tuple[str, ...], Callable[[ClusterState], bool]]] = {
     "read_your_writes": _ALWAYS,
     "monotonic_reads": _ALWAYS | {("write_back",): _asks_all},
+    "stays_deleted": {},
     "no_lost_writes": {("levels_overlap", "ask_first"): _orders_writes},
 }
 

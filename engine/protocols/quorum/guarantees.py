@@ -3,7 +3,7 @@
 from typing import Any
 
 from engine.changes import ClusterState
-from engine.guarantees import LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
+from engine.guarantees import KEPT_DISKS, LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
 from engine.protocols.sessions import SESSION_NEEDS, session_rules
 
 NEEDS: dict[str, Need] = {
@@ -26,8 +26,26 @@ NEEDS: dict[str, Need] = {
         lambda s: s.versions != "vector",
     ),
     **SESSION_NEEDS,
+    "keeps_tombstones": Need("Tombstones are never purged.", lambda s: s.tombstone_gc == "never"),
+    "purges_after_repair": Need(
+        "A tombstone is only purged after a repair has reached all replicas. No message may be an hour late.",
+        lambda s: s.tombstone_gc == "repair",
+    ),
     "gossip": Need("The nodes gossip.", lambda s: bool(s.gossip_every_us)),
 }
+
+
+def delete_rules(strategies: tuple[str, ...], on_replica: str) -> tuple[Rule, ...]:
+    """Return the rows for "stays_deleted". Hints expire, so ``on_replica`` is the need that no delete relies on them.
+
+    A node that is no longer a replica takes no part in repairs, but may hand over an old value much later.
+    """
+    same_members = tuple(fault for fault in KEPT_DISKS if fault != "member_changes")
+    return (
+        Rule("stays_deleted", strategies, ("purges_after_repair", on_replica), (*same_members, "skipped_days")),
+        Rule("stays_deleted", strategies, ("keeps_tombstones",), (*KEPT_DISKS, "skipped_days")),
+    )
+
 
 LEADERLESS = ("client", "coordinator")
 RULES = (
@@ -37,6 +55,7 @@ RULES = (
     Rule("no_lost_writes", LEADERLESS, needs=("overlap", "strict_quorums", "ask_first")),
     Rule("no_lost_writes", LEADERLESS, needs=("version_vectors",)),
     *session_rules(LEADERLESS, "one_value"),
+    *delete_rules(LEADERLESS, "strict_quorums"),
     Rule("convergence", LEADERLESS, needs=("gossip",), faults=LOST_DISKS),
 )
 
@@ -64,6 +83,7 @@ _ALWAYS: dict[tuple[str, ...], Any] = {("one_value",): lambda _: True, ("strict_
 WAIVERS: dict[Guarantee, dict[tuple[str, ...], Any]] = {
     "read_your_writes": _ALWAYS | {("read_quorum",): lambda s: s.w == s.n},
     "monotonic_reads": _ALWAYS | {("read_quorum",): lambda s: s.r == 1, ("write_back",): lambda s: _replies(s) == s.n},
+    "stays_deleted": _ALWAYS,
     "no_lost_writes": _ALWAYS | {("overlap", "ask_first"): _orders_writes},
 }
 

@@ -26,6 +26,7 @@ const PLAIN = {
   gossip_every_us: 0,
   failover_us: 0,
   retries: 0,
+  tombstone_gc: "never",
 };
 
 /** Return the names of some settings, in the order to show them. @param {object} settings */

@@ -7,7 +7,7 @@ from engine.checks import from_changes, linearizable, sessions, stays_deleted
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.sessions import LiveSessions
 from engine.checks.stale_reads import LiveStaleReads
-from engine.commands import Command, Crash, Delete, Read, Repair, Restart, Skew, SkipTime, Wipe, Write
+from engine.commands import Command, CompareAndSet, Crash, Delete, Read, Repair, Restart, Skew, SkipTime, Wipe, Write
 from engine.units import DAY, HOUR, MS
 from tests.support.engine import story_of
 
@@ -51,3 +51,13 @@ def test_an_empty_read_is_only_right_after_an_expiry_or_a_delete(name: str, stra
     assert sessions(history)["read_your_writes"].word == word
     verdict = stays_deleted(history, story.sim.snapshot(), story.sim.replicas_of)
     assert (verdict.word == "violated") == (name == "back after a purge")
+
+
+@pytest.mark.parametrize(("between", "word"), [([SkipTime(HOUR)], "ok"), ([], "ok"), (WIPE, "violated")])
+def test_a_lease_can_be_taken_once_it_has_expired(between: list[Command], word: str) -> None:
+    story = story_of(3, strategy="cassandra", versions="clock")
+    story.play(FIG, *between, CompareAndSet("B", "x", "pear"), CompareAndSet("A", "x", "lime"), READ)
+    changes = story.sim.take_changes()
+    live = [change.fields for change in LiveVerdict().watch(changes) if isinstance(change.fields, VerdictState)]
+    assert story.last_operation().value == ("pear" if between else "fig")
+    assert live[-1].word == linearizable(from_changes(changes)).word == word

@@ -53,6 +53,22 @@ def random_cluster(seed: int) -> ClusterState:
     )
 
 
+@pytest.mark.parametrize("seed", [*range(6), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(6, 200))])
+def test_a_deleted_value_comes_back_unless_purges_wait_for_a_repair(seed: int) -> None:
+    drawn = (
+        random_cluster(seed)
+        if seed % 2
+        else first_settings(
+            random_runs.scenario(next(rule for rule in RULES if "cassandra" in rule.strategies), random.Random(seed))
+        )
+    )
+    settings = structs.replace(drawn, tombstone_gc="timeout", auto_compaction=seed % 3 > 0)
+    if (promise := promises(settings).get("deleted")) and promise.holds == "no":
+        answer = break_promise("deleted", settings, print)
+        assert "is back on every replica" in sentences_of(answer["broken"])[-1]
+        assert "tombstones stay" in sentences_of(answer["fix"]["run"])[-1]
+
+
 def seeds(short: int, long: int) -> list[Any]:
     return [*range(short), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(short, long))]
 

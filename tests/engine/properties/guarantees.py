@@ -20,14 +20,14 @@ from itertools import combinations
 from pathlib import Path
 
 from engine.changes import MessageState, OperationState, RecordState
-from engine.checks import converged, durable, from_changes, linearizable, sessions
+from engine.checks import converged, durable, from_changes, linearizable, sessions, stays_deleted
 from engine.checks.guarantees import NEEDS, RULES
 from engine.checks.verdict import Verdict
-from engine.commands import Configure, Read
+from engine.commands import Compact, Configure, Read, Repair, SkipTime
 from engine.guarantees import Guarantee, Rule
 from engine.outcomes import OUTCOMES
 from engine.protocols.quorum.merge import has_seen
-from engine.units import MS
+from engine.units import DAY, MS
 from engine.values import Version
 from tests.support.random_runs import KEYS, Run, has_levels
 
@@ -69,6 +69,11 @@ def _no_lost_writes(run: Run) -> Verdict:
     return Verdict("unknown", "no_versions")  # A value that no one can read is lost, too.
 
 
+def _stays_deleted(run: Run) -> Verdict:
+    run.do(SkipTime(11 * DAY), Compact(), Repair(), 50 * MS, Compact(), Repair(), 50 * MS)
+    return stays_deleted(from_changes(run.changes), run.sim.snapshot(), run.sim.replicas_of)
+
+
 def _has_seen(run: Run, key: str) -> Callable[[Version, Version], bool]:
     """Return a function that tells if the writer of one version had seen another. Only the disks know that."""
     replicas = run.sim._cluster.nodes.values()
@@ -90,6 +95,7 @@ CHECKS: dict[Guarantee, Callable[[Run], Verdict]] = {
     "monotonic_reads": _monotonic_reads,
     "read_your_writes": _read_your_writes,
     "no_lost_writes": _no_lost_writes,
+    "stays_deleted": _stays_deleted,
     "convergence": _convergence,
 }
 

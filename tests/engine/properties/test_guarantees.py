@@ -36,9 +36,11 @@ def test_each_need_is_necessary_and_each_uncovered_fault_matters(rule: Rule, cha
 
 def test_the_random_runs_really_use_every_command() -> None:
     unused = set(COMMANDS)
+    with_leader = next(rule for rule in RULES if "leader" in rule.strategies)
+    with_purges = next(rule for rule in RULES if "skipped_days" in rule.faults)
     for seed, datatype in product(range(3), ("counter", "set")):
         unused -= {type(command) for _, command in Run(RULES[0], seed, fixed={"datatype": datatype}).log}
-    for seed, rule in product(range(100), (RULES[0], next(rule for rule in RULES if "leader" in rule.strategies))):
+    for seed, rule in product(range(100), (RULES[0], with_leader, with_purges)):
         unused -= {type(command) for _, command in Run(rule, seed, fault=changes(rule)[-1]).log}
         if not unused:
             break
@@ -60,6 +62,7 @@ def test_settings_have_one_rule_for_each_guarantee() -> None:
         "monotonic_reads": (),
         "read_your_writes": (),
         "no_lost_writes": (),
+        "stays_deleted": (),
         "convergence": (),
     }
     assert lacks(versions="vector", w=1)["no_lost_writes"] == ()

@@ -179,6 +179,7 @@ TRUE: dict[str, Callable[[Question, Seen], bool]] = {
     "retried": a_read,
     "cart": lambda question, seen: seen.last().value == set_text(question.choices[question.right].facts.values()),
     "missing": a_write,
+    "deleted": lambda q, seen: {(): "nothing", ("∅",): "tombstone"}.get(seen.held(fact(q, "node")), "old") == q.right,
     "holds": holds,
     "one_of": one_of,
     "slow.read": takes,
