@@ -192,7 +192,7 @@ test("streaks grow, the result is ready to share, and a second try doesn't chang
   await page.reads("#streak", "3 in a row");
   await solve(page, 10);
   await page.shows("#duel", "You beat");
-  assert.deepEqual(page.texts(".quiz-statistics dd"), ["4", "5", "8/10", "3/16"]);
+  assert.deepEqual(page.texts(".quiz-statistics dd"), ["4", "5", "8/10", "3/21"]);
   assert.deepEqual(page.one("#shared").value.split("\n").slice(1), [
     "✓✗✓✓✓✗✓✓✓✓",
     `${SERVER}lessons/quiz?seed=5&beat=8`,

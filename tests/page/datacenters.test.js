@@ -81,6 +81,8 @@ test("captions and “Why?” count by level", async () => {
   assert.equal(page.one(".area[data-kind=write]").dataset.nodes.split(" ").length, 6);
   await at(75, "Unlike a timeout, that leaves no copy behind.");
   await page.reads("g[data-client=B] .verdict", "Unavailable");
+  await page.expand("#history");
+  await page.shows(".operation .outcome", "Unavailable");
   await at(119, "pear stays on n7, n8, and n9.");
   await page.reads("g[data-client=B] .verdict", "FAIL");
 

@@ -48,7 +48,14 @@ export class ChallengeMaker {
     const revision = ++this.revision;
     const data = new FormData(form);
     // Without a latency profile, every message takes 1 ms, so messages travel in waves that are easy to pick from.
-    const { nodes, kind: _kind, overlap: _overlap, latency: _latency, ...settings } = this.cluster;
+    const {
+      nodes,
+      kind: _kind,
+      overlap: _overlap,
+      latency: _latency,
+      skipped_us: _skipped,
+      ...settings
+    } = this.cluster;
     const operations = data
       .getAll("step")
       .flatMap((action, turn) => (action ? [operationOf(String(action), turn)] : []));

@@ -7,6 +7,7 @@
  */
 import { guard, nothing, repeat, svg } from "lit";
 import { capitalized, listed, t, textOr } from "../lib/words.js";
+import { outcomeName } from "../model/descriptions.js";
 import { reads } from "../model/operations.js";
 import { clientName } from "../model/picture.js";
 import { valuesText, wordOf } from "../model/values.js";
@@ -93,7 +94,6 @@ function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture
   const { state, outcome, values, have, needed } = operation;
   const tense = state.outcome === "pending" || state.outcome === "ok" ? state.outcome : "tried";
   const verb = t(state.applied === false ? "card.found" : `card.${state.type}.${tense}`);
-  const word = operation.isUnavailable ? "unavailable" : state.applied === false ? "too_late" : outcome;
   const count = state.via || needed === null ? "" : t("card.count", { have: Math.min(have, needed), needed });
   const before = earlier && {
     what: reads(earlier.state.type) ? t("card.a_read") : earlier.values.map(wordOf).join(),
@@ -105,7 +105,7 @@ function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture
     ...words,
     verb: picture.hasKeys || state.key !== picture.key ? t("card.of_key", { verb, key: state.key }) : verb,
     blank: values.length ? "" : t(`card.blank.${tense}`),
-    verdict: outcome === "pending" ? count : t(`operation.${word}`),
+    verdict: outcome === "pending" ? count : outcomeName(outcome, state),
     reason: before ? `${t("card.earlier", before)} ${reason}` : reason,
   };
 }
@@ -162,7 +162,7 @@ function fullCard({ operation, earlier, staleRead }, words, place, { picture, la
   const isDenied = operation?.state.applied === false;
   const verdict = pill(`verdict ${isDenied ? "unknown" : outcome}`, words.verdict, {
     ...(isWide ? { size: 21, height: 40 } : { size: 13.5, height: 23 }),
-    width: (right - left) * (isWide ? 0.42 : 0.66),
+    width: (right - left) * (!isWide ? 0.66 : operation?.isUnavailable ? 0.5 : 0.42),
     weight: outcome === "pending" ? 600 : 700,
     path:
       outcome === "pending" || place.width < 130 || operation?.isUnavailable || isDenied

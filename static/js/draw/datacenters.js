@@ -29,13 +29,15 @@ export function layOutDatacenters(width, height, { nodes, clients, datacenters, 
   // On a phone, every pixel goes to the nodes.
   const unit = clamp((width / nodes.length - 24) / 8, 0.5, 8);
   const [margin, padding, between] = [unit * 1.2, unit, unit * 2];
+  const rackGap = unit > 4 ? unit : 0;
   const isNewRack = nodes.map(({ state }, i) => {
     const before = nodes[i - 1]?.state;
     return before?.datacenter === state.datacenter && before?.rack !== state.rack;
   });
   // A data center whose nodes have all left keeps the room of one.
   const slots = datacenters.reduce((sum, one) => sum + Math.max(1, one.nodes.length), 0);
-  const space = datacenters.length * (2 * padding + between - unit) - between + isNewRack.filter(Boolean).length * unit;
+  const space =
+    datacenters.length * (2 * padding + between - unit) - between + isNewRack.filter(Boolean).length * rackGap;
   const pitch = Math.min(200, (width - 2 * margin - space) / slots);
   let x = (width - space - slots * pitch) / 2;
   /** @type {Map<string, number>} */
@@ -43,7 +45,7 @@ export function layOutDatacenters(width, height, { nodes, clients, datacenters, 
   const columns = datacenters.map((one) => {
     const left = x;
     for (const id of one.nodes) {
-      if (isNewRack[lefts.size]) x += unit;
+      if (isNewRack[lefts.size]) x += rackGap;
       lefts.set(id, x + padding);
       x += pitch;
     }

@@ -187,7 +187,7 @@ function statusOf({ id, state, standing, values }, { operation, shared, isRushin
  * Return what else is special about a node, the most important first.
  * @param {NodeCard} node @param {Picture} picture @param {Layout} layout @returns {Tag[]}
  */
-function tagsOf({ timeLeft, state, showsTerm, isHome, otherKeys, rack }, { key, hasKeys }, { detail }) {
+function tagsOf({ timeLeft, state, showsTerm, isHome, otherKeys, rack, hints }, { key, hasKeys }, { detail }) {
   const role = roleName({ role: state.role, term: null });
   const hasTerm = showsTerm && state.term !== null;
   const isOneLine = hasTerm && detail === "full";
@@ -199,7 +199,10 @@ function tagsOf({ timeLeft, state, showsTerm, isHome, otherKeys, rack }, { key, 
     { name: "time-left", wordings: timeLeft },
     { name: "slow", wordings: [state.slow === 1 ? "" : t("node.slow", { factor: state.slow })] },
     { name: "clock-skew", wordings: [state.skew_us ? ahead(state.skew_us) : ""], path: ICONS.clock },
-    { name: "rack", wordings: rack ? [t("datacenter.rack", { rack }), t("datacenter.rack_short", { rack })] : [""] },
+    {
+      name: "rack",
+      wordings: rack && !hints.length ? [t("datacenter.rack", { rack }), t("datacenter.rack_short", { rack })] : [""],
+    },
     { name: "replica", wordings: isHome ? [t("node.home"), t("node.home_short")] : [""] },
     { name: "keys", wordings: hasKeys ? [t("node.keys", { key }, otherKeys), ofKey] : [""] },
   ].filter(({ wordings }) => wordings[0]);

@@ -76,6 +76,13 @@ export function outcomeOf(timeline, id, { outcome }) {
 }
 
 /**
+ * Name the outcome to show. Unavailable and a condition that didn't hold have their own names.
+ * @param {string} outcome @param {Pick<OperationState, "code" | "applied">} state
+ */
+export const outcomeName = (outcome, { code, applied }) =>
+  t(`operation.${code === "unavailable" ? code : applied === false ? "too_late" : outcome}`);
+
+/**
  * Say what a stale read returned, and what it missed; "": it isn't one.
  * @param {Timeline} timeline
  * @param {string} id

@@ -11,7 +11,6 @@ import { byId, createElement, setText } from "../lib/dom.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { isRushing } from "../model/scene.js";
 import { sideNames } from "./analysis/comparison_titles.js";
-import { datacenterCut } from "./inspector/thing_actions.js";
 
 const VIEWS = ["stage", "spacetime", "both"];
 const STORAGE_KEY = "view";
@@ -74,6 +73,12 @@ export function togglePower({ actions, view }, node) {
   void actions.send({ type: isDown ? "restart" : "crash", node });
 }
 
+/** Cut off a data center, or reconnect it. @param {App} app @param {string} name */
+async function toggleCut({ actions, view }, name) {
+  const { datacenterCut } = await import("./inspector/thing_actions.js");
+  if (view) await actions.send(datacenterCut(name, view));
+}
+
 /** How long to mark a lost message, in viewing time. */
 const FADE_US = 600_000;
 /** From this speed on (virtual seconds per second), the marks would only flicker. */
@@ -128,7 +133,7 @@ export class Stages {
       onWhy: (id) => app.revisit(id, isOther),
       actionsOf: (client) => (takesCommands() ? (app.lessonControls() ?? clients).actionsOf(client) : []),
       switchOf: (node) => (takesCommands() && hasSwitch(node) ? () => togglePower(app, node) : null),
-      cutterOf: (name) => (canCut() ? () => app.view && void app.actions.send(datacenterCut(name, app.view)) : null),
+      cutterOf: (name) => (canCut() ? () => void toggleCut(app, name) : null),
     });
   }
 

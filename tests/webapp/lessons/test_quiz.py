@@ -320,7 +320,7 @@ def test_a_quiz_asks_about_ten_lessons_and_every_lesson_comes_up() -> None:
         assert levels == ["easy"] * 3 + ["medium"] * 4 + ["hard"] * 3
         met.update(lessons)
     assert set(met) == set(MAKERS)
-    assert len(MAKERS) == 20
+    assert len(MAKERS) == 21
 
 
 def test_easy_questions_are_short_and_none_asks_for_a_version(many: dict[str, list[Made]]) -> None:

@@ -13,7 +13,7 @@
  * @property {number} row the row among operations of the same client that overlap
  */
 import { isolated, t } from "../../lib/words.js";
-import { outcomeOf, valuesOf } from "../../model/descriptions.js";
+import { outcomeName, outcomeOf, valuesOf } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
 import { countUntil } from "../../model/timeline.js";
 import { colorOf, paletteOf, versionLabel } from "../../model/values.js";
@@ -135,7 +135,7 @@ export class OperationMarks {
       if (state.outcome === "fail")
         element.append(mark("path", { class: "st-failed", d, fill: `url("#${this.stripes}")` }));
       if (room < 16) return;
-      const word = outcome === "pending" ? "…" : t(`operation.${outcome}`);
+      const word = outcome === "pending" ? "…" : outcomeName(outcome, state);
       const end = ` ${isWitness || outcome !== state.outcome ? "✗ " : ""}${word}`;
       // The outcome matters most, so it's the last part to be cut.
       const text = fit(fit(textOf(state, timeline), room - end.length * SIZE * LETTER, SIZE) + end, room, SIZE);

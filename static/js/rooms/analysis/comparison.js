@@ -16,7 +16,7 @@ import { byId, createElement, setText } from "../../lib/dom.js";
 import { hasLevels, protocolOf, protocols, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
-import { lineText, outcomeOf, staleText, valuesOf, what } from "../../model/descriptions.js";
+import { lineText, outcomeName, outcomeOf, staleText, valuesOf, what } from "../../model/descriptions.js";
 import { reads } from "../../model/operations.js";
 import { clientName, withClientNames } from "../../model/picture.js";
 import { talliesOf } from "../../model/statistics.js";
@@ -110,7 +110,7 @@ function firstResult(timelines, at_us) {
       const state = timeline.at("operation", id, at_us);
       if (!state || state.responded_us === null) return [];
       const value = reads(state.type) && state.outcome === "ok" ? ` (${valuesOf(state)})` : "";
-      const result = t(`operation.${outcomeOf(timeline, id, state)}`) + value;
+      const result = outcomeName(outcomeOf(timeline, id, state), state) + value;
       return [{ at_us: state.responded_us, text: t("sides.result", { what: what(state, clientName), result }) }];
     });
     const texts = results.map(({ text }) => text);

@@ -39,6 +39,8 @@ export function titlesOf(original, compared) {
     (name) => settingOf(original, name) !== settingOf(compared, name) && !derived.includes(name),
   );
   if (!names.length) return [t("sides.first"), t("sides.second")];
+  if (names.join() === "write_level,read_level")
+    return clusters.map(({ write_level, read_level }) => [...new Set([write_level, read_level])].join(" + "));
   return clusters.map((cluster) => names.map((name) => title(name, settingOf(cluster, name))).join(", "));
 }
 

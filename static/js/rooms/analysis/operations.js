@@ -17,6 +17,7 @@ import {
   count,
   describe,
   means,
+  outcomeName,
   outcomeOf,
   reason,
   sign,
@@ -85,7 +86,7 @@ export class OperationCards {
     return html`<li class="operation ${outcome} ${isSelected ? "selected" : ""}"
       data-color=${colorOf(value === null ? null : toValue(value, null))} data-operation=${id} data-outcome=${outcome} @click=${select}>
       <div class="head"><button class="what" type="button"
-        aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${t(`operation.${state.applied === false ? "too_late" : outcome}`)}</span></div>
+        aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${outcomeName(outcome, state)}</span></div>
       ${
         outcome !== state.outcome
           ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button"

@@ -9,7 +9,7 @@ import { startDialog } from "../../lib/dialogs.js";
 import { byId } from "../../lib/dom.js";
 import { headsAndRows } from "../../lib/templates.js";
 import { isolated, milliseconds, t } from "../../lib/words.js";
-import { outcomeOf, roleName, what } from "../../model/descriptions.js";
+import { outcomeName, outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { messageName } from "../../model/message_descriptions.js";
 import { versionLabel } from "../../model/values.js";
 import { coverageOf } from "./verdict.js";
@@ -64,7 +64,7 @@ function operations({ scene, timeline }) {
       .map(([id, operation]) => [
         id,
         what(operation),
-        t(`operation.${outcomeOf(timeline, id, operation)}`),
+        outcomeName(outcomeOf(timeline, id, operation), operation),
         operation.value === null ? "–" : `${isolated(operation.value)} ${version(operation.version, scene.cluster)}`,
         `${milliseconds(operation.invoked_us)} ms`,
         operation.responded_us === null ? "–" : `${milliseconds(operation.responded_us - operation.invoked_us)} ms`,

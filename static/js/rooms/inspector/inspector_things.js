@@ -25,7 +25,7 @@ import { merklePicture } from "../../draw/merkle_tree.js";
 import { hasLeaderQuorum, uses } from "../../lib/protocols.js";
 import { facts, more, table, unlessTyped } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
-import { linkText, outcomeOf, partsText, roleName, what } from "../../model/descriptions.js";
+import { linkText, outcomeName, outcomeOf, partsText, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { clientName } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
@@ -77,7 +77,7 @@ function client(card, view, thing) {
   if (!found) return null;
   const { state, latest } = found;
   const [operation, request] = latest ?? ["", null];
-  const outcome = request && t(`operation.${outcomeOf(view.timeline, operation, request)}`);
+  const outcome = request && outcomeName(outcomeOf(view.timeline, operation, request), request);
   return {
     summary: outcome ?? t("inspector.idle"),
     body: html`

@@ -127,7 +127,9 @@ export async function changeSettings(app, changes) {
   const { cluster } = view.scene;
   const first = view.timeline.versions("cluster", "cluster")[0]?.fields;
   // The quorums may not fit if nodes have joined or left since then.
-  const kept = boot.settings.filter(({ group }) => group !== ELSEWHERE || first?.nodes === cluster.nodes);
+  const kept = boot.settings.filter(
+    ({ group, choices }) => group !== ELSEWHERE || choices || first?.nodes === cluster.nodes,
+  );
   playhead.seek(0);
   const answer = await actions.configure({
     ...Object.fromEntries(kept.map(({ name }) => [name, currentValue(cluster, name)])),

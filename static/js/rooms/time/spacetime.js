@@ -21,7 +21,7 @@ import { mark, px, set } from "../../draw/svg.js";
 import { byId, createElement, hasModifier, setText } from "../../lib/dom.js";
 import { style } from "../../lib/templates.js";
 import { milliseconds, t } from "../../lib/words.js";
-import { outcomeOf, roleName, what } from "../../model/descriptions.js";
+import { outcomeName, outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { sideNames } from "../analysis/comparison_titles.js";
 import { SpaceTimeScroll } from "./spacetime_scroll.js";
@@ -407,7 +407,7 @@ function eventName([{ timeline }, { kind, id, at_us, lane }]) {
   if (kind === "state") return t("spacetime.state", { lane, at, state: stateName(timeline, id, at_us) });
   if (kind === "invoke" || kind === "respond") {
     const state = /** @type {OperationState} */ (timeline.at("operation", id, Infinity));
-    const outcome = t(`operation.${outcomeOf(timeline, id, state)}`);
+    const outcome = outcomeName(outcomeOf(timeline, id, state), state);
     return t(`spacetime.${kind}`, { id, at, what: what(state), outcome });
   }
   const flight = timeline.flights[timeline.flightOf.get(id) ?? -1];
