@@ -12,7 +12,13 @@ from msgspec import Struct
 from engine.changes import ClusterState
 
 Guarantee: TypeAlias = Literal[
-    "linearizability", "monotonic_reads", "read_your_writes", "no_lost_writes", "stays_deleted", "convergence"
+    "linearizability",
+    "monotonic_reads",
+    "read_your_writes",
+    "no_lost_writes",
+    "stays_deleted",
+    "one_winner",
+    "convergence",
 ]
 CommonFault = Literal["crashes", "restarts", "partitions", "delays", "duplicates", "clock_skew", "member_changes"]
 Fault: TypeAlias = CommonFault | Literal["lost_disks", "promotions", "broken_rules", "skipped_days"]
@@ -26,6 +32,8 @@ GUARANTEES: dict[Guarantee, str] = {
     "no_lost_writes": "An acknowledged write stays until a later write replaces it.",
     "stays_deleted": "After a delete is OK, the replicas never settle on a value that its tombstone has replaced. All"
     " other guarantees assume that no tombstone is purged, no hint expires, and no write has its own timestamp.",
+    "one_winner": "Compare-and-sets are linearizable: of two that expect the same value, only one is applied. This"
+    " assumes that the key has no plain writes or deletes. Quorums alone never guarantee it.",
     "convergence": "When the writes and faults end, all replicas of a key soon have the same value.",
 }
 
@@ -70,7 +78,7 @@ class Survives(Struct, frozen=True):
         return "reads_stop" if self.writes else "both_stop"
 
 
-PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable", "deleted", "once"]
+PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable", "deleted", "winner", "once"]
 """The rows of the guarantees card. It only has "once" if a write can take effect twice, and "deleted" if
 tombstones can be purged."""
 

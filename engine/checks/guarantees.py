@@ -11,7 +11,7 @@ from typing import Any, Literal
 from msgspec import Struct, structs
 
 from engine.changes import ClusterState
-from engine.cluster import PROTOCOLS, protocol_of
+from engine.cluster import PROTOCOLS, has_siblings, protocol_of
 from engine.guarantees import Guarantee, Guarantees, Need, PromiseName, Rule, Survives
 from engine.settings import majority
 
@@ -114,6 +114,20 @@ def _stays_deleted(stated: Guarantees, settings: ClusterState) -> Promise:
     # If a delete needs every replica, it takes a late message or a hint.
     can_miss = stated.copies(settings) < settings.n and settings.n > 1
     return Promise("deleted", "no", "purged", 0) if can_miss else Promise("deleted", "unproven", "late_write", 0)
+
+
+def winner(settings: ClusterState) -> Promise | None:
+    """Return the card's row about compare-and-set, or None if the cluster refuses it. Only some runs need the row."""
+    if not protocol_of(settings).has_compare_and_set or has_siblings(settings) or settings.datatype != "register":
+        return None
+    rule = rules_for(settings).get("one_winner")
+    if rule is None:
+        return Promise("winner", "no", "no_paxos", 0)
+    if settings.versions != "clock":
+        return None
+    return (
+        Promise("winner", "no", "local_paxos", 0) if missing(rule, settings) else Promise("winner", "yes", "paxos", 0)
+    )
 
 
 class Fix(Struct, frozen=True):

@@ -33,6 +33,7 @@ PROGRAMS: dict[Guarantee, tuple[Program, ...]] = {
     # B comes first, because it wins if two versions have the same counter.
     "no_lost_writes": ((_A_WRITES,), (_B_WRITES, _A_WRITES)),
     "stays_deleted": ((_A_WRITES, Delete("A", "x")),),
+    "one_winner": ((CompareAndSet("A", "x", "apple"),),),
     "convergence": ((_A_WRITES,), (_A_WRITES, _B_WRITES)),
 }
 
@@ -86,9 +87,13 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
         """Whether the guarantee depends on what happens after the last operation."""
         return self.guarantee in ("no_lost_writes", "stays_deleted", "convergence")
 
+    def rivals(self, program: Program) -> Program:
+        """Return the operations that start together with the first one. A race needs no fault."""
+        return (CompareAndSet("B", program[0].key, "pear"),) if self.guarantee == "one_winner" else ()
+
     def scenario(self, program: Program) -> Scenario:
         """Return the cluster, with the clients of a program."""
-        clients = tuple(sorted({operation.client for operation in program}))
+        clients = tuple(sorted({operation.client for operation in program + self.rivals(program)}))
         settings = structs.replace(self.settings, latency=self.settings.latency or "EVEN")
         return structs.replace(_UNSCRIPTED, nodes=self.nodes, clients=clients, settings=settings)
 

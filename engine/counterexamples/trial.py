@@ -195,13 +195,15 @@ class Trial(Simulation):
 
     def _operate(self, turn: int, operation: commands.OperationCommand) -> None:
         """Run an operation to its outcome, and apply the faults of the messages that are sent until then."""
-        in_flight, client = self._cluster.network.in_flight, self._cluster.clients[operation.client]
+        in_flight, rivals = self._cluster.network.in_flight, () if turn else self._space.rivals(self._program)
+        drivers = [self._cluster.clients[one.client].driver for one in (operation, *rivals)]
         seen = set(in_flight)
         for node in self._targets("reroute", turn):
             with suppress(Refused):  # In some protocols, only one node can handle it.
                 self.check(rerouted := structs.replace(operation, via=node))
                 operation = rerouted
-        self._do(operation)
+        for one in (operation, *rivals):
+            self._do(one)
         while True:
             for message in [message for name, message in in_flight.items() if name not in seen]:
                 seen.add(message.id)
@@ -209,7 +211,7 @@ class Trial(Simulation):
                     self._inject(fault, message)
                 elif not (self._by_message or self._is_stalled(message)):
                     self.further += self._space.message_faults(message, turn, len(self._program))
-            if not (client.driver.pending and self.step()):
+            if not (any(driver.pending for driver in drivers) and self.step()):
                 break
         self._wait_for_messages()
 
@@ -224,7 +226,8 @@ class Trial(Simulation):
         guarantee, settings = self._space.guarantee, self._cluster.settings
         if not self._space.checks_disks:
             history = self._history()
-            return linearizable(history) if guarantee == "linearizability" else sessions(history)[guarantee]
+            is_global = guarantee in ("linearizability", "one_winner")
+            return linearizable(history) if is_global else sessions(history)[guarantee]
         if guarantee == "stays_deleted":
             return self._stays_deleted()
         if settings.sloppy:

@@ -7,9 +7,12 @@ const CLAIM = ".stage-actions[data-client=B] [data-do=cas]";
 
 test("the cards offer a compare-and-set after the first one, and say what it found and what it cost", async () => {
   const page = await openPage();
-  await page.command({ type: "configure", strategy: "cassandra", versions: "clock", latency: "EVEN" });
-  await page.gone(CLAIM);
-  await page.press("#further-operations [data-do=cas]");
+  await page.command({ type: "configure", strategy: "cassandra", versions: "clock", timeout_us: 200_000 });
+  await page.command({ type: "set_speed", speed: 0.1 });
+  await page.expand("#how");
+  assert.deepEqual(page.texts(`${CLAIM}, [data-promise=winner]`), []);
+  await page.press("#further-operations [data-do=cas]", "as A");
+  await page.shows("[data-promise=winner]", "Only one compare-and-set wins");
   await page.reads(
     "#caption .detail",
     "It found the key empty, as expected. Paxos took 4 rounds, and a plain write takes one.",
@@ -25,6 +28,8 @@ test("the cards offer a compare-and-set after the first one, and say what it fou
 
 test("a cluster with a leader has no compare-and-set", async () => {
   const page = await openPage();
+  await page.expand("#how");
+  await page.shows("#further-operations [data-do=cas]", "as A");
   await page.command({ type: "configure", strategy: "leader" });
   await page.gone("#further-operations [data-do=cas]");
 });

@@ -65,6 +65,7 @@ CASSANDRA_SETTINGS: dict[str, Sequence[Any]] = {
 # Settings that stay off unless a rule needs them, so that they don't change the runs of other rules. By need.
 OPT_IN: dict[str, dict[str, Sequence[Any]]] = {
     "confirmed_reads": {"confirmed_reads": (False, True), "failover_us": (0, *[20 * MS, 50 * MS] * 3)},
+    "one_majority": {"versions": ("clock",), "timeout_us": (50 * MS, 200 * MS)},
     "session": {"session": ("none", "sticky", "version"), "follower_reads": (False, True, True)},
 }
 # Only the runs about deletes draw these.
@@ -356,6 +357,9 @@ def _operation(run: Run, quorum: int) -> tuple[str, str, str | None, int | None]
 
 def _write(run: Run) -> Steps:
     """Write or delete. So every fault that comes in the middle of a write also comes in the middle of a delete."""
+    if run.rule.guarantee == "one_winner" and not ("plain_writes" in run.faults and run.variants.random() < 0.5):
+        yield from _compare_and_set(run)
+        return
     client, key, via, w = _operation(run, run.settings.w)
     if run.settings.datatype != "register":
         item, amount = run.variants.choice("abc"), run.variants.choice((1, 1, 5, -2))
@@ -387,7 +391,9 @@ def _read(run: Run) -> Steps:
     client, key, via, r = _operation(run, run.settings.r)
     is_covered = run.rule.guarantee in ("no_lost_writes", "convergence") or "session" in run.rule.needs
     asks_one = is_covered and run.variants.random() < 0.2
-    if has_levels(run.rule):
+    if run.rule.guarantee == "one_winner":
+        yield from run.variants.choice(([commands.Read(client, key, via, level="SERIAL")], _compare_and_set(run)))
+    elif has_levels(run.rule):
         yield commands.Read(client, key, via, level="ONE" if asks_one else run.level(run.settings.read_level))
     else:
         yield commands.Read(client, key, via, read_from="one") if asks_one else commands.Read(client, key, via, r)
@@ -395,6 +401,8 @@ def _read(run: Run) -> Steps:
 
 def _workload(run: Run) -> Steps:
     """Run a few operations, or hundreds if that makes a held message very late."""
+    if run.rule.guarantee == "one_winner":
+        return
     is_late = any(run.messages[name].type == "client_request" for name in run.held) or run.rng.random() < 0.1
     count = 400 if is_late and run.held and len(run.changes) < 3_000 else 5
     yield from (commands.Workload(2_000, read_share=0.1), count * MS // 2, commands.Workload(0))
@@ -598,7 +606,7 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Write: (None, _write),
     commands.Delete: (None, _write),
     **dict.fromkeys((commands.Increment, commands.AddItem, commands.RemoveItem, commands.Clear), (None, _write)),
-    commands.CompareAndSet: ("conditions", _compare_and_set),
+    commands.CompareAndSet: (None, _write),
     commands.Read: (None, _read),
     commands.Workload: (None, _workload),
     commands.AddClient: (None, _add_client),

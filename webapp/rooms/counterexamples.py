@@ -32,6 +32,7 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
         "fresh": ("linearizability", (_WRITE, _READ)),
         "deleted": ("stays_deleted", ()),
         "monotonic": ("monotonic_reads", (_WRITE, _READ, _READ)),
+        "winner": ("one_winner", ()),
     }
     guarantee, operations = goals.get(name, ("no_lost_writes", ()))
     # Any latency allows the same orders of messages, and an even one is the easiest to follow.
@@ -73,6 +74,9 @@ def _first_difference(broken: Walkthrough, fixed: Walkthrough) -> int:
 
 def _fixed(name: PromiseName, settings: ClusterState, broken: Scenario, seed: int) -> dict[str, Any] | None:
     """Return the cheapest fix whose run shows that it helps."""
+    # A plan's operations take turns, so it can't repeat a race.
+    if name == "winner":
+        return None
     plan = plan_of(broken, seed)
     for fix in fixes(name, settings)[:FIXES_TRIED]:
         cluster = structs.replace(broken, settings=structs.replace(broken.settings, **fix.settings))

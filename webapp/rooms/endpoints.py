@@ -7,7 +7,7 @@ from typing import Annotated
 from msgspec import Meta, structs
 
 from engine.changes import ClusterState
-from engine.checks.guarantees import promises, replies
+from engine.checks.guarantees import promises, replies, winner
 from engine.cluster import changed_settings
 from engine.commands import Configure
 from engine.guarantees import PromiseName
@@ -184,7 +184,7 @@ class CounterexampleArguments(ClusterArguments, frozen=True, kw_only=True):
 def guarantees(_call: ApiCall, query: ClusterArguments) -> dict[str, object]:
     """Return the rows of the card, and how many replies a read waits for."""
     settings = _checked(query)
-    return {"promises": list(promises(settings).values()), "replies": replies(settings)}
+    return {"promises": list(promises(settings).values()), "replies": replies(settings), "winner": winner(settings)}
 
 
 @endpoints.route("GET", "/guarantees/counterexample", CounterexampleArguments)

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 from engine.changes import ClusterState
-from engine.guarantees import LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
+from engine.guarantees import KEPT_DISKS, LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
 from engine.protocols.cassandra.levels import block_for, homes, overlaps, shared, spare
 from engine.protocols.quorum import guarantees as quorum
 from engine.protocols.sessions import SESSION_NEEDS, session_rules
@@ -26,6 +26,11 @@ NEEDS: dict[str, Need] = {
     **SESSION_NEEDS,
     **{name: quorum.NEEDS[name] for name in ("keeps_tombstones", "purges_after_repair")},
     "on_replica": Need("The level of writes isn't ANY, for which a hint is enough.", lambda s: s.write_level != "ANY"),
+    "one_majority": Need(
+        "All compare-and-sets of a key run Paxos with the same replicas: SERIAL, or LOCAL_SERIAL if only one data"
+        " center has copies.",
+        lambda s: s.serial_level == "SERIAL" or sum(one.n > 0 for one in s.datacenters) < 2,
+    ),
     "levels_overlap": Need(
         "The levels of writes and reads share a replica, wherever their coordinators are: QUORUM and QUORUM,"
         " EACH_QUORUM and LOCAL_QUORUM, or ALL and ONE. A hint isn't a replica, so ANY shares none.",
@@ -57,6 +62,8 @@ RULES = (
     Rule("no_lost_writes", WITH_LEVELS, needs=("version_vectors",)),
     *session_rules(WITH_LEVELS, "one_value"),
     *quorum.delete_rules(WITH_LEVELS, "on_replica"),
+    # What the replicas have promised and accepted doesn't move to new ones (CASSANDRA-17164 changes that).
+    Rule("one_winner", WITH_LEVELS, ("one_majority",), tuple(one for one in KEPT_DISKS if one != "member_changes")),
     Rule("convergence", WITH_LEVELS, needs=("gossip",), faults=LOST_DISKS),
 )
 

@@ -148,7 +148,7 @@ class Proposer(Role):
         self._begin_round(transaction, "read", tally)
 
     def _repair(self, transaction: Transaction) -> None:
-        """Update the replicas that replied with less, as any read does. That only happens after plain writes."""
+        """Update the replicas that replied with less, as any read does. They may have missed a plain write."""
         replies = {node: transaction.replies[node].records for node in transaction.tally.yes}
         for records in replies.values():
             transaction.found = self.merge(transaction.found, records)

@@ -20,15 +20,15 @@ def random_run(seed: int) -> list[Change]:
     settings = {
         "latency": rng.choice(("EVEN", "UNIFORM", "LNKD-DISK")),
         "write_level": rng.choice(("ANY", "ONE", "QUORUM", "QUORUM", "ALL")),
-        "timeout_us": rng.choice((15, 40, 100)) * MS,
+        "timeout_us": rng.choice((20, 60, 100, 100)) * MS,
         "detect_after_us": rng.choice((0, 1_000 * MS)),
         "retries": rng.choice((0, 1)),
     }
     sim = Ring(rf, seed=seed, **settings).sim
     sim.apply(commands.AddClient())
     clients, nodes = "ABC"[: rng.choice((2, 3))], [f"n{place + 1}" for place in range(sum(rf))]
-    lossy = rng.sample(REQUESTS + REPLIES, rng.randint(0, 3))
-    shares = {kind: rng.choice((0, 0.05, 0.15)) for kind in (commands.Duplicate, commands.Hold, Crash)}
+    lossy = rng.sample(REQUESTS + REPLIES, rng.randint(0, 2))
+    shares = {kind: rng.choice((0, 0, 0.03, 0.1)) for kind in (commands.Duplicate, commands.Hold, Crash)}
     changes: list[Change] = []
     held: list[str] = []
 
@@ -57,12 +57,12 @@ def random_run(seed: int) -> list[Change]:
             held.append(name)
 
     do(*(Skew(node, rng.randint(-30 * MS, 30 * MS)) for node in nodes if rng.random() < 0.3))
-    for step in range(rng.randint(4, 12)):
+    for step in range(rng.randint(6, 14)):
         client, node, record = rng.choice(clients), rng.choice(nodes), sim.get("record", f"{rng.choice(nodes)}/x")
         value = f"v{rng.choice((step, step, 0))}"
         change = CompareAndSet(client, "x", value, record.value if record else None, node)  # type: ignore[union-attr]
-        do(change if rng.random() < 0.65 else Read(client, "x", node, level="SERIAL"))
-        advance(rng.choice((0, 1, 3, 6, 12, 25)))
+        do(change if rng.random() < 0.75 else Read(client, "x", node, level="SERIAL"))
+        advance(rng.choice((0, 1, 3, 6, 12, 12, 25)))
         if rng.random() < 3 * shares[Crash]:
             do(Crash(node := rng.choice(nodes)))
             advance(rng.choice((0, 0, 2, 10)))

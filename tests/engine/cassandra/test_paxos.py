@@ -9,6 +9,7 @@ from msgspec import structs
 from engine import commands
 from engine.changes import Change, MessageState, OperationState, RecordState, VerdictState
 from engine.checks import Operation, from_changes, linearizable
+from engine.checks.guarantees import winner
 from engine.checks.linearizability.conditions import WRITES_MAX
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.commands import CompareAndSet, Crash, Drop, Read, Restart, Skew, Write
@@ -21,6 +22,8 @@ from engine.units import MS
 from tests.engine.cassandra.contention import REPLIES, REQUESTS, random_run
 from tests.engine.cassandra.outcomes import Ring, rows
 from tests.support.engine import story_of
+from webapp.rooms.counterexamples import space_of
+from webapp.rooms.searching import FindCounterexample
 
 
 def run_losing(ring: Ring, command: commands.Command, lost_to: dict[str, list[str]]) -> OperationState:
@@ -60,6 +63,14 @@ def test_it_takes_four_round_trips_and_a_failed_condition_three() -> None:
     assert ring.coordination().steps == ("prepare", "read", "propose")
 
 
+def test_a_chosen_value_survives_a_restart_of_all_nodes() -> None:
+    ring, nodes = Ring([3], hint_window_us=0), ["n1", "n2", "n3"]
+    assert run_losing(ring, CompareAndSet("A", "x", "Ada"), {"commit": nodes}).code == "timeout"
+    ring.do(*map(Crash, nodes), *map(Restart, nodes))
+    assert ring.run(Read("B", "x", level="ALL")).value is None
+    assert ring.run(CompareAndSet("B", "x", "Ben")).found == "Ada"
+
+
 def test_a_commit_loses_to_a_plain_write_with_a_later_timestamp() -> None:
     ring = Ring([3])
     ring.play(Skew("n1", 1_000 * MS), Skew("A", 1_000 * MS), Write("A", "x", "free", via="n1"))
@@ -95,6 +106,22 @@ def test_with_quorums_alone_both_win(strategy: str) -> None:
     sim.run_until(100 * MS)
     assert [sim.get("operation", f"op{number}").applied for number in (1, 2, 3)] == [True, True, False]  # type: ignore[union-attr]
     assert live_verdict(sim.take_changes()).code == "both_applied"
+
+
+@pytest.mark.parametrize(
+    ("settings", "holds"),
+    [
+        ({}, "yes"),
+        ({"serial_level": "LOCAL_SERIAL"}, "no"),
+        ({"strategy": "coordinator"}, "no"),
+        ({"strategy": "client"}, "no"),
+    ],
+)
+def test_the_search_finds_two_winners_unless_the_card_rules_them_out(settings: dict[str, Any], holds: str) -> None:
+    ring = Ring([1, 2], **settings)
+    space = space_of("winner", cluster := ring.state("cluster", "cluster"))
+    found = FindCounterexample(space, faults_max=1).result(lambda _: None).counterexample
+    assert (winner(cluster).holds, found and found.verdict.code) == (holds, "both_applied" if holds == "no" else None)  # type: ignore[union-attr]
 
 
 def test_the_live_check_gives_up_on_a_long_history() -> None:
@@ -179,10 +206,10 @@ class AlwaysTriesAgain(CassandraProposer):
 @pytest.mark.parametrize(
     ("bug", "seed"),
     [
-        (BreaksPromises, 8),
-        (IgnoresEarlierProposals, 107),
-        (ProposesNothing, 219),
-        (AlwaysTriesAgain, 251),
+        (BreaksPromises, 1),
+        (IgnoresEarlierProposals, 3),
+        (ProposesNothing, 207),
+        (AlwaysTriesAgain, 12),
     ],
 )
 def test_a_planted_bug_is_caught(bug: type, seed: int, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -19,6 +19,7 @@ from concurrent.futures import ProcessPoolExecutor
 from itertools import combinations
 from pathlib import Path
 
+from engine import operations
 from engine.changes import MessageState, OperationState, RecordState
 from engine.checks import converged, durable, from_changes, linearizable, sessions, stays_deleted
 from engine.checks.guarantees import NEEDS, RULES
@@ -41,6 +42,13 @@ TRIES = 20_000
 
 def _linearizability(run: Run) -> Verdict:
     return linearizable(from_changes(run.changes))
+
+
+def _one_winner(run: Run) -> Verdict:
+    """Plain reads may be stale, so they're left out."""
+    states = {change.id: change.fields for change in run.changes if isinstance(change.fields, OperationState)}
+    plain = {name for name, state in states.items() if operations.reads(state.type)}
+    return linearizable(operation for operation in from_changes(run.changes) if operation.id not in plain)
 
 
 def _monotonic_reads(run: Run) -> Verdict:
@@ -96,6 +104,7 @@ CHECKS: dict[Guarantee, Callable[[Run], Verdict]] = {
     "read_your_writes": _read_your_writes,
     "no_lost_writes": _no_lost_writes,
     "stays_deleted": _stays_deleted,
+    "one_winner": _one_winner,
     "convergence": _convergence,
 }
 
@@ -175,6 +184,8 @@ def changes(rule: Rule) -> tuple[str, ...]:
     faults = ["lost_disks"]
     if "leader" in rule.strategies:
         faults.append("promotions")
+    elif rule.guarantee == "one_winner":
+        faults.append("plain_writes")
     elif rule.guarantee != "convergence":
         faults.append("broken_rules")
     if rule.is_local:

@@ -38,6 +38,8 @@ def test_the_random_runs_really_use_every_command() -> None:
     unused = set(COMMANDS)
     with_leader = next(rule for rule in RULES if "leader" in rule.strategies)
     with_purges = next(rule for rule in RULES if "skipped_days" in rule.faults)
+    with_paxos = next(rule for rule in RULES if rule.guarantee == "one_winner")
+    unused -= {type(command) for _, command in Run(with_paxos, 0).log}
     for seed, datatype in product(range(3), ("counter", "set")):
         unused -= {type(command) for _, command in Run(RULES[0], seed, fixed={"datatype": datatype}).log}
     for seed, rule in product(range(100), (RULES[0], with_leader, with_purges)):

@@ -5,7 +5,7 @@
  * @import { ClusterState } from "../../protocol.js"
  * @import { CounterexampleDialog, Row } from "../analysis/counterexample.js"
  *
- * @typedef {{ promises: Row[], replies: number }} Answer
+ * @typedef {{ promises: Row[], replies: number, winner: Row | null }} Answer
  */
 import { html, keyed, nothing } from "lit";
 import { byId } from "../../lib/dom.js";
@@ -15,6 +15,7 @@ import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
+import { typeOf } from "../../model/operations.js";
 
 const SIGNS = { yes: "✓", no: "✗", unproven: "?" };
 
@@ -45,6 +46,7 @@ export class GuaranteesCard {
     /** @type {CounterexampleDialog | null} */
     this.counterexample = null;
     this.isWithheld = false;
+    this.showsWinner = false;
     app?.classroom?.on(["class"], () => app.redraw());
   }
 
@@ -52,6 +54,11 @@ export class GuaranteesCard {
   update(cluster) {
     const isWithheld = this.app !== null && wouldSpoil(this.app);
     const query = queryOf(this.settings, cluster);
+    // The row about compare-and-set appears once the run has had one.
+    if (!this.showsWinner && this.app?.view?.scene.operations.some(([, { type }]) => typeOf(type).compares)) {
+      this.showsWinner = true;
+      this.render();
+    }
     if (query === this.query && isWithheld === this.isWithheld) return;
     this.isWithheld = isWithheld;
     this.query = query;
@@ -128,14 +135,14 @@ export class GuaranteesCard {
 
   content() {
     if (!this.shown) return nothing;
-    const { cluster, promises } = this.shown;
+    const { cluster, promises, winner } = this.shown;
     if (!promises)
       return html`<p class="row soft">${t("guarantees.offline")} <button class="button" type="button"
         @click=${() => this.load(cluster)}>${t("guarantees.retry")}</button></p>`;
     if (!promises.length)
       return html`<p class="soft">${t("guarantees.none", { merges: sendsParts(cluster) ? `${cluster.datatype}_${cluster.merge}` : merges(cluster) ? "whole" : "" })}</p>`;
     return html`${hasLeaderQuorum(cluster) ? html`<p class="soft">${t("guarantees.leader")}</p>` : nothing}
-      <ul class="promises" aria-label=${t("guarantees.title")}>${promises.map((row) => this.row(row, cluster))}</ul>
+      <ul class="promises" aria-label=${t("guarantees.title")}>${[...(this.showsWinner && winner ? [winner] : []), ...promises].map((row) => this.row(row, cluster))}</ul>
       <details class="fine-print soft"><summary>${t("guarantees.limits")}</summary>${t("guarantees.fine_print")}</details>`;
   }
 
