@@ -64,7 +64,7 @@ def known_violation(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
         if name == "deleted":
             plans = _missed_delete(settings, dry_run.simulation.replicas_of("x"))
         elif "read_level" in protocol.settings:
-            plans = _with_levels(name, settings, dry_run.simulation.replicas_of("x"), seed)
+            plans = _with_levels(name, settings, dry_run)
         else:
             plans = _with_leader(name, settings) if protocol.has_leader else _leaderless(name, settings, dry_run)
         runs = [PlannedRun(cluster, seed, plan) for plan in plans]
@@ -239,10 +239,9 @@ def _apart(
     return [node for node in replicas if node in chosen] if is_enough else []
 
 
-def _with_levels(
-    name: PromiseName, settings: ClusterState, replicas: tuple[str, ...], seed: int
-) -> Iterator[list[PlanStep]]:
+def _with_levels(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) -> Iterator[list[PlanStep]]:
     """Yield plans in which two requests miss each other. Each seed tries other coordinators, those of A and B first."""
+    replicas, turn = dry_run.simulation.replicas_of("x"), dry_run.simulation.seed - 1
 
     def via(operation: Write | Read, node: str) -> Write | Read:
         return structs.replace(operation, via=node)
@@ -260,10 +259,11 @@ def _with_levels(
     far_us = settings.far_us if len(settings.datacenters) > 1 else 0
     stored, detected = Gap(_STORED.us + 5 * far_us), Gap(MS + settings.detect_after_us)
     first, read_all = structs.replace(_OLD, client="B"), structs.replace(_READ, level="ALL")
-    node = near("A")[(seed - 1) % len(near("A"))]
+    node = near("A")[turn % len(near("A"))]
     if name == "available":
-        for last in (_NEW, _REPLACING, _READ, structs.replace(_READ, client="A"), via(_NEW, node), via(_READ, node)):
-            crashed = _nodes(settings)[(seed - 1) % settings.nodes]
+        crashed = _nodes(settings)[turn % settings.nodes]
+        for client, operation in product(dry_run.scenario.clients, (_NEW, _READ)):
+            last = structs.replace(operation, client=client)
             yield [last] if reason == "never" else [_OLD, stored, Crash(crashed), detected, last]
     elif name == "once":
         late = _delay("put_request", "op1", others([node]))
@@ -287,7 +287,7 @@ def _with_levels(
         ]
         if not cases:
             return
-        one, other, behind = cases[(seed - 1) % len(cases)]
+        one, other, behind = cases[turn % len(cases)]
         # A coordinator asks the nearest replicas that it can reach.
         cut = [Partition((others(behind), tuple(behind))), detected]
         begun, write, read = [via(_OLD, one), stored, *_keep_behind(behind)], via(_NEW, one), via(_READ, other)

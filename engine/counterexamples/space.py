@@ -46,7 +46,8 @@ class InjectedFault(Struct, frozen=True, gc=False):
     - link_delay: the message is held until the end, and so is everything that follows it on its link.
     - node_delay: the same, but for everything that's sent to its receiver.
     - crash: the node is down during that operation, and then restarts.
-    - partition: the node is on the far side of a partition from that operation on. Clients reach both sides.
+    - partition: the node is on the far side of a partition from that operation on. Clients reach both sides. For a
+      whole data center, the target has its nodes, with spaces between them.
     - reroute: the client sends that operation to this node, whichever it would have picked.
     - skew: the clock of the node or client is 10 s ahead from the start.
     - wipe: the node loses its disk after that operation.
@@ -103,10 +104,12 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
         settings = first_settings(scenario)
         nodes = tuple(f"n{place + 1}" for place in range(self.nodes))
         direct = not protocol_of(settings).has_coordinator
+        # A data center that is cut off is one fault, however many nodes it has.
+        places = tuple(" ".join(one.nodes) for one in settings.datacenters[1:] if len(one.nodes) > 1)
         own_clocks = direct or settings.timestamps == "client"
         targets: dict[FaultKind, tuple[str, ...]] = {
             "crash": nodes,
-            "partition": nodes if not direct or settings.sloppy or settings.gossip_every_us else (),
+            "partition": places + nodes if not direct or settings.sloppy or settings.gossip_every_us else (),
             "reroute": () if direct else nodes,
             "skew": () if settings.versions != "clock" else scenario.clients if own_clocks else nodes,
             "wipe": nodes,

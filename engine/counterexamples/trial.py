@@ -172,7 +172,7 @@ class Trial(Simulation):
             self.step()
 
     def _targets(self, kind: FaultKind, turn: int) -> list[str]:
-        return [fault.target for fault in self._faults if fault.turn == turn and fault.kind == kind]
+        return [name for one in self._faults if one.turn == turn and one.kind == kind for name in one.target.split()]
 
     def _prepare(self, turn: int) -> None:
         """Deliver the delayed messages, start the turn's faults, and leave time for an election."""

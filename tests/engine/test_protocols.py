@@ -85,15 +85,15 @@ def test_what_a_protocol_lacks_is_refused(command: Command, code: str | None) ->
     assert story_of(5, strategy="chain").refusal(command) == code
 
 
-@pytest.mark.parametrize("after", ["client", "coordinator", "leader", "chain"])
-@pytest.mark.parametrize("before", ["client", "coordinator", "leader", "chain"])
+@pytest.mark.parametrize("after", ["client", "coordinator", "cassandra", "leader", "chain"])
+@pytest.mark.parametrize("before", ["client", "coordinator", "cassandra", "leader", "chain"])
 def test_the_strategy_can_change_with_messages_in_flight_and_nodes_that_are_down(before: str, after: str) -> None:
     story = story_of(5, strategy=before, gossip_every_us=qs.MS, failover_us=8 * qs.MS)
     story.do(qs.Crash("n2"), qs.Freeze("n3"))
     story.wait(4.5)
     story.play(qs.Configure(strategy=after), qs.Restart("n2"), qs.Thaw("n3"), qs.Write("A", "x", "apple"))
     assert (story.last_operation().outcome, story.versions()) == ("ok", [1] * 5)
-    assert (story.state("node", "n2").role is None) == (after in ("client", "coordinator"))
+    assert (story.state("node", "n2").role is None) == (after in ("client", "coordinator", "cassandra"))
 
 
 def test_the_search_finds_what_breaks_the_chain() -> None:

@@ -105,3 +105,17 @@ test("a class withholds the card until the answers are revealed", async () => {
   await classroom.do({ type: "show_answer" });
   await anna.shows(FRESH, "Reads see");
 });
+
+test("local quorums are fresh only within one data center, and the fix changes the levels", async () => {
+  const room = await openPage("scenario/three-datacenters");
+  await room.command({ type: "configure", write_level: "LOCAL_QUORUM", read_level: "LOCAL_QUORUM" });
+  await room.shows("#overlap", "Quorums overlap only within one data center");
+  await room.press(`${FRESH} button`, "Show me");
+  await room.shows("#counterexample-title", "Reads can be stale in another data center");
+  await room.press(".walkthrough-dots :last-child");
+  await room.press(".walkthrough-ending button", "Fix it");
+  await room.press(".walkthrough-dots :last-child");
+  await room.press(".walkthrough-ending button", "Use these settings");
+  await room.shows(FRESH, "Reads see the newest OK write");
+  assert.deepEqual([room.scene.cluster.write_level, room.scene.cluster.read_level], ["QUORUM", "QUORUM"]);
+});

@@ -112,6 +112,7 @@ def with_datacenters(drawn: Scenario, places: Datacenters) -> Scenario:
 def _with_levels(rule: Rule, drawn: Scenario, rng: random.Random) -> Scenario:
     """Add Cassandra's settings to a cluster, and usually data centers."""
     more = {name: rng.choice(values) for name, values in CASSANDRA_SETTINGS.items()}
+    more |= {name: rng.choice(DELETE_SETTINGS[name]) for name in ("timestamps", "ties")}
     drawn = structs.replace(drawn, settings=structs.replace(drawn.settings, **more))
     count = rng.choice((2, 3) if rule.is_local else (0, 1, 2, 2, 3))
     copies = [rng.choice((1, 2, 3, 3) if place == 0 else (0, 1, 2, 3, 3)) for place in range(count)]
@@ -205,6 +206,9 @@ class Run:
             if needed in self.faults | {None} and (rng.random() < share or needed in (fault or "", "skipped_days"))
         ]
         moves += [_leave_data] if fault == "unmoved_data" else []
+        if has_levels(rule):
+            # Without purges, these must do no harm.
+            moves += [move for move in (_maintain, _skip_time) if self.places.random() < share / 2]
         # A later write hides that an earlier one was lost, so some runs have few.
         usual = rng.choice(((_write, _read), (_write, *[_read] * 7)))
         pauses = rng.choice(((0, 500, MS, 3 * MS), (0, MS, 3 * MS, 10 * MS, 60 * MS)))

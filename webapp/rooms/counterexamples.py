@@ -7,6 +7,7 @@ from msgspec import structs
 from engine import Scenario
 from engine.changes import ClusterState
 from engine.checks.guarantees import fixes, promises
+from engine.cluster import protocol_of
 from engine.commands import Configure, Read, Write
 from engine.counterexamples import SearchSpace
 from engine.counterexamples.fault_plan import PlannedRun, plan_of
@@ -21,7 +22,7 @@ from webapp.server.jobs import Answer, Emit
 
 FIXES_TRIED = 40
 TIMEOUT_MIN_US = 200 * MS
-FAR_MAX_US = 100 * MS
+NEAR_US, FAR_MIN_US, FAR_MAX_US = 3 * MS, 20 * MS, 100 * MS
 
 _WRITE, _READ = Write("A", "x", "pear"), Read("B", "x")
 
@@ -38,7 +39,10 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
     # Any latency allows the same orders of messages, and an even one is the easiest to follow.
     fields: dict[str, Any] = {field: getattr(settings, field) for field in Configure.__struct_fields__}
     # A run takes its steps one after another, which a timeout that was chosen for watching may not allow.
-    far_us = min(settings.far_us, FAR_MAX_US)
+    # At a middle distance, a write would arrive just after a read has missed it, and the picture wouldn't show why.
+    far_us = min(settings.far_us, FAR_MAX_US if settings.far_us >= FAR_MIN_US else NEAR_US)
+    # Without levels, a far replica counts like any other.
+    far_us = far_us if "read_level" in protocol_of(settings).settings or not settings.datacenters else 0
     timeout_us = max(settings.timeout_us, TIMEOUT_MIN_US, 20 * far_us if len(settings.datacenters) > 1 else 0)
     even = structs.replace(Configure(**fields), latency="EVEN", timeout_us=timeout_us, far_us=far_us)
     return SearchSpace(nodes=settings.nodes, settings=even, guarantee=guarantee, operations=operations)
@@ -48,7 +52,10 @@ def break_promise(name: PromiseName, settings: ClusterState, emit: Emit) -> Answ
     """Try the known violations, and then search. docs/HTTP.md describes the answer. Raises Refused("too_long")."""
     space = space_of(name, settings)
     promise = promises(settings).get(name)
-    if promise and promise.holds == "no" and (run := known_violation(name, space.scenario((_WRITE, _READ)))):
+    # What stops a cluster may only stop the clients of one data center.
+    others = [Read(one.clients[0], "x") for one in settings.datacenters if one.clients and name == "available"]
+    cluster = space.scenario((_WRITE, _READ, *others))
+    if promise and promise.holds == "no" and (run := known_violation(name, cluster)):
         scenario, seed = run.scenario, run.simulation.seed
         conclusion = Sentence(f"guarantees.broken.{name}", (breach(name, run) or {}) | {"reason": promise.reason})
     elif name in ("available", "once"):

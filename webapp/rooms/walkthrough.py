@@ -70,7 +70,7 @@ class _Narrator:
     def __init__(self) -> None:
         self.steps: list[WalkthroughStep] = []
         self._begun: list[Sentence] = []
-        self._r = 0
+        self._r, self._read_level = 0, ""
         self._outcomes: dict[str, str] = {}
         self._coordinations: dict[str, CoordinationState] = {}
         self._records: dict[tuple[str, str], RecordState] = {}
@@ -88,7 +88,7 @@ class _Narrator:
         for change in changes:
             match state := change.fields:
                 case ClusterState():
-                    self._r = state.r
+                    self._r, self._read_level = state.r, state.read_level
                 case MessageState():
                     self._operation_of[change.id] = state.operation
                 case RecordState():
@@ -109,7 +109,9 @@ class _Narrator:
                     else:
                         ended = change.id
                         fan_out = self._coordinations.get(change.id, state)
-                        if reads(state.type) and fan_out.round == 1 and fan_out.needed > self._r:
+                        if reads(state.type) and state.level and state.level != self._read_level:
+                            events.append(Sentence("walkthrough.own_level", {"level": state.level}))
+                        elif reads(state.type) and not state.level and fan_out.round == 1 and fan_out.needed > self._r:
                             events.append(Sentence("walkthrough.read_more", {"needed": fan_out.needed}))
                         outcome = _outcome(state, fan_out)
                         events += [outcome, *self._superseded(state, outcome.nodes)]

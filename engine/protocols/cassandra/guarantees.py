@@ -139,6 +139,6 @@ class CassandraGuarantees(Guarantees):
         return "only_hint" if overlaps(settings, "ONE", settings.read_level) else "overlap", True
 
     def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
-        # Not EACH_QUORUM: it stops if any data center is cut off, and the card has no row for that price.
-        levels = ["QUORUM", "LOCAL_QUORUM", "ONE"]
+        # Not EACH_QUORUM: with one replica to spare, the card wouldn't show that it stops if a data center is cut off.
+        levels = ["QUORUM", "LOCAL_QUORUM", "ONE", "ALL"]
         return {"write_level": levels, "read_level": levels, "read_repair": ["blocking"], "versions": ["ask"]}

@@ -61,6 +61,7 @@ def test_local_quorums_are_fresh_only_within_one_data_center() -> None:
         "fresh": "no: other_datacenter",
         "monotonic": "no: changes_datacenter",
         "durable": "no: clocks",
+        "deleted": "no: purged",
     }
     assert card(cluster([3, 3], "LOCAL_QUORUM", "LOCAL_ONE"))["fresh"] == "no: overlap"
     assert card(cluster([3], "LOCAL_QUORUM", "LOCAL_QUORUM"))["fresh"] == "yes: shared_but_clocks"
@@ -119,13 +120,22 @@ def _shows_each_cross(settings: ClusterState) -> None:
             assert not fixes(name, settings) or sentences_of(answer["fix"]["run"])[-1].startswith("Same "), promise
 
 
-@pytest.mark.parametrize("seed", seeds(2, 300))
+@pytest.mark.parametrize("seed", seeds(0, 300))
 def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int) -> None:
     _shows_each_cross(random_cluster(seed))
 
 
 def test_nine_nodes_in_three_data_centers_need_no_search() -> None:
     _shows_each_cross(cluster([3, 3, 3], "LOCAL_QUORUM", "LOCAL_QUORUM"))
+
+
+def test_a_client_that_asks_far_replicas_itself_needs_no_search() -> None:
+    _shows_each_cross(cluster([1, 1], "ONE", "ONE", [2, 2], strategy="client", w=1, r=1, read_repair="off"))
+
+
+def test_the_search_cuts_off_a_whole_data_center_with_one_fault() -> None:
+    found = find(space_of("fresh", cluster([3, 3, 3], "LOCAL_QUORUM", "LOCAL_QUORUM"))).counterexample
+    assert [(fault.kind, fault.target) for fault in found.faults] == [("partition", "n7 n8 n9")]
 
 
 @pytest.mark.parametrize("seed", seeds(0, 40))

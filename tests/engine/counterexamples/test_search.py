@@ -14,6 +14,7 @@ from engine.counterexamples.deepening import trials
 from engine.counterexamples.trial import Trial
 from engine.guarantees import Rule
 from tests.support.delivery_orders import explore
+from tests.support.random_runs import has_levels
 from tests.support.search_cases import CLASSICS, space_for, unsafe
 from webapp.cli import main
 from webapp.cli.run import parse_operations
@@ -58,7 +59,15 @@ def test_unsafe_settings_have_a_counterexample_whose_log_replays(name: str) -> N
 
 
 @pytest.mark.parametrize("depth", [1, pytest.param(2, marks=pytest.mark.long)])
-@pytest.mark.parametrize("rule", RULES, ids=lambda rule: f"{rule.guarantee}-{rule.strategies[0]}")
+@pytest.mark.parametrize(
+    "rule",
+    # With levels, one rule that needs nearly everything is the sample.
+    [
+        pytest.param(rule, marks=pytest.mark.long if has_levels(rule) and rule.guarantee != "linearizability" else ())
+        for rule in RULES
+    ],
+    ids=lambda rule: f"{rule.guarantee}-{rule.strategies[0]}",
+)
 def test_safe_settings_have_none(rule: Rule, depth: int) -> None:
     result = find(space_for(rule), depth)
     assert (result.status, result.depth) == ("none", depth)

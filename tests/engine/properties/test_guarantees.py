@@ -10,14 +10,20 @@ from engine.checks.guarantees import NEEDS, RULES, missing, rules_for, survives
 from engine.cluster import first_settings
 from engine.commands import COMMANDS, Command, Configure, Crash, Read, Write
 from engine.guarantees import Rule
-from tests.engine.properties.guarantees import changes, find, known_violations, violates
-from tests.support.random_runs import Run
+from tests.engine.properties.guarantees import changes, find, known_violations, name_of, violates
+from tests.support.random_runs import Run, has_levels
 
 
 @pytest.mark.parametrize("runs", [5, pytest.param(1_000, marks=pytest.mark.long)])
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: f"{rule.guarantee}-{rule.strategies[-1]}")
 def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule, runs: int) -> None:
     assert find(rule, range(runs)) is None
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("rule", list(filter(has_levels, RULES)), ids=name_of)
+def test_a_guarantee_of_levels_holds_in_another_thousand_runs(rule: Rule) -> None:
+    assert find(rule, range(1_000, 2_000)) is None
 
 
 @pytest.mark.parametrize(

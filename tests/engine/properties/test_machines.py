@@ -30,7 +30,7 @@ class StrictQuorums(ClusterMachine):
     begins_with = st.sampled_from([(3, 2, 2), (5, 3, 3), (4, 2, 3), (4, 3, 2), (5, 5, 1), (3, 1, 3)]).flatmap(
         lambda quorum: st.builds(
             Configure,
-            strategy=st.sampled_from(["client", "coordinator"]),
+            strategy=st.sampled_from(["client", "coordinator", "cassandra"]),
             n=st.just(quorum[0]),
             w=st.just(quorum[1]),
             r=st.just(quorum[2]),
@@ -93,7 +93,7 @@ class AnyQuorums(ClusterMachine):
     begins_with = st.integers(1, 5).flatmap(
         lambda n: st.builds(
             Configure,
-            strategy=st.sampled_from(["client", "coordinator"]),
+            strategy=st.sampled_from(["client", "coordinator", "cassandra"]),
             n=st.just(n),
             w=st.integers(1, n),
             r=st.integers(1, n),
@@ -154,7 +154,7 @@ class ComingAndGoing(AnyQuorums):
     nodes = 6
     begins_with = st.builds(
         Configure,
-        strategy=st.sampled_from(["client", "coordinator"]),
+        strategy=st.sampled_from(["client", "coordinator", "cassandra"]),
         n=st.just(3),
         w=st.integers(1, 3),
         r=st.integers(1, 3),
