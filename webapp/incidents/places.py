@@ -74,8 +74,8 @@ TWO_ZONES = Incident(
         " The reply was that this guarantee depends on having at most one copy in each zone."
     ),
     text=(
-        "This run only models the rule. n1 and n2 share a zone, and it goes down with two of the three copies, so"
-        " there’s no quorum."
+        "This run only models the rule. n1 and n2 share a zone, which the picture calls a rack. It goes down with two"
+        " of the three copies, so there’s no quorum."
     ),
     settings=cassandra(datacenters=lay_out({"Region": 3}, racks=2, clients=("A",))),
     steps=(
