@@ -362,6 +362,11 @@ function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesTh
   const replies = repliesOf({ ...request, ...unlimited }, effect, values[0] ?? null, toValue, cluster, countOf);
   const counted = replies.filter(({ status }) => status === "counted").map(({ node }) => node);
   const stale = timeline.at("stale_read", id, at_us);
+  const newer = stale && toValue(stale.value, timeline.at("operation", stale.write, at_us)?.version ?? null);
+  // Even with version vectors, a later write can lose: after a purge, its counter starts over.
+  const hasLost = replies.some(
+    ({ status, value }) => status === "counted" && value?.text === newer?.text && value?.version === newer?.version,
+  );
   const { compares } = typeOf(state.type);
   const asksFirst =
     !isRead && !request.steps && (compares || (cluster?.versions === "ask" && uses(cluster, "versions")));
@@ -396,11 +401,12 @@ function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesTh
     isRetry: !isRead && request.round > 1,
     holders: nodes.filter(({ record }) => record && holds(record, id, state)).map((node) => node.id),
     wrong: merges(cluster) && verdict?.witness[0] === id ? verdict : null,
-    missed: stale && {
-      value: toValue(stale.value, timeline.at("operation", stale.write, at_us)?.version ?? null),
-      client: stale.client,
-      reason: stale.reason,
-    },
+    missed: stale &&
+      newer && {
+        value: newer,
+        client: stale.client,
+        reason: stale.reason === "missed" && hasLost ? "outranked" : stale.reason,
+      },
   };
 }
 

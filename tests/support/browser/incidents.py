@@ -26,7 +26,7 @@ def watch_a_deleted_value_return(page: Page, *, is_patient: bool) -> int:
     player = page.frame_locator("iframe")
     expect(player.locator("#play")).to_have_text("Pause", timeout=WATCH_MS)
     if is_patient:
-        expect(player.locator("#stage")).to_contain_text("deleted", timeout=WATCH_MS)
+        expect(player.locator("#caption")).to_contain_text("is back on n1 and n2", timeout=WATCH_MS)
     else:
         player.locator("#scrub").press("End")
     expect(player.locator("#play")).to_have_text("Play", timeout=WATCH_MS)
