@@ -26,7 +26,7 @@ MERGED = 1_000_000
 
 def describe(seed: int) -> dict[str, object]:
     """Return a hectic run, in which a learner then takes some actions, and waits for the end of each."""
-    if seed % 9 == 1:
+    if seed % 9 == 1 and seed < MERGED:
         return {"seed": seed, "changes": LiveStaleReads().watch(random_run(seed)), "actions": []}
     rule = WITH_LEVELS if seed % 3 == 2 else ANYTHING
     merge = ("crdt", "siblings", "timestamps", "lww")[seed // 2 % 4]
