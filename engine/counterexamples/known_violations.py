@@ -176,6 +176,9 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
         partial = [Overlapping(_NEW), _STORED]
         detour = _delay("get_request", "op3", replying[:1] if settings.read_from == "all" else ())
         yield [_OLD, *_keep_behind(replying), *partial, *detour, _READ, _READ]
+        if settings.session == "sticky":
+            # Only the client's own replica gets the write, and then the client has to switch.
+            yield [_OLD, *_keep_behind(others(replying[:1])), *partial, _READ, Crash(replying[0]), Gap(MS), _READ]
         if settings.write_to == "exact":
             yield [_OLD, _NEW, _READ, *_delay("get_request", "op4", written), _READ]
         if protocol_of(settings).has_coordinator and (rest := others(replying)):
