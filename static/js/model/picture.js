@@ -384,7 +384,7 @@ function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesTh
         : "",
     isUnavailable: (state.outcome === "pending" ? request : state).code === "unavailable",
     isHinted: state.level === "ANY" && !compares && request.outcome === "ok" && !counted.length,
-    session: isRead && cluster && uses(cluster, "session") ? cluster.session : "none",
+    session: reads(state.type) && cluster && uses(cluster, "session") ? cluster.session : "none",
     isConfirmed: isRead && request.by !== null && cluster !== null && protocolOf(cluster).has_leader,
     asked: request.asked,
     replies,
