@@ -76,9 +76,6 @@ steps:
       - {id: clean, kind: note, where: {code: purged}, at_least: 3, after: back-again}
     numbers:
       - {id: copies-left, kind: record, where: {value: plum}, together: true, after: skipped, what: count, is: 0}
-    near:
-      - {id: too-soon, kind: note, where: {code: repair_fails}, after: skipped, until: clean,
-         example: [{command: {type: repair}}]}
     script:
       - {at_ms: 0, task: back-again, command: {type: restart, node: n3}}
       - {at_ms: 1, task: clean, command: {type: repair}}

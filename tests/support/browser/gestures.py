@@ -11,6 +11,7 @@ from engine.commands import (
     Command,
     Configure,
     Crash,
+    Delete,
     Freeze,
     Gossip,
     Heal,
@@ -199,6 +200,8 @@ class Gestures:
                 self.hands.press(button)
             case Write() | Read() | AddItem() | RemoveItem():
                 self._ask(command)
+            case Delete(client):
+                self.hands.press(self.page.locator(f"#stage .stage-actions[data-client={client}] [data-do=delete]"))
             case Crash(node, "kept") | Restart(node):
                 switch = self.page.locator(f"#stage [data-switch={self.instead.get(node, node)}]")
                 expect(switch).to_be_checked(checked=isinstance(command, Crash))

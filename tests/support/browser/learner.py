@@ -7,7 +7,19 @@ from typing import Any
 
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
-from engine.commands import Configure, Crash, Gossip, Link, OperationCommand, Partition, Promote, Restart, Workload
+from engine.commands import (
+    Configure,
+    Crash,
+    Gossip,
+    Link,
+    OperationCommand,
+    Partition,
+    Promote,
+    Repair,
+    Restart,
+    SkipTime,
+    Workload,
+)
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
 from tests.support.browser.pages import address_of, watch
 from tests.support.server import Server
@@ -21,7 +33,7 @@ PASS = f"""async (ms) => {{
 }}"""
 
 # The stage has no controls for these commands, so tasks have a button for them.
-OFF_STAGE = (Configure, Link, Promote, Workload)
+OFF_STAGE = (Configure, Link, Promote, Repair, SkipTime, Workload)
 
 # What the learner can do next, once there is something.
 OFFER = """() => {
