@@ -31,6 +31,10 @@ test("the story shows the time left, the purge, and the value that comes back", 
   seek(10);
   await says(page, "n1 and n2 purge their tombstones");
   assert.match(page.text("#caption .detail"), /n3 still has a value/);
+  await page.shows("[data-node=n1]", /purged/);
+  seek(14);
+  await says(page, "n3 is back");
+  assert.equal(page.text("#caption .detail"), "n1 and n2 have purged their tombstones.");
   seek(21);
   await says(page, "plum v1 is back on n1 and n2");
 });
@@ -45,11 +49,12 @@ test("one click lets the grace period pass", async () => {
 });
 
 test("a value with a TTL shows its time, and expires", async () => {
-  const commands = [
-    [0, { type: "configure", latency: "EVEN", tombstone_gc: "timeout" }],
-    [0, { type: "write", client: "A", key: "x", value: "fig", ttl_us: DAY_US }],
-  ];
-  const page = await openPage(await runAt(5, commands));
+  const page = await openPage(await runAt(1, [[0, { type: "configure", latency: "EVEN", tombstone_gc: "timeout" }]]));
+  await page.shows("#upkeep", /Tombstones/);
+  page.document.querySelector("#how-ttl").value = String(DAY_US);
+  page.all(".stage-actions [data-do=write]")[0].click();
+  await page.command({ type: "step" });
+  await page.command({ type: "step" });
   await page.shows("[data-node=n1]", /1 day left/);
   await page.command({ type: "skip_time", duration_us: DAY_US });
   await says(page, "The value expires on n1, n2, n3, n4, and n5");

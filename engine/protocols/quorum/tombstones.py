@@ -29,7 +29,7 @@ def with_tie(record: Record) -> Record:
     """Return a dated record with a version that decides ties as in Cassandra's Cells.resolveRegular.
 
     A tombstone beats a value with a TTL, which beats a plain one. Then the later deletion or expiry wins, then the
-    shorter TTL, and then the greater value. If all that is equal, no client can tell which write has won.
+    shorter TTL, and then the greater value. After that, no client can tell which write has won.
     """
     kind = 2 if record.value == TOMBSTONE else 1 if record.expires_us else 0
     written_us = record.deleted_us or 0

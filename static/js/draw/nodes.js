@@ -166,7 +166,7 @@ function stored({ values, hints }, disk) {
 }
 
 /** Return the most important thing about a node now. @param {NodeCard} node @param {Picture} picture @returns {Tag} */
-function statusOf({ id, state, standing, values }, { operation, shared, isRushing }) {
+function statusOf({ hasPurged, id, state, standing, values }, { operation, shared, isRushing }) {
   /** @param {string} name @param {string[]} wordings */
   const tag = (name, ...wordings) => ({ name, wordings });
   if (state.status !== "up") return tag(state.status, t(`node.${state.status}`));
@@ -174,6 +174,7 @@ function statusOf({ id, state, standing, values }, { operation, shared, isRushin
   const isHub = !isRushing && operation?.by === id;
   if (isHub && ["pending", "fail"].includes(operation.outcome) && !operation.isHinted && operation.needed !== null)
     return tag("coordinating", t("card.count", { have: operation.have, needed: operation.needed }));
+  if (hasPurged) return tag("empty", t("node.purged"), "");
   if (standing === "behind") {
     const isBlamed = !isRushing && operation?.missed && operation.counted.includes(id);
     return tag(isBlamed ? "behind blamed" : "behind", t("node.behind"), t("node.behind_short"));

@@ -119,6 +119,8 @@ const named = (value) => valuesText([value.text === TOMBSTONE ? { ...value, text
 /** Say which nodes are behind. @param {Picture} picture */
 function standing({ nodes, cluster, hasKeys, key }) {
   const held = nodes.filter((node) => node.standing !== "aside").map(({ values }) => valuesText(values));
+  const purged = hasKeys ? [] : idsOf(nodes, ({ hasPurged }) => hasPurged);
+  if (purged.length) return about("caption.have_purged", purged);
   // Concurrent versions have no order, so no one can tell from them which node is behind.
   const sentence = hasSiblings(cluster)
     ? t(new Set(held).size > 1 ? "caption.differ" : "caption.agree")

@@ -38,6 +38,18 @@ export function timeLeft({ record, state }, { cluster, at_us }) {
   ];
 }
 
+/** Return true if a node has no record because of a purge. @param {SceneNode} node @param {Timeline} timeline @param {Scene} scene */
+export function hasPurged({ id, record }, timeline, { cluster, key, at_us }) {
+  if (record || !purges(cluster)) return false;
+  const [before, gone] = timeline
+    .versions("record", `${id}/${key}`)
+    .filter((one) => one.at_us <= at_us)
+    .slice(-2);
+  // A wiped disk loses its tombstones, too.
+  const notes = before?.fields?.value === TOMBSTONE && gone ? timeline.notesBy(gone.at_us, SEARCHED) : [];
+  return notes.some(({ at_us, note }) => at_us === gone?.at_us && note.code === "purged" && note.facts.node === id);
+}
+
 /**
  * Return the purge, expiry, or returning value that a moment is about. The repair or gossip that brings a value back
  * goes on for a while, but the value stays the news.

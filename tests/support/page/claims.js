@@ -236,6 +236,7 @@ const CLAIMS = {
       nodes,
       seen.ids(({ values }) => !values.length),
     ),
+  "caption.have_purged": ({ nodes }, seen) => seen.fit(nodes, ({ text }) => text.includes("purged")),
   "caption.news.left": ({ nodes }, seen) =>
     seen.fit(nodes, ({ values }) => values.some((one) => !isValue("tombstone", one))),
   "caption.news.expired": ({ nodes }, seen) =>
