@@ -5,9 +5,11 @@
  * @import { Where } from "./connection.js"
  * @import { Joined } from "./protocol.js"
  */
+
 import { Actions } from "./actions.js";
 import { App } from "./app.js";
 import { Connection } from "./connection.js";
+import { withWords } from "./lib/boot.js";
 import { byId, setText, toast } from "./lib/dom.js";
 import { useToken } from "./lib/http.js";
 import { showLink, startThemes } from "./lib/theme.js";
@@ -42,7 +44,7 @@ export function openPage(boot, where, onRoom) {
       document.querySelector(".notice")?.remove();
       const { room, stopped } = joined;
       if (stopped)
-        void import("./rooms/older_room.js").then(
+        void withWords(import("./rooms/older_room.js")).then(
           ({ showStopped }) => app.joined === joined && showStopped(room, stopped),
         );
       app.redraw();

@@ -3,6 +3,7 @@
  *
  * @import { App, Part, View } from "./app.js"
  */
+import { withWords } from "./lib/boot.js";
 import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
 import { hasLevels, purges, usesRing } from "./lib/protocols.js";
@@ -28,23 +29,27 @@ export function parts(app) {
   const travel = new Travel(app);
   startKeys(app, travel);
   startPresenting(app);
-  const comparison = () => import("./rooms/analysis/comparison.js");
+  const comparison = () => withWords(import("./rooms/analysis/comparison.js"));
   onFirstDialog("compare-dialog", "open-compare", (dialog) =>
     comparison().then(({ ComparisonDialog }) => new ComparisonDialog(app, dialog)),
   );
-  onFirstDialog("share-dialog", "share", () => import("./rooms/share.js").then(({ Share }) => new Share(app)));
+  onFirstDialog("share-dialog", "share", () =>
+    withWords(import("./rooms/share.js")).then(({ Share }) => new Share(app)),
+  );
   onFirst(byId("choose", HTMLElement), "click", () =>
-    import("./rooms/time/deliveries.js").then(({ Deliveries }) => app.add(new Deliveries(app))),
+    withWords(import("./rooms/time/deliveries.js")).then(({ Deliveries }) => app.add(new Deliveries(app))),
   );
   onFirst(byId("more-settings", HTMLElement), "toggle", () =>
-    import("./rooms/settings/more_settings.js").then(({ MoreSettings }) => app.add(new MoreSettings(app))),
+    withWords(import("./rooms/settings/more_settings.js")).then(({ MoreSettings }) => app.add(new MoreSettings(app))),
   );
   onFirst(byId("open-tables", HTMLElement), "click", () =>
-    import("./rooms/analysis/tables.js").then(({ Tables }) => app.add(new Tables(app))),
+    withWords(import("./rooms/analysis/tables.js")).then(({ Tables }) => app.add(new Tables(app))),
   );
-  onFirst(document, "menu", () => import("./rooms/inspector/menu.js").then(({ Menu }) => void new Menu(app)));
+  onFirst(document, "menu", () =>
+    withWords(import("./rooms/inspector/menu.js")).then(({ Menu }) => void new Menu(app)),
+  );
   document.getElementById("make-challenge")?.addEventListener("click", async () => {
-    const { makerLink } = await import("./challenges/links.js");
+    const { makerLink } = await withWords(import("./challenges/links.js"));
     if (app.view) location.assign(makerLink(app.view.scene.cluster));
   });
   new Views(app);
@@ -74,32 +79,35 @@ export function parts(app) {
       app,
       ({ scene }) => scene.cluster.session !== "none" || (app.introduced?.has("sessions") ?? history.open),
       () =>
-        Promise.all([import("./rooms/analysis/sessions.js"), loadStyles("sessions")]).then(
+        Promise.all([withWords(import("./rooms/analysis/sessions.js")), loadStyles("sessions")]).then(
           ([{ Sessions }]) => new Sessions(app),
         ),
     ),
     onFirstView(
       app,
       ({ scene: { cluster } }) => hasLevels(cluster) || cluster.datacenters.length > 0,
-      () => import("./rooms/settings/levels.js").then(({ LevelControls }) => new LevelControls(app)),
+      () => withWords(import("./rooms/settings/levels.js")).then(({ LevelControls }) => new LevelControls(app)),
     ),
     onFirstView(
       app,
       ({ scene }) => purges(scene.cluster),
-      () => import("./rooms/upkeep.js").then(({ Upkeep }) => new Upkeep(app)),
+      () => withWords(import("./rooms/upkeep.js")).then(({ Upkeep }) => new Upkeep(app)),
     ),
     onFirstView(
       app,
       ({ scene }) => usesRing(scene.cluster),
       () =>
-        Promise.all([import("./rooms/hash_ring.js"), loadStyles("hash_ring")]).then(
+        Promise.all([withWords(import("./rooms/hash_ring.js")), loadStyles("hash_ring")]).then(
           ([{ HashRing }]) => new HashRing(app),
         ),
     ),
     onFirstView(
       app,
       () => measure.open && app.introduced?.has("lab") !== false,
-      () => import("./rooms/analysis/staleness.js").then(({ Staleness }) => new Staleness(app)),
+      () =>
+        Promise.all([withWords(import("./rooms/analysis/staleness.js")), loadStyles("lab")]).then(
+          ([{ Staleness }]) => new Staleness(app),
+        ),
     ),
   ];
 }

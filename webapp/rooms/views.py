@@ -1,5 +1,6 @@
 """Pages with a cluster: sandboxes, rooms, recordings, and the player for other pages."""
 
+import re
 import time
 from functools import partial
 from typing import Annotated, Any, get_args, get_type_hints
@@ -32,10 +33,11 @@ from webapp.rooms.scenarios import built_in
 from webapp.rooms.sockets import Broadcaster, RoomSockets
 from webapp.server.feature import Feature
 from webapp.server.resources import resident_bytes
-from webapp.server.responses import page
+from webapp.server.responses import SERVERLESS, json, page, words_of
 from webapp.server.retention import RetentionRule
 from webapp.server.scheduling import visitor_address
 from webapp.server.site import Site, arguments, site
+from webapp.server.static_files import assets
 from webapp.settings import ServerSettings
 from webapp.store.opening import snapshot_key
 from webapp.store.sql_store import SqlLogStore
@@ -138,8 +140,29 @@ def recording(run_id: str) -> str:
     return _sandbox(run=run_id)
 
 
+_SCRIPT = "js/rooms/sandbox_page.js"
+# What settings mean, and what can be wrong with a history's file.
+_DETAILS = re.compile(r"setting\.\w+\.(?!is_)|check\.(?:refused|note)\.")
+
+
 def _sandbox(**boot: Any) -> str:
-    return page("rooms/sandbox", sandbox_boot(**boot))
+    """Render the sandbox. It's most people's first visit, so the texts of its dialogs come when one is opened."""
+    data = sandbox_boot(**boot)
+    if SERVERLESS not in request.environ:
+        data["more_words"] = "sandbox/words"
+        data["scenarios"] = [
+            one | {"text": ""} if one["name"] != data["scenario"] else one for one in data["scenarios"]
+        ]
+    topics = assets.topics(_SCRIPT, at_start=True) | {"guarantees"}
+    return page(
+        "rooms/sandbox", data, is_needed=lambda code: code.partition(".")[0] in topics and not _DETAILS.match(code)
+    )
+
+
+@feature.get("/sandbox/words")
+def sandbox_words() -> AnyResponse:
+    """Return all texts of the sandbox by their codes, with that of each scenario as ``about.NAME``."""
+    return json(words_of(_SCRIPT) | {f"about.{name}": scenario_summary(one)["text"] for name, one in SCENARIOS.items()})
 
 
 def sandbox_boot(**boot: Any) -> dict[str, Any]:

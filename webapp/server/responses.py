@@ -1,7 +1,7 @@
 """HTTP responses: pages, JSON, streams of JSON lines, and errors."""
 
 import zlib
-from collections.abc import Generator, Iterable, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
 from itertools import chain
 from typing import Any
 
@@ -25,21 +25,28 @@ from webapp.server.static_files import assets
 SERVERLESS = "quorumscope.serverless"
 
 
-def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, **values: Any) -> str:
+def page(
+    name: str,
+    boot: Mapping[str, Any] = {},
+    *,
+    script: str | None = None,
+    is_needed: Callable[[str], bool] = bool,
+    **values: Any,
+) -> str:
     """Render templates/NAME.html with these values. Browsers load its script and all of its ``modules`` in parallel.
 
     Args:
         boot: The initial data for the script.
         script: The script is static/js/SCRIPT_page.js. By default, it has the page's name.
+        is_needed: Whether the script needs the text with a code from the start. By default, it gets all of its texts.
     """
     template, entry = f"{name}.html", f"js/{script or name}_page.js"
     words, serverless = all_words(current_language()), request.environ.get(SERVERLESS)
-    # Without a server, all pages share one script that has the words.
-    topics = () if serverless else assets.topics(entry) | site().topics
     boot = {
         **boot,
         **site().boot,
-        "words": {code: text for code, text in words.items() if code.partition(".")[0] in topics},
+        # Without a server, all pages share one script that has the words.
+        "words": {} if serverless else {code: text for code, text in words_of(entry).items() if is_needed(code)},
         "protocols": described_protocols(),
         "version": __version__,
     }
@@ -49,6 +56,12 @@ def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, 
     return render_template(
         template, boot=boot, words=words, version=__version__, modules=modules, serverless=serverless, **values
     )
+
+
+def words_of(entry: str) -> dict[str, str]:
+    """Return the texts that a script may ever need, in the language of the request."""
+    topics = assets.topics(entry) | site().topics
+    return {code: text for code, text in all_words(current_language()).items() if code.partition(".")[0] in topics}
 
 
 def failed_page(error: HTTPException) -> tuple[str, int]:

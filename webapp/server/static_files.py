@@ -54,7 +54,7 @@ class Assets:
         self._files: dict[str, tuple[int, int]] = {}
         self._version = ""
         self._modules: dict[str, list[str]] = {}
-        self._topics: dict[str, set[str]] = {}
+        self._topics: dict[tuple[str, bool], set[str]] = {}
 
     def version(self) -> str:
         """Return a hash of all files."""
@@ -68,13 +68,17 @@ class Assets:
             self._modules[entry] = self._imported(entry, _IMPORT)
         return self._modules[entry]
 
-    def topics(self, entry: str) -> set[str]:
-        """Return the first parts of the text codes that a module names, or any module that it may ever load."""
+    def topics(self, entry: str, *, at_start: bool = False) -> set[str]:
+        """Return the first parts of the text codes that a module names, or any module that it may ever load.
+
+        With ``at_start``, leave out the modules that are loaded on demand.
+        """
         self._refresh()
-        if entry not in self._topics:
-            texts = [(self._folder / name).read_text(encoding="utf-8") for name in self._imported(entry, _ANY_IMPORT)]
-            self._topics[entry] = {topic for text in texts for topic in _TOPIC.findall(text)}
-        return self._topics[entry]
+        if (entry, at_start) not in self._topics:
+            names = self._imported(entry, _IMPORT if at_start else _ANY_IMPORT)
+            texts = [(self._folder / name).read_text(encoding="utf-8") for name in names]
+            self._topics[entry, at_start] = {topic for text in texts for topic in _TOPIC.findall(text)}
+        return self._topics[entry, at_start]
 
     def libraries(self) -> dict[str, str]:
         """Return the installed libraries in ``vendor`` by their import names."""

@@ -15,6 +15,12 @@ export function useWords(words, language = document.documentElement.lang) {
   lists = new Intl.ListFormat(language);
 }
 
+/** Add texts to the catalog. @param {Record<string, string>} words */
+export function addWords(words) {
+  catalog = { ...catalog, ...words };
+  for (const code of Object.keys(words)) topics.add(code.split(".")[0]);
+}
+
 /** @typedef {Record<string, string | number>} Facts */
 
 /**

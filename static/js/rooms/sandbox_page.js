@@ -1,5 +1,5 @@
 /** The sandbox page. */
-import { readBoot } from "../lib/boot.js";
+import { readBoot, withWords } from "../lib/boot.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { AFTER_SIGN_IN, addRecentRoom, readStored } from "../lib/storage.js";
 import { currentPath } from "../lib/urls.js";
@@ -35,8 +35,9 @@ addEventListener("popstate", () => {
 });
 
 app.start([...parts(app), new Scenarios(app)]);
-if (query.has("replay")) void import("./time/recording.js").then(({ Recording }) => app.add(new Recording(app)));
-const classEntry = () => import("../classroom/class_entry.js");
+if (query.has("replay"))
+  void withWords(import("./time/recording.js")).then(({ Recording }) => app.add(new Recording(app)));
+const classEntry = () => withWords(import("../classroom/class_entry.js"));
 document
   .getElementById("class-start")
   ?.addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));

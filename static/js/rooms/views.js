@@ -6,7 +6,9 @@
  * @import { Handlers } from "../draw/stage_types.js"
  * @import { ClientControls } from "./clients.js"
  */
+
 import { Stage } from "../draw/stage.js";
+import { withWords } from "../lib/boot.js";
 import { byId, createElement, setText } from "../lib/dom.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { isRushing } from "../model/scene.js";
@@ -58,7 +60,7 @@ export class Views {
 
   async load() {
     this.isLoading = true;
-    const { SpaceTime } = await import("./time/spacetime.js");
+    const { SpaceTime } = await withWords(import("./time/spacetime.js"));
     const diagram = new SpaceTime(this.app);
     this.app.add({
       draw: (view) => this.box.hidden || diagram.draw(view),
@@ -75,7 +77,7 @@ export function togglePower({ actions, view }, node) {
 
 /** Cut off a data center, or reconnect it. @param {App} app @param {string} name */
 async function toggleCut({ actions, view }, name) {
-  const { datacenterCut } = await import("./inspector/thing_actions.js");
+  const { datacenterCut } = await withWords(import("./inspector/thing_actions.js"));
   if (view) await actions.send(datacenterCut(name, view));
 }
 

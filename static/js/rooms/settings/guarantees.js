@@ -7,7 +7,9 @@
  *
  * @typedef {{ promises: Row[], replies: number, winner: Row | null }} Answer
  */
+
 import { html, keyed, nothing } from "lit";
+import { withWords } from "../../lib/boot.js";
 import { byId } from "../../lib/dom.js";
 import { fetchAnswer } from "../../lib/http.js";
 import { hasLeaderQuorum, merges, sendsParts, uses } from "../../lib/protocols.js";
@@ -95,7 +97,7 @@ export class GuaranteesCard {
     };
     report(t("guarantees.searching", {}, 0));
     try {
-      const { CounterexampleDialog } = await import("../analysis/counterexample.js");
+      const { CounterexampleDialog } = await withWords(import("../analysis/counterexample.js"));
       this.counterexample ??= new CounterexampleDialog(this.app);
       let last;
       for await (last of lines(`guarantees/counterexample?promise=${row.name}&${queryOf(this.settings, cluster)}`, {

@@ -4,16 +4,19 @@
  * @import { App, Boot, Part } from "../../app.js"
  */
 import { html } from "lit";
+import { withWords } from "../../lib/boot.js";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { t } from "../../lib/words.js";
+import { t, textOr } from "../../lib/words.js";
 
 /** @implements {Part} */
 export class Scenarios {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
+    /** Whether it has asked for the texts of other scenarios. */
+    this.wantsWords = false;
     this.list = byId("scenario-list", HTMLElement);
     this.find = byId("scenario-find", HTMLInputElement);
     this.dialog = startDialog("scenarios", "scenario", () => {
@@ -69,7 +72,12 @@ export class Scenarios {
     const scenario = boot.scenarios.find(({ name }) => name === joined?.scenario);
     byId("about", HTMLElement).hidden = !scenario || scenario === boot.scenarios[0];
     const { title, claim, text } = scenario ?? { title: joined?.title ?? "", claim: "", text: "" };
-    const texts = { "scenario-name": title, "about-claim": claim, "about-text": text };
+    if (scenario && !text && !this.wantsWords) {
+      this.wantsWords = true;
+      void withWords().then(() => this.app.redraw());
+    }
+    const about = text || textOr(`about.${scenario?.name}`, "");
+    const texts = { "scenario-name": title, "about-claim": claim, "about-text": about };
     for (const [id, shown] of Object.entries(texts)) setText(byId(id, HTMLElement), shown);
   }
 }
