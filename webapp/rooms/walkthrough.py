@@ -126,7 +126,7 @@ class _Narrator:
             record for node in nodes if (record := self._records.get((node, operation.key))) and not record.siblings
         ]
         agree = len(kept) == len(nodes) and len({record.write for record in kept}) == 1
-        if writes(operation.type) and agree and operation.version and kept[0].version > operation.version:
+        if writes(operation.effect.type) and agree and operation.version and kept[0].version > operation.version:
             yield Sentence("walkthrough.superseded", {"value": kept[0].value, "count": len(nodes)}, nodes)
 
     def _in_groups(self, notes: Iterable[NoteState]) -> Iterator[Sentence]:
@@ -158,12 +158,16 @@ def _outcome(operation: OperationState, fan_out: OperationState | CoordinationSt
     facts: dict[str, Fact] = {"client": operation.client, "value": value}
     if operation.outcome != "ok":
         return Sentence(f"walkthrough.{operation.outcome}", facts | {"code": operation.code})
+    if operation.applied is False:
+        return Sentence("walkthrough.not_applied", facts | {"found": operation.found or ""})
     if writes(operation.type):
         nodes = [one.node for one in fan_out.answers if one.reply_kind == "ack" and one.round == fan_out.round]
         code = "acknowledged" if nodes else "only_hint"
-    elif fan_out.round > 1:
+    elif fan_out.round > 1 and not getattr(fan_out, "steps", ()):
         code, nodes = "repaired", [answer.node for answer in fan_out.answers if answer.reply_kind == "ack"]
     else:
         code = "answered" if value else "empty"
-        nodes = [answer.node for answer in fan_out.answers if answer.reply_kind == "value"]
+        replies = [answer for answer in fan_out.answers if answer.reply_kind == "value"]
+        # Paxos reads again after each rejection.
+        nodes = [answer.node for answer in replies if answer.round == replies[-1].round]
     return Sentence(f"walkthrough.{code}", facts | {"count": len(nodes)}, tuple(nodes))

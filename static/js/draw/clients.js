@@ -99,8 +99,10 @@ function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture
     what: reads(earlier.state.type) ? t("card.a_read") : earlier.values.map(wordOf).join(),
     outcome: t(`operation.${earlier.outcome}`),
   };
+  // Next to an earlier operation, there's no room for the round of Paxos.
+  const brief = earlier ? { ...operation, steps: undefined } : operation;
   // In a workload, sentences would change faster than anyone can read.
-  const reason = picture.isRushing ? (staleRead ? t("card.was_stale") : "") : reasonOf(operation);
+  const reason = picture.isRushing ? (staleRead ? t("card.was_stale") : "") : reasonOf(brief);
   return {
     ...words,
     verb: picture.hasKeys || state.key !== picture.key ? t("card.of_key", { verb, key: state.key }) : verb,
@@ -162,7 +164,7 @@ function fullCard({ operation, earlier, staleRead }, words, place, { picture, la
   const isDenied = operation?.state.applied === false;
   const verdict = pill(`verdict ${isDenied ? "unknown" : outcome}`, words.verdict, {
     ...(isWide ? { size: 21, height: 40 } : { size: 13.5, height: 23 }),
-    width: (right - left) * (!isWide ? 0.66 : operation?.isUnavailable ? 0.5 : 0.42),
+    width: (right - left) * (!isWide ? 0.66 : operation?.isUnavailable || isDenied ? 0.5 : 0.42),
     weight: outcome === "pending" ? 600 : 700,
     path:
       outcome === "pending" || place.width < 130 || operation?.isUnavailable || isDenied

@@ -210,9 +210,8 @@ function pending({ nodes, line, cluster, hidesThreshold }, operation, facts) {
   if (state.via && !nodes.some((node) => node.id === by && !isDown(node)))
     return [`caption.${reads(state.type) ? "asks" : "sends"}_via`, [detour || t("caption.via.detail", facts)]];
   if (operation.isUnavailable) return ["caption.unavailable.answers", [t("caption.unavailable.why", facts)]];
-  const step = operation.steps?.at(-1);
-  if (step) {
-    const name = operation.isDecided ? "answers" : step;
+  if (operation.steps) {
+    const name = operation.isDecided ? "answers" : operation.steps.at(-1);
     return [`caption.paxos.${name}`, [t(`caption.paxos.${name}.detail`, facts)]];
   }
   if (phase === "compare" && operation.isDecided) return ["caption.paxos.answers", []];
@@ -278,7 +277,10 @@ function failed({ hidesThreshold, nodes, sides }, operation, facts) {
     return ["caption.unavailable", [t("caption.unavailable.why", facts), isUnsent && t("caption.unavailable.unsent")]];
   }
   if (operation.steps) {
-    const isOpen = !reads(state.type) && operation.steps.includes("propose") && t("caption.paxos.open");
+    const isOpen =
+      !reads(state.type) &&
+      (operation.steps.includes("propose") || state.code === "preempted") &&
+      t("caption.paxos.open");
     return ["caption.fails", [`${capitalized(textOr(`reason.${state.code}`, state.code))}.`, isOpen]];
   }
   if (operation.isConfirmed) return ["caption.fails", [t("caption.unconfirmed", facts)]];

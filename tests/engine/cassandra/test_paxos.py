@@ -164,16 +164,21 @@ def is_right(changes: list[Change]) -> bool:
     return word == "ok" and not stored & denied and linearizable(map(settled, from_changes(changes))).word == "ok"
 
 
-@pytest.mark.parametrize("runs", [40, pytest.param(10_000, marks=pytest.mark.long)])
-def test_random_runs_are_linearizable(runs: int) -> None:
+THOUSANDS = [pytest.param(range(first, first + 1_000), marks=pytest.mark.long) for first in range(0, 10_000, 1_000)]
+
+
+@pytest.mark.parametrize("seeds", [range(40), *THOUSANDS], ids=str)
+def test_random_runs_are_linearizable(seeds: range) -> None:
     seen: Counter[object] = Counter()
-    for seed in range(runs):
+    for seed in seeds:
         changes = random_run(seed)
         assert is_right(changes), seed
         states = [one.fields for one in changes]
         seen.update({op.applied if op.outcome == "ok" else op.code for op in states if isinstance(op, OperationState)})
         seen.update({one.type for one in states if isinstance(one, MessageState) and one.fate == "lost"})
-    assert all(seen[what] >= runs / 20 for what in (True, False, "timeout", "preempted", *REQUESTS, *REPLIES)), seen
+    assert all(seen[what] >= len(seeds) / 20 for what in (True, False, "timeout", "preempted", *REQUESTS, *REPLIES)), (
+        seen
+    )
 
 
 class BreaksPromises(CassandraAcceptor):

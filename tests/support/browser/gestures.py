@@ -9,6 +9,7 @@ from playwright.sync_api import Locator, Page, expect
 from engine.commands import (
     AddItem,
     Command,
+    CompareAndSet,
     Configure,
     Crash,
     Delete,
@@ -198,7 +199,7 @@ class Gestures:
         match command:
             case _ if button is not None:
                 self.hands.press(button)
-            case Write() | Read() | AddItem() | RemoveItem():
+            case Write() | Read() | CompareAndSet() | AddItem() | RemoveItem():
                 self._ask(command)
             case Delete(client):
                 self.hands.press(self.page.locator(f"#stage .stage-actions[data-client={client}] [data-do=delete]"))
@@ -242,7 +243,7 @@ class Gestures:
         # A hidden card still has its old title.
         expect(title).to_be_visible()
 
-    def _ask(self, command: Write | Read | AddItem | RemoveItem) -> None:
+    def _ask(self, command: Write | Read | CompareAndSet | AddItem | RemoveItem) -> None:
         if self.page.locator("#key").input_value() != command.key:
             self.hands.type(reveal(self.page, "#key", self.hands.press), command.key)
         name = "read-one" if command.asks_one else command.kind
@@ -252,7 +253,7 @@ class Gestures:
             self.hands.type(row.locator("input"), command.value)
         # The panel has the buttons if the card is too small for them. In a lesson, the card has only the story's.
         button = self.page.locator(f"#stage .stage-actions[data-client={command.client}] [data-do={name}]")
-        if self.page.locator("#lesson").count():
+        if self.page.locator("#lesson").count() and not isinstance(command, CompareAndSet):
             button = reveal(self.page, f"form[data-client={command.client}] [data-do={name}]", self.hands.press)
         self.hands.press(button.or_(row.locator(f"[data-do={name}]:visible")).first)
 

@@ -429,8 +429,10 @@ const CLAIMS = {
   "note.client_joins": (_, seen) => seen.card !== undefined,
 };
 for (const step of "prepare read propose commit finish catch_up repair back_off".split(" ")) {
-  CLAIMS[`caption.paxos.${step}`] = ({ hub }, seen) =>
-    seen.card.reason.includes(`Waiting for ${hub}. Paxos: ${step.replace("_", " ")}.`);
+  CLAIMS[`caption.paxos.${step}`] = ({ hub }, seen) => {
+    const round = seen.card.reason.startsWith("Earlier") ? "" : ` Paxos: ${step.replace("_", " ")}.`;
+    return seen.card.reason.includes(`Waiting for ${hub}.${round}`);
+  };
   CLAIMS[`caption.paxos.${step}.detail`] = pending;
 }
 const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_delivered caption.note.retries caption.note.write_fallback
