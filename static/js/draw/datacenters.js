@@ -56,7 +56,7 @@ export function layOutDatacenters(width, height, { nodes, clients, datacenters, 
   const heard = (/** @type {{ nodes: string[] }} */ home) =>
     hasLevels(cluster) && home.nodes.length ? home.nodes : nodes.map(({ id }) => id);
   const homes = columns.filter((one) => one.clients.length);
-  const step = Math.max(CARD, Math.min(...homes.map((one) => one.width / one.clients.length)));
+  const step = Math.max(CARD, width / 3.5, Math.min(...homes.map((one) => one.width / one.clients.length)));
   const ids = (/** @type {{ id: string }[]} */ cards) => cards.map(({ id }) => id);
   const layout = layOut(width, height, ids(nodes), ids(clients), actionCount, {
     ceiling: TOP + HEAD,

@@ -110,7 +110,8 @@ class Seen {
   counted(text) {
     const area = this.card.verb.includes("read") ? this.areas.read : this.areas.write;
     if (area) return this.are(text, area);
-    const [hub, ...more] = this.sockets("counted");
+    // A card has no socket for a coordinator in another data center, but names it.
+    const [hub = this.card.reason.match(/answer from (n\d+)/)?.[1], ...more] = this.sockets("counted");
     if (more.length) return this.are(text, [hub, ...more]);
     // A coordinator needs no arrow to count itself. Next to a cut, the arrows of all clients are drawn.
     const others = [...new Set(this.trails)].filter((id) => id !== hub);
@@ -198,7 +199,7 @@ const fails = ({ have, needed }, seen) => {
 const reads = (outcome) => (facts, seen) => seen.is(outcome) && seen.shows(facts.value);
 const hasItem = ({ value, item }) => value.split(/[{}]|, /).includes(item);
 const hasRead = (_, seen) =>
-  ["ok", "stale", "inversion"].some((one) => seen.is(one)) && seen.card.verb.includes("read");
+  ["ok", "stale", "inversion"].some((one) => seen.is(one)) && /read|found/.test(seen.card.verb);
 const overlaps = (facts, seen) =>
   reads("ok")(facts, seen) && seen.areas.read.some((id) => seen.areas.write.includes(id));
 const apart = (_, { areas }) => !areas.read.some((id) => areas.write.includes(id));
@@ -439,9 +440,10 @@ const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_deliver
   caption.note.read_fallback caption.note.node_leaves caption.note.held caption.note.released caption.note.dropped
   caption.note.duplicated caption.note.delivered_by_hand caption.note.partitioned note.redirected note.no_leader_known
   caption.note.campaigns caption.note.votes note.promoted note.node_joins note.follower_leaves note.link_cut note.link_faulty
-  note.link_restored note.speculates note.keeps_hint note.no_hint caption.no_hint`;
+  note.link_restored note.speculates note.keeps_hint note.no_hint caption.no_hint note.nothing_to_purge
+  note.repair_begins note.repair_done note.repair_fails note.hint_expired`;
 for (const code of NAMES_ONLY.split(/\s+/)) CLAIMS[code] = exist;
-for (const code of "settings setting gossip_runs copies_set timeout_set latency_set skewed".split(" "))
+for (const code of "settings setting gossip_runs copies_set timeout_set latency_set skewed time_skipped".split(" "))
   CLAIMS[`note.${code}`] = notDrawn;
 CLAIMS["log.copies"] = notDrawn;
 
