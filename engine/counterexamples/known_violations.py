@@ -150,7 +150,9 @@ def _missed_delete(settings: ClusterState, replicas: tuple[str, ...]) -> Iterato
     days: list[PlanStep] = [settled, SkipTime(min(settings.gc_grace_us, 365 * DAY) + DAY), Gap(MS)]
     days += [] if settings.auto_compaction else [Compact(), Gap(MS)]
     delete, repaired = Delete("A", "x"), [Repair(), settled, _READ]
-    for node in dict.fromkeys((replicas[-1], replicas[0])):
+    # A level may only be able to spare a node in one data center.
+    in_each = [node for one in settings.datacenters for node in [node for node in replicas if node in one.nodes][:1]]
+    for node in dict.fromkeys((replicas[-1], replicas[0], *in_each)):
         yield [_OLD, settled, Crash(node), Gap(MS), delete, *days, Restart(node), Gap(MS), *repaired]
     # The delete may need that node to learn the latest version.
     lost = [

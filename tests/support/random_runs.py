@@ -324,6 +324,8 @@ class Run:
         """Sometimes choose an operation's own level. A weaker one would change the row."""
         if not has_levels(self.rule) or self.places.random() >= self.own_share:
             return None
+        if usual.endswith("SERIAL") and self.settings.read_repair == "async":
+            return None  # A serial read waits for its repair even so, and others don't.
         return self.places.choice((*STRONGER.get(usual, ()), "ALL"))
 
     def actor(self) -> str:

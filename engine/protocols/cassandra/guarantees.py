@@ -72,6 +72,11 @@ def _asks_all(settings: ClusterState) -> bool:
     return shared(settings, settings.read_level, settings.read_level) >= settings.n
 
 
+def _needs_no_blocking_repair(settings: ClusterState) -> bool:
+    """Return True if a read asks all replicas, or is a serial read, which waits for any repair that it makes."""
+    return _asks_all(settings) or (settings.read_level.endswith("SERIAL") and settings.read_repair != "off")
+
+
 def _orders_writes(settings: ClusterState) -> bool:
     """Return True if a write with an old counter meets a replica that objects."""
     return settings.versions == "counter" and overlaps(settings, settings.write_level, settings.write_level)
@@ -81,7 +86,7 @@ def _orders_writes(settings: ClusterState) -> bool:
 _ALWAYS: dict[tuple[str, ...], Callable[[ClusterState], bool]] = {("one_value",): lambda _: True}
 WAIVERS: dict[Guarantee, dict[tuple[str, ...], Callable[[ClusterState], bool]]] = {
     "read_your_writes": _ALWAYS,
-    "monotonic_reads": _ALWAYS | {("write_back",): _asks_all},
+    "monotonic_reads": _ALWAYS | {("write_back",): _needs_no_blocking_repair},
     "stays_deleted": {},
     "no_lost_writes": {("levels_overlap", "ask_first"): _orders_writes},
 }

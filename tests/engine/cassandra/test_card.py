@@ -73,6 +73,11 @@ def test_the_counts_are_those_of_the_worst_place() -> None:
     assert promises(cluster([5, 3], "LOCAL_QUORUM", "ONE", versions="vector"))["durable"].count == 2
 
 
+def test_a_serial_read_waits_for_its_repair_unless_there_is_none() -> None:
+    assert card(cluster([3], "QUORUM", "SERIAL", read_repair="async"))["monotonic"] == "yes: repairs"
+    assert card(cluster([3], "QUORUM", "SERIAL", read_repair="off"))["monotonic"] == "no: write_back"
+
+
 def test_a_hint_is_neither_readable_nor_durable() -> None:
     rows = card(cluster([3], "ANY", "ALL", versions="vector"))
     assert (rows["fresh"], rows["durable"]) == ("no: only_hint", "no: one_copy")
