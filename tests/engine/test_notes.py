@@ -2,7 +2,7 @@
 
 from engine.changes import NoteState
 from engine.checks.guarantees import RULES
-from engine.commands import Crash, Link, Wipe
+from engine.commands import Configure, Crash, Link, Read, Wipe
 from tests.support.random_runs import NOTES, Run
 
 FAULTS = (None, "broken_rules", "promotions", "lost_disks")
@@ -15,6 +15,7 @@ def test_every_note_occurs_and_has_the_facts_for_its_sentences() -> None:
         run = Run(RULES[seed % len(RULES)], seed, fault=FAULTS[seed % len(FAULTS)])
         # The random moves rarely or never do these.
         run.do(Link("A", "n1"), Crash("n1"), Wipe("n1"))
+        run.do(Configure(session="sticky"), Read("A", "x"), 10_000)
         unseen -= {change.fields.code for change in run.changes if isinstance(change.fields, NoteState)}
         if not unseen:
             break
