@@ -132,7 +132,7 @@ class Proposer(Role):
             # It may have been chosen, so its client may be right to think that it happened.
             self.propose(transaction, accepted.records[0], "finish")
         elif behind:
-            # A new proposal replaces the accepted one. Cassandra prepares again after this, and ScyllaDB goes on.
+            # A new proposal replaces the accepted one. Cassandra prepares again after this, and ScyllaDB continues.
             transaction.proposal = committed
             self._begin_round(transaction, "catch_up", _all_of(behind))
         else:
