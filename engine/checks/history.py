@@ -103,7 +103,8 @@ class Operation(Struct, frozen=True, gc=False):
     - refused: a put that didn't happen, because the key was at another version
     - maybe: a put that happened if the key was at that version; its client doesn't know
 
-    If versions are checked, a read has the version that it returned in ``expected``.
+    If versions are checked, a read has the version that it returned in ``expected``. If a read ``is_inferred``, no
+    node had a record for it, and its version is only that of a write which could explain this.
 
     Raises HistoryError if ``kind`` is unknown, ``value`` doesn't fit it, or the times are out of order.
     """
@@ -119,6 +120,7 @@ class Operation(Struct, frozen=True, gc=False):
     version: Version | None = None
     siblings: int = 1
     expected: WriteId | None = None
+    is_inferred: bool = False
 
     def __post_init__(self) -> None:
         if self.kind not in WRITES:
@@ -223,6 +225,7 @@ def from_state(operation: str, state: OperationState, written: Mapping[str, str 
     if not ok and not writes(state.type):
         return None
     write = operation if writes(state.type) else state.write
+    is_inferred = state.type in READS and state.value is None and state.version is not None and not state.winner
     if state.parts or state.type in DATATYPES:
         # No single write explains a counter or a set.
         write = state.value
@@ -245,6 +248,7 @@ def from_state(operation: str, state: OperationState, written: Mapping[str, str 
         version=state.version,
         siblings=max(1, len(state.siblings)),
         expected=state.expected or None,
+        is_inferred=is_inferred,
     )
 
 

@@ -70,6 +70,11 @@ class _Writes:
         return False
 
 
+def _has_seen(operation: Operation) -> bool:
+    """Return True for a read that has told its client a version. One that found no record may just be stale."""
+    return operation.reads and not operation.is_inferred
+
+
 _READ, _WRITE = attrgetter("reads"), attrgetter("writes")
 
 # For each guarantee: an earlier and a later operation, the fact with the earlier value, and what violates it.
@@ -77,11 +82,11 @@ _GUARANTEES: dict[str, tuple[_Selects, _Selects, str, _Fails]] = {
     # A read returns the client's newest write that was acknowledged before, or something newer.
     "read_your_writes": (_WRITE, _READ, "own", _older),
     # A read returns what the client has read before, or something newer.
-    "monotonic_reads": (_READ, _READ, "before", _older),
+    "monotonic_reads": (_has_seen, _READ, "before", _older),
     # A write is newer than the client's earlier ones, so that no node can keep an earlier one instead.
     "monotonic_writes": (_WRITE, _WRITE, "before", _not_newer),
     # A write is newer than what the client has read, so that no one sees them in the wrong order.
-    "writes_follow_reads": (_READ, _WRITE, "before", _not_newer),
+    "writes_follow_reads": (_has_seen, _WRITE, "before", _not_newer),
 }
 
 

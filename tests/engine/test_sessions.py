@@ -84,6 +84,18 @@ def test_a_session_does_not_return_a_value_that_it_has_deleted() -> None:
     assert {read(story) for _ in range(12)} == {None}
 
 
+def test_a_replica_without_any_record_does_not_show_a_client_a_delete() -> None:
+    story = story_of(3, session="version", tombstone_gc="timeout", **CLUSTERS["client"])
+    story.play(Crash("n3"), Write("A", "x", "apple"), Crash("n2"), Configure(write_to="all"), Delete("A", "x"))
+    story.play(Crash("n1"), Restart("n3"), Configure(read_from="all"))
+    assert read(story, "B") is None
+    story.play(Crash("n3"), Restart("n2"))
+    assert read(story, "B") == "apple"
+    story.notes()
+    assert violations(story.changes) == []
+    assert sessions(from_changes(story.changes))["monotonic_reads"].word == "ok"
+
+
 @pytest.mark.parametrize(
     ("history", "word"),
     [
