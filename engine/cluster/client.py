@@ -167,7 +167,7 @@ class Invocation(Struct, eq=False):
 
     def skipped_us(self, now: Any) -> Us | UnsetType:
         """Return the field of this name of the operation's state. ``now`` has the cluster's current settings."""
-        settings: Any = self.settings if self.type.writes else now
+        settings: Any = self.settings if self.type.writes and not self.type.compares else now
         return settings.skipped_us if settings.skipped_us or settings.tombstone_gc != "never" else UNSET
 
     def conclude(self, code: str, at_us: Us) -> None:

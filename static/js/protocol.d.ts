@@ -339,8 +339,8 @@ export interface MessageState {
  * `coordination`. `fallbacks` maps each fallback node to the replica that it fills in for. The two count as one.
  * `level` is its consistency level, if the protocol has levels. `ttl_us` is how long a written value lives.
  * A read of a counter or a set merges `parts`.
- * `skipped_us` is that of the cluster, at the start of a write or the end of a read. It's left out until tombstones
- * can be purged or time is skipped.
+ * `skipped_us` is that of the cluster, at the start of a write, or at the end of a read or a compare-and-set. It's
+ * left out until tombstones can be purged or time is skipped.
  *
  * A compare-and-set has `expected`. Once it is OK, it has `applied`, and `found` is what the key had. If it
  * was not applied, `write` and `version` belong to that value, as in a read.

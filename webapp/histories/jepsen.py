@@ -26,7 +26,7 @@ from engine.checks.history import (
     beginning_with,
     clipped,
 )
-from engine.operations import OPERATION_TYPES
+from engine.operations import OPERATION_TYPES, TOMBSTONE
 from webapp.histories.edn import Keyword, Map, is_number, read_forms, written
 
 # The fields by name. "client", "shown", and "siblings" are our own, for what the others can't say.
@@ -279,7 +279,8 @@ def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
     has_keys = any(operation.key != ONLY_KEY for operation in history)
     # If the same text was written twice, only the ID says which write a read returned.
     writes = [(operation.key, operation.shown) for operation in history if operation.kind in TAKES_VALUE]
-    is_clear = len(set(writes)) == len(writes)
+    # It's also needed if a read found that a write has expired.
+    is_clear = len(set(writes)) == len(writes) and all(operation.shown != TOMBSTONE for operation in history)
     moments = [(op.start_us, False, place) for place, op in enumerate(history)]
     moments += [(op.end_us, True, place) for place, op in enumerate(history) if op.end_us is not None]
     free = list(range(len(history)))

@@ -62,7 +62,7 @@ class Acceptor(Role):
     def on_propose(self, source: str, propose: messages.Propose) -> None:
         state, ballot = self.state(propose.key), propose.ballot
         if ballot >= state.promised:
-            state.promised, state.accepted = ballot, Proposal(ballot, propose.records)
+            state.promised, state.accepted = ballot, Proposal(ballot, propose.records, propose.skipped_us)
             if propose.records:
                 state.ballots.add(ballot)
         elif ballot not in state.ballots:
@@ -74,7 +74,7 @@ class Acceptor(Role):
     def on_commit(self, source: str, commit: messages.Commit) -> None:
         state = self.state(commit.key)
         if commit.chosen > state.committed.ballot:
-            state.committed = Proposal(commit.chosen, commit.records)
+            state.committed = Proposal(commit.chosen, commit.records, commit.skipped_us)
         self.store(commit.key, commit.records)
         self.answer(source, commit, messages.CommitAck)
 

@@ -1,18 +1,23 @@
 """The messages of Paxos. A ballot is a version: the time on the coordinator's clock, and its name."""
 
-from msgspec import Struct
+from msgspec import UNSET, Struct, UnsetType
 
 from engine.cluster import Message
+from engine.units import Us
 from engine.values import Siblings, Version
 
 NO_BALLOT = Version(0, "")
 
 
 class Proposal(Struct, frozen=True, gc=False):
-    """A record to write. An empty proposal has none: it only keeps earlier ones from being chosen."""
+    """A record to write. An empty proposal has none: it only keeps earlier ones from being chosen.
+
+    Ballots don't jump when time is skipped, so it takes the cluster's ``skipped_us`` to tell how old a proposal is.
+    """
 
     ballot: Version = NO_BALLOT
     records: Siblings = ()
+    skipped_us: Us | UnsetType = UNSET
 
 
 class PaxosMessage(Message, frozen=True, gc=False, kw_only=True):
@@ -58,6 +63,8 @@ class PaxosValue(PaxosMessage, frozen=True, gc=False, kw_only=True):
 class Propose(PaxosMessage, frozen=True, gc=False, kw_only=True):
     """Accept this proposal, unless you have promised a higher ballot. No plain read sees it yet."""
 
+    skipped_us: Us | UnsetType = UNSET
+
 
 class Accept(PaxosMessage, frozen=True, gc=False, kw_only=True):
     """The sender has accepted the proposal. It's chosen once a majority has."""
@@ -69,6 +76,7 @@ class Commit(PaxosMessage, frozen=True, gc=False, kw_only=True):
     """Store these records. The proposal with the ballot ``chosen`` had them, unless this is a read repair."""
 
     chosen: Version
+    skipped_us: Us | UnsetType = UNSET
 
 
 class CommitAck(PaxosMessage, frozen=True, gc=False, kw_only=True):

@@ -4,7 +4,7 @@ from collections.abc import Collection
 from operator import attrgetter
 from typing import Any
 
-from msgspec import field, structs
+from msgspec import UNSET, field, structs
 
 from engine.changes import Answer, CoordinationState
 from engine.cluster import ClientReply, ClientRequest, Invocation, Node, Role, Timer, handles, handles_refusal
@@ -12,7 +12,11 @@ from engine.protocols.paxos import messages
 from engine.protocols.paxos.messages import NO_BALLOT, PaxosMessage, Proposal
 from engine.protocols.tally import Quorum, Tally, coordination
 from engine.settings import Settings
+from engine.units import SECOND
 from engine.values import Record, ReplyKind, Siblings, Step, Version
+
+# Cassandra keeps proposals for at least 3 hours. This has to be less than the hour that a purge after a repair waits.
+KEPT_MIN_US = 30 * 60 * SECOND
 
 
 class Transaction(Invocation, eq=False):
@@ -128,15 +132,23 @@ class Proposer(Role):
         accepted = max((promise.accepted for promise in promises.values()), key=attrgetter("ballot"))
         committed = max((promise.committed for promise in promises.values()), key=attrgetter("ballot"))
         behind = tuple(node for node, promise in promises.items() if promise.committed != committed)
-        if accepted.records and accepted.ballot > committed.ballot:
+        if accepted.records and accepted.ballot > committed.ballot and not self._has_expired(accepted):
             # It may have been chosen, so its client may be right to think that it happened.
             self.propose(transaction, accepted.records[0], "finish")
-        elif behind:
+        elif behind and not self._has_expired(committed):
             # A new proposal replaces the accepted one. Cassandra prepares again after this, and ScyllaDB continues.
             transaction.proposal = committed
             self._begin_round(transaction, "catch_up", _all_of(behind))
         else:
             self.read(transaction)
+
+    def _has_expired(self, proposal: Proposal) -> bool:
+        """Return True after the grace period. Storing the record again could bring a deleted value back.
+
+        That's the TTL of Cassandra's table system.paxos (SystemKeyspace.legacyPaxosTtlSec, CASSANDRA-12043).
+        """
+        settings, age_us = self.host.settings, self.out.date_us - proposal.ballot.counter - (proposal.skipped_us or 0)
+        return settings.tombstone_gc != "never" and age_us >= max(settings.gc_grace_us, KEPT_MIN_US)
 
     def read(self, transaction: Transaction) -> None:
         """Read from as few replicas as possible: those that promised first."""
@@ -174,7 +186,7 @@ class Proposer(Role):
     def propose(self, transaction: Transaction, record: Record | None, step: Step) -> None:
         """Propose a record. Its timestamp is the ballot's, whatever the key had before (ScyllaDB's issue 7975)."""
         records = (structs.replace(record, version=transaction.ballot),) if record else ()
-        transaction.proposal = Proposal(transaction.ballot, records)
+        transaction.proposal = Proposal(transaction.ballot, records, self.out.date_us - self.out.clock_us or UNSET)
         self._begin_round(transaction, step, self.tally_for(transaction, "propose"))
 
     def _reached(self, transaction: Transaction) -> None:
@@ -228,6 +240,8 @@ class Proposer(Role):
         self._show(transaction)
         kind = _REQUESTS.get(transaction.step, messages.Commit)
         fields: dict[str, Any] = {"chosen": transaction.proposal.ballot} if kind is messages.Commit else {}
+        if transaction.proposal.skipped_us:
+            fields["skipped_us"] = transaction.proposal.skipped_us
         fields |= {
             "round": len(transaction.steps),
             "ballot": transaction.ballot,

@@ -1,12 +1,16 @@
 """Tombstones that are purged, values that expire, timestamps, and repairs, with the Cassandra preset."""
 
+from io import BufferedReader, BytesIO
 from typing import Any
 
 import pytest
 
+from engine.checks import linearizable
+from engine.checks.history import from_changes
 from engine.commands import (
     Command,
     Compact,
+    CompareAndSet,
     Configure,
     Crash,
     Delete,
@@ -24,6 +28,8 @@ from engine.commands import (
 from engine.operations import TOMBSTONE
 from engine.units import DAY, HOUR, MS
 from tests.engine.cassandra.outcomes import Ring, rows
+from webapp.histories import read_file
+from webapp.histories.jepsen import write_edn
 
 ALL = ["n1", "n2", "n3"]
 PLUM, READ_ALL = Write("A", "x", "plum", "n1", level="ALL"), Read("B", "x", level="ALL")
@@ -167,3 +173,43 @@ def test_a_repair_needs_every_replica(fault: Command, detect_after_us: int) -> N
     ring.play(Restart("n3"), fault, Repair())
     ring.wait(2000)
     assert ring.holders("plum") == ["n3"] and ring.notes("repair_fails") and not ring.notes("repair_done")
+
+
+def test_paxos_does_not_bring_a_deleted_value_back() -> None:
+    """n3 never hears of the commit, so the next transaction would send it again (CASSANDRA-12043)."""
+    ring = Ring([3], tombstone_gc="repair")
+    ring.play(Crash("n3"), CompareAndSet("A", "x", "plum", via="n1"))
+    ring.play(Restart("n3"), Delete("A", "x", level="ALL"), SkipTime(11 * DAY), Repair(), Crash("n2"))
+    assert ring.holders(TOMBSTONE) == []
+    read = ring.run(Read("B", "x", "n3", level="SERIAL"))
+    assert (read.outcome, read.value, ring.holders("plum")) == ("ok", None, [])
+
+
+@pytest.mark.parametrize(("days", "value"), [(9, "plum"), (11, None)])
+def test_an_unfinished_proposal_expires_with_the_grace_period(days: int, value: str | None) -> None:
+    ring = Ring([3], hint_window_us=0)
+    ring.play(SkipTime(20 * DAY))
+    ring.do(CompareAndSet("A", "x", "plum", via="n1"))
+    while not ring.flying("accept"):
+        ring.sim.step()
+    ring.play(Crash("n1"), SkipTime(days * DAY))
+    read = ring.run(Read("B", "x", "n2", level="SERIAL"))
+    assert (read.outcome, read.value) == ("ok", value)
+
+
+def test_a_value_may_expire_during_a_compare_and_set() -> None:
+    ring = Ring([3])
+    ring.play(Write("A", "x", "plum", ttl_us=HOUR))
+    ring.do(CompareAndSet("B", "x", "pear"))
+    ring.play(SkipTime(DAY))
+    assert ring.last_operation().applied
+    assert linearizable(from_changes(ring.sim.take_changes())).word == "ok"
+
+
+def test_an_expired_value_is_no_violation_in_an_export() -> None:
+    ring = Ring([3])
+    ring.play(Write("A", "x", "plum", ttl_us=HOUR), SkipTime(DAY), Read("B", "x"))
+    text = "\n".join(write_edn(from_changes(ring.sim.take_changes())))
+    ((_, history),) = read_file(BufferedReader(BytesIO(text.encode())), "history.edn", None)
+    assert not isinstance(history, Exception)
+    assert linearizable(history.operations).word == "ok"
