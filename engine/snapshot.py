@@ -116,6 +116,7 @@ class _RestrictedUnpickler(pickle.Unpickler):
 
 # msgspec restores a Struct from its type and fields with ``rebuild``.
 _OTHERS = {
+    ("builtins", "dict"),
     ("collections", "defaultdict"),
     ("collections", "deque"),
     ("msgspec._core", "UNSET"),

@@ -6,7 +6,7 @@ or a failover can't hide a lost write. Between concurrent writes, the higher ver
 Only in that case can a history with a stale read still be linearizable.
 
 A delete is a write. But a read that finds nothing isn't stale if it would have been right to find the latest tombstone.
-Counters and sets have no newest value, so ``engine.checks.bounds`` judges their reads instead.
+Counters and sets have no newest value, so ``engine.checks.linearizability.bounds`` judges their reads instead.
 """
 
 from collections import defaultdict, deque

@@ -305,7 +305,7 @@ def _with_levels(name: PromiseName, settings: ClusterState, dry_run: PlannedRun)
             yield [*partial, sees, *cut, read]
             yield [*partial, *cut, sees, read]
         else:
-            # After two writes, the counter is higher than the next writer's, whoever wins a tie.
+            # After two writes, the counter is higher than the next writer's, however a tie ends.
             late = [step for operation in ("op1", "op2") for step in _delay("put_request", operation, behind)]
             late += [step for step in _keep_behind(behind) if step.type not in ("put_request", "repair_request")]
             written = [*late, via(first, one), via(structs.replace(first, value="fig"), one)]

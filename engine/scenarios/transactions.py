@@ -19,7 +19,7 @@ LAST_SEAT = Scenario(
     ),
     nodes=3,
     settings=Configure(latency="EVEN"),
-    script=timed((0, CompareAndSet("A", "x", "Kim")), (0.5, CompareAndSet("B", "x", "Lou"))),
+    script=timed((0, CompareAndSet("A", "x", "Mia")), (0.5, CompareAndSet("B", "x", "Lou"))),
     ends_us=6 * MS,
 )
 
@@ -34,7 +34,7 @@ LAST_SEAT_WITH_PAXOS = Scenario(
     ),
     nodes=3,
     settings=_PAXOS,
-    script=timed((0, CompareAndSet("A", "x", "Kim", via="n1")), (0.5, CompareAndSet("B", "x", "Lou", via="n3"))),
+    script=timed((0, CompareAndSet("A", "x", "Mia", via="n1")), (0.5, CompareAndSet("B", "x", "Lou", via="n3"))),
     ends_us=32 * MS,
 )
 
@@ -43,15 +43,15 @@ PAXOS_AND_PLAIN_WRITES = Scenario(
     title="Paxos and plain writes",
     claim="A plain write ignores Paxos, so a compare-and-set can replace it without ever seeing it.",
     text=(
-        "Client A books the seat for Kim if it's empty. Right after its coordinator has read the key, client B books"
+        "Client A books the seat for Mia if it's empty. Right after its coordinator has read the key, client B books"
         " it for Lou with a plain write, which no promise can stop. Both get OK. B's clock is 2 ms behind, so A's"
-        " ballot is the later timestamp: Kim replaces Lou, although the seat was no longer empty."
+        " ballot is the later timestamp: Mia replaces Lou, although the seat was no longer empty."
     ),
     nodes=3,
     settings=_PAXOS,
     script=timed(
         (0, Skew("B", -2 * MS)),
-        (1, CompareAndSet("A", "x", "Kim", via="n1")),
+        (1, CompareAndSet("A", "x", "Mia", via="n1")),
         (3.5, Write("B", "x", "Lou", via="n3")),
         (12, Read("B", "x", level="SERIAL")),
     ),

@@ -17,9 +17,9 @@ steps:
       - {id: ada-asks, kind: operation, where: {type: cas, client: A}}
     near:
       - {id: one-by-one, kind: operation, where: {outcome: ok}, until: both,
-         example: [{command: {type: cas, client: A, key: x, value: Kim}}]}
+         example: [{command: {type: cas, client: A, key: x, value: Mia}}]}
     script:
-      - {at_ms: 0, task: both, command: {type: cas, client: A, key: x, value: Kim}}
+      - {at_ms: 0, task: both, command: {type: cas, client: A, key: x, value: Mia}}
       - {at_ms: 0, task: both, command: {type: cas, client: B, key: x, value: Lou}}
     lasts_ms: 0.4
     stops: true
@@ -59,12 +59,12 @@ steps:
   - id: plain
     kind: do
     tasks:
-      - {id: forced, kind: operation, where: {type: write, client: A, value: Kim, outcome: ok}, after: looks}
+      - {id: forced, kind: operation, where: {type: write, client: A, value: Mia, outcome: ok}, after: looks}
     near:
       - {id: only-reads, kind: operation, where: {type: read, client: B}, after: looks, until: forced,
          example: [{command: {type: read, client: B, key: x}}]}
     script:
-      - {at_ms: 0, task: forced, command: {type: write, client: A, key: x, value: Kim}}
+      - {at_ms: 0, task: forced, command: {type: write, client: A, key: x, value: Mia}}
     lasts_ms: 5
 
   - id: mixed
@@ -92,24 +92,24 @@ steps:
           - {name: Boston, n: 3, racks: [[n1, n2, n3]], clients: [A]}
           - {name: Lisbon, n: 3, racks: [[n4, n5, n6]], clients: [B]}
     allowed:
-      - {type: cas, client: A, key: x, value: Kim}
+      - {type: cas, client: A, key: x, value: Mia}
       - {type: cas, client: B, key: x, value: Lou}
       - {type: crash, node: [n1, n4]}
       - {type: partition, groups: [[n1, n2, n3, A], [n4, n5, n6, B]]}
     actions: 3
     tasks:
-      - {id: kim, kind: operation, where: {type: cas, client: A, applied: true}}
-      - {id: won, kind: operation, where: {type: cas, client: B, applied: true}, after: kim}
+      - {id: mia, kind: operation, where: {type: cas, client: A, applied: true}}
+      - {id: won, kind: operation, where: {type: cas, client: B, applied: true}, after: mia}
     near:
       - {id: taken, kind: operation, where: {type: cas, applied: false},
-         example: [{command: {type: cas, client: A, key: x, value: Kim}}, {at_ms: 12, command: {type: cas, client: B, key: x, value: Lou}}]}
-      - {id: ben-early, kind: operation, where: {type: cas, client: B}, until: kim,
+         example: [{command: {type: cas, client: A, key: x, value: Mia}}, {at_ms: 12, command: {type: cas, client: B, key: x, value: Lou}}]}
+      - {id: ben-early, kind: operation, where: {type: cas, client: B}, until: mia,
          example: [{command: {type: cas, client: B, key: x, value: Lou}}]}
       - {id: crashed, kind: node, where: {status: down},
          example: [{command: {type: crash, node: n1}}]}
     script:
       - {at_ms: 0, command: {type: partition, groups: [[n1, n2, n3, A], [n4, n5, n6, B]]}}
-      - {at_ms: 1, command: {type: cas, client: A, key: x, value: Kim}}
+      - {at_ms: 1, command: {type: cas, client: A, key: x, value: Mia}}
       - {at_ms: 12, command: {type: cas, client: B, key: x, value: Lou}}
     lasts_ms: 23
 

@@ -14,6 +14,7 @@ from engine.commands import (
     Clear,
     Command,
     Compact,
+    CompareAndSet,
     Configure,
     Crash,
     Delete,
@@ -65,6 +66,7 @@ BAD: list[tuple[Any, str, str | None]] = [
     (Increment("A", "x", 10**7), "invalid", "amount"),
     (AddItem("A", "x", "a, b"), "invalid", "value"),
     (RemoveItem("A", "x", ""), "invalid", "value"),
+    (CompareAndSet("A", "x", ""), "invalid", "value"),
     (Clear("A", "x"), "wrong_datatype", "type"),
     (Write("n1", "x", "v"), "unknown_client", "client"),
     (Write("A", "x", "v", via="n9"), "unknown_node", "via"),
@@ -190,6 +192,8 @@ def test_every_command_and_every_refusal_is_tested() -> None:
         "too_many_clients",
         "no_read_quorum",
         "no_follower_reads",
+        "needs_timestamps",
+        "no_single_value",
         *("too_many_copies", "unknown_datacenter", "copies_by_datacenter", "nodes_without_rack"),
         *("counter_level", "not_serial", "too_many_items"),
         "no_node_down",
@@ -294,7 +298,7 @@ def test_an_invalid_time_is_refused(sim: Simulation, at_us: Any) -> None:
 
 
 PROBES = (0, 1, 3, 50, 51, 10**6, 10**9, "", "all", "ask", "client", "off", "pull", "merkle", "EVEN", "x" * 40, True)
-PROBES += ("QUORUM", [], "set", "crdt", "writer", "never")
+PROBES += ("QUORUM", "SERIAL", [], "set", "crdt", "writer", "never", "sticky")
 
 
 def test_configure_has_every_setting_with_the_same_range() -> None:
@@ -337,5 +341,5 @@ def test_logged_commands_omit_defaults(command: Command, text: str) -> None:
 
 def test_the_union_has_every_command(story: Story) -> None:
     """A Command type that isn't in the union can't be executed."""
-    assert len(set(COMMANDS)) == len(COMMANDS) == 34
+    assert len(set(COMMANDS)) == len(COMMANDS) == 35
     assert isinstance(Gossip(), Command)

@@ -103,7 +103,7 @@ def test_strict_quorums_keep_no_hints() -> None:
 
 def test_only_ok_and_refusals_are_definite() -> None:
     definite = {code for code, outcome in OUTCOMES.items() if outcome.definite}
-    assert definite == {"quorum_reached", "all_refused", "no_leader", "unavailable"}
+    assert definite == {"quorum_reached", "all_refused", "no_leader", "unavailable", "too_old"}
 
 
 @pytest.mark.parametrize("strategy", ["coordinator", "leader"])

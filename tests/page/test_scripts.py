@@ -56,8 +56,8 @@ def test_protocols_from_files(tmp_path: Path) -> None:
 @pytest.mark.long
 def test_site_lesson(tmp_path: Path) -> None:
     (lessons := tmp_path / "lessons").mkdir()
-    (lessons / "17-mine.html").write_text(PROSE)
-    (lessons / "17-mine.yaml").write_text(EXPERIMENT)
+    (lessons / "22-mine.html").write_text(PROSE)
+    (lessons / "22-mine.yaml").write_text(EXPERIMENT)
     with Server(tmp_path, QUORUMSCOPE_LESSONS=str(lessons), QUORUMSCOPE_NEW_ROOMS="1/2 seconds") as server:
         run_with(server, [SITE_LESSON])
 

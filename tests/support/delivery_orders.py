@@ -6,7 +6,7 @@ This is only for clients that contact all replicas themselves, because a state d
 from collections import Counter
 from collections.abc import Hashable, Iterator
 
-from msgspec import Struct, structs
+from msgspec import UNSET, Struct, structs
 
 from engine import Scenario, Simulation
 from engine.checks import Operation, linearizable
@@ -32,7 +32,7 @@ class Explored(Struct):
 
 
 def _frozen(part: object) -> Hashable:
-    if part is None or isinstance(part, str | int | float):
+    if part is None or part is UNSET or isinstance(part, str | int | float):
         return part
     if isinstance(part, dict):
         return frozenset((key, _frozen(value)) for key, value in part.items())

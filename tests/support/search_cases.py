@@ -25,6 +25,7 @@ NEEDS: dict[str, tuple[dict, dict]] = {
     "reads_overlap": ({}, {"write_level": "ALL", "read_level": "ONE"}),
     "levels_overlap_locally": (_LOCAL, {"write_level": "LOCAL_ONE"}),
     "reads_overlap_locally": (_LOCAL, {"read_level": "LOCAL_ONE"}),
+    "on_replica": ({}, {"write_level": "ANY"}),
     "strict_quorums": ({}, {"sloppy": True}),
     "read_quorum": ({}, {"read_from": "one"}),
     "write_back": ({"read_repair": "blocking"}, {"read_repair": "off"}),
@@ -37,6 +38,9 @@ NEEDS: dict[str, tuple[dict, dict]] = {
     "same_leader": ({}, {"failover_us": 50_000}),
     "session": ({"session": "version", "w": 1, "r": 1, "follower_reads": True, **_ONE}, {"session": "sticky"}),
     "confirmed_reads": ({"confirmed_reads": True, "failover_us": 50_000}, {"confirmed_reads": False}),
+    "keeps_tombstones": ({}, {"tombstone_gc": "timeout"}),
+    "purges_after_repair": ({"tombstone_gc": "repair"}, {"tombstone_gc": "timeout"}),
+    "one_majority": ({"versions": "clock"}, {**_LOCAL, "serial_level": "LOCAL_SERIAL"}),
     "leader_knows_all": ({"failover_us": 50_000}, {"w": 1}),
 }
 

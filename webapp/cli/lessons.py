@@ -25,7 +25,7 @@ def new(name: str, folder: Path) -> None:
     """Create a small lesson to start from.
 
     It's complete, so you can change it step by step. NN is its number in the list of lessons, and SLUG is its name
-    in links, as in 17-my-lesson.
+    in links, as in 22-my-lesson.
     """
     try:
         number_and_slug(name)

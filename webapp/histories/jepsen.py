@@ -304,7 +304,7 @@ def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
             "value": [operation.key, argument] if has_keys else argument,
             "client": operation.client,
         }
-        if value is not None and not is_clear:
+        if value is not None and (operation.compares or not is_clear):
             event["shown"] = operation.shown
         if has_ended and operation.siblings > 1:
             event["siblings"] = operation.siblings

@@ -289,10 +289,10 @@ class Lesson:
 
 
 def number_and_slug(name: str) -> tuple[int, str]:
-    """Split a name like ``17-my-lesson`` into 17 and ``my-lesson``. Raises BrokenLesson."""
+    """Split a name like ``22-my-lesson`` into 17 and ``my-lesson``. Raises BrokenLesson."""
     named = _NAME.fullmatch(name)
     if named is None:
-        raise BrokenLesson(Problem(name, 1, "a lesson's name must be NN-slug, as in 17-my-lesson"))
+        raise BrokenLesson(Problem(name, 1, "a lesson's name must be NN-slug, as in 22-my-lesson"))
     # /lessons/quiz belongs to another page.
     if len(named["slug"]) > SLUG_MAX or named["slug"] == "quiz":
         raise BrokenLesson(Problem(name, 1, f"a slug can have up to {SLUG_MAX} characters, and can't be quiz"))

@@ -10,9 +10,9 @@ from itertools import accumulate
 from operator import attrgetter, itemgetter
 
 from engine.changes import Change, OperationState, VerdictState
-from engine.checks.bounds import BOUNDS, Bounds, within_bounds
 from engine.checks.empty_reads import EmptyReads
 from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation, from_state
+from engine.checks.linearizability.bounds import BOUNDS, Bounds, within_bounds
 from engine.checks.linearizability.conditions import ConditionalRegister
 from engine.checks.linearizability.search import BUDGET, search, search_order
 from engine.checks.linearizability.zones import LINEARIZABLE, Register, zone_order

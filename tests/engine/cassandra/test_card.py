@@ -17,7 +17,7 @@ from engine.datacenters import lay_out
 from engine.scenarios.presets import CASSANDRA
 from engine.units import MS
 from tests.engine.cassandra.outcomes import Ring, rows
-from tests.engine.counterexamples.test_promises import seeds, sentences_of
+from tests.support.promises import seeds, sentences_of
 from tests.support.random_runs import CASSANDRA_SETTINGS, datacenters
 from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.counterexamples import break_promise, space_of

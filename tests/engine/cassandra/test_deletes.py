@@ -176,7 +176,7 @@ def test_a_repair_needs_every_replica(fault: Command, detect_after_us: int) -> N
 
 
 def test_paxos_does_not_bring_a_deleted_value_back() -> None:
-    """n3 never hears of the commit, so the next transaction would send it again (CASSANDRA-12043)."""
+    """n3 never learns about the commit, so the next transaction would send it again (CASSANDRA-12043)."""
     ring = Ring([3], tombstone_gc="repair")
     ring.play(Crash("n3"), CompareAndSet("A", "x", "plum", via="n1"))
     ring.play(Restart("n3"), Delete("A", "x", level="ALL"), SkipTime(11 * DAY), Repair(), Crash("n2"))

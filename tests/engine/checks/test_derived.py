@@ -86,14 +86,19 @@ def test_stale_and_saw_exist_only_for_reads_that_are_ok(name: str) -> None:
     sim.run_until(SCENARIOS[name].ends_us)
     changes = sim.take_changes()
     last = {change.id: change.fields for change in changes if isinstance(change.fields, OperationState)}
-    ok = {op for op, state in last.items() if state.type == "read" and state.outcome == "ok" and not state.siblings}
+    # A compare-and-set that wasn't applied has read. A counter or a set has no single write that a read returns.
+    reads = {op: state for op, state in last.items() if state.type == "read" or state.applied is False}
+    ok = {op for op, state in reads.items() if state.outcome == "ok" and not state.siblings and not state.parts}
     stale, saw = derived(changes, "stale"), derived(changes, "saw")
     vector = any(getattr(change.fields, "versions", "") == "vector" for change in changes)
+    vector |= SCENARIOS[name].settings.datatype not in (None, "register")
+    is_purged = SCENARIOS[name].settings.tombstone_gc not in (None, "never")
     assert {op for op, values in stale.items() if values[-1] is not None} == (set() if vector else ok)
     assert {op for op, values in saw.items() if values[-1] is not None} == ok
     for op in ok:
         write = last[op].write
-        assert saw[op][-1] == "nothing" if write is None else saw[op][-1] in ("ok", "fail", "pending", "unknown")
+        # After a purge, it's the delete that explains an empty read.
+        assert saw[op][-1] == "nothing" if write is None and not is_purged else saw[op][-1] in ("ok", "fail", "pending", "unknown")
 
 
 def test_a_read_can_see_nothing_an_ok_write_or_a_failed_write() -> None:
@@ -139,7 +144,7 @@ def test_copies_match_the_records(name: str) -> None:
         holders = [
             record
             for record in records.values()
-            if write in [*(sibling.write for sibling in record.siblings), record.write]
+            if write in [*(sibling.write for sibling in record.parts or record.siblings), record.write]
         ]
         assert values[-1] in (len(holders), None), write
         assert values[-1] is not None or not holders

@@ -20,10 +20,10 @@ from engine.counterexamples.space import FAULT_KINDS
 from engine.guarantees import KEPT_DISKS, PromiseName
 from tests.engine.properties import guarantees
 from tests.support import random_runs
+from tests.support.promises import seeds, sentences_of
 from tests.support.random_runs import lacks
-from webapp.i18n.catalog import ENGLISH, sentence
+from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.counterexamples import break_promise, space_of
-from webapp.rooms.walkthrough import Walkthrough
 
 
 def cluster(nodes: int = 3, **settings: Any) -> ClusterState:
@@ -53,7 +53,7 @@ def random_cluster(seed: int) -> ClusterState:
     )
 
 
-@pytest.mark.parametrize("seed", [*range(6), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(6, 200))])
+@pytest.mark.parametrize("seed", seeds(6, 200))
 def test_a_deleted_value_comes_back_unless_purges_wait_for_a_repair(seed: int) -> None:
     drawn = (
         random_cluster(seed)
@@ -67,19 +67,6 @@ def test_a_deleted_value_comes_back_unless_purges_wait_for_a_repair(seed: int) -
         answer = break_promise("deleted", settings, print)
         assert "is back on every replica" in sentences_of(answer["broken"])[-1]
         assert "tombstones stay" in sentences_of(answer["fix"]["run"])[-1]
-
-
-def seeds(short: int, long: int) -> list[Any]:
-    return [*range(short), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(short, long))]
-
-
-def sentences_of(run: Walkthrough) -> list[str]:
-    return [
-        " ".join(
-            sentence(one.code, {"nodes": ", ".join(one.nodes), "reason": "…"} | one.facts) for one in step.sentences
-        )
-        for step in run.steps
-    ]
 
 
 @pytest.mark.parametrize("seed", seeds(12, 400))

@@ -6,7 +6,7 @@ import pytest
 from click.testing import CliRunner
 
 from engine import Refused, Simulation
-from engine.checks import converged, durable, from_changes, linearizable, sessions
+from engine.checks import converged, durable, from_changes, linearizable, sessions, stays_deleted
 from engine.checks.guarantees import RULES
 from engine.commands import Configure, Drop, Hold, Read
 from engine.counterexamples import InjectedFault, SearchResult, SearchSpace, find, search
@@ -53,6 +53,7 @@ def test_unsafe_settings_have_a_counterexample_whose_log_replays(name: str) -> N
         *sessions(history).values(),
         durable(history, sim.snapshot()),
         converged(sim.snapshot(), sim.replicas_of),
+        stays_deleted(history, sim.snapshot(), sim.replicas_of),
     ]
     assert found.verdict.word != "ok"
     assert found.verdict in verdicts

@@ -394,7 +394,7 @@ def test_last_seat_with_paxos(run: Run) -> None:
 
 
 def test_paxos_and_plain_writes(run: Run) -> None:
-    assert (run.op(1).applied, run.op(2).outcome, run.values(3)) == (True, "ok", ["Kim"])
+    assert (run.op(1).applied, run.op(2).outcome, run.values(3)) == (True, "ok", ["Mia"])
     assert run.linearizable() != "linearizable"
 
 

@@ -26,17 +26,17 @@ def replaced(before: str, after: str) -> Change:
 
 def problems(folder: Path, prose: Change = str, experiment: Change = str) -> list[str]:
     """Change the lesson that ``lessons new`` creates, and return its problems."""
-    (folder / "17-mine.html").write_text(prose(PROSE))
-    (folder / "17-mine.yaml").write_text(experiment(EXPERIMENT))
+    (folder / "22-mine.html").write_text(prose(PROSE))
+    (folder / "22-mine.yaml").write_text(experiment(EXPERIMENT))
     try:
-        return [str(problem) for problem in check(Lesson(folder / "17-mine.html"))]
+        return [str(problem) for problem in check(Lesson(folder / "22-mine.html"))]
     except BrokenLesson as broken:
         return [str(problem) for problem in broken.problems]
 
 
 def lines_of(found: list[str], reason: str) -> set[int]:
     """Return the lines with this reason. There must be one, and every problem needs a file and a line."""
-    assert all(re.match(r"17-mine\.(yaml|html):\d+: .", problem) for problem in found), found
+    assert all(re.match(r"22-mine\.(yaml|html):\d+: .", problem) for problem in found), found
     giving = [problem for problem in found if reason in problem]
     assert giving, found
     return {int(problem.split(":")[1]) for problem in giving}
@@ -132,10 +132,10 @@ def test_problems_in_the_text(tmp_path: Path, before: str, after: str, reason: s
 def test_the_structure_of_an_experiment_is_checked(tmp_path: Path) -> None:
     steps = line_of(EXPERIMENT, "steps:")
     found = problems(tmp_path, experiment=replaced("kind: number", "kind: why"))
-    assert f"17-mine.yaml:{steps}: a step of the kind number is missing" in found
-    (tmp_path / "17-mine.yaml").unlink()
+    assert f"22-mine.yaml:{steps}: a step of the kind number is missing" in found
+    (tmp_path / "22-mine.yaml").unlink()
     found = problems(tmp_path, experiment=replaced("id: why\n    kind: why", "id: why\n    kind: claim"))
-    assert f"17-mine.yaml:{steps}: a step of the kind why is missing" in found
+    assert f"22-mine.yaml:{steps}: a step of the kind why is missing" in found
 
 
 def test_a_claim_must_hold_at_any_pace(tmp_path: Path) -> None:
@@ -154,19 +154,19 @@ def test_two_lessons_cannot_have_the_same_slug(tmp_path: Path) -> None:
 
 def test_the_command_creates_and_checks_a_lesson(tmp_path: Path) -> None:
     run = CliRunner().invoke
-    made = run(main, ["lessons", "new", "17-mine", "--folder", str(tmp_path)])
+    made = run(main, ["lessons", "new", "22-mine", "--folder", str(tmp_path)])
     assert made.exit_code == 0, made.output
     checked = run(main, ["lessons", "check", str(tmp_path)])
     assert checked.exit_code == 0
-    assert checked.output.startswith("17-mine: OK. Goals: 5, numbers: 2, digest: ")
-    path = tmp_path / "17-mine.yaml"
+    assert checked.output.startswith("22-mine: OK. Goals: 5, numbers: 2, digest: ")
+    path = tmp_path / "22-mine.yaml"
     path.write_text(path.read_text().replace("is: 2", "is: 3"))
-    refused = run(main, ["lessons", "check", str(tmp_path / "17-mine.html")])
+    refused = run(main, ["lessons", "check", str(tmp_path / "22-mine.html")])
     assert refused.exit_code == 1
-    assert refused.stderr == (f"17-mine.yaml:{line_of(EXPERIMENT, 'is: 2')}: acks is 2 when the scripts run\n")
+    assert refused.stderr == (f"22-mine.yaml:{line_of(EXPERIMENT, 'is: 2')}: acks is 2 when the scripts run\n")
 
 
-@pytest.mark.parametrize("name", ["mine", "1-mine", "17-Mine", "17-mine/other"])
+@pytest.mark.parametrize("name", ["mine", "1-mine", "22-Mine", "22-mine/other"])
 def test_an_invalid_name_is_refused_and_creates_nothing(tmp_path: Path, name: str) -> None:
     refused = CliRunner().invoke(main, ["lessons", "new", name, "--folder", str(tmp_path)])
     assert refused.exit_code == 2
@@ -174,10 +174,10 @@ def test_an_invalid_name_is_refused_and_creates_nothing(tmp_path: Path, name: st
 
 
 def test_an_existing_lesson_is_not_overwritten(tmp_path: Path) -> None:
-    (tmp_path / "17-mine.html").write_text("mine")
-    refused = CliRunner().invoke(main, ["lessons", "new", "17-mine", "--folder", str(tmp_path)])
+    (tmp_path / "22-mine.html").write_text("mine")
+    refused = CliRunner().invoke(main, ["lessons", "new", "22-mine", "--folder", str(tmp_path)])
     assert refused.exit_code == 2
-    assert (tmp_path / "17-mine.html").read_text() == "mine"
+    assert (tmp_path / "22-mine.html").read_text() == "mine"
 
 
 def test_a_lesson_can_ask_for_a_delete(tmp_path: Path) -> None:

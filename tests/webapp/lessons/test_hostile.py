@@ -163,17 +163,17 @@ def replaced(before: str, after: str) -> Callable[[str], str]:
 def test_a_text_and_an_experiment_that_do_not_match_are_refused(
     tmp_path: Path, prose: Callable[[str], str], experiment: Callable[[str], str], reason: str
 ) -> None:
-    (tmp_path / "17-mine.html").write_text(prose(PROSE))
-    (tmp_path / "17-mine.yaml").write_text(experiment(EXPERIMENT))
-    found = [str(problem) for problem in blocking_problems(Lesson(tmp_path / "17-mine.html"))]
+    (tmp_path / "22-mine.html").write_text(prose(PROSE))
+    (tmp_path / "22-mine.yaml").write_text(experiment(EXPERIMENT))
+    found = [str(problem) for problem in blocking_problems(Lesson(tmp_path / "22-mine.html"))]
     assert any(reason in problem for problem in found), found
 
 
 def test_custom_entities_are_refused(tmp_path: Path) -> None:
     declared = '<!DOCTYPE article [<!ENTITY x SYSTEM "file:///etc/passwd">]>'
-    (tmp_path / "17-mine.html").write_text(declared + PROSE.replace("<h1>", "<h1>&x;"))
-    (tmp_path / "17-mine.yaml").write_text(EXPERIMENT)
-    with pytest.raises(BrokenLesson, match=r"17-mine\.html:\d+: a lesson can't have a <!DOCTYPE>"):
+    (tmp_path / "22-mine.html").write_text(declared + PROSE.replace("<h1>", "<h1>&x;"))
+    (tmp_path / "22-mine.yaml").write_text(EXPERIMENT)
+    with pytest.raises(BrokenLesson, match=r"22-mine\.html:\d+: a lesson can't have a <!DOCTYPE>"):
         Library(tmp_path)
 
 
@@ -188,7 +188,7 @@ def test_a_slug_without_a_valid_url_is_refused(tmp_path: Path, slug: str) -> Non
 @pytest.mark.parametrize(
     ("files", "expected"),
     [
-        ({"17-half.html": PROSE}, "17-half.yaml:1: cannot be read: No such file or directory."),
+        ({"22-half.html": PROSE}, "22-half.yaml:1: cannot be read: No such file or directory."),
         pytest.param(
             {"17-odd.html": PROSE.replace('id="write"', 'id="wrote"'), "17-odd.yaml": EXPERIMENT},
             "17-odd.yaml:",

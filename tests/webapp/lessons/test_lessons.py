@@ -18,8 +18,8 @@ LESSONS = list(built_in())
 each = pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.slug)
 
 
-def test_there_are_sixteen_in_order() -> None:
-    assert [lesson.number for lesson in LESSONS] == list(range(1, 17))
+def test_there_are_21_in_order() -> None:
+    assert [lesson.number for lesson in LESSONS] == list(range(1, 22))
     assert len({lesson.title for lesson in LESSONS}) == len(LESSONS)
     assert {path.stem for path in FOLDER.glob("*.txt")} == {lesson.slug for lesson in LESSONS}, RENEW
 

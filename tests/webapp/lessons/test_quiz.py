@@ -33,7 +33,7 @@ from webapp.rooms.replay import run_of, unpack
 from webapp.rooms.walkthrough import Sentence
 
 # Enough for each kind of question.
-SEEDS = range(8)
+SEEDS = range(15)
 DRAWS = 40
 LINK_MAX = 6000
 CHANGES_MAX = 2000

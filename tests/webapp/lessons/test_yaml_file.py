@@ -11,7 +11,7 @@ from webapp.lessons.lesson import SHIPPED
 
 
 def load(text: str) -> Any:
-    return YamlFile("17-mine.yaml", text).load()
+    return YamlFile("22-mine.yaml", text).load()
 
 
 def refused(text: str) -> tuple[int, str]:
@@ -155,11 +155,11 @@ def test_an_alias_is_a_copy() -> None:
     ],
 )
 def test_an_invalid_file_is_a_broken_lesson(tmp_path: Path, content: bytes, line: int) -> None:
-    (tmp_path / "17-mine.yaml").write_bytes(content)
+    (tmp_path / "22-mine.yaml").write_bytes(content)
     with pytest.raises(BrokenLesson) as caught:
-        read_experiment(tmp_path / "17-mine.yaml")
+        read_experiment(tmp_path / "22-mine.yaml")
     (problem,) = caught.value.problems
-    assert (problem.file, problem.line) == ("17-mine.yaml", line), problem
+    assert (problem.file, problem.line) == ("22-mine.yaml", line), problem
 
 
 def test_every_built_in_experiment_is_valid() -> None:

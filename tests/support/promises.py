@@ -1,0 +1,21 @@
+"""What the tests of the guarantees card share."""
+
+from typing import Any
+
+import pytest
+
+from webapp.i18n.catalog import sentence
+from webapp.rooms.walkthrough import Walkthrough
+
+
+def seeds(short: int, long: int) -> list[Any]:
+    return [*range(short), *(pytest.param(seed, marks=pytest.mark.long) for seed in range(short, long))]
+
+
+def sentences_of(run: Walkthrough) -> list[str]:
+    return [
+        " ".join(
+            sentence(one.code, {"nodes": ", ".join(one.nodes), "reason": "…"} | one.facts) for one in step.sentences
+        )
+        for step in run.steps
+    ]
