@@ -91,6 +91,9 @@ class EmptyReads:
         if len(causes) > 1:
             return self._ambiguous(read, causes)
         name, write = causes[0], written[causes[0]]
+        # A compare-and-set that expects the value has to come before it expired, and no check knows that order.
+        if any(other.expected == write.value for other in written.values()):
+            return self._ambiguous(read, [name, name])
         self._expired_us.setdefault(name, end_us)
         return structs.replace(read, write=name, version=write.version or read.version, ttl_us=write.ttl_us)
 

@@ -61,3 +61,15 @@ def test_a_lease_can_be_taken_once_it_has_expired(between: list[Command], word: 
     live = [change.fields for change in LiveVerdict().watch(changes) if isinstance(change.fields, VerdictState)]
     assert story.last_operation().value == ("pear" if between else "fig")
     assert live[-1].word == linearizable(from_changes(changes)).word == word
+
+
+def test_a_value_that_expires_during_a_compare_and_set_gets_no_ok() -> None:
+    story = story_of(2, strategy="cassandra", versions="clock", write_level="ALL", read_level="ALL")
+    story.play(FIG)
+    for command, ms in ((CompareAndSet("A", "x", "pear", "fig"), 3), (Read("B", "x"), 1), (SkipTime(HOUR), 400)):
+        story.do(command)
+        story.wait(ms)
+    changes = story.sim.take_changes()
+    live = [change.fields for change in LiveVerdict().watch(changes) if isinstance(change.fields, VerdictState)]
+    assert (story.state("operation", "op2").applied, story.state("operation", "op3").value) == (True, None)
+    assert live[-1].word == linearizable(from_changes(changes)).word == "unknown"

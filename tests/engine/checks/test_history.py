@@ -161,7 +161,7 @@ def test_a_line_of_json() -> None:
         (OP.replace(b'"end": 5', b'"end": 9223372036854775808'), "ops[0].end is 9223372036854775808. It must be "),
         (
             OP.replace(b'"w"', b'"erase"'),
-            "ops[0].op is erase. It must be one of r, w, d, cas, append, put, refused, maybe.",
+            "ops[0].op is erase. It must be one of r, w, d, i, a, x, e, cas, append, put, refused, maybe.",
         ),
         (
             OP.replace(b'"w"', b'"cas"'),
