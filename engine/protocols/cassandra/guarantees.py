@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 from engine.changes import ClusterState
+from engine.datacenters import Datacenters
 from engine.guarantees import KEPT_DISKS, LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
 from engine.protocols.cassandra.levels import block_for, homes, overlaps, shared, spare
 from engine.protocols.quorum import guarantees as quorum
@@ -82,6 +83,15 @@ def _orders_writes(settings: ClusterState) -> bool:
     return settings.versions == "counter" and overlaps(settings, settings.write_level, settings.write_level)
 
 
+def _survives(settings: ClusterState, places: Datacenters) -> Survives:
+    """Return how many crashes the clients in all of these data centers survive."""
+    # A client only asks the nodes of its own data center to coordinate.
+    coordinators = min((len(one.nodes) for one in places), default=settings.nodes)
+    reads = min(coordinators - 1, spare(settings, settings.read_level, places))
+    writes = min(coordinators - 1, spare(settings, settings.write_level, places))
+    return Survives(max(0, reads), max(0, min(reads, writes) if settings.versions == "ask" else writes))
+
+
 # A read that returns siblings has the latest write among them.
 _ALWAYS: dict[tuple[str, ...], Callable[[ClusterState], bool]] = {("one_value",): lambda _: True}
 WAIVERS: dict[Guarantee, dict[tuple[str, ...], Callable[[ClusterState], bool]]] = {
@@ -113,11 +123,7 @@ class CassandraGuarantees(Guarantees):
 
     def survives(self, settings: ClusterState) -> Survives:
         """Count crashes in the worst place, once they're detected. ANY counts as ONE, because the hint window ends."""
-        # A client only asks the nodes of its own data center to coordinate.
-        coordinators = min((len(one.nodes) for one in homes(settings)), default=settings.nodes)
-        reads = min(coordinators - 1, spare(settings, settings.read_level))
-        writes = min(coordinators - 1, spare(settings, settings.write_level))
-        return Survives(max(0, reads), max(0, min(reads, writes) if settings.versions == "ask" else writes))
+        return _survives(settings, homes(settings))
 
     def renumbers_writes(self, settings: ClusterState) -> bool:
         return settings.versions == "counter"
@@ -125,6 +131,9 @@ class CassandraGuarantees(Guarantees):
     def reason(self, name: PromiseName, settings: ClusterState) -> str:
         if name == "available":
             reason = self.survives(settings).reason
+            local = {_survives(settings, (one,)).reason for one in homes(settings)}
+            if reason != "enough_left" and "enough_left" in local:
+                return "small_datacenter"
             return "once_detected" if reason == "enough_left" and settings.detect_after_us else reason
         if name == "monotonic":
             return "asks_all" if _asks_all(settings) else "repairs"

@@ -89,12 +89,15 @@ def homes(settings: Settings) -> Datacenters:
     return tuple(one for place, one in enumerate(settings.datacenters) if one.clients or not place)
 
 
-def spare(settings: Settings, level: Level) -> int:
-    """Return how many replicas a level can do without in the worst place. Below 0, some client can never meet it."""
+def spare(settings: Settings, level: Level, places: Datacenters = ()) -> int:
+    """Return how many replicas a level can do without in the worst place. Below 0, some client can never meet it.
+
+    The coordinator is in one of ``places``, or by default in any data center that has clients.
+    """
     copies = {None: settings.n} | {one.name: one.n for one in settings.datacenters}
     return min(
         copies[name] - needed
-        for local in [one.name for one in homes(settings)] or [None]
+        for local in [one.name for one in places or homes(settings)] or [None]
         for name, needed in block_for(level, settings.n, settings.datacenters, local).items()
     )
 

@@ -73,6 +73,12 @@ def test_the_counts_are_those_of_the_worst_place() -> None:
     assert promises(cluster([5, 3], "LOCAL_QUORUM", "ONE", versions="vector"))["durable"].count == 2
 
 
+def test_the_card_says_if_a_crash_only_stops_the_clients_of_a_small_data_center() -> None:
+    assert card(cluster([3, 2], "LOCAL_QUORUM", "LOCAL_QUORUM"))["available"] == "no: small_datacenter"
+    assert card(cluster([2, 2], "LOCAL_QUORUM", "LOCAL_QUORUM"))["available"] == "no: both_stop"
+    assert card(cluster([3, 2], "EACH_QUORUM", "LOCAL_ONE"))["available"] == "no: writes_stop"
+
+
 def test_a_serial_read_waits_for_its_repair_unless_there_is_none() -> None:
     assert card(cluster([3], "QUORUM", "SERIAL", read_repair="async"))["monotonic"] == "yes: repairs"
     assert card(cluster([3], "QUORUM", "SERIAL", read_repair="off"))["monotonic"] == "no: write_back"
