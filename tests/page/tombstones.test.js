@@ -35,8 +35,17 @@ test("the story shows the time left, the purge, and the value that comes back", 
   seek(14);
   await says(page, "n3 is back");
   assert.equal(page.text("#caption .detail"), "n1 and n2 have purged their tombstones.");
+  await page.shows("[data-node=n3]", /was deleted/);
   seek(21);
   await says(page, "plum v1 is back on n1 and n2");
+  await page.shows("[data-node=n2]", /was deleted/);
+});
+
+test("a node that has purged its tombstone has missed nothing when it restarts", async () => {
+  const page = await openPage(await runAt(14, [], STORY));
+  await page.command({ type: "crash", node: "n2" });
+  await page.command({ type: "restart", node: "n2" });
+  await says(page, "n2 is back");
 });
 
 test("one click lets the grace period pass", async () => {

@@ -166,7 +166,7 @@ function stored({ values, hints }, disk) {
 }
 
 /** Return the most important thing about a node now. @param {NodeCard} node @param {Picture} picture @returns {Tag} */
-function statusOf({ hasPurged, id, state, standing, values }, { operation, shared, isRushing }) {
+function statusOf({ hasPurged, wasDeleted, id, state, standing, values }, { operation, shared, isRushing }) {
   /** @param {string} name @param {string[]} wordings */
   const tag = (name, ...wordings) => ({ name, wordings });
   if (state.status !== "up") return tag(state.status, t(`node.${state.status}`));
@@ -181,6 +181,7 @@ function statusOf({ hasPurged, id, state, standing, values }, { operation, share
   }
   if (isHub && !state.role) return tag("coordinating", t("node.coordinator"), t("node.coordinator_short"));
   if (values.length > 1) return tag("split", t("node.siblings"));
+  if (wasDeleted) return tag("differs", t("node.was_deleted"), t("node.was_deleted_short"));
   return tag(standing, t(`node.${standing}`), standing === "newest" ? t("node.newest_short") : "");
 }
 

@@ -432,7 +432,7 @@ function aboutNote(picture, note, suggests) {
   const isWiped = notes.some(({ code }) => code === "disk_lost" || code === "disk_wiped");
   if (note.code === "node_up" && isWiped && !node?.values.length && !node?.otherKeys)
     return caption(t("caption.back_wiped", note.facts), [standing(picture)]);
-  if (note.code === "node_up" && node?.standing === "behind" && !hasSiblings(cluster)) {
+  if (note.code === "node_up" && node?.standing === "behind" && !node.hasPurged && !hasSiblings(cluster)) {
     const writer = clients.find(
       ({ operation: write }) =>
         write?.outcome === "ok" &&

@@ -56,6 +56,7 @@
  * @property {boolean} showsTerm whether there has been more than one term
  * @property {{ target: string, value: Value }[]} hints
  * @property {boolean} hasPurged whether it has no value because it has purged its tombstone
+ * @property {boolean} wasDeleted whether a tombstone has replaced its value on some node
  * @property {string[]} timeLeft wordings of the time until its value expires, or its tombstone can be purged
  * @property {number} otherKeys how many other keys it stores
  *
@@ -120,7 +121,7 @@ import { contentsOf } from "./message_contents.js";
 import { effectOf, holds, reads, signed, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { chosenPair, counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
 import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
-import { hasPurged, newsOf, timeLeft } from "./tombstones.js";
+import { hasPurged, newsOf, timeLeft, wasDeleted } from "./tombstones.js";
 import { paletteOf, valuesText, versionLabel } from "./values.js";
 
 /** How many of a node's earlier records to search for writes that it has replaced. */
@@ -321,6 +322,7 @@ function nodesOf(shown, toValue) {
         .filter(({ holder }) => holder === id)
         .map(({ target, value, version }) => ({ target, value: toValue(value, version) })),
       hasPurged: hasPurged(node, shown.timeline, shown.scene),
+      wasDeleted: wasDeleted(node, shown.timeline, shown.scene),
       timeLeft: timeLeft(node, shown.scene),
       otherKeys: records.filter((one) => one.node === id && one.key !== key).length,
     };

@@ -50,6 +50,20 @@ export function hasPurged({ id, record }, timeline, { cluster, key, at_us }) {
   return notes.some(({ at_us, note }) => at_us === gone?.at_us && note.code === "purged" && note.facts.node === id);
 }
 
+/** Return true if a tombstone has replaced a node's value on some node. @param {SceneNode} node @param {Timeline} timeline @param {Scene} scene */
+export function wasDeleted({ record }, timeline, { cluster, nodes, key, at_us }) {
+  if (!record || record.value === TOMBSTONE || !purges(cluster)) return false;
+  return nodes.some(({ id }) => {
+    const stored = timeline.versions("record", `${id}/${key}`).filter((one) => one.at_us <= at_us);
+    const deleted = stored.findLastIndex(({ fields }) => fields?.value === TOMBSTONE);
+    // After a purge, a new write can get the same version. A retry is the same write with another version.
+    return stored.some(
+      ({ fields }, i) =>
+        i < deleted && fields?.write === record.write && fields.version.counter === record.version.counter,
+    );
+  });
+}
+
 /**
  * Return the purge, expiry, or returning value that a moment is about. The repair or gossip that brings a value back
  * goes on for a while, but the value stays the news.
