@@ -369,9 +369,11 @@ export class App {
       playhead.seek(this.run.starts_us);
     }
     let at_us = playhead.now();
-    // With reduced motion, show steps: the picture changes only when something has happened.
-    if (this.reducedMotion.matches && playhead.isMoving)
-      at_us = Math.max(timeline.from_us, timeline.momentBefore(at_us + 1) ?? at_us);
+    // With reduced motion, show steps: the picture changes only when something has happened, in either cluster.
+    if (this.reducedMotion.matches && playhead.isMoving) {
+      const other_us = this.other?.timeline.momentBefore(at_us + 1) ?? 0;
+      at_us = Math.max(timeline.from_us, timeline.momentBefore(at_us + 1) ?? at_us, other_us);
+    }
     const changes = timeline.changesBy(at_us);
     const { isLive, isMoving } = playhead;
     const { drawn, other } = this;

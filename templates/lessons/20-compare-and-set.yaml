@@ -3,6 +3,8 @@ scenario:
   clients: [A, B]
   settings: {strategy: coordinator, versions: clock, latency: EVEN}
   comparison: {strategy: cassandra}
+# With this seed, Ada's coordinator only pauses briefly, so her claim ends before the text says so.
+seed: 242
 speed: 0.002
 steps:
   - id: claim

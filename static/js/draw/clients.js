@@ -84,6 +84,13 @@ export function drawClients(drawing) {
   );
 }
 
+/** Say in two words what an earlier operation was, and how it ended. @param {Operation} operation */
+function summaryOf({ state, outcome, values }) {
+  // Its values are those that it found, not the one that it tried to write.
+  if (state.applied === false) return { what: state.value ?? "", outcome: t("card.earlier_not_applied") };
+  return { what: reads(state.type) ? t("card.a_read") : values.map(wordOf).join(), outcome: t(`operation.${outcome}`) };
+}
+
 /** Return all that a card says. @param {ClientCard} client @param {Drawing} drawing */
 function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture, actions }) {
   const words = { letter: id.charAt(0), name: name.length > 1 ? name : "", skew: skew_us ? ahead(skew_us) : "" };
@@ -95,10 +102,7 @@ function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture
   const tense = state.outcome === "pending" || state.outcome === "ok" ? state.outcome : "tried";
   const verb = t(state.applied === false ? "card.found" : `card.${state.type}.${tense}`);
   const count = state.via || needed === null ? "" : t("card.count", { have: Math.min(have, needed), needed });
-  const before = earlier && {
-    what: reads(earlier.state.type) ? t("card.a_read") : earlier.values.map(wordOf).join(),
-    outcome: t(`operation.${earlier.outcome}`),
-  };
+  const before = earlier && summaryOf(earlier);
   // Next to an earlier operation, there's no room for the round of Paxos.
   const brief = earlier ? { ...operation, steps: undefined } : operation;
   // In a workload, sentences would change faster than anyone can read.

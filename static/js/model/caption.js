@@ -142,7 +142,8 @@ function aboutOperation(picture, operation) {
   const earlier = picture.clients.find(({ id }) => id === state.client)?.earlier;
   const known = factsOf(earlier ?? operation);
   // The card shows the latest operation, even if an earlier one has just ended.
-  const aside = earlier && t(`caption.earlier.${earlier.state.outcome}`, { ...known, what: t("caption.what", known) });
+  const ending = earlier?.state.applied === false ? "not_applied" : earlier?.state.outcome;
+  const aside = earlier && t(`caption.earlier.${ending}`, { ...known, what: t("caption.what", known) });
   const session = aboutSession(picture, operation);
   const ranked = session ? [sentences.find(Boolean), session] : sentences;
   const said = [...ranked.filter(Boolean).slice(0, aside ? 1 : 2), ...(aside ? [aside] : [])];

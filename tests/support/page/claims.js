@@ -259,6 +259,7 @@ const CLAIMS = {
   "caption.behind": ({ nodes }, seen) => (nodes ? seen.are(nodes, seen.ids(isBehind)) : !seen.ids(isBehind).length),
   "caption.earlier.pending": earlier("in progress"),
   "caption.earlier.ok": earlier("(OK|stale|went back)"),
+  "caption.earlier.not_applied": (_, seen) => /^Earlier: \S+, not applied/.test(seen.card.reason),
   "caption.earlier.fail": earlier("FAIL"),
   "caption.earlier.unknown": earlier("UNKNOWN"),
   "caption.asks_via": ({ via }, seen) => seen.is("pending") && seen.card.reason.includes(`Waiting for ${via}.`),
