@@ -98,7 +98,11 @@ def test_stale_and_saw_exist_only_for_reads_that_are_ok(name: str) -> None:
     for op in ok:
         write = last[op].write
         # After a purge, it's the delete that explains an empty read.
-        assert saw[op][-1] == "nothing" if write is None and not is_purged else saw[op][-1] in ("ok", "fail", "pending", "unknown")
+        assert (
+            saw[op][-1] == "nothing"
+            if write is None and not is_purged
+            else saw[op][-1] in ("ok", "fail", "pending", "unknown")
+        )
 
 
 def test_a_read_can_see_nothing_an_ok_write_or_a_failed_write() -> None:
