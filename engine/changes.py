@@ -13,7 +13,7 @@ from engine.operations import OperationKind
 from engine.outcomes import Word
 from engine.settings import Settings
 from engine.units import Us
-from engine.values import Level, ReplyKind, Siblings, Step, Version
+from engine.values import Level, Record, ReplyKind, Siblings, Step, Version
 
 Fact: TypeAlias = str | int
 Fate: TypeAlias = Literal["in_flight", "held", "delivered", "refused", "lost"]
@@ -78,7 +78,7 @@ def siblings(records: Siblings) -> tuple[Sibling, ...]:
 
 def parts(records: Siblings) -> tuple[Sibling, ...] | UnsetType:
     """Return the records of a counter or a set in the form that's shown. Other values have no parts."""
-    if not records or not isinstance(records[0], Part):
+    if not records or type(records[0]) is Record or not isinstance(records[0], Part):
         return UNSET
     return tuple(Sibling(one.value, one.version, one.write) for one in records)
 

@@ -4,6 +4,7 @@ Input is parsed into one of these types, or refused. The simulation then checks 
 whether there is a node n7, or whether w is at most n.
 """
 
+from functools import cache
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal, TypeAlias, get_args
 
 from msgspec import Meta, Struct, defstruct, structs
@@ -59,6 +60,11 @@ class Options(Struct, frozen=True, gc=False, omit_defaults=True):
 NO_OPTIONS = Options()
 
 
+@cache
+def _options_of(command: type[Struct]) -> tuple[str, ...]:
+    return tuple(name for name in Options.__struct_fields__ if hasattr(command, name))
+
+
 class _Operation(_Command, frozen=True):
     kind: ClassVar[OperationKind]
     client: ClientId
@@ -70,7 +76,10 @@ class _Operation(_Command, frozen=True):
 
     @property
     def options(self) -> Options:
-        return Options(*[getattr(self, name, None) for name in Options.__struct_fields__])
+        for name in _options_of(type(self)):
+            if getattr(self, name) is not None:
+                return Options(*[getattr(self, name, None) for name in Options.__struct_fields__])
+        return NO_OPTIONS
 
     @property
     def asks_one(self) -> bool:

@@ -123,7 +123,8 @@ PARTS: dict[str, dict[Merge, type[Part]]] = {
 
 def as_read(records: Siblings) -> Siblings:
     """Return records as a client reads them: parts become one record, with the version of the last."""
-    if not records or not isinstance(last := records[-1], Part):
+    # This runs for every reply, and comparing the type is several times faster than isinstance.
+    if not records or type(last := records[-1]) is Record or not isinstance(last, Part):
         return records
     return (Record(last.combine(records), last.version, last.write),)
 

@@ -223,8 +223,14 @@ def _check_form(value: object, kind: type) -> None:
     """Raise Refused("invalid") if a value from Python code doesn't match its type or contains invalid Unicode."""
     fields = msgspec.to_builtins(value)
     validated(fields, kind)
-    for field, part in fields.items():
-        try:
-            msgspec.json.encode(part)
-        except UnicodeEncodeError:
-            raise Refused("invalid", field, reason="Expected valid Unicode") from None
+    if not _is_unicode(fields):
+        field = next(field for field, part in fields.items() if not _is_unicode(part))
+        raise Refused("invalid", field, reason="Expected valid Unicode")
+
+
+def _is_unicode(value: object) -> bool:
+    try:
+        msgspec.json.encode(value)
+    except UnicodeEncodeError:
+        return False
+    return True

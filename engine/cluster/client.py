@@ -6,6 +6,7 @@ retry is the same write with the same id, never a second write.
 """
 
 from collections.abc import Collection, Sequence
+from itertools import repeat
 from typing import Any
 
 from msgspec import UNSET, Struct, UnsetType, structs
@@ -97,7 +98,7 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
 
 
 def _check_records(records: object, *, is_required: bool) -> None:
-    if not isinstance(records, tuple) or not all(isinstance(record, Record) for record in records):
+    if not isinstance(records, tuple) or not all(map(isinstance, records, repeat(Record))):
         raise ProtocolError("a reply needs a tuple of records: (record,), or () if there is none")
     if is_required and not records:
         raise ProtocolError("a reply says that a write is OK, but it lacks the record that was written")
@@ -402,31 +403,32 @@ class ClientRPC(ClientRole):
     def note(self, code: str, request: Request, /, **facts: Fact) -> None:
         if request.settings.datatype != "register":
             facts |= request.merged_facts()
-        self.out.note(code, client=self.host.id, operation=request.id, **facts)
+        self.out.emit(code, {"client": self.host.id, "operation": request.id, **facts})
 
     def _show(self, request: Request) -> OperationState:
         records = as_read(request.records) if request.records else ()
         newest = records[-1] if records else None
         read = request.type.reads
+        # Arguments by position are much faster.
         state = OperationState(
-            client=self.host.id,
-            type=request.kind,
-            key=request.key,
-            value=request.client_value(newest),
-            version=newest.version if newest else None,
-            write=(newest.write if newest else None) if read else request.id,
-            asked=(request.via,),
-            needed=1,
-            round=1,
-            answers=request.answers,
-            outcome=OUTCOMES[request.code].word,
-            code=request.code,
-            winner=request.replied_by if read and newest else None,
-            invoked_us=request.invoked_us,
-            responded_us=request.responded_us,
-            attempt=request.attempt,
-            via=request.via,
-            siblings=siblings(records) if read else (),
+            self.host.id,
+            request.kind,
+            request.key,
+            request.client_value(newest),
+            newest.version if newest else None,
+            (newest.write if newest else None) if read else request.id,
+            (request.via,),
+            1,
+            1,
+            request.answers,
+            OUTCOMES[request.code].word,
+            request.code,
+            request.replied_by if read and newest else None,
+            request.invoked_us,
+            request.responded_us,
+            request.attempt,
+            request.via,
+            siblings(records) if read else (),
             parts=parts(request.records) if read and records else UNSET,
             level=request.options.level or UNSET,
             ttl_us=request.options.ttl_us or UNSET,

@@ -1,5 +1,6 @@
 """The nodes, the clients, and the network between them, and how they carry out commands."""
 
+from operator import attrgetter
 from string import ascii_uppercase
 from typing import Any, assert_never
 
@@ -116,9 +117,13 @@ class Cluster:
     def deliver(self, envelope: Envelope) -> None:
         if self._connections.is_full:
             self._connections.forget_finished(self.network, self.nodes.values(), self.clients.values())
+        actor, body = self.actors.get(envelope.target), envelope.body
+        # Nearly all messages take this shortcut.
+        if actor is not None and actor.listens and type(body) is not ClientRequest and self.network.arrives(envelope):
+            actor.receive(envelope.source, body)
+            return
         if not self.network.claim(envelope):
             return
-        actor = self.actors.get(envelope.target)
         if type(envelope.body) is ClientRequest and not self._connections.admit(envelope.target, envelope.body):
             self.network.end(envelope, "lost")
             self._note("copy_ignored", node=envelope.target, client=envelope.source, operation=envelope.body.operation)
@@ -407,7 +412,7 @@ class Cluster:
                 node.show()
                 self._note("node_joined", node=node.id, records=len(node.storage.records))
         self.is_changing = self.topology.is_changing
-        for node in [node for node in self.nodes.values() if node.leaving]:
+        for node in tuple(filter(attrgetter("leaving"), self.nodes.values())):
             if node.is_member(node.id) or self.protocol.is_needed(node):
                 self.is_changing = True
             else:

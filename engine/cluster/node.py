@@ -10,7 +10,7 @@ from engine.kernel.network import Message
 from engine.outcomes import ProtocolError
 from engine.settings import Settings
 from engine.units import Us
-from engine.values import Siblings
+from engine.values import Record, Siblings
 
 S = TypeVar("S", bound=Storage)
 
@@ -61,7 +61,7 @@ class Node(Actor[S]):
         if records:
             self.storage.records[key] = records
             last = records[-1]
-            if isinstance(last, Part) and not last.is_whole:
+            if type(last) is not Record and isinstance(last, Part) and not last.is_whole:
                 state = RecordState(self.id, key, last.combine(records), last.version, last.write, parts=parts(records))
             else:
                 state = RecordState(

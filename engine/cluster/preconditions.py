@@ -130,20 +130,12 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
     if datatype == "set" and len({*cluster.items.get(command.key, ()), command.value} - {None}) > ITEMS_MAX:
         raise Refused("too_many_items", "value", max=ITEMS_MAX)
     client.driver.check(command)
-    if getattr(command, "level", None):
-        _check_support(cluster, "write_level" in cluster.protocol.settings, "level")
-    if getattr(command, "ttl_us", None):
-        _check_support(cluster, "tombstone_gc" in cluster.protocol.settings, "ttl_us")
-    if getattr(command, "timestamp_us", None) is not None:
-        _check_support(cluster, "ties" in cluster.protocol.settings, "timestamp_us")
-        if cluster.settings.versions != "clock" and (datatype, cluster.settings.merge) != ("set", "timestamps"):
-            raise Refused("no_timestamps", "timestamp_us")
+    if (options := command.options) is not commands.NO_OPTIONS:
+        _check_options(options, datatype, cluster)
     if OPERATION_TYPES[command.kind].compares:
         _check_support(cluster, cluster.protocol.has_compare_and_set, "type")
         if has_siblings(cluster.settings):
             raise Refused("no_single_value", "type")
-        if command.options.serial_level:
-            _check_support(cluster, "serial_level" in cluster.protocol.settings, "serial_level")
     if command.asks_one:
         _check_read_from_one(command, cluster)
     if command.own_quorum is not None:
@@ -153,6 +145,24 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
         _check_support(cluster, field in cluster.protocol.settings, field)
         if command.own_quorum > cluster.settings.n:
             raise Refused("out_of_range", field, min=1, max=cluster.settings.n, value=command.own_quorum)
+
+
+# The setting that a protocol has if it offers an option.
+_OFFERED_WITH = {
+    "level": "write_level",
+    "serial_level": "serial_level",
+    "ttl_us": "tombstone_gc",
+    "timestamp_us": "ties",
+}
+
+
+def _check_options(options: commands.Options, datatype: str | None, cluster: Cluster) -> None:
+    for field, setting in _OFFERED_WITH.items():
+        if getattr(options, field) is not None:
+            _check_support(cluster, setting in cluster.protocol.settings, field)
+    has_timestamps = cluster.settings.versions == "clock" or (datatype, cluster.settings.merge) == ("set", "timestamps")
+    if options.timestamp_us is not None and not has_timestamps:
+        raise Refused("no_timestamps", "timestamp_us")
 
 
 def _check_read_from_one(command: commands.OperationCommand, cluster: Cluster) -> None:

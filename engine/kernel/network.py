@@ -126,7 +126,7 @@ class Network:
             leg: getattr(self.profile, leg).sample_ms for leg in ("W", "A", "R", "S")
         }
 
-    def send(self, source: str, target: str, body: Message, *, is_copy: bool = False) -> None:
+    def send(self, source: str, target: str, body: Message, is_copy: bool = False) -> None:
         """Send a message. A faulty link may duplicate it, unless it's a copy already."""
         self._sent += 1
         now_us, leg, is_faulty = self._schedule.now_us, body.leg, self.links.faulty
@@ -179,6 +179,14 @@ class Network:
     def is_due(self, envelope: Envelope) -> bool:
         """Return False if the message was held, dropped, or delivered by hand, so that this arrival is void."""
         return self._in_flight.get(envelope.id) is envelope
+
+    def arrives(self, envelope: Envelope) -> bool:
+        """Deliver a message that is in flight while no link has a fault. Otherwise, return False, and do nothing."""
+        if self.links.faulty or self._in_flight.get(envelope.id) is not envelope:
+            return False
+        del self._in_flight[envelope.id]
+        self._write((self._schedule.now_us, envelope, "delivered"))
+        return True
 
     def claim(self, envelope: Envelope) -> bool:
         """Take an arriving message off the network.

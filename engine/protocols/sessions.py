@@ -58,7 +58,7 @@ class SessionClient(ClientRole):
         return new if new and (not stored or new[-1].version > stored[-1].version) else stored
 
     def options(self, command: OperationCommand) -> Options:
-        options = super().options(command)
+        options = command.options
         if self.host.settings.session != "version" or not reads(command.kind):
             return options
         return structs.replace(options, at_least=self._newest.get(command.key))

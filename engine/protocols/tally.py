@@ -136,7 +136,7 @@ class Tally:
         if self.have >= self.needed:
             return "reached"
         for quorum in self.quorums:
-            lost = sum(self.is_lost(replica) for replica in quorum.replicas) if self.no else 0
+            lost = sum(map(self.is_lost, quorum.replicas)) if self.no else 0
             if len(quorum.replicas) - lost < quorum.needed:
                 return "impossible"
         return "open"

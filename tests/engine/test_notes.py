@@ -4,7 +4,6 @@ from engine import SCENARIOS, Simulation
 from engine.changes import NoteState
 from engine.checks.guarantees import RULES
 from engine.commands import Configure, Crash, Link, Read, Wipe
-from tests.support.engine import Story
 from tests.support.random_runs import NOTES, Run
 
 FAULTS = (None, "broken_rules", "promotions", "lost_disks")
@@ -13,12 +12,13 @@ FAULTS = (None, "broken_rules", "promotions", "lost_disks")
 def test_every_note_occurs_and_has_the_facts_for_its_sentences() -> None:
     """A run checks the facts of each note that it sees."""
     unseen = NOTES.keys() - {"protocol_failed"}
-    # The rules about deletes prevent this, and the others purge nothing.
-    story = Story(Simulation(SCENARIOS["deleted-value-returns"], 1))
-    story.wait(30)
-    for note in (change.fields for change in story.sim.take_changes() if isinstance(change.fields, NoteState)):
-        assert note.facts.keys() >= NOTES[note.code]
-        unseen.discard(note.code)
+    # Random runs keep a guarantee, so some things only happen in the scenarios.
+    for scenario in SCENARIOS.values():
+        sim = Simulation(scenario, 1)
+        sim.run_until(scenario.ends_us)
+        for note in (change.fields for change in sim.take_changes() if isinstance(change.fields, NoteState)):
+            assert note.facts.keys() >= NOTES[note.code]
+            unseen.discard(note.code)
     for seed in range(2_000):
         run = Run(RULES[seed % len(RULES)], seed, fault=FAULTS[seed % len(FAULTS)])
         # The random moves rarely or never do these.

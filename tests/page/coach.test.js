@@ -243,7 +243,7 @@ async function solve(slug, pause_s) {
 
 test("a puzzle's actions wait for their turn, and its end leads to the next lesson", async () => {
   const page = await solve("one-leader", 0);
-  assert.equal(page.one(".journey").getAttribute("aria-label"), "Lessons finished: 1 of 16");
+  assert.equal(page.one(".journey").getAttribute("aria-label"), "Lessons finished: 1 of 21");
   assert.equal(page.all("[data-goal].met").length, 2);
   await page.shows(".up-next", /Five nodes, no leader Ben doesn’t want .* Start lesson 2/);
   await page.press("#lesson-back");

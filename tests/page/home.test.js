@@ -86,7 +86,7 @@ test("learners continue the lesson that they worked on last", async () => {
   await page.reads("h1", "Welcome back");
   await page.reads("#resume .button", "Continue lesson 4");
   await page.shows("#resume", page.app.boot.lessons[3].title);
-  await page.reads("#about-lessons", "1 of 16 finished");
+  await page.reads("#about-lessons", "1 of 21 finished");
   assert.deepEqual(links("#resume a"), ["lessons/sleeping-node", "r/mine"]);
 });
 

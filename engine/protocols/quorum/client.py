@@ -1,6 +1,7 @@
 """The clients of leaderless replication. They send their requests to the replicas, or to a coordinator."""
 
 from collections.abc import Collection, Sequence
+from typing import Any
 
 from msgspec import UNSET, structs
 
@@ -118,10 +119,17 @@ class FanOutClient(CausalClient, QuorumRequest):
             siblings(found) if done else (),
             tally.fallback_for.copy(),
             tally.have,
-            ttl_us=operation.options.ttl_us or UNSET,
-            parts=parts(operation.found) if done else UNSET,
-            skipped_us=operation.skipped_us(self.host.settings),
         )
+        # This runs for every answer, and most clusters need none of these fields.
+        now: Any = self.host.settings
+        purges = now.tombstone_gc != "never" or operation.settings.tombstone_gc != "never"
+        if purges or now.skipped_us or now.datatype != "register" or operation.options.ttl_us:
+            state = structs.replace(
+                state,
+                ttl_us=operation.options.ttl_us or UNSET,
+                parts=parts(operation.found) if done else UNSET,
+                skipped_us=operation.skipped_us(self.host.settings),
+            )
         if operation.type.compares:
             state = operation.with_comparison(state, operation.result)
         self.out.show(operation.id, state)

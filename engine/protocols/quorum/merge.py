@@ -89,4 +89,4 @@ def _context(runs: Iterable[tuple[str, int, int]]) -> Context:
 
 
 def largest_counter(records: Siblings) -> int:
-    return max((record.version.counter for record in records), default=0)
+    return max([record.version.counter for record in records]) if records else 0
