@@ -144,7 +144,7 @@ class Invocation(Struct, eq=False):
         """Return the value that the client writes, or that it reads from the newest record that was found."""
         if self.type.writes:
             return self.value
-        return _visible(found)
+        return _visible(found) if found else None
 
     def allows(self, found: Siblings) -> bool:
         """Return True if an operation may write after it has found these records."""

@@ -180,7 +180,7 @@ class Run:
         self.scenario = scenario(rule, rng, without)
         self.places = random.Random(f"places {seed}")
         n = self.scenario.settings.n
-        can_spread = "datacenters" in PROTOCOLS[rule.strategies[0]].settings and not has_levels(rule)
+        can_spread = "datacenters" in PROTOCOLS[self.scenario.settings.strategy].settings and not has_levels(rule)
         # The runs that violate a guarantee have stored seeds, so they stay in one place.
         if can_spread and n and not (without or fault) and self.places.random() < 0.3:
             first = self.places.randint(1, n)

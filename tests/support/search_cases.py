@@ -55,6 +55,9 @@ def space_for(rule: Rule, change: str | None = None) -> SearchSpace:
     if rule.guarantee == "monotonic_reads" and change in ("same_leader", "confirmed_reads"):
         # This takes three faults. If each heartbeat can be one, too, the search runs out before it has tried two.
         faults = ("crash", "partition", "reroute")
+    if rule.guarantee == "monotonic_reads" and change == "write_back" and "cassandra" in rule.strategies:
+        # The same here: it takes a write that reaches one replica, and reads through two coordinators.
+        faults = ("loss", "reroute")
     if rule.is_local and change != "far_coordinators":
         faults = tuple(kind for kind in faults if kind != "reroute")
     space = SearchSpace(
@@ -72,7 +75,8 @@ def unsafe() -> Iterator[tuple[str, SearchSpace]]:
     for row, rule in enumerate(RULES, start=1):
         # The search neither promotes leaders nor makes nodes break the rules.
         # Nor does it move a partition, which a wiped node needs to get from a new leader to an old one.
-        faults = () if "confirmed_reads" in rule.needs else ("lost_disks", "far_coordinators")
+        # And it only wipes a disk between operations, not between the phases of Paxos. Random runs find these.
+        faults = () if {"confirmed_reads", "one_majority"} & set(rule.needs) else ("lost_disks", "far_coordinators")
         for change in (one for one in changes(rule) if one in NEEDS or one in faults):
             yield f"{row} {rule.guarantee} {'without' if change in NEEDS else 'with'} {change}", space_for(rule, change)
 

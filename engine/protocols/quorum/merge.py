@@ -42,7 +42,7 @@ def merge(stored: Siblings, new: Record) -> Siblings:
 def merge_all(stored: Siblings, new: Iterable[Record]) -> Siblings:
     """Return what remains when several records are added. If they add nothing, that's ``stored`` itself."""
     for record in new:
-        stored = merge(stored, record)
+        stored = merge(stored, record) if stored else (record,)
     return stored
 
 

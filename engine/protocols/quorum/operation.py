@@ -130,8 +130,10 @@ class QuorumOperation(Invocation, eq=False):
                 return False
         elif any(known.node == node and known.round == attempt for known in self.answers):
             return False
-        found = as_read(records)[-1] if records and reply_kind in ("value", "stale") else None
-        value, version = (found.value, found.version) if found else (None, None)
+        value, version = None, None
+        if records and reply_kind in ("value", "stale"):
+            found = as_read(records)[-1]
+            value, version = found.value, found.version
         self.answers += (Answer(node, at_us, attempt, reply_kind, value, version),)
         if reply_kind == "value" and self.pending and attempt == self.round:
             self.replies[node] = records

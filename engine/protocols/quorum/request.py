@@ -145,8 +145,7 @@ class QuorumRequest(Role):
         return self.host.id if disk == 1 else f"{self.host.id}.{disk}"
 
     def _remember_counter(self, reply: messages.RoundMessage) -> None:
-        if self.host.settings.versions == "counter":
-            self._counters[reply.key] = max(self._counters.get(reply.key, 0), largest_counter(reply.records))
+        self._counters[reply.key] = max(self._counters.get(reply.key, 0), largest_counter(reply.records))
 
     def _put(self, operation: QuorumOperation) -> None:
         self.choose(operation)
@@ -203,7 +202,8 @@ class QuorumRequest(Role):
         known = self.operations.get(reply.operation)
         if known is not None and known.pending and known.placements[0].epoch != reply.epoch:
             return  # It was sent before the replicas changed, and may lack what they have now. They're asked again.
-        self._remember_counter(reply)
+        if self.host.settings.versions == "counter":
+            self._remember_counter(reply)
         operation = self._answered(node, reply, "value")
         if operation is None:
             return
@@ -277,9 +277,11 @@ class QuorumRequest(Role):
         """Conclude the operation if its outcome is certain, and forget it after its last answer."""
         if operation.pending:
             verdict = operation.tally.verdict
+            if verdict == "open":
+                return
             if verdict == "reached":
                 self._reached(operation)
-            elif verdict == "impossible":
+            else:
                 self._impossible(operation)
         if not operation.pending and operation.tally.complete:
             self.operations.pop(operation.id, None)

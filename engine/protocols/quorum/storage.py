@@ -31,7 +31,7 @@ class QuorumStorage(Storage):
     def with_hints(self, key: str) -> Siblings:
         """Return everything that this node has for a key: its records and its hints."""
         stored = self.records.get(key, ())
-        for (_, hinted), records in self.hints.items():
+        for (_, hinted), records in self.hints.items() if self.hints else ():
             if hinted == key:
                 stored = merge_all(stored, records)
         return stored

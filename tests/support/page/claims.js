@@ -182,6 +182,8 @@ const exist = (facts, seen) =>
     .flatMap((text) => text.match(/\bn\d+\b/g) ?? [])
     .every((id) => seen.node(id));
 const pending = (facts, seen) => seen.is("pending") && exist(facts, seen);
+/** What it found may also be stale. */
+const isNotApplied = ({ card }) => card.verdict === "Not applied";
 const sends = (facts, seen) => pending(facts, seen) && (!facts.value || seen.shows(facts.value));
 const asks = (facts, seen) => {
   const [, count] = facts.targets.match(/^all (\d+)/) ?? [];
@@ -263,7 +265,9 @@ const CLAIMS = {
   "caption.earlier.fail": earlier("FAIL"),
   "caption.earlier.unknown": earlier("UNKNOWN"),
   "caption.asks_via": ({ via }, seen) => seen.is("pending") && seen.card.reason.includes(`Waiting for ${via}.`),
-  "caption.sends_via": (facts, seen) => sends(facts, seen) && CLAIMS["caption.asks_via"](facts, seen),
+  // The node may have left, and then only the card names it.
+  "caption.sends_via": (facts, seen) =>
+    CLAIMS["caption.asks_via"](facts, seen) && (!facts.value || seen.shows(facts.value)),
   "caption.via.detail": pending,
   "caption.waits": pending,
   "caption.coordinates": coordinates,
@@ -281,7 +285,7 @@ const CLAIMS = {
   },
   "caption.unavailable": (_, seen) => seen.is("fail", "Unavailable"),
   "caption.unavailable.answers": pending,
-  "caption.unavailable.why": ({ hub }, seen) => seen.card.reason.includes(hub),
+  "caption.unavailable.why": ({ via }, seen) => seen.card.reason.includes(via),
   "caption.unavailable.unsent": (_, seen) => seen.is("fail", "Unavailable"),
   "caption.hinted.answers": pending,
   "caption.hinted": (_, seen) => !seen.areas.write,
@@ -374,10 +378,10 @@ const CLAIMS = {
   "caption.fails.compare": fails,
   "caption.applied": (facts, seen) => seen.is("ok", "OK") && seen.shows(facts.value),
   "caption.applied.detail": ({ expected = "empty" }, seen) => seen.card.reason.includes(`Applied: it was ${expected}.`),
-  "caption.not_applied": (facts, seen) => seen.is("ok", "Not applied") && seen.shows(facts.value),
+  "caption.not_applied": (facts, seen) => isNotApplied(seen) && seen.shows(facts.value),
   "caption.not_applied_empty": (_, seen) =>
-    seen.is("ok", "Not applied") && seen.card.values.every((one) => one.startsWith("tombstone")),
-  "caption.not_applied.detail": (_, seen) => seen.is("ok", "Not applied"),
+    isNotApplied(seen) && seen.card.values.every((one) => one.startsWith("tombstone")),
+  "caption.not_applied.detail": (_, seen) => isNotApplied(seen),
   "caption.paxos.cost": ({ count }, seen) => seen.is("ok") && Number(count) >= (seen.card.verdict === "OK" ? 4 : 3),
   "caption.paxos.answers": pending,
   "caption.stale": reads("stale"),
