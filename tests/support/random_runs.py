@@ -588,7 +588,8 @@ def _maintain(run: Run) -> Steps:
 
 def _skip_time(run: Run) -> Steps:
     """Let days pass, often after a delete that a replica has missed. No message or operation lasts that long."""
-    if run.rng.random() < 0.5:
+    may_delete = run.rule.guarantee != "one_winner" or "plain_writes" in run.faults
+    if run.rng.random() < 0.5 and may_delete:
         # If all replicas are down, only hints can make it OK.
         down = run.sim.replicas_of("x") if run.settings.write_level == "ANY" else [run.node()]
         yield from (*_write(run), 15 * MS, *map(commands.Crash, down), commands.Delete(run.clients[0], "x"))
