@@ -4,7 +4,7 @@ import { fetchAnswer } from "./http.js";
 import { useProtocols } from "./protocols.js";
 import { addWords, useWords } from "./words.js";
 
-/** Where the texts are that the page didn't come with, and the request for them. */
+/** The path of the texts that load on demand, and the request for them. */
 let more = { path: "", loaded: /** @type {Promise<void> | null} */ (null) };
 
 /** Return the page's data, and start to use its words and protocols. @returns {any} */

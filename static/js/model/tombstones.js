@@ -66,7 +66,7 @@ export function wasDeleted({ record }, timeline, { cluster, nodes, key, at_us })
 
 /**
  * Return the purge, expiry, or returning value that a moment is about. The repair or gossip that brings a value back
- * goes on for a while, but the value stays the news.
+ * takes a while, but the value stays the news.
  * @param {Timeline} timeline @param {Scene} scene @returns {News | null}
  */
 export function newsOf(timeline, { at_us, key, nodes }) {

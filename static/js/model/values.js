@@ -48,7 +48,7 @@ export class Palette {
     return this.styles.get(text) ?? (this.styles.size < STYLES ? this.free(text) : preferredStyle(text));
   }
 
-  /** Return a style that no visible value has, if possible with a color of its own. @param {string} text */
+  /** Return a style that no visible value has, if possible with an unused color. @param {string} text */
   free(text) {
     const taken = new Set(this.styles.values());
     const preferred = preferredStyle(text);
@@ -75,7 +75,7 @@ export function paletteOf(timeline) {
 }
 
 /**
- * Name a version: "v2", or the time on its writer's clock if the last write wins. What is merged from several
+ * Name a version: "v2", or the time on its writer's clock if the last write wins. A value merged from several
  * parts has no version: "".
  * @param {Version} version
  * @param {ClusterState | null} cluster
