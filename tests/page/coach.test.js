@@ -96,6 +96,21 @@ test("if time stopped too late, the question gets a cluster that doesn't show th
   assert.equal(page.app.run.timeline.operationsBy(Infinity, 1)[0][1].outcome, "pending");
 });
 
+test("if time stops only after the predicted result, it still continues for the next task", async () => {
+  const page = await openAt("once", 1, "two-writers");
+  await page.command({ type: "run" });
+  await page.press("#stage [data-client=A] [data-next-move]", "plum");
+  await page.press("#stage [data-client=B] [data-next-move]:not([aria-disabled])", "pear");
+  await until(() => isMet(page, "both") && !page.app.playhead.pace.running);
+  await page.press("#lesson-next");
+  // That's where the room would be if the request to pause had taken long.
+  await pass(page.app, 3);
+  assert.ok(isMet(page, "both-ok"));
+  await page.press("[data-step=guess] input[value=ok]");
+  await page.press("#lesson-next");
+  await until(() => page.app.playhead.pace.running);
+});
+
 test("a task highlights its control, and the button only helps", async () => {
   const page = await openAt("slow", 1);
   await page.shows("#stage [data-next-move]", "Write plum");

@@ -68,6 +68,8 @@ export class Coach {
     this.isCounting = false;
     /** The room and step in which the page last stopped or continued time. */
     this.paced = "";
+    /** The room in which the page has stopped time, until it lets it continue. */
+    this.stoppedRoom = "";
     /** @type {unknown[]} */
     this.last_drawn = [];
     app.lessonControls = () => (leads() ? this.hands : null);
@@ -197,6 +199,7 @@ export class Coach {
     const paced = `${this.app.run.room} ${this.course.place} ${type}`;
     if (paced === this.paced || !this.leads()) return;
     this.paced = paced;
+    this.stoppedRoom = type === "pause" ? this.app.run.room : "";
     void this.app.connection.call("command", { command: { type } }, ALREADY).then((answer) => {
       // Try again after reconnecting.
       if (!answer) this.paced = "";
@@ -245,8 +248,11 @@ export class Coach {
       // If time has stopped too late, the result may never come.
       if (this.isOver && this.leads()) return void this.begin(false, true);
       this.pace("run");
-    } else if (step.stopped && this.task && mode === "together") {
+    } else if (step.stopped) {
       // Students who work together can't start the clock.
+      if (this.task && mode === "together") this.pace("run");
+    } else if (this.stoppedRoom === app.run.room && !this.isHolding) {
+      // Time has stopped so late that the result had already come.
       this.pace("run");
     }
     course.holdsTime = !running && (course.holdsTime || this.isHolding || stops || step.stopped);
