@@ -30,7 +30,7 @@ msgstr ""
 
 
 def scenarios() -> Iterator[SourceText]:
-    for folder, found in (("engine/scenarios", list(SCENARIOS.values())), ("webapp/incidents", incident_runs())):
+    for folder, found in (("engine/scenarios", list(SCENARIOS.values())), ("templates/incidents", incident_runs())):
         for scenario, field in product(found, ("title", "claim", "text")):
             if text := getattr(scenario, field):
                 yield SourceText(f"scenario.{scenario.name}.{field}", text, folder)

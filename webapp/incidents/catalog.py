@@ -1,16 +1,88 @@
-"""The gallery's incidents, by topic. tests/webapp/incidents checks how each run ends."""
+"""The gallery's incidents. Each is a file ``NN-name.yaml``, with settings and a script as in a lesson."""
 
-from engine.scenario import Scenario
-from webapp.incidents import clocks, copies, deletes, leaders, places, timeouts
-from webapp.incidents.incident import Incident
+from typing import Annotated, Literal
 
-TOPICS: dict[str, list[Incident]] = {
-    module.__name__.rpartition(".")[2]: [one for one in vars(module).values() if isinstance(one, Incident)]
-    for module in (deletes, clocks, timeouts, copies, places, leaders)
+from msgspec import Meta, Struct, structs
+
+from engine.commands import Configure, OperationCommand
+from engine.scenario import Scenario, timed
+from engine.scenarios.presets import CASSANDRA
+from engine.settings import Count, named
+from engine.units import MS
+from webapp.lessons.experiment import Cue, Ms, read_yaml
+from webapp.paths import TEMPLATES
+
+SEED = 1
+
+# Cassandra's waits are short enough to watch here, and it only keeps hints if an incident is about them.
+_CASSANDRA = structs.replace(
+    CASSANDRA, timeout_us=8 * MS, speculate_after_us=3 * MS, handoff_every_us=2 * MS, hint_window_us=0
+)
+
+
+class Fix(Struct, frozen=True, forbid_unknown_fields=True):
+    """What goes differently with the fix. A command in its ``script`` replaces the incident's at the same time."""
+
+    title: str
+    text: str
+    settings: Configure = Configure()
+    script: tuple[Cue, ...] = ()
+
+
+class Incident(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """An incident's file: a public report, its run, and its fix.
+
+    Attributes:
+        report: Two sentences that say no more than the ``source`` does.
+        text: What the run shows, and where it differs from the real system.
+        preset: The system whose defaults the ``settings`` change.
+        ends_after_ms: How long the run continues after its last command.
+    """
+
+    topic: Literal["deletes", "clocks", "timeouts", "copies", "places", "leaders"]
+    system: str
+    source: Annotated[str, Meta(pattern="^https://")]
+    title: str
+    report: str
+    text: str
+    nodes: Count = 3
+    preset: Literal["cassandra"] | None = None
+    settings: Configure = Configure()
+    script: Annotated[tuple[Cue, ...], Meta(min_length=1)]
+    ends_after_ms: Ms = 6
+    fix: Fix
+
+    def with_fix(self) -> "Incident":
+        fix = self.fix
+        kept = [cue for cue in self.script if all(cue.at_ms != other.at_ms for other in fix.script)]
+        settings = structs.replace(self.settings, **named(fix.settings))
+        return structs.replace(
+            self, title=fix.title, report="", text=fix.text, settings=settings, script=(*kept, *fix.script)
+        )
+
+    def scenario(self, name: str) -> Scenario:
+        cues = sorted(self.script, key=lambda cue: cue.at_ms)
+        defaults = structs.replace(_CASSANDRA if self.preset else Configure(), latency="EVEN")
+        return Scenario(
+            name=f"incident-{name}",
+            title=self.title,
+            claim=self.report,
+            text=self.text,
+            nodes=self.nodes,
+            clients=tuple(sorted({cue.command.client for cue in cues if isinstance(cue.command, OperationCommand)})),
+            settings=structs.replace(defaults, **named(self.settings)),
+            script=timed(*((cue.at_ms, cue.command) for cue in cues)),
+            ends_us=round((cues[-1].at_ms + self.ends_after_ms) * MS),
+        )
+
+
+INCIDENTS = {
+    path.stem.partition("-")[2]: read_yaml(path, Incident)[0]
+    for path in sorted((TEMPLATES / "incidents").glob("*.yaml"))
 }
-INCIDENTS = {incident.name: incident for incidents in TOPICS.values() for incident in incidents}
+RUNS = {name: (one.scenario(name), one.with_fix().scenario(f"{name}-fix")) for name, one in INCIDENTS.items()}
+"""The run of each incident, and that of its fix. Their texts are translated like those of any scenario."""
 
 
 def incident_runs() -> list[Scenario]:
-    """Return the run of each incident, and that of its fix."""
-    return [run for incident in INCIDENTS.values() for run in (incident.run, incident.fixed_run)]
+    return [run for runs in RUNS.values() for run in runs]

@@ -3,8 +3,7 @@
 from flask import abort
 from msgspec import structs
 
-from webapp.incidents.catalog import INCIDENTS, TOPICS
-from webapp.incidents.incident import SEED
+from webapp.incidents.catalog import INCIDENTS, RUNS, SEED
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import log_of
 from webapp.rooms.views import scenario_summary
@@ -19,22 +18,20 @@ _SCRIPT = "lessons/glossary"
 
 @feature.get("/incidents")
 def gallery() -> str:
-    return page("incidents/gallery", script=_SCRIPT, topics=TOPICS, texts_of=scenario_summary)
+    texts = {name: scenario_summary(run) for name, (run, _) in RUNS.items()}
+    return page("incidents/gallery", script=_SCRIPT, incidents=INCIDENTS, texts=texts)
 
 
 @feature.get("/incidents/<name>")
-def incident(name: str) -> str:
-    return _playing(name, is_fixed=False)
+def incident(name: str, is_fixed: bool = False) -> str:
+    """Show an incident with a player. Its run is a packed log, so the sandbox doesn't have to list it."""
+    runs = RUNS.get(name) or abort(404)
+    texts, fix = map(scenario_summary, runs)
+    packed = pack(*log_of(structs.replace(runs[is_fixed], claim="", text=""), SEED))
+    values = {"slug": name, "incident": INCIDENTS[name], "is_fixed": is_fixed, "packed": packed}
+    return page("incidents/incident", script=_SCRIPT, texts=texts, fix=fix, **values)
 
 
 @feature.get("/incidents/<name>/fix")
 def fix(name: str) -> str:
-    return _playing(name, is_fixed=True)
-
-
-def _playing(name: str, *, is_fixed: bool) -> str:
-    """Show an incident with a player. Its run is a packed log, so the sandbox doesn't have to list it."""
-    found = INCIDENTS.get(name) or abort(404)
-    shown = structs.replace(found.fixed_run if is_fixed else found.run, claim="", text="")
-    values = {"incident": found, "is_fixed": is_fixed, "packed": pack(*log_of(shown, SEED))}
-    return page("incidents/incident", script=_SCRIPT, texts_of=scenario_summary, **values)
+    return incident(name, is_fixed=True)

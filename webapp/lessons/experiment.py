@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Iterator
 from itertools import groupby, product
 from pathlib import Path
-from typing import Annotated, Any, Literal, TypeAlias
+from typing import Annotated, Any, Literal, TypeAlias, TypeVar
 
 import msgspec
 from msgspec import Meta, Struct, field, structs
@@ -18,6 +18,8 @@ from engine.outcomes import Refused
 from engine.settings import CLIENTS_MAX, Count
 from engine.values import ClientId
 from webapp.rooms.commands import SPEED_DEFAULT, Speed
+
+_S = TypeVar("_S")
 
 
 class Problem(Struct, frozen=True, order=True):
@@ -371,8 +373,8 @@ class Experiment(_Part, frozen=True, kw_only=True):
         return tuple(found)
 
 
-def read_experiment(path: Path) -> tuple[Experiment, YamlFile]:
-    """Read an experiment, and return it with its file. Raises BrokenLesson."""
+def read_yaml(path: Path, kind: type[_S]) -> tuple[_S, YamlFile]:
+    """Read an experiment or an incident, and return it with its file. Raises BrokenLesson."""
     try:
         file = YamlFile(path.name, path.read_text(encoding="utf-8"))
     except OSError as error:
@@ -381,7 +383,7 @@ def read_experiment(path: Path) -> tuple[Experiment, YamlFile]:
         line = error.object.count(b"\n", 0, error.start) + 1
         raise BrokenLesson(Problem(path.name, line, f"is not UTF-8: {error.reason}")) from None
     try:
-        return msgspec.convert(file.load(), Experiment), file
+        return msgspec.convert(file.load(), kind), file
     except msgspec.ValidationError as error:
         reason, _, where = str(error).partition(" - at `")
         raise BrokenLesson(file.problem(where.rstrip("`"), reason)) from None

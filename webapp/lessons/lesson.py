@@ -19,7 +19,7 @@ from engine.commands import Command, Gossip, OperationCommand, Promote
 from engine.outcomes import Refused
 from engine.units import MS, SECOND, Us
 from webapp.i18n.catalog import explain, rounded
-from webapp.lessons.experiment import BrokenLesson, Cue, Experiment, LessonStep, Problem, Setup, read_experiment
+from webapp.lessons.experiment import BrokenLesson, Cue, Experiment, LessonStep, Problem, Setup, read_yaml
 from webapp.lessons.prose import Prose
 from webapp.paths import TEMPLATES
 from webapp.rooms.run import MonitoredCluster, Run
@@ -220,7 +220,7 @@ class Lesson:
         """Read the lesson from ``path``, which can be either of its two files. Raises BrokenLesson."""
         self.number, self.slug = number_and_slug(path.stem)
         self.prose = Prose(path.with_suffix(".html"))
-        self.experiment, self.yaml = read_experiment(path.with_suffix(".yaml"))
+        self.experiment, self.yaml = read_yaml(path.with_suffix(".yaml"), Experiment)
         self.title = self.prose.title
         # The context of the lesson's texts in the translations.
         self.context = f"lesson.{self.slug}"

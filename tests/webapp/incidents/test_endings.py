@@ -6,30 +6,30 @@ from typing import Any
 import pytest
 from msgspec import structs
 
-from engine.commands import CompareAndSet, Crash, Freeze, Heal, Link, Read, Repair, SkipTime, Write
+from engine.commands import Command, CompareAndSet, Crash, Freeze, Heal, Link, Read, Repair, SkipTime, Write
 from engine.operations import TOMBSTONE
 from engine.scenario import Scenario, timed
 from engine.units import HOUR, MS
 from tests.support.scenario_transcripts import Run
-from webapp.incidents.catalog import INCIDENTS
-from webapp.incidents.incident import SEED, Incident, Step
+from webapp.incidents.catalog import RUNS, SEED
 
 EVERYONE = ("n1", "n2", "n3")
+Step = tuple[float, Command]
 
 
 @pytest.fixture
-def incident(request: pytest.FixtureRequest) -> Incident:
-    return INCIDENTS[request.node.name.removeprefix("test_").replace("_", "-")]
+def runs(request: pytest.FixtureRequest) -> tuple[Scenario, Scenario]:
+    return RUNS[request.node.name.removeprefix("test_").replace("_", "-")]
 
 
 @pytest.fixture
-def run(incident: Incident) -> Run:
-    return Run(incident.run, SEED)
+def run(runs: tuple[Scenario, Scenario]) -> Run:
+    return Run(runs[0], SEED)
 
 
 @pytest.fixture
-def fixed(incident: Incident) -> Run:
-    return Run(incident.fixed_run, SEED)
+def fixed(runs: tuple[Scenario, Scenario]) -> Run:
+    return Run(runs[1], SEED)
 
 
 def varied(scenario: Scenario, steps: list[Step], **fields: Any) -> Run:
@@ -39,7 +39,7 @@ def varied(scenario: Scenario, steps: list[Step], **fields: Any) -> Run:
 
 
 def test_every_incident_has_a_test() -> None:
-    assert [name for name in INCIDENTS if f"test_{name.replace('-', '_')}" not in globals()] == []
+    assert [name for name in RUNS if f"test_{name.replace('-', '_')}" not in globals()] == []
 
 
 # Deletes
@@ -62,7 +62,7 @@ def test_flickering_row(run: Run, fixed: Run) -> None:
 def test_old_tombstone(run: Run, fixed: Run) -> None:
     assert run.held(at_ms=12) == {"n3": TOMBSTONE} and run.is_before(3, 4) and run.values(3, 4) == ["pear", None]
     assert [sibling.value for sibling in fixed.op(4).siblings] == [TOMBSTONE, "pear"]
-    steps = INCIDENTS["old-tombstone"].steps
+    steps = [(step.at_us / MS, step.command) for step in run.scenario.script]
     assert "pear" not in varied(run.scenario, [*steps, (25, Repair())]).held().values()
 
 
@@ -98,7 +98,7 @@ def test_of_two_writes_with_one_timestamp_the_later_expiry_wins(short: str, long
     lives = ((short, HOUR), (long, 3 * HOUR))[::order]
     first, second = (Write("A", "x", value, timestamp_us=1, ttl_us=ttl_us) for value, ttl_us in lives)
     later: list[Step] = [(10, SkipTime(2 * HOUR)), (11, Read("B", "x")), (20, SkipTime(2 * HOUR)), (21, Read("B", "x"))]
-    run = varied(INCIDENTS["same-timestamp"].run, [(0, first), (5, second), *later])
+    run = varied(RUNS["same-timestamp"][0], [(0, first), (5, second), *later])
     assert run.values(3, 4) == [long, None]
 
 
@@ -151,8 +151,7 @@ def test_a_hanging_replica_affects_two_of_three_reads_whose_coordinator_has_no_c
         run = varied(scenario, [(0, Freeze(replicas[0])), *reads], nodes=4, settings=settings)
         return Counter((run.op(number).outcome, run.took_ms(number)) for number in range(1, 151))
 
-    incident = INCIDENTS["hanging-replica"]
-    without, speculating = durations(incident.run), durations(incident.fixed_run)
+    without, speculating = map(durations, RUNS["hanging-replica"])
     assert set(without) == {("ok", 4), ("fail", 10)} and without["fail", 10] == pytest.approx(100, abs=15)
     assert set(speculating) == {("ok", 4), ("ok", 7)} and speculating["ok", 7] == pytest.approx(100, abs=15)
 

@@ -10,8 +10,7 @@ from tests.support.embedded import EmbeddedRun
 from tests.support.http_client import fetch
 from tests.support.scenario_transcripts import Run
 from tests.support.server import UNLIMITED, Server
-from webapp.incidents.catalog import INCIDENTS
-from webapp.incidents.incident import SEED
+from webapp.incidents.catalog import INCIDENTS, RUNS, SEED
 
 SETTINGS = UNLIMITED
 
@@ -34,7 +33,7 @@ def test_the_gallery_links_to_each_source_run_and_fix(server: Server) -> None:
     "name", [pytest.param(name, marks=pytest.mark.long) if place % 5 else name for place, name in enumerate(INCIDENTS)]
 )
 def test_the_player_shows_the_tested_runs_to_their_end_within_a_minute(server: Server, name: str) -> None:
-    for path, scenario in ((name, INCIDENTS[name].run), (f"{name}/fix", INCIDENTS[name].fixed_run)):
+    for path, scenario in zip((name, f"{name}/fix"), RUNS[name], strict=True):
         (element,) = lxml.html.fromstring(fetch(server, f"/incidents/{path}").text).iter("quorum-scope")
         played, tested = EmbeddedRun({"run": element.attrib["run"]}), Run(scenario, SEED)
         # The player refuses a step that a scenario would skip.

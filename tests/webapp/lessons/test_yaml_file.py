@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from webapp.lessons.experiment import LEVELS_MAX, BrokenLesson, YamlFile, read_experiment
+from webapp.lessons.experiment import LEVELS_MAX, BrokenLesson, Experiment, YamlFile, read_yaml
 from webapp.lessons.lesson import SHIPPED
 
 
@@ -157,7 +157,7 @@ def test_an_alias_is_a_copy() -> None:
 def test_an_invalid_file_is_a_broken_lesson(tmp_path: Path, content: bytes, line: int) -> None:
     (tmp_path / "22-mine.yaml").write_bytes(content)
     with pytest.raises(BrokenLesson) as caught:
-        read_experiment(tmp_path / "22-mine.yaml")
+        read_yaml(tmp_path / "22-mine.yaml", Experiment)
     (problem,) = caught.value.problems
     assert (problem.file, problem.line) == ("22-mine.yaml", line), problem
 
@@ -166,7 +166,7 @@ def test_every_built_in_experiment_is_valid() -> None:
     files = sorted(SHIPPED.glob("*.yaml"))
     assert len(files) > 10
     for file in files:
-        _, yaml = read_experiment(file)
+        _, yaml = read_yaml(file, Experiment)
         stands = file.read_text().splitlines()
         assert stands[yaml.problem("$.steps[1]", "").line - 1].startswith("  - "), file
         assert stands[yaml.problem("$.steps", "").line - 1] == "steps:", file
