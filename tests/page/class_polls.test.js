@@ -223,3 +223,15 @@ test("a lesson asks its own question (long)", async () => {
     ["I’m not sure.", "", "0 · 0%"],
   ]);
 });
+
+test("with a counter, the class predicts an increment (long)", async () => {
+  const own = await (await newClass()).teacher();
+  await own.command({ type: "set_speed", speed: 0.1 });
+  await own.command({ type: "configure", datatype: "counter", versions: "vector" });
+  await until(() => own.scene.cluster.datatype === "counter");
+  await own.press("#poll-ask");
+  assert.deepEqual(own.texts("[name=action] option").slice(1, 3), ["Read as Ada", "Increment as Ada"]);
+  assert.equal(own.text("#poll-quick button span"), "Another value · No value · It fails");
+  await own.press("#poll-quick button", "Will the next write of x be OK?");
+  await until(() => own.app.classroom.classView.poll?.action.type === "increment");
+});

@@ -31,6 +31,17 @@ test("a reader gets only the author's controls, solves the task, and starts over
   assert.deepEqual(offered(), [["Write apple"], "true"]);
 });
 
+test("the control “write” changes a counter or a set with its own operations", async () => {
+  const counter = await openEmbed({ controls: "write", settings: "latency=EVEN datatype=counter versions=vector" });
+  await counter.press("[data-client=A] [data-do=increment]");
+  await counter.shows("#caption", "OK");
+  const set = await openEmbed({ controls: "write", settings: "latency=EVEN datatype=set versions=vector" });
+  await set.press("[data-client=A] [data-do=add_item]");
+  await set.shows("#stage", "{apple}");
+  await set.press("[data-client=A] [data-do=remove_item]");
+  await set.shows("#stage", "{}");
+});
+
 test("a command in the past replaces the later ones", async () => {
   const page = await openEmbed({ controls: "time write crash" });
   await page.press("[data-client=A] [data-do=write]");

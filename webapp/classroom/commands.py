@@ -4,7 +4,7 @@ from typing import Annotated, Literal, TypeAlias, get_args
 
 from msgspec import Meta, Struct
 
-from engine.commands import Read, Write
+from engine.commands import OperationCommand
 from engine.settings import ReadRepair
 from engine.units import Us
 from engine.values import NodeId
@@ -115,7 +115,7 @@ class AskQuestion(_Command, frozen=True):
     second_vote: bool = False
     seconds: Annotated[int, Meta(ge=1, le=600)] | None = None
     predicts: bool = True
-    action: Read | Write | None = None
+    action: OperationCommand | None = None
 
 
 class StartDiscussion(_Command, frozen=True):

@@ -6,7 +6,7 @@ from typing import Any, Literal, TypeAlias, TypeGuard
 import msgspec
 from msgspec import Struct
 
-from engine.commands import Mistake, Read, Write
+from engine.commands import Mistake, OperationCommand
 from engine.outcomes import Word
 from engine.settings import ReadRepair
 from engine.units import Us
@@ -155,7 +155,7 @@ class QuestionAsked(_Event, frozen=True):
     second_vote: bool = False
     seconds: int | None = None
     predicts: bool = True
-    action: Read | Write | None = None
+    action: OperationCommand | None = None
 
 
 class PollEvent(_Event, frozen=True):

@@ -1,6 +1,6 @@
 """The replay of a plan's clusters, as a job."""
 
-from engine.commands import Read, Write
+from engine.commands import OperationCommand
 from webapp.rooms.prepared_cluster import PreparedCluster, describe
 from webapp.server.jobs import Answer, Emit, Job
 
@@ -9,7 +9,7 @@ class DescribeCluster(Job, frozen=True):
     """Replay a cluster of a plan, check the ``action`` of its question, and return a ``description``."""
 
     cluster: PreparedCluster
-    action: Read | Write | None
+    action: OperationCommand | None
 
     def run(self, emit: Emit) -> Answer:
         return {"description": describe(self.cluster, self.action)}

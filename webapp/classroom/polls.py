@@ -8,7 +8,7 @@ from collections import Counter
 
 from msgspec import Struct, field
 
-from engine.commands import Read, Write
+from engine.commands import OperationCommand
 from webapp.classroom import events
 from webapp.classroom.events import Phase, QuestionAsked, QuestionKind, Response
 
@@ -69,7 +69,7 @@ class PollView(Struct, frozen=True):
     phase: Phase
     second_vote: bool
     predicts: bool
-    action: Read | Write | None
+    action: OperationCommand | None
     vote: int
     answers: int
     ends_ms: int | None

@@ -7,7 +7,7 @@ from typing import TypeAlias
 import msgspec
 from msgspec import structs
 
-from engine.commands import Read, Write
+from engine.commands import OperationCommand
 from engine.outcomes import Refused
 from webapp.classroom import handlers, plan
 from webapp.classroom.commands import COMMENT_MAX, QUESTION_MAX, TITLE_MAX
@@ -22,7 +22,7 @@ from webapp.rooms.run import WORK_MAX
 PLAN_WORK_MAX = 3 * WORK_MAX
 
 # Like ``prepared_cluster.describe``.
-Describe: TypeAlias = Callable[[PreparedCluster, Read | Write | None], ClusterDescription]
+Describe: TypeAlias = Callable[[PreparedCluster, OperationCommand | None], ClusterDescription]
 
 
 def checked(
@@ -32,7 +32,7 @@ def checked(
     title, items, work = line(given.title, "title", TITLE_MAX), [], 0
 
     @cache
-    def describe_once(cluster: PreparedCluster, action: Read | Write | None) -> ClusterDescription:
+    def describe_once(cluster: PreparedCluster, action: OperationCommand | None) -> ClusterDescription:
         nonlocal work
         described = describe(cluster, action)
         work += described.work

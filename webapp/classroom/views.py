@@ -18,7 +18,7 @@ from flask import Response, request
 from msgspec import Meta, Struct, convert, structs
 
 from engine import SCENARIOS
-from engine.commands import Read, Write
+from engine.commands import OperationCommand
 from engine.outcomes import Refused
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import accounts, require_account, with_account
@@ -310,7 +310,7 @@ def checked_plan(plan: ClassPlan) -> ClassPlan:
     return checked(plan, lambda slug: site()[Library].get(slug).experiment, described, site()[Rooms].yield_control)
 
 
-def described(cluster: PreparedCluster, action: Read | Write | None = None) -> ClusterDescription:
+def described(cluster: PreparedCluster, action: OperationCommand | None = None) -> ClusterDescription:
     """Replay a cluster of a plan in a job. Raises Refused."""
     answer = site().pool.result(lambda: DescribeCluster(cluster, action), visitor.get(), is_short=True)
     return convert(answer["description"], ClusterDescription)

@@ -5,8 +5,9 @@ from typing import Annotated
 from msgspec import Meta, Struct, structs
 
 from engine import Scripted
-from engine.changes import ClientState, NodeState
-from engine.commands import Read, Write
+from engine.changes import ClientState, ClusterState, NodeState
+from engine.commands import OperationCommand
+from engine.operations import Datatype
 from engine.outcomes import Refused
 from webapp.i18n.catalog import sentence
 from webapp.rooms.commands import COMMAND_DECODER, RoomCommand
@@ -49,9 +50,9 @@ class PreparedLog:
         with blaming_lines(self.entries) as entries:
             steps += [(entry, COMMAND_DECODER.decode(entry.command)) for entry in entries]
         steps.sort(key=lambda step: step[0].at_us)
-        found = {place: command for place, (_, command) in enumerate(steps) if isinstance(command, Read | Write)}
+        found = {place: command for place, (_, command) in enumerate(steps) if isinstance(command, OperationCommand)}
         self.operations = [Scripted(steps[place][0].at_us, command) for place, command in found.items()]
-        self.action: Read | Write | None = None
+        self.action: OperationCommand | None = None
         if cluster.before is None:
             return
         if cluster.before >= len(found):
@@ -74,12 +75,13 @@ class ClusterDescription(Struct, frozen=True):
 
     nodes: tuple[str, ...]
     clients: tuple[str, ...]
+    datatype: Datatype
     operations: list[Scripted]
     preview: str | None
     work: int
 
 
-def describe(cluster: PreparedCluster, action: Read | Write | None) -> ClusterDescription:
+def describe(cluster: PreparedCluster, action: OperationCommand | None) -> ClusterDescription:
     """Replay a cluster as a class would, and check that it accepts its next operation, or else the ``action``.
 
     This can take seconds, so call it in a job.
@@ -96,7 +98,8 @@ def describe(cluster: PreparedCluster, action: Read | Write | None) -> ClusterDe
         except Refused as refused:
             raise Refused(refused.code, "action", **refused.facts) from None
     nodes, clients = names_in(run, NodeState), names_in(run, ClientState)
-    return ClusterDescription(nodes, clients, log.operations, pack(log.row, log.entries), run.work)
+    (settings,) = (one.fields for one in run.first.present() if isinstance(one.fields, ClusterState))
+    return ClusterDescription(nodes, clients, settings.datatype, log.operations, pack(log.row, log.entries), run.work)
 
 
 def names_in(run: Run, kind: type) -> tuple[str, ...]:

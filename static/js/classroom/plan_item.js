@@ -8,14 +8,15 @@
  *
  * @typedef {{ scenarios: Boot["scenarios"], lessons: LessonSummary[], activities: Record<string, string[]>,
  *   limits: Record<string, number> }} Catalog
- * @typedef {{ nodes: string[], clients: string[], operations: { at_us: number, command: Command }[], preview: string }}
- *   Described
+ * @typedef {{ nodes: string[], clients: string[], datatype: "register" | "counter" | "set",
+ *   operations: { at_us: number, command: Command }[], preview: string }} Described
  */
 import { html, nothing } from "lit";
 import { labelOf } from "../lessons/moves.js";
 import { send, withCurrentLanguage } from "../lib/http.js";
 import { recentRooms } from "../lib/storage.js";
 import { milliseconds, t } from "../lib/words.js";
+import { typeOf } from "../model/operations.js";
 import {
   actionsOf,
   linesField,
@@ -72,11 +73,12 @@ export class ItemForm {
     this.described = answer;
     this.link = null;
     const { ask } = this.item;
-    // Another cluster may not have the node or the client that the question names.
+    // Another cluster may not have the node, the client, or the operation that the question names.
     if (ask && answer) {
       const hasRight = ask.kind !== "node" || answer.nodes.includes(ask.right);
-      const hasClient = answer.clients.includes(ask.action?.client);
-      this.item.ask = { ...ask, ...(!hasRight && { right: null }), ...(ask.action && !hasClient && { action: null }) };
+      const needed = ask.action && typeOf(ask.action.type).datatype;
+      const fits = answer.clients.includes(ask.action?.client) && (!needed || needed === answer.datatype);
+      this.item.ask = { ...ask, ...(!hasRight && { right: null }), ...(ask.action && !fits && { action: null }) };
     }
     this.set({ cluster: answer?.cluster ?? null });
   }
@@ -103,7 +105,7 @@ export class ItemForm {
   askFields(ask) {
     const { limits } = this.catalog;
     const { nodes = [], clients = ["A", "B"] } = this.described ?? {};
-    const actions = this.item.cluster?.before == null ? actionsOf(clients, "x", t("polls.value")) : null;
+    const actions = this.item.cluster?.before == null ? actionsOf(this.described ?? {}, clients, "x", t("polls.value")) : null;
     return html`${questionFields(ask, { limits, nodes, actions }, (changed) => this.set({ ask: changed }))}
       ${textField("explanation", t("plan.explanation"), ask.explanation, limits.comment, (explanation) =>
         this.set({ ask: { ...ask, explanation } }),

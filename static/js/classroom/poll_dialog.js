@@ -47,7 +47,7 @@ export class PollDialog {
     const { scene } = view;
     const nodes = scene.nodes.map(({ id }) => id);
     const clients = scene.clients.map(({ id }) => id);
-    const actions = actionsOf(clients, scene.key, newValue(scene));
+    const actions = actionsOf(scene.cluster, clients, scene.key, newValue(scene));
     const fields = questionFields(draft, { limits, nodes, actions }, (changed) => this.edit(changed));
     render(keyed(this.questionCount, fields), byId("poll-fields"));
     const offer = (/** @type {Question} */ question) => html`<li><button class="scenario-item" type="button"

@@ -13,9 +13,9 @@
  * @typedef {{ before: Set<string>, at_us: number }} Since when the question was asked, and the operations that
  *   existed by then. The time alone isn't enough while the clock is paused
  */
-import { hasSiblings, protocolOf } from "../lib/protocols.js";
+import { hasSiblings, merges, protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
-import { reads, TOMBSTONE, writes } from "../model/operations.js";
+import { changeCommands, reads, TOMBSTONE, writes } from "../model/operations.js";
 
 /** The choices of a question without text. */
 const LETTERS = [..."ABCD"];
@@ -28,8 +28,7 @@ export function quickQuestions({ scene }, most) {
   // An operation can end as UNKNOWN only if a node coordinates it.
   const unanswered = protocolOf(cluster).has_coordinator ? ["unknown"] : [];
   const read = /** @type {const} */ ({ type: "read", client: scene.clients.at(-1)?.id ?? "", key });
-  const value = newValue(scene);
-  const write = /** @type {const} */ ({ type: "write", client: scene.clients[0]?.id ?? "", key, value });
+  const [write = null] = changeCommands(cluster, scene.clients[0]?.id ?? "", key, newValue(scene));
   return [
     {
       question: t("polls.ask.read", { key }),
@@ -54,7 +53,7 @@ export function quickQuestions({ scene }, most) {
 /** Return a value that no node has, so that the class can follow its write. @param {View["scene"]} scene */
 export function newValue({ records }) {
   let value = t("polls.value");
-  for (let number = 2; records.some((record) => record.value === value); number++)
+  for (let number = 2; records.some((record) => record.value.includes(value)); number++)
     value = `${t("polls.value")} ${number}`;
   return value;
 }
@@ -74,14 +73,18 @@ function found({ key, nodes, records, operations, cluster }, most) {
   const beside = records
     .filter((record) => record.key === key)
     .flatMap((record) => record.siblings.map(({ value }) => returned(value)));
-  const values = [...new Set([...pending, ...stored, ...beside].filter((value) => value !== null))];
+  // A counter or a set is merged from its parts, so a read can return a value that no node has.
+  const isMerged = merges(cluster);
+  const values = [...new Set((isMerged ? stored : [...pending, ...stored, ...beside]).filter((one) => one !== null))];
   const others = [
-    ...(hasSiblings(cluster) && values.length > 1 ? [t("polls.read.several")] : []),
+    ...(isMerged ? [t("polls.read.another")] : []),
+    ...(!isMerged && hasSiblings(cluster) && values.length > 1 ? [t("polls.read.several")] : []),
     ...([...pending, ...stored].includes(null) ? [t("polls.read.nothing")] : []),
   ];
   const room = most - others.length;
   const named = values.map((value) => t("polls.read.value", { value }));
-  return [...(named.length > room ? [...named.slice(0, room - 1), t("polls.read.another")] : named), ...others];
+  const fitting = named.length > room ? [...named.slice(0, room - 1), t("polls.read.another")] : named;
+  return [...new Set([...fitting, ...others])];
 }
 
 /**
@@ -104,7 +107,8 @@ export function proposal(poll, timeline, { before, at_us }) {
       about === "node" ? firstWith(timeline, id) : about === "read" ? readAs(state) : t(`polls.write.${word(state)}`);
     if (!result) return null;
     const sentence = t(`polls.settled.${about}`, { key: state.key, result }, own.length);
-    return { choice: placeOf(poll, result), sentence };
+    const isValue = about === "read" && state.outcome === "ok" && state.value !== null;
+    return { choice: placeOf(poll, result) ?? (isValue ? placeOf(poll, t("polls.read.another")) : null), sentence };
   }
   return null;
 }

@@ -9,6 +9,7 @@
 import { html, live, nothing } from "lit";
 import { labelOf } from "../lessons/moves.js";
 import { t } from "../lib/words.js";
+import { changeCommands } from "../model/operations.js";
 
 const KINDS = /** @type {const} */ (["choice", "number", "text", "node"]);
 const SECONDS = [20, 30, 60, 90, 120];
@@ -66,16 +67,17 @@ export function questionFields(ask, { limits, nodes, actions }, onChange) {
 }
 
 /**
- * Return a read and a write for the first two clients.
+ * Return a read and the usual changes for the first two clients.
+ * @param {Parameters<typeof changeCommands>[0]} cluster
  * @param {string[]} clients
  * @param {string} key
  * @param {string} value
  * @returns {NonNullable<Context["actions"]>}
  */
-export function actionsOf(clients, key, value) {
+export function actionsOf(cluster, clients, key, value) {
   return clients.slice(0, 2).flatMap((client) => [
     { type: "read", client, key },
-    { type: "write", client, key, value },
+    ...changeCommands(cluster, client, key, value),
   ]);
 }
 

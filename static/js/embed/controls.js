@@ -4,6 +4,7 @@
  * @import { App, Part, View } from "../app.js"
  * @import { Action, Handlers } from "../draw/stage_types.js"
  * @import { Scene } from "../model/scene.js"
+ * @import { RoomCommand } from "../protocol.js"
  * @import { Player } from "./player.js"
  */
 import { html, live } from "lit";
@@ -11,7 +12,7 @@ import { Actions } from "../actions.js";
 import { byId } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
-import { typeOf } from "../model/operations.js";
+import { changeCommands, typeOf } from "../model/operations.js";
 import { clientName } from "../model/picture.js";
 import { VALUES } from "../model/values.js";
 import { actionsOffered, perform } from "../rooms/inspector/thing_actions.js";
@@ -42,16 +43,23 @@ export class EmbedControls {
   actionsOf(client) {
     const { actions, view } = this.app;
     if (!view) return [];
-    const { clients, operations, key } = view.scene;
+    const { cluster, clients, operations, key } = view.scene;
     const [writer, reader = writer] = clients.map(({ id }) => id);
-    const latest = operations.find(([, { type }]) => typeOf(type).takes_value)?.[1].value ?? "";
-    const value = VALUES[(VALUES.indexOf(latest) + 1) % VALUES.length] ?? "";
+    const latest = operations.find(([, { type }]) => typeOf(type).takes_value && typeOf(type).sign !== "-")?.[1].value;
+    const next = VALUES[(VALUES.indexOf(latest ?? "") + 1) % VALUES.length] ?? "";
+    const changes = changeCommands(cluster, client, key, next).map((one) =>
+      typeOf(one.type).sign === "-" ? { ...one, value: latest ?? next } : one,
+    );
     return [
-      { name: "write", label: t("clients.write"), value, run: () => void actions.write(client, key, value) },
-      { name: "read", label: t("clients.read"), run: () => void actions.read(client, key) },
-    ]
-      .filter(({ name }) => this.has.has(name) && client === (name === "write" ? writer : reader))
-      .map((action, place) => ({ ...action, isPrimary: place === 0 }));
+      ...(this.has.has("write") && client === writer ? changes : []),
+      ...(this.has.has("read") && client === reader ? [{ type: "read", client, key, value: undefined }] : []),
+    ].map((command, place) => ({
+      name: command.type,
+      label: t(`clients.${command.type}`),
+      value: command.value,
+      isPrimary: place === 0,
+      run: () => void actions.send(/** @type {RoomCommand} */ (command)),
+    }));
   }
 
   /** @param {View} view */

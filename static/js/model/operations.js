@@ -1,24 +1,35 @@
 /**
  * Ask the table of operations what an operation means. Other scripts don't compare the names of operations.
  *
- * @import { ClusterState, OperationState, OperationType, RecordState } from "../protocol.js"
+ * @import { ClusterState, OperationState, OperationType, RecordState, RoomCommand } from "../protocol.js"
  */
 import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { OPERATION_TYPES } from "./operation_types.js";
 
 /** @typedef {OperationState["type"]} OperationKind */
+/** @typedef {Partial<Pick<ClusterState, "datatype">>} Typed */
+/** @typedef {Extract<RoomCommand, { type: OperationKind }> & { value?: string }} Change */
 
 /** The value that a delete stores: see engine/operations.py. */
 export const TOMBSTONE = "∅";
 
-/** Return the operations that only work on a cluster's data type. @param {ClusterState} cluster @param {boolean} isBasic */
+/** Return the operations that only work on a cluster's data type. @param {Typed} cluster @param {boolean} isBasic */
 const kindsFor = ({ datatype = "register" }, isBasic) =>
   Object.keys(OPERATION_TYPES)
     .filter(isOperation)
     .filter((kind) => typeOf(kind).datatype === datatype && typeOf(kind).is_basic === isBasic);
 
-/** Return the operations that have a button in each client's row, next to Read. @param {ClusterState} cluster */
+/** Return the operations that have a button in each client's row, next to Read. @param {Typed} cluster */
 export const changesIn = (cluster) => kindsFor(cluster, true);
+
+/**
+ * Return the commands for those buttons. The first one adds something. A counter needs no value.
+ * @param {Typed} cluster @param {string} client @param {string} key @param {string} value
+ */
+export const changeCommands = (cluster, client, key, value) =>
+  changesIn(cluster).map(
+    (type) => /** @type {Change} */ ({ type, client, key, ...(cluster.datatype !== "counter" && { value }) }),
+  );
 
 /** Return the operations that have no button in each client's row. @param {ClusterState} cluster */
 export const furtherIn = (cluster) =>
