@@ -638,7 +638,7 @@ export interface PollView {
   readonly phase: "closed" | "discuss" | "open" | "results" | "revealed";
   readonly second_vote: boolean;
   readonly predicts: boolean;
-  readonly action: ReadCommand | WriteCommand | null;
+  readonly action: WriteCommand | ReadCommand | DeleteCommand | CompareAndSetCommand | IncrementCommand | AddItemCommand | RemoveItemCommand | ClearCommand | null;
   readonly vote: number;
   readonly answers: number;
   readonly ends_ms: number | null;
@@ -1657,7 +1657,7 @@ export interface AskQuestion {
   readonly second_vote?: boolean;
   readonly seconds?: number | null;
   readonly predicts?: boolean;
-  readonly action?: ReadCommand | WriteCommand | null;
+  readonly action?: WriteCommand | ReadCommand | DeleteCommand | CompareAndSetCommand | IncrementCommand | AddItemCommand | RemoveItemCommand | ClearCommand | null;
 }
 
 /**

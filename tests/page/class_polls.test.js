@@ -231,7 +231,7 @@ test("with a counter, the class predicts an increment (long)", async () => {
   await until(() => own.scene.cluster.datatype === "counter");
   await own.press("#poll-ask");
   assert.deepEqual(own.texts("[name=action] option").slice(1, 3), ["Read as Ada", "Increment as Ada"]);
-  assert.equal(own.text("#poll-quick button span"), "Another value · No value · It fails");
+  assert.equal(own.texts("#poll-quick button span")[0], "Another value · No value · It fails");
   await own.press("#poll-quick button", "Will the next write of x be OK?");
   await until(() => own.app.classroom.classView.poll?.action.type === "increment");
 });

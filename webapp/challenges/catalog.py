@@ -19,7 +19,6 @@ _ADA_WRITES, _BEN_WRITES = Write("A", "x", "pear"), Write("B", "x", "plum")
 _ADA_READS, _BEN_READS = Read("A", "x"), Read("B", "x")
 _ONE_READ = (_ADA_WRITES, _BEN_READS)
 _OWN_READ = (_ADA_WRITES, _ADA_READS)
-_FAR_READ = (_ADA_WRITES, Read("A", "x", via="n4"))
 _TWO_READS = (_ADA_WRITES, _BEN_READS, _BEN_READS)
 _FAILOVER_US = 20 * MS
 
@@ -175,7 +174,7 @@ BUILD = (
             "write_level": (("LOCAL_QUORUM", 1), ("QUORUM", 2), ("EACH_QUORUM", 3), ("ALL", 4)),
             "read_level": (("LOCAL_ONE", 0), ("LOCAL_QUORUM", 2), ("QUORUM", 5)),
         },
-        requirements=(Availability("write", 1), Safety("far", "read_your_writes", ("loss",), _FAR_READ)),
+        requirements=(Availability("write", 1), Safety("far", "read_your_writes", ("loss",), _ONE_READ)),
         best={"write_level": "EACH_QUORUM", "read_level": "LOCAL_QUORUM"},
     ),
     BuildChallenge(

@@ -259,7 +259,10 @@ class Safety(Struct, frozen=True, tag_field="kind", tag="safety"):
 
     def refute(self, cluster: SearchSpace) -> Walkthrough | None:
         """Return a run that violates the guarantee, with the fewest faults."""
-        space = with_operations(structs.replace(cluster, guarantee=self.guarantee, faults=self.faults), self.operations)
+        # Without sessions, the rules for reading your own writes cover other readers, too. But its check doesn't.
+        is_shared = self.guarantee == "read_your_writes" and len({one.client for one in self.operations}) > 1
+        checked = "linearizability" if is_shared else self.guarantee
+        space = with_operations(structs.replace(cluster, guarantee=checked, faults=self.faults), self.operations)
         if self.is_proven(cluster) or (found := find(space, self.faults_max).counterexample) is None:
             return None
         return walkthrough(halfway(found.scenario), found.seed, violation(found.verdict))

@@ -83,10 +83,13 @@ class _Narrator:
         # A wipe can restart its node, but not "with the data on its disk".
         wiped = {note.facts["node"] for note in notes if note.code == "disk_lost"}
         notes = [note for note in notes if note.code != "node_up" or note.facts["node"] not in wiped]
-        events = [Sentence(f"note.{note.code}", note.facts) for note in notes if note.code in _TURNING_POINTS]
+        events: list[Sentence] = []
         ended = None
         for change in changes:
             match state := change.fields:
+                # In order, because a node that crashes right after its reply must not seem to reply while it's down.
+                case NoteState() if state.code in _TURNING_POINTS and state in notes:
+                    events.append(Sentence(f"note.{state.code}", state.facts))
                 case ClusterState():
                     self._r, self._read_level = state.r, state.read_level
                 case MessageState():

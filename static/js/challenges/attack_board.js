@@ -133,7 +133,7 @@ export class AttackBoard {
     // All messages take equally long, so replies come in the order of the requests. Learners shouldn't have to guess
     // it.
     const first = this.result?.changes.find(
-      ({ fields }) => fields?.kind === "operation" && reads(fields.type) && fields.asked.length,
+      ({ fields }) => fields?.kind === "operation" && reads(fields.type) && fields.asked.length > 1,
     )?.fields;
     const asksAll = first?.kind === "operation" && !protocolOf(cluster).has_coordinator && cluster?.read_from === "all";
     return html`${clusterChips(cluster ?? {})}

@@ -63,8 +63,9 @@ export function clusterChips(cluster) {
 }
 
 /** @param {Operation} operation */
-export function stepText({ type, client, value = "" }) {
-  return t(`challenges.step.${type}`, { client: clientName(client), value });
+export function stepText({ type, client, value = "", level }) {
+  const step = t(`challenges.step.${type}`, { client: clientName(client), value });
+  return level ? t("challenges.step_at", { step, level }) : step;
 }
 
 /**

@@ -5,7 +5,7 @@
  * @import { Change } from "../protocol.js"
  *
  * @typedef {{ kind: string, target: string, turn: number }} Fault
- * @typedef {{ type: string, client: string, key: string, value?: string }} Operation
+ * @typedef {{ type: string, client: string, key: string, value?: string, level?: string | null }} Operation
  * @typedef {{ nodes: number, settings: object, guarantee: string, operations: Operation[], old_value?: string | null,
  *   faults: string[] }} Space
  * @typedef {Record<string, boolean | number | string>} Design

@@ -105,7 +105,8 @@ export class ItemForm {
   askFields(ask) {
     const { limits } = this.catalog;
     const { nodes = [], clients = ["A", "B"] } = this.described ?? {};
-    const actions = this.item.cluster?.before == null ? actionsOf(this.described ?? {}, clients, "x", t("polls.value")) : null;
+    const actions =
+      this.item.cluster?.before == null ? actionsOf(this.described ?? {}, clients, "x", t("polls.value")) : null;
     return html`${questionFields(ask, { limits, nodes, actions }, (changed) => this.set({ ask: changed }))}
       ${textField("explanation", t("plan.explanation"), ask.explanation, limits.comment, (explanation) =>
         this.set({ ask: { ...ask, explanation } }),

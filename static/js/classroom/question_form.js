@@ -75,10 +75,9 @@ export function questionFields(ask, { limits, nodes, actions }, onChange) {
  * @returns {NonNullable<Context["actions"]>}
  */
 export function actionsOf(cluster, clients, key, value) {
-  return clients.slice(0, 2).flatMap((client) => [
-    { type: "read", client, key },
-    ...changeCommands(cluster, client, key, value),
-  ]);
+  return clients
+    .slice(0, 2)
+    .flatMap((client) => [{ type: "read", client, key }, ...changeCommands(cluster, client, key, value)]);
 }
 
 /** @param {boolean | undefined} isOn @param {(isOn: boolean) => void} onChange */

@@ -167,7 +167,7 @@ function textOf({ code, facts }) {
 }
 
 /** Return true for a rule that nearly every question has. @param {Sentence} rule */
-const isUsual = ({ code }) => /\.is_(even|counter)$/.test(code);
+const isUsual = ({ code }) => /\.(latency\.is_even|versions\.is_counter)$/.test(code);
 
 /** @param {number} us */
 const ms = (us) => String(Number((us / 1000).toFixed(1)));
@@ -196,7 +196,7 @@ function form({ number, picture, past, has_comparison, then, asks, choices, less
       ${stage}
       ${settings(picture)}
       <details class="more" ?open=${levels[number - 1] !== "easy"}><summary>${t("quiz.so_far")}</summary>
-        ${story(past)}
+        ${past.length ? story(past) : html`<p>${t("quiz.no_past")}</p>`}
         <p class="soft">${[...picture.rules.filter(isUsual).map(textOf), t("quiz.defaults")].join(" ")}</p>
       </details>
       ${has_comparison ? html`<p id="comparison">${t("quiz.comparison")}</p>` : nothing}

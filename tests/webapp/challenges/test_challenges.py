@@ -129,6 +129,12 @@ def test_a_challenge_that_is_empty_or_too_large_is_refused(change: dict) -> None
         attack(structs.replace(SPACES["slow_mail"], **change), ())
 
 
+def test_a_node_that_crashes_right_after_its_reply_is_mentioned_in_that_order() -> None:
+    (sticky,) = (one for one in BREAK if one.slug == "sticky")
+    step = attack(sticky.space, sticky.best).walkthrough.steps[2]
+    assert [one.code for one in step.sentences] == ["walkthrough.read", "walkthrough.answered", "note.node_down"]
+
+
 @pytest.mark.parametrize("strategy", ["client", "coordinator", "leader"])
 def test_the_learner_can_repeat_what_the_search_finds_in_any_cluster(strategy: str) -> None:
     settings = Configure(strategy=strategy, w=1, r=1, follower_reads=True, gossip_every_us=50_000)
