@@ -15,7 +15,7 @@ from typing import Any, TypeAlias, get_args
 from msgspec import UNSET
 
 from engine.changes import STATES, Change, ClusterState, GoalState, MeasureState, OperationState, RecordState, State
-from engine.checks.empty_reads import EmptyReads
+from engine.checks.history import Tombstones
 from engine.checks.staleness import LOWEST, Acknowledged, Rank, rank_of
 from engine.cluster import has_siblings
 from engine.goals import DERIVED, Bounds, EventKind, Goal, Measure, Pattern, Saw, Test, Where
@@ -55,7 +55,7 @@ class Derived:
         # The kinds of entity that ``observe`` needs.
         self.kinds = {kind for kind, is_needed in needed.items() if is_needed}
         self._ordered = True
-        self._empty_reads = EmptyReads()
+        self._tombstones = Tombstones()
         self._acknowledged: defaultdict[str, Acknowledged] = defaultdict(Acknowledged)
         self._ranks: dict[str, Rank] = {}
         self._stale: dict[str, int] = {}
@@ -70,7 +70,7 @@ class Derived:
         """Add a change. Return the writes that are now on more or fewer nodes."""
         fields = change.fields
         if isinstance(fields, OperationState):
-            self._operation(change.id, self._empty_reads.explained(change.id, fields))
+            self._operation(change.id, fields.effect)
         elif change.kind == "record":
             return self._record(change.id, fields)
         elif isinstance(fields, ClusterState):
@@ -81,6 +81,8 @@ class Derived:
         if writes(state.type):
             if self._needs_copies:
                 self._writes[operation] = state
+            if operation not in self._outcomes:
+                self._tombstones.begin(operation, state)
             self._outcomes[operation] = state.outcome
             if self._needs_stale and state.outcome == "ok" and operation not in self._ranks:
                 rank = self._ranks[operation] = rank_of(state.version)
@@ -89,8 +91,11 @@ class Derived:
             if self._needs_saw and operation not in self._saw:
                 self._saw[operation] = "nothing" if state.write is None else self._outcomes.get(state.write, "unknown")
             if self._needs_stale and self._ordered and operation not in self._stale:
+                self._tombstones.expiries(state)
+                is_purged = state.write is None and state.skipped_us is not UNSET
+                found = self._tombstones.writes[state.key] if is_purged else [state.write or ""]
                 # A write that was sent in several rounds has a version for each.
-                rank = max(rank_of(state.version), self._ranks.get(state.write or "", LOWEST))
+                rank = max([rank_of(state.version), *(self._ranks.get(write, LOWEST) for write in found)])
                 self._stale[operation], since_us, _ = self._acknowledged[state.key].newer(rank, state.invoked_us)
                 self._behind_ms[operation] = (state.invoked_us - since_us) / 1000
 

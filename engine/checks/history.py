@@ -6,6 +6,7 @@ first? A clock can't say, so the two count as concurrent, and no check calls a r
 """
 
 import re
+from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import Literal, Self, TypeAlias
 
@@ -13,7 +14,6 @@ import msgspec
 from msgspec import UNSET, Struct, UnsetType, structs
 
 from engine.changes import Change, Fact, OperationState
-from engine.checks.empty_reads import EmptyReads
 from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, writes
 from engine.units import Us
 from engine.values import Version
@@ -103,8 +103,8 @@ class Operation(Struct, frozen=True, gc=False):
     - refused: a put that didn't happen, because the key was at another version
     - maybe: a put that happened if the key was at that version; its client doesn't know
 
-    If versions are checked, a read has the version that it returned in ``expected``. If a read ``is_inferred``, no
-    node had a record for it, and its version is only that of a write which could explain this.
+    If versions are checked, a read has the version that it returned in ``expected``. A delete that ``expires`` a write
+    only takes effect while the key has that write's value. ``may_purge`` says that nodes may have purged tombstones.
 
     Raises HistoryError if ``kind`` is unknown, ``value`` doesn't fit it, or the times are out of order.
     """
@@ -120,7 +120,8 @@ class Operation(Struct, frozen=True, gc=False):
     version: Version | None = None
     siblings: int = 1
     expected: WriteId | None = None
-    is_inferred: bool = False
+    expires: WriteId | None = None
+    may_purge: bool = False
 
     def __post_init__(self) -> None:
         if self.kind not in WRITES:
@@ -208,12 +209,53 @@ def from_changes(changes: Iterable[Change]) -> list[Operation]:
 def from_states(states: Mapping[str, OperationState]) -> list[Operation]:
     """Return the history of a run, given the last state of each operation by its ID."""
     written = {name: state.value for name, state in states.items() if writes(state.type)}
-    if any(state.ttl_us or state.skipped_us is not UNSET for state in states.values()):
-        empty_reads = EmptyReads()
-        ends_us = {name: state.responded_us or 0 for name, state in states.items() if not writes(state.effect.type)}
-        order = sorted(states, key=lambda name: ends_us.get(name, -1))
-        states = {**states, **{name: empty_reads.explained(name, states[name]) for name in order}}
-    return [operation for name, state in states.items() if (operation := from_state(name, state, written))]
+    history = [operation for name, state in states.items() if (operation := from_state(name, state, written))]
+    if not any(state.ttl_us for state in states.values()):
+        return history
+    tombstones = Tombstones()
+    ended = sorted(states.items(), key=lambda item: item[1].responded_us or 0)
+    for name, state in states.items():
+        tombstones.begin(name, state)
+    history += [expiry for _, state in ended for expiry in tombstones.expiries(state)]
+    return sorted(history, key=lambda operation: operation.start_us)
+
+
+class Tombstones:
+    """The writes of a run that may have left their keys empty: deletes, and values whose TTL has run out.
+
+    In a history, an expiry is a delete that begins when the TTL is over, and never ends: each node has its own clock.
+    """
+
+    def __init__(self) -> None:
+        self.writes: defaultdict[str, list[str]] = defaultdict(list)
+        # The values that can't have expired yet, and the earliest time at which they still can.
+        self._living: defaultdict[str, dict[str, tuple[OperationState, Us]]] = defaultdict(dict)
+
+    def begin(self, name: str, state: OperationState) -> None:
+        """Add an operation that has begun."""
+        if state.ttl_us:
+            self._living[state.key][name] = state, state.invoked_us
+        elif state.value == TOMBSTONE and writes(state.type):
+            self.writes[state.key].append(name)
+
+    def expiries(self, state: OperationState) -> list[Operation]:
+        """Add an operation that has ended, in order of time. Return the expiries that it's the first to allow."""
+        if state.outcome != "ok" or not (living := self._living.get(state.key)):
+            return []
+        # Skipping time brings an expiry closer, and a state only knows how much was skipped by this moment.
+        now_us = (state.responded_us or 0) if state.type in READS | COMPARES else state.invoked_us
+        expiries: list[Operation] = []
+        for name, (write, earliest_us) in list(living.items()):
+            due_us = write.invoked_us + (write.skipped_us or 0) + (write.ttl_us or 0) - (state.skipped_us or 0)
+            if now_us < max(due_us, write.invoked_us):
+                living[name] = write, max(earliest_us, now_us + 1)
+                continue
+            del living[name]
+            self.writes[state.key].append(name)
+            start_us = min(max(due_us, earliest_us), now_us)
+            expiry = Operation(f"{name}:ttl", "TTL", "delete", state.key, None, start_us, None, expires=name)
+            expiries.append(structs.replace(expiry, version=write.version))
+        return expiries
 
 
 def from_state(operation: str, state: OperationState, written: Mapping[str, str | None]) -> Operation | None:
@@ -225,13 +267,9 @@ def from_state(operation: str, state: OperationState, written: Mapping[str, str 
     if not ok and not writes(state.type):
         return None
     write = operation if writes(state.type) else state.write
-    is_inferred = state.type in READS and state.value is None and state.version is not None and not state.winner
     if state.parts or state.type in DATATYPES:
         # No single write explains a counter or a set.
         write = state.value
-    elif state.ttl_us and not writes(state.type):
-        # The read found that this write has expired: see EmptyReads.
-        state = structs.replace(state, value=TOMBSTONE)
     elif write and written.get(write, state.value) != state.value:
         # A protocol can put any value under a write's ID. Then the read hasn't seen that write, or any other.
         write = f"{write}:{state.value}"
@@ -248,7 +286,7 @@ def from_state(operation: str, state: OperationState, written: Mapping[str, str 
         version=state.version,
         siblings=max(1, len(state.siblings)),
         expected=state.expected or None,
-        is_inferred=is_inferred,
+        may_purge=state.skipped_us is not UNSET,
     )
 
 

@@ -5,7 +5,7 @@ the read began. Real time decides which write is newer: the one that began after
 or a failover can't hide a lost write. Between concurrent writes, the higher version is newer, as it is for the nodes.
 Only in that case can a history with a stale read still be linearizable.
 
-A delete is a write. But a read that finds nothing isn't stale if it would have been right to find the latest tombstone.
+A delete is a write. But a read that finds nothing isn't stale if it would have been right to find some tombstone.
 Counters and sets have no newest value, so ``engine.checks.linearizability.bounds`` judges their reads instead.
 """
 
@@ -14,7 +14,7 @@ from collections import defaultdict, deque
 from msgspec import Struct
 
 from engine.changes import Change, ClusterState, OperationState, StaleReadState
-from engine.checks.empty_reads import EmptyReads
+from engine.checks.history import Tombstones
 from engine.checks.staleness import LOWEST, Rank, rank_of
 from engine.cluster import has_siblings, protocol_of
 from engine.journal import OPERATIONS_KEPT
@@ -66,9 +66,8 @@ class LiveStaleReads:
         self._has_vectors = False
         self._has_leader = False
         self._is_register = True
-        self._empty_reads = EmptyReads()
+        self._tombstones = Tombstones()
         self._writes: dict[str, _Write] = {}
-        self._latest_delete: dict[str, str] = {}
         self._acknowledged: defaultdict[str, _Newest] = defaultdict(_Newest)
         self._returned: defaultdict[str, _Newest] = defaultdict(_Newest)
         # The newest acknowledged and returned writes when each operation in progress began.
@@ -82,7 +81,7 @@ class LiveStaleReads:
             watched.append(change)
             state = change.fields
             if isinstance(state, OperationState) and self._is_register:
-                if stale := self._observe(change.id, self._empty_reads.explained(change.id, state), change.at_us):
+                if stale := self._observe(change.id, state, change.at_us):
                     self._latest.append(Change(change.at_us, stale.kind, change.id, stale))
                     watched.append(self._latest[-1])
             elif isinstance(state, ClusterState):
@@ -96,11 +95,11 @@ class LiveStaleReads:
         return list(self._latest)
 
     def _observe(self, operation: str, state: OperationState, at_us: Us) -> StaleReadState | None:
+        state = state.effect
         acknowledged, returned = self._acknowledged[state.key], self._returned[state.key]
         if writes(state.type) and operation not in self._writes:
             self._writes[operation] = _Write(state.invoked_us)
-            if state.value == TOMBSTONE:
-                self._latest_delete[state.key] = operation
+            self._tombstones.begin(operation, state)
         if state.outcome == "pending":
             if operation not in self._pending:
                 self._pending[operation] = acknowledged.before(at_us), returned.before(at_us)
@@ -108,6 +107,7 @@ class LiveStaleReads:
         known = self._pending.pop(operation, None)
         if known is None or state.outcome != "ok":
             return None
+        self._tombstones.expiries(state)
         got: dict[str, _Write] = {}
         for record in state.siblings or (state,):
             name = operation if writes(state.type) else record.write
@@ -122,9 +122,9 @@ class LiveStaleReads:
             newest.add(_Sighting(name, record.value or TOMBSTONE, state.client, at_us, write.began_us, write.rank))
         stale = self._judge(got, *known) if reads(state.type) else None
         found_nothing = all(record.value in (None, TOMBSTONE) for record in state.siblings or (state,))
-        if stale and found_nothing and (delete := self._latest_delete.get(state.key)):
+        if stale and found_nothing and (deletes := self._tombstones.writes[state.key]):
             values = (tuple(seen for seen in sightings if seen.value != TOMBSTONE) for sightings in known)
-            return self._judge(got | {delete: self._writes[delete]}, *values)
+            return self._judge(got | {name: self._writes[name] for name in deletes}, *values)
         return stale
 
     def _judge(

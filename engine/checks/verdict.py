@@ -6,7 +6,6 @@ from msgspec import Struct
 
 from engine.changes import Fact
 from engine.checks.history import Operation
-from engine.operations import TOMBSTONE
 
 Word: TypeAlias = Literal["ok", "violated", "unknown"]
 
@@ -41,7 +40,5 @@ def distinct(*operations: str | None) -> tuple[str, ...]:
 
 
 def undecidable(read: Operation) -> Verdict:
-    """Return the verdict on a read that returned siblings, or that several expired values could explain."""
-    if read.shown == TOMBSTONE:
-        return Verdict("unknown", "expiry", {"key": read.key, "reader": read.client}, (read.id,))
+    """Return the verdict on a read that returned siblings."""
     return Verdict("unknown", "siblings", {"key": read.key, "reader": read.client, "count": read.siblings}, (read.id,))

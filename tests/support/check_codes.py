@@ -51,7 +51,6 @@ REASONS: dict[str, tuple[str, ...]] = {
     "durable": (),
     "stays_deleted": (),
     "resurrected": ("key", "client", "value"),
-    "expiry": ("key", "reader"),
     "lost_from_disk": ("key", "writer", "value", "operation"),
 }
 

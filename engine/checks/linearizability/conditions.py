@@ -1,7 +1,7 @@
-"""The live check of a key that has had a compare-and-set.
+"""The live check of a key that has had a compare-and-set or an expiry.
 
-The zone test treats it as a plain write, so it finds only some violations. After each response that passes, the search
-checks the conditions too. That takes longer, so the verdict is unknown if the key has had too many writes.
+The zone test treats these as plain writes, so it finds only some violations. After each response that passes, the
+search checks the conditions too. That takes longer, so the verdict is unknown if the key has had too many writes.
 """
 
 from engine.checks.history import Operation

@@ -46,10 +46,14 @@ def model(operations: Sequence[Operation], start: WriteId | None, budget: Budget
     """Return the step of each operation on a key, and the key's initial state. All of it may raise OverBudget."""
     accepted = _accepted(operations)
     observed = [op.value for op in operations if op.reads] + [value for some in accepted.values() for value in some]
+    observed += [op.expires for op in operations if op.expires]
     has_appends = any(operation.kind == "append" for operation in operations)
     values = _Texts(observed, budget) if has_appends else _Values(observed)
     states = {expected: frozenset(map(values.state, some)) for expected, some in accepted.items()}
     steps = [_only_in(states[op.expected], values.step(op)) if op.compares else values.step(op) for op in operations]
+    for place, operation in enumerate(operations):
+        if operation.expires:
+            steps[place] = _only_in(frozenset([values.state(operation.expires)]), steps[place])
     if any(not operation.compares and operation.expected is not None for operation in operations):
         return list(map(_versioned, operations, steps)), (values.state(start), 0)
     return steps, values.state(start)

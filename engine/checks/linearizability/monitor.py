@@ -10,8 +10,7 @@ from itertools import accumulate
 from operator import attrgetter, itemgetter
 
 from engine.changes import Change, OperationState, VerdictState
-from engine.checks.empty_reads import EmptyReads
-from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation, from_state
+from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation, Tombstones, from_state
 from engine.checks.linearizability.bounds import BOUNDS, Bounds, within_bounds
 from engine.checks.linearizability.conditions import ConditionalRegister
 from engine.checks.linearizability.search import BUDGET, search, search_order
@@ -35,7 +34,7 @@ class Monitor:
         self._now_us: Us | None = None
         self._written: dict[str, str | None] = {}
         self._ended: set[str] = set()
-        self._empty_reads = EmptyReads()
+        self._tombstones = Tombstones()
 
     @property
     def verdict(self) -> Verdict:
@@ -87,19 +86,22 @@ class Monitor:
         state = change.fields
         if not isinstance(state, OperationState) or change.id in self._ended:
             return self.verdict
-        operation = from_state(change.id, self._empty_reads.explained(change.id, state), self._written)
+        operation = from_state(change.id, state, self._written)
         if operation is not None and operation.writes and change.id not in self._written:
             self._written[change.id] = state.value
+            self._tombstones.begin(change.id, state)
             self.begin(operation)
         if state.outcome != "pending":
             self._ended.add(change.id)
+            for expiry in self._tombstones.expiries(state):
+                self.begin(expiry)
         return self.verdict if operation is None or operation.end_us is None else self.observe(operation)
 
     def _register(self, operation: Operation) -> Register | ConditionalRegister | Bounds:
         if operation.kind not in OPERATION_TYPES:
             raise HistoryError("unknown_op", "kind", value=operation.kind, known=", ".join(OPERATION_TYPES))
         register = self._registers[operation.key]
-        if operation.compares and isinstance(register, Register):
+        if (operation.compares or operation.expires) and isinstance(register, Register):
             register = self._registers[operation.key] = ConditionalRegister(register)
         elif operation.kind in DATATYPES and not isinstance(register, Bounds):
             register = self._registers[operation.key] = BOUNDS[DATATYPES[operation.kind]]()
@@ -195,7 +197,8 @@ def _zones(history: list[Operation]) -> Verdict | None:
     register = Register()
     try:
         for operation in history:
-            if operation.kind not in OPERATION_TYPES or operation.compares or operation.expected is not None:
+            has_condition = operation.compares or operation.expires or operation.expected is not None
+            if operation.kind not in OPERATION_TYPES or has_condition:
                 return None
             if operation.writes:
                 register.begin(operation)

@@ -98,7 +98,8 @@ class _Sweep:
         self._deadlines_us = [TIME_MAX + 1 if op.end_us is None else op.end_us for op in self.operations]
         # Equal operations have the same number.
         numbers: dict[object, int] = {}
-        self._effects = [numbers.setdefault((op.kind, op.value, op.expected), len(numbers)) for op in self.operations]
+        effects = ((op.kind, op.value, op.expected, op.expires) for op in self.operations)
+        self._effects = [numbers.setdefault(effect, len(numbers)) for effect in effects]
         self._configurations: _Configurations = {(self._start, 0): {0: None}}
         # Pending operations by their place, and all of their bits.
         self._passive: dict[int, tuple[int, Step]] = {}
@@ -334,6 +335,7 @@ def _source(offending: Operation, history: Sequence[Operation]) -> Operation | N
         for op in history
         if op.writes
         and op.id != offending.id
+        and not op.expires
         and op.start_us <= (offending.end_us or 0)
         and (found in (op.value, op.shown or op.value) or (op.kind == "append" and str(found).endswith(str(op.value))))
     ]

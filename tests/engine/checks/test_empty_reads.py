@@ -1,15 +1,22 @@
 """The verdict and the stale reads of runs in which values expire and tombstones are purged."""
 
+from contextlib import suppress
+from random import Random
+from typing import Any
+
 import pytest
 
-from engine.changes import VerdictState
-from engine.checks import from_changes, linearizable, sessions, stays_deleted
+from engine.changes import Change, ClusterState, OperationState, SessionState, VerdictState
+from engine.checks import Operation, from_changes, linearizable, sessions, stays_deleted
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.sessions import LiveSessions
 from engine.checks.stale_reads import LiveStaleReads
 from engine.commands import Command, CompareAndSet, Crash, Delete, Read, Repair, Restart, Skew, SkipTime, Wipe, Write
+from engine.operations import TOMBSTONE
+from engine.outcomes import Refused
 from engine.units import DAY, HOUR, MS
-from tests.support.engine import story_of
+from tests.support.brute_force import explained
+from tests.support.engine import Story, story_of
 
 PLUM, READ, LATER = Write("A", "x", "plum"), Read("A", "x"), SkipTime(11 * DAY)
 FIG, SHORT_FIG = Write("A", "x", "fig", ttl_us=HOUR), Write("A", "x", "fig", ttl_us=600 * MS)
@@ -24,14 +31,7 @@ RUNS: dict[str, tuple[list[Command], str]] = {
     "lost after another has expired": ([FIG, LATER, PLUM, *WIPE, READ], "violated"),
     "back after a purge": ([PLUM, Crash("n3"), Delete("A", "x"), LATER, Restart("n3"), Repair(), READ], "violated"),
     "back after an expiry": ([PLUM, Crash("n3"), FIG, LATER, READ, Restart("n3"), Repair(), READ], "violated"),
-    "a failed delete or an expiry": (
-        [FIG, Crash("n1"), Delete("B", "x", w=3), Restart("n1"), LATER, READ],
-        "unknown",
-    ),
-    "clocks disagree": (
-        [Skew("n3", -5000 * MS), SHORT_FIG, Crash("n3"), READ, Restart("n3"), Crash("n1"), Wipe("n2"), READ],
-        "unknown",
-    ),
+    "a failed delete or an expiry": ([FIG, Crash("n1"), Delete("B", "x", w=3), Restart("n1"), LATER, READ], "ok"),
 }
 
 
@@ -63,7 +63,7 @@ def test_a_lease_can_be_taken_once_it_has_expired(between: list[Command], word: 
     assert live[-1].word == linearizable(from_changes(changes)).word == word
 
 
-def test_a_value_that_expires_during_a_compare_and_set_gets_no_ok() -> None:
+def test_a_value_that_expires_during_a_compare_and_set_violates_linearizability() -> None:
     story = story_of(2, strategy="cassandra", versions="clock", write_level="ALL", read_level="ALL")
     story.play(FIG)
     for command, ms in ((CompareAndSet("A", "x", "pear", "fig"), 3), (Read("B", "x"), 1), (SkipTime(HOUR), 400)):
@@ -72,4 +72,97 @@ def test_a_value_that_expires_during_a_compare_and_set_gets_no_ok() -> None:
     changes = story.sim.take_changes()
     live = [change.fields for change in LiveVerdict().watch(changes) if isinstance(change.fields, VerdictState)]
     assert (story.state("operation", "op2").applied, story.state("operation", "op3").value) == (True, None)
-    assert live[-1].word == linearizable(from_changes(changes)).word == "unknown"
+    assert live[-1].word == linearizable(from_changes(changes)).word == "violated"
+
+
+def verdicts(story: Story) -> set[str]:
+    """Return the words of the live verdict and of the offline one."""
+    story.notes()
+    live = [change.fields for change in LiveVerdict().watch(story.changes) if isinstance(change.fields, VerdictState)]
+    return {live[-1].word, linearizable(from_changes(story.changes)).word}
+
+
+def test_a_value_that_comes_back_from_a_node_with_a_slow_clock_violates_linearizability() -> None:
+    story = story_of(3, versions="clock", tombstone_gc="timeout")
+    story.play(Skew("n3", -5000 * MS), SHORT_FIG, Crash("n3"), READ, Restart("n3"), Crash("n1"), Wipe("n2"), READ)
+    assert (story.last_operation().value, verdicts(story)) == ("fig", {"violated"})
+
+
+@pytest.mark.parametrize(("strategy", "versions"), [("client", "counter"), ("cassandra", "clock")])
+def test_a_compare_and_set_that_races_a_value_with_a_ttl_is_explained(strategy: str, versions: str) -> None:
+    story = story_of(4, strategy=strategy, versions=versions)
+    story.do(CompareAndSet("B", "x", "pear"), Write("A", "x", "fig", ttl_us=100 * MS))
+    story.wait(2)
+    story.play(SkipTime(DAY), READ)
+    assert verdicts(story) == {"ok"}
+
+
+def is_explained(changes: list[Change]) -> bool:
+    """Try every order, where a value can expire from the moment at which the date says so."""
+    clusters = [(one.at_us, one.fields.skipped_us) for one in changes if isinstance(one.fields, ClusterState)]
+    states = {one.id: one.fields for one in changes if isinstance(one.fields, OperationState)}
+    history = []
+    for name, state in states.items():
+        end_us, effect = state.responded_us if state.outcome == "ok" else None, state.effect
+        value = None if effect.value == TOMBSTONE else effect.value
+        history.append(
+            Operation(name, "", effect.type, "x", value, state.invoked_us, end_us, expected=effect.expected or None)
+        )
+        if state.ttl_us:
+            date_us = state.invoked_us + (state.skipped_us or 0) + state.ttl_us
+            due_us = min(max(at_us, date_us - skipped_us) for at_us, skipped_us in clusters)
+            history.append(Operation(f"{name}!", "", "delete", "x", None, due_us, None, expires=value))
+    return explained(history)
+
+
+def random_story(seed: int, **settings: Any) -> Story:
+    """Run a few operations with distinct values, often at the same time."""
+    rng = Random(seed)
+    story = story_of(3, **settings)
+    for step in range(7):
+        client, value, expected = rng.choice("AB"), f"v{step}", rng.choice((None, None, f"v{rng.randint(0, step)}"))
+        ttl = Write(client, "x", value, ttl_us=rng.choice((3 * MS, HOUR)))
+        cas, read = CompareAndSet(client, "x", value, expected), Read(client, "x")
+        others = (Write(client, "x", value), Delete(client, "x"), LATER, rng.choice(WIPE))
+        with suppress(Refused):
+            story.do(rng.choice((ttl, ttl, cas, cas, read, read, *others)) if step < 6 else read)
+        story.wait(rng.choice((0, 0.7, 2.1, 15)))
+    story.wait(400)
+    return story
+
+
+@pytest.mark.parametrize("runs", [40, pytest.param(3_000, marks=pytest.mark.long)])
+def test_the_verdict_agrees_with_brute_force(runs: int) -> None:
+    words = set()
+    for seed in range(runs):
+        strategy, versions = (("client", "clock"), ("client", "counter"), ("cassandra", "clock"))[seed % 3]
+        story = random_story(seed, strategy=strategy, versions=versions, tombstone_gc="timeout")
+        found = verdicts(story)
+        assert found == {"ok" if is_explained(story.changes) else "violated"}, seed
+        words |= found
+    assert len(words) == 2
+
+
+RESTARTED = [PLUM, PLUM, PLUM, Delete("A", "x"), READ, LATER]
+PEAR, LIME = Write("B", "x", "pear"), Write("B", "x", "lime")
+ONLY_OLD = [Crash("n1"), Crash("n2"), Restart("n3"), Read("A", "x", r=1)]
+
+
+@pytest.mark.parametrize(
+    ("steps", "violated"),
+    [
+        ([*RESTARTED, PEAR, READ, LIME, READ], set()),
+        ([PLUM, PLUM, Read("B", "x"), Delete("A", "x"), LATER, PEAR, Read("B", "x")], set()),
+        ([PLUM, PLUM, FIG, Read("B", "x"), LATER, PEAR, Read("B", "x")], set()),
+        ([*RESTARTED, PEAR, Crash("n3"), LIME, READ, *ONLY_OLD], {"monotonic_reads"}),
+        ([*RESTARTED, PEAR, READ, *WIPE, READ], {"monotonic_reads"}),
+        ([*RESTARTED, PEAR, *WIPE, Read("B", "x")], {"read_your_writes"}),
+    ],
+)
+@pytest.mark.parametrize("versions", ["ask", "counter"])
+def test_sessions_when_counters_start_over(steps: list[Command], violated: set[str], versions: str) -> None:
+    story = story_of(3, versions=versions, tombstone_gc="timeout")
+    story.play(*steps)
+    changes = story.sim.take_changes()
+    live = {one.fields.guarantee for one in LiveSessions().watch(changes) if isinstance(one.fields, SessionState)}
+    assert live == {code for code, one in sessions(from_changes(changes)).items() if one.word != "ok"} == violated
