@@ -115,7 +115,7 @@ class WholeSet(Part, frozen=True, gc=False):
 
 
 PARTS: dict[str, dict[Merge, type[Part]]] = {
-    "counter": {"crdt": Shard, "timestamps": WholeNumber, "siblings": WholeNumber, "lww": WholeNumber},
+    "counter": {"crdt": Shard, "timestamps": Shard, "siblings": WholeNumber, "lww": WholeNumber},
     "set": {"crdt": Element, "timestamps": Cell, "siblings": WholeSet, "lww": WholeSet},
 }
 """The records of a cluster, by its settings ``datatype`` and ``merge``."""

@@ -122,9 +122,9 @@ class Settings(Struct, frozen=True, kw_only=True):
         setting(
             "replication",
             "How a counter or a set merges. It decides versions. crdt: a sum for each writer, or an observed-remove"
-            " set. timestamps: the last write wins for each item, as in Cassandra's sets. With the others, a client"
-            " changes the value that it knows, and writes all of it. siblings: a read returns their union or maximum."
-            " lww: the last write wins.",
+            " set. timestamps: as in Cassandra, the last write wins for each item of a set, and a counter is a CRDT."
+            " With the others, a client changes the value that it knows, and writes all of it. siblings: a read returns"
+            " their union or maximum. lww: the last write wins.",
             is_fixed=True,
         ),
     ] = "crdt"

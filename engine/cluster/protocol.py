@@ -13,7 +13,6 @@ from engine.cluster.node import Node
 from engine.cluster.placement import Topology
 from engine.commands import Command, Compact, Mistake, Repair
 from engine.datacenters import check_datacenters
-from engine.datatypes import PARTS
 from engine.guarantees import Guarantees
 from engine.kernel.latency import PROFILES
 from engine.kernel.network import Message
@@ -170,8 +169,7 @@ def changed_settings(settings: ClusterState, changes: Mapping[str, Any], nodes: 
     if after.datatype != "register":
         if "datatype" not in protocol_of(after).settings:
             raise Refused("unsupported", "datatype", strategy=after.strategy)
-        has_one_winner = PARTS[after.datatype][after.merge].is_whole and after.merge != "siblings"
-        after = structs.replace(after, versions="clock" if has_one_winner else "vector")
+        after = structs.replace(after, versions="clock" if after.merge == "lww" else "vector")
     after = protocol_of(after).derive(after)
     check_settings(after)
     return after

@@ -18,8 +18,13 @@ CASSANDRA = Configure(
     timestamps="client",
     ties="cassandra",
     tombstone_gc="timeout",
+    merge="timestamps",
 )
-"""Apache Cassandra 5 with the defaults of cassandra.yaml, of a new table, and of its drivers."""
+"""Apache Cassandra 5 with the defaults of cassandra.yaml, of a new table, and of its drivers.
+
+The exception is its failure detector, which takes about 18 s (phi_convict_threshold 8, and a heartbeat each second).
+Here, the others know immediately that a node is down, unless you set ``detect_after_us``.
+"""
 
 DYNAMO = Configure(
     strategy="coordinator",
@@ -31,11 +36,12 @@ DYNAMO = Configure(
     read_repair="async",
     gossip_mode="push_pull",
     gossip_digest="merkle",
+    merge="siblings",
     timeout_us=300 * MS,
 )
 """Amazon's Dynamo (DeCandia et al. 2007, sections 4.4 to 4.7, 5, and 6). It names no timeout, so this is its SLA."""
 
-RIAK = replace(DYNAMO, timeout_us=60 * SECOND, vnodes=13)
+RIAK = replace(DYNAMO, merge="crdt", timeout_us=60 * SECOND, vnodes=13)
 """Riak KV with the default properties of a new bucket type. Five nodes share the 64 partitions of its default ring."""
 
 _SIMPLIFIED = " To see what we simplify, open “My cluster” in the menu."

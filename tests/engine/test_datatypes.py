@@ -30,6 +30,7 @@ from engine.commands import (
 from engine.datatypes import ITEMS_MAX, as_read, items_of, set_text
 from engine.guarantees import KEPT_DISKS, Rule
 from engine.protocols.quorum.merge import merge_all
+from engine.scenarios.presets import CASSANDRA, DYNAMO, RIAK
 from engine.units import MS
 from tests.support.engine import Story, story_of
 from tests.support.random_runs import Run
@@ -48,7 +49,7 @@ def read(story: Story) -> str | None:
 @pytest.mark.parametrize("strategy", STRATEGIES)
 @pytest.mark.parametrize(
     ("merge", "cart", "count"),
-    [("crdt", "{plum}", "4"), ("timestamps", "{plum}", "0"), ("siblings", "{apple, plum}", "5"), ("lww", "{}", "0")],
+    [("crdt", "{plum}", "4"), ("timestamps", "{plum}", "4"), ("siblings", "{apple, plum}", "5"), ("lww", "{}", "0")],
 )
 def test_two_concurrent_changes(strategy: str, merge: str, cart: str, count: str) -> None:
     for datatype, first, earlier, later, expected in (
@@ -57,6 +58,20 @@ def test_two_concurrent_changes(strategy: str, merge: str, cart: str, count: str
     ):
         story = story_of(3, strategy=strategy, datatype=datatype, merge=merge)
         story.play(first, Read("B", "x"), earlier, later)
+        assert read(story) == expected
+
+
+@pytest.mark.parametrize(
+    ("preset", "cart", "count"), [(CASSANDRA, "{}", "2"), (RIAK, "{fig}", "2"), (DYNAMO, "{fig}", "1")]
+)
+def test_a_preset_merges_like_its_system(preset: Configure, cart: str, count: str) -> None:
+    """B hasn't seen A's change."""
+    for datatype, steps, expected in (
+        ("set", (AddItem("A", "x", "fig"), RemoveItem("B", "x", "fig")), cart),
+        ("counter", (Increment("A", "x"), Increment("B", "x")), count),
+    ):
+        story = story_of(3, strategy=preset.strategy, merge=preset.merge, datatype=datatype)
+        story.play(*steps)
         assert read(story) == expected
 
 

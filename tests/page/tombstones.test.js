@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkCaption, readStage } from "../support/page/claims.js";
-import { openPage, runAt, SERVER, until } from "../support/page/page.js";
+import { incidentRun, openPage, runAt, until } from "../support/page/page.js";
 
 const STORY = { scenario: "deleted-value-returns" };
 const DAY_US = 86_400_000_000;
@@ -71,8 +71,7 @@ test("a value with a TTL shows its time, and expires", async () => {
 });
 
 test("a read that an old tombstone wins doesn't claim that no node had the new value", async () => {
-  const html = await (await fetch(`${SERVER}incidents/old-tombstone`)).text();
-  const page = await openPage(`run#${html.match(/ run="([^"]+)"/)[1]}`);
+  const page = await openPage(await incidentRun("old-tombstone"));
   await page.shows("#caption .headline", /which is stale/);
   assert.match(page.text("#caption .detail"), /The later write, pear v1, has a lower version/);
 });

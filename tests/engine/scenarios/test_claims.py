@@ -393,11 +393,6 @@ def test_last_seat_with_paxos(run: Run) -> None:
     assert run.entity("coordination", "op2@n3").steps == ("prepare", "read", "propose", "commit")
 
 
-def test_paxos_and_plain_writes(run: Run) -> None:
-    assert (run.op(1).applied, run.op(2).outcome, run.values(3)) == (True, "ok", ["Mia"])
-    assert run.linearizable() != "linearizable"
-
-
 # Counters and sets
 
 
@@ -412,25 +407,9 @@ def test_cart_siblings(run: Run) -> None:
     assert [one.value for one in run.entity("record", "n1/x").siblings] == ["{apple, plum}", "{}"]
 
 
-def test_cart_crdt(run: Run) -> None:
-    assert last_read(run) == ("{plum}", "linearizable")
-
-
-def test_counted_twice(run: Run) -> None:
-    assert last_read(run) == ("2", "counted_twice")
-
-
-def test_set_timestamps(run: Run) -> None:
-    assert last_read(run) == ("{plum}", "item_missing")
-
-
 def test_deleted_value_returns(run: Run) -> None:
     assert (run.operations["op2"].outcome, run.values(3)) == ("ok", ["plum"])
     assert [run.entity("record", f"{node}/x").value for node in ("n1", "n2", "n3")] == ["plum"] * 3
-
-
-def test_repaired_in_time(run: Run) -> None:
-    assert (run.operations["op3"].outcome, run.operations["op3"].version) == ("ok", None)
 
 
 # Presets
@@ -464,15 +443,6 @@ def test_riak(run: Run) -> None:
 
 def test_sticky_client(run: Run) -> None:
     assert [run.values(number) for number in (3, 4, 5)] == [["plum"], ["plum"], ["apple"]]
-
-
-def test_session_version(run: Run) -> None:
-    assert (run.values(3), run.values(4), run.op(5).code) == (["plum"], ["apple"], "too_old")
-    assert run.op(3).answers[0].value == "apple"
-
-
-def test_confirmed_read(run: Run) -> None:
-    assert (run.values(2), run.op(3).outcome, run.op(4).outcome) == (["apple"], "ok", "fail")
 
 
 # All of the tests above

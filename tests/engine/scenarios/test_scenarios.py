@@ -16,7 +16,7 @@ from tests.support.scenario_transcripts import FOLDER, SEED, Run, transcript_of
 RENEW = f"if it is meant, run `{sys.executable} -m tests.engine.scenarios.renew` and read the difference"
 
 # In these scenarios, replicas differ at the end, and that's the point.
-APART = {"sticky-client", "session-version", "confirmed-read", "failed-write-surfaces", "one-random-node"}
+APART = {"sticky-client", "failed-write-surfaces", "one-random-node"}
 
 DIGESTS = """
 from engine import SCENARIOS

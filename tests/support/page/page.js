@@ -270,6 +270,15 @@ export async function runAt(until_ms, commands = [], start = {}) {
 }
 
 /**
+ * The address of the run of an incident, such as `stale-leader`, or of its fix, `stale-leader/fix`.
+ * @param {string} name
+ */
+export async function incidentRun(name) {
+  const html = await (await fetch(`${SERVER}incidents/${name}`)).text();
+  return `run#${html.match(/ run="([^"]+)"/)?.[1]}`;
+}
+
+/**
  * The process that makes links. It ends with this one.
  * @type {{ requests: import("node:stream").Writable, links: AsyncIterator<string> } | undefined}
  */

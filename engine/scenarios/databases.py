@@ -1,0 +1,148 @@
+"""Scenarios about what real databases add to quorums. The gallery of incidents and the lessons have more runs."""
+
+from msgspec.structs import replace
+
+from engine.commands import (
+    AddItem,
+    CompareAndSet,
+    Configure,
+    Crash,
+    Delete,
+    Read,
+    RemoveItem,
+    Repair,
+    Restart,
+    SkipTime,
+    Write,
+)
+from engine.datacenters import lay_out
+from engine.scenario import Scenario, timed
+from engine.scenarios.presets import CASSANDRA
+from engine.units import DAY, MS
+
+DELETED_VALUE_RETURNS = Scenario(
+    name="deleted-value-returns",
+    title="A deleted value returns",
+    claim="If a replica misses a delete and stays down for longer than the grace period, the value comes back.",
+    text=(
+        "Client A deletes plum while n3 is down. n1 and n2 keep a tombstone for 10 days, and then purge it. After 11"
+        " days, n3 restarts, and it still has plum. Nothing says that plum was deleted, so a repair copies it to the"
+        " others, and B reads it."
+    ),
+    nodes=3,
+    settings=Configure(versions="counter", tombstone_gc="timeout", latency="EVEN", timeout_us=6 * MS),
+    script=timed(
+        (0, Write("A", "x", "plum")),
+        (3, Crash("n3")),
+        (4, Delete("A", "x")),
+        (9, SkipTime(11 * DAY)),
+        (13, Restart("n3")),
+        (15, Repair("n3")),
+        (22, Read("B", "x")),
+    ),
+    ends_us=26 * MS,
+)
+
+THREE_DATACENTERS = Scenario(
+    name="three-datacenters",
+    title="Three data centers",
+    claim="With LOCAL_QUORUM, a write is OK before other data centers have it, so a read there can miss it.",
+    text=(
+        "Each of three data centers keeps three copies. Client A writes plum in Virginia, and two nodes there are"
+        " enough. Right after its OK, client B reads in Tokyo. Two nodes there are enough, too, but plum is still on"
+        " its way, so B gets apple. A moment later, B gets plum."
+    ),
+    nodes=9,
+    settings=Configure(
+        strategy="cassandra",
+        versions="counter",
+        datacenters=lay_out({"Virginia": 3, "Frankfurt": 3, "Tokyo": 3}),
+        write_level="LOCAL_QUORUM",
+        read_level="LOCAL_QUORUM",
+        latency="EVEN",
+        far_us=6 * MS,
+        timeout_us=20 * MS,
+    ),
+    script=timed(
+        (0, Write("A", "x", "apple")),
+        (16, Write("A", "x", "plum")),
+        (20.5, Read("B", "x")),
+        (26, Read("B", "x")),
+    ),
+    ends_us=32 * MS,
+)
+
+STICKY_CLIENT = Scenario(
+    name="sticky-client",
+    title="A sticky client has to switch",
+    claim="A client that keeps to one replica doesn’t go back, until that replica is down.",
+    text=(
+        "Only n1 is up when client A writes plum. Then the others are back, and client B keeps reading from n1, so it"
+        " gets plum every time. When n1 crashes, B has to switch to another replica, and gets apple."
+    ),
+    nodes=3,
+    settings=Configure(w=1, r=1, versions="counter", session="sticky", latency="EVEN"),
+    script=timed(
+        (0, Write("A", "x", "apple")),
+        (4, Crash("n2")),
+        (4, Crash("n3")),
+        (5, Write("A", "x", "plum")),
+        (9, Read("B", "x")),
+        (17, Restart("n2")),
+        (17, Restart("n3")),
+        (18, Read("B", "x")),
+        (22, Crash("n1")),
+        (23, Read("B", "x")),
+    ),
+    ends_us=30 * MS,
+)
+
+LAST_SEAT = Scenario(
+    name="last-seat",
+    title="The last seat",
+    claim="With quorums alone, two compare-and-sets can both be applied.",
+    text=(
+        "The key is the last seat on a flight, and it’s empty. Clients A and B each read it from a majority, and write"
+        " only if it’s still empty. Both reads end before either write arrives, so both clients get the seat."
+    ),
+    nodes=3,
+    settings=Configure(latency="EVEN"),
+    script=timed((0, CompareAndSet("A", "x", "Mia")), (0.5, CompareAndSet("B", "x", "Lou"))),
+    ends_us=6 * MS,
+)
+
+LAST_SEAT_WITH_PAXOS = Scenario(
+    name="last-seat-with-paxos",
+    title="The last seat, with Paxos",
+    claim="With Paxos, only one of two compare-and-sets is applied.",
+    text=(
+        "Clients A and B want the same seat. B’s coordinator has the higher ballot, so the replicas reject A's"
+        " proposal. A’s coordinator tries again, and finds the seat taken. B’s booking took four rounds: prepare, read,"
+        " propose, and commit. A plain write takes one."
+    ),
+    nodes=3,
+    settings=replace(CASSANDRA, latency="EVEN", timeout_us=60 * MS),
+    script=timed((0, CompareAndSet("A", "x", "Mia", via="n1")), (0.5, CompareAndSet("B", "x", "Lou", via="n3"))),
+    ends_us=32 * MS,
+)
+
+CART_SIBLINGS = Scenario(
+    name="cart-siblings",
+    title="The item that comes back",
+    claim="If siblings merge by union, no added item is lost, but a removed one can come back.",
+    text=(
+        "This is Dynamo’s shopping cart. Clients A and B both know that it has an apple. At the same time, A removes"
+        " the apple, and B adds a plum. Each writes the whole cart, so the nodes keep two siblings. A read merges them"
+        " by union. The plum is there, but so is the apple, because B’s cart still had it."
+    ),
+    nodes=3,
+    settings=Configure(datatype="set", merge="siblings", latency="EVEN"),
+    script=timed(
+        (0, AddItem("A", "x", "apple")),
+        (4, Read("B", "x")),
+        (8, RemoveItem("A", "x", "apple")),
+        (8, AddItem("B", "x", "plum")),
+        (12, Read("A", "x")),
+    ),
+    ends_us=16 * MS,
+)
