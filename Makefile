@@ -143,9 +143,12 @@ $(SITE_READY): $(SET_UP_FILES) $(BIN)/python
 	@$(PIP_INSTALL) --editable '.[build-site]'
 	@touch $(RUN_READY) $@
 
+# uv, one of the test tools, installs the others in a third of the time. It doesn't read pip's settings, though.
 $(TEST_READY): $(SET_UP_FILES) $(BIN)/python
 	@echo 'Installing Quorumscope and its test tools into .venv ...'
-	@$(PIP_INSTALL) --editable '.[test]'
+	@$(PIP_INSTALL) 'uv ~= 0.13.15'
+	@$(BIN)/uv --system-certs pip install --quiet --python $(BIN)/python --editable '.[test]' \
+	  || { echo 'Trying again with pip ...'; $(PIP_INSTALL) --editable '.[test]'; }
 	@touch $(RUN_READY) $(SITE_READY) $@
 
 # The test tools from npm, which writes this file last.
