@@ -37,9 +37,12 @@ WORKERS_MAX = 8
 
 
 def pytest_xdist_auto_num_workers() -> int:
-    """Use more workers than there are cores. Tests with a page or a server wait half of their time."""
+    """Use more workers than there are cores. Tests with a page or a server wait half of their time.
+
+    With only two for each core, there are still many moments when nearly all of them wait.
+    """
     cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    return min(2 * cores, WORKERS_MAX)
+    return min(3 * cores, WORKERS_MAX)
 
 
 def pytest_itemcollected(item: pytest.Function) -> None:
@@ -81,7 +84,6 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 def pytest_collection_finish() -> None:
     """From here on, search for garbage, but seldom, and never among the tests themselves. This saves a tenth."""
-    gc.collect()
     gc.freeze()
     gc.set_threshold(100_000, 20, 20)
     gc.enable()

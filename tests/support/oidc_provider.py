@@ -12,6 +12,7 @@ To change that, send a POST request to /next:
 import sys
 import threading
 import time
+from functools import cache
 from typing import Any
 
 from authlib.integrations.flask_oauth2 import AuthorizationServer
@@ -27,7 +28,11 @@ from werkzeug.serving import WSGIRequestHandler, make_server
 
 CLIENT, SECRET = "quorumscope", "a secret of the test's own that is long enough"
 
-KEY, OTHER = RSAKey.generate_key(2048, {"kid": "one"}), RSAKey.generate_key(2048, {"kid": "one"})
+
+@cache
+def rsa_key(_name: str) -> RSAKey:
+    """Return one key for each name. They all claim to be the provider's own."""
+    return RSAKey.generate_key(2048, {"kid": "one"})
 
 
 class Client(ClientMixin):
@@ -132,8 +137,8 @@ class IdToken(OpenIDCode):
         for name in wrong.get("forget", ()):
             claims.pop(name, None)
         alg, key = {
-            "one": ("RS256", KEY),
-            "other": ("RS256", OTHER),
+            "one": ("RS256", rsa_key("one")),
+            "other": ("RS256", rsa_key("other")),
             "hmac": ("HS256", OctKey.import_key(SECRET)),
             "none": ("none", OctKey.import_key(SECRET)),
         }[wrong.get("key", "one")]
@@ -153,7 +158,7 @@ def configuration() -> Response:
 
 @app.get("/keys")
 def keys() -> Response:
-    return jsonify({"keys": [KEY.as_dict(private=False)]})
+    return jsonify({"keys": [rsa_key("one").as_dict(private=False)]})
 
 
 @app.get("/authorize")

@@ -16,13 +16,16 @@ export async function flawsOf({ changes, moments }) {
   const overlap = (a, b) =>
     Math.min(a.right, b.right) - Math.max(a.left, b.left) > 0.5 &&
     Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 0.5;
-  // A straight path has a box without width.
-  const crosses = (path, b) => overlap({ ...path.toJSON(), left: path.left - 1, right: path.right + 1 }, b);
+  // Boxes are compared millions of times, and each look at a DOMRect is a call into the browser.
+  const boxOf = (element) => {
+    const { left, right, top, bottom } = element.getBoundingClientRect();
+    return { left, right, top, bottom };
+  };
   const all = (selector) =>
     [...stage.box.querySelectorAll(selector)]
       .filter((element) => getComputedStyle(element).visibility === "visible")
-      .map((element) => ({ element, box: element.getBoundingClientRect() }))
-      .filter(({ box }) => box.width || box.height);
+      .map((element) => ({ element, box: boxOf(element) }))
+      .filter(({ box }) => box.right > box.left || box.bottom > box.top);
   const nameOf = ({ element }) => element.textContent.trim() || element.getAttribute("aria-label") || "a path";
   for (const at_us of moments) {
     const shown = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, isMoving: false, selection: app.selection };
@@ -46,9 +49,11 @@ export async function flawsOf({ changes, moments }) {
     // Not even the box around a path touches a node, a card, or a label. Messages and a link's own tag are on paths.
     const fixed = labels.filter(({ element }) => !element.closest(".message, .link-mark"));
     const paths = all(".wire, .idle path");
-    for (const path of [...paths, ...all(".message .halo ~ *")])
-      for (const other of [...bodies, ...fixed])
-        if (crosses(path.box, other.box)) flaw(`a path touches ${nameOf(other)}`);
+    for (const { box } of [...paths, ...all(".message .halo ~ *")]) {
+      // A straight path has a box without width.
+      const wider = { ...box, left: box.left - 1, right: box.right + 1 };
+      for (const other of [...bodies, ...fixed]) if (overlap(wider, other.box)) flaw(`a path touches ${nameOf(other)}`);
+    }
     for (const [i, body] of bodies.entries())
       if (bodies.slice(i + 1).some(({ box }) => overlap(body.box, box))) flaw("two cards overlap");
     for (const area of stage.box.querySelectorAll(".area"))
