@@ -88,6 +88,18 @@ test("time stops for the prediction, and the text tells the result only after th
   assert.equal(outcome(), "ok");
 });
 
+test("time also stops if the learner has gone on to the next task a moment earlier", async () => {
+  const page = await openAt("order", 2, "who-fans-out");
+  const { playhead, run } = page.app;
+  await act(page, { ...write("A", "plum"), via: "n1" }, 1);
+  await page.shows("#lesson-next.primary", "Next");
+  const from_us = playhead.limit_us;
+  await page.press("#lesson-next");
+  await page.command({ type: "run" });
+  await until(() => !playhead.pace.running && playhead.limit_us > from_us + 100);
+  assert.equal(run.timeline.operationsBy(Infinity, 1)[0][1].outcome, "pending");
+});
+
 test("if time stopped too late, the question gets a cluster that doesn't show the answer", async () => {
   const page = await openAt("fuse", 2);
   await act(page, { type: "crash", node: "n2" });

@@ -70,6 +70,8 @@ export class Coach {
     this.paced = "";
     /** The room in which the page has stopped time, until it lets it continue. */
     this.stoppedRoom = "";
+    /** The room in which the page is about to stop time, once the messages have spread out. */
+    this.stoppingRoom = "";
     /** @type {unknown[]} */
     this.last_drawn = [];
     app.lessonControls = () => (leads() ? this.hands : null);
@@ -196,6 +198,7 @@ export class Coach {
 
   /** Stop or continue time, but only once in a row: after that, the learner decides. @param {"run" | "pause"} type */
   pace(type) {
+    this.stoppingRoom = "";
     const paced = `${this.app.run.room} ${this.course.place} ${type}`;
     if (paced === this.paced || !this.leads()) return;
     this.paced = paced;
@@ -244,6 +247,7 @@ export class Coach {
     const stops = this.isAtStop && !this.isComparisonBehind;
     if (stops) {
       if (isSpread) this.pace("pause");
+      else this.stoppingRoom = app.run.room;
     } else if (step.awaits && !this.isMet(step.awaits)) {
       // If time has stopped too late, the result may never come.
       if (this.isOver && this.leads()) return void this.begin(false, true);
@@ -251,6 +255,8 @@ export class Coach {
     } else if (step.stopped) {
       // Students who work together can't start the clock.
       if (this.task && mode === "together") this.pace("run");
+      // The learner has pressed Next just before time stopped.
+      else if (isSpread && this.stoppingRoom === app.run.room) this.pace("pause");
     } else if (this.stoppedRoom === app.run.room && !this.isHolding) {
       // Time has stopped so late that the result had already come.
       this.pace("run");

@@ -151,7 +151,8 @@ class Learner:
 
     def next_step(self) -> None:
         room = self.room
-        self._set_speed(5)
+        # Time may not have stopped yet.
+        self._set_speed(1 if self.step.stops else 5)
         self.hands.press(self.next)
         self.place += 1
         if self.step.kind == "puzzle":
