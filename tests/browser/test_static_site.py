@@ -175,7 +175,7 @@ def test_after_one_small_visit_everything_works_offline(folder: Path, open_page:
     edn = "{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write :value 1}"
     assert fetch_lines(copy, "linearizability/check", edn)[-1].get("done")
     keyspace = "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}"
-    assert fetch_lines(copy, "my-cluster/assess", keyspace)[-1]["simplified"]
+    assert fetch_lines(copy, "my-cluster/assess", keyspace)[-1]["report"]["simplified"]["lines"]
     copy.close()
 
     learner = Learner(page.context, host, built_in().get("five-masters"), Mouse)

@@ -10,7 +10,7 @@ const open = (fragment) => openPage(`my-cluster${fragment}`, { isReady: (page) =
 
 test("a link has the answer, but not the tables, and a mistake is shown at its place", async () => {
   const page = await open(`#${new URLSearchParams({ keyspace: KEYSPACE, read_level: "LOCAL_ONE", datacenter: "eu" })}`);
-  await page.shows("#summary", "Writes use QUORUM, and reads use LOCAL_ONE. eu · copies: 3, nodes: 3, zones: 3");
+  await page.shows("#summary", /Writes use QUORUM, and reads use LOCAL_ONE\. ?eu · copies: 3, nodes: 3, zones: 3/);
   await page.shows("#failures", /Data center eu ?→ After failover ?✗ Fail ?Data center 🍐 ?✓ Work ?✗ Fail/);
   await page.shows("#costs", /Reads ?\d\.\d ms.*Writes ?8\d\.\d ms/);
   assert.equal(
@@ -31,7 +31,7 @@ test("another system has fewer levels, and opens as a running sandbox (long)", a
   const page = await open(`#${new URLSearchParams({ keyspace: KEYSPACE, write_level: "ANY", datacenter: "gone" })}`);
   await page.shows("#failures", "For a client in 🍐.");
   await page.fill("[name=preset]", "riak");
-  await page.shows("#summary", "Riak Writes use QUORUM");
+  await page.shows("#summary", "Riak Writes use w = 2");
   await page.shows("#simplified", "There’s no pr, pw, or dw.");
   await page.press("[data-promise=fresh] button", "Show me");
   await page.press(".walkthrough-dots :last-child");

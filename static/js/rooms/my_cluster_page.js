@@ -4,19 +4,13 @@
  * @import { Facts } from "../lib/words.js"
  * @import { ClusterState } from "../protocol.js"
  *
- * @typedef {"yes" | "failover" | "no"} Survival
- * @typedef {{ p50_ms: number, p99_ms: number } | null} Latency
+ * @typedef {{ code: string, facts: Facts }} Sentence
+ * @typedef {{ lines: Sentence[], table: Sentence[][] }} Section
  * @typedef {Facts & { mistake: string, line: number, column: number, found: string }} Problem
  * @typedef {object} Answer
  * @property {{ title: string }} scenario
  * @property {ClusterState} settings
- * @property {(Facts & { name: string })[]} places
- * @property {{ kind: string, datacenter: string, reads: Survival, writes: Survival }[]} failures
- * @property {Latency} reads
- * @property {Latency} writes
- * @property {number} samples
- * @property {string[]} notes
- * @property {string[]} simplified
+ * @property {Record<string, Section>} report each has an element with its name
  * @property {string} cql the statements that were used
  * @property {string} packed the log of its sandbox
  */
@@ -33,6 +27,7 @@ const EXAMPLE = `CREATE KEYSPACE shop WITH replication = {
   'us_east': 3,
   'eu_west': 3
 };`;
+/** @type {Record<string, string>} */
 const SIGNS = { yes: "✓", failover: "→", no: "✗" };
 /** How many characters to show on each side of a mistake. */
 const AROUND = 40;
@@ -107,7 +102,7 @@ async function load(inputs, signal) {
   if (found.cql) inputs.set("keyspace", found.cql);
   fragment = `#${inputs}`;
   history.replaceState(null, "", fragment);
-  showAnswer(found, Object.fromEntries(inputs));
+  showAnswer(found);
 }
 
 /** Show a mistake in its line. @param {Problem} facts @param {string} text */
@@ -130,62 +125,35 @@ function problem(facts, text) {
     <pre dir="ltr">${part(start - AROUND, start)}${mistake}${part(end, end + AROUND)}</pre>`;
 }
 
-/** @param {Answer} found @param {Facts} levels */
-function showAnswer(found, levels) {
-  const { scenario, settings, places, failures, reads, writes, samples, notes, simplified, packed } = found;
-  const names = places.map(({ name }) => name);
-  offerDatacenters(names.length > 1 ? names : []);
-  const points = (/** @type {string[]} */ codes) =>
-    html`<ul class="points soft">${codes.map((code) => html`<li>${t(code)}</li>`)}</ul>`;
-  show(
-    html`<h2>${scenario.title}</h2>
-      <p>${t("mycluster.levels", levels)}</p>
-      <ul>${places.map((place) => html`<li>${t("mycluster.place", place)}</li>`)}</ul>
-      ${notes.length ? points(notes) : nothing}
-      <div class="row">
-        <a class="button primary" href="${withCurrentLanguage("run?start")}#${packed}">${t("mycluster.open")}</a>
-        <button class="button" type="button" @click=${copyLink}>${t("mycluster.copy")}</button>
-      </div>
-      <p class="soft">${t("mycluster.open_how")}</p>`,
-    byId("summary"),
-  );
+/** @param {Answer} found */
+function showAnswer({ scenario, settings, report, packed }) {
+  offerDatacenters(settings.datacenters.length > 1 ? settings.datacenters.map(({ name }) => name) : []);
   card.update(settings);
-
-  const works = (/** @type {Survival} */ word) =>
-    html`<span data-works=${word}><span aria-hidden="true">${SIGNS[word]}</span> ${t(`mycluster.works.${word}`)}</span>`;
-  const from = names.length > 1 ? t("mycluster.from", { name: names[0] ?? "" }) : "";
-  const needsFailover = failures.some((one) => [one.reads, one.writes].includes("failover"));
-  showTable(
-    "failures",
-    ["down", "reads", "writes"],
-    failures.map((one) => [
-      t(`mycluster.down.${one.kind}`, { name: one.datacenter }),
-      works(one.reads),
-      works(one.writes),
-    ]),
-    [from, t("mycluster.failures_how"), needsFailover ? t("mycluster.failover_how") : ""],
-  );
-  showTable(
-    "costs",
-    ["operation", "p50", "p99"],
-    Object.entries({ reads, writes }).map(([name, cost]) => [
-      t(`mycluster.${name}`),
-      ...[cost?.p50_ms, cost?.p99_ms].map((ms) => (ms ? t("mycluster.ms", { ms: ms.toFixed(1) }) : works("no"))),
-    ]),
-    [from, t("mycluster.costs_how", { latency: settings.latency }, samples)],
-  );
-  show(html`<h2>${t("mycluster.simplified")}</h2>${points(simplified)}`, byId("simplified"));
+  setText(byId("summary-title"), scenario.title);
+  byId("open", HTMLAnchorElement).href = `${withCurrentLanguage("run?start")}#${packed}`;
+  for (const [name, { lines, table }] of Object.entries(report)) {
+    const [heads, ...rows] = table;
+    const cells = rows.map((row) => row.map(cell));
+    show(
+      heads
+        ? html`<table aria-labelledby="${name}-title">${headsAndRows(heads.map(textOf), cells)}</table>
+            <p class="soft">${lines.map(textOf).join(" ")}</p>`
+        : html`<ul class="points">${lines.map((line) => html`<li>${textOf(line)}</li>`)}</ul>`,
+      byId(`${name}-body`),
+    );
+  }
 }
 
-/** @param {string} id @param {string[]} heads @param {unknown[][]} rows @param {string[]} remarks */
-function showTable(id, heads, rows, remarks) {
-  const titles = heads.map((head) => t(`mycluster.${head}`));
-  show(
-    html`<h2 id="${id}-title">${t(`mycluster.${id}`)}</h2>
-      <table aria-labelledby="${id}-title">${headsAndRows(titles, rows)}</table>
-      <p class="soft">${remarks.join(" ")}</p>`,
-    byId(id),
-  );
+/** @param {Sentence} sentence */
+function textOf({ code, facts }) {
+  return t(code, facts);
+}
+
+/** Whether something works also has a sign and a color. @param {Sentence} sentence */
+function cell(sentence) {
+  const [, word = ""] = sentence.code.split(".works.");
+  const text = textOf(sentence);
+  return word ? html`<span data-works=${word}><span aria-hidden="true">${SIGNS[word]}</span> ${text}</span>` : text;
 }
 
 /** Let the user choose where the client is. It's in the first one now. @param {string[]} names */
@@ -196,15 +164,6 @@ function offerDatacenters(names) {
   );
   datacenter.value = names[0] ?? "";
   byId("datacenter-field").hidden = byId("distance_ms-field").hidden = !names.length;
-}
-
-async function copyLink() {
-  try {
-    await navigator.clipboard.writeText(location.href);
-    toast(t("mycluster.copied"));
-  } catch {
-    toast(t("mycluster.copy_by_hand"));
-  }
 }
 
 function openLink() {
@@ -228,6 +187,14 @@ form.addEventListener("submit", (event) => {
 onClick("example", () => {
   keyspace.value = EXAMPLE;
   void assess();
+});
+onClick("copy", async () => {
+  try {
+    await navigator.clipboard.writeText(location.href);
+    toast(t("mycluster.copied"));
+  } catch {
+    toast(t("mycluster.copy_by_hand"));
+  }
 });
 addEventListener("hashchange", () => location.hash === fragment || openLink());
 openLink();

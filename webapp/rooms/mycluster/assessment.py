@@ -9,15 +9,16 @@ from typing import Literal, TypeAlias, get_args
 from msgspec import Struct, structs
 
 from engine import Scenario, Simulation
-from engine.changes import ClusterState, OperationState
+from engine.changes import ClusterState, Fact, OperationState
 from engine.checks.guarantees import Promise, promises
 from engine.cluster import first_settings
 from engine.cluster.placement import Placement, token_of
 from engine.commands import Crash, OperationCommand, Read, Write
 from engine.datacenters import Datacenters, lay_out
 from engine.units import MS, SECOND
-from webapp.i18n.catalog import ENGLISH, Facts, sentence
+from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.rooms.mycluster.cluster import MyCluster, has_levels
+from webapp.rooms.walkthrough import Sentence
 
 SAMPLES_MAX = 1_000
 # The most samples times replicas. That takes a browser a few seconds.
@@ -43,69 +44,47 @@ class Latency(Struct, frozen=True):
     p99_ms: float
 
 
+class Section(Struct, frozen=True):
+    """A part of the report. The first row of its ``table`` has the headings."""
+
+    lines: list[Sentence]
+    table: list[list[Sentence]] = []
+
+    def text(self, title: str) -> str:
+        rows = [[sentence(cell.code, cell.facts) for cell in row] for row in self.table]
+        widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+        table = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
+        return "\n  ".join([title, *table, *(sentence(line.code, line.facts) for line in self.lines)])
+
+
 class Assessment(Struct, frozen=True):
     """What can go wrong in a cluster. To read it, print it.
 
     Attributes:
-        scenario: The cluster, for a ``Simulation``.
-        places: Each data center's name, and how many copies, nodes, and zones it has. The client is in the first one.
+        scenario: The cluster, for a ``Simulation``. The client is in its first data center.
         promises: The rows of the guarantees card.
-        reads: What a read costs, from ``samples`` of them. It's None if one of them wasn't OK. So is ``writes``.
-        notes: The catalog's codes for what was assumed or left out. Those in ``simplified`` apply to the whole preset.
+        reads: What a read costs. It's None if one of them wasn't OK. So is ``writes``.
+        report: What the page and the terminal say: ``summary``, ``failures``, ``costs``, and ``simplified``.
     """
 
     scenario: Scenario
     settings: ClusterState
-    places: list[Facts]
     promises: list[Promise]
     failures: list[Failure]
     reads: Latency | None
     writes: Latency | None
-    samples: int
-    notes: list[str]
-    simplified: list[str]
+    report: dict[str, Section]
 
     def __str__(self) -> str:
-        def say(code: str, **facts: str | int) -> str:
-            return sentence(f"mycluster.{code}", facts)
+        def row(promise: Promise) -> list[Sentence]:
+            codes = f"guarantees.{promise.holds}.{promise.name}", f"guarantees.why.{promise.reason}"
+            facts: dict[str, Fact] = {"count": promise.count, "reason": promise.reason}
+            return [_say(f"holds.{promise.holds}"), *(Sentence(code, facts) for code in codes)]
 
-        def promise(row: Promise) -> tuple[str, ...]:
-            codes = f"guarantees.{row.holds}.{row.name}", f"guarantees.why.{row.reason}"
-            return row.holds, *(sentence(code, {"count": row.count, "reason": row.reason}) for code in codes)
-
-        def table(*rows: tuple[str, ...]) -> list[str]:
-            widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-            return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
-
-        client = [say("from", name=self.places[0]["name"])] if len(self.places) > 1 else []
-        failover = [say("failover_how")] if any("failover" in (one.reads, one.writes) for one in self.failures) else []
-        failures = [
-            (say(f"down.{one.kind}", name=one.datacenter), say(f"works.{one.reads}"), say(f"works.{one.writes}"))
-            for one in self.failures
-        ]
-        costs = [
-            (say(name), *((f"{ms:.1f} ms" for ms in structs.astuple(cost)) if cost else (say("works.no"), "")))
-            for name, cost in (("reads", self.reads), ("writes", self.writes))
-        ]
-        settings = self.settings
-        write, read = f"w = {settings.w}", f"r = {settings.r}"
-        if has_levels(settings):
-            write, read = settings.write_level, settings.read_level
-        parts = {
-            self.scenario.title: [
-                say("levels", write_level=write, read_level=read),
-                *(say("place", **place) for place in self.places),
-                *map(sentence, self.notes),
-            ],
-            sentence("guarantees.heading"): table(*map(promise, self.promises)),
-            say("failures"): [*table((say("down"), say("reads"), say("writes")), *failures), *client, *failover],
-            say("costs"): [
-                *table((say("operation"), say("p50"), say("p99")), *costs),
-                say("costs_how", count=self.samples, latency=settings.latency),
-            ],
-            say("simplified"): [sentence(code) for code in self.simplified],
-        }
-        return "\n\n".join("\n  ".join([title, *lines]) for title, lines in parts.items())
+        summary = self.report["summary"].text(self.scenario.title)
+        card = Section([], [*map(row, self.promises)]).text(sentence("guarantees.heading"))
+        others = (part.text(sentence(f"mycluster.{name}")) for name, part in self.report.items() if name != "summary")
+        return "\n\n".join([summary, card, *others])
 
 
 def assess(cluster: MyCluster) -> Assessment:
@@ -117,20 +96,46 @@ def assess(cluster: MyCluster) -> Assessment:
     simulation = Simulation(scenario, 1)
     writes = _latency(simulation, [Write("A", f"k{number}", "apple") for number in range(samples)])
     reads = _latency(simulation, [Read("A", f"k{number}") for number in range(samples)])
+
+    client = [_say("from", name=places[0].name)] if len(places) > 1 else []
+    failover = [_say("failover_how")] if any("failover" in (one.reads, one.writes) for one in failures) else []
+    survived = [
+        [_say(f"down.{one.kind}", name=one.datacenter), _say(f"works.{one.reads}"), _say(f"works.{one.writes}")]
+        for one in failures
+    ]
+    costs = [[_say("reads"), *_times(reads)], [_say("writes"), *_times(writes)]]
+    report = {
+        "summary": _summary(cluster, settings, places),
+        "failures": Section(
+            [*client, _say("failures_how"), *failover], [[*map(_say, ("down", "reads", "writes"))], *survived]
+        ),
+        "costs": Section(
+            [*client, _say("costs_how", count=samples, latency=settings.latency)],
+            [[*map(_say, ("operation", "p50", "p99"))], *costs],
+        ),
+        "simplified": Section([Sentence(one) for one in ENGLISH.words if f"mycluster.{cluster.preset}." in one]),
+    }
+    return Assessment(scenario, settings, list(promises(settings).values()), failures, reads, writes, report)
+
+
+def _say(code: str, **facts: Fact) -> Sentence:
+    return Sentence(f"mycluster.{code}", facts)
+
+
+def _times(cost: Latency | None) -> list[Sentence]:
+    return [_say("ms", ms=f"{ms:.1f}") for ms in structs.astuple(cost)] if cost else [_say("works.no")] * 2
+
+
+def _summary(cluster: MyCluster, settings: ClusterState, places: Datacenters) -> Section:
+    """Say which cluster this is, and what was assumed or left out."""
+    write, read = f"w = {settings.w}", f"r = {settings.r}"
+    if has_levels(settings):
+        write, read = settings.write_level, settings.read_level
     ignores_zones = not settings.datacenters and 1 < cluster.zones < settings.nodes and settings.n > 1
-    notes = [*cluster.notes, *(["zones_ignored"] if ignores_zones else [])]
-    return Assessment(
-        scenario,
-        settings,
-        [{"name": one.name, "n": one.n, "nodes": len(one.nodes), "zones": len(one.racks)} for one in places],
-        list(promises(settings).values()),
-        failures,
-        reads,
-        writes,
-        samples,
-        [f"mycluster.note.{note}" for note in notes],
-        [code for code in ENGLISH.words if code.startswith(f"mycluster.{cluster.preset}.")],
-    )
+    lines = [_say("levels", write_level=write, read_level=read)]
+    lines += [_say("place", name=one.name, n=one.n, nodes=len(one.nodes), zones=len(one.racks)) for one in places]
+    lines += [_say(f"note.{note}") for note in (*cluster.notes, *(["zones_ignored"] if ignores_zones else []))]
+    return Section(lines)
 
 
 def _failures(scenario: Scenario, places: Datacenters) -> Iterator[Failure]:

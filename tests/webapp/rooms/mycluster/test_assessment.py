@@ -124,7 +124,8 @@ def test_choices_that_do_not_fit_are_refused(cql: Any, choices: dict[str, Any], 
 def test_every_preset_has_its_guarantees_and_says_what_it_simplifies(preset: str) -> None:
     result = CliRunner().invoke(main, ["find", "--preset", preset, "--max-runs", "20", "--json"])
     cluster = json.loads(result.output)["cluster"]
-    assert len(cluster["simplified"]) >= 3 and cluster["promises"] and cluster["reads"] and cluster["writes"]
+    assert len(cluster["report"]["simplified"]["lines"]) >= 3
+    assert cluster["promises"] and cluster["reads"] and cluster["writes"]
 
 
 def test_find_assesses_a_keyspace_and_then_finds_a_run() -> None:
