@@ -31,6 +31,7 @@ from engine.values import (
 Probability: TypeAlias = Annotated[float, Meta(ge=0, le=1)]
 Duration: TypeAlias = Annotated[Us, Meta(ge=1, le=366 * DAY)]
 Timestamp: TypeAlias = Annotated[Us, Meta(ge=0, le=2**53 - 1)]
+LiveValue: TypeAlias = Annotated[Value, Meta(pattern=f"[^{TOMBSTONE}]")]
 Item: TypeAlias = Annotated[
     str, Meta(max_length=16, pattern=rf"^[^{{}},{TOMBSTONE}]+\Z", description="An item of a set.")
 ]
@@ -44,14 +45,14 @@ class _Command(Struct, frozen=True, tag_field="type", forbid_unknown_fields=True
 class Options(Struct, frozen=True, gc=False, omit_defaults=True):
     """What an operation asks for that only some protocols offer. Each is the command's field of the same name.
 
-    A client adds ``at_least``: the newest records that its session has written or read.
+    A client adds the others: ``at_least`` has the newest records that its session has written or read, and ``draft``
+    is its change of a counter or a set.
     """
 
     level: Level | None = None
     timestamp_us: Us | None = None
     ttl_us: Us | None = None
     at_least: Siblings | None = None
-    # The client adds this one, for a counter or a set.
     draft: Draft | None = None
     expected: str | None = None
     serial_level: SerialLevel | None = None
@@ -96,7 +97,7 @@ class Write(_Operation, frozen=True, tag="write"):
     clock. These are USING TTL and USING TIMESTAMP in CQL.
     """
 
-    value: Annotated[Value, Meta(pattern=f"[^{TOMBSTONE}]")]
+    value: LiveValue
     via: NodeId | None = None
     w: Count | None = None
     level: WriteLevel | None = None
@@ -202,8 +203,8 @@ class CompareAndSet(_Operation, frozen=True, tag="cas"):
     and ``w`` work as in a write. It is refused with a single leader, and with version vectors.
     """
 
-    value: Annotated[Value, Meta(pattern=f"[^{TOMBSTONE}]")]
-    expected: Annotated[Value, Meta(pattern=f"[^{TOMBSTONE}]")] | None = None
+    value: LiveValue
+    expected: LiveValue | None = None
     via: NodeId | None = None
     w: Count | None = None
     level: WriteLevel | None = None
@@ -221,8 +222,8 @@ class Workload(_Command, frozen=True, tag="workload"):
 
     Clients start ``rate`` operations per virtual second on average, at random (exponential) intervals. ``read_share``
     of them are reads. Each operation has a random client and a random key: k1, k2, and so on, or x if ``keys`` is 1. If
-    the client is busy, the operation is skipped. Writes store ``value``, with their number in place of the #.
-    On a counter, they add 1 instead. On a set, they add and remove four items.
+    the client is busy or can't run it, the operation is skipped. Writes store ``value``, with their number in place of
+    the #. On a counter, they add 1 instead. On a set, they add and remove four items.
     """
 
     rate: Annotated[int, Meta(ge=0, le=20_000)]

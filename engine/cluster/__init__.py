@@ -2,7 +2,16 @@
 # ruff: noqa: F401
 
 from engine.cluster.actor import Actor, Outbox, Role, Storage, Timer, handles, handles_refusal
-from engine.cluster.client import Client, ClientReply, ClientRequest, ClientRole, ClientRPC, Invocation, Request
+from engine.cluster.client import (
+    Client,
+    ClientReply,
+    ClientRequest,
+    ClientRole,
+    ClientRPC,
+    Invocation,
+    OperationRole,
+    Request,
+)
 from engine.cluster.node import GossipTimer, Node
 from engine.cluster.placement import Placement, Topology
 from engine.cluster.protocol import (

@@ -181,6 +181,7 @@ class Role:
         self.host = host
 
     def __init_subclass__(cls) -> None:
+        super().__init_subclass__()
         methods = [item for base in reversed(cls.__mro__) for item in vars(base).items()]
         cls.handlers = {event: name for name, method in methods for event in getattr(method, "events", ())}
 

@@ -115,6 +115,7 @@ class Invocation(Struct, eq=False):
         context: What the client has seen of the key.
         quorum: The operation's own w or r, if it has one.
         asks_one: Whether this read asks one random replica, whatever the settings say.
+        has_details: Whether it needs ``with_details`` while the settings stay the same. Most operations don't.
     """
 
     id: str
@@ -134,6 +135,13 @@ class Invocation(Struct, eq=False):
     answers: tuple[Answer, ...] = ()
     code: str = "pending"
     pending: bool = True
+    has_details: bool = False
+
+    def __post_init__(self) -> None:
+        settings: Any = self.settings
+        has_dates = settings.skipped_us or settings.tombstone_gc != "never"
+        is_plain = self.options is NO_OPTIONS and settings.datatype == "register" and not self.type.compares
+        self.has_details = bool(has_dates) or not is_plain
 
     @property
     def writes(self) -> bool:
@@ -150,32 +158,54 @@ class Invocation(Struct, eq=False):
         """Return True if an operation may write after it has found these records."""
         return not self.type.compares or _visible(found[-1] if found else None) == self.options.expected
 
-    def with_comparison(self, state: OperationState, result: Siblings) -> OperationState:
-        """Add what a compare-and-set expects, and how it ended. ``result`` is its own record, or else what it found."""
-        state = structs.replace(state, expected=self.options.expected)
-        if state.outcome != "ok":
+    def add_answer(self, node: str, at_us: Us, number: int, reply_kind: ReplyKind, records: Siblings) -> None:
+        """Add a node's answer in the round with this number."""
+        value, version = None, None
+        if records and reply_kind in ("value", "stale"):
+            found = as_read(records)[-1]
+            value, version = found.value, found.version
+        self.answers += (Answer(node, at_us, number, reply_kind, value, version),)
+
+    def with_details(self, state: OperationState, result: Siblings, now: Any) -> OperationState:
+        """Add the fields that only some operations have. ``now`` has the cluster's current settings.
+
+        ``result`` is what the operation has written, or else what it returns.
+        """
+        options, compares = self.options, self.type.compares
+        settings: Any = self.settings if self.type.writes and not compares else now
+        state = structs.replace(
+            state,
+            level=options.level or UNSET,
+            ttl_us=options.ttl_us or UNSET,
+            parts=parts(result) if self.type.reads else UNSET,
+            skipped_us=settings.skipped_us if settings.skipped_us or settings.tombstone_gc != "never" else UNSET,
+            expected=options.expected if compares else UNSET,
+        )
+        if not compares or state.outcome != "ok":
             return state
         found = result[-1] if result else None
         if found and found.write == self.id:
-            return structs.replace(state, applied=True, found=self.options.expected)
+            return structs.replace(state, applied=True, found=options.expected)
         write, version = (found.write, found.version) if found else (None, None)
         return structs.replace(state, applied=False, found=_visible(found), write=write, version=version)
-
-    def merged_facts(self) -> dict[str, Fact]:
-        """Return what changes in the notes about a counter or a set, whose versions mean nothing to a reader."""
-        change = self.type.sign + (self.value or "*")
-        return {"merged": "yes", "value": change} if self.type.writes else {"merged": "yes"}
-
-    def skipped_us(self, now: Any) -> Us | UnsetType:
-        """Return the field of this name of the operation's state. ``now`` has the cluster's current settings."""
-        settings: Any = self.settings if self.type.writes and not self.type.compares else now
-        return settings.skipped_us if settings.skipped_us or settings.tombstone_gc != "never" else UNSET
 
     def conclude(self, code: str, at_us: Us) -> None:
         self.code, self.pending, self.responded_us = code, False, at_us
 
 
-class ClientRole(Role):
+class OperationRole(Role):
+    """A role that runs operations, on a client or a node."""
+
+    def note(self, code: str, operation: Invocation, /, **facts: Fact) -> None:
+        """Add a note about an operation. For a counter or a set, it names the change, because versions say nothing."""
+        if operation.settings.datatype != "register":
+            facts["merged"] = "yes"
+            if operation.type.writes:
+                facts["value"] = operation.type.sign + (operation.value or "*")
+        self.out.emit(code, {"client": self.host.id, "operation": operation.id, **facts})
+
+
+class ClientRole(OperationRole):
     """What a client does. It has exactly one role."""
 
     def begin(self, operation: str, command: OperationCommand) -> None:
@@ -333,7 +363,7 @@ class ClientRPC(ClientRole):
             return
         has_written = request.writes and not request.type.compares and reply.code == "quorum_reached"
         _check_records(reply.records, is_required=has_written)
-        self._answer(request, node, request.type.reply_kind, reply.records)
+        request.add_answer(node, self.out.now_us, 1, request.type.reply_kind, reply.records)
         request.records, request.replied_by = reply.records, node
         if reply.code == "quorum_reached":
             self.learned(request.key, reply.records)
@@ -344,7 +374,7 @@ class ClientRPC(ClientRole):
         request = self.requests.get(refused.operation)
         if request is None or refused.attempt != request.attempt or node != request.via:
             return
-        self._answer(request, node, "refused", ())
+        request.add_answer(node, self.out.now_us, 1, "refused", ())
         self.note("refused", request, node=node)
         other = None if self.is_bound(request) and request.may_have_begun else self._another(request)
         if other is not None:
@@ -353,11 +383,6 @@ class ClientRPC(ClientRole):
             self.conclude(request, "no_answer")
         else:
             self.conclude(request, self.all_refused)
-
-    def _answer(self, request: Request, node: str, reply_kind: ReplyKind, records: Siblings) -> None:
-        found = as_read(records)[-1] if records and reply_kind == "value" else None
-        value, version = (found.value, found.version) if found else (None, None)
-        request.answers += (Answer(node, self.out.now_us, 1, reply_kind, value, version),)
 
     # Timeouts
 
@@ -400,11 +425,6 @@ class ClientRPC(ClientRole):
             self.note("result_ok", request, key=key, value=value, counter=counter, node=node)
         del self.requests[request.id]
 
-    def note(self, code: str, request: Request, /, **facts: Fact) -> None:
-        if request.settings.datatype != "register":
-            facts |= request.merged_facts()
-        self.out.emit(code, {"client": self.host.id, "operation": request.id, **facts})
-
     def _show(self, request: Request) -> OperationState:
         records = as_read(request.records) if request.records else ()
         newest = records[-1] if records else None
@@ -429,12 +449,8 @@ class ClientRPC(ClientRole):
             request.attempt,
             request.via,
             siblings(records) if read else (),
-            parts=parts(request.records) if read and records else UNSET,
-            level=request.options.level or UNSET,
-            ttl_us=request.options.ttl_us or UNSET,
-            skipped_us=request.skipped_us(self.host.settings),
         )
-        if request.type.compares:
-            state = request.with_comparison(state, request.records)
+        if request.has_details or request.settings is not self.host.settings:
+            state = request.with_details(state, request.records, self.host.settings)
         self.out.show(request.id, state)
         return state

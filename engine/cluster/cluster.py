@@ -7,7 +7,7 @@ from typing import Any, assert_never
 from msgspec import structs
 
 from engine import commands
-from engine.changes import ClientState, ClusterState, LinkState, PartitionState
+from engine.changes import ClientState, ClusterState, Fate, LinkState, PartitionState
 from engine.cluster.actor import Actor, Outbox, Refusal, Wake
 from engine.cluster.client import Client, ClientRequest
 from engine.cluster.connections import ClientConnections
@@ -117,30 +117,33 @@ class Cluster:
     def deliver(self, envelope: Envelope) -> None:
         if self._connections.is_full:
             self._connections.forget_finished(self.network, self.nodes.values(), self.clients.values())
-        actor, body = self.actors.get(envelope.target), envelope.body
-        # Nearly all messages take this shortcut.
-        if actor is not None and actor.listens and type(body) is not ClientRequest and self.network.arrives(envelope):
-            actor.receive(envelope.source, body)
+        source, target, body = envelope.source, envelope.target, envelope.body
+        actor, request = self.actors.get(target), body if type(body) is ClientRequest else None
+        if request and self._connections.is_copy(target, request):
+            if self.network.arrive(envelope, "lost"):
+                self._note("copy_ignored", node=target, client=source, operation=request.operation)
             return
-        if not self.network.claim(envelope):
+        fate = "delivered" if actor is not None and actor.listens else self._fate_unheard(envelope)
+        if not self.network.arrive(envelope, fate):
             return
-        if type(envelope.body) is ClientRequest and not self._connections.admit(envelope.target, envelope.body):
-            self.network.end(envelope, "lost")
-            self._note("copy_ignored", node=envelope.target, client=envelope.source, operation=envelope.body.operation)
-        elif actor is not None and actor.listens:
-            self.network.end(envelope, "delivered")
-            actor.receive(envelope.source, envelope.body)
-        elif isinstance(actor, Node) and actor.frozen and len(actor.waiting) < MESSAGES_MAX:
-            self.network.end(envelope, "delivered")
-            actor.waiting.append((envelope.source, envelope.body))
-        elif actor is None and envelope.target not in (f"n{place + 1}" for place in range(self._joined)):
-            raise ProtocolError(f"{envelope.source} sent a message, but its target is no node or client")
-        elif envelope.body.role == "request" and not (isinstance(actor, Node) and actor.frozen):
-            # The process is down but its host is up, so the host refuses the connection, as in TCP.
-            self.network.end(envelope, "refused")
-            self._refuse(envelope.target, envelope.source, envelope.body)
-        else:
-            self.network.end(envelope, "lost")
+        if request:
+            self._connections.admit(target, request)
+        if actor is not None and actor.listens:
+            actor.receive(source, body)
+        elif fate == "delivered":
+            self.nodes[target].waiting.append((source, body))
+        elif fate == "refused":
+            self._refuse(target, source, body)
+
+    def _fate_unheard(self, envelope: Envelope) -> Fate:
+        """Return what happens to a message for a node that is frozen, down, or gone."""
+        node = self.nodes.get(envelope.target)
+        if node is None and envelope.target not in (f"n{place + 1}" for place in range(self._joined)):
+            raise ProtocolError(f"{envelope.source} sent a message, but its target isn't a node or a client")
+        if node is not None and node.frozen:
+            return "delivered" if len(node.waiting) < MESSAGES_MAX else "lost"
+        # The process is down but its host is up, so the host refuses the connection, as in TCP.
+        return "refused" if envelope.body.role == "request" else "lost"
 
     def _refuse(self, target: str, source: str, body: Message) -> None:
         self.network.send(target, source, Refusal(operation=body.operation, key=body.key, request=body))
@@ -244,8 +247,7 @@ class Cluster:
                 self.deliver(self.network.pull_forward(command.message))
             case commands.Mishandle():
                 envelope = self.network.pull_forward(command.message)
-                if self.network.claim(envelope):
-                    self.network.end(envelope, "delivered")
+                if self.network.arrive(envelope, "delivered"):
                     node = self.nodes[envelope.target]
                     self.protocol.mishandle(node, envelope.source, envelope.body, command.mistake)
             case commands.Gossip():
@@ -290,7 +292,7 @@ class Cluster:
             }
 
     def _locate(self) -> None:
-        """Tell the network who is far from whom."""
+        """Tell the network which data center each actor is in."""
         datacenters = self.settings.datacenters
         places = {actor: place for place, one in enumerate(datacenters) for actor in (*one.nodes, *one.clients)}
         leaving = {name: self.network.places.get(name, 0) for name, node in self.nodes.items() if node.leaving}

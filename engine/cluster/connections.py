@@ -27,13 +27,14 @@ class ClientConnections:
         self._kept_max = KEPT_MIN
         self.is_full = False
 
-    def admit(self, node: str, request: ClientRequest) -> bool:
-        """Record an arriving request. Return False if it's a copy, or if a later attempt has overtaken it."""
-        if request.attempt <= self._attempts.get((request.operation, node), 0):
-            return False
+    def is_copy(self, node: str, request: ClientRequest) -> bool:
+        """Return True if a request has arrived before, or if a later attempt has overtaken it."""
+        return request.attempt <= self._attempts.get((request.operation, node), 0)
+
+    def admit(self, node: str, request: ClientRequest) -> None:
+        """Record that a request has arrived."""
         self._attempts[request.operation, node] = request.attempt
         self.is_full = len(self._attempts) > self._kept_max
-        return True
 
     def forget_finished(self, network: Network, nodes: Collection[Node[Any]], clients: Collection[Client]) -> None:
         """Free the memory of operations for which no request can arrive anymore, here and in the nodes.

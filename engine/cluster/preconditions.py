@@ -17,6 +17,8 @@ from engine.operations import OPERATION_TYPES
 from engine.outcomes import Refused
 from engine.settings import CLIENTS_MAX, FIXED_SETTINGS, NODES_MAX, named
 
+_NEEDS_PROCESS = commands.Gossip | commands.Promote | commands.Mishandle | commands.Repair | commands.Compact
+
 
 def check(command: commands.Command, cluster: Cluster) -> None:
     """Raise Refused if the command can't run. The protocol has the last word."""
@@ -86,9 +88,7 @@ def _check_node(command: commands.Command, node: Node[Any]) -> None:
         # A leaving node still has to transfer the records on that disk.
         case commands.Wipe() if node.frozen or (node.leaving and node.up):
             code = "frozen" if node.frozen else "leaving"
-        case commands.Gossip() | commands.Promote() | commands.Mishandle() if not node.listens:
-            code = "frozen" if node.frozen else "node_down"
-        case commands.Repair() | commands.Compact() if not node.listens:
+        case _ if isinstance(command, _NEEDS_PROCESS) and not node.listens:
             code = "frozen" if node.frozen else "node_down"
         case _:
             return

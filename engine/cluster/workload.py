@@ -10,6 +10,7 @@ from engine.cluster.client import PENDING_MAX, Client
 from engine.commands import AddItem, Increment, OperationCommand, Read, RemoveItem, Workload, Write
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import TIMER, Schedule
+from engine.outcomes import Refused
 from engine.units import SECOND
 
 ITEMS = ("apple", "plum", "fig", "kiwi")
@@ -53,7 +54,7 @@ class WorkloadGenerator:
         return arrival.run == self._run
 
     def arrive(self, clients: Sequence[Client], schedule: Schedule, streams: Streams) -> OperationCommand | None:
-        """Return the next operation, or None if its client has reached its limit of pending operations."""
+        """Return the next operation, or None if its client is too busy, or would refuse it."""
         workload = self.workload
         assert workload is not None
         self._plan(schedule, streams)
@@ -64,9 +65,16 @@ class WorkloadGenerator:
         if len(client.driver.pending) >= PENDING_MAX:
             self.skipped += 1
             return None
+        command = Read(client.id, key) if reads else self._change(client, key, streams)
+        try:
+            client.driver.check(command)
+        except Refused:
+            self.skipped += 1
+            return None
         self.invoked += 1
-        if reads:
-            return Read(client.id, key)
+        return command
+
+    def _change(self, client: Client, key: str, streams: Streams) -> OperationCommand:
         self._values += 1
         if client.settings.datatype == "counter":
             return Increment(client.id, key)

@@ -35,7 +35,7 @@ from engine.counterexamples.fault_plan import Gap, Intercept, Overlapping, Plann
 from engine.datacenters import datacenter_of
 from engine.guarantees import PromiseName
 from engine.operations import reads, writes
-from engine.protocols.cassandra.levels import quorums_of
+from engine.protocols.levels import quorums_of
 from engine.scenario import Scenario
 from engine.units import DAY, MS, SECOND
 from engine.values import Level

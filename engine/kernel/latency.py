@@ -69,6 +69,10 @@ class Mixture(Struct, frozen=True):
 Model: TypeAlias = Simple | Mixture
 
 
+def as_mixture(model: Model) -> Mixture:
+    return model if isinstance(model, Mixture) else Mixture(1, model, model)
+
+
 class Profile(Struct, frozen=True):
     """A latency model for each leg. Gossip uses the legs of a read.
 

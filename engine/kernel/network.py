@@ -5,7 +5,7 @@ other.
 """
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from typing import ClassVar, Literal
 
 import msgspec
@@ -14,7 +14,7 @@ from msgspec import Struct
 from engine.changes import Fate, MessageState
 from engine.datatypes import as_shown
 from engine.journal import Journal
-from engine.kernel.latency import PROFILES, Leg
+from engine.kernel.latency import PROFILES, Leg, as_mixture
 from engine.kernel.links import Links
 from engine.kernel.rng import Streams
 from engine.kernel.schedule import DELIVERY, Schedule
@@ -122,16 +122,16 @@ class Network:
         """Use another latency profile for messages sent from now on."""
         self.profile = PROFILES[latency]
         self._has_sites = self.profile.sites > 1
-        self._samplers: dict[Leg, Callable[[float, float], float]] = {
-            leg: getattr(self.profile, leg).sample_ms for leg in ("W", "A", "R", "S")
-        }
+        self._mixtures = {leg: as_mixture(getattr(self.profile, leg)) for leg in ("W", "A", "R", "S")}
 
     def send(self, source: str, target: str, body: Message, is_copy: bool = False) -> None:
         """Send a message. A faulty link may duplicate it, unless it's a copy already."""
         self._sent += 1
         now_us, leg, is_faulty = self._schedule.now_us, body.leg, self.links.faulty
         choice, u = self._pair(("latency", source, target, leg))
-        ms = self._samplers[leg](choice, u)
+        # Choosing the model here saves a call for every message.
+        mixture = self._mixtures[leg]
+        ms = (mixture.first if choice < mixture.weight else mixture.second).sample_ms(choice, u)
         if is_faulty or self.slow or self._has_sites or self.places:
             ms = self._delayed_ms(ms, source, target, body)
         due_us = now_us + (round(ms * 1000) or 1)
@@ -180,34 +180,24 @@ class Network:
         """Return False if the message was held, dropped, or delivered by hand, so that this arrival is void."""
         return self._in_flight.get(envelope.id) is envelope
 
-    def arrives(self, envelope: Envelope) -> bool:
-        """Deliver a message that is in flight while no link has a fault. Otherwise, return False, and do nothing."""
-        if self.links.faulty or self._in_flight.get(envelope.id) is not envelope:
-            return False
-        del self._in_flight[envelope.id]
-        self._write((self._schedule.now_us, envelope, "delivered"))
-        return True
-
-    def claim(self, envelope: Envelope) -> bool:
-        """Take an arriving message off the network.
+    def arrive(self, envelope: Envelope, fate: Fate) -> bool:
+        """End a message with the fate that it meets at its target.
 
         Returns:
-            False if it is no longer in flight, or if its link loses it. Otherwise, the caller reports its fate with
-            ``end``.
+            False if it doesn't get there, because it is no longer in flight, or because its link loses it.
         """
         if self._in_flight.get(envelope.id) is not envelope:
             return False
         del self._in_flight[envelope.id]
-        if self.links.faulty and self._is_lost(envelope):
-            self.end(envelope, "lost")
-            return False
-        return True
+        is_lost = self.links.faulty and self._is_lost(envelope)
+        self._write((self._schedule.now_us, envelope, "lost" if is_lost else fate))
+        return not is_lost
 
     def _is_lost(self, envelope: Envelope) -> bool:
         source, target = envelope.source, envelope.target
         return self.links.is_cut(source, target, since_us=envelope.sent_us) or self._happens("loss", source, target)
 
-    def end(self, envelope: Envelope, fate: Fate) -> None:
+    def _record(self, envelope: Envelope, fate: Fate) -> None:
         self._write((self._schedule.now_us, envelope, fate))
 
     # Control by hand
@@ -231,7 +221,7 @@ class Network:
     def hold(self, message: str) -> None:
         envelope = self._in_flight.pop(message)
         self._held[message] = (envelope, self._schedule.now_us)
-        self.end(envelope, "held")
+        self._record(envelope, "held")
 
     def release(self, message: str) -> None:
         """Release a held message. Its times move forward by as long as it was held."""
@@ -241,10 +231,10 @@ class Network:
         envelope = msgspec.structs.replace(old, sent_us=old.sent_us + held_us, due_us=old.due_us + held_us)
         self._in_flight[message] = envelope
         self._schedule.push(envelope.due_us, DELIVERY, envelope)
-        self.end(envelope, "in_flight")
+        self._record(envelope, "in_flight")
 
     def drop(self, message: str) -> None:
-        self.end(self._remove(message), "lost")
+        self._record(self._remove(message), "lost")
 
     def duplicate(self, message: str) -> None:
         envelope = self.find(message)
@@ -263,4 +253,4 @@ class Network:
 
     def __getstate__(self) -> dict[str, object]:
         """Leave out what ``attach`` and ``use`` create."""
-        return without(self, "_schedule", "_streams", "_pair", "_push", "_write", "_samplers")
+        return without(self, "_schedule", "_streams", "_pair", "_push", "_write", "_mixtures")

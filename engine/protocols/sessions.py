@@ -108,7 +108,7 @@ class SessionRPC(SessionClient, ClientRPC):
         if not request or not at_least or not is_too_old(found, at_least, self.merged(found, at_least)):
             super().on_client_reply(node, reply)
         elif node == request.via:  # Otherwise, the client has already moved on.
-            self._answer(request, node, "value", found)
+            request.add_answer(node, self.out.now_us, 1, "value", found)
             self.note("session_rejects", request, node=node)
             if other := self._another(request):
                 self.send(request, other)

@@ -1,14 +1,14 @@
 """Count answers until a quorum is reached, or no longer can be."""
 
 from collections.abc import Collection
-from typing import Literal
+from typing import Any, Literal
 
 from msgspec import Struct
 
 from engine.changes import CoordinationState
-from engine.cluster import Invocation
+from engine.cluster import Actor, ClientReply, Invocation
 from engine.outcomes import OUTCOMES
-from engine.values import Version
+from engine.values import Siblings, Version
 
 Verdict = Literal["open", "reached", "impossible"]
 
@@ -146,23 +146,46 @@ class Tally:
         return len(self.yes) + len(self.no) == len(self.asked)
 
 
-def coordination(
-    node: str, operation: Invocation, tally: Tally, version: Version | None, round_number: int
-) -> CoordinationState:
-    """Return a node's view of an operation that it handles for a client."""
-    return CoordinationState(
-        node=node,
-        operation=operation.id,
-        type=operation.kind,
-        key=operation.key,
-        value=operation.value,
-        version=version,
-        asked=tally.asked,
-        needed=tally.needed,
-        round=round_number,
-        answers=operation.answers,
-        outcome=OUTCOMES[operation.code].word,
-        code=operation.code,
-        fallbacks=tally.fallback_for.copy(),
-        have=tally.have,
-    )
+class TalliedOperation(Invocation, eq=False):
+    """An operation, as the node or client that counts the replicas' answers knows it."""
+
+    tally: Tally = Tally((Quorum((), 1),))
+    round: int = 1
+
+    @property
+    def result(self) -> Siblings:
+        """The records that the operation writes, or that it returns. A read that fails returns nothing."""
+        raise NotImplementedError
+
+    @property
+    def version(self) -> Version | None:
+        """The version that the picture shows."""
+        return result[-1].version if (result := self.result) else None
+
+    def reply(self) -> ClientReply:
+        """Return the outcome for the client."""
+        return ClientReply(operation=self.id, key=self.key, records=self.result, code=self.code)
+
+    def state_at(self, node: str) -> CoordinationState:
+        """Return the view of the node that handles the operation for a client."""
+        tally = self.tally
+        # Arguments by position are much faster.
+        return CoordinationState(
+            node,
+            self.id,
+            self.kind,
+            self.key,
+            self.value,
+            self.version,
+            tally.asked,
+            tally.needed,
+            self.round,
+            self.answers,
+            OUTCOMES[self.code].word,
+            self.code,
+            tally.fallback_for.copy(),
+            tally.have,
+        )
+
+    def show_at(self, node: Actor[Any]) -> None:
+        node.out.show(f"{self.id}@{node.id}", self.state_at(node.id))

@@ -1245,8 +1245,8 @@ export interface ClearCommand {
  *
  * Clients start `rate` operations per virtual second on average, at random (exponential) intervals. `read_share`
  * of them are reads. Each operation has a random client and a random key: k1, k2, and so on, or x if `keys` is 1. If
- * the client is busy, the operation is skipped. Writes store `value`, with their number in place of the #.
- * On a counter, they add 1 instead. On a set, they add and remove four items.
+ * the client is busy or can't run it, the operation is skipped. Writes store `value`, with their number in place of
+ * the #. On a counter, they add 1 instead. On a set, they add and remove four items.
  */
 export interface WorkloadCommand {
   readonly type: "workload";

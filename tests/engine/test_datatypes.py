@@ -110,6 +110,16 @@ def test_unavailable_is_not_definite_after_a_retry() -> None:
     assert read(story) == "1"
 
 
+def test_a_workload_skips_what_a_client_would_refuse() -> None:
+    story = story_of(3, strategy="cassandra", datatype="counter", write_level="ANY", read_level="SERIAL")
+    story.do(Workload(1_000))
+    story.wait(20)
+    assert story.sim.get("operation", "op1") is None
+    story.do(Configure(write_level="ONE"))
+    story.wait(20)
+    assert story.last_operation().type == "increment"
+
+
 def test_what_does_not_fit_is_refused() -> None:
     register, counter = story_of(3), story_of(3, strategy="cassandra", datatype="counter")
     assert register.refusal(Increment("A", "x")) == register.refusal(AddItem("A", "x", "fig")) == "wrong_datatype"

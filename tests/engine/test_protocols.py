@@ -131,7 +131,7 @@ class Later(qs.Timer, frozen=True):
     ("mistake", "error"),
     [
         (lambda out, request: out.send("n1", Hello()), "no role of n1 handles Hello"),
-        (lambda out, request: out.send("n9", Hello()), "target is no node or client"),
+        (lambda out, request: out.send("n9", Hello()), "target isn't a node or a client"),
         (lambda out, request: out.wake_after(1, Later()), "no role of n1 handles Later"),
         (lambda out, request: out.wake_after(0, Later()), "positive integer"),
         (lambda out, request: out.send("A", request.reply(())), "lacks the record"),

@@ -21,7 +21,7 @@ from engine.datacenters import Datacenters, datacenter_of, lay_out
 from engine.guarantees import Guarantee, Rule
 from engine.operations import OperationKind, writes
 from engine.outcomes import Refused
-from engine.protocols.cassandra.levels import quorums_of
+from engine.protocols.levels import quorums_of
 from engine.settings import FIXED_SETTINGS, majority
 from engine.units import DAY, MS
 from engine.values import Level, ReadLevel, Version, WriteLevel

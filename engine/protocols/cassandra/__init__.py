@@ -13,20 +13,20 @@ from engine.cluster import Client, ClientRole, Request, Role
 from engine.commands import OperationCommand, Options
 from engine.operations import OPERATION_TYPES, writes
 from engine.outcomes import Refused
+from engine.protocols.cassandra.coordinator import CassandraCoordinator
 from engine.protocols.cassandra.guarantees import CassandraGuarantees
-from engine.protocols.cassandra.levels import block_for, overlaps
 from engine.protocols.cassandra.streaming import strict_transfers
-from engine.protocols.cassandra.transactions import CassandraAcceptor, CassandraProposer, TransactionCoordinator
-from engine.protocols.paxos import PaxosStorage
+from engine.protocols.levels import block_for, overlaps
+from engine.protocols.paxos import Acceptor, PaxosStorage, Proposer
 from engine.protocols.quorum import Coordinated
 from engine.protocols.quorum.client import CoordinatorClient
-from engine.protocols.quorum.storage import QuorumStorage, Replica
+from engine.protocols.quorum.storage import Replica
 from engine.values import Level, Siblings
 
 _WITHOUT_LEVELS = ("w", "r", "write_to", "read_from", "sloppy", "suspect_after_us")
 
 
-class CassandraStorage(QuorumStorage, PaxosStorage):
+class CassandraStorage(PaxosStorage):
     def stored(self, key: str) -> Siblings:
         """Return the records of a key. Hints are only for their targets."""
         return self.records.get(key, ())
@@ -93,7 +93,7 @@ class Cassandra(Coordinated):
         )
 
     def coordinators(self, node: Replica) -> tuple[Role, ...]:
-        return TransactionCoordinator(node), CassandraProposer(node), CassandraAcceptor(node)
+        return CassandraCoordinator(node), Proposer(node), Acceptor(node)
 
     def client_role(self, client: Client) -> ClientRole:
         return Driver(client)

@@ -3,42 +3,16 @@
 from msgspec import structs
 
 from engine.changes import CoordinationState
-from engine.cluster import Invocation, Node, Placement, Timer, handles
-from engine.datacenters import datacenter_of
-from engine.protocols.cassandra.levels import LevelTally, overlaps, quorums_of
+from engine.cluster import ClientRequest
+from engine.protocols.levels import LevelTally, counted, is_unavailable, level_quorums, overlaps, surroundings
+from engine.protocols.paxos import Proposer
 from engine.protocols.quorum.coordinator import Coordinator
 from engine.protocols.quorum.hints import Hints
 from engine.protocols.quorum.operation import Phase, QuorumOperation
-from engine.protocols.quorum.request import AttemptTimeout, RetryDue, SuspectDue
+from engine.protocols.quorum.request import AttemptTimeout
 from engine.protocols.tally import Quorum, Tally
 from engine.units import Us
-from engine.values import Level, Siblings
-
-
-def known_down(node: Node) -> tuple[str, ...]:
-    """Return the nodes that a node believes to be down."""
-    return tuple(peer for peer in node.unreachable if node.downtime_us(peer) is not None)
-
-
-def level_quorums(
-    level: Level, key: str, placements: tuple[Placement, ...], local: str | None, down: tuple[str, ...], *, writes: bool
-) -> tuple[Quorum, ...]:
-    """Return the quorums of a request for a key. Only a request that ``writes`` involves pending replicas."""
-    old, new = placements[0], placements[-1]
-    if not writes or old is new:
-        return quorums_of(level, old.replicas(key), old.datacenters, local, down=down)
-    # The write needs a quorum before the change and after it. That's the same, unless the number of copies changes.
-    needed: dict[frozenset[str], Quorum] = {}
-    for own, other in ((old, new), (new, old)):
-        replicas = own.replicas(key)
-        pending = tuple(node for node in other.replicas(key) if node not in replicas)
-        # A node that is joining or leaving only has its place in one of them.
-        places = {one.name: one.racks for one in other.datacenters}
-        datacenters = tuple(structs.replace(one, racks=one.racks + places[one.name]) for one in own.datacenters)
-        for quorum in quorums_of(level, replicas, datacenters, local, pending=pending, down=down):
-            known = needed.setdefault(nodes := frozenset(quorum.replicas), quorum)
-            needed[nodes] = Quorum(known.replicas, max(known.needed, quorum.needed))
-    return tuple(needed.values())
+from engine.values import Level
 
 
 class LevelOperation(QuorumOperation, eq=False):
@@ -69,53 +43,41 @@ class LevelOperation(QuorumOperation, eq=False):
         old = structs.replace(self.settings, n=self.placements[0].n, datacenters=self.placements[0].datacenters)
         return overlaps(old, self.level, self.level, (self.local,) if self.local else ())
 
-    def holders(self) -> Tally | None:
-        """Count the replicas that replied with what this read found. Return None if all of them did.
-
-        So a blocking repair updates every replica that replied with less (BlockingPartitionRepair.java).
-        """
-        holders = tuple(node for node in self.tally.yes if not self.lags(node))
-        tally = LevelTally(self.quorums("write_back"), holders)
-        for node in holders:
-            tally.count(node, positive=True)
-        return None if tally.verdict == "reached" else tally
+    def state_at(self, node: str) -> CoordinationState:
+        return structs.replace(super().state_at(node), level=self.level, counted=counted(self.tally))
 
 
-class HintsDue(Timer, frozen=True, gc=False):
-    """Time to keep hints for the replicas that haven't acknowledged a write."""
-
-    operation: str
-
-
-class CassandraCoordinator(Coordinator):
+class CassandraCoordinator(Coordinator[LevelOperation]):
     """The coordinator of a node.
 
     A write goes to every replica that is up, in all data centers. Its level only says when it's OK. A read goes to as
-    many replicas as its level needs, the nearest first.
+    many replicas as its level needs, the nearest first. So a blocking repair updates every replica that replied with
+    less (BlockingPartitionRepair.java).
     """
 
     operation_type = LevelOperation
 
-    def run(self, operation: QuorumOperation) -> None:
+    def on_client_request(self, client: str, request: ClientRequest) -> None:
+        """Leave compare-and-set and serial reads to the node's proposer."""
+        options = request.options
+        if options and (options.serial_level or options.level in ("SERIAL", "LOCAL_SERIAL")):
+            self.host.role(Proposer).begin(client, request)
+        else:
+            super().on_client_request(client, request)
+
+    def run(self, operation: LevelOperation) -> None:
         """Answer Unavailable without sending anything if too few replicas are known to be up."""
-        assert isinstance(operation, LevelOperation)
-        home = self.host.datacenter
-        operation.local, operation.down = home.name if home else None, known_down(self.host)
-        asks_first = operation.record is None and operation.settings.versions == "ask"
-        phases: list[Phase] = ["get"] if operation.type.reads else ["ask", "put"] if asks_first else ["put"]
-        for phase in phases:
-            tally = LevelTally(operation.quorums(phase), ())
-            if tally.is_unavailable and (operation.level != "ANY" or phase != "put"):
-                short = next(quorum for quorum in tally.quorums if len(quorum.replicas) < quorum.needed)
-                operation.tally = tally
-                self.note("unavailable", operation, level=operation.level, up=len(short.replicas), needed=short.needed)
-                # If the write has a version, this is a retry after a crash, and replicas may have it.
-                self.conclude(operation, "quorum_impossible" if operation.record else "unavailable")
-                return
+        operation.local, operation.down = surroundings(self.host)
+        phases: list[Phase] = ["get"] if operation.type.reads else [] if operation.level == "ANY" else ["put"]
+        if operation.type.writes and operation.record is None and operation.settings.versions == "ask":
+            phases.insert(0, "ask")
+        if any(is_unavailable(self, operation, operation.level, operation.quorums(phase)) for phase in phases):
+            # If the write has a version, this is a retry after a crash, and replicas may have it.
+            self.conclude(operation, "quorum_impossible" if operation.record else "unavailable")
+            return
         super().run(operation)
 
-    def tally_for(self, operation: QuorumOperation, phase: Phase, *, sampled: bool) -> Tally:
-        assert isinstance(operation, LevelOperation)
+    def tally_for(self, operation: LevelOperation, phase: Phase, *, sampled: bool) -> Tally:
         quorums = operation.quorums(phase)
         if phase == "put":
             live = tuple(node for node in self.host.replicas(operation.key) if node not in operation.down)
@@ -132,16 +94,15 @@ class CassandraCoordinator(Coordinator):
             chosen += self.out.sample(left, count - len(chosen), "replicas")
         return chosen
 
-    def state_of(self, operation: QuorumOperation) -> CoordinationState:
-        assert isinstance(operation, LevelOperation) and isinstance(operation.tally, LevelTally)
-        return structs.replace(super().state_of(operation), level=operation.level, counted=operation.tally.counted)
-
     # Replicas that don't answer
 
-    def patience_us(self, operation: QuorumOperation) -> Us:
-        return 0 if operation.phase == "put" else operation.settings.speculate_after_us
+    def patience_us(self, operation: LevelOperation) -> Us:
+        settings = operation.settings
+        if operation.phase == "put":
+            return settings.timeout_us if settings.hint_window_us else 0
+        return settings.speculate_after_us
 
-    def replace(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
+    def replace(self, operation: LevelOperation, nodes: tuple[str, ...]) -> None:
         """Keep hints for a write. Otherwise, ask one more replica, once: a speculative retry."""
         tally = operation.tally
         if operation.phase == "put":
@@ -155,27 +116,13 @@ class CassandraCoordinator(Coordinator):
             for node in self._nearest(tuple(node for node in waiting.replicas if node not in tally.asked), 1):
                 tally.ask((node,))
                 self.note("speculates", operation, node=node, silent=nodes[0])
-                self.show(operation)
                 self.send_to(operation, (node,))
 
-    def send_to(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
-        assert isinstance(operation, LevelOperation)
+    def send_to(self, operation: LevelOperation, nodes: tuple[str, ...]) -> None:
         super().send_to(operation, nodes)
         if operation.phase == "put":
-            self.out.wake_after(operation.settings.timeout_us, HintsDue(operation.id))
             replicas = self.host.replicas(operation.key)
             self._keep_hints(operation, tuple(node for node in replicas if node not in operation.tally.asked))
-
-    def expects(self, timer: AttemptTimeout | RetryDue | SuspectDue | HintsDue) -> bool:
-        if not isinstance(timer, HintsDue):
-            return super().expects(timer)
-        operation = self.operations.get(timer.operation)
-        return operation is not None and bool(operation.settings.hint_window_us and operation.tally.silent)
-
-    @handles(HintsDue)
-    def on_hints_due(self, timer: HintsDue) -> None:
-        operation = self.operations[timer.operation]
-        self._keep_hints(operation, operation.tally.silent)
 
     def on_attempt_timeout(self, timer: AttemptTimeout) -> None:
         operation = self.operations[timer.operation]
@@ -185,28 +132,8 @@ class CassandraCoordinator(Coordinator):
         if operation.pending:
             super().on_attempt_timeout(timer)
 
-    def _keep_hints(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
-        """Store a write for replicas that missed it, unless they have been down for too long (StorageProxy.shouldHint).
-
-        A hint counts for no level but ANY, and no read sees it.
-        """
-        assert isinstance(operation, LevelOperation)
-        if self.store_hints(operation, operation.result, nodes) and operation.level == "ANY" and operation.pending:
+    def _keep_hints(self, operation: LevelOperation, nodes: tuple[str, ...]) -> None:
+        """Keep hints for replicas that missed a write. A hint counts for no level but ANY, and no read sees it."""
+        has_stored = self.host.role(Hints).keep(operation, operation.result, nodes)
+        if has_stored and operation.level == "ANY" and operation.pending:
             self.conclude(operation, "quorum_reached")
-
-    def store_hints(self, operation: Invocation, records: Siblings, nodes: tuple[str, ...]) -> bool:
-        """Store the hints that are allowed. Return True if there are any."""
-        settings, hints, key = operation.settings, self.host.storage.hints, operation.key
-        has_stored = False
-        # A node that has left in the meantime would never take its hint.
-        for node in filter(self.host.is_member, nodes if settings.hint_window_us else ()):
-            home = datacenter_of(settings.datacenters, node)
-            if (home and not home.gets_hints) or hints.get((node, key)) == records:
-                continue
-            if (self.host.downtime_us(node) or 0) > settings.hint_window_us:
-                self.note("no_hint", operation, node=node)
-                continue
-            self.host.role(Hints).store(node, key, records)
-            self.note("keeps_hint", operation, node=node)
-            has_stored = True
-        return has_stored

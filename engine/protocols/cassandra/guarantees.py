@@ -10,7 +10,7 @@ from typing import Any
 from engine.changes import ClusterState
 from engine.datacenters import Datacenters
 from engine.guarantees import KEPT_DISKS, LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
-from engine.protocols.cassandra.levels import block_for, homes, overlaps, shared, spare
+from engine.protocols.levels import block_for, homes, overlaps, shared, spare
 from engine.protocols.quorum import guarantees as quorum
 from engine.protocols.sessions import SESSION_NEEDS, session_rules
 from engine.values import Level

@@ -12,11 +12,10 @@ A node that has lost its disk only follows until a leader has sent it the log ag
 
 from typing import Any, Literal
 
-from engine.changes import Answer
 from engine.cluster import ClientReply, ClientRequest, Invocation, Role, Timer, handles, handles_refusal
 from engine.protocols.leader.log import NO_BALLOT, Append, AppendReply, Ballot, CatchUp, LogEntry, LogNode
 from engine.protocols.leader.reconfiguration import Confirmations
-from engine.protocols.tally import Quorum, Tally, coordination
+from engine.protocols.tally import Quorum, TalliedOperation, Tally
 from engine.settings import Settings, majority
 from engine.units import Us
 from engine.values import Record, Siblings, Version
@@ -43,7 +42,7 @@ class ConfirmationDue(Timer, frozen=True, gc=False):
     """Time to ask the followers again to confirm a change of members."""
 
 
-class Waiting(Invocation, eq=False, kw_only=True):
+class Waiting(TalliedOperation, eq=False, kw_only=True):
     """An operation that waits for followers. A follower has its ``records`` if its log has this ``length``.
 
     For a read, a follower only counts if it has also ``confirmed`` the leader since the read began.
@@ -51,15 +50,16 @@ class Waiting(Invocation, eq=False, kw_only=True):
 
     records: Siblings
     length: int
-    tally: Tally
     confirmed: tuple[str, ...] = ()
+
+    @property
+    def result(self) -> Siblings:
+        return self.records if self.type.writes or self.code in ("pending", "quorum_reached") else ()
 
     def acknowledge(self, node: str, at_us: Us) -> bool:
         """Count a node that has the records. Return False if it was already counted."""
         if is_new := self.tally.count(node, positive=True):
-            found = self.records[-1] if self.records and self.type.reads else None
-            value, version = (found.value, found.version) if found else (None, None)
-            self.answers += (Answer(node, at_us, 1, self.type.reply_kind, value, version),)
+            self.add_answer(node, at_us, 1, self.type.reply_kind, self.records)
         return is_new
 
 
@@ -259,20 +259,13 @@ class Leadership(Role):
         if waiting.tally.verdict == "reached":
             self._conclude(waiting, "quorum_reached")
         else:
-            self._show(waiting)
+            waiting.show_at(self.host)
 
     def _conclude(self, waiting: Waiting, code: str) -> None:
         del self._waiting[waiting.id]
-        if waiting.type.reads and code != "quorum_reached":
-            waiting.records = ()
         waiting.conclude(code, self.out.now_us)
-        self._show(waiting)
-        reply = ClientReply(operation=waiting.id, key=waiting.key, code=code, records=waiting.records)
-        self.out.send(waiting.client, reply)
-
-    def _show(self, waiting: Waiting) -> None:
-        node, version = self.host.id, waiting.records[-1].version if waiting.records else None
-        self.out.show(f"{waiting.id}@{node}", coordination(node, waiting, waiting.tally, version, 1))
+        waiting.show_at(self.host)
+        self.out.send(waiting.client, waiting.reply())
 
     @handles(LeaderTimeout)
     def on_leader_timeout(self, timer: LeaderTimeout) -> None:

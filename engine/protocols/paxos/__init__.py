@@ -2,7 +2,7 @@
 
 A compare-and-set takes four round trips: prepare, read, propose, and commit. It follows ``doPaxos`` and
 ``beginAndRepairPaxos`` in StorageProxy.java, and Lamport, "Paxos Made Simple" (2001). This package isn't a strategy.
-A protocol subclasses the two roles to say who the replicas are, and how records are stored.
+It has two roles that a leaderless protocol with consistency levels can add to its nodes.
 """
 # ruff: noqa: F401
 

@@ -4,10 +4,12 @@ from typing import Any
 
 from msgspec import Struct, field
 
-from engine.cluster import Node, Role, Storage, handles
+from engine.cluster import Node, Role, handles
 from engine.protocols.paxos import messages
 from engine.protocols.paxos.messages import NO_BALLOT, PaxosMessage, Proposal
-from engine.values import Siblings, Version
+from engine.protocols.quorum.rebalancing import Rebalancing
+from engine.protocols.quorum.storage import QuorumStorage
+from engine.values import Version
 
 
 class PaxosState(Struct):
@@ -24,7 +26,7 @@ class PaxosState(Struct):
     ballots: set[Version] = field(default_factory=set)
 
 
-class PaxosStorage(Storage):
+class PaxosStorage(QuorumStorage):
     def clear(self) -> None:
         super().clear()
         self.paxos: dict[str, PaxosState] = {}
@@ -35,15 +37,10 @@ class PaxosStorage(Storage):
 class Acceptor(Role):
     """The part of a node that promises, accepts, and commits. All of its state is on the disk."""
 
-    host: Node[Any]
-
-    def store(self, key: str, records: Siblings) -> None:
-        """Store committed records like any others, so they lose to a plain write with a later timestamp."""
-        raise NotImplementedError
+    host: Node[PaxosStorage]
 
     def state(self, key: str) -> PaxosState:
-        storage: PaxosStorage = self.host.storage
-        return storage.paxos.setdefault(key, PaxosState())
+        return self.host.storage.paxos.setdefault(key, PaxosState())
 
     @handles(messages.Prepare)
     def on_prepare(self, source: str, prepare: messages.Prepare) -> None:
@@ -75,7 +72,8 @@ class Acceptor(Role):
         state = self.state(commit.key)
         if commit.chosen > state.committed.ballot:
             state.committed = Proposal(commit.chosen, commit.records, commit.skipped_us)
-        self.store(commit.key, commit.records)
+        # They're records like any others, so they lose to a plain write with a later timestamp.
+        self.host.role(Rebalancing).store(commit.key, commit.records)
         self.answer(source, commit, messages.CommitAck)
 
     def answer(self, source: str, request: PaxosMessage, kind: type[PaxosMessage], **fields: Any) -> None:

@@ -6,20 +6,24 @@ from typing import Any
 
 from msgspec import UNSET, field, structs
 
-from engine.changes import Answer, CoordinationState
-from engine.cluster import ClientReply, ClientRequest, Invocation, Node, Role, Timer, handles, handles_refusal
+from engine.changes import Answer, CoordinationState, Fact
+from engine.cluster import ClientRequest, Invocation, Node, OperationRole, Timer, handles, handles_refusal
+from engine.protocols.levels import LevelTally, counted, is_unavailable, level_quorums, surroundings
 from engine.protocols.paxos import messages
+from engine.protocols.paxos.acceptor import PaxosStorage
 from engine.protocols.paxos.messages import NO_BALLOT, PaxosMessage, Proposal
-from engine.protocols.tally import Quorum, Tally, coordination
+from engine.protocols.quorum.hints import Hints
+from engine.protocols.quorum.merge import merge_all
+from engine.protocols.tally import Quorum, TalliedOperation, Tally
 from engine.settings import Settings
 from engine.units import SECOND
-from engine.values import Record, ReplyKind, Siblings, Step, Version
+from engine.values import Level, Record, ReplyKind, Siblings, Step, Version
 
 # Cassandra keeps proposals for at least 3 hours. This has to be less than the hour that a purge after a repair waits.
 KEPT_MIN_US = 30 * 60 * SECOND
 
 
-class Transaction(Invocation, eq=False):
+class Transaction(TalliedOperation, eq=False):
     """A compare-and-set or a serial read, as its coordinator knows it.
 
     Attributes:
@@ -31,7 +35,7 @@ class Transaction(Invocation, eq=False):
     """
 
     steps: tuple[Step, ...] = ()
-    tally: Tally = Tally((Quorum((), 1),))
+    round: int = 0
     ballot: Version = NO_BALLOT
     proposal: Proposal = Proposal()
     replies: dict[str, Any] = field(default_factory=dict)
@@ -41,12 +45,53 @@ class Transaction(Invocation, eq=False):
 
     @property
     def step(self) -> Step:
-        return self.steps[-1]
+        return self.steps[-1] if self.steps else "prepare"
 
     @property
     def is_own(self) -> bool:
         """Whether the proposal has this transaction's record."""
         return any(record.write == self.id for record in self.proposal.records)
+
+    @property
+    def serial_level(self) -> Level:
+        """The majority that decides. A serial read has it as its ``level``."""
+        return self.options.serial_level or self.options.level or "SERIAL"
+
+    @property
+    def commit_level(self) -> Level:
+        """The client's level is for its own record. An earlier one has to reach a majority before Paxos continues."""
+        return self.options.level if self.options.level and self.is_own else self.serial_level
+
+    @property
+    def result(self) -> Siblings:
+        if self.is_own:
+            return self.proposal.records
+        return self.found if self.code == "quorum_reached" else ()
+
+    @property
+    def version(self) -> Version | None:
+        return self.ballot if self.is_own else None
+
+    @property
+    def unconfirmed(self) -> tuple[str, ...]:
+        """The replicas that were sent the transaction's own commit, and haven't acknowledged it."""
+        asked = self.tally.asked if self.is_own and self.step == "commit" else ()
+        return tuple(node for node in asked if node not in self.tally.yes)
+
+    def request(self) -> PaxosMessage:
+        """Return the current round's request."""
+        proposal = self.proposal
+        fields: dict[str, Any] = {"operation": self.id, "key": self.key, "round": self.round, "ballot": self.ballot}
+        if self.step in ("prepare", "read"):
+            return (messages.Prepare if self.step == "prepare" else messages.PaxosRead)(**fields)
+        fields |= {"records": proposal.records, "skipped_us": proposal.skipped_us}
+        if self.step in ("propose", "finish"):
+            return messages.Propose(**fields)
+        return messages.Commit(**fields, chosen=proposal.ballot)
+
+    def state_at(self, node: str) -> CoordinationState:
+        level = self.commit_level if self.step == "commit" else self.serial_level
+        return structs.replace(super().state_at(node), level=level, counted=counted(self.tally), steps=self.steps)
 
 
 class TransactionTimeout(Timer, frozen=True, gc=False):
@@ -60,45 +105,36 @@ class RoundDue(Timer, frozen=True, gc=False):
     round: int
 
 
-class Proposer(Role):
+class Proposer(OperationRole):
     """Run transactions for clients.
 
     "Not applied" and "unavailable" are only reported if no replica can have accepted the transaction's record.
     Otherwise, a later transaction may still finish it, so the failure is indeterminate (CASSANDRA-15350).
     """
 
-    host: Node[Any]
+    host: Node[PaxosStorage]
 
     def __init__(self, host: Node[Any]) -> None:
         super().__init__(host)
         self.transactions: dict[str, Transaction] = {}
         self._epochs = [placement.epoch for placement in host.placements]
 
-    # For the protocol
+    # Replicas
 
-    def tally_for(self, transaction: Transaction, step: Step) -> Tally:
-        """Return the replicas that prepare, propose, or commit goes to, and how many of them have to agree."""
-        raise NotImplementedError
+    def _tally(self, transaction: Transaction, level: Level, *, is_commit: bool = False) -> Tally:
+        """Return the replicas that a round waits for. Pending ones count, too (ReplicaPlans.forPaxos).
 
-    def is_available(self, transaction: Transaction) -> bool:
-        """Return True if enough replicas are up for all rounds."""
-        raise NotImplementedError
+        A commit goes to all replicas that are up, in all data centers.
+        """
+        local, down = surroundings(self.host)
+        quorums = level_quorums(level, transaction.key, self.host.placements, local, down, writes=True)
+        live = tuple(node for node in self.host.replicas(transaction.key) if node not in down)
+        return LevelTally(quorums, live if is_commit else None)
 
-    def next_ballot(self, key: str, rival: Version) -> Version:
-        """Return a ballot above the rival's that this node has never used."""
-        raise NotImplementedError
-
-    def merge(self, found: Siblings, more: Siblings) -> Siblings:
-        """Return the newest of these records."""
-        raise NotImplementedError
-
-    def missed(self, transaction: Transaction, nodes: tuple[str, ...]) -> None:
-        """React to replicas that have missed the transaction's own commit."""
-
-    def state_of(self, transaction: Transaction) -> CoordinationState:
-        version = transaction.ballot if transaction.is_own else None
-        state = coordination(self.host.id, transaction, transaction.tally, version, len(transaction.steps))
-        return structs.replace(state, steps=transaction.steps)
+    def _is_unavailable(self, transaction: Transaction) -> bool:
+        """Also check the commit's level first, as Paxos v2 does. With v1, a chosen write could end as Unavailable."""
+        levels = filter(None, (transaction.serial_level, transaction.options.level))
+        return any(is_unavailable(self, transaction, one, self._tally(transaction, one).quorums) for one in levels)
 
     # The rounds
 
@@ -106,7 +142,7 @@ class Proposer(Role):
         """Handle a client's request. A repeated request doesn't start a second transaction."""
         if known := self.transactions.get(request.operation):
             if not known.pending:
-                self._reply(known)
+                self.out.send(known.client, known.reply())
             return
         storage = self.host.storage
         transaction = Transaction(*request.invocation(client, self.host.settings, self.out.now_us))
@@ -114,16 +150,18 @@ class Proposer(Role):
         if transaction.id in storage.proposed or (request.writes and request.attempt > 1 and storage.disk > 1):
             # An attempt before a crash may have been chosen. Comparing again could apply it twice, or deny it.
             self.conclude(transaction, "preempted")
-        elif not self.is_available(transaction):
+        elif self._is_unavailable(transaction):
             self.conclude(transaction, "unavailable")
         else:
             self.out.wake_after(transaction.settings.timeout_us, TransactionTimeout(transaction.id))
             self.prepare(transaction)
 
     def prepare(self, transaction: Transaction) -> None:
-        transaction.ballot = self.next_ballot(transaction.key, transaction.rival)
+        """Take a ballot from the clock, but above any rival's and earlier one (ClientState.getTimestampForPaxos)."""
+        storage, least = self.host.storage, max(self.out.clock_us, transaction.rival.counter + 1)
+        transaction.ballot = Version(storage.issue(transaction.key, least), storage.writer(self.host.id))
         transaction.proposal, transaction.found = Proposal(), ()
-        self._begin_round(transaction, "prepare", self.tally_for(transaction, "prepare"))
+        self._begin_round(transaction, "prepare", self._tally(transaction, transaction.serial_level))
 
     def promised(self, transaction: Transaction) -> None:
         """Make sure that a majority has stored everything that was chosen before. Then read."""
@@ -152,18 +190,18 @@ class Proposer(Role):
 
     def read(self, transaction: Transaction) -> None:
         """Read from as few replicas as possible: those that promised first."""
-        tally = self.tally_for(transaction, "prepare")
+        tally = self._tally(transaction, transaction.serial_level)
         tally.asked = transaction.promisers
         transaction.proposal = Proposal()
         if patience_us := transaction.settings.speculate_after_us:
-            self.out.wake_after(patience_us, RoundDue(transaction.id, len(transaction.steps) + 1))
+            self.out.wake_after(patience_us, RoundDue(transaction.id, transaction.round + 1))
         self._begin_round(transaction, "read", tally)
 
     def _repair(self, transaction: Transaction) -> None:
         """Update the replicas that replied with less, as any read does. They may have missed a plain write."""
         replies = {node: transaction.replies[node].records for node in transaction.tally.yes}
         for records in replies.values():
-            transaction.found = self.merge(transaction.found, records)
+            transaction.found = merge_all(transaction.found, records)
         behind = tuple(node for node, records in replies.items() if records != transaction.found)
         if behind and transaction.settings.read_repair != "off":
             transaction.proposal = Proposal(records=transaction.found)
@@ -187,7 +225,14 @@ class Proposer(Role):
         """Propose a record. Its timestamp is the ballot's, whatever the key had before (ScyllaDB's issue 7975)."""
         records = (structs.replace(record, version=transaction.ballot),) if record else ()
         transaction.proposal = Proposal(transaction.ballot, records, self.out.date_us - self.out.clock_us or UNSET)
-        self._begin_round(transaction, step, self.tally_for(transaction, "propose"))
+        self._begin_round(transaction, step, self._tally(transaction, transaction.serial_level))
+
+    def _commit(self, transaction: Transaction) -> None:
+        tally = self._tally(transaction, transaction.commit_level, is_commit=True)
+        self._begin_round(transaction, "commit", tally)
+        if transaction.is_own:
+            down = tuple(node for node in self.host.replicas(transaction.key) if node not in tally.asked)
+            self.host.role(Hints).keep(transaction, transaction.result, down)
 
     def _reached(self, transaction: Transaction) -> None:
         match transaction.step:
@@ -200,7 +245,7 @@ class Proposer(Role):
             case "repair":
                 self.compare(transaction)
             case "propose" | "finish" if transaction.proposal.records:
-                self._begin_round(transaction, "commit", self.tally_for(transaction, "commit"))
+                self._commit(transaction)
             case "commit" if not transaction.is_own:
                 self.prepare(transaction)
             case _:
@@ -220,35 +265,23 @@ class Proposer(Role):
         longest_us = 1 + min(4 * (self.out.now_us - transaction.invoked_us), transaction.settings.timeout_us // 4)
         transaction.proposal = Proposal()
         self._begin_round(transaction, "back_off", Tally(transaction.tally.quorums, asked=()))
-        self.out.wake_after(1 + self.out.pick(longest_us, "back off"), RoundDue(transaction.id, len(transaction.steps)))
+        self.out.wake_after(1 + self.out.pick(longest_us, "back off"), RoundDue(transaction.id, transaction.round))
 
     # Messages
 
     def _begin_round(self, transaction: Transaction, step: Step, tally: Tally) -> None:
         transaction.steps += (step,)
+        transaction.round += 1
         transaction.tally, transaction.replies = tally, {}
         records = transaction.proposal.records
         name = "propose_nothing" if step == "propose" and not records else step
         self.note("paxos", transaction, step=name, value=records[-1].value if records else "", needed=tally.needed)
         self._send(transaction, tally.asked)
-        if step == "commit" and transaction.is_own:
-            self.missed(
-                transaction, tuple(node for node in self.host.replicas(transaction.key) if node not in tally.asked)
-            )
 
     def _send(self, transaction: Transaction, nodes: tuple[str, ...]) -> None:
-        self._show(transaction)
-        kind = _REQUESTS.get(transaction.step, messages.Commit)
-        fields: dict[str, Any] = {"chosen": transaction.proposal.ballot} if kind is messages.Commit else {}
-        if transaction.proposal.skipped_us:
-            fields["skipped_us"] = transaction.proposal.skipped_us
-        fields |= {
-            "round": len(transaction.steps),
-            "ballot": transaction.ballot,
-            "records": transaction.proposal.records,
-        }
+        transaction.show_at(self.host)
         for node in nodes:
-            self.out.send(node, kind(operation=transaction.id, key=transaction.key, **fields))
+            self.out.send(node, transaction.request())
 
     @handles(messages.Promise, messages.Reject, messages.PaxosValue, messages.Accept, messages.CommitAck)
     def on_reply(self, node: str, reply: PaxosMessage) -> None:
@@ -261,18 +294,18 @@ class Proposer(Role):
     def _count(self, node: str, message: PaxosMessage, kind: ReplyKind) -> None:
         transaction = self.transactions.get(message.operation)
         # After a crash, rounds have the same numbers again, but not the same ballots.
-        if transaction is None or (message.round, message.ballot) != (len(transaction.steps), transaction.ballot):
+        if transaction is None or (message.round, message.ballot) != (transaction.round, transaction.ballot):
             return
         tally = transaction.tally
         if not tally.count(node, positive=kind in ("ack", "value")):
             return
         transaction.replies[node] = message
-        found = message.records[-1] if message.records and kind == "value" else None
-        value, version = (found.value, found.version) if found else (None, None)
         if isinstance(message, messages.Reject):
-            version, transaction.rival = message.promised, max(transaction.rival, message.promised)
-        transaction.answers += (Answer(node, self.out.now_us, message.round, kind, value, version),)
-        self._show(transaction)
+            transaction.rival = max(transaction.rival, message.promised)
+            transaction.answers += (Answer(node, self.out.now_us, message.round, kind, None, message.promised),)
+        else:
+            transaction.add_answer(node, self.out.now_us, message.round, kind, message.records)
+        transaction.show_at(self.host)
         if not transaction.pending:
             return
         if tally.verdict == "reached":
@@ -297,8 +330,8 @@ class Proposer(Role):
         if transaction is None:
             return False
         if isinstance(timer, RoundDue):
-            return transaction.pending and timer.round == len(transaction.steps)
-        return transaction.pending or bool(_unconfirmed(transaction))
+            return transaction.pending and timer.round == transaction.round
+        return transaction.pending or bool(transaction.unconfirmed)
 
     @handles(RoundDue)
     def on_round_due(self, timer: RoundDue) -> None:
@@ -311,7 +344,7 @@ class Proposer(Role):
     @handles(TransactionTimeout)
     def on_transaction_timeout(self, timer: TransactionTimeout) -> None:
         transaction = self.transactions[timer.operation]
-        self.missed(transaction, _unconfirmed(transaction))
+        self.host.role(Hints).keep(transaction, transaction.result, transaction.unconfirmed)
         if transaction.pending:
             self.conclude(transaction, "timeout")
 
@@ -326,48 +359,27 @@ class Proposer(Role):
 
     def conclude(self, transaction: Transaction, code: str) -> None:
         transaction.conclude(code, self.out.now_us)
-        self._show(transaction)
+        transaction.show_at(self.host)
         self.note("coordinator_answers", transaction, code=code, acks=transaction.tally.have)
-        self._reply(transaction)
+        self.out.send(transaction.client, transaction.reply())
 
-    def _reply(self, transaction: Transaction) -> None:
-        found = transaction.found if transaction.code == "quorum_reached" else ()
-        records = transaction.proposal.records if transaction.is_own else found
-        reply = ClientReply(operation=transaction.id, key=transaction.key, records=records, code=transaction.code)
-        self.out.send(transaction.client, reply)
-
-    def _show(self, transaction: Transaction) -> None:
-        self.out.show(f"{transaction.id}@{self.host.id}", self.state_of(transaction))
-
-    def note(self, code: str, transaction: Transaction, /, **facts: Any) -> None:
-        self.out.note(code, client=self.host.id, operation=transaction.id, key=transaction.key, **facts)
+    def note(self, code: str, operation: Invocation, /, **facts: Fact) -> None:
+        super().note(code, operation, key=operation.key, **facts)
 
     def forget_except(self, operations: Collection[str]) -> None:
         self.host.storage.proposed &= set(operations)
         self.transactions = {
             name: transaction
             for name, transaction in self.transactions.items()
-            if name in operations or transaction.pending or _unconfirmed(transaction)
+            if name in operations or transaction.pending or transaction.unconfirmed
         }
 
     def stop(self) -> None:
         self.transactions = {}
 
 
-_REQUESTS: dict[Step, type[PaxosMessage]] = {
-    "prepare": messages.Prepare,
-    "read": messages.PaxosRead,
-    "propose": messages.Propose,
-    "finish": messages.Propose,
-}
 _REPLY_KINDS: dict[type[PaxosMessage], ReplyKind] = {messages.Reject: "stale", messages.PaxosValue: "value"}
 
 
 def _all_of(nodes: tuple[str, ...]) -> Tally:
     return Tally((Quorum(nodes, len(nodes)),))
-
-
-def _unconfirmed(transaction: Transaction) -> tuple[str, ...]:
-    """Return the replicas that were sent the transaction's own commit, and haven't acknowledged it."""
-    tally, has_committed = transaction.tally, transaction.is_own and transaction.step == "commit"
-    return tuple(node for node in tally.asked if has_committed and node not in tally.yes)

@@ -116,7 +116,7 @@ class AntiEntropy(Role):
 
     @handles(messages.GossipDelta)
     def on_gossip_delta(self, source: str, delta: messages.GossipDelta) -> None:
-        pulled = sum(self._rebalancing.store(key, records) for key, records in delta.missed.items())
+        pulled = self._rebalancing.store_all(delta.missed)
         if delta.change:
             self._rebalancing.received(source, delta.change)
         records = self.host.storage.records
@@ -129,7 +129,7 @@ class AntiEntropy(Role):
 
     @handles(messages.GossipPush)
     def on_gossip_push(self, source: str, push: messages.GossipPush) -> None:
-        stored = sum(self._rebalancing.store(key, records) for key, records in push.missed.items())
+        stored = self._rebalancing.store_all(push.missed)
         if stored:
             self.out.note("gossip_received", node=self.host.id, peer=source, records=stored)
         if push.moved is not None:

@@ -1,11 +1,10 @@
 """The clients of leaderless replication. They send their requests to the replicas, or to a coordinator."""
 
 from collections.abc import Collection, Sequence
-from typing import Any
 
 from msgspec import UNSET, structs
 
-from engine.changes import Fact, OperationState, parts, siblings
+from engine.changes import Fact, OperationState, siblings
 from engine.cluster import Client, Request
 from engine.commands import OperationCommand, Options
 from engine.datatypes import PARTS, Shard, as_read
@@ -81,7 +80,7 @@ def _is_increment(request: Request) -> bool:
     return request.options.draft is not None and PARTS[settings.datatype][settings.merge] is Shard
 
 
-class FanOutClient(CausalClient, QuorumRequest):
+class FanOutClient(CausalClient, QuorumRequest[QuorumOperation]):
     """The client as its own coordinator."""
 
     @property
@@ -102,7 +101,7 @@ class FanOutClient(CausalClient, QuorumRequest):
             operation.client,
             operation.kind,
             operation.key,
-            operation.client_value(record),
+            operation.client_value(record) if done else operation.value,
             record.version if record else None,
             operation.id if writes else record.write if record else None,
             tally.asked,
@@ -120,18 +119,8 @@ class FanOutClient(CausalClient, QuorumRequest):
             tally.fallback_for.copy(),
             tally.have,
         )
-        # This runs for every answer, and most clusters need none of these fields.
-        now: Any = self.host.settings
-        purges = now.tombstone_gc != "never" or operation.settings.tombstone_gc != "never"
-        if purges or now.skipped_us or now.datatype != "register" or operation.options.ttl_us:
-            state = structs.replace(
-                state,
-                ttl_us=operation.options.ttl_us or UNSET,
-                parts=parts(operation.found) if done else UNSET,
-                skipped_us=operation.skipped_us(self.host.settings),
-            )
-        if operation.type.compares:
-            state = operation.with_comparison(state, operation.result)
+        if operation.has_details or operation.settings is not self.host.settings:
+            state = operation.with_details(state, operation.result, self.host.settings)
         self.out.show(operation.id, state)
 
     def concluded(self, operation: QuorumOperation) -> None:

@@ -1,21 +1,19 @@
 """A node that handles operations for clients. Any node can do so, for any key."""
 
 from collections.abc import Collection
-from typing import ClassVar
+from typing import Any, ClassVar
 
-from engine.changes import CoordinationState
 from engine.cluster import ClientReply, ClientRequest, handles
 from engine.protocols.quorum.operation import QuorumOperation
-from engine.protocols.quorum.request import QuorumRequest
+from engine.protocols.quorum.request import Op, QuorumRequest
 from engine.protocols.quorum.storage import Replica
-from engine.protocols.tally import coordination
 
 
-class Coordinator(QuorumRequest):
+class Coordinator(QuorumRequest[Op]):
     """The coordinator of a node. It remembers its outcomes and versions, so that a retry gets the same ones."""
 
     host: Replica
-    operation_type: ClassVar[type[QuorumOperation]] = QuorumOperation
+    operation_type: ClassVar[type[Any]] = QuorumOperation
 
     def __init__(self, host: Replica) -> None:
         super().__init__(host)
@@ -39,7 +37,7 @@ class Coordinator(QuorumRequest):
         invoked = request.invocation(client, self.host.settings, self.out.now_us)
         self.run(self.operation_type(*invoked, placements=self.host.placements, record=chosen))
 
-    def choose(self, operation: QuorumOperation) -> None:
+    def choose(self, operation: Op) -> None:
         super().choose(operation)
         assert operation.record is not None
         self.host.storage.chosen[operation.id] = operation.record
@@ -49,17 +47,12 @@ class Coordinator(QuorumRequest):
         storage.chosen = {name: record for name, record in storage.chosen.items() if name in operations}
         self._concluded = {name: reply for name, reply in self._concluded.items() if name in operations}
 
-    def show(self, operation: QuorumOperation) -> None:
-        self.out.show(f"{operation.id}@{self.host.id}", self.state_of(operation))
+    def show(self, operation: Op) -> None:
+        operation.show_at(self.host)
 
-    def state_of(self, operation: QuorumOperation) -> CoordinationState:
-        return coordination(self.host.id, operation, operation.tally, operation.version, operation.round)
-
-    def concluded(self, operation: QuorumOperation) -> None:
+    def concluded(self, operation: Op) -> None:
         self.note("coordinator_answers", operation, code=operation.code, acks=operation.tally.have)
-        # A read that fails returns nothing, even if some replicas have replied.
-        records = operation.result if operation.type.writes or operation.code == "quorum_reached" else ()
-        reply = ClientReply(operation=operation.id, key=operation.key, records=records, code=operation.code)
+        reply = operation.reply()
         self._concluded[operation.id] = reply
         self.out.send(operation.client, reply)
 

@@ -3,7 +3,8 @@
 from typing import Any
 
 from engine.changes import HintState
-from engine.cluster import Role, Timer, handles
+from engine.cluster import Invocation, OperationRole, Timer, handles
+from engine.datacenters import datacenter_of
 from engine.protocols.quorum.merge import lacks, merge_all
 from engine.protocols.quorum.messages import Handoff, HandoffAck
 from engine.protocols.quorum.rebalancing import Rebalancing
@@ -16,7 +17,7 @@ class HandoffDue(Timer, frozen=True, gc=False):
     """Time to try to deliver the hints again."""
 
 
-class Hints(Role):
+class Hints(OperationRole):
     """The hints that a node stores for others. They are lost if it loses its disk."""
 
     host: Replica
@@ -39,6 +40,26 @@ class Hints(Role):
         last = hints[target, key][-1]
         self.out.show(f"{holder}/{target}/{key}", HintState(holder, target, key, last.value, last.version, last.write))
         self._plan()
+
+    def keep(self, operation: Invocation, records: Siblings, nodes: tuple[str, ...]) -> bool:
+        """Store hints as a write's coordinator, unless their nodes have been down too long (StorageProxy.shouldHint).
+
+        Returns:
+            True if it has stored any.
+        """
+        settings, key, has_stored = operation.settings, operation.key, False
+        # A node that has left in the meantime would never take its hint.
+        for node in filter(self.host.is_member, nodes if settings.hint_window_us else ()):
+            home = datacenter_of(settings.datacenters, node)
+            if (home and not home.gets_hints) or self.host.storage.hints.get((node, key)) == records:
+                continue
+            if (self.host.downtime_us(node) or 0) > settings.hint_window_us:
+                self.note("no_hint", operation, node=node)
+                continue
+            self.store(node, key, records)
+            self.note("keeps_hint", operation, node=node)
+            has_stored = True
+        return has_stored
 
     def start(self) -> None:
         self._unplan()

@@ -4,22 +4,18 @@ from typing import Literal
 
 from msgspec import field
 
-from engine.changes import Answer
-from engine.cluster import Invocation, Message, Placement
-from engine.datatypes import as_read
+from engine.cluster import Message, Placement
 from engine.protocols.quorum.merge import lacks, merge_all
 from engine.protocols.quorum.messages import GetRequest, PutRequest, RepairRequest
 from engine.protocols.sessions import is_too_old
-from engine.protocols.tally import Quorum, Tally
+from engine.protocols.tally import Quorum, TalliedOperation, Tally
 from engine.units import Us
 from engine.values import Record, ReplyKind, Siblings, Version
 
 Phase = Literal["ask", "put", "get", "write_back"]
-# The tally until the first round begins.
-_NO_ROUND = Tally((Quorum((), 1),))
 
 
-class QuorumOperation(Invocation, eq=False):
+class QuorumOperation(TalliedOperation, eq=False):
     """An operation, as the client or node that sends it to the replicas knows it.
 
     Attributes:
@@ -30,10 +26,8 @@ class QuorumOperation(Invocation, eq=False):
     placements: tuple[Placement, ...] = ()
     record: Record | None = None
     phase: Phase = "put"
-    round: int = 1
     round_began_us: Us = 0
     retrying: bool = False
-    tally: Tally = _NO_ROUND
     replies: dict[str, Siblings] = field(default_factory=dict)
     found: Siblings = ()
     winner: str | None = None
@@ -60,10 +54,9 @@ class QuorumOperation(Invocation, eq=False):
 
     @property
     def result(self) -> Siblings:
-        """The records that the operation has written or read."""
         if self.record:
             return (self.record,)
-        return self.found if self.type.reads or self.code == "quorum_reached" else ()
+        return self.found if self.code == "quorum_reached" else ()
 
     @property
     def version(self) -> Version | None:
@@ -110,7 +103,7 @@ class QuorumOperation(Invocation, eq=False):
         if not self.found:
             return None
         holders = tuple(node for node in self.tally.yes if not self.lags(node))
-        tally = Tally(self.quorums("write_back"), asked=holders)
+        tally = type(self.tally)(self.quorums("write_back"), asked=holders)
         tally.fallback_for = self.tally.fallback_for
         for node in holders:
             tally.count(node, positive=True)
@@ -130,11 +123,7 @@ class QuorumOperation(Invocation, eq=False):
                 return False
         elif any(known.node == node and known.round == attempt for known in self.answers):
             return False
-        value, version = None, None
-        if records and reply_kind in ("value", "stale"):
-            found = as_read(records)[-1]
-            value, version = found.value, found.version
-        self.answers += (Answer(node, at_us, attempt, reply_kind, value, version),)
+        self.add_answer(node, at_us, attempt, reply_kind, records)
         if reply_kind == "value" and self.pending and attempt == self.round:
             self.replies[node] = records
             merged = merge_all(self.found, records)

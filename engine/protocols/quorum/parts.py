@@ -27,28 +27,22 @@ def draft(command: OperationCommand, known: Siblings, settings: Settings, clock_
     return Draft(value, context_of(known) if settings.versions == "vector" and part is not Cell else (), clock_us)
 
 
-def _issue(storage: QuorumStorage, name: str, least: int = 1) -> int:
-    """Return a counter that this disk has never used under this name."""
-    storage.issued[name] = max(least, storage.issued.get(name, 0) + 1)
-    return storage.issued[name]
-
-
 def new_part(operation: QuorumOperation, writer: str, storage: QuorumStorage) -> Record:
     """Give a client's draft a version. The writer's disk remembers its counters, and its sum."""
     settings, key, drafted = operation.settings, operation.key, operation.options.draft
     assert drafted is not None
     part, value, context = PARTS[settings.datatype][settings.merge], drafted.value, drafted.context
     if settings.versions == "clock":
-        return part(value, Version(_issue(storage, key, drafted.clock_us), writer), operation.id)
+        return part(value, Version(storage.issue(key, drafted.clock_us), writer), operation.id)
     if part is Cell:
         # It supersedes the same change with an earlier timestamp. Everything else is decided when it's read.
         writer = f"{writer} {value}"
-        counter = _issue(storage, f"{key}/{writer}", drafted.clock_us)
+        counter = storage.issue(f"{key}/{writer}", drafted.clock_us)
         return part(value, Version(counter, writer), operation.id, ((writer, counter),))
     if not part.is_whole and part is not Shard:
         # Each item has its own numbers. Otherwise, the other items would leave more and more gaps in its contexts.
         writer = f"{writer} {value[1:] or '*'}"
-    counter = _issue(storage, f"{key}/{writer}")
+    counter = storage.issue(f"{key}/{writer}")
     if part is Shard:
         storage.sums[key] = storage.sums.get(key, 0) + int(value)
         value, context = str(storage.sums[key]), ((writer, counter),)

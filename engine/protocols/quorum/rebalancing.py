@@ -150,6 +150,10 @@ class Rebalancing(Role):
             self._offer([key])
         return True
 
+    def store_all(self, batch: dict[str, Siblings]) -> int:
+        """Store the records of several keys. Return how many keys got something new."""
+        return sum(self.store(key, records) for key, records in batch.items())
+
     def _offer(self, keys: list[str]) -> None:
         batches: dict[str, dict[str, Siblings]] = {}
         for key in keys if self.host.listens else ():

@@ -15,35 +15,37 @@ from engine.units import Us
 from engine.values import Siblings
 
 
-class ValidationRequest(Message, frozen=True, gc=False, kw_only=True):
-    """Send your records for a repair. ``step`` numbers the sender's requests, and the reply repeats it."""
+class StepMessage(Message, frozen=True, gc=False, kw_only=True):
+    """A request or reply in one step of a repair. Each node numbers the steps that it begins."""
 
-    leg = "R"
     step: int
 
 
-class ValidationReply(Message, frozen=True, gc=False, kw_only=True):
+class ValidationRequest(StepMessage, frozen=True, gc=False, kw_only=True):
+    """Send your records for a repair."""
+
+    leg = "R"
+
+
+class ValidationReply(StepMessage, frozen=True, gc=False, kw_only=True):
     """All records of the sender."""
 
     leg = "S"
     counted = "stored"
-    step: int
     stored: dict[str, Siblings]
 
 
-class StreamRequest(Message, frozen=True, gc=False, kw_only=True):
+class StreamRequest(StepMessage, frozen=True, gc=False, kw_only=True):
     """Store these records, which a repair found missing."""
 
     counted = "missed"
-    step: int
     missed: dict[str, Siblings]
 
 
-class StreamAck(Message, frozen=True, gc=False, kw_only=True):
+class StreamAck(StepMessage, frozen=True, gc=False, kw_only=True):
     """The sender has the records that a repair sent."""
 
     leg = "A"
-    step: int
 
 
 class RepairFinished(Message, frozen=True, gc=False, kw_only=True):
@@ -121,7 +123,7 @@ class FullRepair(Role):
                 if lacks(records, merged):
                     missed.setdefault(node, {})[key] = merged
         session.streamed = sum(map(len, missed.values()))
-        self._store(missed.pop(self.host.id, {}))
+        self.host.role(Rebalancing).store_all(missed.pop(self.host.id, {}))
         self._step += 1
         self._ask(session, {node: StreamRequest(step=self._step, missed=records) for node, records in missed.items()})
 
@@ -140,26 +142,18 @@ class FullRepair(Role):
             elif keys:
                 self.out.send(node, finished)
 
-    def _answered(self, node: str, step: int) -> _Session | None:
-        """Stop waiting for a node, and return the repair. Return None if the answer is late or a duplicate."""
-        session = self._session
-        if session is None or step != self._step or node not in session.waiting:
-            return None
-        session.waiting.remove(node)
-        return session
-
     @handles(ValidationReply, StreamAck)
-    def on_reply(self, node: str, reply: ValidationReply | StreamAck) -> None:
-        if session := self._answered(node, reply.step):
-            if isinstance(reply, ValidationReply):
-                session.found[node] = reply.stored
-            self._continue(session)
-
     @handles_refusal(ValidationRequest, StreamRequest)
-    def on_refusal(self, node: str, request: ValidationRequest | StreamRequest) -> None:
-        if session := self._answered(node, request.step):
+    def on_answer(self, node: str, message: StepMessage) -> None:
+        session = self._session
+        if session is None or message.step != self._step or node not in session.waiting:
+            return
+        session.waiting.remove(node)
+        if isinstance(message, ValidationReply):
+            session.found[node] = message.stored
+        elif not isinstance(message, StreamAck):
             session.failed.append(node)
-            self._continue(session)
+        self._continue(session)
 
     def expects(self, timer: StepTimeout) -> bool:
         return self._session is not None and timer.step == self._step
@@ -180,12 +174,8 @@ class FullRepair(Role):
 
     @handles(StreamRequest)
     def on_stream_request(self, source: str, request: StreamRequest) -> None:
-        self._store(request.missed)
+        self.host.role(Rebalancing).store_all(request.missed)
         self.out.send(source, StreamAck(step=request.step))
-
-    def _store(self, missed: dict[str, Siblings]) -> None:
-        for key, records in missed.items():
-            self.host.role(Rebalancing).store(key, records)
 
     @handles(RepairFinished)
     def on_repair_finished(self, source: str, finished: RepairFinished) -> None:

@@ -8,8 +8,10 @@ A compare-and-set always asks first, and only puts if it finds what it expects. 
 in between: quorums can't implement it (Herlihy, "Wait-Free Synchronization", 1991).
 """
 
+from typing import Generic, TypeVar
+
 from engine.changes import Fact
-from engine.cluster import Actor, Invocation, Role, Timer, handles, handles_refusal
+from engine.cluster import Actor, Invocation, OperationRole, Timer, handles, handles_refusal
 from engine.datatypes import as_read
 from engine.protocols.quorum import messages
 from engine.protocols.quorum.merge import largest_counter
@@ -23,6 +25,8 @@ from engine.units import Us
 from engine.values import Record, ReplyKind, Siblings, Version
 
 OPERATIONS_KEPT = 100
+
+Op = TypeVar("Op", bound=QuorumOperation)
 
 
 class AttemptTimeout(Timer, frozen=True, gc=False):
@@ -44,7 +48,7 @@ class SuspectDue(Timer, frozen=True, gc=False):
     nodes: tuple[str, ...]
 
 
-class QuorumRequest(Role):
+class QuorumRequest(OperationRole, Generic[Op]):
     """Run operations on the replicas. Subclasses decide who hears about the outcome."""
 
     host: Actor[QuorumStorage]
@@ -53,15 +57,15 @@ class QuorumRequest(Role):
         super().__init__(host)
         # The highest counter of each key that a replica has reported.
         self._counters: dict[str, int] = {}
-        self.operations: dict[str, QuorumOperation] = {}
+        self.operations: dict[str, Op] = {}
 
     # For subclasses
 
-    def show(self, operation: QuorumOperation) -> None:
+    def show(self, operation: Op) -> None:
         """Publish the operation's state."""
         raise NotImplementedError
 
-    def concluded(self, operation: QuorumOperation) -> None:
+    def concluded(self, operation: Op) -> None:
         """Report an operation's outcome."""
         raise NotImplementedError
 
@@ -71,7 +75,7 @@ class QuorumRequest(Role):
 
     # Beginning
 
-    def run(self, operation: QuorumOperation) -> None:
+    def run(self, operation: Op) -> None:
         """Begin an operation. A write gets a version, unless it already has a record, chosen before a crash."""
         settings = operation.settings
         self.operations[operation.id] = operation
@@ -89,10 +93,10 @@ class QuorumRequest(Role):
         else:
             self._put(operation)
 
-    def _begin_round(self, operation: QuorumOperation, phase: Phase, number: int, *, sampled: bool = False) -> None:
+    def _begin_round(self, operation: Op, phase: Phase, number: int, *, sampled: bool = False) -> None:
         operation.begin_round(phase, number, self.tally_for(operation, phase, sampled=sampled), self.out.now_us)
 
-    def tally_for(self, operation: QuorumOperation, phase: Phase, *, sampled: bool) -> Tally:
+    def tally_for(self, operation: Op, phase: Phase, *, sampled: bool) -> Tally:
         """Ask the replicas that the phase needs, or a random sample of them that's just large enough."""
         quorums = operation.quorums(phase)
         if phase == "get" and operation.settings.session == "sticky":
@@ -105,67 +109,58 @@ class QuorumRequest(Role):
             )
         return Tally(quorums)
 
-    def choose(self, operation: QuorumOperation) -> None:
+    def choose(self, operation: Op) -> None:
         """Give the write its version, unless it already has one."""
         if operation.record is None:
             operation.record = self._new_record(operation)
 
-    def _new_record(self, operation: QuorumOperation) -> Record:
+    def _new_record(self, operation: Op) -> Record:
         """Return the write's record with a new version, chosen in one of the four ways of ``Settings.versions``.
 
-        It never uses the same counter of a key twice. A coordinator also considers the records on its node. After its
-        disk is lost, it signs with a new name, because it may have forgotten what it signed before.
+        It never uses the same counter of a key twice. A coordinator also considers the records on its node.
         """
         key, versions, storage = operation.key, operation.settings.versions, self.host.storage
+        writer, last = storage.writer(self.host.id), 0
         if operation.options.draft:
-            return new_part(operation, self._writer, storage)
-        last = storage.issued.get(key, 0)
+            return new_part(operation, writer, storage)
         if versions == "counter":
-            last = max(last, self._counters.get(key, 0), largest_counter(storage.records.get(key, ())))
+            last = max(self._counters.get(key, 0), largest_counter(storage.records.get(key, ())))
         elif versions == "ask":
-            last = max(last, largest_counter(operation.found))
+            last = largest_counter(operation.found)
         elif versions == "clock":
-            last = max(last, self.out.clock_us - 1)
-        elif not last:
+            last = self.out.clock_us - 1
+        elif key not in storage.issued:
             # A purge may have erased the counter that the client has seen.
-            last = max((number for writer, number in operation.context if writer == self._writer), default=0)
+            last = max((number for name, number in operation.context if name == writer), default=0)
         if (counter := operation.options.timestamp_us) is None:
-            counter = storage.issued[key] = last + 1
+            counter = storage.issue(key, last + 1)
         assert operation.value is not None
         context = operation.context if versions == "vector" else None
-        record = Record(operation.value, Version(counter, self._writer), operation.id, context)
+        record = Record(operation.value, Version(counter, writer), operation.id, context)
         has_ties = versions == "clock" and operation.settings.ties == "cassandra"
         if has_ties or operation.options.ttl_us or operation.settings.tombstone_gc != "never":
             record = dated(record, self.out.date_us, operation.options.ttl_us)
         return with_tie(record) if has_ties else record
 
-    @property
-    def _writer(self) -> str:
-        disk = self.host.storage.disk
-        return self.host.id if disk == 1 else f"{self.host.id}.{disk}"
-
     def _remember_counter(self, reply: messages.RoundMessage) -> None:
         self._counters[reply.key] = max(self._counters.get(reply.key, 0), largest_counter(reply.records))
 
-    def _put(self, operation: QuorumOperation) -> None:
+    def _put(self, operation: Op) -> None:
         self.choose(operation)
         self._begin_round(operation, "put", 1, sampled=operation.settings.write_to == "exact")
         self._announce("write_begins", operation, value=operation.value or "", counter=operation.counter)
 
     # Sending
 
-    def _announce(self, code: str, operation: QuorumOperation, **facts: Fact) -> None:
+    def _announce(self, code: str, operation: Op, **facts: Fact) -> None:
         """Note that a phase begins, and send its request."""
         tally = operation.tally
         self.note(code, operation, key=operation.key, **facts, asked=len(tally.asked), needed=tally.needed)
-        self._send(operation)
+        self.send_to(operation, tally.silent)
 
-    def _send(self, operation: QuorumOperation) -> None:
-        """Send the round's request to everyone who was asked and hasn't answered."""
+    def send_to(self, operation: Op, nodes: tuple[str, ...]) -> None:
+        """Show who was asked, and send the round's request to these of them."""
         self.show(operation)
-        self.send_to(operation, operation.tally.silent)
-
-    def send_to(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
         plain = operation.request()
         for node in nodes:
             replica = operation.tally.fallback_for.get(node)
@@ -173,7 +168,7 @@ class QuorumRequest(Role):
         if nodes and (patience_us := self.patience_us(operation)):
             self.out.wake_after(patience_us, SuspectDue(operation.id, operation.round, nodes))
 
-    def patience_us(self, operation: QuorumOperation) -> Us:
+    def patience_us(self, operation: Op) -> Us:
         """Return how long the current round waits for a node before ``replace``. 0: until it times out."""
         settings = operation.settings
         return settings.suspect_after_us if settings.sloppy or operation.phase == "write_back" else 0
@@ -207,13 +202,13 @@ class QuorumRequest(Role):
         operation = self._answered(node, reply, "value")
         if operation is None:
             return
-        records, have, needed = as_read(reply.records), operation.tally.have, operation.tally.needed
+        have, needed = operation.tally.have, operation.tally.needed
         if not operation.pending or operation.round != reply.round:
             self.note("late_reply", operation, node=node)
             if operation.type.reads and operation.code == "quorum_reached":
                 operation.replies[node] = reply.records
                 self._repair(operation, (node,))
-        elif not records:
+        elif not (records := as_read(reply.records)):
             self.note("reply_empty", operation, node=node, have=have, needed=needed)
         elif len(records) > 1:
             values = ", ".join(record.value for record in records)
@@ -239,7 +234,7 @@ class QuorumRequest(Role):
                 self.replace(operation, (node,))
             self._settle(operation)
 
-    def _answered(self, node: str, message: messages.RoundMessage, kind: ReplyKind) -> QuorumOperation | None:
+    def _answered(self, node: str, message: messages.RoundMessage, kind: ReplyKind) -> Op | None:
         operation = self.operations.get(message.operation)
         if operation is None or not operation.answer(node, kind, message.round, message.records, self.out.now_us):
             return None
@@ -248,7 +243,7 @@ class QuorumRequest(Role):
 
     # Replicas that don't answer
 
-    def replace(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
+    def replace(self, operation: Op, nodes: tuple[str, ...]) -> None:
         """Ask others instead of nodes that refused, or have been silent for too long.
 
         A sticky read, and what a read writes back, go to another replica. With sloppy quorums, a replica gets a
@@ -268,12 +263,11 @@ class QuorumRequest(Role):
         else:
             return
         if more:
-            self.show(operation)
             self.send_to(operation, more)
 
     # Outcomes
 
-    def _settle(self, operation: QuorumOperation) -> None:
+    def _settle(self, operation: Op) -> None:
         """Conclude the operation if its outcome is certain, and forget it after its last answer."""
         if operation.pending:
             verdict = operation.tally.verdict
@@ -286,11 +280,10 @@ class QuorumRequest(Role):
         if not operation.pending and operation.tally.complete:
             self.operations.pop(operation.id, None)
 
-    def _reached(self, operation: QuorumOperation) -> None:
+    def _reached(self, operation: Op) -> None:
         is_blocking_read = operation.phase == "get" and operation.settings.read_repair == "blocking"
         if operation.phase == "ask" and operation.allows(operation.found):
             self._put(operation)
-
         elif operation.options.at_least and operation.is_too_old:
             self._ask_further(operation)
         elif is_blocking_read and self._may_repair(operation) and (tally := operation.holders()):
@@ -298,14 +291,14 @@ class QuorumRequest(Role):
         else:
             self.conclude(operation, "quorum_reached")
 
-    def _may_repair(self, operation: QuorumOperation) -> bool:
+    def _may_repair(self, operation: Op) -> bool:
         """Return False if a read found a tombstone that may be purged. Replicas would hand it back and forth forever.
 
         It still wins this read, as in ScyllaDB (scylladb/scylladb#8970). Cassandra's replicas don't even send it.
         """
         return not is_purgeable(self.host, operation.key, operation.found)
 
-    def _ask_further(self, operation: QuorumOperation) -> None:
+    def _ask_further(self, operation: Op) -> None:
         """Wait for one more reply, from any replica, because the session has seen something newer."""
         tally, replicas = operation.tally, operation.placements[0].replicas(operation.key)
         asked, quorum = tally.asked, Quorum(replicas, tally.have_of(Quorum(replicas, 0)) + 1)
@@ -314,18 +307,16 @@ class QuorumRequest(Role):
             return
         tally.ask_all((quorum,))
         self.note("session_waits", operation)
-        self.show(operation)
         self.send_to(operation, tally.asked[len(asked) :])
 
-    def _write_back(self, operation: QuorumOperation, tally: Tally) -> None:
+    def _write_back(self, operation: Op, tally: Tally) -> None:
         """Write the result to just enough replicas that the next read can't miss it."""
         operation.begin_round("write_back", 2, tally, self.out.now_us)
         self.note("writes_back", operation, **newest(operation.found), have=tally.have, needed=tally.needed)
         more = tally.ask_more([quorum.needed - tally.have_of(quorum) for quorum in tally.quorums], operation.replies)
-        self.show(operation)
         self.send_to(operation, more)
 
-    def _impossible(self, operation: QuorumOperation) -> None:
+    def _impossible(self, operation: Op) -> None:
         if operation.superseded_by is not None:
             if operation.round == 1:
                 self._try_again(operation)
@@ -336,23 +327,23 @@ class QuorumRequest(Role):
         elif operation.attempt > operation.settings.retries:
             self.conclude(operation, "too_old" if operation.replies and operation.is_too_old else "quorum_impossible")
 
-    def _try_again(self, operation: QuorumOperation) -> None:
+    def _try_again(self, operation: Op) -> None:
         """Start another round of the same write, with the number after the largest one seen."""
         stored = operation.superseded_by
         assert stored is not None
         operation.record = self._new_record(operation)
         operation.begin_round("put", operation.round + 1, operation.tally.anew(), self.out.now_us)
         self.note("write_again", operation, key=operation.key, stored=stored.counter, counter=operation.counter)
-        self._send(operation)
+        self.send_to(operation, operation.tally.silent)
 
-    def conclude(self, operation: QuorumOperation, code: str) -> None:
+    def conclude(self, operation: Op, code: str) -> None:
         operation.conclude(code, self.out.now_us)
         self.show(operation)
         self.concluded(operation)
         if operation.type.reads and code == "quorum_reached":
             self._repair(operation, tuple(operation.replies))
 
-    def _repair(self, operation: QuorumOperation, nodes: tuple[str, ...]) -> None:
+    def _repair(self, operation: Op, nodes: tuple[str, ...]) -> None:
         """Read repair in the background: send what was found to the nodes that replied with less."""
         if operation.settings.read_repair != "async" or not self._may_repair(operation):
             return
@@ -383,7 +374,7 @@ class QuorumRequest(Role):
         operation.tally.ask_all(operation.quorums(operation.phase))
         self.note("retries", operation, attempt=operation.attempt)
         self.out.wake_after(operation.settings.timeout_us, AttemptTimeout(operation.id, operation.attempt))
-        self._send(operation)
+        self.send_to(operation, operation.tally.silent)
 
     @handles(RetryDue)
     def on_retry_due(self, timer: RetryDue) -> None:
@@ -407,20 +398,12 @@ class QuorumRequest(Role):
             if followed[0] != epochs[0] and operation.phase in ("ask", "get"):
                 operation.start_over()
                 self._begin_round(operation, operation.phase, operation.round)
-                self._send(operation)
+                self.send_to(operation, operation.tally.silent)
             else:
                 asked = operation.tally.asked
                 operation.tally.ask_all(operation.quorums(operation.phase))
-                self.show(operation)
                 self.send_to(operation, tuple(node for node in operation.tally.asked if node not in asked))
                 self._settle(operation)
-
-    # Helpers
-
-    def note(self, code: str, operation: Invocation, /, **facts: Fact) -> None:
-        if operation.settings.datatype != "register":
-            facts |= operation.merged_facts()
-        self.out.emit(code, {"client": self.host.id, "operation": operation.id, **facts})
 
     def stop(self) -> None:
         self.operations = {}

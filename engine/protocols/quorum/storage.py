@@ -24,6 +24,15 @@ class QuorumStorage(Storage):
         # The sum of the increments that it has written, by key.
         self.sums: dict[str, int] = {}
 
+    def issue(self, name: str, least: int = 1) -> int:
+        """Return a counter that this disk has never used under this name."""
+        counter = self.issued[name] = max(least, self.issued.get(name, 0) + 1)
+        return counter
+
+    def writer(self, owner: str) -> str:
+        """Return the name that its owner signs with. It's a new one for each disk, which starts without counters."""
+        return owner if self.disk == 1 else f"{owner}.{self.disk}"
+
     def entities(self, node: str) -> Iterator[tuple[str, str]]:
         yield from super().entities(node)
         yield from (("hint", f"{node}/{target}/{key}") for target, key in self.hints)

@@ -15,8 +15,7 @@ from engine.checks.linearizability.monitor import LiveVerdict
 from engine.commands import CompareAndSet, Crash, Drop, Read, Restart, Skew, Write
 from engine.outcomes import OUTCOMES
 from engine.protocols import cassandra
-from engine.protocols.cassandra.transactions import CassandraAcceptor, CassandraProposer
-from engine.protocols.paxos import Transaction
+from engine.protocols.paxos import Acceptor, Proposer, Transaction
 from engine.protocols.paxos.messages import Propose
 from engine.units import MS
 from tests.engine.cassandra.contention import REPLIES, REQUESTS, random_run
@@ -146,7 +145,7 @@ def test_what_cannot_compare_is_refused() -> None:
 
 
 def is_right(changes: list[Change]) -> bool:
-    """Return True if a run is linearizable, and no node stored what its client was told didn't happen.
+    """Return True if a run is linearizable, and no node has stored a write that definitely failed or wasn't applied.
 
     Also, if a failed operation ever takes effect, everything that begins after its failure must see that.
     """
@@ -181,19 +180,19 @@ def test_random_runs_are_linearizable(seeds: range) -> None:
     )
 
 
-class BreaksPromises(CassandraAcceptor):
+class BreaksPromises(Acceptor):
     def on_propose(self, source: str, propose: Propose) -> None:
         self.state(propose.key).promised = propose.ballot
         super().on_propose(source, propose)
 
 
-class IgnoresEarlierProposals(CassandraProposer):
+class IgnoresEarlierProposals(Proposer):
     def promised(self, transaction: Transaction) -> None:
         transaction.promisers = tuple(transaction.tally.yes)
         self.read(transaction)
 
 
-class ProposesNothing(CassandraProposer):
+class ProposesNothing(Proposer):
     """Cassandra before CASSANDRA-12126."""
 
     def compare(self, transaction: Transaction) -> None:
@@ -203,7 +202,7 @@ class ProposesNothing(CassandraProposer):
             self.conclude(transaction, "quorum_reached")
 
 
-class AlwaysTriesAgain(CassandraProposer):
+class AlwaysTriesAgain(Proposer):
     def rejected(self, transaction: Transaction) -> None:
         self.back_off(transaction)
 

@@ -10,7 +10,7 @@ from engine.cluster import first_settings, protocol_of
 from engine.commands import Configure
 from engine.datacenters import DatacenterName, lay_out
 from engine.outcomes import Refused
-from engine.protocols.cassandra.levels import block_for
+from engine.protocols.levels import block_for
 from engine.scenarios.presets import PRESETS, for_watching
 from engine.settings import NODES_MAX, Count
 from engine.units import MS, SECOND

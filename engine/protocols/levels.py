@@ -1,12 +1,15 @@
 """Consistency levels: how many replicas each one waits for, and where.
 
-The rules are those of ``blockFor`` and ``blockForWrite`` in Cassandra's ConsistencyLevel.java.
+The rules follow ``blockFor`` and ``blockForWrite`` in Cassandra's ConsistencyLevel.java.
 """
 
 from collections.abc import Collection
 
+from msgspec import structs
+
+from engine.cluster import Node, OperationRole, Placement
 from engine.datacenters import Datacenters
-from engine.protocols.tally import Quorum, Tally
+from engine.protocols.tally import Quorum, TalliedOperation, Tally
 from engine.settings import Settings, majority
 from engine.values import Level
 
@@ -59,6 +62,27 @@ def quorums_of(
     return tuple(quorums)
 
 
+def level_quorums(
+    level: Level, key: str, placements: tuple[Placement, ...], local: str | None, down: tuple[str, ...], *, writes: bool
+) -> tuple[Quorum, ...]:
+    """Return the quorums of a request for a key. Only a request that ``writes`` involves pending replicas."""
+    old, new = placements[0], placements[-1]
+    if not writes or old is new:
+        return quorums_of(level, old.replicas(key), old.datacenters, local, down=down)
+    # The write needs a quorum before the change and after it. That's the same, unless the number of copies changes.
+    needed: dict[frozenset[str], Quorum] = {}
+    for own, other in ((old, new), (new, old)):
+        replicas = own.replicas(key)
+        pending = tuple(node for node in other.replicas(key) if node not in replicas)
+        # A node that is joining or leaving only has its place in one of them.
+        places = {one.name: one.racks for one in other.datacenters}
+        datacenters = tuple(structs.replace(one, racks=one.racks + places[one.name]) for one in own.datacenters)
+        for quorum in quorums_of(level, replicas, datacenters, local, pending=pending, down=down):
+            known = needed.setdefault(nodes := frozenset(quorum.replicas), quorum)
+            needed[nodes] = Quorum(known.replicas, max(known.needed, quorum.needed))
+    return tuple(needed.values())
+
+
 def shared(settings: Settings, write: Level, read: Level, places: Collection[str] = ()) -> int:
     """Return how many replicas that acknowledged a write at one level a read at the other hears from, at least.
 
@@ -109,18 +133,28 @@ class LevelTally(Tally):
         return LevelTally(self.quorums, self.asked)
 
     def recount(self) -> None:
-        self.have, self.needed = len(self.counted), sum(quorum.needed for quorum in self.quorums)
+        self.have, self.needed = len(counted(self)), sum(quorum.needed for quorum in self.quorums)
 
-    @property
-    def counted(self) -> tuple[str, ...]:
-        """The nodes whose answers count: the first ones of each quorum."""
-        return tuple(
-            node
-            for quorum in self.quorums
-            for node in [node for node in self.yes if node in quorum.replicas][: quorum.needed]
-        )
 
-    @property
-    def is_unavailable(self) -> bool:
-        """Whether a quorum has fewer replicas than it needs."""
-        return any(len(quorum.replicas) < quorum.needed for quorum in self.quorums)
+def counted(tally: Tally) -> tuple[str, ...]:
+    """Return the nodes whose answers count: the first ones of each quorum."""
+    return tuple(
+        node
+        for quorum in tally.quorums
+        for node in [node for node in tally.yes if node in quorum.replicas][: quorum.needed]
+    )
+
+
+def surroundings(node: Node) -> tuple[str | None, tuple[str, ...]]:
+    """Return the name of a node's data center, and the nodes that it believes to be down."""
+    home = node.datacenter
+    return home.name if home else None, tuple(peer for peer in node.unreachable if node.downtime_us(peer) is not None)
+
+
+def is_unavailable(role: OperationRole, operation: TalliedOperation, level: Level, quorums: tuple[Quorum, ...]) -> bool:
+    """Return True if one of a level's quorums has too few replicas that are up, and say which one."""
+    short = next((quorum for quorum in quorums if len(quorum.replicas) < quorum.needed), None)
+    if short:
+        operation.tally = LevelTally(quorums, ())
+        role.note("unavailable", operation, level=level, up=len(short.replicas), needed=short.needed)
+    return short is not None
