@@ -10,6 +10,7 @@ from typing import Any, ClassVar, Literal, TypeAlias, get_args
 from msgspec import Struct
 
 from engine.changes import ClusterState
+from engine.operations import Datatype
 
 Guarantee: TypeAlias = Literal[
     "linearizability",
@@ -18,6 +19,7 @@ Guarantee: TypeAlias = Literal[
     "no_lost_writes",
     "stays_deleted",
     "one_winner",
+    "changes_count_once",
     "convergence",
 ]
 CommonFault = Literal["crashes", "restarts", "partitions", "delays", "duplicates", "clock_skew", "member_changes"]
@@ -34,6 +36,9 @@ GUARANTEES: dict[Guarantee, str] = {
     " other guarantees assume that no tombstone is purged, no hint expires, and no write has its own timestamp.",
     "one_winner": "Compare-and-sets are linearizable: of two that expect the same value, only one is applied. This"
     " assumes that the key has no plain writes or deletes. Quorums alone never guarantee it.",
+    "changes_count_once": "A counter counts each acknowledged increment, and none twice. A set keeps each acknowledged"
+    " item until it's removed, and an item that a client has added and removed stays out. Counters and sets have no"
+    " newest value, so of the other guarantees, only convergence applies to them.",
     "convergence": "When the writes and faults end, all replicas of a key soon have the same value.",
 }
 
@@ -62,6 +67,11 @@ class Rule(Struct, frozen=True):
     # The card promises that a read sees every client's writes. A rule that only covers its own isn't enough.
     is_on_card: bool = True
     is_local: bool = False
+    datatype: Datatype = "register"
+
+    def applies_to(self, settings: ClusterState) -> bool:
+        """Return True if it's about this cluster's kind of value, wherever the coordinators are."""
+        return not self.is_local and (self.datatype == settings.datatype or self.guarantee == "convergence")
 
 
 class Survives(Struct, frozen=True):
@@ -78,9 +88,9 @@ class Survives(Struct, frozen=True):
         return "reads_stop" if self.writes else "both_stop"
 
 
-PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable", "deleted", "winner", "once"]
+PromiseName: TypeAlias = Literal["available", "fresh", "monotonic", "durable", "deleted", "winner", "once", "merged"]
 """The rows of the guarantees card. It only has "once" if a write can take effect twice, and "deleted" if
-tombstones can be purged."""
+tombstones can be purged. Counters and sets only have "merged"."""
 
 
 class Guarantees:
@@ -116,6 +126,10 @@ class Guarantees:
         """Return False if reads or writes fail even while all nodes are up."""
         return True
 
+    def survives_datacenter(self, settings: ClusterState) -> bool:
+        """Return True if it's known that any data center can fail, while the others still read and write."""
+        return False
+
     def renumbers_writes(self, settings: ClusterState) -> bool:
         """Return True if a write that replicas turn down is sent again with a higher version."""
         return False
@@ -134,10 +148,11 @@ class Guarantees:
 
     def lacks(self, guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...]:
         """Return the needs of a guarantee that this cluster neither meets nor can do without."""
-        waived = {need for needs, applies in self.waivers[guarantee].items() if applies(settings) for need in needs}
+        waivers = self.waivers.get(guarantee, {})
+        waived = {need for needs, applies in waivers.items() if applies(settings) for need in needs}
         unmet = [
             tuple(need for need in rule.needs if need not in waived and not self.needs[need].is_met(settings))
             for rule in self.rules
-            if rule.guarantee == guarantee and rule.is_on_card and not rule.is_local
+            if rule.guarantee == guarantee and rule.is_on_card and rule.applies_to(settings)
         ]
         return unmet[0] if all(unmet) else ()

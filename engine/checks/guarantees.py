@@ -12,6 +12,7 @@ from msgspec import Struct, structs
 
 from engine.changes import ClusterState
 from engine.cluster import PROTOCOLS, has_siblings, protocol_of
+from engine.datatypes import PARTS
 from engine.guarantees import Guarantee, Guarantees, Need, PromiseName, Rule, Survives
 from engine.settings import majority
 
@@ -35,7 +36,7 @@ def rules_for(settings: ClusterState) -> dict[Guarantee, Rule]:
     stated = protocol_of(settings).guarantees
     rules: dict[Guarantee, list[Rule]] = {}
     for rule in stated.rules if stated else ():
-        if not rule.is_local:
+        if rule.applies_to(settings):
             rules.setdefault(rule.guarantee, []).append(rule)
     return {name: min(rows, key=lambda rule: len(missing(rule, settings))) for name, rows in rules.items()}
 
@@ -73,11 +74,12 @@ def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
     the only row: the others would hold just because nothing happens.
     """
     stated = protocol_of(settings).guarantees
-    # The rows are about the newest value, which a counter or a set doesn't have.
-    if stated is None or settings.datatype != "register":
+    if stated is None:
         return {}
     if not stated.is_possible(settings):
         return {"available": Promise("available", "no", "never", 0)}
+    if settings.datatype != "register":
+        return {"merged": _merged(stated, settings)}
 
     def row(name: PromiseName, guarantee: Guarantee, count: int) -> Promise:
         risks = [stated.risk(name, need, settings) for need in stated.lacks(guarantee, settings)]
@@ -116,6 +118,15 @@ def _stays_deleted(stated: Guarantees, settings: ClusterState) -> Promise:
     return Promise("deleted", "no", "purged", 0) if can_miss else Promise("deleted", "unproven", "late_write", 0)
 
 
+def _merged(stated: Guarantees, settings: ClusterState) -> Promise:
+    lacking = stated.lacks("changes_count_once", settings)
+    if "crdt" in lacking:
+        return Promise("merged", "no", "whole" if PARTS[settings.datatype][settings.merge].is_whole else "clocks", 0)
+    if lacking:
+        return Promise("merged", "no" if settings.nodes > 1 else "unproven", "retried", 0)
+    return Promise("merged", "yes", settings.datatype, 0)
+
+
 def winner(settings: ClusterState) -> Promise | None:
     """Return the card's row about compare-and-set, or None if the cluster refuses it. Only some runs need the row."""
     if not protocol_of(settings).has_compare_and_set or has_siblings(settings) or settings.datatype != "register":
@@ -144,17 +155,33 @@ def fixes(name: PromiseName, settings: ClusterState) -> list[Fix]:
         return []
     kept = {row.name for row in before.values() if row.holds == "yes"}
     ranked: list[tuple[tuple[int, ...], Fix]] = []
-    purging: list[dict[str, Any]] = [{"tombstone_gc": "repair"}, {"tombstone_gc": "never"}]
-    for change in purging if name == "deleted" else _changes(stated, settings):
-        changed = protocol_of(settings).derive(structs.replace(settings, **change))
-        if not stated.is_possible(changed):
+    for chosen in _REMEDIES.get(name) or _changes(stated, settings):
+        change = {field: value for field, value in chosen.items() if value != getattr(settings, field)}
+        changed = structs.replace(settings, **change)
+        changed, its = protocol_of(changed).derive(changed), protocol_of(changed).guarantees or stated
+        if not its.is_possible(changed):
             continue
         after = promises(changed)
-        if name not in after or after[name].holds == "yes":
+        row = winner(changed) if name == "winner" else after.get(name)
+        if row is None or row.holds == "yes":
             price = tuple(row for row in after.values() if row.holds != "yes" and row.name in kept)
+            if stated.survives_datacenter(settings) and not its.survives_datacenter(changed):
+                price += (Promise("available", "no", "far_replicas", 0),)
             distance = (changed.w - settings.w) ** 2 + (changed.r - settings.r) ** 2
             ranked.append(((len(price), len(change.keys() - {"w", "r"}), distance), Fix(change, price)))
     return [fix for _, fix in sorted(ranked, key=lambda pair: pair[0])]
+
+
+# No quorum helps with these promises.
+_REMEDIES: dict[PromiseName, list[dict[str, Any]]] = {
+    "deleted": [{"tombstone_gc": "repair"}, {"tombstone_gc": "never"}],
+    "merged": [{"merge": "crdt"}, {"retries": 0}, {"merge": "crdt", "retries": 0}],
+    "winner": [
+        {"strategy": rule.strategies[0], "versions": "clock", "serial_level": "SERIAL"}
+        for rule in RULES
+        if rule.guarantee == "one_winner"
+    ],
+}
 
 
 def _changes(stated: Guarantees, settings: ClusterState) -> Iterator[dict[str, Any]]:
@@ -163,5 +190,4 @@ def _changes(stated: Guarantees, settings: ClusterState) -> Iterator[dict[str, A
         sizes = sorted({2, majority(n), n - settings.w + 1, n - settings.r + 1, n - 1} - {0, n + 1})
         options = stated.options(n, sizes)
         for values in product(*(dict.fromkeys((getattr(settings, field), *more)) for field, more in options.items())):
-            chosen = {"n": n} | dict(zip(options, values, strict=True))
-            yield {field: value for field, value in chosen.items() if value != getattr(settings, field)}
+            yield {"n": n} | dict(zip(options, values, strict=True))

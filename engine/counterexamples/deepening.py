@@ -4,17 +4,22 @@ Each set of faults is built in only one order: operation by operation, the fault
 of messages in the order of sending. A run is the same as its parent up to the added fault, so the ID of that message is
 still right. A run stops if it reaches a state that was seen before, because the earlier run had no more faults, and its
 children try everything that can follow.
+
+If the runs with some number of faults are too many, they get half of the remaining runs, and random ones get the rest.
 """
 
+import sys
 from collections import deque
 from collections.abc import Hashable, Iterator
+from itertools import islice
 from typing import Literal, TypeAlias
 
 import msgspec
 from msgspec import Struct
 
 from engine.checks import Verdict
-from engine.counterexamples.space import LASTING_DELAYS, InjectedFault, Program, SearchSpace
+from engine.counterexamples.sampling import samples
+from engine.counterexamples.space import LASTING_DELAYS, MERGING_PROGRAMS, InjectedFault, Program, SearchSpace
 from engine.counterexamples.trial import Trial
 from engine.outcomes import Refused, validated
 from engine.scenario import Scenario
@@ -43,7 +48,7 @@ class SearchResult(Struct, frozen=True):
     """How far a search has come.
 
     All runs of the search space with up to ``depth`` faults have been tried, and none violates the guarantee. It is -1
-    until that is true of the runs without faults.
+    until that is true of the runs without faults. So a counterexample with ``depth`` + 1 faults has the fewest.
     """
 
     status: Literal["searching", "found", "none", "out_of_runs"]
@@ -64,36 +69,44 @@ def search(
     space = validated(msgspec.to_builtins(space), SearchSpace)
     if len({operation.key for operation in space.operations}) > 1:
         raise Refused("invalid", "operations", reason="Expected the same key in all operations")
+    fits = (space.settings.datatype in MERGING_PROGRAMS) == (space.guarantee == "changes_count_once")
+    if not fits and space.guarantee not in ("linearizability", "convergence"):
+        raise Refused("invalid", "guarantee", reason="Expected one that applies to this datatype")
     runs = 0
-    for faults, trial in trials(space, faults_max, set()):
-        depth = len(faults) - 1
+    for depth, trial in trials(space, faults_max, set(), runs_max):
         if runs >= runs_max:
             yield SearchResult("out_of_runs", runs, depth)
             return
         runs += 1
-        if trial.is_violation:
-            yield SearchResult("found", runs, depth, Counterexample(trial.recording, space.seed, faults, trial.verdict))
+        if trial.is_violation and len(trial.faults) <= faults_max:
+            found = Counterexample(trial.recording, space.seed, trial.faults, trial.verdict)
+            yield SearchResult("found", runs, depth, found)
             return
         yield SearchResult("searching", runs, depth)
     yield SearchResult("none", runs, faults_max)
 
 
-def trials(space: SearchSpace, faults_max: int, seen: set[Hashable] | None) -> Iterator[tuple[_Faults, Trial]]:
-    """Yield each run with its faults, the fewest first. Without a set for the ``seen`` states, none is skipped."""
+def trials(
+    space: SearchSpace, faults_max: int, seen: set[Hashable] | None, runs_left: int = sys.maxsize
+) -> Iterator[tuple[int, Trial]]:
+    """Yield each run with the depth that is complete. Without a set for the ``seen`` states, none is skipped."""
     actor_faults = {program: space.actor_faults(program) for program in space.programs}
     candidates: Iterator[tuple[Program, _Faults]] = ((program, ()) for program in space.programs)
+    count = len(space.programs)
     for depth in range(faults_max + 1):
         parents: list[_Parent] = []
-        for program, faults in candidates:
+        for program, faults in candidates if count <= runs_left else islice(candidates, (runs_left + 1) // 2):
             trial = Trial(space, program, faults, seen)
-            yield faults, trial
-            if depth < faults_max:
+            yield depth - 1, trial
+            if depth < faults_max and count <= runs_left:
                 possible, turns = actor_faults[program], trial.later_turns
                 if faults and not faults[-1].is_of_message:
                     possible, turns = possible[possible.index(faults[-1]) + 1 :], [faults[-1].turn, *turns]
                 further = [fault for fault in possible if fault.turn in turns] + trial.further[trial.earlier :]
                 parents.append((program, faults, further))
-        candidates = _children(parents)
+        if count > runs_left:
+            yield from ((depth - 1, trial) for trial in samples(space))
+        candidates, count, runs_left = _children(parents), sum(len(one[2]) for one in parents), runs_left - count
 
 
 def _children(parents: list[_Parent]) -> Iterator[tuple[Program, _Faults]]:

@@ -79,7 +79,9 @@ class PlannedRun:
                 pass  # A shorter plan has left out the crash.
             case _ if isinstance(step, OperationCommand):
                 self._perform(Overlapping(step))
-                while next(reversed(self.operations.values())).outcome == "pending":
+                # In a race, wait for all that began together.
+                begun = "pending", self.simulation.now_us
+                while any((one.outcome, one.invoked_us) == begun for one in self.operations.values()):
                     self._wait_until(self.simulation.next_event_us or 0)
                 self._wait_until(self.simulation.now_us + MS)
             case _:

@@ -10,7 +10,7 @@ from itertools import product
 from msgspec import structs
 
 from engine.changes import ClusterState, Fact, HintState, MessageState, RecordState, StaleReadState
-from engine.checks import from_changes, stays_deleted
+from engine.checks import from_changes, linearizable, stays_deleted
 from engine.checks.guarantees import promises, replies
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import first_settings, protocol_of
@@ -46,6 +46,8 @@ SHRINK_EFFORT_MAX = 30_000
 
 _OLD, _NEW, _READ = Write("A", "x", "apple"), Write("A", "x", "pear"), Read("B", "x")
 _REPLACING = Write("B", "x", "pear")
+# To outrank a later write, B goes first, because it wins if two counters are equal.
+_FIRST = Write("B", "x", "apple")
 _OPERATIONS: dict[PromiseName, list[PlanStep]] = {"monotonic": [_OLD, _NEW, _READ, _READ], "once": [_OLD, _READ]}
 _CARRY_WRITES = ("put_request", "repair_request", "handoff", "gossip_delta", "gossip_push", "append")
 # Long enough for a write to reach the replicas, also through a coordinator.
@@ -101,9 +103,11 @@ def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
     if name == "available":
         has_worked = not earlier or earlier[0][1].outcome == "ok"
         return {"client": last.client} if last.outcome != "ok" and has_worked else None
-    if name == "deleted":
-        history, simulation = from_changes(run.changes), run.simulation
-        verdict = stays_deleted(history, simulation.snapshot(), simulation.replicas_of)
+    if name in ("deleted", "winner", "merged"):
+        history, sim = from_changes(run.changes), run.simulation
+        verdict = (
+            stays_deleted(history, sim.snapshot(), sim.replicas_of) if name == "deleted" else linearizable(history)
+        )
         return verdict.facts if verdict.word == "violated" else None
     if name == "once":
         seen = [
@@ -131,8 +135,17 @@ def _nodes(settings: ClusterState) -> list[str]:
     return [f"n{place + 1}" for place in range(settings.nodes)]
 
 
-def _keep_behind(nodes: Iterable[str], action: type[Hold | Drop] = Hold) -> list[Intercept]:
-    return [Intercept(action, kind, node) for node in nodes for kind in _CARRY_WRITES]
+def _via(operation: Write | Read, node: str) -> Write | Read:
+    return structs.replace(operation, via=node)
+
+
+def _keep_behind(nodes: Iterable[str], action: type[Hold | Drop] = Hold, write: str | None = None) -> list[Intercept]:
+    """Stop whatever carries a value to these nodes. With the ID of a ``write``, other writes still get through."""
+    return [
+        Intercept(action, kind, node, write if kind == "put_request" else None)
+        for node in nodes
+        for kind in _CARRY_WRITES
+    ]
 
 
 def _delay(kind: str, operation: str, nodes: Iterable[str]) -> list[Intercept]:
@@ -155,11 +168,7 @@ def _missed_delete(settings: ClusterState, replicas: tuple[str, ...]) -> Iterato
     for node in dict.fromkeys((replicas[-1], replicas[0], *in_each)):
         yield [_OLD, settled, Crash(node), Gap(MS), delete, *days, Restart(node), Gap(MS), *repaired]
     # The delete may need that node to learn the latest version.
-    lost = [
-        structs.replace(one, operation="op2") if one.type == "put_request" else one
-        for one in _keep_behind(replicas[-1:], Drop)
-    ]
-    yield [_OLD, settled, *lost, delete, *days, *repaired]
+    yield [_OLD, settled, *_keep_behind(replicas[-1:], Drop, "op2"), delete, *days, *repaired]
 
 
 def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) -> Iterator[list[PlanStep]]:
@@ -184,8 +193,8 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
         if settings.write_to == "exact":
             yield [_OLD, _NEW, _READ, *_delay("get_request", "op4", written), _READ]
         if protocol_of(settings).has_coordinator and (rest := others(replying)):
-            write = Overlapping(structs.replace(_NEW, via=rest[0]))
-            both_sides = [structs.replace(_READ, via=side[0]) for side in (rest, replying)]
+            write = Overlapping(_via(_NEW, rest[0]))
+            both_sides = [_via(_READ, side[0]) for side in (rest, replying)]
             yield [_OLD, Partition((tuple(replying), tuple(rest))), Gap(MS), write, _STORED, *both_sides]
         if settings.sloppy:
             behind = replicas[settings.n - len(replying) + 1 :] + others(replicas)
@@ -200,26 +209,21 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
     elif name == "fresh":
         yield [_OLD, *_keep_behind(replying), _NEW, _READ]
     else:
-        # The later write gets a lower version. B goes first, because it wins if two counters are equal.
-        first = structs.replace(_OLD, client="B")
+        # The later write gets a lower version.
         read = structs.replace(_READ, r=settings.n)
         own_clocks = settings.timestamps == "client" or not protocol_of(settings).has_coordinator
         if settings.versions == "clock" and own_clocks:
-            yield [Skew("B", 50 * MS), Gap(MS), first, _NEW, read]
+            yield [Skew("B", 50 * MS), Gap(MS), _FIRST, _NEW, read]
         elif settings.versions == "clock":
-            yield [Skew("n1", 50 * MS), Gap(MS), structs.replace(first, via="n1"), _NEW, read]
+            yield [Skew("n1", 50 * MS), Gap(MS), _via(_FIRST, "n1"), _NEW, read]
         else:
-            both = PlannedRun(dry_run.scenario, dry_run.simulation.seed, [first, _NEW])
+            both = PlannedRun(dry_run.scenario, dry_run.simulation.seed, [_FIRST, _NEW])
             consulted = _recipients(both, "get_request", "op2")[: settings.r]
-            yield [*_delay("put_request", "op1", consulted), first, _NEW, read]
+            yield [*_delay("put_request", "op1", consulted), _FIRST, _NEW, read]
             informed = _recipients(both, "put_request", "op1")[: settings.w]
-            delays = [
-                structs.replace(one, operation="op1") if one.type == "put_request" else one
-                for one in _keep_behind(others(informed))
-                if one.type != "repair_request"
-            ]
+            delays = [one for one in _keep_behind(others(informed), Hold, "op1") if one.type != "repair_request"]
             delays += _delay("get_request" if settings.versions == "ask" else "put_request", "op2", informed)
-            yield [*delays, first, _NEW, read]
+            yield [*delays, _FIRST, _NEW, read]
 
 
 def _apart(
@@ -248,9 +252,6 @@ def _with_levels(name: PromiseName, settings: ClusterState, dry_run: PlannedRun)
     """Yield plans in which two requests miss each other. Each seed tries other coordinators, those of A and B first."""
     replicas, turn = dry_run.simulation.replicas_of("x"), dry_run.simulation.seed - 1
 
-    def via(operation: Write | Read, node: str) -> Write | Read:
-        return structs.replace(operation, via=node)
-
     def others(nodes: Sequence[str]) -> tuple[str, ...]:
         return tuple(node for node in _nodes(settings) if node not in nodes)
 
@@ -263,7 +264,7 @@ def _with_levels(name: PromiseName, settings: ClusterState, dry_run: PlannedRun)
     reason = promises(settings)[name].reason
     far_us = settings.far_us if len(settings.datacenters) > 1 else 0
     stored, detected = Gap(_STORED.us + 5 * far_us), Gap(MS + settings.detect_after_us)
-    first, read_all = structs.replace(_OLD, client="B"), structs.replace(_READ, level="ALL")
+    read_all = structs.replace(_READ, level="ALL")
     node = near("A")[turn % len(near("A"))]
     if name == "available":
         crashed = _nodes(settings)[turn % settings.nodes]
@@ -273,13 +274,13 @@ def _with_levels(name: PromiseName, settings: ClusterState, dry_run: PlannedRun)
     elif name == "once":
         late = _delay("put_request", "op1", others([node]))
         released = [structs.replace(one, action=Release) for one in late]
-        write, read = Overlapping(via(_OLD, node)), via(_READ, node)
-        yield [*late, write, stored, read, via(_REPLACING, node), stored, *released, Gap(3 * stored.us), read]
+        write, read = Overlapping(_via(_OLD, node)), _via(_READ, node)
+        yield [*late, write, stored, read, _via(_REPLACING, node), stored, *released, Gap(3 * stored.us), read]
     elif reason == "one_copy":
-        yield [_OLD, stored, *_keep_behind(others([node]), Drop), via(_NEW, node), Wipe(node)]
+        yield [_OLD, stored, *_keep_behind(others([node]), Drop), _via(_NEW, node), Wipe(node)]
     elif reason == "clocks":
         ahead = [Skew(actor, 50 * MS + 10 * far_us) for actor in ("B", node)]
-        yield [*ahead, Gap(MS), via(first, node), _NEW, read_all]
+        yield [*ahead, Gap(MS), _via(_FIRST, node), _NEW, read_all]
     else:
         repaired = settings.read_level if settings.read_repair == "blocking" else "ONE"
         earlier = repaired if name == "monotonic" else settings.write_level
@@ -295,12 +296,12 @@ def _with_levels(name: PromiseName, settings: ClusterState, dry_run: PlannedRun)
         one, other, behind = cases[turn % len(cases)]
         # A coordinator asks the nearest replicas that it can reach.
         cut = [Partition((others(behind), tuple(behind))), detected]
-        begun, write, read = [via(_OLD, one), stored, *_keep_behind(behind)], via(_NEW, one), via(_READ, other)
+        begun, write, read = [_via(_OLD, one), stored, *_keep_behind(behind)], _via(_NEW, one), _via(_READ, other)
         if name == "fresh":
             yield [*begun, write, read]
             yield [*begun, write, *cut, read]
         elif name == "monotonic":
-            partial, sees = [*begun, Overlapping(write), stored], via(_READ, one)
+            partial, sees = [*begun, Overlapping(write), stored], _via(_READ, one)
             yield [*partial, sees, read]
             yield [*partial, sees, *cut, read]
             yield [*partial, *cut, sees, read]
@@ -308,9 +309,9 @@ def _with_levels(name: PromiseName, settings: ClusterState, dry_run: PlannedRun)
             # After two writes, the counter is higher than the next writer's, however a tie ends.
             late = [step for operation in ("op1", "op2") for step in _delay("put_request", operation, behind)]
             late += [step for step in _keep_behind(behind) if step.type not in ("put_request", "repair_request")]
-            written = [*late, via(first, one), via(structs.replace(first, value="fig"), one)]
-            yield [*written, via(_NEW, other), read_all]
-            yield [*written, *cut, via(_NEW, other), Heal(), Gap(MS), read_all]
+            written = [*late, _via(_FIRST, one), _via(structs.replace(_FIRST, value="fig"), one)]
+            yield [*written, _via(_NEW, other), read_all]
+            yield [*written, *cut, _via(_NEW, other), Heal(), Gap(MS), read_all]
 
 
 def _with_leader(name: PromiseName, settings: ClusterState) -> Iterator[list[PlanStep]]:
@@ -318,8 +319,8 @@ def _with_leader(name: PromiseName, settings: ClusterState) -> Iterator[list[Pla
         return Partition((tuple(nodes[:size]), tuple(nodes[size:])))
 
     nodes = _nodes(settings)
-    old, read_first = structs.replace(_OLD, via="n1"), structs.replace(_READ, via="n1")
-    write_last, read_last = structs.replace(_NEW, via=nodes[-1]), structs.replace(_READ, via=nodes[-1])
+    old, read_first = _via(_OLD, "n1"), _via(_READ, "n1")
+    write_last, read_last = _via(_NEW, nodes[-1]), _via(_READ, nodes[-1])
     election = Gap(MS + 3 * settings.failover_us)
     if name == "available":
         yield [old, Crash(nodes[-1] if settings.w == settings.n else "n1"), election, Gap(SECOND // 5), _NEW]
@@ -331,7 +332,7 @@ def _with_leader(name: PromiseName, settings: ClusterState) -> Iterator[list[Pla
         seen = [_NEW] if name == "fresh" else [Overlapping(_NEW), _STORED, read_first]
         yield [old, *_keep_behind(nodes[-1:]), *seen, read_last]
     elif settings.confirmed_reads:
-        yield [old, split(settings.w), Gap(MS), structs.replace(_NEW, via="n1"), election, read_last]
+        yield [old, split(settings.w), Gap(MS), _via(_NEW, "n1"), election, read_last]
     else:
         seen = [write_last] if name == "fresh" else [Overlapping(write_last), _STORED, read_last]
         yield [old, split(1), election, *seen, read_first]

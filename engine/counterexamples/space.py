@@ -6,7 +6,17 @@ from typing import Literal, TypeAlias, get_args
 from msgspec import Struct, structs
 
 from engine.cluster import first_settings, protocol_of
-from engine.commands import CompareAndSet, Configure, Delete, Increment, Read, Write
+from engine.commands import (
+    AddItem,
+    CompareAndSet,
+    Configure,
+    Delete,
+    Increment,
+    OperationCommand,
+    Read,
+    RemoveItem,
+    Write,
+)
 from engine.guarantees import Guarantee
 from engine.kernel.network import Envelope
 from engine.scenario import Scenario
@@ -19,12 +29,13 @@ FaultKind: TypeAlias = Literal[
 FAULT_KINDS: tuple[FaultKind, ...] = get_args(FaultKind)
 LASTING_DELAYS: tuple[FaultKind, ...] = ("link_delay", "node_delay")
 
-Program: TypeAlias = tuple[Write | Read | Delete | CompareAndSet | Increment, ...]
+Program: TypeAlias = tuple[OperationCommand, ...]
 """Operations that take turns: each starts after the one before it has ended or timed out."""
 
 _UNSCRIPTED = Scenario(name="counterexample", title="Counterexample", claim="")
 _A_WRITES, _B_WRITES = Write("A", "x", "apple"), Write("B", "x", "pear")
 _A_READS, _B_READS = Read("A", "x"), Read("B", "x")
+_A_BOOKS = CompareAndSet("A", "x", "apple")
 
 PROGRAMS: dict[Guarantee, tuple[Program, ...]] = {
     "linearizability": ((_A_WRITES, _B_READS), (_A_WRITES, _B_READS, _B_READS), (_A_WRITES, _B_WRITES, _A_READS)),
@@ -33,8 +44,15 @@ PROGRAMS: dict[Guarantee, tuple[Program, ...]] = {
     # B comes first, because it wins if two versions have the same counter.
     "no_lost_writes": ((_A_WRITES,), (_B_WRITES, _A_WRITES)),
     "stays_deleted": ((_A_WRITES, Delete("A", "x")),),
-    "one_winner": ((CompareAndSet("A", "x", "apple"),),),
+    "one_winner": ((_A_BOOKS,), (_A_BOOKS, CompareAndSet("B", "x", "pear"))),
+    "changes_count_once": (),
     "convergence": ((_A_WRITES,), (_A_WRITES, _B_WRITES)),
+}
+_ADD, _REMOVE = AddItem("A", "x", "apple"), RemoveItem("A", "x", "apple")
+# The same for every guarantee that counters and sets can have.
+MERGING_PROGRAMS: dict[str | None, tuple[Program, ...]] = {
+    "counter": ((Increment("A", "x"),), (Increment("A", "x"), Increment("B", "x"))),
+    "set": ((_ADD, _B_READS, _REMOVE, AddItem("B", "x", "pear")), (_REMOVE, AddItem("B", "x", "apple"))),
 }
 
 
@@ -81,16 +99,19 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
 
     @property
     def programs(self) -> tuple[Program, ...]:
-        return (self.operations,) if self.operations else PROGRAMS[self.guarantee]
+        if self.operations:
+            return (self.operations,)
+        return MERGING_PROGRAMS.get(self.settings.datatype) or PROGRAMS[self.guarantee]
 
     @property
     def checks_disks(self) -> bool:
         """Whether the guarantee depends on what happens after the last operation."""
-        return self.guarantee in ("no_lost_writes", "stays_deleted", "convergence")
+        return self.guarantee in ("no_lost_writes", "stays_deleted", "changes_count_once", "convergence")
 
     def rivals(self, program: Program) -> Program:
-        """Return the operations that start together with the first one. A race needs no fault."""
-        return (CompareAndSet("B", program[0].key, "pear"),) if self.guarantee == "one_winner" else ()
+        """Return what starts together with a single compare-and-set. A race needs no fault."""
+        is_alone = self.guarantee == "one_winner" and len(program) == 1
+        return (CompareAndSet("B", program[0].key, "pear"),) if is_alone else ()
 
     def scenario(self, program: Program) -> Scenario:
         """Return the cluster, with the clients of a program."""
@@ -106,12 +127,13 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
         direct = not protocol_of(settings).has_coordinator
         # A data center that is cut off is one fault, however many nodes it has.
         places = tuple(" ".join(one.nodes) for one in settings.datacenters[1:] if len(one.nodes) > 1)
-        own_clocks = direct or settings.timestamps == "client"
+        by_item = (settings.datatype, settings.merge) == ("set", "timestamps")
+        clocks = scenario.clients if direct or by_item or settings.timestamps == "client" else nodes
         targets: dict[FaultKind, tuple[str, ...]] = {
             "crash": nodes,
             "partition": places + nodes if not direct or settings.sloppy or settings.gossip_every_us else (),
             "reroute": () if direct else nodes,
-            "skew": () if settings.versions != "clock" else scenario.clients if own_clocks else nodes,
+            "skew": clocks if by_item or settings.versions == "clock" else (),
             "wipe": nodes,
         }
         return tuple(

@@ -65,7 +65,7 @@ class Trial(Simulation):
         """
         self._work_left = TRIAL_WORK_MAX
         super().__init__(space.scenario(program), space.seed)
-        self._space, self._program, self._faults = space, program, faults
+        self._space, self._program, self.faults = space, program, faults
         self._by_message = {fault.target: fault for fault in faults if fault.is_of_message}
         last_turn = max((fault.turn for fault in faults if not fault.is_of_message), default=-1)
         self._isolated: list[str] = []
@@ -95,6 +95,7 @@ class Trial(Simulation):
             for node in self._targets("crash", turn):
                 self._do(commands.Restart(node))
             for node in self._targets("wipe", turn):
+                self._partition(turn + 1)  # Otherwise, it would always recover from the nodes that it was with.
                 self._do(commands.Wipe(node))
         if self._isolated:
             self._do(commands.Heal())
@@ -172,7 +173,7 @@ class Trial(Simulation):
             self.step()
 
     def _targets(self, kind: FaultKind, turn: int) -> list[str]:
-        return [name for one in self._faults if one.turn == turn and one.kind == kind for name in one.target.split()]
+        return [name for one in self.faults if one.turn == turn and one.kind == kind for name in one.target.split()]
 
     def _prepare(self, turn: int) -> None:
         """Deliver the delayed messages, start the turn's faults, and leave time for an election."""
@@ -185,13 +186,16 @@ class Trial(Simulation):
             self._do(commands.Skew(actor, SKEW_US))
         for node in self._targets("crash", turn):
             self._do(commands.Crash(node))
-        if more := self._targets("partition", turn):
+        self._partition(turn)
+        # Operations whose times touch would count as concurrent.
+        self._wait(MS + ELECTION_TIMEOUTS * self._cluster.settings.failover_us)
+
+    def _partition(self, turn: int) -> None:
+        if more := [node for node in self._targets("partition", turn) if node not in self._isolated]:
             self._isolated += more
             members = self._cluster.topology.members
             apart = tuple(node for node in members if node in self._isolated)
             self._do(commands.Partition((apart, tuple(node for node in members if node not in apart))))
-        # Operations whose times touch would count as concurrent.
-        self._wait(MS + ELECTION_TIMEOUTS * self._cluster.settings.failover_us)
 
     def _operate(self, turn: int, operation: commands.OperationCommand) -> None:
         """Run an operation to its outcome, and apply the faults of the messages that are sent until then."""
@@ -230,7 +234,7 @@ class Trial(Simulation):
             return linearizable(history) if is_global else sessions(history)[guarantee]
         if guarantee == "stays_deleted":
             return self._stays_deleted()
-        if settings.sloppy:
+        if settings.sloppy or settings.write_level == "ANY":
             # Wait for the hints.
             self._wait(self._space.nodes * settings.suspect_after_us + 2 * settings.handoff_every_us + QUIET_US)
         return self._convergence() if guarantee == "convergence" else self._no_lost_writes()
@@ -239,7 +243,7 @@ class Trial(Simulation):
         """Check that acknowledged writes are on a disk, and that a last read of all replicas returns the latest."""
         settings, first = self._cluster.settings, self._program[0]
         writes = [operation for operation in self._history() if operation.writes]
-        if has_siblings(settings):
+        if has_siblings(settings) and settings.datatype == "register":
             disks = [replica.storage.records.get(first.key, ()) for replica in self._cluster.nodes.values()]
             contexts = {record.version: record.context or () for records in disks for record in records}
             return durable(writes, self.snapshot(), lambda stored, lost: has_seen(contexts[stored], lost))

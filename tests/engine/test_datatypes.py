@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from engine import Refused
-from engine.changes import OperationState, StaleReadState, VerdictState
+from engine.changes import StaleReadState, VerdictState
 from engine.checks import Operation, converged, from_changes, linearizable, to_json
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.stale_reads import LiveStaleReads
@@ -27,11 +27,12 @@ from engine.commands import (
     Workload,
     Write,
 )
-from engine.datatypes import ITEMS_MAX, as_read, items_of, set_text
+from engine.datatypes import ITEMS_MAX, as_read, set_text
 from engine.guarantees import KEPT_DISKS, Rule
 from engine.protocols.quorum.merge import merge_all
 from engine.scenarios.presets import CASSANDRA, DYNAMO, RIAK
 from engine.units import MS
+from tests.engine.properties.guarantees import has_right_items, has_right_sum
 from tests.support.engine import Story, story_of
 from tests.support.random_runs import Run
 from webapp.histories import read_histories
@@ -163,16 +164,6 @@ def random_run(seed: int, **settings: Any) -> Run:
     raise AssertionError(seed)
 
 
-def stored(run: Run) -> str | None:
-    record = run.sim.get("record", f"{run.sim.replicas_of('x')[0]}/x")
-    return record.value if record else None
-
-
-def operations(run: Run) -> list[OperationState]:
-    last = {change.id: change.fields for change in run.changes if isinstance(change.fields, OperationState)}
-    return [state for state in last.values() if state.key == "x"]
-
-
 RUNS = [8, pytest.param(600, marks=pytest.mark.long)]
 
 
@@ -180,35 +171,13 @@ RUNS = [8, pytest.param(600, marks=pytest.mark.long)]
 def test_a_counter_converges_to_its_increments(runs: int) -> None:
     """Each acknowledged increment counts. One can only count more often if it was sent more often."""
     for seed in range(runs):
-        run = random_run(seed, datatype="counter")
-        low = high = 0
-        for one in operations(run):
-            if one.type == "increment":
-                most = one.attempt if one.via else 1
-                ends = int(one.value) * (one.outcome == "ok"), int(one.value) * most
-                low, high = low + min(ends), high + max(ends)
-        assert low <= int(stored(run) or 0) <= high, seed
+        assert has_right_sum(random_run(seed, datatype="counter"), once=False), seed
 
 
 @pytest.mark.parametrize("runs", RUNS)
 def test_a_set_converges_to_the_adds_that_no_remove_has_seen(runs: int) -> None:
     for seed in range(runs):
-        run = random_run(seed, datatype="set")
-        found, changes = items_of(stored(run)), operations(run)
-        for item in {*found, *(one.value for one in changes if one.type == "add_item")}:
-            adds = [one for one in changes if one.type == "add_item" and one.value == item]
-            removals = [one for one in changes if one.type in ("remove_item", "clear") and one.value in (item, None)]
-            if item not in found:
-                last_us = max((one.invoked_us for one in removals), default=-1)
-                assert all(add.invoked_us <= last_us for add in adds if add.outcome == "ok"), seed
-                continue
-            # A client has seen its own acknowledged adds.
-            done = [one for one in removals if one.outcome == "ok"]
-            assert any(
-                add.outcome != "ok"
-                or all(one.client != add.client or one.invoked_us <= add.responded_us for one in done)
-                for add in adds
-            ), seed
+        assert has_right_items(random_run(seed, datatype="set")), seed
 
 
 @pytest.mark.parametrize("runs", [3, pytest.param(200, marks=pytest.mark.long)])

@@ -243,7 +243,8 @@ def guarantees() -> str:
     for guarantee, meaning in GUARANTEES.items():
         rows = [
             (
-                " or ".join(f"`{name}`" for name in rule.strategies),
+                " or ".join(f"`{name}`" for name in rule.strategies)
+                + f", a {rule.datatype}" * (rule.datatype != "register"),
                 "<br>".join([NEEDS[need].meaning for need in rule.needs] + [_ONE_PLACE] * rule.is_local),
                 ", ".join(fault for fault in rule.faults if fault != "member_changes").replace("_", " "),
                 "yes" if "member_changes" in rule.faults else "no",
@@ -257,12 +258,6 @@ def guarantees() -> str:
             _table(("strategy", "needs", "holds despite", "holds while members change"), rows),
         ]
     parts += [
-        "## Counters and sets\n",
-        "They have no newest value, so only the rows for convergence apply. With `merge` = `crdt`, and despite all"
-        " faults but lost disks, a counter keeps every acknowledged increment, and a set keeps every acknowledged item"
-        " until it's removed. An increment counts at most once for each attempt, and only once with the strategy"
-        " `client`. With any other `merge`, an acknowledged change can be undone. `tests/engine/test_datatypes.py`"
-        " checks this.\n",
         "## Crashes\n",
         "This is how many nodes can be down at the same time while reads and writes still succeed, whichever nodes they"
         " are. The examples have five nodes."

@@ -66,6 +66,7 @@ CASSANDRA_SETTINGS: dict[str, Sequence[Any]] = {
 OPT_IN: dict[str, dict[str, Sequence[Any]]] = {
     "confirmed_reads": {"confirmed_reads": (False, True), "failover_us": (0, *[20 * MS, 50 * MS] * 3)},
     "one_majority": {"versions": ("clock",), "timeout_us": (50 * MS, 200 * MS)},
+    "crdt": {"merge": ("crdt", "timestamps", "siblings", "lww")},
     "session": {"session": ("none", "sticky", "version"), "follower_reads": (False, True, True)},
 }
 # Only the runs about deletes draw these.
@@ -137,7 +138,7 @@ def scenario(rule: Rule, rng: random.Random, without: str | None = None) -> Scen
         # Quorums that are only just large enough leave no room for mistakes.
         w = rng.choice((majority(n), rng.randint(1, n)))
         r = rng.choice((n - w + 1, rng.randint(1, n)))
-        settings |= {"strategy": rng.choice(rule.strategies), "n": n, "w": w, "r": r}
+        settings |= {"strategy": rng.choice(rule.strategies), "n": n, "w": w, "r": r, "datatype": rule.datatype}
         nodes = n if settings["strategy"] == "leader" else n + rng.randint(0, 2)
         drawn = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**settings))
         if has_levels(rule):
@@ -497,7 +498,12 @@ def _duplicate(run: Run) -> Steps:
 
 def _mishandle(run: Run) -> Steps:
     mistake = run.rng.choice(("skip_write", "overwrite", "hide_record"))
-    if has_levels(run.rule) and mistake == "hide_record":
+    if run.settings.datatype != "register":
+        # One replica that keeps a change is enough.
+        run.do(*_write(run))
+        for _ in range(10):
+            yield from (*(commands.Mishandle(one, "skip_write") for one in run.flying("put_request")), MS // 2)
+    elif has_levels(run.rule) and mistake == "hide_record":
         # Reads ask few replicas, and are soon over.
         run.do(*_reads_in_turn(run), *_read(run))
         for _ in range(10):

@@ -41,23 +41,21 @@ NEEDS: dict[str, tuple[dict, dict]] = {
     "keeps_tombstones": ({}, {"tombstone_gc": "timeout"}),
     "purges_after_repair": ({"tombstone_gc": "repair"}, {"tombstone_gc": "timeout"}),
     "one_majority": ({"versions": "clock"}, {**_LOCAL, "serial_level": "LOCAL_SERIAL"}),
+    "crdt": ({}, {"merge": "lww"}),
+    "one_sum": ({}, {"retries": 1}),
     "leader_knows_all": ({"failover_us": 50_000}, {"w": 1}),
 }
 
 
 def space_for(rule: Rule, change: str | None = None) -> SearchSpace:
     """Return three replicas that follow a rule, except for one change. The operations are left to the search."""
-    settings = {"strategy": rule.strategies[0], "n": 3}
+    settings = {"strategy": rule.strategies[0], "n": 3, "datatype": rule.datatype}
     for need in rule.needs:
         meets, lacks = NEEDS[need]
         settings |= meets | (lacks if need == change else {})
+    if change == "one_sum":
+        settings["strategy"] = rule.strategies[-1]  # It takes a coordinator.
     faults = FAULT_KINDS if "lost_disks" in (change, *rule.faults) else SearchSpace().faults
-    if rule.guarantee == "monotonic_reads" and change in ("same_leader", "confirmed_reads"):
-        # This takes three faults. If each heartbeat can be one, too, the search runs out before it has tried two.
-        faults = ("crash", "partition", "reroute")
-    if rule.guarantee == "monotonic_reads" and change == "write_back" and "cassandra" in rule.strategies:
-        # The same here: it takes a write that reaches one replica, and reads through two coordinators.
-        faults = ("loss", "reroute")
     if rule.is_local and change != "far_coordinators":
         faults = tuple(kind for kind in faults if kind != "reroute")
     space = SearchSpace(
@@ -74,10 +72,7 @@ def unsafe() -> Iterator[tuple[str, SearchSpace]]:
     """Yield a name and a search space for each way to break a row of the table of guarantees."""
     for row, rule in enumerate(RULES, start=1):
         # The search neither promotes leaders nor makes nodes break the rules.
-        # Nor does it move a partition, which a wiped node needs to get from a new leader to an old one.
-        # And it only wipes a disk between operations, not between the phases of Paxos. Random runs find these.
-        faults = () if {"confirmed_reads", "one_majority"} & set(rule.needs) else ("lost_disks", "far_coordinators")
-        for change in (one for one in changes(rule) if one in NEEDS or one in faults):
+        for change in (one for one in changes(rule) if one in (*NEEDS, "lost_disks", "far_coordinators")):
             yield f"{row} {rule.guarantee} {'without' if change in NEEDS else 'with'} {change}", space_for(rule, change)
 
 

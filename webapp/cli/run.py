@@ -3,7 +3,7 @@
 import math
 import re
 import sys
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import IO, Any, get_args
 
@@ -11,7 +11,7 @@ import click
 import msgspec
 from msgspec import structs
 
-from engine import SCENARIOS
+from engine import SCENARIOS, commands
 from engine.changes import (
     Change,
     GoalState,
@@ -25,7 +25,7 @@ from engine.changes import (
 from engine.checks import from_changes
 from engine.checks.guarantees import NEEDS, missing, rules_for
 from engine.cluster import first_settings
-from engine.commands import Configure, Read, Write
+from engine.commands import Configure, OperationCommand
 from engine.counterexamples import FAULT_KINDS, SearchResult, SearchSpace, search
 from engine.counterexamples.deepening import FAULTS_DEFAULT, RUNS_DEFAULT
 from engine.counterexamples.space import FaultKind, Program
@@ -222,7 +222,8 @@ def find(
 
     Clients run a few operations, one after another. The search tries them without faults, then with each single
     fault, then with each pair, and so on. So a counterexample has the fewest faults for these operations and this
-    seed. Each of these is one fault:
+    seed. Once there are too many runs for that, it tries random ones, with up to --max-faults. Each of these is one
+    fault:
 
     \b
       loss        a message is dropped during an operation
@@ -234,6 +235,9 @@ def find(
       reroute     an operation goes to another node than its client would pick
       skew        a clock is 10 s ahead
       wipe        a node loses its disk after an operation
+
+    In --operations, a client reads, writes VALUE, or deletes. For a compare-and-set, it claims VALUE if there is none,
+    or swaps OLD for NEW. With a counter, it increments. With a set, it adds ITEM, removes ITEM, or clears.
 
     Finding nothing doesn't prove that the settings are safe. For the exact limits, see docs/PYTHON.md.
 
@@ -303,15 +307,37 @@ def _assessed(choices: dict[str, Any], keyspace: IO[bytes] | None, settings: Con
         fail(option + explain(refused, with_field=not is_option))
 
 
+# What follows a client's name in --operations. Each {field} is one word.
+_PHRASES: dict[str, Callable[..., OperationCommand]] = {
+    "reads": commands.Read,
+    "writes {value}": commands.Write,
+    "deletes": commands.Delete,
+    "claims {value}": commands.CompareAndSet,
+    "swaps {expected} for {value}": commands.CompareAndSet,
+    "increments": commands.Increment,
+    "adds {value}": commands.AddItem,
+    "removes {value}": commands.RemoveItem,
+    "clears": commands.Clear,
+}
+
+
 def parse_operations(text: str) -> Program:
     """Return the operations from ``--operations``."""
-    program: list[Write | Read] = []
-    for part in map(str.strip, text.split(",")):
-        match = re.fullmatch(r"([A-Z]) +(?:reads|writes +(\w+))", part)
-        if match is None:
-            fail(f'--operations: {part!r} isn\'t an operation. Write them like "A writes apple, B reads".')
-        program.append(Write(match[1], "x", match[2]) if match[2] else Read(match[1], "x"))
-    return tuple(program)
+    return tuple(_operation(" ".join(part.split())) for part in text.split(","))
+
+
+def _operation(text: str) -> OperationCommand:
+    for phrase, kind in _PHRASES.items():
+        if match := re.fullmatch(re.sub(r"{(\w+)}", r"(?P<\1>\\w+)", f"(?P<client>[A-Z]) {phrase}"), text):
+            return kind(key="x", **match.groupdict())
+    return fail(f"--operations: {text!r} isn't an operation. After a client, such as A, write: {', '.join(_PHRASES)}.")
+
+
+def _phrase(operation: OperationCommand) -> str:
+    """Return an operation as ``--operations`` has it."""
+    fields = named(operation)
+    fitting = [phrase for phrase, kind in _PHRASES.items() if type(operation) is kind]
+    return f"{operation.client} {fitting['expected' in fields].format(**fields)}"
 
 
 def _print_search(space: SearchSpace, result: SearchResult) -> None:
@@ -319,7 +345,9 @@ def _print_search(space: SearchSpace, result: SearchResult) -> None:
     name = space.guarantee.replace("_", " ")
     if found := result.counterexample:
         kinds = ", ".join(f"{fault.kind}: {fault.target}" for fault in found.faults)
-        fewest = f" ({kinds}). No run of this search does it with fewer" if kinds else ""
+        is_fewest = len(found.faults) == result.depth + 1
+        fewer = "No run of this search does it with fewer" if is_fewest else "Another run may do it with fewer"
+        fewest = f" ({kinds}). {fewer}" if kinds else ""
         click.echo(f'This run violates "{name}" with {counted(len(found.faults), "fault")}{fewest}.')
     elif result.depth >= 0:
         click.echo(f'No run of this search violates "{name}" with up to {counted(result.depth, "fault")}.')
@@ -328,10 +356,7 @@ def _print_search(space: SearchSpace, result: SearchResult) -> None:
         click.echo(f"The search stopped before it had tried all runs with {unfinished}. Try a higher --max-runs.")
     click.echo(f"Tried {counted(result.runs, 'run')} with seed {space.seed}.\n  Faults: {', '.join(space.faults)}")
     for program in space.programs:
-        steps = (
-            f"{op.client} writes {op.value}" if isinstance(op, Write) else f"{op.client} {op.kind}s" for op in program
-        )
-        click.echo(f"  Operations: {', '.join(steps)}")
+        click.echo(f"  Operations: {', '.join(map(_phrase, program))}")
     settings = first_settings(space.scenario(space.programs[0]))
     rule = rules_for(settings).get(space.guarantee)
     if rule and (needs := missing(rule, settings)):

@@ -34,10 +34,13 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
         "deleted": ("stays_deleted", ()),
         "monotonic": ("monotonic_reads", (_WRITE, _READ, _READ)),
         "winner": ("one_winner", ()),
+        "merged": ("changes_count_once", ()),
     }
     guarantee, operations = goals.get(name, ("no_lost_writes", ()))
     # Any latency allows the same orders of messages, and an even one is the easiest to follow.
     fields: dict[str, Any] = {field: getattr(settings, field) for field in Configure.__struct_fields__}
+    if name == "available":
+        fields["datatype"] = "register"  # The levels need the same replicas for any value.
     # A run takes its steps one after another, which a timeout that was chosen for watching may not allow.
     # At a middle distance, a write would arrive just after a read has missed it, and the picture wouldn't show why.
     far_us = min(settings.far_us, FAR_MAX_US if settings.far_us >= FAR_MIN_US else NEAR_US)
@@ -55,7 +58,7 @@ def break_promise(name: PromiseName, settings: ClusterState, emit: Emit) -> Answ
     # What stops a cluster may only stop the clients of one data center.
     others = [Read(one.clients[0], "x") for one in settings.datacenters if one.clients and name == "available"]
     cluster = space.scenario((_WRITE, _READ, *others))
-    if promise and promise.holds == "no" and (run := known_violation(name, cluster)):
+    if promise and promise.holds == "no" and name != "merged" and (run := known_violation(name, cluster)):
         scenario, seed = run.scenario, run.simulation.seed
         conclusion = Sentence(f"guarantees.broken.{name}", (breach(name, run) or {}) | {"reason": promise.reason})
     elif name in ("available", "once"):
@@ -81,9 +84,6 @@ def _first_difference(broken: Walkthrough, fixed: Walkthrough) -> int:
 
 def _fixed(name: PromiseName, settings: ClusterState, broken: Scenario, seed: int) -> dict[str, Any] | None:
     """Return the cheapest fix whose run shows that it helps."""
-    # A plan's operations take turns, so it can't repeat a race.
-    if name == "winner":
-        return None
     plan = plan_of(broken, seed)
     for fix in fixes(name, settings)[:FIXES_TRIED]:
         cluster = structs.replace(broken, settings=structs.replace(broken.settings, **fix.settings))

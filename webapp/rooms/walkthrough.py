@@ -17,7 +17,7 @@ from engine.changes import (
     RecordState,
     StaleReadState,
 )
-from engine.operations import reads, writes
+from engine.operations import OPERATION_TYPES, reads, writes
 from engine.units import Us
 from webapp.rooms.replay import pack, stream
 from webapp.rooms.scenarios import log_of
@@ -129,7 +129,8 @@ class _Narrator:
             record for node in nodes if (record := self._records.get((node, operation.key))) and not record.siblings
         ]
         agree = len(kept) == len(nodes) and len({record.write for record in kept}) == 1
-        if writes(operation.effect.type) and agree and operation.version and kept[0].version > operation.version:
+        replaces = writes(operation.effect.type) and OPERATION_TYPES[operation.type].datatype == "register"
+        if replaces and agree and operation.version and kept[0].version > operation.version:
             yield Sentence("walkthrough.superseded", {"value": kept[0].value, "count": len(nodes)}, nodes)
 
     def _in_groups(self, notes: Iterable[NoteState]) -> Iterator[Sentence]:

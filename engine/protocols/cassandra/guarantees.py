@@ -5,6 +5,7 @@ are what Cassandra's documentation calls monotonic quorum reads (Read repair, an
 """
 
 from collections.abc import Callable
+from itertools import permutations
 from typing import Any
 
 from engine.changes import ClusterState
@@ -25,7 +26,7 @@ def _overlap_locally(settings: ClusterState, first: Level) -> bool:
 NEEDS: dict[str, Need] = {
     **{name: quorum.NEEDS[name] for name in ("write_back", "ask_first", "version_vectors", "one_value", "gossip")},
     **SESSION_NEEDS,
-    **{name: quorum.NEEDS[name] for name in ("keeps_tombstones", "purges_after_repair")},
+    **{name: quorum.NEEDS[name] for name in ("keeps_tombstones", "purges_after_repair", "crdt", "one_sum")},
     "on_replica": Need("The level of writes isn't ANY, for which a hint is enough.", lambda s: s.write_level != "ANY"),
     "one_majority": Need(
         "All compare-and-sets of a key run Paxos with the same replicas: SERIAL, or LOCAL_SERIAL if only one data"
@@ -66,6 +67,7 @@ RULES = (
     # What the replicas have promised and accepted doesn't move to new ones (CASSANDRA-17164 changes that).
     Rule("one_winner", WITH_LEVELS, ("one_majority",), tuple(one for one in KEPT_DISKS if one != "member_changes")),
     Rule("convergence", WITH_LEVELS, needs=("gossip",), faults=LOST_DISKS),
+    *quorum.merge_rules(WITH_LEVELS),
 )
 
 
@@ -125,6 +127,15 @@ class CassandraGuarantees(Guarantees):
         """Count crashes in the worst place, once they're detected. ANY counts as ONE, because the hint window ends."""
         return _survives(settings, homes(settings))
 
+    def survives_datacenter(self, settings: ClusterState) -> bool:
+        n, places = settings.n, [one for one in settings.datacenters if one.n]
+        return len(places) > 1 and all(
+            name != lost.name and (name is not None or needed <= n - lost.n)
+            for home, lost in permutations(places, 2)
+            for level in (settings.write_level, settings.read_level)
+            for name, needed in block_for(level, n, settings.datacenters, home.name).items()
+        )
+
     def renumbers_writes(self, settings: ClusterState) -> bool:
         return settings.versions == "counter"
 
@@ -153,6 +164,6 @@ class CassandraGuarantees(Guarantees):
         return "only_hint" if overlaps(settings, "ONE", settings.read_level) else "overlap", True
 
     def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
-        # Not EACH_QUORUM: with one replica to spare, the card wouldn't show that it stops if a data center is cut off.
-        levels = ["QUORUM", "LOCAL_QUORUM", "ONE", "ALL"]
-        return {"write_level": levels, "read_level": levels, "read_repair": ["blocking"], "versions": ["ask"]}
+        levels = ["QUORUM", "LOCAL_QUORUM", "EACH_QUORUM", "ONE", "ALL"]
+        # In a tie, the later setting changes: EACH_QUORUM is usually for writes, so that reads stay local.
+        return {"read_level": levels, "write_level": levels, "read_repair": ["blocking"], "versions": ["ask"]}

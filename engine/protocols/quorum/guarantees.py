@@ -31,6 +31,14 @@ NEEDS: dict[str, Need] = {
         "A tombstone is only purged after a repair has reached all replicas. No message may be an hour late.",
         lambda s: s.tombstone_gc == "repair",
     ),
+    "crdt": Need(
+        "A counter has a sum for each writer, and a set is an observed-remove set.",
+        lambda s: s.merge == "crdt" or (s.datatype, s.merge) == ("counter", "timestamps"),
+    ),
+    "one_sum": Need(
+        "No increment is sent to a second coordinator: there are no retries, or the client keeps its own sum.",
+        lambda s: not s.retries or s.strategy == "client",
+    ),
     "gossip": Need("The nodes gossip.", lambda s: bool(s.gossip_every_us)),
 }
 
@@ -47,6 +55,14 @@ def delete_rules(strategies: tuple[str, ...], on_replica: str) -> tuple[Rule, ..
     )
 
 
+def merge_rules(strategies: tuple[str, ...]) -> tuple[Rule, ...]:
+    """Return the rows for counters and sets."""
+    return (
+        Rule("changes_count_once", strategies, ("crdt", "one_sum"), datatype="counter"),
+        Rule("changes_count_once", strategies, ("crdt",), datatype="set"),
+    )
+
+
 LEADERLESS = ("client", "coordinator")
 RULES = (
     Rule("linearizability", LEADERLESS, needs=("overlap", "strict_quorums", "read_quorum", "ask_first", "write_back")),
@@ -57,6 +73,7 @@ RULES = (
     *session_rules(LEADERLESS, "one_value"),
     *delete_rules(LEADERLESS, "strict_quorums"),
     Rule("convergence", LEADERLESS, needs=("gossip",), faults=LOST_DISKS),
+    *merge_rules(LEADERLESS),
 )
 
 

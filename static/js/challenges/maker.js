@@ -83,6 +83,8 @@ export class ChallengeMaker {
       body: JSON.stringify({ space, faults_max: FAULTS_MAX }),
     })) {
       if (line.error) throw new Error(line.error.sentence);
+      // A solution that was found by chance may not have the fewest faults, so it can't be the par.
+      if (line.faults?.length > line.depth + 1) return this.draw(t("challenges.make.out_of_runs"));
       // Make sure that the solution's run isn't too long to play.
       const par = line.faults && (await judge(challenge, line.faults)).score;
       if (revision !== this.revision || !this.root.isConnected) return;

@@ -140,6 +140,17 @@ def test_nine_nodes_in_three_data_centers_need_no_search() -> None:
     _shows_each_cross(cluster([3, 3, 3], "LOCAL_QUORUM", "LOCAL_QUORUM"))
 
 
+def test_a_fix_says_if_it_needs_every_data_center() -> None:
+    two, three = (fixes("fresh", cluster(rf, "LOCAL_QUORUM", "LOCAL_QUORUM"))[0] for rf in ([3, 3], [3, 3, 3]))
+    assert (two.settings, [row.reason for row in two.price]) == ({"write_level": "EACH_QUORUM"}, ["far_replicas"])
+    assert (three.settings, three.price) == ({"write_level": "QUORUM", "read_level": "QUORUM"}, ())
+
+
+def test_one_majority_fixes_two_winners() -> None:
+    answer = break_promise("winner", cluster([1, 1], "ONE", "ONE", serial_level="LOCAL_SERIAL"), print)
+    assert answer["fix"]["settings"] == {"serial_level": "SERIAL"}
+
+
 def test_a_client_that_asks_far_replicas_itself_needs_no_search() -> None:
     _shows_each_cross(cluster([1, 1], "ONE", "ONE", [2, 2], strategy="client", w=1, r=1, read_repair="off"))
 

@@ -220,6 +220,39 @@ def test_the_plan_of_a_found_run_breaks_the_promise_again() -> None:
     assert breach("monotonic", PlannedRun(found.scenario, found.seed, plan_of(found.scenario, found.seed)))
 
 
+@pytest.mark.parametrize(
+    ("settings", "fix"),
+    [
+        ({"datatype": "counter", "merge": "lww"}, {"merge": "crdt"}),
+        ({"datatype": "counter", "strategy": "coordinator", "retries": 1}, {"retries": 0}),
+        ({"datatype": "counter", "strategy": "coordinator", "retries": 1, "merge": "timestamps"}, {"retries": 0}),
+        ({"datatype": "set", "merge": "siblings"}, {"merge": "crdt"}),
+        ({"datatype": "set", "merge": "timestamps"}, {"merge": "crdt"}),
+    ],
+    ids=str,
+)
+def test_changes_count_once_after_the_fix(settings: dict[str, Any], fix: dict[str, Any]) -> None:
+    assert [(name, row.holds) for name, row in promises(cluster(**settings)).items()] == [("merged", "no")]
+    answer = break_promise("merged", cluster(**settings), print)
+    assert answer["fix"]["settings"] == fix
+    assert "higher version" not in " ".join(sentences_of(answer["broken"]) + sentences_of(answer["fix"]["run"]))
+    assert promises(cluster(**settings | fix))["merged"].holds == "yes"
+
+
+def test_a_client_that_keeps_its_own_sum_may_retry() -> None:
+    assert promises(cluster(datatype="counter", retries=1))["merged"].holds == "yes"
+
+
+def test_paxos_fixes_two_winners() -> None:
+    fix = break_promise("winner", cluster(), print)["fix"]
+    assert fix["settings"] == {"strategy": "cassandra", "versions": "clock"}
+    assert [row.name for row in fix["price"]] == ["durable"]
+    assert sentences_of(fix["run"])[-2:] == [
+        "A finds pear, so apple isn’t applied.",
+        "Same race, but now only one compare-and-set wins.",
+    ]
+
+
 def test_a_fix_names_its_price() -> None:
     best, *others = fixes("available", cluster(strategy="leader"))
     assert (best.settings, best.price) == ({"failover_us": 50_000, "confirmed_reads": True}, ())

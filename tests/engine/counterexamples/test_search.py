@@ -42,7 +42,8 @@ def sampled(names: dict[str, object]) -> list[object]:
 
 @pytest.mark.parametrize("name", sampled(UNSAFE))
 def test_unsafe_settings_have_a_counterexample_whose_log_replays(name: str) -> None:
-    found = find(UNSAFE[name]).counterexample
+    # A wiped node has to get from a new leader to an old one, which takes up to five faults.
+    found = find(UNSAFE[name], faults_max=6).counterexample
     assert found is not None
     sim = Simulation(found.scenario, found.seed)
     sim.run_until(found.scenario.ends_us)
@@ -124,12 +125,12 @@ def test_skipping_known_states_loses_no_outcome(name: str, guarantee: str) -> No
 
     def outcomes(seen: set | None) -> tuple[dict, int]:
         fewest, runs = {}, 0
-        for faults, trial in trials(space, 2, seen):
+        for _, trial in trials(space, 2, seen):
             runs += 1
             if not trial.is_repeat:
                 states = [trial.get("operation", f"op{number}") for number in (1, 2, 3)]
                 results = tuple((state.outcome == "ok", state.value, state.version) for state in states)
-                fewest.setdefault((results, trial.verdict.code), len(faults))
+                fewest.setdefault((results, trial.verdict.code), len(trial.faults))
         return fewest, runs
 
     (skipping, fewer), (complete, more) = outcomes(set()), outcomes(None)
@@ -162,6 +163,13 @@ def test_the_search_gets_beyond_four_faults() -> None:
     seven = SearchSpace(nodes=7, settings=Configure(versions="counter"), operations=operations, faults=("loss",))
     assert len(find(seven, 6).counterexample.faults) == 5
     assert find(CLASSICS["ABD"][0], 30).status == "none"
+
+
+def test_random_runs_find_what_takes_more_faults_than_the_search_can_enumerate() -> None:
+    space = SearchSpace(nodes=4, settings=Configure(w=1, r=2))
+    result = find(space, faults_max=9, runs_max=100)
+    assert (result.depth, len(result.counterexample.faults)) == (0, 2)
+    assert find(space, faults_max=1, runs_max=100).status == "out_of_runs"
 
 
 def test_the_limit_stops_a_search_at_the_last_complete_depth() -> None:
@@ -197,6 +205,12 @@ def test_the_command_prints_a_run_with_its_link_and_saves_its_log(tmp_path: Path
         ("--max-runs 5", 3, "stopped before it had tried all runs with 1 fault"),
         ("--set versions=vector", 1, "got 2 values"),
         ("--w 4", 2, "quorumscope: w: "),
+        ("--operations 'A writes a,  A deletes, B reads' --max-faults 0", 0, "A writes a, A deletes, B reads"),
+        ("--operations 'A claims a, B swaps a for b' --max-faults 0", 0, "A claims a, B swaps a for b"),
+        ("--set datatype=set --operations 'A adds a, A removes a, B clears' --max-faults 0", 0, "removes a, B clears"),
+        ("--set datatype=counter --set merge=lww --guarantee changes_count_once", 1, "A increments, B increments"),
+        ("--guarantee changes_count_once", 2, "applies to this datatype"),
+        ("--set datatype=set --guarantee no_lost_writes", 2, "applies to this datatype"),
         ("--operations 'A sings'", 2, "isn't an operation"),
     ],
 )

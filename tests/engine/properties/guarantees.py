@@ -25,6 +25,7 @@ from engine.checks import converged, durable, from_changes, linearizable, sessio
 from engine.checks.guarantees import NEEDS, RULES
 from engine.checks.verdict import Verdict
 from engine.commands import Compact, Configure, Read, Repair, SkipTime
+from engine.datatypes import items_of
 from engine.guarantees import Guarantee, Rule
 from engine.outcomes import OUTCOMES
 from engine.protocols.quorum.merge import has_seen
@@ -82,6 +83,53 @@ def _stays_deleted(run: Run) -> Verdict:
     return stays_deleted(from_changes(run.changes), run.sim.snapshot(), run.sim.replicas_of)
 
 
+def _changes_count_once(run: Run) -> Verdict:
+    run.do(Configure(gossip_every_us=20 * MS))
+    if (verdict := _convergence(run)).word != "ok":
+        return verdict
+    is_right = has_right_sum(run, once=True) if run.settings.datatype == "counter" else has_right_items(run)
+    return verdict if is_right else Verdict("violated", "not_merged")
+
+
+def _merged(run: Run) -> tuple[str | None, list[OperationState]]:
+    """Return the value of x, and its operations."""
+    record = run.sim.get("record", f"{run.sim.replicas_of('x')[0]}/x")
+    last = {change.id: change.fields for change in run.changes if isinstance(change.fields, OperationState)}
+    return record.value if record else None, [state for state in last.values() if state.key == "x"]
+
+
+def has_right_sum(run: Run, *, once: bool) -> bool:
+    """Check that each acknowledged increment counts, and that none counts more than once, or once per attempt."""
+    value, changes = _merged(run)
+    low = high = 0
+    for one in changes:
+        if one.type == "increment":
+            most = one.attempt if one.via and not once else 1
+            ends = int(one.value) * (one.outcome == "ok"), int(one.value) * most
+            low, high = low + min(ends), high + max(ends)
+    return low <= int(value or 0) <= high
+
+
+def has_right_items(run: Run) -> bool:
+    """Check that a set has the adds that no remove can have seen, and none that a remove must have seen."""
+    value, changes = _merged(run)
+
+    def is_right(item: str | None) -> bool:
+        adds = [one for one in changes if one.type == "add_item" and one.value == item]
+        removals = [one for one in changes if one.type in ("remove_item", "clear") and one.value in (item, None)]
+        if item not in items_of(value):
+            last_us = max((one.invoked_us for one in removals), default=-1)
+            return all(add.invoked_us <= last_us for add in adds if add.outcome == "ok")
+        # A client has seen its own acknowledged adds.
+        done = [one for one in removals if one.outcome == "ok"]
+        return any(
+            add.outcome != "ok" or all(one.client != add.client or one.invoked_us <= add.responded_us for one in done)
+            for add in adds
+        )
+
+    return all(map(is_right, {*items_of(value), *(one.value for one in changes if one.type == "add_item")}))
+
+
 def _has_seen(run: Run, key: str) -> Callable[[Version, Version], bool]:
     """Return a function that tells if the writer of one version had seen another. Only the disks know that."""
     replicas = run.sim._cluster.nodes.values()
@@ -105,6 +153,7 @@ CHECKS: dict[Guarantee, Callable[[Run], Verdict]] = {
     "no_lost_writes": _no_lost_writes,
     "stays_deleted": _stays_deleted,
     "one_winner": _one_winner,
+    "changes_count_once": _changes_count_once,
     "convergence": _convergence,
 }
 

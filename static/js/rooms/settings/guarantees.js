@@ -12,7 +12,7 @@ import { html, keyed, nothing } from "lit";
 import { withWords } from "../../lib/boot.js";
 import { byId } from "../../lib/dom.js";
 import { fetchAnswer } from "../../lib/http.js";
-import { hasLeaderQuorum, merges, sendsParts, uses } from "../../lib/protocols.js";
+import { hasLeaderQuorum, uses } from "../../lib/protocols.js";
 import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
@@ -141,8 +141,7 @@ export class GuaranteesCard {
     if (!promises)
       return html`<p class="row soft">${t("guarantees.offline")} <button class="button" type="button"
         @click=${() => this.load(cluster)}>${t("guarantees.retry")}</button></p>`;
-    if (!promises.length)
-      return html`<p class="soft">${t("guarantees.none", { merges: sendsParts(cluster) ? `${cluster.datatype}_${cluster.merge}` : merges(cluster) ? "whole" : "" })}</p>`;
+    if (!promises.length) return html`<p class="soft">${t("guarantees.none")}</p>`;
     return html`${hasLeaderQuorum(cluster) ? html`<p class="soft">${t("guarantees.leader")}</p>` : nothing}
       <ul class="promises" aria-label=${t("guarantees.title")}>${[...(this.showsWinner && winner ? [winner] : []), ...promises].map((row) => this.row(row, cluster))}</ul>
       <details class="fine-print soft"><summary>${t("guarantees.limits")}</summary>${t("guarantees.fine_print")}</details>`;
