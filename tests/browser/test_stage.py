@@ -140,6 +140,25 @@ def test_nine_nodes_in_three_data_centers_are_readable_on_a_phone(server: Server
     check_geometry(page, {"3 + 3 + 3": places(3, 3, 3, racks=3)}, [(390, 844)])
 
 
+def test_a_phone_shows_ordinary_values_and_names_in_full(server: Server, open_page: Open) -> None:
+    names = ["us-east-1", "eu-central-1", "ap-northeast-1"]
+    commands = [
+        (0, Configure(strategy="cassandra", datacenters=lay_out(dict.fromkeys(names, 3), racks=3))),
+        (1, Write("A", "x", "mango")),
+        (300, Crash("n5")),
+        (300, Configure(hint_window_us=0)),
+        (301, Write("B", "x", "mandarin")),
+    ]
+    page = open_page(link(server, *((0, AddNode()),) * 4, *commands, until_ms=600))
+    resize(page, 390, 844)
+    expect(page.locator("#stage .datacenter .name")).to_have_text(names)
+    expect(page.locator("#stage .node .word")).to_have_text([*["mandarin"] * 4, "mango", *["mandarin"] * 4])
+    too_small = """texts => texts
+        .filter((text) => parseFloat(getComputedStyle(text).fontSize) * (text.getScreenCTM?.().a || 1) < 10.99)
+        .map((text) => text.textContent)"""
+    assert page.locator("#stage :is(text, small)").evaluate_all(too_small) == []
+
+
 @pytest.mark.long
 def test_nothing_overlaps_with_data_centers(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=1, scenario="three-datacenters"))

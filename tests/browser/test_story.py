@@ -41,11 +41,11 @@ def test_the_main_story(server: Server, open_page: Open) -> None:
     expect(card(page, "op1").locator(".count")).to_have_text("3 of 3 acks")
     expect(client(page, "A")).to_have_attribute("data-outcome", "ok")
     log_lines = log(page)
-    outcome = log_lines.index("A’s write is OK: 3 nodes acknowledged x = apple (v1).")
-    assert re.fullmatch(r"A got an acknowledgment from n\d \(3 of 3\)\.", log_lines[outcome - 1])
-    assert sum("A got an acknowledgment from " in line for line in log_lines[:outcome]) == 3
+    outcome = log_lines.index("Ada’s write is OK: 3 nodes acknowledged x = apple (v1).")
+    assert re.fullmatch(r"Ada got an acknowledgment from n\d \(3 of 3\)\.", log_lines[outcome - 1])
+    assert sum("Ada got an acknowledgment from " in line for line in log_lines[:outcome]) == 3
     # The write has only one round.
-    assert log_lines[0] == "A writes x = apple (v1) to 5 nodes and needs 3 acknowledgments."
+    assert log_lines[0] == "Ada writes x = apple (v1) to 5 nodes and needs 3 acknowledgments."
     until_versions(page, 1, 1, 1, 1, 1)
     expect(card(page, "op1").locator(".answer.ack")).to_have_count(5)
 
@@ -66,7 +66,7 @@ def test_the_main_story(server: Server, open_page: Open) -> None:
     expect(card(page, "op3").locator(".count")).to_have_text("2 of 3 acks")
     expect(client(page, "A")).to_contain_text("FAIL")
     until_versions(page, 1, 1, 2, 3, 3)
-    assert any("A’s write fails" in line and "too many nodes were down" in line for line in log(page))
+    assert any("Ada’s write fails" in line and "too many nodes were down" in line for line in log(page))
 
     # All nodes are up again, with the data on their disks.
     toggle(page, "n1", "n2", "n3")
@@ -89,4 +89,4 @@ def test_the_main_story(server: Server, open_page: Open) -> None:
     expect(card(page, "op4").locator(".means")).to_have_text(re.compile(r"^plum v3, from n[1-5]$"))
     expect(card(page, "op4").locator(".answer.winner")).to_have_count(1)
     expect(client(page, "B")).to_contain_text(re.compile("plum.*OK"))
-    assert any(line.startswith("B read x = plum. The newest of 3 replies is v3 from n") for line in log(page))
+    assert any(line.startswith("Ben read x = plum. The newest of 3 replies is v3 from n") for line in log(page))

@@ -210,7 +210,7 @@ test("after a workload, the picture shows the read that the text is about", asyn
   await page.press("#lesson-next");
   await until(() => playhead.isLive && page.all("#stage .message").length);
   // The values come from the story, and clock times look like times.
-  await page.shows("#stage g.node", /\d+ sold\s*[\d.]+ ms/);
+  await page.shows("#stage g.node", /\d+ sold\s*t=[\d.]+/);
 });
 
 test("a step that explains an earlier read shows the cluster at that time, and details on request", async () => {

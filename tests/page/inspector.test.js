@@ -36,7 +36,7 @@ test("a node shows its records, hints, traffic, and Merkle tree", async () => {
   const page = await openPage(await runAt(10, [], { scenario: "hinted-handoff" }));
   await select(page, "node", "n1");
   await page.reads(SUMMARY, "up");
-  assert.deepEqual(page.texts("#inspector tbody tr > *"), ["x", "pear", "v2 by A", "newest"]);
+  assert.deepEqual(page.texts("#inspector tbody tr > *"), ["x", "pear", "v2 by Ada", "newest"]);
   await expand(page, "Messages sent and received");
   await page.shows("#inspector tbody tr", /^write request02$/);
   await expand(page, "Merkle tree");
@@ -47,7 +47,7 @@ test("a node shows its records, hints, traffic, and Merkle tree", async () => {
   await select(page, "node", "n3");
   await page.shows("#inspector-body", "No records yet.");
   await expand(page, "Hints for other nodes: 1");
-  await page.shows("#inspector tbody tr", /^x for n2pearv2 by A$/);
+  await page.shows("#inspector tbody tr", /^x for n2pearv2 by Ada$/);
   await until(() => page.text("#inspector .facts div:first-child:not(:only-child)") !== root);
 
   await select(page, "node", "n9");
@@ -140,7 +140,7 @@ test("a message can be held, duplicated, delivered, and dropped", async () => {
   const page = await openPage(await runAt(0.1, [[0, { type: "write", client: "A", key: "x", value: "pear" }]]));
   const [first, last] = page.all("#stage g.message").map((message) => message.dataset.message);
   await select(page, "message", first);
-  await page.shows(SUMMARY, /^write request, A → n\d · in flight$/);
+  await page.shows(SUMMARY, /^write request, Ada → n\d · in flight$/);
   assert.deepEqual(page.texts("#inspector dt"), ["Contents", "Sent", "Due", "Size", "Operation"]);
   await page.shows("#inspector .facts", /x = pear v1/);
   await act(page, "hold");
@@ -233,7 +233,7 @@ test("links that a partition cuts stay cut until it heals", async () => {
   await select(page, "node", "n2");
   await act(page, "cut_off");
   await page.expand("#more-settings");
-  await page.press("#conditions-list button", "network cut: n1 n3 n4 n5 A B | n2");
+  await page.press("#conditions-list button", "network cut: n1 n3 n4 n5 Ada Ben | n2");
   await page.shows(SUMMARY, "cut by a partition");
   assert.equal(page.one("[data-action=cut_both]").title, "This link is cut by a partition. Heal the partition first.");
   await act(page, "unite");

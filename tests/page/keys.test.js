@@ -43,11 +43,11 @@ test("a node can be controlled with the keyboard", async () => {
 
 test("more than one node can be cut off", async () => {
   pressOn("node", "n1", "o");
-  await page.shows(conditions, "network cut: n1 | n2 n3 n4 n5 A B");
+  await page.shows(conditions, "network cut: n1 | n2 n3 n4 n5 Ada Ben");
   pressOn("node", "n2", "o");
-  await page.shows(conditions, "network cut: n1 | n2 | n3 n4 n5 A B");
+  await page.shows(conditions, "network cut: n1 | n2 | n3 n4 n5 Ada Ben");
   pressOn("node", "n1", "o");
-  await page.shows(conditions, "network cut: n1 n3 n4 n5 A B | n2");
+  await page.shows(conditions, "network cut: n1 n3 n4 n5 Ada Ben | n2");
   // A message that n1 sends to n2 is lost already. So only its other links are cut.
   pressOn("node", "n1", "m");
   await page.press("#thing-menu [data-action=cut_out]");

@@ -11,7 +11,7 @@ test("the cards offer a compare-and-set after the first one, and say what it fou
   await page.command({ type: "set_speed", speed: 0.1 });
   await page.expand("#how");
   assert.deepEqual(page.texts(`${CLAIM}, [data-promise=winner]`), []);
-  await page.press("#further-operations [data-do=cas]", "as A");
+  await page.press("#further-operations [data-do=cas]", "as Ada");
   await page.shows("[data-promise=winner]", "Only one compare-and-set wins");
   await page.reads(
     "#caption .detail",
@@ -56,7 +56,7 @@ test("with reduced motion, the comparison cluster goes on after the first one is
 test("a cluster with a leader has no compare-and-set", async () => {
   const page = await openPage();
   await page.expand("#how");
-  await page.shows("#further-operations [data-do=cas]", "as A");
+  await page.shows("#further-operations [data-do=cas]", "as Ada");
   await page.command({ type: "configure", strategy: "leader" });
   await page.gone("#further-operations [data-do=cas]");
 });

@@ -80,7 +80,7 @@ test("a delete is among the further controls, and leaves a tombstone", async () 
   await page.gone("[data-do=delete]");
   await until(() => page.scene.operations[0]?.[1].outcome === "ok");
   await page.expand("#how");
-  await page.press("#how [data-do=delete]", "Delete x as A");
+  await page.press("#how [data-do=delete]", "Delete x as Ada");
   await until(() => page.texts("#stage .node .value").filter((text) => text.startsWith("tombstone")).length === 5);
   await page.press("#stage .stage-actions[data-client=B] [data-do=read]");
   await page.shows("#caption", /^Ben reads tombstone.* is a tombstone, so there’s no value/);

@@ -38,6 +38,9 @@ async function openDiagram(path) {
   return page;
 }
 
+/** Return the name on the lane of a node or client. */
+const laneOf = (id) => ({ A: "Ada", B: "Ben" })[id] ?? id;
+
 test("the scale separates events and shortens gaps", () => {
   const moments = [0, 1, 2, 500, 500, 1500, 9_000_000, 9_000_001];
   const scale = new TimeScale(0);
@@ -71,7 +74,7 @@ test("idle time takes little space, and each operation has room for its text", (
     const text = svg.querySelector(`[data-op=${id}] .st-text`);
     assert.doesNotMatch(text.textContent, /…/);
     // Messages start and end on the lane's line, below the text.
-    assert.ok(Number(text.getAttribute("y")) < lanes.get(client) - 6);
+    assert.ok(Number(text.getAttribute("y")) < lanes.get(laneOf(client)) - 6);
   }
 });
 
@@ -120,9 +123,9 @@ test("operations, messages, and a partition are drawn", () => {
   assert.deepEqual(colors("[data-op=op1]"), ["0"]);
   assert.ok(colors(".request").includes("0") && colors(".reply").includes("0"));
   assert.ok(svg.querySelector("[data-op=op3].fail .st-failed"));
-  assert.equal(texts(".st-word.cut")[0], "cut A n1 n2 n3 | B n4 n5");
+  assert.equal(texts(".st-word.cut")[0], "cut Ada n1 n2 n3 | Ben n4 n5");
   assert.equal(svg.querySelectorAll(".st-bracket").length, 2);
-  assert.deepEqual(texts(".st-name"), ["A", "B", "n1", "n2", "n3", "n4", "n5"]);
+  assert.deepEqual(texts(".st-name"), ["Ada", "Ben", "n1", "n2", "n3", "n4", "n5"]);
   const scale = new TimeScale(0);
   scale.extend([timeline]);
   const lanes = new Map(
@@ -140,7 +143,12 @@ test("operations, messages, and a partition are drawn", () => {
       .match(/-?[\d.]+/g)
       .map(Number);
     const [x2, y2] = rest.slice(-2);
-    const expected = [scale.x(sent_us), lanes.get(source), scale.x(flight.until_us), isLost ? y2 : lanes.get(target)];
+    const expected = [
+      scale.x(sent_us),
+      lanes.get(laneOf(source)),
+      scale.x(flight.until_us),
+      isLost ? y2 : lanes.get(laneOf(target)),
+    ];
     for (const [i, at] of [x1, y1, x2, y2].entries()) assert.ok(Math.abs(at - expected[i]) < 0.2, mark.outerHTML);
     assert.equal(mark.classList.contains("lost"), isLost);
   }
@@ -196,9 +204,9 @@ test("the arrow keys move between events, and Enter goes there", async () => {
   const traced = () => page.all("[data-flight].past").map(({ dataset }) => dataset.flight);
   page.one(".st-event").focus();
   key("Home");
-  assert.equal(key("Home"), "A: joins, at 0.00 ms");
-  assert.match(key("ArrowRight"), /^op1 starts: A writes x = apple, at \d/);
-  assert.match(key("ArrowRight"), /^Sent: m1 .*A to n\d, sent at \d+\.\d+ ms, arrives at \d+\.\d+ ms/);
+  assert.equal(key("Home"), "Ada: joins, at 0.00 ms");
+  assert.match(key("ArrowRight"), /^op1 starts: Ada writes x = apple, at \d/);
+  assert.match(key("ArrowRight"), /^Sent: m1 .*Ada to n\d, sent at \d+\.\d+ ms, arrives at \d+\.\d+ ms/);
   key("Enter");
   assert.deepEqual({ ...page.app.selection.thing }, { kind: "message", id: "m1" });
   await until(() => page.app.view.at_us === page.app.timeline.flights[0].from_us);

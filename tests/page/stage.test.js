@@ -193,7 +193,7 @@ test("leaders, hints, and siblings are marked", async () => {
     [1, WRITE],
     [1, { ...WRITE, client: "B", value: "pear" }],
   ]);
-  assert.deepEqual(split.texts("#stage [data-node=n1] .value"), ["apple v1 by A", "pear v1 by B"]);
+  assert.deepEqual(split.texts("#stage [data-node=n1] .value"), ["apple v1 by Ada", "pear v1 by Ben"]);
 });
 
 test("with version vectors, a node is only behind if its value was replaced", async () => {
@@ -273,7 +273,7 @@ test("a partition is one line, and a faulty link is one arrow", async () => {
   assert.deepEqual(page.texts("#stage .side-label"), ["2 nodes: too few to write", "3 nodes: enough to write"]);
   assert.deepEqual(page.all("#stage [data-link]").map(name).sort(), [
     "Link from n1 to n2: 30% lost",
-    "Link from n3 to B: cut",
+    "Link from n3 to Ben: cut",
   ]);
   page.one("#stage [data-link='n3>B']").focus();
   page.key("Enter");
@@ -373,7 +373,7 @@ test("home replicas, long versions, a message to oneself, and titles of a compar
       .sort(),
   );
   const own = page.one("#stage .message[data-source=n1][data-target=n1]");
-  assert.match(name(own), /: apple 5\.5 ms$/);
+  assert.match(name(own), /: apple t=5\.5$/);
 });
 
 test("a client shows the value of another run that differs in nothing else (long)", async () => {

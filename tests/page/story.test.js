@@ -127,7 +127,7 @@ test("a violation is announced, and leads to the operations that prove it", asyn
 
 test("a line of the log leads to its moment", async () => {
   const page = await ended("overlap");
-  const line = page.all("#log li").find((item) => textOf(item).includes("A writes x"));
+  const line = page.all("#log li").find((item) => textOf(item).includes("Ada writes x"));
   const at_us = Number(line.dataset.atUs);
   line.querySelector("button").click();
   await until(() => page.all("#log li").at(-1) === line && page.all("#operations li").length === 1);
@@ -168,7 +168,7 @@ test("a joining node is shown everywhere, also as tables", async () => {
   await page.press("#open-tables");
   await page.shows("#tables tr", /^n6 ?joining/);
   assert.deepEqual(page.texts("#tables caption").slice(0, 2), ["Nodes, for key x", "Operations, newest first"]);
-  await page.shows("#tables tr", /^op1 ?A writes x = apple ?OK/);
+  await page.shows("#tables tr", /^op1 ?Ada writes x = apple ?OK/);
   page.one("#tables [data-close]").click();
   await page.fill("#speed", "-1");
   await page.press("#run");
@@ -181,7 +181,7 @@ test("a joining node is shown everywhere, also as tables", async () => {
 
 test("a stale read is marked everywhere, with a way to its explanation", async () => {
   const page = await openPage(await runAt(12, [], { scenario: "skewed-clock" }));
-  const sentence = /^Ben reads apple [\d.]+ ms, which is stale\.? The later write, pear [\d.]+ ms, has a lower/;
+  const sentence = /^Ben reads apple t=[\d.]+, which is stale\.? The later write, pear t=[\d.]+, has a lower/;
   await until(() => page.app.view.timeline.from_us === 0 && !page.app.due.size);
   assert.equal(page.all("#stage g.client[data-outcome=stale]").length, 0);
   await page.fill("#speed", "-1");
@@ -404,6 +404,6 @@ test("siblings that are all tombstones leave nothing to merge", async () => {
     ...["n1", "n2", "n3"].map((via) => [300, { ...DELETE, key: "y", via }]),
     [400, { ...READ, key: "y" }],
   ]);
-  await page.shows("#log li", /B read y and got nothing. All \d siblings are tombstones./);
+  await page.shows("#log li", /Ben read y and got nothing. All \d siblings are tombstones./);
   assert.match(textIn(page, page.scene.operations[0][0], ".means"), /^nothing: all \d siblings are tombstones$/);
 });

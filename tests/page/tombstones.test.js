@@ -41,6 +41,21 @@ test("the story shows the time left, the purge, and the value that comes back", 
   await page.shows("[data-node=n2]", /was deleted/);
 });
 
+test("after a purge, the tables and the inspector say the same as the stage", async () => {
+  const page = await openPage(await runAt(14, [], STORY));
+  await until(() => page.app.view.timeline.from_us === 0);
+  page.app.selection.select("node", "n3");
+  await page.shows("#inspector tbody tr", /plumv1 by Adawas deleted$/);
+  page.one("#more > summary").click();
+  await page.press("#open-tables");
+  await page.shows("#tables-body", "was deleted");
+  assert.deepEqual(page.texts("#tables-body table:first-of-type tbody :nth-child(5):not(tr)"), [
+    "purged",
+    "purged",
+    "was deleted",
+  ]);
+});
+
 test("a node that has purged its tombstone has missed nothing when it restarts", async () => {
   const page = await openPage(await runAt(14, [], STORY));
   await page.command({ type: "crash", node: "n2" });

@@ -6,8 +6,7 @@
 import { html } from "lit";
 import { copy } from "../lib/dom.js";
 import { protocolOf, protocols, quorumsOf, readQuorumOf, uses } from "../lib/protocols.js";
-import { t } from "../lib/words.js";
-import { clientName } from "../model/picture.js";
+import { clientName, t } from "../lib/words.js";
 import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
 import { listLink } from "./links.js";
 

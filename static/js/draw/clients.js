@@ -6,10 +6,9 @@
  * @import { Drawing, Mark } from "./stage_types.js"
  */
 import { guard, nothing, repeat, svg } from "lit";
-import { capitalized, listed, t, textOr } from "../lib/words.js";
+import { capitalized, clientName, listed, t, textOr } from "../lib/words.js";
 import { outcomeName } from "../model/descriptions.js";
 import { reads } from "../model/operations.js";
-import { clientName } from "../model/picture.js";
 import { valuesText, wordOf } from "../model/values.js";
 import { CARD_HEAD, center, socketX } from "./geometry.js";
 import { around, chipWidth, fitted, ICONS, icon, label, paragraph, pill, plate, rect, valueBox } from "./labels.js";

@@ -11,7 +11,7 @@
 import { nothing, svg } from "lit";
 import { hasLevels } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
-import { center, clamp, lane, layOut, xy } from "./geometry.js";
+import { clamp, lane, layOut, xy } from "./geometry.js";
 import { label, pill, rect } from "./labels.js";
 
 /** The height of the labels. A finger needs as much. */
@@ -61,6 +61,8 @@ export function layOutDatacenters(width, height, { nodes, clients, datacenters, 
   const layout = layOut(width, height, ids(nodes), ids(clients), actionCount, {
     ceiling: TOP + HEAD,
     node: { width: pitch - unit, gap: unit },
+    // Longer values run upward in slim nodes.
+    nodeShare: pitch < 60 && height > 520 ? 0.45 : undefined,
     card: { width: step - 2 * padding, gap: 2 * padding + between },
     sockets: Math.max(1, ...homes.map((one) => heard(one).length)),
   });
@@ -94,17 +96,15 @@ export function drawDatacenters({ picture, layout, cutterOf }) {
     );
     const toggle = cutterOf(name);
     const { x, y, width } = column;
-    const action = t(isCutOff ? "datacenter.heal" : "datacenter.cut");
-    const lettering = { size: 13, weight: 600, height: 28, path: CUT };
-    const button = pill("cutter", width > 190 ? action : "", { ...lettering, width: 100 });
-    const hasButton = toggle && width > 80;
+    // A narrow label leaves its whole first line to the name.
+    const isWide = width > 190;
+    const action = isWide ? t(isCutOff ? "datacenter.heal" : "datacenter.cut") : "";
+    const button = pill("cutter", action, { size: 13, weight: 600, width: 100, height: isWide ? 28 : 20, path: CUT });
     const inset = Math.min(12, width * 0.05);
-    const text = /** @type {const} */ ({
-      anchor: "start",
-      width: width - 2 * inset - (hasButton ? button.width + 2 : 0),
-    });
+    const beside = toggle && width > 80 ? button.width + 2 : 0;
+    const text = /** @type {const} */ ({ anchor: "start", width: width - 2 * inset - beside });
     const copies = t("datacenter.copies", {}, n);
-    const state = isCutOff ? [t("datacenter.copies_cut_off", { copies }), t("datacenter.cut_off")] : copies;
+    const state = !isCutOff ? copies : t(isWide ? "datacenter.copies_cut_off" : "datacenter.cut_off", { copies });
     const press = (/** @type {KeyboardEvent} */ event) => {
       if (event.key !== "Enter" && event.key !== " ") return;
       event.preventDefault();
@@ -117,9 +117,9 @@ export function drawDatacenters({ picture, layout, cutterOf }) {
       aria-description=${toggle ? t(isCutOff ? "datacenter.heals" : "datacenter.cuts", { name }) : nothing}
       @click=${() => toggle?.()} @keydown=${press}>
       ${rect("halo", column, 12)}
-      ${label("name", name, { x: x + inset, y: y + 16 }, { ...text, size: 15, weight: 700 })}
+      ${label("name", name, { x: x + inset, y: y + 15 }, { ...text, width: text.width + (isWide ? 0 : beside), size: 15, weight: 700 })}
       ${label("copies", state, { x: x + inset, y: y + 33 }, { ...text, size: 12.5 })}
-      ${hasButton ? button.draw({ x: x + width - inset - button.width / 2, y: center(column).y }) : nothing}</g>`;
+      ${beside ? button.draw({ x: x + width - inset - button.width / 2, y: y + (isWide ? HEAD / 2 : 34) }) : nothing}</g>`;
   });
 }
 

@@ -15,6 +15,7 @@
  * @typedef {object} Plan what data centers change in a layout
  * @property {number} [ceiling]
  * @property {Spacing} [node]
+ * @property {number} [nodeShare] how much of the height above the cards the nodes get
  * @property {Spacing} [card] at most
  * @property {number} [sockets] how many a card has at most
  *
@@ -97,7 +98,7 @@ export function layOut(width, height, nodeIds, clientIds, actionCount, plan = {}
   const cardHeight = CARD_HEAD[card] + reasonHeight + buttonsHeight + (card === "wide" ? 14 : 8);
   const cardTop = height - foot - cardHeight;
   const top = ceiling + Math.round(clamp((cardTop - ceiling) * 0.24, 46, 130));
-  const nodeHeight = Math.round(clamp((cardTop - ceiling) * 0.37, 68, 200));
+  const nodeHeight = Math.round(clamp((cardTop - ceiling) * (plan.nodeShare ?? 0.37), 68, 200));
   const pitch = Math.min(300, inner / nodeIds.length);
   const nodeWidth = plan.node?.width ?? Math.min(210, pitch - clamp(pitch * (pitch < 100 ? 0.12 : 0.18), 1.5, 36));
   /** @param {string[]} ids @param {number} step @param {Omit<Place, "id" | "x" | "index">} shape @returns {Place[]} */

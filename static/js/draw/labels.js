@@ -10,17 +10,20 @@
  * @property {number} [width] the room; default: enough
  * @property {number} [weight]
  * @property {"start" | "middle" | "end"} [anchor]
+ * @property {boolean} [isCondensed] a text that's too wide gets narrower, but keeps its height
  *
  * @typedef {{ name: string, text: string, weight: number, width: number }} Piece a shape or a text; width: in ems
  */
 import { nothing, svg } from "lit";
 import { wordOf } from "../model/values.js";
-import { center } from "./geometry.js";
+import { center, xy } from "./geometry.js";
 import { LETTER, px } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
 
 /** The smallest font size. Text that doesn't fit at this size is shortened or left out. */
 const LEGIBLE = 9;
+/** The font size that's easy to read on a phone. In a slim node, text is condensed or turned to keep it. */
+export const READABLE = 11;
 /** The space between the pieces of a value, and the height of a line, in ems. */
 const SPACE = 0.28;
 const LINE = 1.25;
@@ -92,9 +95,11 @@ export function fitted(wordings, { size, width = Infinity, weight }) {
  * @param {Lettering} lettering
  */
 export function label(name, wordings, { x, y }, lettering) {
-  const { text, size } = fitted(wordings, lettering);
+  const { text, size: fits, width } = fitted(wordings, lettering);
   if (!text) return nothing;
-  return svg`<text class=${name} x=${px(x)} y=${px(y + size * 0.36)} font-size=${Math.floor(size * 10) / 10}
+  const size = lettering.isCondensed ? lettering.size : fits;
+  return svg`<text class=${name} x=${px(x)} y=${px(y + size * 0.36)} font-size=${Math.floor(size * 10 + 0.001) / 10}
+    textLength=${size > fits ? px(width) : nothing} lengthAdjust="spacingAndGlyphs"
     font-weight=${lettering.weight ?? 400} text-anchor=${lettering.anchor ?? "middle"}>${text}</text> `;
 }
 
@@ -154,7 +159,7 @@ export function pill(name, wordings, { height, path, ...lettering }) {
     const mark = { x: text.text ? at.x - width / 2 + padding + lead * 0.4 : at.x, y: at.y };
     return svg`<g class=${`pill ${name}`}>${rect("", around(at, width, height), height * 0.36)}${
       path ? icon("icon", path, mark, lettering.size) : nothing
-    }${label("", text.text, { x: at.x + lead / 2, y: at.y }, { ...lettering, size: text.size, width: Infinity })}</g>`;
+    }${label("", text.text, { x: at.x + lead / 2, y: at.y }, { ...lettering, width: room })}</g>`;
   };
   return { width, draw };
 }
@@ -177,15 +182,24 @@ export function chipWidth(value) {
  * Draw a value in a box: its color, and its shape, word, and version as large as they fit, on one line or several. In a
  * small box, it shortens the word, then drops it, and then the version.
  * @param {Value} value @param {Box} box @param {number} largest font size @param {string} [title] a line above it
+ * @param {boolean} [isSlim] the box is only a few letters wide, so a longer word runs upward, as on the spine of a book
  */
-export function valueBox(value, box, largest, title = "") {
+export function valueBox(value, box, largest, title = "", isSlim = false) {
+  const isTurned = isSlim && box.height > box.width * 1.4 && widthOf(wordOf(value), 700) * LEGIBLE > box.width - 3;
+  const { width: across, height: down } = isTurned ? { width: box.height, height: box.width } : box;
   const room = {
-    width: box.width - Math.min(largest * 0.6, box.width * 0.12),
-    height: box.height - Math.max(2, box.height * 0.1),
+    width: across - (isSlim && !isTurned ? 3 : Math.min(largest * 0.6, across * 0.12)),
+    height: down - Math.max(2, down * 0.1),
   };
+  /** @type {typeof piece} */
+  const condensed = (...text) =>
+    piece(...text).map((one) =>
+      isSlim && one.width * LEGIBLE <= room.width ? { ...one, width: Math.min(one.width, room.width / READABLE) } : one,
+    );
   // A clock time can be wider than a slim node, and must not push out the word.
   const hasVersion = widthOf(value.version, 500) * Math.min(LEGIBLE, largest) <= room.width;
-  const [head, version] = [piece("title", title, 500), piece("version", hasVersion ? value.version : "", 500)];
+  const head = condensed("title", title, 500);
+  const version = condensed("version", hasVersion ? value.version : "", 500);
   const sized = (/** @type {Piece[][]} */ lines) => {
     const rows = [head, ...lines].filter((row) => row.length);
     const height = rows.reduce((sum, row) => sum + rowHeight(row), 0);
@@ -198,7 +212,7 @@ export function valueBox(value, box, largest, title = "") {
   /** @param {Piece[]} word @param {Piece[]} tail */
   const best = (word, tail) =>
     [
-      ...(box.width > box.height * 2.4
+      ...(across > down * 2.4
         ? []
         : [
             [[SHAPE], [...word, ...tail]],
@@ -209,18 +223,20 @@ export function valueBox(value, box, largest, title = "") {
       [word, [SHAPE, ...tail]],
     ]
       .map(sized)
-      .reduce((a, b) => (b.size > a.size * 1.12 ? b : a));
+      .reduce((a, b) => (b.size > a.size * (isSlim ? 1 : 1.12) ? b : a));
   const lineRoom = room.width / (LEGIBLE + 1);
   const rooms = [Infinity, lineRoom, lineRoom - rowWidth([SHAPE, ...version]) - SPACE, 0];
   let found = sized([[SHAPE]]);
   for (const ems of rooms) {
-    const one = best(piece("word", shortened(wordOf(value), ems, 700), 700), version);
+    const one = best(condensed("word", shortened(wordOf(value), ems, 700), 700), version);
     if (one.size < Math.min(LEGIBLE, largest)) continue;
     found = one;
     break;
   }
   const { rows, height, size } = found;
   const middle = center(box);
+  const turned = (/** @type {unknown} */ text) =>
+    isTurned ? svg`<g transform=${`rotate(-90 ${xy(middle)})`}>${text}</g>` : text;
   let top = middle.y - (height * size) / 2;
   const drawn = rows.flatMap((row) => {
     const y = top + (rowHeight(row) * size) / 2;
@@ -229,8 +245,11 @@ export function valueBox(value, box, largest, title = "") {
     return row.map((one) => {
       const at = { x: left + (one.width * size) / 2, y };
       left += (one.width + SPACE) * size;
-      if (one !== SHAPE) return size < LEGIBLE ? nothing : label(one.name, one.text, at, { size, weight: one.weight });
-      return icon("shape", shapeOf(value.style), at, Math.min(room.width, size * (row.length > 1 ? 0.8 : 1.15)));
+      const lettering = { size, weight: one.weight, width: room.width + 0.01, isCondensed: true };
+      if (one !== SHAPE) return size < LEGIBLE ? nothing : turned(label(one.name, one.text, at, lettering));
+      // A shape that's turned would be another value's.
+      const upright = isTurned ? { x: middle.x + y - middle.y, y: middle.y + middle.x - at.x } : at;
+      return icon("shape", shapeOf(value.style), upright, Math.min(room.width, size * (row.length > 1 ? 0.8 : 1.15)));
     });
   });
   return svg`<g class="value" data-color=${colorOf(value)} data-value=${value.text}>${rect("", box, 11)}${drawn}</g>`;

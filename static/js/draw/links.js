@@ -7,7 +7,7 @@
  * @import { Drawing, Mark } from "./stage_types.js"
  */
 import { guard, nothing, repeat, svg } from "lit";
-import { t } from "../lib/words.js";
+import { t, withClientNames } from "../lib/words.js";
 import { endsOf } from "../model/scene.js";
 import { arrowhead, clamp, cutAt, overlaps, pathOf, pointAt, routeOf } from "./geometry.js";
 import { around, ICONS, icon, pill } from "./labels.js";
@@ -69,7 +69,7 @@ export function drawLinks(drawing) {
     const hasTag = state && !taken.some((other) => overlaps(box, other)) && taken.push(box);
     return svg`<g class=${`link-mark ${state ? (state.cut ? "cut" : "lossy") : "whole"}${isSelected ? " selected" : ""}`}
       data-link=${id} role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : state ? 0 : -1}
-      aria-label=${t("stage.link", { source, target, what })} aria-pressed=${isSmall ? nothing : isSelected}>
+      aria-label=${t("stage.link", withClientNames({ source, target, what }))} aria-pressed=${isSmall ? nothing : isSelected}>
       <path class="hit" d=${pathOf(route)}></path><path class="wire" d=${pathOf(route)}></path>
       ${state ? svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>` : nothing}
       ${hasTag ? svg`<g class=${`in-${route.band}`}>${tag.draw(at)}</g>` : nothing}</g>`;

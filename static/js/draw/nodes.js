@@ -14,13 +14,13 @@ import { milliseconds, t } from "../lib/words.js";
 import { roleName } from "../model/descriptions.js";
 import { valuesText } from "../model/values.js";
 import { center } from "./geometry.js";
-import { ICONS, label, pill, plate, rect, valueBox } from "./labels.js";
+import { ICONS, label, pill, plate, READABLE, rect, valueBox } from "./labels.js";
 
 /** By detail: the heights of a node's header and footer, its padding, and the size of its small text. */
 const SIZES = {
   full: { header: 36, footer: 28, padding: 6, letter: 13 },
   compact: { header: 32, footer: 24, padding: 4, letter: 11.5 },
-  slim: { header: 18, footer: 18, padding: 1.5, letter: 10.5 },
+  slim: { header: 18, footer: 18, padding: 1.5, letter: READABLE },
   bar: { header: 14, footer: 0, padding: 0, letter: 9 },
 };
 /** A low node has a smaller header and footer. */
@@ -84,7 +84,8 @@ export function drawNodes({ picture, layout, selection, isSmall, hasSwitches }) 
 function contents(node, place, layout, tags, status, hasSwitch) {
   const { header, footer: usual, padding, letter } = sizesOf(layout);
   const isWide = layout.detail === "full" || layout.detail === "compact";
-  const top = place.y + header + (hasSwitch && layout.detail === "slim" ? SWITCH : 0);
+  const isSlim = layout.detail === "slim";
+  const top = place.y + header + (hasSwitch && isSlim ? SWITCH : 0);
   // The value matters more than the status, which a node's outline and switch show too.
   const footer = place.y + place.height - top - usual >= VALUE ? usual : 0;
   const bottom = place.y + place.height - footer;
@@ -104,10 +105,8 @@ function contents(node, place, layout, tags, status, hasSwitch) {
       weight: 600,
       height: letter + 5,
       path,
-    }).draw({
-      x,
-      y,
-    });
+      isCondensed: isSlim,
+    }).draw({ x, y });
   const name = label(
     "name",
     layout.detail === "bar" ? node.id.replace(/^\D+/, "") : node.id,
@@ -121,14 +120,14 @@ function contents(node, place, layout, tags, status, hasSwitch) {
   );
   return [
     place.width < NAMED ? nothing : name,
-    stored(node, disk),
+    stored(node, disk, isSlim),
     fitting.map((tag, i) => drawTag(tag, disk.y + disk.height + (i + 0.5) * TAG + 3)),
     footer ? drawTag(last, bottom + footer / 2) : nothing,
   ];
 }
 
-/** Draw a node's values and hints, one above the other. @param {NodeCard} node @param {Box} disk */
-function stored({ values, hints }, disk) {
+/** Draw a node's values and hints, one above the other. @param {NodeCard} node @param {Box} disk @param {boolean} isSlim */
+function stored({ values, hints }, disk, isSlim) {
   const largest = Math.min(26, Math.max(17, disk.width * 0.17), disk.height / 2);
   // A coordinator keeps the same write for every replica that missed it.
   const texts = hints.map(({ value }) => valuesText([value]));
@@ -159,14 +158,14 @@ function stored({ values, hints }, disk) {
   return [
     shown.map(
       ({ value, title }, i) =>
-        svg`<g class=${title ? "held-hint" : ""}>${valueBox(value, slice(i), Math.max(largest, 12), title)}</g>`,
+        svg`<g class=${title ? "held-hint" : ""}>${valueBox(value, slice(i), Math.max(largest, 12), title, isSlim)}</g>`,
     ),
     more ? label("more", `+${more}`, center(slice(shown.length)), { size: 11, width: disk.width }) : nothing,
   ];
 }
 
 /** Return the most important thing about a node now. @param {NodeCard} node @param {Picture} picture @returns {Tag} */
-function statusOf({ hasPurged, wasDeleted, id, state, standing, values }, { operation, shared, isRushing }) {
+function statusOf({ id, state, standing, values }, { operation, shared, isRushing }) {
   /** @param {string} name @param {string[]} wordings */
   const tag = (name, ...wordings) => ({ name, wordings });
   if (state.status !== "up") return tag(state.status, t(`node.${state.status}`));
@@ -174,14 +173,14 @@ function statusOf({ hasPurged, wasDeleted, id, state, standing, values }, { oper
   const isHub = !isRushing && operation?.by === id;
   if (isHub && ["pending", "fail"].includes(operation.outcome) && !operation.isHinted && operation.needed !== null)
     return tag("coordinating", t("card.count", { have: operation.have, needed: operation.needed }));
-  if (hasPurged) return tag("empty", t("node.purged"), "");
+  if (standing === "purged") return tag("empty", t("node.purged"), t("node.purged_short"));
   if (standing === "behind") {
     const isBlamed = !isRushing && operation?.missed && operation.counted.includes(id);
     return tag(isBlamed ? "behind blamed" : "behind", t("node.behind"), t("node.behind_short"));
   }
   if (isHub && !state.role) return tag("coordinating", t("node.coordinator"), t("node.coordinator_short"));
   if (values.length > 1) return tag("split", t("node.siblings"));
-  if (wasDeleted) return tag("differs", t("node.was_deleted"), t("node.was_deleted_short"));
+  if (standing === "was_deleted") return tag("differs", t("node.was_deleted"), t("node.was_deleted_short"));
   return tag(standing, t(`node.${standing}`), standing === "newest" ? t("node.newest_short") : "");
 }
 

@@ -7,9 +7,8 @@
  * @import { Mark } from "./stage_types.js"
  */
 import { nothing, svg } from "lit";
-import { t } from "../lib/words.js";
+import { clientName, t } from "../lib/words.js";
 import { writes } from "../model/operations.js";
-import { clientName } from "../model/picture.js";
 import { valuesText } from "../model/values.js";
 import { lane, socketX, xy } from "./geometry.js";
 import { pill } from "./labels.js";

@@ -4,9 +4,8 @@
  * @import { Timeline } from "../model/timeline.js"
  * @typedef {import("../protocol.js").RoomCommand & Record<string, any>} Command
  */
-import { listed, t } from "../lib/words.js";
+import { clientName, listed, t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
-import { clientName } from "../model/picture.js";
 import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
 
 /**

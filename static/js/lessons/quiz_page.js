@@ -26,8 +26,7 @@ import { Playback } from "../draw/playback.js";
 import { byId, copy, createElement } from "../lib/dom.js";
 import { fetchFrom, withCurrentLanguage } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
-import { t } from "../lib/words.js";
-import { clientName } from "../model/picture.js";
+import { clientName, t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
 import { QuizRecord } from "./quiz_record.js";
 

@@ -60,9 +60,23 @@ function pluralForm(code, count) {
   return special ?? catalog[`${code}.${category === "zero" ? "zero_form" : category}`] ?? usual;
 }
 
+/** Return the name on a client's card: A is Ada. @param {string} id */
+export const clientName = (id) => textOr(`name.${id}`, id);
+
+/** The facts of a sentence that can have the IDs of clients. */
+const ABOUT_CLIENTS = ["client", "actor", "source", "target", "groups", "reader", "writer", "other", "last"];
+
+/** Return a sentence's facts with the names that clients have on the stage. @param {Facts} facts */
+export function withClientNames(facts) {
+  const known = { ...facts };
+  for (const name of ABOUT_CLIENTS)
+    if (name in facts) known[name] = String(facts[name]).replace(/\b[A-Z]\b/g, clientName);
+  return known;
+}
+
 /** @param {{ code: string, facts: Facts }} note */
 export function noteText({ code, facts }) {
-  const values = { ...facts };
+  const values = withClientNames(facts);
   if (typeof facts.code === "string") values.reason = textOr(`reason.${facts.code}`, facts.code);
   if (typeof facts.type === "string") values.type = textOr(`message.${facts.type}`, facts.type);
   // Siblings that are all tombstones have one variant, however many there are.

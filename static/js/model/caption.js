@@ -18,10 +18,19 @@
  * @property {boolean} [suggests] whether the user is free to press Gossip and Read one, so that it may suggest them
  */
 import { hasLeaderQuorum, hasSiblings, leads, merges, protocolOf, sendsParts, uses } from "../lib/protocols.js";
-import { capitalized, hasText, isolated, listed, noteText, t, textOr } from "../lib/words.js";
+import {
+  capitalized,
+  clientName,
+  hasText,
+  isolated,
+  listed,
+  noteText,
+  t,
+  textOr,
+  withClientNames,
+} from "../lib/words.js";
 import { isGossip } from "./focus.js";
 import { reads, TOMBSTONE, typeOf } from "./operations.js";
-import { clientName, withClientNames } from "./picture.js";
 import { inOrder, isLocal, localOverlap } from "./quorums.js";
 import { valuesText } from "./values.js";
 
@@ -118,16 +127,13 @@ const named = (value) => valuesText([value.text === TOMBSTONE ? { ...value, text
 
 /** Say which nodes are behind. @param {Picture} picture */
 function standing({ nodes, cluster, hasKeys, key }) {
+  const having = (/** @type {NodeCard["standing"]} */ standing) => idsOf(nodes, (node) => node.standing === standing);
   const held = nodes.filter((node) => node.standing !== "aside").map(({ values }) => valuesText(values));
-  const purged = hasKeys ? [] : idsOf(nodes, ({ hasPurged }) => hasPurged);
-  if (purged.length) return about("caption.have_purged", purged);
   // Concurrent versions have no order, so no one can tell from them which node is behind.
-  const sentence = hasSiblings(cluster)
+  const order = hasSiblings(cluster)
     ? t(new Set(held).size > 1 ? "caption.differ" : "caption.agree")
-    : about(
-        "caption.behind",
-        idsOf(nodes, (node) => node.standing === "behind"),
-      ) || t("caption.behind.zero");
+    : about("caption.behind", having("behind")) || t("caption.behind.zero");
+  const sentence = about("caption.have_purged", having("purged")) || order;
   return hasKeys ? t("caption.for_key", { key, sentence }) : sentence;
 }
 
@@ -433,7 +439,7 @@ function aboutNote(picture, note, suggests) {
   const isWiped = notes.some(({ code }) => code === "disk_lost" || code === "disk_wiped");
   if (note.code === "node_up" && isWiped && !node?.values.length && !node?.otherKeys)
     return caption(t("caption.back_wiped", note.facts), [standing(picture)]);
-  if (note.code === "node_up" && node?.standing === "behind" && !node.hasPurged && !hasSiblings(cluster)) {
+  if (note.code === "node_up" && node?.standing === "behind" && newest.length && !hasSiblings(cluster)) {
     const writer = clients.find(
       ({ operation: write }) =>
         write?.outcome === "ok" &&
@@ -482,8 +488,7 @@ function aboutNote(picture, note, suggests) {
 
 /** Return a note's own caption, or else its sentence in the log. @param {NoteState} note @param {Facts} [more] */
 function sentenceOf({ code, facts }, more = {}) {
-  const known = withClientNames(facts);
-  if (!hasText(`caption.note.${code}`)) return noteText({ code, facts: known });
+  if (!hasText(`caption.note.${code}`)) return noteText({ code, facts });
   const type = textOr(`message.${facts.type}`, String(facts.type));
-  return t(`caption.note.${code}`, { ...known, ...more, type });
+  return t(`caption.note.${code}`, { ...withClientNames(facts), ...more, type });
 }

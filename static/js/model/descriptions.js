@@ -7,16 +7,16 @@
  * @import { Line, Timeline } from "./timeline.js"
  */
 import { hasLeaderQuorum } from "../lib/protocols.js";
-import { hasText, isolated, milliseconds, noteText, t, textOr } from "../lib/words.js";
+import { clientName, hasText, isolated, milliseconds, noteText, t, textOr } from "../lib/words.js";
 import { reads, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { endsOf } from "./scene.js";
 import { versionLabel } from "./values.js";
 
-/** @param {Thing} thing @param {(client: string) => string} name what to call a client */
-export function nameOf({ kind, id }, name) {
-  if (kind === "client") return t("clients.name", { client: name(id) });
+/** @param {Thing} thing */
+export function nameOf({ kind, id }) {
+  if (kind === "client") return t("clients.name", { client: clientName(id) });
   const [source, target] = endsOf(id);
-  return kind === "link" ? t("inspector.link", { source: name(source), target: name(target) }) : id;
+  return kind === "link" ? t("inspector.link", { source: clientName(source), target: clientName(target) }) : id;
 }
 
 /**
@@ -28,13 +28,9 @@ export function roleName({ role, term }) {
   return name && term !== null ? t("node.in_term", { role: name, term }) : name;
 }
 
-/**
- * Return an operation's request as a sentence.
- * @param {OperationState} state
- * @param {(client: string) => string} [name] what to call a client; by default, its ID
- */
-export function what({ client, type, key, value, expected }, name = String) {
-  return t(`operation.${type}`, { client: name(client), key, value: value ?? "", expected: expected ?? "" });
+/** Return an operation's request as a sentence. @param {OperationState} state */
+export function what({ client, type, key, value, expected }) {
+  return t(`operation.${type}`, { client: clientName(client), key, value: value ?? "", expected: expected ?? "" });
 }
 
 /**
@@ -87,13 +83,12 @@ export const outcomeName = (outcome, { code, applied }) =>
  * @param {Timeline} timeline
  * @param {string} id
  * @param {number} at_us
- * @param {(client: string) => string} [name] what to call a client; by default, its ID
  */
-export function staleText(timeline, id, at_us, name = String) {
+export function staleText(timeline, id, at_us) {
   const stale = timeline.at("stale_read", id, at_us);
   const read = stale && timeline.at("operation", id, at_us);
   if (!stale || !read) return "";
-  const clients = { reader: name(read.client), client: name(stale.client) };
+  const clients = { reader: clientName(read.client), client: clientName(stale.client) };
   const facts = { ...clients, key: read.key, value: valuesOf(read), newer: stale.value };
   const isEmpty = read.version === null || foundBy(read) === TOMBSTONE;
   if (stale.reason === "inversion") return t(isEmpty ? "stale.inversion_empty" : "stale.inversion", facts);

@@ -2,7 +2,6 @@
  * The one description of a moment. The stage draws it and the caption puts it into words, so they can't disagree.
  * Neither counts anything itself.
  *
- * @import { Facts } from "../lib/words.js"
  * @import { Answer, ClusterState, MessageState, NoteState, OperationState, RecordState, VerdictState, Version } from "../protocol.js"
  * @import { QuorumRequest } from "./quorums.js"
  * @import { Scene, SceneNode } from "./scene.js"
@@ -49,14 +48,13 @@
  * @property {SceneNode["state"]} state
  * @property {Value[]} values several are siblings
  * @property {number} counter of its version; 0: it has none
- * @property {"newest" | "behind" | "differs" | "empty" | "aside"} standing differs: another node has a value that may
- *   be newer, older, or concurrent; empty: no node has a value; aside: not a replica
+ * @property {"newest" | "behind" | "differs" | "empty" | "aside" | "purged" | "was_deleted"} standing differs: another
+ *   node has a value that may be newer, older, or concurrent; empty: no node has a value; aside: not a replica; purged:
+ *   its tombstone is gone; was_deleted: nothing is newer, but a tombstone had replaced its value on some node
  * @property {boolean} isHome whether it's a replica of the key, while some other node isn't
  * @property {number} rack its number, from 1; 0: its data center has no other
  * @property {boolean} showsTerm whether there has been more than one term
  * @property {{ target: string, value: Value }[]} hints
- * @property {boolean} hasPurged whether it has no value because it has purged its tombstone
- * @property {boolean} wasDeleted whether a tombstone has replaced its value on some node
  * @property {string[]} timeLeft wordings of the time until its value expires, or its tombstone can be purged
  * @property {number} otherKeys how many other keys it stores
  *
@@ -114,7 +112,7 @@
  *   that no message leaves; canWrite: whether enough of its nodes are up; null: it depends on more than that
  */
 import { hasLevels, hasSiblings, merges, protocolOf, uses } from "../lib/protocols.js";
-import { textOr } from "../lib/words.js";
+import { clientName } from "../lib/words.js";
 import { outcomeOf } from "./descriptions.js";
 import { focusAt } from "./focus.js";
 import { contentsOf } from "./message_contents.js";
@@ -138,20 +136,6 @@ export function pictureOf(shown) {
   const picture = describe(shown);
   pictures.set(shown.scene, [inputs, picture]);
   return picture;
-}
-
-/** Return the name on a client's card: A is Ada. @param {string} id */
-export const clientName = (id) => textOr(`name.${id}`, id);
-
-/** The facts of a sentence that can have the IDs of clients. */
-const ABOUT_CLIENTS = ["client", "actor", "source", "target", "groups", "reader", "writer", "other", "last"];
-
-/** Return a sentence's facts with the names that clients have on the stage. @param {Facts} facts */
-export function withClientNames(facts) {
-  const known = { ...facts };
-  for (const name of ABOUT_CLIENTS)
-    if (name in facts) known[name] = String(facts[name]).replace(/\b[A-Z]\b/g, clientName);
-  return known;
 }
 
 /** @param {Shown} shown @returns {Picture} */
@@ -302,9 +286,11 @@ function nodesOf(shown, toValue) {
   const { nodes, hints, records, key, cluster } = shown.scene;
   const ofSiblings = hasSiblings(cluster) ? siblingStandings(shown) : null;
   /** @param {SceneNode} node @returns {NodeCard["standing"]} */
-  const standingOf = ({ record, behind, replica }) => {
-    if (record) return ofSiblings?.(record) ?? (behind ? "behind" : "newest");
-    return replica === false ? "aside" : behind ? "behind" : "empty";
+  const standingOf = ({ id, record, behind, replica }) => {
+    if (!record && hasPurged(id, shown)) return "purged";
+    if (!record) return replica === false ? "aside" : behind ? "behind" : "empty";
+    const standing = ofSiblings?.(record) ?? (behind ? "behind" : "newest");
+    return standing !== "behind" && wasDeleted(record, shown) ? "was_deleted" : standing;
   };
   const showsTerm = nodes.some(({ state }) => (state.term ?? 0) > 1);
   return nodes.map((node) => {
@@ -321,8 +307,6 @@ function nodesOf(shown, toValue) {
       hints: hints
         .filter(({ holder }) => holder === id)
         .map(({ target, value, version }) => ({ target, value: toValue(value, version) })),
-      hasPurged: hasPurged(node, shown.timeline, shown.scene),
-      wasDeleted: wasDeleted(node, shown.timeline, shown.scene),
       timeLeft: timeLeft(node, shown.scene),
       otherKeys: records.filter((one) => one.node === id && one.key !== key).length,
     };

@@ -1,9 +1,11 @@
 /**
  * How long tombstones and values with a TTL have left, and what has just become of them.
  *
+ * @import { RecordState } from "../protocol.js"
  * @import { Scene, SceneNode } from "./scene.js"
  * @import { Timeline } from "./timeline.js"
  *
+ * @typedef {{ timeline: Timeline, scene: Scene }} Moment
  * @typedef {{ code: "purged" | "expired" | "value_returns", nodes: string[], value: string }} News
  */
 import { purges } from "../lib/protocols.js";
@@ -38,9 +40,9 @@ export function timeLeft({ record, state }, { cluster, at_us }) {
   ];
 }
 
-/** Return true if a node has no record because of a purge. @param {SceneNode} node @param {Timeline} timeline @param {Scene} scene */
-export function hasPurged({ id, record }, timeline, { cluster, key, at_us }) {
-  if (record || !purges(cluster)) return false;
+/** Return true if a purge took a node's last record of the key. @param {string} id @param {Moment} moment */
+export function hasPurged(id, { timeline, scene: { cluster, key, at_us } }) {
+  if (!purges(cluster)) return false;
   const [before, gone] = timeline
     .versions("record", `${id}/${key}`)
     .filter((one) => one.at_us <= at_us)
@@ -50,11 +52,11 @@ export function hasPurged({ id, record }, timeline, { cluster, key, at_us }) {
   return notes.some(({ at_us, note }) => at_us === gone?.at_us && note.code === "purged" && note.facts.node === id);
 }
 
-/** Return true if a tombstone has replaced a node's value on some node. @param {SceneNode} node @param {Timeline} timeline @param {Scene} scene */
-export function wasDeleted({ record }, timeline, { cluster, nodes, key, at_us }) {
-  if (!record || record.value === TOMBSTONE || !purges(cluster)) return false;
+/** Return true if a tombstone has replaced a record's value on some node. @param {RecordState} record @param {Moment} moment */
+export function wasDeleted(record, { timeline, scene: { cluster, nodes, at_us } }) {
+  if (record.value === TOMBSTONE || !purges(cluster)) return false;
   return nodes.some(({ id }) => {
-    const stored = timeline.versions("record", `${id}/${key}`).filter((one) => one.at_us <= at_us);
+    const stored = timeline.versions("record", `${id}/${record.key}`).filter((one) => one.at_us <= at_us);
     const deleted = stored.findLastIndex(({ fields }) => fields?.value === TOMBSTONE);
     // After a purge, a new write can get the same version. A retry is the same write with another version.
     return stored.some(

@@ -11,7 +11,7 @@
  * @typedef {number | "deleted"} Style picks a color and a shape
  */
 import { hasSiblings, merges, uses } from "../lib/protocols.js";
-import { t } from "../lib/words.js";
+import { clientName, t } from "../lib/words.js";
 import { TOMBSTONE } from "./operations.js";
 
 /** The values that buttons suggest, in this order. Each one prefers the style with its index. */
@@ -87,7 +87,7 @@ export function versionLabel({ counter, writer }, cluster, withWriter = false) {
   const version = isTime
     ? t("value.time", { ms: Number((counter / 1000).toFixed(counter < 100_000 ? 2 : 1)) })
     : t("value.version", { counter });
-  return withWriter ? t("value.by", { version, writer }) : version;
+  return withWriter ? t("value.by", { version, writer: clientName(writer) }) : version;
 }
 
 /** Return the `data-color` of a value, or of no value. @param {Pick<Value, "style"> | null | undefined} value */

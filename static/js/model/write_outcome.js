@@ -7,9 +7,8 @@
  */
 
 import { hasSiblings, protocolOf } from "../lib/protocols.js";
-import { listed, t } from "../lib/words.js";
+import { clientName, listed, t } from "../lib/words.js";
 import { holds, signed } from "./operations.js";
-import { clientName } from "./picture.js";
 import { counted, inOrder, replier, requestOf } from "./quorums.js";
 import { compare } from "./scene.js";
 import { versionLabel } from "./values.js";

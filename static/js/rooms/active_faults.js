@@ -15,7 +15,7 @@
 import { html, repeat } from "lit";
 import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { milliseconds, t } from "../lib/words.js";
+import { clientName, milliseconds, t } from "../lib/words.js";
 import { linkText } from "../model/descriptions.js";
 import { actorsOf, cutLinks, islands, isPartitioned } from "../model/scene.js";
 
@@ -86,7 +86,7 @@ function ofActors({ scene: { nodes, clients } }) {
     const by = `${skew_us > 0 ? "+" : "−"}${milliseconds(Math.abs(skew_us))}`;
     return {
       name: `${id} skew`,
-      text: skew_us ? t("conditions.skew", { actor: id, by }) : "",
+      text: skew_us ? t("conditions.skew", { actor: clientName(id), by }) : "",
       sort: "clock",
       things: [{ kind, id }],
     };
@@ -132,13 +132,13 @@ function ofNetwork({ scene }) {
       const things = [thing(link)];
       return /** @type {Fault} */ ({
         name: `${link.source}>${link.target}`,
-        text: t("conditions.link", { source: link.source, target: link.target, how }),
+        text: t("conditions.link", { source: clientName(link.source), target: clientName(link.target), how }),
         sort: "network",
         things,
       });
     });
   if (!groups.length) return faults;
-  const text = t("conditions.cut", { groups: groups.map((group) => group.join(" ")).join(" | ") });
+  const text = t("conditions.cut", { groups: groups.map((group) => group.map(clientName).join(" ")).join(" | ") });
   return [{ name: "groups", text, sort: "network", things: partitioned.map(thing) }, ...faults];
 }
 

@@ -11,7 +11,7 @@ import { html, live, repeat } from "lit";
 import { byId, options, setText } from "../lib/dom.js";
 import { hasLevels, merges, protocolOf, purges, readQuorumOf, uses } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
-import { t } from "../lib/words.js";
+import { clientName, t } from "../lib/words.js";
 import { changesIn, furtherIn, typeOf } from "../model/operations.js";
 import { VALUES } from "../model/values.js";
 
@@ -227,14 +227,14 @@ export class ClientControls {
       app.redraw();
     };
     return html`<form class="client-row ${changes.length > 1 ? "two-lines" : ""}" data-client=${id} @submit=${write}>
-      <span class="badge" aria-label=${t("clients.name", { client: id })}>${id}</span>
-      <input ?hidden=${!hasField} maxlength=${merges(cluster) ? 16 : 64} autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: id })}
+      <span class="badge" aria-label=${t("clients.name", { client: clientName(id) })}>${id}</span>
+      <input ?hidden=${!hasField} maxlength=${merges(cluster) ? 16 : 64} autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: clientName(id) })}
         placeholder=${placeholder} .value=${live(values.get(id) ?? "")} @input=${type}>
       ${changes.map(
         (type) => html`<button class="button" data-do=${type}
-          aria-label=${t(`clients.${type}_of`, { client: id })}>${t(`clients.${type}`)}</button>`,
+          aria-label=${t(`clients.${type}_of`, { client: clientName(id) })}>${t(`clients.${type}`)}</button>`,
       )}
-      <button class="button" type="button" data-do="read" aria-label=${t("clients.read_of", { client: id })}
+      <button class="button" type="button" data-do="read" aria-label=${t("clients.read_of", { client: clientName(id) })}
         @click=${read}>${t("clients.read")}</button>
     </form>`;
   }
@@ -255,7 +255,7 @@ export class ClientControls {
       showStage();
     };
     return html`<button class="button" type="button" data-do=${type}
-      @click=${send}>${t(`move.${type}_key`, { client, key: app.key })}</button>`;
+      @click=${send}>${t(`move.${type}_key`, { client: clientName(client), key: app.key })}</button>`;
   }
 
   /** @param {string} client */

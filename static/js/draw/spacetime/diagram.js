@@ -7,7 +7,7 @@
  * @import { Event, Past } from "./causality.js"
  * @import { Lanes, Window } from "./layout.js"
  */
-import { t } from "../../lib/words.js";
+import { clientName, t } from "../../lib/words.js";
 import { mark, px, set } from "../svg.js";
 import { isMessageIn, pastOf } from "./causality.js";
 import { ConditionMarks } from "./faults.js";
@@ -152,7 +152,8 @@ export function drawAll(timeline, from_us, to_us, of) {
   const height = lanes.bottom + 8;
   set(inner, { height: px(height), viewBox: `0 0 ${px(width)} ${px(height)}` });
   svg.append(inner, mark("text", { class: "st-tick", x: 12, y: RULER - 8 }, t("spacetime.unit")));
-  for (const { id, y } of lanes.list) svg.append(mark("text", { class: "st-name", x: 12, y: px(y), dy: "0.35em" }, id));
+  for (const { id, y } of lanes.list)
+    svg.append(mark("text", { class: "st-name", x: 12, y: px(y), dy: "0.35em" }, clientName(id)));
   const size = { width: px(width + LABELS), height: px(height) };
   set(svg, { viewBox: `0 0 ${size.width} ${size.height}`, ...size });
   return svg;

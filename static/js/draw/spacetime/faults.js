@@ -15,7 +15,7 @@
  * @property {[source: string, target: string, bothWays: boolean][]} links the other cut links
  */
 import { leads } from "../../lib/protocols.js";
-import { t } from "../../lib/words.js";
+import { clientName, t } from "../../lib/words.js";
 import { roleName } from "../../model/descriptions.js";
 import { endsOf, islands, isPartitioned } from "../../model/scene.js";
 import { mark, px } from "../svg.js";
@@ -146,7 +146,7 @@ function cutShapes({ from_us, to_us, groups, links }, window) {
       const teeth = rows.map((y) => `M${px(x - 3)} ${px(y)}h6`).join("");
       shapes.push(path("st-bracket", `M${px(x)} ${px(rows[0] ?? 0)}V${px(rows.at(-1) ?? 0)}${teeth}`));
     }
-    name(lanes.top + 1, groups.map((group) => group.join(" ")).join(" | "));
+    name(lanes.top + 1, groups.map((group) => group.map(clientName).join(" ")).join(" | "));
   }
   for (const [source, target, bothWays] of links) {
     const [a, b] = [middle(source), middle(target)];
@@ -155,7 +155,7 @@ function cutShapes({ from_us, to_us, groups, links }, window) {
     const half = (a + b) / 2;
     const cross = `M${px(from - 1)} ${px(half - 4)}l8 8m0 -8l-8 8`;
     shapes.push(path("st-bracket", `M${px(from + 3)} ${px(a)}V${px(b)}${cross}`));
-    name(half - 8, `${source} ${bothWays ? "|" : "→"} ${target}`);
+    name(half - 8, [source, target].map(clientName).join(bothWays ? " | " : " → "));
   }
   return shapes;
 }

@@ -15,10 +15,9 @@ import { html, keyed, live, nothing, repeat } from "lit";
 import { byId, createElement, setText } from "../../lib/dom.js";
 import { hasLevels, protocolOf, protocols, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
-import { milliseconds, t } from "../../lib/words.js";
+import { milliseconds, t, withClientNames } from "../../lib/words.js";
 import { lineText, outcomeName, outcomeOf, staleText, valuesOf, what } from "../../model/descriptions.js";
 import { reads } from "../../model/operations.js";
-import { clientName, withClientNames } from "../../model/picture.js";
 import { talliesOf } from "../../model/statistics.js";
 import { nameOf, settingField, valueText } from "../settings/setting_fields.js";
 import { sideNames } from "./comparison_titles.js";
@@ -57,7 +56,7 @@ export class Comparison {
     this.box.hidden = !other;
     if (!other) return setText(this.status, "");
     const [latest = ""] = other.scene.operations.find(([, { type }]) => reads(type)) ?? [];
-    const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us, clientName);
+    const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us);
     const names = sideNames(view);
     setText(this.status, stale && `${names[1]}. ${stale}`);
     const first = (other.branchNames ? firstEvent : firstResult)([timeline, other.timeline], at_us);
@@ -93,7 +92,7 @@ function firstEvent(timelines, at_us) {
     const texts = timelines.map((timeline, i) => {
       const line = lines[i];
       if (line?.at_us !== first_us) return t("sides.nothing");
-      return lineText(timeline, { ...line, note: { ...line.note, facts: withClientNames(line.note.facts) } });
+      return lineText(timeline, line);
     });
     return { at_us: first_us, texts };
   }
@@ -111,7 +110,7 @@ function firstResult(timelines, at_us) {
       if (!state || state.responded_us === null) return [];
       const value = reads(state.type) && state.outcome === "ok" ? ` (${valuesOf(state)})` : "";
       const result = outcomeName(outcomeOf(timeline, id, state), state) + value;
-      return [{ at_us: state.responded_us, text: t("sides.result", { what: what(state, clientName), result }) }];
+      return [{ at_us: state.responded_us, text: t("sides.result", { what: what(state), result }) }];
     });
     const texts = results.map(({ text }) => text);
     if (new Set(texts).size > 1) return { at_us: Math.max(...results.map((result) => result.at_us)), texts };

@@ -7,9 +7,8 @@
 import { html, render } from "lit";
 import { byId } from "../../lib/dom.js";
 import { hasSiblings, merges } from "../../lib/protocols.js";
-import { t } from "../../lib/words.js";
+import { clientName, t } from "../../lib/words.js";
 import { TOMBSTONE } from "../../model/operations.js";
-import { clientName } from "../../model/picture.js";
 import { SIGNS } from "./verdict.js";
 
 const GUARANTEES = ["read_your_writes", "monotonic_reads"];

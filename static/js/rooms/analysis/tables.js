@@ -8,9 +8,10 @@ import { html, render } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId } from "../../lib/dom.js";
 import { headsAndRows } from "../../lib/templates.js";
-import { isolated, milliseconds, t } from "../../lib/words.js";
+import { clientName, isolated, milliseconds, t, withClientNames } from "../../lib/words.js";
 import { outcomeName, outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { messageName } from "../../model/message_descriptions.js";
+import { pictureOf } from "../../model/picture.js";
 import { versionLabel } from "../../model/values.js";
 import { coverageOf } from "./verdict.js";
 
@@ -30,7 +31,7 @@ export class Tables {
   draw(view) {
     if (!this.dialog.open) return;
     const { verdict } = view.scene;
-    const lead = verdict ? `${t(`check.${verdict.code}`, verdict.facts)} ${coverageOf(view)}` : "";
+    const lead = verdict ? `${t(`check.${verdict.code}`, withClientNames(verdict.facts))} ${coverageOf(view)}` : "";
     render(html`<p class="lead">${lead}</p>${[nodes(view), operations(view), messages(view)].map(table)}`, this.body);
   }
 }
@@ -38,16 +39,18 @@ export class Tables {
 /** @typedef {{ title: string, heads: string[], rows: string[][], none: string }} Table */
 
 /** @param {View} view @returns {Table} */
-function nodes({ scene }) {
+function nodes(view) {
+  const { scene } = view;
+  const standings = new Map(pictureOf(view).nodes.map(({ id, standing }) => [id, standing]));
   return {
     title: t("tables.nodes", { key: scene.key }),
     heads: ["node", "state", "value", "version", "freshness", "hints"].map((head) => t(`tables.${head}`)),
-    rows: scene.nodes.map(({ id, state, record, behind, hints }) => [
+    rows: scene.nodes.map(({ id, state, record, hints }) => [
       id,
       t(`tables.status.${state.status}`) + (state.role ? `, ${roleName({ ...state, term: null })}` : ""),
       record ? (record.siblings.length ? record.siblings : [record]).map(({ value }) => value).join(" | ") : "–",
       version(record?.version, scene.cluster),
-      record ? (behind ? t("node.behind", {}, behind) : t("node.newest")) : t("node.empty"),
+      t(`node.${standings.get(id)}`),
       String(hints),
     ]),
     none: "",
@@ -85,8 +88,8 @@ function messages({ timeline, at_us }) {
       .map(([id, message]) => [
         id,
         messageName(message.type) + (message.fate === "held" ? `, ${t("tables.held")}` : ""),
-        message.source,
-        message.target,
+        clientName(message.source),
+        clientName(message.target),
         `${milliseconds(message.sent_us)} ms`,
         message.fate === "held" ? "–" : `${milliseconds(message.due_us)} ms`,
       ]),

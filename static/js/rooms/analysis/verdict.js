@@ -8,9 +8,8 @@
 import { html, nothing, render } from "lit";
 import { byId, setText } from "../../lib/dom.js";
 import { showRow } from "../../lib/rows.js";
-import { milliseconds, t } from "../../lib/words.js";
+import { milliseconds, t, withClientNames } from "../../lib/words.js";
 import { what } from "../../model/descriptions.js";
-import { clientName, withClientNames } from "../../model/picture.js";
 import { talliesOf } from "../../model/statistics.js";
 
 export const SIGNS = { ok: "✓", violated: "✗", unknown: "?" };
@@ -63,7 +62,7 @@ export class Verdict {
     );
     const operation = (/** @type {string} */ id) => {
       const state = timeline.at("operation", id, at_us);
-      const text = state ? `${what(state, clientName)} · ${milliseconds(state.invoked_us)} ms` : id;
+      const text = state ? `${what(state)} · ${milliseconds(state.invoked_us)} ms` : id;
       return html`<li><button class="button" type="button" data-witness=${id}
         @click=${() => this.select(id)}>${text}</button></li>`;
     };

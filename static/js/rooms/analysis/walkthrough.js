@@ -14,9 +14,8 @@ import { createElement } from "../../lib/dom.js";
 import { withCurrentLanguage } from "../../lib/http.js";
 import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
-import { listed, t, textOr } from "../../lib/words.js";
+import { clientName, listed, t, textOr, withClientNames } from "../../lib/words.js";
 import { history } from "../../model/history.js";
-import { clientName, withClientNames } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
 
 /** Longer lists of nodes are only counted. */

@@ -14,7 +14,6 @@ import { byId, hasModifier, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { nameOf } from "../../model/descriptions.js";
-import { clientName } from "../../model/picture.js";
 import { focusedThing, isBusy } from "./keys.js";
 
 /** Some actions open a section of the card: its name, and what to focus in it. */
@@ -97,7 +96,7 @@ export class Inspector {
     const found = this.things[thing.kind](this, selectedSide(view), thing);
     const isOperation = thing.kind === "operation";
     this.box.dataset.kind = thing.kind;
-    setText(this.title, nameOf(thing, clientName));
+    setText(this.title, nameOf(thing));
     setText(this.summary, found?.summary ?? t("inspector.not_there"));
     this.past.hidden = view.isLive || isOperation || !this.app.can("arrange");
     this.why.box.hidden = !isOperation || !found;

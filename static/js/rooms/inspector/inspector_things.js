@@ -24,12 +24,12 @@ import { html, keyed, live, nothing, repeat } from "lit";
 import { merklePicture } from "../../draw/merkle_tree.js";
 import { hasLeaderQuorum, uses } from "../../lib/protocols.js";
 import { facts, more, table, unlessTyped } from "../../lib/templates.js";
-import { milliseconds, t } from "../../lib/words.js";
+import { clientName, milliseconds, t } from "../../lib/words.js";
 import { linkText, outcomeName, outcomeOf, partsText, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
-import { clientName } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
 import { actorsOf, compare, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
+import { wasDeleted } from "../../model/tombstones.js";
 import { versionLabel } from "../../model/values.js";
 import { Lookup } from "../lookup.js";
 import { actionsOffered, perform, setLink } from "./thing_actions.js";
@@ -62,7 +62,7 @@ function node(card, view, thing) {
       ${usesTree ? treeFigure(card.app, view, id) : nothing}
       ${actions(card, view, thing, clockForm(card.app, id, state.skew_us))}
       ${facts([{ name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) }])}
-      ${records.length ? recordTable(records, scene) : html`<p class="soft">${t("inspector.no_records")}</p>`}
+      ${records.length ? recordTable(records, view) : html`<p class="soft">${t("inspector.no_records")}</p>`}
       ${hints.length ? more(card, "hints", t("inspector.hints_held", {}, hints.length), () => hintTable(hints, scene)) : nothing}
       ${links(card, view, id)}
       ${more(card, "traffic", t("inspector.traffic"), () => traffic(view, id))}
@@ -85,7 +85,7 @@ function client(card, view, thing) {
       ${facts([
         {
           name: t("inspector.latest"),
-          text: request ? `${what(request, clientName)}: ${outcome}` : "",
+          text: request ? `${what(request)}: ${outcome}` : "",
           onClick: () => view.selection.select("operation", operation),
         },
         { name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) },
@@ -106,7 +106,7 @@ function message(card, view, thing) {
   const changed_us = timeline.changedAt("message", thing.id, at_us);
   const at = (/** @type {number} */ us) => t("inspector.at", { ms: milliseconds(us) });
   return {
-    summary: `${messageName(type)}, ${source} → ${target} · ${t(`fate.${fate}`, { target })}`,
+    summary: `${messageName(type)}, ${arrow(source, target)} · ${t(`fate.${fate}`, { target: clientName(target) })}`,
     body: html`
       ${actions(card, view, thing)}
       ${facts([
@@ -135,8 +135,8 @@ function link(card, view, thing) {
     summary: t(there || back ? fault : "link_state.whole"),
     body: html`
       ${facts([
-        { name: `${source} → ${target}`, text: linkText(there) },
-        { name: `${target} → ${source}`, text: linkText(back) },
+        { name: arrow(source, target), text: linkText(there) },
+        { name: arrow(target, source), text: linkText(back) },
       ])}
       ${actions(card, view, thing, faultSliders(card, view, thing.id))}`,
   };
@@ -145,7 +145,7 @@ function link(card, view, thing) {
 /** Quorums explain an operation, in why.js. @param {Card} _card @param {View} view @param {Thing} thing */
 function operation(_card, { timeline, at_us }, { id }) {
   const state = timeline.at("operation", id, at_us);
-  return state && { summary: what(state, clientName) };
+  return state && { summary: what(state) };
 }
 
 /**
@@ -267,7 +267,7 @@ function faultSliders(card, { scene }, id) {
       id,
       html`<select @change=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ way: value || undefined })}>
       <option value="">${t("inspector.both_ways")}</option>${both.map(
-        ({ from, to }) => html`<option value=${from}>${from} → ${to}</option>`,
+        ({ from, to }) => html`<option value=${from}>${arrow(from, to)}</option>`,
       )}
     </select>`,
     )}</label>
@@ -301,7 +301,7 @@ function links(card, { scene, selection }, id) {
       ({ other }) => other,
       ({ other, faults }) => html`<li class=${faults ? "broken" : ""}>
       <button class="to" type="button" data-to=${other}
-        @click=${() => open(other)}><span class="who">${id} ⇄ ${other}</span><span class="how">${faults || t("link_state.whole")}</span></button>
+        @click=${() => open(other)}><span class="who">${clientName(id)} ⇄ ${clientName(other)}</span><span class="how">${faults || t("link_state.whole")}</span></button>
     </li>`,
     )}</ul>`,
   );
@@ -319,12 +319,17 @@ function faultsBetween(scene, id, other) {
   return [there && `→ ${linkText(there)}`, back && `← ${linkText(back)}`].filter(Boolean).join(", ");
 }
 
+/** @param {string[]} ends */
+const arrow = (...ends) => ends.map(clientName).join(" → ");
+
 /** @param {string[]} names */
 const heads = (...names) => names.map((name) => t(`inspector.${name}`));
 
-/** @param {RecordState[]} records @param {View["scene"]} scene */
-function recordTable(records, { records: all, cluster }) {
-  const rows = records.map(({ key, value, version, siblings, parts }) => {
+/** @param {RecordState[]} records @param {View} view */
+function recordTable(records, view) {
+  const { records: all, cluster } = view.scene;
+  const rows = records.map((record) => {
+    const { key, value, version, siblings, parts } = record;
     if (parts) return [key, value, partsText(parts)];
     const newer = new Set(
       all
@@ -336,7 +341,9 @@ function recordTable(records, { records: all, cluster }) {
       key,
       values.map((one) => one.value).join(" / "),
       values.map((one) => versionLabel(one.version, cluster, true)).join(" / "),
-      newer ? t("inspector.newer_exist", {}, newer) : t("inspector.newest"),
+      newer
+        ? t("inspector.newer_exist", {}, newer)
+        : t(wasDeleted(record, view) ? "node.was_deleted" : "inspector.newest"),
     ];
   });
   const more = records[0]?.parts ? ["parts"] : ["version", "freshness"];

@@ -11,7 +11,6 @@
 import { html, nothing, render } from "lit";
 import { byId } from "../../lib/dom.js";
 import { nameOf } from "../../model/descriptions.js";
-import { clientName } from "../../model/picture.js";
 import { actionsOffered, perform } from "./thing_actions.js";
 
 const MARGIN_PX = 8;
@@ -42,7 +41,7 @@ export class Menu {
     const actions = app.view ? actionsOffered(app, thing, app.view) : [];
     if (!actions.length) return;
     if (box.hidden) this.from = document.activeElement;
-    const name = nameOf(thing, clientName);
+    const name = nameOf(thing);
     box.setAttribute("aria-label", name);
     const line = html`<div class="menu-line" role="separator"></div>`;
     render(

@@ -24,7 +24,7 @@
 import { toast } from "../../lib/dom.js";
 import { leads, protocolOf, purges, uses } from "../../lib/protocols.js";
 import { showRow } from "../../lib/rows.js";
-import { t } from "../../lib/words.js";
+import { clientName, t } from "../../lib/words.js";
 import { changesIn, furtherIn, isOperation, typeOf } from "../../model/operations.js";
 import { homeOf, pictureOf } from "../../model/picture.js";
 import { actorsOf, cutLinks, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
@@ -266,7 +266,7 @@ function link(id, { scene }) {
   /** @param {string} code @param {string} key @param {string} from @param {string} to */
   const oneWay = (code, key, from, to) => {
     const cut = linksBetween(scene, from, to).there?.cut;
-    const label = t(cut ? "action.mend_one" : "action.cut_one", { source: from, target: to });
+    const label = t(cut ? "action.mend_one" : "action.cut_one", { source: clientName(from), target: clientName(to) });
     return offer(code, { label, key, why: partitionReason, commands: [setLink(scene, from, to, { cut: !cut })] });
   };
   return [

@@ -10,10 +10,10 @@ import { html, live, nothing, render, repeat } from "lit";
 import { selectedSide } from "../../app.js";
 import { byId } from "../../lib/dom.js";
 import { leads, merges, protocolOf } from "../../lib/protocols.js";
-import { t } from "../../lib/words.js";
+import { clientName, t } from "../../lib/words.js";
 import { foundBy, reason, staleText, what } from "../../model/descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
-import { clientName, pictureOf } from "../../model/picture.js";
+import { pictureOf } from "../../model/picture.js";
 import {
   chosenPair,
   hasQuorums,
@@ -51,7 +51,7 @@ export class Why {
     const found = state ? pairs(view.timeline, id, state, view.at_us) : [];
     const pair = chosenPair(found, thing.pairedWith);
     const shown = pair && hasQuorums(view.timeline, pair, view.at_us) ? overlap(view.timeline, pair, view.at_us) : null;
-    const stale = staleText(view.timeline, id, view.at_us, clientName);
+    const stale = staleText(view.timeline, id, view.at_us);
     const alone = state && writes(state.type) ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
     const sentences = [
       ...(state ? ownOutcome(view, id, state, pair) : []),
@@ -78,7 +78,7 @@ export class Why {
       this.app.selection.change({ ...thing, pairedWith: target.value });
     const option = (/** @type {Pair} */ pair) => {
       const [name, state] = other(pair, id);
-      return html`<option value=${name} .selected=${live(pair === shown)}>${what(state, clientName)} (${name}): ${relationName(pair)}</option>`;
+      return html`<option value=${name} .selected=${live(pair === shown)}>${what(state)} (${name}): ${relationName(pair)}</option>`;
     };
     return html`<label class="why-choice"><span>${t(reads(other(shown, id)[1].type) ? "why.with_read" : "why.with_write")}</span>
       <select @change=${choose}>${repeat(found, (pair) => other(pair, id)[0], option)}</select></label>`;

@@ -7,7 +7,7 @@
 import { html, repeat } from "lit";
 import { byId, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { milliseconds, t } from "../../lib/words.js";
+import { clientName, milliseconds, t } from "../../lib/words.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 
 /** How many messages to list. If there are more, the earliest are the most useful. */
@@ -71,7 +71,7 @@ export class Deliveries {
       <button class="delivery" type="button" data-do="deliver" title=${t("deliveries.deliver")}
         @click=${() => this.request({ type: "deliver", message: id })}>
         <span class="what">${`${messageName(state.type)} ${carries(state, this.app.timeline)}`.trim()}</span>
-        <span class="way">${state.source} → ${state.target} · ${id}</span>
+        <span class="way">${clientName(state.source)} → ${clientName(state.target)} · ${id}</span>
         <span class="when">${state.fate === "held" ? t("deliveries.held") : `${milliseconds(state.due_us)} ms`}</span>
       </button>
       <button class="button small" type="button" data-do="drop" aria-label=${t("deliveries.drop_it", { message: id })}

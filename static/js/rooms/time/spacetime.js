@@ -20,7 +20,7 @@ import { TimeScale } from "../../draw/spacetime/layout.js";
 import { mark, px, set } from "../../draw/svg.js";
 import { byId, createElement, hasModifier, setText } from "../../lib/dom.js";
 import { style } from "../../lib/templates.js";
-import { milliseconds, t } from "../../lib/words.js";
+import { clientName, milliseconds, t } from "../../lib/words.js";
 import { outcomeName, outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
 import { sideNames } from "../analysis/comparison_titles.js";
@@ -164,7 +164,7 @@ export class SpaceTime {
     const at = (/** @type {number} */ y) => style("top", `${px(y)}px`);
     const label = (/** @type {Lane} */ { id, kind, y }) =>
       html`<span class="st-label ${kind} ${view.selection.is(kind, id) ? "selected" : ""}" data-kind=${kind}
-        data-id=${id} ${at(y)}>${id}</span>`;
+        data-id=${id} ${at(y)}>${clientName(id)}</span>`;
     const sides = this.diagrams.map(({ lanes }, side) => [
       view.other ? html`<span class="st-title" ${at(lanes.top - TITLE)}>${titles[side]}</span>` : nothing,
       lanes.list.map(label),
@@ -404,7 +404,8 @@ function firstNear(lanes, at_us) {
 /** @param {Spot} spot */
 function eventName([{ timeline }, { kind, id, at_us, lane }]) {
   const at = milliseconds(at_us);
-  if (kind === "state") return t("spacetime.state", { lane, at, state: stateName(timeline, id, at_us) });
+  if (kind === "state")
+    return t("spacetime.state", { lane: clientName(lane), at, state: stateName(timeline, id, at_us) });
   if (kind === "invoke" || kind === "respond") {
     const state = /** @type {OperationState} */ (timeline.at("operation", id, Infinity));
     const outcome = outcomeName(outcomeOf(timeline, id, state), state);
@@ -422,8 +423,8 @@ function courseName(timeline, flight) {
   return t("spacetime.course", {
     message: flight.id,
     what: [messageName(state.type), carries(state, timeline)].filter(Boolean).join(" "),
-    source: state.source,
-    target: state.target,
+    source: clientName(state.source),
+    target: clientName(state.target),
     sent: milliseconds(state.sent_us),
     ending: t(ending === "in_flight" ? "spacetime.due" : `spacetime.${ending}`, { at }),
   });
