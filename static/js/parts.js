@@ -2,6 +2,11 @@
  * The parts of every page with a room. Rarely used ones are loaded when they're first needed.
  *
  * @import { App, Part, View } from "./app.js"
+ *
+ * @typedef {object} OnDemand a part that's loaded when the page first shows something that needs it
+ * @property {(view: View, app: App) => boolean} isNeeded
+ * @property {() => Promise<new (app: App) => Part>} load
+ * @property {string} [styles] the name of its style sheet
  */
 import { withWords } from "./lib/boot.js";
 import { startDialog, startPops } from "./lib/dialogs.js";
@@ -22,6 +27,37 @@ import { Branches } from "./rooms/time/branches.js";
 import { TimeControls, Travel } from "./rooms/time/time.js";
 import { Stages, Views } from "./rooms/views.js";
 
+const isOpen = (/** @type {string} */ id) => byId(id, HTMLDetailsElement).open;
+
+/** @type {OnDemand[]} */
+const ON_DEMAND = [
+  {
+    isNeeded: ({ other }) => other !== null,
+    load: async () => (await import("./rooms/analysis/comparison.js")).Comparison,
+  },
+  {
+    isNeeded: ({ scene }, app) =>
+      scene.cluster.session !== "none" || (app.introduced?.has("sessions") ?? isOpen("history")),
+    load: async () => (await import("./rooms/analysis/sessions.js")).Sessions,
+    styles: "sessions",
+  },
+  {
+    isNeeded: ({ scene: { cluster } }) => hasLevels(cluster) || cluster.datacenters.length > 0,
+    load: async () => (await import("./rooms/settings/levels.js")).LevelControls,
+  },
+  { isNeeded: ({ scene }) => purges(scene.cluster), load: async () => (await import("./rooms/upkeep.js")).Upkeep },
+  {
+    isNeeded: ({ scene }) => usesRing(scene.cluster),
+    load: async () => (await import("./rooms/hash_ring.js")).HashRing,
+    styles: "hash_ring",
+  },
+  {
+    isNeeded: (_, app) => isOpen("measure") && app.introduced?.has("lab") !== false,
+    load: async () => (await import("./rooms/analysis/staleness.js")).Staleness,
+    styles: "lab",
+  },
+];
+
 /** @param {App} app @returns {Part[]} */
 export function parts(app) {
   startRows(() => app.redraw());
@@ -29,9 +65,10 @@ export function parts(app) {
   const travel = new Travel(app);
   startKeys(app, travel);
   startPresenting(app);
-  const comparison = () => withWords(import("./rooms/analysis/comparison.js"));
   onFirstDialog("compare-dialog", "open-compare", (dialog) =>
-    comparison().then(({ ComparisonDialog }) => new ComparisonDialog(app, dialog)),
+    withWords(import("./rooms/analysis/comparison.js")).then(
+      ({ ComparisonDialog }) => new ComparisonDialog(app, dialog),
+    ),
   );
   onFirstDialog("share-dialog", "share", () =>
     withWords(import("./rooms/share.js")).then(({ Share }) => new Share(app)),
@@ -54,8 +91,6 @@ export function parts(app) {
   });
   new Views(app);
   const narration = new Narration(app);
-  const measure = byId("measure", HTMLDetailsElement);
-  const history = byId("history", HTMLDetailsElement);
   const clients = new ClientControls(app);
   return [
     new Stages(app, clients),
@@ -69,64 +104,20 @@ export function parts(app) {
     clients,
     new SettingsControls(app),
     new WorkloadControls(app),
-    onFirstView(
-      app,
-      ({ other }) => other !== null,
-      () => comparison().then(({ Comparison }) => new Comparison(app)),
-    ),
     new ActiveFaults(app),
-    onFirstView(
-      app,
-      ({ scene }) => scene.cluster.session !== "none" || (app.introduced?.has("sessions") ?? history.open),
-      () =>
-        Promise.all([withWords(import("./rooms/analysis/sessions.js")), loadStyles("sessions")]).then(
-          ([{ Sessions }]) => new Sessions(app),
-        ),
-    ),
-    onFirstView(
-      app,
-      ({ scene: { cluster } }) => hasLevels(cluster) || cluster.datacenters.length > 0,
-      () => withWords(import("./rooms/settings/levels.js")).then(({ LevelControls }) => new LevelControls(app)),
-    ),
-    onFirstView(
-      app,
-      ({ scene }) => purges(scene.cluster),
-      () => withWords(import("./rooms/upkeep.js")).then(({ Upkeep }) => new Upkeep(app)),
-    ),
-    onFirstView(
-      app,
-      ({ scene }) => usesRing(scene.cluster),
-      () =>
-        Promise.all([withWords(import("./rooms/hash_ring.js")), loadStyles("hash_ring")]).then(
-          ([{ HashRing }]) => new HashRing(app),
-        ),
-    ),
-    onFirstView(
-      app,
-      () => measure.open && app.introduced?.has("lab") !== false,
-      () =>
-        Promise.all([withWords(import("./rooms/analysis/staleness.js")), loadStyles("lab")]).then(
-          ([{ Staleness }]) => new Staleness(app),
-        ),
-    ),
+    ...ON_DEMAND.map((part) => onFirstView(app, part)),
   ];
 }
 
-/**
- * Load a part when the page first shows something that needs it.
- * @param {App} app
- * @param {(view: View) => boolean} needsIt
- * @param {() => Promise<Part>} load
- * @returns {Part}
- */
-function onFirstView(app, needsIt, load) {
+/** @param {App} app @param {OnDemand} part @returns {Part} */
+function onFirstView(app, { isNeeded, load, styles }) {
   let isLoading = false;
   return {
     everyMs: 0,
     draw(view) {
-      if (isLoading || !needsIt(view)) return;
+      if (isLoading || !isNeeded(view, app)) return;
       isLoading = true;
-      void load().then((part) => app.add(part));
+      void Promise.all([withWords(load()), styles && loadStyles(styles)]).then(([Loaded]) => app.add(new Loaded(app)));
     },
   };
 }

@@ -83,27 +83,32 @@ export class ClientControls {
     const plain = t(asksOne && !app.view.other ? "clients.read_one" : "clients.read");
     // Two clusters have different quorums, and a question may be about the quorum.
     const label = hasChoice && !app.view.other && !app.hidesThreshold ? this.readLabel(cluster) : plain;
+    /** @param {string} type @param {Partial<Action>} [details] @returns {Action} */
+    const action = (type, details) => ({
+      name: type,
+      label: t(`clients.${type}`, { expected: this.expected.value.trim() }),
+      run: () => this.send(type, client),
+      ...details,
+    });
     const readOne = () => void app.actions.read(client, app.key, { ...chosen("via", this.via), read_from: "one" });
-    /** @param {"w" | "r"} quorum @param {string} usual */
-    const level = (quorum, usual) =>
-      hasLevels(cluster) && !app.view?.other ? (this.how(quorum).level ?? usual) : undefined;
     return [
-      ...changes.map((type, i) => ({
-        name: type,
-        label: t(`clients.${type}`, { expected: this.expected.value.trim() }),
-        level: typeOf(type).compares
-          ? level("w", cluster.write_level) && cluster.serial_level
-          : i
-            ? undefined
-            : level("w", cluster.write_level),
-        value: typeOf(type).compares ? undefined : this.operandOf(client, type),
-        isPrimary: i === 0,
-        run: () => this.write(client, type),
-      })),
-      { name: "read", label, shortLabel: plain, level: level("r", cluster.read_level), run: () => this.read(client) },
-      ...(deletes ? [{ name: "delete", label: t("clients.delete"), run: () => this.send("delete", client) }] : []),
-      ...(hasChoice ? [{ name: "read-one", label: t("clients.read_one"), run: readOne }] : []),
+      ...changes.map((type, i) => {
+        if (typeOf(type).compares) return action(type, { level: this.levelOf(type, app.view) });
+        const level = i ? undefined : this.levelOf(type, app.view);
+        return action(type, { level, value: this.operandOf(client, type), isPrimary: i === 0 });
+      }),
+      action("read", { label, shortLabel: plain, level: this.levelOf("read", app.view) }),
+      ...(deletes ? [action("delete")] : []),
+      ...(hasChoice ? [action("read_one", { name: "read-one", run: readOne })] : []),
     ];
+  }
+
+  /** Return the consistency level that a button names. @param {string} type @param {View | null} view */
+  levelOf(type, view) {
+    if (!view || view.other || !hasLevels(view.scene.cluster)) return undefined;
+    const { quorum, compares } = typeOf(type);
+    const { write_level, read_level, serial_level } = view.scene.cluster;
+    return compares ? serial_level : this.levels[quorum].value || (quorum === "w" ? write_level : read_level);
   }
 
   /** Say how many replies a read waits for. @param {ClusterState} cluster */
@@ -114,39 +119,45 @@ export class ClientControls {
     return r === Math.floor(n / 2) + 1 ? t("clients.read_majority") : t("clients.read_some", { r, n });
   }
 
-  /** Return the options that the user has chosen for the next operation. @param {"w" | "r"} quorum the one it needs */
-  how(quorum) {
-    return { ...chosen("via", this.via), ...chosen(quorum, this[quorum]), ...chosen("level", this.levels[quorum]) };
-  }
-
   /**
    * Return the value for a client's next change; undefined: it needs none. A removal takes the client's value if the
    * set has it, and otherwise the set's first item.
    * @param {string} client @param {string} type
    */
   operandOf(client, type) {
-    const { datatype, sign } = typeOf(type);
-    const value = datatype === "counter" ? undefined : this.valueOf(client);
+    const { datatype, sign, takes_value } = typeOf(type);
+    const value = takes_value && datatype !== "counter" ? this.valueOf(client) : undefined;
     if (sign !== "-") return value;
     const items = itemsIn(this.app.view?.scene);
     return items.find((item) => item === value) ?? items[0] ?? value;
   }
 
-  /** @param {string} client @param {string} type @param {string} [value] */
-  write(client, type, value = this.operandOf(client, type)) {
+  /**
+   * Start an operation, with the options that the user has chosen for it.
+   * @param {string} type @param {string} client @param {string} [value]
+   */
+  send(type, client, value = this.operandOf(client, type)) {
     const { app } = this;
-    const expected = typeOf(type).compares && this.expected.value.trim();
-    const ttl = typeOf(type).compares ? {} : chosen("ttl_us", this.ttl);
-    const how = { ...this.how("w"), ...(expected && { expected }), ...ttl };
+    const { quorum, compares, takes_value, sign } = typeOf(type);
+    const expected = compares && this.expected.value.trim();
+    const how = {
+      ...chosen("via", this.via),
+      ...chosen(quorum, this[quorum]),
+      ...chosen("level", this.levels[quorum]),
+      ...(takes_value && !compares && chosen("ttl_us", this.ttl)),
+      ...(expected && { expected }),
+    };
     void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...(value && { value }), ...how }));
-    if (typeOf(type).sign !== "-") this.values.set(client, this.suggest(client));
+    if (!takes_value) return;
+    if (sign !== "-") this.values.set(client, this.suggest(client));
     if (app.view) this.draw(app.view);
     app.redraw();
   }
 
-  /** @param {string} client */
-  read(client) {
-    void this.app.actions.read(client, this.app.key, this.how("r"));
+  /** Start an operation from the panel. @type {ClientControls["send"]} */
+  sendFromPanel(...operation) {
+    this.send(...operation);
+    showStage();
   }
 
   /** @param {View} view */
@@ -213,12 +224,7 @@ export class ClientControls {
     const write = (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
       const type = event.submitter?.dataset.do ?? String(changes[0]);
-      this.write(id, type, hasField ? this.valueOf(id) : undefined);
-      showStage();
-    };
-    const read = () => {
-      this.read(id);
-      showStage();
+      this.sendFromPanel(type, id, hasField ? this.valueOf(id) : undefined);
     };
     const type = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
       // A suggestion that isn't drawn yet must not replace what the user types.
@@ -235,27 +241,14 @@ export class ClientControls {
           aria-label=${t(`clients.${type}_of`, { client: clientName(id) })}>${t(`clients.${type}`)}</button>`,
       )}
       <button class="button" type="button" data-do="read" aria-label=${t("clients.read_of", { client: clientName(id) })}
-        @click=${read}>${t("clients.read")}</button>
+        @click=${() => this.sendFromPanel("read", id)}>${t("clients.read")}</button>
     </form>`;
-  }
-
-  /** Start any operation. @param {string} type @param {string} client */
-  send(type, client) {
-    const { app } = this;
-    const { quorum, takes_value } = typeOf(type);
-    if (takes_value) this.write(client, type);
-    else void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...this.how(quorum) }));
   }
 
   /** Return the button for an operation that isn't in the client's row. @param {string} type @param {string} client */
   furtherButton(type, client) {
-    const { app } = this;
-    const send = () => {
-      this.send(type, client);
-      showStage();
-    };
     return html`<button class="button" type="button" data-do=${type}
-      @click=${send}>${t(`move.${type}_key`, { client: clientName(client), key: app.key })}</button>`;
+      @click=${() => this.sendFromPanel(type, client)}>${t(`move.${type}_key`, { client: clientName(client), key: this.app.key })}</button>`;
   }
 
   /** @param {string} client */

@@ -9,40 +9,27 @@ import { byId, options } from "../../lib/dom.js";
 import { hasLevels } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
+import { RequestedSettings } from "./requested.js";
 import { labelOf, settingField } from "./setting_fields.js";
 
 /** @implements {Part} */
 export class LevelControls {
   /** @param {App} app */
   constructor(app) {
-    this.app = app;
     this.levels = app.boot.settings.filter(({ name }) => name === "write_level" || name === "read_level");
-    /** The changes that the page doesn't show yet. Until then, the fields keep them. @type {Partial<ClusterState>} */
-    this.requested = {};
-    this.due = { at_us: 0, room: "" };
-  }
-
-  /** @param {Partial<ClusterState>} changes @param {boolean} [isHeld] the user is still moving a slider */
-  async request(changes, isHeld = false) {
-    const { app } = this;
-    const due = { at_us: Infinity, room: app.run.room };
-    this.due = due;
-    Object.assign(this.requested, changes);
-    if (!isHeld) due.at_us = (await app.actions.configure(changes))?.at_us ?? 0;
-    app.redraw();
+    this.requested = new RequestedSettings(app);
   }
 
   /** @param {View} view */
-  draw({ scene, at_us }) {
-    if (at_us >= this.due.at_us || this.app.run.room !== this.due.room) this.requested = {};
-    const cluster = { ...scene.cluster, ...this.requested };
+  draw(view) {
+    const cluster = this.requested.shownIn(view);
     const levels = hasLevels(cluster) ? this.levels : [];
     const fields = levels.map((setting) => {
       const { name, choices = [] } = setting;
       const level = Reflect.get(cluster, name);
       const others = choices.map((choice) => /** @type {[string, string]} */ ([choice, choice]));
       options(byId(`how-${name}`, HTMLSelectElement), [["", t("level.as_set", { level })], ...others]);
-      const onChange = (/** @type {string} */ value) => void this.request({ [name]: value });
+      const onChange = (/** @type {string} */ value) => void this.requested.send({ [name]: value });
       return html`<div><label>${labelOf(name)}
         ${settingField(setting, level, { id: `set-${name}`, description: `means-${name}`, onChange })}</label>
         <p class="soft" id="means-${name}">${t(`level.${level}`)}</p></div>`;
@@ -63,14 +50,13 @@ export class LevelControls {
   /** The slider for the copies in one data center. @param {ClusterState} cluster @param {number} index */
   copies({ datacenters }, index) {
     const one = /** @type {ClusterState["datacenters"][number]} */ (datacenters[index]);
-    /** @param {{ type: string, target: HTMLInputElement }} event */
-    const move = ({ type, target }) =>
-      void this.request(
-        { datacenters: datacenters.with(index, { ...one, n: Number(target.value) }) },
-        type === "input",
-      );
+    const changes = (/** @type {Event} */ { target }) => ({
+      datacenters: datacenters.with(index, { ...one, n: /** @type {HTMLInputElement} */ (target).valueAsNumber }),
+    });
+    const hold = (/** @type {Event} */ event) => this.requested.hold(changes(event));
+    const send = (/** @type {Event} */ event) => void this.requested.send(changes(event));
     return html`<label class="setting"><span>${t("datacenter.copies_in", { name: one.name })}</span>
       <input type="range" min="0" max=${one.racks.flat().length} data-copies=${one.name} .value=${live(String(one.n))}
-        @input=${move} @change=${move}><output>${one.n}</output></label>`;
+        @input=${hold} @change=${send}><output>${one.n}</output></label>`;
   }
 }

@@ -11,6 +11,7 @@ import { byId, setText, toast } from "../../lib/dom.js";
 import { merges, protocolOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { capitalized, t, textOr } from "../../lib/words.js";
+import { RequestedSettings } from "./requested.js";
 import { labelOf, settingField, valueText } from "./setting_fields.js";
 
 /** This group has its own sliders. */
@@ -22,13 +23,7 @@ export class MoreSettings {
   constructor(app) {
     this.app = app;
     this.box = byId("more-settings", HTMLDetailsElement);
-    /**
-     * Requested values, and when they take effect. Until the page shows that moment, the fields keep them.
-     * @type {Map<string, { value: unknown, until_us: number }>}
-     */
-    this.requested = new Map();
-    /** The room in which they were requested. */
-    this.room = "";
+    this.requested = new RequestedSettings(app);
     this.box.addEventListener("toggle", () => app.redraw());
     byId("add-node", HTMLButtonElement).addEventListener("click", () => {
       const datacenter = byId("add-node-to", HTMLSelectElement).value;
@@ -37,8 +32,9 @@ export class MoreSettings {
   }
 
   /** @param {View} view */
-  draw({ at_us, scene: { cluster }, timeline }) {
+  draw(view) {
     if (!this.box.open) return;
+    const { cluster } = view.scene;
     const { can_change_members } = protocolOf(cluster);
     const nodes = t("settings.nodes", {}, cluster.nodes);
     setText(
@@ -46,15 +42,14 @@ export class MoreSettings {
       can_change_members ? nodes : `${nodes}. ${t("settings.fixed_members")}`,
     );
     byId("add-node", HTMLElement).hidden = !can_change_members;
-    for (const [name, { until_us }] of this.requested)
-      if (at_us >= until_us || this.room !== this.app.run.room) this.requested.delete(name);
-    const before = /** @type {Record<string, any>} */ (timeline.versions("cluster", "cluster")[0]?.fields ?? {});
+    const shown = this.requested.shownIn(view);
+    const before = /** @type {Record<string, any>} */ (view.timeline.versions("cluster", "cluster")[0]?.fields ?? {});
     const settings = this.app.boot.settings.filter(({ group }) => group !== ELSEWHERE);
     const section = (/** @type {string} */ name) => {
       const members = settings.filter(({ group }) => group === name);
       return html`<section class="setting-group">
         <h3>${textOr(`settings.${name}`, capitalized(name))}</h3>
-        ${members.map((setting) => this.row(setting, cluster, before[setting.name]))}
+        ${members.map((setting) => this.row(setting, shown, before[setting.name]))}
       </section>`;
     };
     show([...new Set(settings.map(({ group }) => group))].map(section), byId("settings-list", HTMLElement));
@@ -62,7 +57,7 @@ export class MoreSettings {
 
   /** @param {Setting} setting @param {ClusterState} cluster @param {any} before the setting's first value */
   row(setting, cluster, before) {
-    const { app, requested } = this;
+    const { app } = this;
     const { name } = setting;
     const current = currentValue(cluster, name);
     const isIntroduced = app.introduced?.has(`settings:${name}`) ?? true;
@@ -75,7 +70,7 @@ export class MoreSettings {
     };
     return html`<div class="more-setting" ?hidden=${!isIntroduced || !applies(setting, cluster)}>
       <label for="setting-${name}">${labelOf(name)}</label>
-      ${settingField(setting, requested.has(name) ? requested.get(name)?.value : current, {
+      ${settingField(setting, current, {
         id: `setting-${name}`,
         description: `means-${name}`,
         onChange: (value, field) => void this.request(setting, value, field),
@@ -96,21 +91,10 @@ export class MoreSettings {
     const { name } = setting;
     const isValid = field.checkValidity();
     if (!isValid) toast(`${labelOf(name)}: ${field.validationMessage}`);
-    const isDone = isValid && (await this.send(setting, value));
-    if (!isDone && app.view) write(field, setting, currentValue(app.view.scene.cluster, name));
+    const changes = { [name]: value };
+    const answer = isValid && (await this.requested.send(changes, changeSettings(app, changes)));
+    if ((!answer || "error" in answer) && app.view) write(field, setting, currentValue(app.view.scene.cluster, name));
     app.redraw();
-  }
-
-  /** @param {Setting} setting @param {unknown} value */
-  async send({ name }, value) {
-    const { app, requested } = this;
-    this.room = app.run.room;
-    requested.set(name, { value, until_us: Infinity });
-    const answer = await changeSettings(app, { [name]: value });
-    const isDone = answer && !("error" in answer);
-    if (isDone && "at_us" in answer) requested.set(name, { value, until_us: answer.at_us });
-    else requested.delete(name);
-    return isDone;
   }
 }
 

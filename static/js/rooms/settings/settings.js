@@ -9,6 +9,7 @@
 import { byId, setText, toast } from "../../lib/dom.js";
 import { leads, quorumsOf, readQuorumOf, uses } from "../../lib/protocols.js";
 import { t } from "../../lib/words.js";
+import { RequestedSettings } from "./requested.js";
 
 /** The interval of automatic gossip. It's long enough to follow at normal speed. */
 const GOSSIP_EVERY_US = 20_000;
@@ -34,27 +35,13 @@ export class SettingsControls {
     this.card = null;
     // The address changes before the card has loaded.
     this.isLinked = location.hash === "#guarantees";
-    /** Whether the user is moving a slider. Frames don't change it. */
-    this.isHeld = false;
-    /** How many requests are waiting for an answer. Until then, the sliders keep their new values. */
-    this.pending = 0;
-    /** When the last change takes effect, and in which room. The picture shows it slightly later. */
-    this.due = { at_us: 0, room: "" };
+    this.requested = new RequestedSettings(app);
     for (const [i, slider] of this.sliders.entries()) {
       slider.addEventListener("input", () => {
-        this.isHeld = true;
+        this.requested.hold(this.chosen(NAMES[i]));
         this.show(this.chosen(NAMES[i]));
       });
-      slider.addEventListener("change", async () => {
-        this.isHeld = false;
-        this.pending += 1;
-        const { room } = app.run;
-        const answer = await actions.configure(this.chosen(NAMES[i]));
-        this.pending -= 1;
-        this.due = { at_us: answer?.at_us ?? 0, room };
-        // The picture may have passed that moment before the answer arrived.
-        app.redraw();
-      });
+      slider.addEventListener("change", () => void this.requested.send(this.chosen(NAMES[i])));
     }
     this.reset.addEventListener("click", () => {
       // Move the focus before the button disappears.
@@ -93,13 +80,11 @@ export class SettingsControls {
   }
 
   /** @param {View} view */
-  draw({ scene: { cluster }, timeline, at_us, isLive }) {
+  draw(view) {
+    const { cluster } = view.scene;
     this.cluster = cluster;
-    if (this.isHeld || this.pending > 0 || (isLive && this.app.run.room === this.due.room && at_us < this.due.at_us))
-      return;
-    this.due.at_us = 0;
     const { n, w, r, nodes, gossip_every_us } = cluster;
-    const first = timeline.versions("cluster", "cluster")[0]?.fields ?? cluster;
+    const first = view.timeline.versions("cluster", "cluster")[0]?.fields ?? cluster;
     this.first = { n: first.n, w: first.w, r: first.r };
     for (const [i, slider] of this.sliders.entries()) {
       slider.max = String(nodes);
@@ -110,7 +95,7 @@ export class SettingsControls {
     setText(this.fixedR, asksOne ? t("quorum.fixed_r") : "");
     // The page disables all sliders while it's offline.
     this.r.disabled = asksOne || Boolean(this.sliders[0]?.disabled);
-    this.show({ n, w, r });
+    this.show(this.requested.shownIn(view));
     const quorums = quorumsOf(cluster);
     byId("quorum", HTMLElement).hidden = quorums.length === 0;
     this.reset.hidden =
