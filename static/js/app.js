@@ -102,10 +102,11 @@ import { hasChanged, sceneAt } from "./model/scene.js";
 const EVERY_MS = 120;
 /** Shortest time between two draws of a part in a row that isn't expanded. */
 const HIDDEN_MS = 300;
-/** Shortest time between two scenes while things move. Messages still move in every frame. */
-const SCENE_MS = 30;
-/** The same with many messages in flight. No one could read faster changes. */
-const CROWDED_MS = 250;
+/**
+ * Shortest time between two scenes while things move: usually, while operations follow each other quickly, and with too
+ * many messages to follow one. No one could read faster changes. Messages still move in every frame.
+ */
+export const SCENE_MS = { calm: 30, rushing: 250, crowded: 500 };
 /**
  * After STILL_MS without movement, check for changes only every RESTING_MS. Input and new frames still show
  * immediately.
@@ -200,8 +201,8 @@ export class App {
     this.view = null;
     /** When the scene was made, in ms of wall-clock time. */
     this.made_ms = -Infinity;
-    /** Whether too much is happening to follow it one by one. The stage sets it. */
-    this.isCrowded = false;
+    /** Shortest time between two scenes while things move. The stage sets it. */
+    this.scene_ms = SCENE_MS.calm;
     this.isFresh = false;
     this.hasWaited = false;
     /** When something last changed, or might have. */
@@ -383,11 +384,7 @@ export class App {
       isLive === drawn.isLive &&
       isMoving === drawn.isMoving;
     const wall_ms = playhead.wall_ms();
-    const isSoon =
-      isMoving &&
-      drawn.changes >= 0 &&
-      changes > drawn.changes &&
-      wall_ms - this.made_ms < (this.isCrowded ? CROWDED_MS : SCENE_MS);
+    const isSoon = isMoving && drawn.changes >= 0 && changes > drawn.changes && wall_ms - this.made_ms < this.scene_ms;
     if (this.view && isSame && (changes === drawn.changes || isSoon)) {
       this.view.at_us = at_us;
       if (this.view.other && this.view.other.timeline.changesBy(at_us) !== this.otherChanges) this.redraw();

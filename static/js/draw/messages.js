@@ -69,6 +69,8 @@ export class Messages {
     this.paths = paths;
     this.lost = layer.appendChild(mark("g"));
     this.crowd = layer.appendChild(mark("g", { class: "crowd" }));
+    /** By color. @type {Map<string, SVGPathElement>} */
+    this.crowdPaths = new Map();
     this.layer = layer.appendChild(mark("g", { class: "messages" }));
     /** Whether there are too many to follow them one by one. */
     this.isCrowded = false;
@@ -97,6 +99,7 @@ export class Messages {
     const isSame = before?.layout === drawing.layout && before.timeline === drawing.timeline;
     if (!isSame || [...before.cut].join() !== [...drawing.cut].join()) {
       this.routes.clear();
+      set(this.crowd, { "stroke-width": SIZES[drawing.layout.detail].bead * 0.7 });
       for (const dot of this.dots.values()) {
         this.erasePath(dot);
         const made = dotOf(dot.id, dot.state, this.routeFor(drawing, dot.state), drawing);
@@ -129,7 +132,7 @@ export class Messages {
     this.moved = drawing;
     this.isCrowded = this.isMoving && flights.length > (this.isCrowded ? DOTS_MAX - LEEWAY : DOTS_MAX);
     this.bands.clear();
-    /** The path text of the beads that are drawn together, by color. @type {Map<string, string>} */
+    /** @type {Map<string, string>} */
     const crowd = new Map();
     /** @type {Dot[]} */
     const single = [];
@@ -152,16 +155,21 @@ export class Messages {
     }
     for (const dot of this.dots.values()) if (dot.round !== this.round) this.leave(dot);
     this.place(single, drawing);
-    const size = SIZES[drawing.layout.detail].bead * 0.7;
-    // If each path keeps its color, the browser has less to restyle.
-    if (crowd.size || this.crowd.childElementCount)
-      show(
-        [...crowd.keys()]
-          .sort()
-          .map((color) => svg`<path data-color=${color} stroke-width=${size} d=${crowd.get(color)}></path>`),
-        this.crowd,
-      );
+    this.drawCrowd(crowd);
     if (!this.isMoving && !this.stop) this.makeStop();
+  }
+
+  /** @param {Map<string, string>} crowd the path text of the beads that are drawn together, by color */
+  drawCrowd(crowd) {
+    for (const [color, path] of this.crowdPaths) if (!crowd.has(color)) path.removeAttribute("d");
+    for (const [color, d] of crowd) {
+      // A new `d` restyles its path. That's cheaper if the color is on a group around it.
+      const path =
+        this.crowdPaths.get(color) ??
+        this.crowd.appendChild(mark("g", { "data-color": color })).appendChild(mark("path"));
+      this.crowdPaths.set(color, path);
+      path.setAttribute("d", d);
+    }
   }
 
   /** @param {string} id @param {MessageState} state @param {Drawing} drawing */
@@ -224,7 +232,7 @@ export class Messages {
       if (!hasPath) continue;
       // The message hides the end of its solid path, so that only has to catch up now and then.
       const path = drawn.path ?? this.showPath(dot, drawn, layout);
-      if (this.isMoving && distance(path.end, dot.at) < bead / 2) continue;
+      if (this.isMoving && distance(path.end, dot.at) < Math.min(drawn.box.width, drawn.box.height) / 2) continue;
       path.end = dot.at;
       path.behind.setAttribute("d", pathOf(dot.route, dot.part));
     }

@@ -80,7 +80,11 @@ export function options(field, choices) {
 
 /** Set an element's text, if it has changed. @param {Element} element @param {string} text */
 export function setText(element, text) {
-  if (element.textContent !== text) element.textContent = text;
+  if (element.textContent === text) return;
+  const { firstChild, lastChild } = element;
+  // Replacing a child would make the browser check every `:has()` above it.
+  if (text && firstChild === lastChild && firstChild?.nodeName === "#text") firstChild.nodeValue = text;
+  else element.textContent = text;
 }
 
 /** Return true if an element is hidden, or in a section that isn't expanded. @param {Element} element */

@@ -7,6 +7,7 @@
  * @import { ClientControls } from "./clients.js"
  */
 
+import { SCENE_MS } from "../app.js";
 import { Stage } from "../draw/stage.js";
 import { withWords } from "../lib/boot.js";
 import { byId, createElement, setText } from "../lib/dom.js";
@@ -155,7 +156,7 @@ export class Stages {
   move(view) {
     // With many messages, don't draw the dots in the same frame as everything else.
     const { isCrowded } = this.first.messages;
-    this.app.isCrowded = isCrowded || isRushing(view);
+    this.app.scene_ms = SCENE_MS[isCrowded ? "crowded" : isRushing(view) ? "rushing" : "calm"];
     this.hasWaited = this.app.isFresh && isCrowded && !this.hasWaited;
     if (this.hasWaited) return;
     const { speed } = this.app.playhead;

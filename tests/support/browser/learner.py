@@ -91,7 +91,8 @@ def listen(page: Page, selector: str) -> None:
     page.locator(selector).evaluate(
         """(element) => {
           const heard = (window.heard = []);
-          new MutationObserver(() => heard.push(element.textContent)).observe(element, { childList: true });
+          const changes = { childList: true, characterData: true, subtree: true };
+          new MutationObserver(() => heard.push(element.textContent)).observe(element, changes);
         }"""
     )
 

@@ -148,7 +148,9 @@ export class TimeControls {
     if (at_us === this.now_us || (isMoving && wall_ms - this.read_ms < CLOCK_MS)) return;
     this.read_ms = wall_ms;
     this.now_us = at_us;
-    setText(byId("clock", HTMLElement), t("time.now", { ms: milliseconds(at_us) }));
+    const [clock, text] = [byId("clock", HTMLElement), t("time.now", { ms: milliseconds(at_us) })];
+    if (text.length !== clock.textContent.length) clock.style.setProperty("--letters", String(text.length));
+    setText(clock, text);
     if (!isLive && this.held !== this.scrub) this.scrub.value = String(at_us);
     if (!isMoving) this.announce(view);
   }
