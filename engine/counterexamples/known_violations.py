@@ -152,6 +152,10 @@ def _delay(kind: str, operation: str, nodes: Iterable[str]) -> list[Intercept]:
     return [Intercept(Hold, kind, node, operation) for node in nodes]
 
 
+def _released(held: Iterable[Intercept]) -> list[Intercept]:
+    return [structs.replace(one, action=Release) for one in held]
+
+
 def _recipients(run: PlannedRun, kind: str, operation: str) -> list[str]:
     """Return the nodes that got these requests. They answer in the same order."""
     sent = (change.fields for change in run.changes if isinstance(change.fields, MessageState))
@@ -202,8 +206,7 @@ def _leaderless(name: PromiseName, settings: ClusterState, dry_run: PlannedRun) 
     elif name == "once":
         # The late requests find a newer version, so their write is sent again, and replaces the one that replaced it.
         late = _delay("put_request", "op1", others(replying[:1]))
-        released = [structs.replace(one, action=Release) for one in late]
-        yield [*late, Overlapping(_OLD), _STORED, _READ, _REPLACING, *released, Gap(20 * MS), _READ]
+        yield [*late, Overlapping(_OLD), _STORED, _READ, _REPLACING, *_released(late), Gap(20 * MS), _READ]
     elif promises(settings)[name].reason == "one_copy":
         yield [_OLD, *_keep_behind(others(written[:1]), Drop), _NEW, Wipe(written[0])]
     elif name == "fresh":
@@ -273,9 +276,8 @@ def _with_levels(name: PromiseName, settings: ClusterState, dry_run: PlannedRun)
             yield [last] if reason == "never" else [_OLD, stored, Crash(crashed), detected, last]
     elif name == "once":
         late = _delay("put_request", "op1", others([node]))
-        released = [structs.replace(one, action=Release) for one in late]
         write, read = Overlapping(_via(_OLD, node)), _via(_READ, node)
-        yield [*late, write, stored, read, _via(_REPLACING, node), stored, *released, Gap(3 * stored.us), read]
+        yield [*late, write, stored, read, _via(_REPLACING, node), stored, *_released(late), Gap(3 * stored.us), read]
     elif reason == "one_copy":
         yield [_OLD, stored, *_keep_behind(others([node]), Drop), _via(_NEW, node), Wipe(node)]
     elif reason == "clocks":
@@ -312,6 +314,10 @@ def _with_levels(name: PromiseName, settings: ClusterState, dry_run: PlannedRun)
             written = [*late, _via(_FIRST, one), _via(structs.replace(_FIRST, value="fig"), one)]
             yield [*written, _via(_NEW, other), read_all]
             yield [*written, *cut, _via(_NEW, other), Heal(), Gap(MS), read_all]
+            if earlier == "ANY":
+                # The earlier write is only a hint, and reaches the replicas after the later one.
+                hinted = [*late, _via(structs.replace(_FIRST, value="plum"), one)]
+                yield [*hinted, _via(_NEW, other), *_released(late), stored, read_all]
 
 
 def _with_leader(name: PromiseName, settings: ClusterState) -> Iterator[list[PlanStep]]:

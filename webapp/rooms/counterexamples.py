@@ -83,17 +83,23 @@ def _first_difference(broken: Walkthrough, fixed: Walkthrough) -> int:
 
 
 def _fixed(name: PromiseName, settings: ClusterState, broken: Scenario, seed: int) -> dict[str, Any] | None:
-    """Return the cheapest fix whose run shows that it helps."""
-    plan = plan_of(broken, seed)
+    """Return the cheapest fix whose run shows that it helps, if possible without reviving a failed write."""
+    plan, found = plan_of(broken, seed), None
     for fix in fixes(name, settings)[:FIXES_TRIED]:
         cluster = structs.replace(broken, settings=structs.replace(broken.settings, **fix.settings))
         run = PlannedRun(cluster, seed, plan)
-        if breach(name, run) is None and not _revives_a_failed_write(run):
+        if _revives_a_failed_write(run):
+            found = found or (fix, run, "revived")
+        elif breach(name, run) is None:
             has_failed = any(operation.outcome in ("fail", "unknown") for operation in run.operations.values())
-            facts = {"reason": promise.reason} if (promise := promises(settings).get(name)) else {}
-            conclusion = Sentence(f"guarantees.fixed.{'by_failing' if has_failed else name}", {**facts})
-            return structs.asdict(fix) | {"run": walkthrough(run.scenario, seed, conclusion)}
-    return None
+            found = fix, run, "by_failing" if has_failed else name
+            break
+    if found is None:
+        return None
+    fix, run, how = found
+    facts = {"reason": promise.reason} if (promise := promises(settings).get(name)) else {}
+    conclusion = Sentence(f"guarantees.fixed.{how}", {**facts})
+    return structs.asdict(fix) | {"run": walkthrough(run.scenario, seed, conclusion)}
 
 
 def _revives_a_failed_write(run: PlannedRun) -> bool:
