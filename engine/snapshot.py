@@ -117,6 +117,7 @@ class _RestrictedUnpickler(pickle.Unpickler):
 # msgspec restores a Struct from its type and fields with ``rebuild``.
 _OTHERS = {
     ("builtins", "dict"),
+    ("builtins", "list"),
     ("collections", "defaultdict"),
     ("collections", "deque"),
     ("msgspec._core", "UNSET"),

@@ -79,7 +79,7 @@ def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme
     assert picture["colours"] > 20
 
     svg = ElementTree.fromstring(content(take(page, "[data-export=spacetime-svg]")))
-    assert {"A", "B", "n1", "n5"} <= texts(svg)
+    assert {"Ada", "Ben", "n1", "n5"} <= texts(svg)
     assert any(text.startswith("w x=apple") for text in texts(svg))
     picture = inspect_picture(page, content(take(page, "[data-export=spacetime-png]")), "png")
     assert picture["width"] == round(2 * float(svg.get("width", "0")))

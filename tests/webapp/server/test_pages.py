@@ -242,8 +242,10 @@ def test_pages_have_the_words_of_all_sentences_that_the_server_picks(server: Ser
     python = "".join(file.read_text() for file in (ROOT / "webapp").rglob("*.py"))
     picked = set(re.findall(r'\bSentence\(\s*f?"(\w+)\.', python))
     assert "check" in picked
-    # Only the quiz page shows questions.
-    for page, topics in (("/glossary", picked - {"quiz"}), ("/lessons/quiz", picked)):
+    # Only the quiz page shows questions, and only “My cluster” shows its report.
+    common = picked - {"quiz", "mycluster"}
+    pages = {"/glossary": common, "/lessons/quiz": common | {"quiz"}, "/my-cluster": common | {"mycluster"}}
+    for page, topics in pages.items():
         assert topics <= {code.partition(".")[0] for code in boot(fetch(server, page).text)["words"]}
 
 

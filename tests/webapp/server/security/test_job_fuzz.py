@@ -54,10 +54,14 @@ def promise(maker: Maker) -> Job:
 
 def attack(maker: Maker) -> Job:
     space = msgspec.to_builtins(maker.rng.choice(BREAK).space)
-    space["settings"] |= settings(maker)
-    space |= {name: one for name, one in maker.valid(type_info(SearchSpace)).items() if maker.rng.random() < 0.3}
+    # Most changes are refused before the job starts, so change only one part at a time.
+    part = maker.rng.choice(("settings", "space", "faults"))
+    if part == "settings":
+        space["settings"] |= settings(maker)
+    elif part == "space":
+        space |= {name: one for name, one in maker.valid(type_info(SearchSpace)).items() if maker.rng.random() < 0.3}
     fault = InjectedFault(maker.rng.choice(space["faults"] or ["loss"]), maker.rng.choice(("n1", "m1", "m4")), 0)
-    return PlayAttack(msgspec.convert(space, SearchSpace), (fault,) * maker.rng.randrange(2))
+    return PlayAttack(msgspec.convert(space, SearchSpace), (fault,) * maker.rng.randrange(2) * (part == "faults"))
 
 
 def design(maker: Maker) -> Job:
