@@ -21,8 +21,10 @@ BYTES_MAX = 4 * TEXT_MAX
 UNNAMED = "datacenter1"
 
 _FACTOR = "replication_factor"
-_SYSTEMS = ("system", "dse")
+# The keyspaces of the database and its tools begin with one of these words.
+_SYSTEMS = ("system", "dse", "solr", "cfs", "dsefs", "opscenter", "hivemetastore", "reaper")
 _BOOLEANS = {"true": True, "yes": True, "1": True, "false": False, "no": False, "0": False}
+_STATEMENT = re.compile(r"(?:CREATE|ALTER)\s+KEYSPACE", re.IGNORECASE)
 _TOKEN = re.compile(
     r"""(?P<skip> [\s\ufeff]+ | (?:--|//)[^\n]* | /\*.*?\*/
                 | (?:\w{1,64}@)?cqlsh(?::\w{1,64})?> | \.\.\.(?=\s) )  # the prompts of a copied session
@@ -132,14 +134,21 @@ class _Reader:
     def read(self) -> Keyspace:
         """Find the statements about keyspaces, and only read those of one. Others may use what we can't simulate."""
         heads = list(self.heads())
-        if not heads:
-            raise self.refusal("no_keyspace", self.tokens[0])
-        chosen = min((name.value for _, name, _ in heads), key=lambda name: name.split("_")[0] in _SYSTEMS)
+        defining = [head for head in heads if self.tokens[head[0]].value != "drop"]
+        if not defining:
+            quoted = next((token for token in self.tokens if _STATEMENT.search(token.text)), None)
+            raise self.refusal("in_quotes", quoted) if quoted else self.refusal("no_keyspace", self.tokens[0])
+        chosen = min((name.value for _, name, _ in defining), key=lambda name: name.lower().split("_")[0] in _SYSTEMS)
+        last_start = max(start for start, name, _ in defining if name.value == chosen)
         keyspace, unread = Keyspace(name=chosen), sum(token.text != ";" for token in self.tokens[:-1])
         for start, name, end in heads:
             verb, self.place = self.tokens[start], end
             if name.value != chosen:
                 keyspace.notes.add("other_keyspaces")
+            elif verb.value == "drop":
+                # It only matters if the keyspace is created again.
+                if start < last_start:
+                    keyspace = Keyspace(name=chosen, notes=keyspace.notes & {"other_keyspaces"})
             elif verb.value == "alter" or not keyspace.statements:
                 self.read_options(keyspace)
                 last = self.tokens[self.place - 1]
@@ -156,7 +165,7 @@ class _Reader:
         """Yield where each statement about a keyspace starts, the keyspace's name, and where its options start."""
         while self.next.kind != "end":
             start, verb = self.place, self.take().text.upper()
-            if verb in ("CREATE", "ALTER") and self.accept("KEYSPACE", "SCHEMA"):
+            if verb in ("CREATE", "ALTER", "DROP") and self.accept("KEYSPACE", "SCHEMA"):
                 if self.accept("IF"):
                     for word in ("NOT", "EXISTS") if verb == "CREATE" else ("EXISTS",):
                         self.expect(word)

@@ -40,6 +40,8 @@ READABLE: list[tuple[str, dict[str, int], set[str]]] = [
     (TWO + " AND tablets = {'enabled': false} AND DURABLE_WRITES = 'FALSE'", {"us": 3, "eu": 2}, {"not_durable"}),
     (SIMPLE + " AND durable_writes = false; ALTER KEYSPACE SHOP WITH durable_writes = true", {"": 3}, set()),
     (ALTER + ", 'us': 5}", {"us": 5}, set()),
+    (f"{SIMPLE}; DROP KEYSPACE IF EXISTS shop; {TWO}; DROP KEYSPACE shop", {"us": 3, "eu": 2}, {"other_statements"}),
+    (SIMPLE.replace("shop", '"OpsCenter"') + "; " + TWO, {"us": 3, "eu": 2}, {"other_keyspaces", "other_statements"}),
     (TWO + ALTER + ", 'us': 5}", {"us": 5}, set()),
     (TWO + ALTER + ", 'replication_factor': 1, 'us': 5}", {"us": 5, "eu": 2}, set()),
     (SIMPLE + ALTER + "}", {"datacenter1": 3}, {"unnamed"}),
@@ -49,6 +51,8 @@ READABLE: list[tuple[str, dict[str, int], set[str]]] = [
 # » marks the place of the mistake.
 UNREADABLE = [
     ("»", "no_keyspace"),
+    ("»DROP KEYSPACE shop", "no_keyspace"),
+    (f'cqlsh -e »"{SIMPLE}"', "in_quotes"),
     ("\n »CREAT KEYSPACE shop", "no_keyspace"),
     ("CREATE KEYSPACE »WITH replication = {}", "expected"),
     ("CREATE KEYSPACE IF »EXISTS shop", "expected"),
