@@ -13,7 +13,7 @@ from typing import Literal, Self, TypeAlias
 import msgspec
 from msgspec import UNSET, Struct, UnsetType, structs
 
-from engine.changes import Change, Fact, OperationState
+from engine.changes import Change, ClusterState, Fact, OperationState
 from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, writes
 from engine.units import Us
 from engine.values import Version
@@ -203,16 +203,25 @@ def from_changes(changes: Iterable[Change]) -> list[Operation]:
     A read that didn't end with OK says nothing, so it's left out. A write that didn't may still take effect, so it
     never ends.
     """
-    return from_states({change.id: change.fields for change in changes if isinstance(change.fields, OperationState)})
+    states, tombstones = dict[str, OperationState](), Tombstones()
+    for change in changes:
+        if isinstance(change.fields, OperationState):
+            states[change.id] = change.fields
+        elif isinstance(change.fields, ClusterState):
+            tombstones.configured(change.at_us, change.fields)
+    return from_states(states, tombstones)
 
 
-def from_states(states: Mapping[str, OperationState]) -> list[Operation]:
-    """Return the history of a run, given the last state of each operation by its ID."""
+def from_states(states: Mapping[str, OperationState], tombstones: "Tombstones | None" = None) -> list[Operation]:
+    """Return the history of a run, given the last state of each operation by its ID.
+
+    Unless ``tombstones`` knows when time was skipped, an expiry may begin too early.
+    """
     written = {name: state.value for name, state in states.items() if writes(state.type)}
     history = [operation for name, state in states.items() if (operation := from_state(name, state, written))]
     if not any(state.ttl_us for state in states.values()):
         return history
-    tombstones = Tombstones()
+    tombstones = tombstones or Tombstones()
     ended = sorted(states.items(), key=lambda item: item[1].responded_us or 0)
     for name, state in states.items():
         tombstones.begin(name, state)
@@ -230,6 +239,15 @@ class Tombstones:
         self.writes: defaultdict[str, list[str]] = defaultdict(list)
         # The values that can't have expired yet, and the earliest time at which they still can.
         self._living: defaultdict[str, dict[str, tuple[OperationState, Us]]] = defaultdict(dict)
+        # When time was skipped, and how much had been skipped before.
+        self._skips: list[tuple[Us, Us]] = []
+        self._skipped_us: Us | None = None
+
+    def configured(self, at_us: Us, cluster: ClusterState) -> None:
+        """Add a state of the cluster. The first one may be from a snapshot, so it doesn't date a skip."""
+        if self._skipped_us is not None and cluster.skipped_us > self._skipped_us:
+            self._skips.append((at_us, self._skipped_us))
+        self._skipped_us = cluster.skipped_us
 
     def begin(self, name: str, state: OperationState) -> None:
         """Add an operation that has begun."""
@@ -246,13 +264,15 @@ class Tombstones:
         now_us = (state.responded_us or 0) if state.type in READS | COMPARES else state.invoked_us
         expiries: list[Operation] = []
         for name, (write, earliest_us) in list(living.items()):
-            due_us = write.invoked_us + (write.skipped_us or 0) + (write.ttl_us or 0) - (state.skipped_us or 0)
+            date_us = write.invoked_us + (write.skipped_us or 0) + (write.ttl_us or 0)
+            due_us = date_us - (state.skipped_us or 0)
             if now_us < max(due_us, write.invoked_us):
                 living[name] = write, max(earliest_us, now_us + 1)
                 continue
             del living[name]
             self.writes[state.key].append(name)
-            start_us = min(max(due_us, earliest_us), now_us)
+            before_skips = (min(at_us, date_us - skipped_us) for at_us, skipped_us in self._skips)
+            start_us = max([min(max(due_us, earliest_us), now_us), *before_skips])
             expiry = Operation(f"{name}:ttl", "TTL", "delete", state.key, None, start_us, None, expires=name)
             expiries.append(structs.replace(expiry, version=write.version))
         return expiries

@@ -8,8 +8,8 @@ another one if that one had ended before it began. Concurrent operations have no
 their times only touch. Only acknowledged writes count, because the others promise nothing.
 
 A lower version isn't always older. A read that finds nothing is right if a delete or an expiry can explain it, and a
-read may return any write that began later. If nodes can purge a tombstone, counters start over, so any write that began
-after its delete counts as newer, too.
+read may return any write that began later. If nodes can purge a tombstone, counters start over, so a write that began
+after its delete may be newer, too. A history doesn't say what was purged: unless times decide, the verdict is unknown.
 """
 
 from collections import defaultdict
@@ -20,7 +20,7 @@ from typing import Literal, TypeAlias
 from engine.changes import Change, ClusterState, Fact, OperationState, SessionState
 from engine.checks.history import DATATYPES, Operation, Tombstones, WriteId, from_state
 from engine.checks.staleness import rank_of
-from engine.checks.verdict import Verdict, distinct, initial, undecidable
+from engine.checks.verdict import Verdict, Word, distinct, initial, undecidable
 from engine.cluster import has_siblings
 from engine.operations import TOMBSTONE
 from engine.units import Us
@@ -36,6 +36,10 @@ def _older(later: Operation, earlier: Operation) -> bool:
 
 def _not_newer(later: Operation, earlier: Operation) -> bool:
     return rank_of(later.version) <= rank_of(earlier.version)
+
+
+def _precedes(one: Operation, other: Operation) -> bool:
+    return one.end_us is not None and one.end_us < other.start_us
 
 
 _READ, _WRITE = attrgetter("reads"), attrgetter("writes")
@@ -76,15 +80,16 @@ class _Sessions:
     def begin(self, name: str, client: str, key: str, at_us: Us) -> None:
         self.pending[name] = [self._before(client, key, code, at_us) for code in self._codes]
 
-    def end(self, operation: Operation) -> Iterator[tuple[str, Operation]]:
-        """Yield each guarantee that a response violates, and the operation that it contradicts."""
+    def end(self, operation: Operation) -> Iterator[tuple[str, Word, Operation]]:
+        """Yield each guarantee that a response violates or may violate, and the operation that it contradicts."""
         self.add(operation)
         for code, before in zip(self._codes, self.pending[operation.id], strict=True):
             earlier, later, _, fails = _GUARANTEES[code]
             for other in before if later(operation) else ():
-                if fails(operation, other) and not self._may_be_newer(operation, other):
-                    yield code, other
-                    break
+                if fails(operation, other) and (word := self._judge(operation, other)) != "ok":
+                    yield code, word, other
+                    if word == "violated":
+                        break
             if earlier(operation):
                 session = operation.client, operation.key, code
                 highest = self._known[session][1][0] if session in self._known else operation
@@ -95,15 +100,25 @@ class _Sessions:
         before, now = self._known.get((client, key, code), ((), ()))
         return before if now and now[-1].end_us == at_us else now
 
-    def _may_be_newer(self, later: Operation, earlier: Operation) -> bool:
-        """Return True if an operation can be right, although its version is too low."""
+    def _judge(self, later: Operation, earlier: Operation) -> Word:
+        """Return the verdict on an operation whose version is too low."""
         if later.reads and later.value is None:
-            return self._may_be_deleted(earlier, later, later.end_us or 0)
+            return "ok" if self._may_be_deleted(earlier, later, later.end_us or 0) else "violated"
         write = later if later.writes else self._writes.get((later.key, later.value))
-        if write is None:
-            return False
-        began_later = later.reads and write.start_us > (earlier.end_us or 0)
-        return began_later or (later.may_purge and self._may_be_deleted(earlier, later, write.start_us))
+        if write and later.reads and _precedes(earlier, write):
+            return "ok"
+        if not (write and later.may_purge and self._may_be_deleted(earlier, later, write.start_us)):
+            return "violated"
+        if later.writes or (source := self._source(earlier, later)) is None:
+            return "unknown"
+        return "ok" if _precedes(source, write) else "violated" if _precedes(write, source) else "unknown"
+
+    def _source(self, earlier: Operation, later: Operation) -> Operation | None:
+        """Return the write of what ``earlier`` wrote or read. A tombstone's must have ended, or its version is open."""
+        if earlier.writes or earlier.value is not None:
+            return earlier if earlier.writes else self._writes.get((earlier.key, earlier.value))
+        sources = (self._writes.get((one.key, one.expires), one) for one in self._deletes[earlier.key].values())
+        return next((one for one in sources if one.version == earlier.version and _precedes(one, later)), None)
 
     def _may_be_deleted(self, earlier: Operation, later: Operation, by_us: Us) -> bool:
         """Return True if a delete that began before a time may have replaced what ``earlier`` wrote or read."""
@@ -142,10 +157,14 @@ def sessions(history: Iterable[Operation]) -> dict[str, Verdict]:
             events += [(op.start_us, False, op), (op.end_us, True, op)]
     violations: dict[str, Verdict] = {}
     for at_us, has_ended, op in sorted(events, key=itemgetter(0, 1)):
-        if has_ended:
-            violations = {code: _violation(code, op, other) for code, other in check.end(op)} | violations
-        else:
+        if not has_ended:
             check.begin(op.id, op.client, op.key, at_us)
+        for code, word, other in check.end(op) if has_ended else ():
+            if word == "violated":
+                violations.setdefault(code, _violation(code, op, other))
+            else:
+                facts: dict[str, Fact] = {"key": op.key, "client": op.client, "operation": op.id}
+                doubts.setdefault(code, Verdict("unknown", "maybe_purged", facts, (op.id, other.id)))
     return dict.fromkeys(_GUARANTEES, Verdict("ok", "session")) | doubts | violations
 
 
@@ -214,7 +233,8 @@ class LiveSessions:
         for expiry in self._tombstones.expiries(state):
             self._sessions.add(expiry)
         operation = from_state(name, state, {}) if state.outcome == "ok" else None
-        found = dict(self._sessions.end(operation)) if operation and operation.siblings == 1 else {}
+        judged = self._sessions.end(operation) if operation and operation.siblings == 1 else ()
+        found = {code: other for code, word, other in judged if word == "violated"}
         del self._sessions.pending[name]
         labels = ((code, found[code].label or TOMBSTONE) for code in _LIVE if code in found)
         return [SessionState(state.client, code, name, state.key, str(label)) for code, label in labels]

@@ -38,6 +38,7 @@ REASONS: dict[str, tuple[str, ...]] = {
     "no_answers": (),
     "siblings": ("key", "reader", "count"),
     "session": (),
+    "maybe_purged": ("key", "client", "operation"),
     "no_versions": ("key", "client", "operation"),
     "read_your_writes": ("key", "client", "value", "own"),
     "read_your_writes_initial": ("key", "client", "own"),

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from itertools import accumulate
 from operator import attrgetter, itemgetter
 
-from engine.changes import Change, OperationState, VerdictState
+from engine.changes import Change, ClusterState, OperationState, VerdictState
 from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation, Tombstones, from_state
 from engine.checks.linearizability.bounds import BOUNDS, Bounds, within_bounds
 from engine.checks.linearizability.conditions import ConditionalRegister
@@ -84,6 +84,8 @@ class Monitor:
         it may still take effect, so it never ends.
         """
         state = change.fields
+        if isinstance(state, ClusterState):
+            self._tombstones.configured(change.at_us, state)
         if not isinstance(state, OperationState) or change.id in self._ended:
             return self.verdict
         operation = from_state(change.id, state, self._written)
@@ -119,7 +121,7 @@ class LiveVerdict(Monitor):
         watched = [] if self._present else [self._report(changes[0].at_us if changes else 0, LINEARIZABLE)]
         for change in changes:
             watched.append(change)
-            if change.kind == "operation":
+            if change.kind in ("operation", "cluster"):
                 verdict = self.observe_change(change)
                 if verdict is not self._reported and verdict != self._reported:
                     watched.append(self._report(change.at_us, verdict))

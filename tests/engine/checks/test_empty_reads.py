@@ -11,7 +11,21 @@ from engine.checks import Operation, from_changes, linearizable, sessions, stays
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.sessions import LiveSessions
 from engine.checks.stale_reads import LiveStaleReads
-from engine.commands import Command, CompareAndSet, Crash, Delete, Read, Repair, Restart, Skew, SkipTime, Wipe, Write
+from engine.commands import (
+    Command,
+    CompareAndSet,
+    Crash,
+    Delete,
+    Link,
+    Read,
+    Repair,
+    Restart,
+    Skew,
+    SkipTime,
+    Slow,
+    Wipe,
+    Write,
+)
 from engine.operations import TOMBSTONE
 from engine.outcomes import Refused
 from engine.units import DAY, HOUR, MS
@@ -97,6 +111,16 @@ def test_a_compare_and_set_that_races_a_value_with_a_ttl_is_explained(strategy: 
     assert verdicts(story) == {"ok"}
 
 
+def test_a_value_does_not_expire_before_the_time_is_skipped() -> None:
+    story = story_of(3, versions="clock")
+    story.play(FIG, Link("A", "n3", cut=True), Link("B", "n1", cut=True), Link("B", "n2", cut=True), Slow("n3", 20))
+    story.do(Read("B", "x", r=1), PLUM)
+    story.wait(5)
+    story.play(SkipTime(HOUR))
+    read = story.state("operation", "op2")
+    assert (read.outcome, read.value, verdicts(story)) == ("ok", None, {"violated"})
+
+
 def is_explained(changes: list[Change]) -> bool:
     """Try every order, where a value can expire from the moment at which the date says so."""
     clusters = [(one.at_us, one.fields.skipped_us) for one in changes if isinstance(one.fields, ClusterState)]
@@ -165,4 +189,22 @@ def test_sessions_when_counters_start_over(steps: list[Command], violated: set[s
     story.play(*steps)
     changes = story.sim.take_changes()
     live = {one.fields.guarantee for one in LiveSessions().watch(changes) if isinstance(one.fields, SessionState)}
-    assert live == {code for code, one in sessions(from_changes(changes)).items() if one.word != "ok"} == violated
+    words = {code: one.word for code, one in sessions(from_changes(changes)).items()}
+    assert live == {code for code, word in words.items() if word == "violated"} == violated
+    assert "unknown" not in (words["read_your_writes"], words["monotonic_reads"])
+
+
+def test_a_write_below_a_tombstone_that_may_still_be_there_is_not_ok() -> None:
+    story = story_of(3, versions="clock", tombstone_gc="timeout")
+    story.play(Skew("B", 5000 * MS), Delete("B", "x"), READ, PLUM)
+    verdict = sessions(from_changes(story.sim.take_changes()))["writes_follow_reads"]
+    assert (verdict.word, verdict.code) == ("unknown", "maybe_purged")
+
+
+def test_an_old_delete_that_failed_does_not_excuse_a_stale_read() -> None:
+    story = story_of(3, versions="clock", tombstone_gc="timeout")
+    story.play(Crash("n1"), Delete("B", "x", w=3), Restart("n1"), PEAR, Crash("n3"), PLUM, READ, *ONLY_OLD)
+    changes = story.sim.take_changes()
+    live = {one.fields.guarantee for one in LiveSessions().watch(changes) if isinstance(one.fields, SessionState)}
+    offline = {code for code, one in sessions(from_changes(changes)).items() if one.word == "violated"}
+    assert live == offline == {"read_your_writes", "monotonic_reads"}
