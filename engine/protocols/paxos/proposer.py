@@ -14,6 +14,7 @@ from engine.protocols.paxos.acceptor import PaxosStorage
 from engine.protocols.paxos.messages import NO_BALLOT, PaxosMessage, Proposal
 from engine.protocols.quorum.hints import Hints
 from engine.protocols.quorum.merge import merge_all
+from engine.protocols.quorum.tombstones import with_tie
 from engine.protocols.tally import Quorum, TalliedOperation, Tally
 from engine.settings import Settings
 from engine.units import SECOND
@@ -70,7 +71,7 @@ class Transaction(TalliedOperation, eq=False):
 
     @property
     def version(self) -> Version | None:
-        return self.ballot if self.is_own else None
+        return self.proposal.records[0].version if self.is_own else None
 
     @property
     def unconfirmed(self) -> tuple[str, ...]:
@@ -217,6 +218,11 @@ class Proposer(OperationRole):
         """
         record = None
         if transaction.value is not None and transaction.allows(transaction.found):
+            is_tie = any(one.version.counter == transaction.ballot.counter for one in transaction.found)
+            if is_tie and transaction.settings.ties == "cassandra":
+                # The greater value would win, even if it was chosen first.
+                self.prepare(transaction)
+                return
             record = Record(transaction.value, transaction.ballot, transaction.id)
             self.host.storage.proposed.add(transaction.id)
         self.propose(transaction, record, "propose")
@@ -224,6 +230,8 @@ class Proposer(OperationRole):
     def propose(self, transaction: Transaction, record: Record | None, step: Step) -> None:
         """Propose a record. Its timestamp is the ballot's, whatever the key had before (ScyllaDB's issue 7975)."""
         records = (structs.replace(record, version=transaction.ballot),) if record else ()
+        if transaction.settings.ties == "cassandra":
+            records = tuple(map(with_tie, records))
         transaction.proposal = Proposal(transaction.ballot, records, self.out.date_us - self.out.clock_us or UNSET)
         self._begin_round(transaction, step, self._tally(transaction, transaction.serial_level))
 

@@ -12,7 +12,7 @@ from engine.checks import Operation, from_changes, linearizable
 from engine.checks.guarantees import winner
 from engine.checks.linearizability.conditions import WRITES_MAX
 from engine.checks.linearizability.monitor import LiveVerdict
-from engine.commands import CompareAndSet, Crash, Drop, Read, Restart, Skew, Write
+from engine.commands import CompareAndSet, Crash, Delete, Drop, Read, Restart, Skew, Write
 from engine.outcomes import OUTCOMES
 from engine.protocols import cassandra
 from engine.protocols.paxos import Acceptor, Proposer, Transaction
@@ -220,3 +220,13 @@ def test_a_planted_bug_is_caught(bug: type, seed: int, monkeypatch: pytest.Monke
     """The seed is only a shortcut. If the runs change, this searches again."""
     monkeypatch.setattr(cassandra, bug.__base__.__name__, bug)  # type: ignore[union-attr]
     assert any(not is_right(random_run(one)) for one in (seed, *range(2_000)))
+
+
+@pytest.mark.parametrize(("value", "winner"), [(None, None), ("fig", "pear"), ("plum", "plum")])
+def test_a_tie_with_a_plain_write_is_decided_like_any_other(value: str | None, winner: str | None) -> None:
+    ring = Ring([3], write_level="ALL")
+    version = ring.run(CompareAndSet("A", "x", "pear")).version
+    assert version is not None
+    at_us = version.counter
+    ring.run(Write("A", "x", value, timestamp_us=at_us) if value else Delete("A", "x", timestamp_us=at_us))
+    assert ring.run(Read("A", "x")).value == winner
