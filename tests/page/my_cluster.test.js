@@ -10,7 +10,7 @@ const open = (fragment) => openPage(`my-cluster${fragment}`, { isReady: (page) =
 
 test("a link has the answer, but not the tables, and a mistake is shown at its place", async () => {
   const page = await open(`#${new URLSearchParams({ keyspace: KEYSPACE, read_level: "LOCAL_ONE", datacenter: "eu" })}`);
-  await page.shows("#summary", /Writes use QUORUM, and reads use LOCAL_ONE\. ?eu · copies: 3, nodes: 3, zones: 3/);
+  await page.shows("#summary", /Writes use QUORUM, and reads use LOCAL_ONE\. ?eu · copies: 3, nodes: 3, racks: 3/);
   await page.shows("#failures", /Data center eu ?→ After failover ?✗ Fail ?Data center 🍐 ?✓ Work ?✗ Fail/);
   await page.shows("#costs", /Reads ?\d\.\d ms.*Writes ?8\d\.\d ms/);
   assert.equal(

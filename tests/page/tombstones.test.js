@@ -69,6 +69,7 @@ test("one click lets the grace period pass", async () => {
   assert.deepEqual(page.texts("#upkeep button"), ["Skip 1 day", "Skip 11 days", "Repair"]);
   page.all("#upkeep button")[1].click();
   await page.shows("#upkeep", /11 days skipped/);
+  await page.shows("#clock", /^11 days \+ [\d.]+ ms$/);
   await says(page, "n1 and n2 purge their tombstones");
 });
 
@@ -89,4 +90,9 @@ test("a read that an old tombstone wins doesn't claim that no node had the new v
   const page = await openPage(await incidentRun("old-tombstone"));
   await page.shows("#caption .headline", /which is stale/);
   assert.match(page.text("#caption .detail"), /The later write, pear v1, has a lower version/);
+});
+
+test("a read of a value that came back names the purge as its cause", async () => {
+  const page = await openPage(await incidentRun("deleted-row-returns"));
+  await page.shows("#caption .detail", /^n1 and n2 had already purged the tombstone t=6/);
 });

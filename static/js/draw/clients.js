@@ -167,7 +167,8 @@ function fullCard({ operation, earlier, staleRead }, words, place, { picture, la
   const isDenied = operation?.state.applied === false;
   const verdict = pill(`verdict ${isDenied ? "unknown" : outcome}`, words.verdict, {
     ...(isWide ? { size: 21, height: 40 } : { size: 13.5, height: 23 }),
-    width: (right - left) * (!isWide ? 0.66 : operation?.isUnavailable || isDenied ? 0.5 : 0.42),
+    width:
+      (right - left) * (!isWide ? 0.66 : operation?.isUnavailable || isDenied || outcome === "unknown" ? 0.5 : 0.42),
     weight: outcome === "pending" ? 600 : 700,
     path:
       outcome === "pending" || place.width < 130 || operation?.isUnavailable || isDenied

@@ -8,7 +8,7 @@
 
 import { byId, hasModifier, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
-import { milliseconds, t } from "../lib/words.js";
+import { clockText, t } from "../lib/words.js";
 import { afterIdleTime } from "../model/idle.js";
 import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
 import { notifyHost, onWatched } from "./host.js";
@@ -193,7 +193,7 @@ export class Player {
     if (playhead.isMoving) this.skipIdleTime(view);
     // The playhead may have reached the end since this view was made. The next frame still has to loop.
     this.wasMoving = view.isMoving || playhead.isMoving;
-    const text = t("time.now", { ms: milliseconds(at_us) });
+    const text = clockText(at_us, view.scene.cluster.skipped_us);
     if (this.clock.textContent === text) return;
     this.clock.textContent = text;
     this.scrub.value = String(at_us);

@@ -113,6 +113,10 @@ export function milliseconds(us) {
   return ms < 10 ? ms.toFixed(2) : ms < 1000 ? ms.toFixed(1) : ms.toFixed(0);
 }
 
+/** Format a run's time for its clock: "2.50 ms", or "11 days + 2.50 ms". @param {number} at_us @param {number} skipped_us */
+export const clockText = (at_us, skipped_us) =>
+  t(skipped_us ? "time.now_skipped" : "time.now", { ms: milliseconds(at_us), skipped_us });
+
 /** @param {string} name @param {string | number | undefined} value */
 function show(name, value) {
   if (value === undefined) return `{${name}}`;

@@ -331,7 +331,9 @@ function read(picture, operation, facts) {
   const repairs = about("caption.repairs", [...new Set(repaired.map((note) => String(note.facts.node)))], facts);
   if (missed) {
     const known = { ...facts, newer: named(missed.value), other: clientName(missed.client) };
+    const purgers = counted.filter((id) => missed.purgers.includes(id));
     const why =
+      about("caption.why.purged", purgers, known) ||
       (missed.reason === "missed" && about("caption.why.lacked", counted, known)) ||
       t(`caption.why.${missed.reason}`, known);
     const near = scopeOf(operation) === "local" && missed.reason !== "outranked" && t("caption.level.near_read", facts);

@@ -90,8 +90,8 @@
  * @property {0 | 1} round the index of the current one
  * @property {boolean} isRetry whether it's a write that was sent again with a higher version
  * @property {string[]} holders the nodes that show what it wrote
- * @property {{ value: Value, client: string, reason: string } | null} missed the newer value that a stale read didn't
- *   return, and the client that had written or read it
+ * @property {{ value: Value, client: string, reason: string, purgers: string[] } | null} missed the newer value that a
+ *   stale read didn't return, the client that had written or read it, and the nodes that replied after purging it
  * @property {VerdictState | null} wrong why a read of a counter or a set can't be right, if the verdict is about it
  *
  * @typedef {object} Reply
@@ -119,7 +119,7 @@ import { contentsOf } from "./message_contents.js";
 import { effectOf, holds, reads, signed, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { chosenPair, counted, hasQuorums, inOrder, isCounted, isLate, pairs, replier, requestOf } from "./quorums.js";
 import { cutLinks, islands, isRushing, lastProgress } from "./scene.js";
-import { hasPurged, newsOf, timeLeft, wasDeleted } from "./tombstones.js";
+import { hadPurged, hasPurged, newsOf, timeLeft, wasDeleted } from "./tombstones.js";
 import { paletteOf, valuesText, versionLabel } from "./values.js";
 
 /** How many of a node's earlier records to search for writes that it has replaced. */
@@ -394,6 +394,7 @@ function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesTh
         value: newer,
         client: stale.client,
         reason: stale.reason === "missed" && hasLost ? "outranked" : stale.reason,
+        purgers: counted.filter((node) => hadPurged(node, stale.write, state, timeline)),
       },
   };
 }

@@ -1,7 +1,7 @@
 /**
  * How long tombstones and values with a TTL have left, and what has just become of them.
  *
- * @import { RecordState } from "../protocol.js"
+ * @import { OperationState, RecordState } from "../protocol.js"
  * @import { Scene, SceneNode } from "./scene.js"
  * @import { Timeline } from "./timeline.js"
  *
@@ -47,10 +47,25 @@ export function hasPurged(id, { timeline, scene: { cluster, key, at_us } }) {
     .versions("record", `${id}/${key}`)
     .filter((one) => one.at_us <= at_us)
     .slice(-2);
-  // A wiped disk loses its tombstones, too.
-  const notes = before?.fields?.value === TOMBSTONE && gone ? timeline.notesBy(gone.at_us, SEARCHED) : [];
-  return notes.some(({ at_us, note }) => at_us === gone?.at_us && note.code === "purged" && note.facts.node === id);
+  return before?.fields?.value === TOMBSTONE && !!gone && purgesAt(id, gone.at_us, timeline);
 }
+
+/**
+ * Return true if a node had purged a delete's tombstone when a read began. It may have another record by now.
+ * @param {string} id @param {string} write the delete @param {OperationState} read @param {Timeline} timeline
+ */
+export function hadPurged(id, write, { key, invoked_us }, timeline) {
+  const stored = timeline.versions("record", `${id}/${key}`).filter((one) => one.at_us <= invoked_us);
+  const last = stored.findLastIndex(({ fields }) => fields?.write === write && fields.value === TOMBSTONE);
+  const gone = last >= 0 && stored[last + 1];
+  return !!gone && purgesAt(id, gone.at_us, timeline);
+}
+
+/** A wiped disk loses its tombstones, too, so only a note can tell. @param {string} id @param {number} when_us @param {Timeline} timeline */
+const purgesAt = (id, when_us, timeline) =>
+  timeline
+    .notesBy(when_us, SEARCHED)
+    .some(({ at_us, note }) => at_us === when_us && note.code === "purged" && note.facts.node === id);
 
 /** Return true if a tombstone has replaced a record's value on some node. @param {RecordState} record @param {Moment} moment */
 export function wasDeleted(record, { timeline, scene: { cluster, nodes, at_us } }) {

@@ -23,15 +23,23 @@ const REMEMBERED = 200;
 /** The style that each value had last, so that it looks the same in the page's next run. @type {Map<string, number>} */
 const lastStyles = new Map();
 
-/** The styles of one run's values. Values that are on screen together differ, and none changes while it's visible. */
+const ITEMS = new Map(VALUES.flatMap((item) => [`+${item}`, `-${item}`, `{${item}}`].map((text) => [text, item])));
+/** Return the item of "+apple", "-apple", or "{apple}", and any other text as it is. @param {string} text */
+const itemOf = (text) => ITEMS.get(text) ?? text;
+
+/**
+ * The styles of one run's values. Values that are on screen together differ, and none changes while it's visible. But
+ * an item of a set looks the same on its button, in its changes, and alone in the set.
+ */
 export class Palette {
   constructor() {
     /** Those of the visible values. @type {Map<string, number>} */
     this.styles = new Map();
   }
 
-  /** Say which values are on screen now, and find styles for the new ones. @param {Set<string>} texts */
-  show(texts) {
+  /** Say which values are on screen now, and find styles for the new ones. @param {Set<string>} visible */
+  show(visible) {
+    const texts = new Set([...visible].map(itemOf));
     this.styles = new Map([...this.styles].filter(([text]) => texts.has(text)));
     if (lastStyles.size > REMEMBERED) lastStyles.clear();
     for (const text of texts) {
@@ -42,9 +50,10 @@ export class Palette {
     }
   }
 
-  /** Return the style of a value, or the one that it would get now. @param {string} text @returns {Style} */
-  styleOf(text) {
-    if (text === TOMBSTONE) return "deleted";
+  /** Return the style of a value, or the one that it would get now. @param {string} value @returns {Style} */
+  styleOf(value) {
+    if (value === TOMBSTONE) return "deleted";
+    const text = itemOf(value);
     return this.styles.get(text) ?? (this.styles.size < STYLES ? this.free(text) : preferredStyle(text));
   }
 

@@ -32,5 +32,5 @@ def watch_a_deleted_value_return(page: Page, *, is_patient: bool) -> int:
     expect(player.locator("#play")).to_have_text("Play", timeout=WATCH_MS)
     expect(player.locator("g.node").filter(has_text="plum")).to_have_count(3)
     expect(player.locator("#caption")).to_contain_text("plum")
-    expect(player.locator("#clock")).to_contain_text("30")
+    expect(player.locator("#clock")).to_contain_text("11 days + 30")
     return len(clicks)

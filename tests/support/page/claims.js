@@ -387,6 +387,7 @@ const CLAIMS = {
   "caption.stale": reads("stale"),
   "caption.inversion": reads("inversion"),
   "caption.why.lacked": (facts, seen) => counted(facts, seen) && missed(facts, seen),
+  "caption.why.purged": (facts, seen) => facts.newer.includes("tombstone") && missed(facts, seen),
   "caption.why.missed": missed,
   "caption.why.outranked": missed,
   "caption.why.inversion": (facts, seen) => missed(facts, seen) && seen.card.reason.includes(`${facts.other} had`),

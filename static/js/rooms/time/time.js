@@ -8,7 +8,7 @@
  * @import { RoomCommand } from "../../protocol.js"
  */
 import { byId, setText } from "../../lib/dom.js";
-import { milliseconds, t } from "../../lib/words.js";
+import { clockText, milliseconds, t } from "../../lib/words.js";
 import { talliesOf } from "../../model/statistics.js";
 
 /** How often to update the scrubber's range, in ms of wall-clock time. */
@@ -33,6 +33,7 @@ export class TimeControls {
       (word) => /** @type {SVGPathElement} */ (document.querySelector(`#marks .${word}`)),
     );
     this.now_us = -1;
+    this.skipped_us = 0;
     this.read_ms = -Infinity;
     /** What the scrubber and the strip show. */
     this.last_drawn = { signature: "", timeline: /** @type {Timeline | null} */ (null) };
@@ -144,11 +145,14 @@ export class TimeControls {
       this.extend(view);
       this.announce(view);
     }
+    const { skipped_us } = view.scene.cluster;
+    const isSame = at_us === this.now_us && skipped_us === this.skipped_us;
     // No one can read a faster clock, and each update costs a layout.
-    if (at_us === this.now_us || (isMoving && wall_ms - this.read_ms < CLOCK_MS)) return;
+    if (isSame || (isMoving && wall_ms - this.read_ms < CLOCK_MS)) return;
+    this.skipped_us = skipped_us;
     this.read_ms = wall_ms;
     this.now_us = at_us;
-    const [clock, text] = [byId("clock", HTMLElement), t("time.now", { ms: milliseconds(at_us) })];
+    const [clock, text] = [byId("clock", HTMLElement), clockText(at_us, skipped_us)];
     if (text.length !== clock.textContent.length) clock.style.setProperty("--letters", String(text.length));
     setText(clock, text);
     if (!isLive && this.held !== this.scrub) this.scrub.value = String(at_us);

@@ -85,7 +85,7 @@ def test_a_far_quorum_costs_a_round_trip_and_a_local_one_does_not() -> None:
     assert found.reads and found.writes
     assert 0.9 < found.reads.p50_ms < found.reads.p99_ms < 10
     assert 140 < found.writes.p50_ms < found.writes.p99_ms < 150
-    assert "Data center us  After failover  Fail" in str(found)
+    assert "Data center us        After failover  Fail" in str(found)
 
 
 @pytest.mark.parametrize("distance_ms", [0, 40, 200])
