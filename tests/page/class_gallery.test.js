@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { does, newClass } from "../support/page/classes.js";
-import { until } from "../support/page/page.js";
+import { sharePages, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
@@ -26,6 +26,8 @@ connection.call = (/** @type {string} */ event, /** @type {any} */ request, /** 
   }
   return call(event, request, ...more);
 };
+
+sharePages();
 
 test("the teacher opens a copy, shows it to the class, and brings a student back", async () => {
   const [anna, ben] = [await week.student("Anna"), await week.student("Ben")];

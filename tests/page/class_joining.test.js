@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { does, isInClass, newClass } from "../support/page/classes.js";
-import { openPage, until } from "../support/page/page.js";
+import { openPage, sharePages, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
@@ -20,6 +20,8 @@ async function scan(name) {
   await page.press("#join-go");
   return page;
 }
+
+sharePages();
 
 test("scanning the code again leads back into the class", async () => {
   await anna.goto(`join/${week.code}`, isInClass);

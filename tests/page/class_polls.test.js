@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { does, isInClass, newClass } from "../support/page/classes.js";
-import { textOf, until } from "../support/page/page.js";
+import { sharePages, textOf, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
@@ -32,6 +32,8 @@ async function offered() {
   await teacher.press("#poll-dialog [data-close]");
   return choices;
 }
+
+sharePages();
 
 test("the suggested questions fit the run", async () => {
   assert.deepEqual(await offered(), [

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { newClass } from "../support/page/classes.js";
-import { openPage, SERVER, until } from "../support/page/page.js";
+import { openPage, SERVER, sharePages, until } from "../support/page/page.js";
 
 const week = await newClass();
 const page = await week.teacher();
@@ -17,6 +17,8 @@ async function answerPrompt(text) {
 /** @param {string} name */
 const row = (name) =>
   `#members-list .member[data-member="${page.app.classroom.rows.find((/** @type {any} */ one) => one.name === name).id}"]`;
+
+sharePages();
 
 test("the header names the class and counts who is here", async () => {
   await page.reads("#class-code", week.code);

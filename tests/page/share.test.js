@@ -1,10 +1,10 @@
 /** Links to runs, copies, and the player for other pages. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { afterEach, test } from "node:test";
+import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FRAMES_MAX, framesOf } from "../../static/js/model/idle.js";
-import { closeAll, openPage, runAt, SERVER, until } from "../support/page/page.js";
+import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
 
@@ -12,7 +12,6 @@ import { closeAll, openPage, runAt, SERVER, until } from "../support/page/page.j
 const SLOWEST = 0.0001;
 
 // All pages draw in this process, so a workload or a loop that stays open would slow down every later test.
-afterEach(closeAll);
 
 test("a link shows the same run up to the moment on screen, and doesn't change it", async () => {
   const page = await written();

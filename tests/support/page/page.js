@@ -31,15 +31,31 @@ process.emit = (/** @type {string} */ event, /** @type {any[]} */ ...values) =>
 
 /** What the current file has opened. @type {{ close(): void }[]} */
 const opened = [];
+let isShared = false;
 
-/** Close this at the end of the current file. @param {{ close(): void }} one */
+/** Close this after the current test, or outside of a test, at the end of the file. @param {{ close(): void }} one */
 export function closeLater(one) {
   opened.push(one);
 }
 
-/** Close everything that the current file has opened. */
-export function closeAll() {
-  for (const one of opened.splice(0)) one.close();
+/** Keep all pages open until the end of the current file, because its tests build on each other. */
+export function sharePages() {
+  isShared = true;
+}
+
+/**
+ * Close what a file and its tests open. An open page keeps its room running, which slows down the later tests.
+ * @param {import("node:test").TestContext} file
+ */
+export function closePagesOf(file) {
+  const closeFrom = (/** @type {number} */ first) => {
+    for (const one of opened.splice(first)) one.close();
+  };
+  let before = 0;
+  isShared = false;
+  file.beforeEach(() => (before = opened.length));
+  file.afterEach(() => isShared || closeFrom(before));
+  file.after(() => closeFrom(0));
 }
 
 /**

@@ -3,11 +3,11 @@
  */
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { closeAll } from "./page.js";
+import { closePagesOf } from "./page.js";
 
 for (const file of process.argv.slice(2)) {
   test(file, async (context) => {
-    context.after(closeAll);
+    closePagesOf(context);
     await import(pathToFileURL(file).href);
   });
 }
