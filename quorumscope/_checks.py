@@ -9,7 +9,7 @@ from msgspec import structs
 
 from engine import checks
 from engine.checks import History, HistoryError, Operation
-from engine.checks.history import WriteId, from_states
+from engine.checks.history import WriteId
 from engine.cluster import has_siblings
 from quorumscope._simulation import Simulation
 from quorumscope._text import Table, as_html, as_text, explained
@@ -136,7 +136,7 @@ def history_of(subject: Simulation | History | Iterable[Operation]) -> History:
     if isinstance(subject, History):
         return subject
     if isinstance(subject, Simulation):
-        return History(subject.scenario.name, from_states(subject.operations), unit="us")
+        return History(subject.scenario.name, subject._history(), unit="us")
     if isinstance(subject, Iterable) and not isinstance(subject, str | bytes):
         operations = list(subject)
         if all(isinstance(operation, Operation) for operation in operations):

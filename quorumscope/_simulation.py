@@ -7,6 +7,7 @@ from msgspec import structs
 import engine
 from engine import SCENARIOS, Refused, Scenario
 from engine.changes import Change, ClusterState, NodeState, OperationState, PartitionState, RecordState
+from engine.checks import Operation, from_changes
 from engine.commands import Command, Configure
 from engine.inspection import Inspection
 from engine.units import MS, Us
@@ -59,6 +60,7 @@ class Simulation(engine.Simulation):
         super().__init__(scenario, seed)
         self._operations: dict[str, OperationState] = {}
         self._changes: list[Change] = []
+        self._cluster_changes: list[Change] = []
 
     @property
     def settings(self) -> ClusterState:
@@ -120,9 +122,15 @@ class Simulation(engine.Simulation):
         """Return an independent copy that continues from here. It has the same operations."""
         return cast(Simulation, super().fork())
 
+    def _history(self) -> list[Operation]:
+        """Return what the clients saw. When a value expired also depends on when time was skipped."""
+        operations = [Change(self.now_us, state.kind, name, state) for name, state in self.operations.items()]
+        return from_changes(self._cluster_changes + operations)
+
     def _collect(self) -> None:
         changes = super().take_changes()
         self._changes += changes
+        self._cluster_changes += [one for one in changes if isinstance(one.fields, ClusterState)]
         self._operations |= {one.id: one.fields for one in changes if isinstance(one.fields, OperationState)}
 
     def __getstate__(self) -> dict[str, object]:

@@ -64,6 +64,24 @@ def test_a_check_sees_the_whole_run_also_after_its_changes_were_taken_and_in_a_f
     assert "The last 20 operations:" in str(copy) and "more" in str(copy) and len(str(copy).splitlines()) < 30
 
 
+def test_a_check_knows_that_a_value_expired_only_when_time_was_skipped() -> None:
+    sim = qs.Simulation(nodes=3, latency="EVEN", versions="clock")
+    sim.apply(qs.Write("A", "x", "fig", ttl_us=3600 * qs.SECOND))
+    sim.run()
+    sim.run_until(10 * qs.MS)
+    for command in (*(qs.Link("B", node, cut=True) for node in ("n1", "n2")), qs.Wipe("n3"), qs.Slow("n3", 20)):
+        sim.apply(command)
+    # The slow read finds nothing. That's only right if fig expired before plum replaced it, and it didn't.
+    sim.apply(qs.Read("B", "x", r=1))
+    sim.apply(qs.Link("A", "n3", cut=True))
+    sim.apply(qs.Write("A", "x", "plum"))
+    sim.run_until(15 * qs.MS)
+    sim.apply(qs.SkipTime(3600 * qs.SECOND))
+    sim.run()
+    assert sim.operations["op2"].value is None
+    assert qs.check(sim).word == "violated"
+
+
 def test_a_notebook_shows_tables_and_no_value_becomes_markup() -> None:
     sim = qs.Simulation(nodes=2, w=1, r=1, latency="EVEN")
     sim.apply(qs.Crash("n2"))
