@@ -11,8 +11,6 @@ import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 /** At this speed, a player is still near its start when the test takes its clock. */
 const SLOWEST = 0.0001;
 
-// All pages draw in this process, so a workload or a loop that stays open would slow down every later test.
-
 test("a link shows the same run up to the moment on screen, and doesn't change it", async () => {
   const page = await written();
   await share(page);

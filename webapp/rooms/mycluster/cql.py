@@ -223,6 +223,8 @@ class _Reader:
         if "class" not in entries:
             raise self.refusal("missing", brace, key="'class'")
         _, (strategy, *_) = entries.pop("class")
+        # Early versions of ScyllaDB's tablets had this option in the map. It isn't a data center.
+        entries.pop("initial_tablets", None)
         kind = strategy.value.lower().removeprefix("org.apache.cassandra.locator.")
         if kind not in ("simplestrategy", "networktopologystrategy"):
             raise self.refusal("strategy", strategy)

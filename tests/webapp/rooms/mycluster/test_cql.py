@@ -40,6 +40,7 @@ READABLE: list[tuple[str, dict[str, int], set[str]]] = [
     (TWO + " AND tablets = {'enabled': false} AND DURABLE_WRITES = 'FALSE'", {"us": 3, "eu": 2}, {"not_durable"}),
     (SIMPLE + " AND durable_writes = false; ALTER KEYSPACE SHOP WITH durable_writes = true", {"": 3}, set()),
     (ALTER + ", 'us': 5}", {"us": 5}, set()),
+    (ALTER + ", 'us': 5, 'initial_tablets': 8}", {"us": 5}, set()),
     (f"{SIMPLE}; DROP KEYSPACE IF EXISTS shop; {TWO}; DROP KEYSPACE shop", {"us": 3, "eu": 2}, {"other_statements"}),
     (SIMPLE.replace("shop", '"OpsCenter"') + "; " + TWO, {"us": 3, "eu": 2}, {"other_keyspaces", "other_statements"}),
     (TWO + ALTER + ", 'us': 5}", {"us": 5}, set()),
