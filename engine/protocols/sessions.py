@@ -44,6 +44,11 @@ def is_too_old(found: Siblings, at_least: Siblings, both: Siblings) -> bool:
     return both != found and (bool(found) or any(record.value != TOMBSTONE for record in at_least))
 
 
+def _is_written_below_a_tombstone(operation: Invocation, records: Siblings, known: Siblings) -> bool:
+    is_written = any(record.write == operation.id and record.value != TOMBSTONE for record in records)
+    return is_written and all(record.value == TOMBSTONE for record in known)
+
+
 class SessionClient(ClientRole):
     """A client with a session. It always remembers its versions, so that they count as soon as the setting is on."""
 
@@ -78,7 +83,12 @@ class SessionClient(ClientRole):
         """Remember what an operation wrote or read. If a sticky read got no answer from its replica, switch."""
         key, is_ok = operation.key, operation.code == "quorum_reached"
         if is_ok:
-            self._newest[key] = self.merged(self._newest.get(key, ()), records)
+            known = self._newest.get(key, ())
+            self._newest[key] = self.merged(known, records)
+            if self._newest[key] == known and _is_written_below_a_tombstone(operation, records, known):
+                # The counter has started over. Neither that tombstone nor its absence is a right answer anymore.
+                above = structs.replace(known[-1].version, tie=(*known[-1].version.tie, 0))
+                self._newest[key] = (structs.replace(records[-1], version=above),)
         if operation.settings.session != "sticky" or not operation.type.reads:
             return
         before, homes = self._homes.get(key), self.homes_for(operation)

@@ -9,7 +9,7 @@ from engine.checks import from_changes, sessions
 from engine.checks.guarantees import RULES
 from engine.checks.sessions import LiveSessions
 from engine.cluster import has_siblings
-from engine.commands import Configure, Crash, Delete, Heal, Partition, Read, Restart, Write
+from engine.commands import Configure, Crash, Delete, Heal, Partition, Read, Restart, Wipe, Write
 from tests.support import short_histories
 from tests.support.engine import Story, story_of
 from tests.support.random_runs import Run
@@ -128,3 +128,11 @@ def test_the_live_check_agrees_with_the_offline_one_for_each_client(runs: int) -
                 assert first == [ends[name] for name in verdict.witness[:1]], (seed, client, code)
                 words.add((code, verdict.word))
     assert len(words) == 4
+
+
+def test_a_session_does_not_take_a_missing_write_for_its_earlier_delete() -> None:
+    story = story_of(3, strategy="coordinator", session="version", versions="ask", w=1, r=3)
+    story.play(Write("A", "x", "apple"), Delete("A", "x"), *map(Wipe, ("n1", "n2", "n3")))
+    # The counter starts over, so plum gets a lower version than the tombstone.
+    story.play(Write("A", "x", "plum"), *map(Wipe, ("n1", "n2", "n3")))
+    assert read(story) == "too_old"
