@@ -25,7 +25,7 @@ LOCK := $(BIN)/uv pip compile --quiet --upgrade --universal --generate-hashes --
 # These browser tests also run against a site without a server.
 SITE_TESTS := branches challenges contents embed first_minute guarantees inspector lesson_page lessons linearizability page panel present quiz share spacetime stage staleness story time
 FAST_TESTS := engine $(addprefix webapp/,challenges classroom histories lessons rooms) test_docs.py test_python_api.py test_tidy.py
-BENCHMARKS := attacks bots browser checker engine histories instructions learners load search slices soak staleness static_site
+BENCHMARKS := attacks bots browser checker engine histories instructions lab learners load search slices soak staleness static_site
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.

@@ -29,7 +29,8 @@ def test_the_python_examples_work(
 
 def test_examples_import_only_the_public_name() -> None:
     examples = "".join(block for page in PAGES for block in re.findall(r"```python(.*?)```", page.read_text(), re.S))
-    assert set(re.findall(r"^(?:>>> )?(?:from|import) ([\w.]+)", examples, re.M)) == {"quorumscope"}
+    public = {"quorumscope", "quorumscope.lab"}
+    assert set(re.findall(r"^(?:>>> )?(?:from|import) ([\w.]+)", examples, re.M)) == public
 
 
 def test_the_docs_list_every_command() -> None:

@@ -22,6 +22,7 @@ COMMANDS = {
     "run": "webapp.cli.run:run",
     "scenarios": "webapp.cli.run:scenarios",
     "lessons": "webapp.cli.lessons:lessons",
+    "lab": "webapp.cli.lab:lab",
     "check": "webapp.cli.check:check",
     "find": "webapp.cli.run:find",
     "staleness": "webapp.cli.staleness:staleness",

@@ -1,0 +1,103 @@
+"""The classes that a learner builds on. There is no asyncio: ``await`` hands a call to the process."""
+
+from collections.abc import AsyncIterator, Sequence
+from typing import Any
+
+from msgspec import Struct
+
+
+class Timeout(Exception):
+    """Too few replies came in time. Only a call with ``timeout=True`` raises it."""
+
+
+class Message(Struct, frozen=True):
+    """A request. Subclass it, with any fields.
+
+    ``class PutValue(Message)`` goes to a node's method ``on_put_value``, with its fields as arguments. Whatever that
+    returns is the reply. Requests and replies are copies, and can be late, overtake each other, or arrive twice.
+    """
+
+
+class Actor:
+    """What nodes and clients have in common.
+
+    Attributes:
+        name: Its own name, such as ``n1`` or ``A``.
+        nodes: The names of all nodes.
+        peers: The names of all nodes but itself.
+        majority: The smallest number that is more than half of the nodes.
+    """
+
+    name: str
+    nodes: tuple[str, ...]
+    peers: tuple[str, ...]
+    majority: int
+    _process: Any
+
+    def start(self) -> None:
+        """Set up the attributes. This runs at the beginning, and again after each crash."""
+
+    async def quorum(
+        self, message: Message, need: int, to: Sequence[str] | None = None, timeout: bool = False
+    ) -> list[Any]:
+        """Send a request to all nodes, or to those in ``to``, and wait until ``need`` different ones have replied.
+
+        Returns:
+            These replies, in the order of the nodes' names.
+
+        Raises:
+            Timeout: With ``timeout=True``, the replies took too long. The request may still arrive.
+        """
+        replies: list[Any] = await self._process.call(message, to, need, timeout)
+        return replies
+
+    async def ask(self, node: str, message: Message, timeout: bool = False) -> Any:
+        """Send a request to one node, and return its reply. See ``quorum`` for ``timeout``."""
+        return (await self._process.call(message, [node], 1, timeout))[0]
+
+    def send(self, node: str, message: Message) -> None:
+        """Send a request to one node, and don't wait for its reply."""
+        self._process.call(message, [node], 1, False).is_open = False
+
+    def broadcast(self, message: Message, to: Sequence[str] | None = None) -> AsyncIterator[tuple[str, Any]]:
+        """Send a request to all nodes, or to those in ``to``.
+
+        ``async for node, reply in self.broadcast(...)`` gets each reply as it arrives, including duplicates. The loop
+        only ends with ``break`` or ``return``.
+        """
+        return _Replies(self._process.call(message, to, None, False))
+
+
+class Node(Actor):
+    """A replica. It has a method ``on_...`` for each message, with ``def`` or ``async def``.
+
+    If it has a method ``on_timer``, that's called repeatedly, at any time.
+
+    Attributes:
+        disk: A dict that survives a crash. No other attribute does.
+    """
+
+    disk: dict[Any, Any]
+
+
+class Client(Actor):
+    """A client. It has ``async def write(self, key, value)`` and ``async def read(self, key)``.
+
+    For consensus, it has ``async def propose(self, key, value)`` instead, which returns the decision, or None to give
+    up.
+    """
+
+
+class _Replies:
+    def __init__(self, call: Any) -> None:
+        self._call = call
+
+    def __aiter__(self) -> "_Replies":
+        return self
+
+    def __anext__(self) -> Any:
+        return self._call
+
+    def __del__(self) -> None:
+        # The loop has ended. Replies that no one waits for would multiply the states of the search.
+        self._call.is_open = False

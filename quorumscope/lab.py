@@ -1,0 +1,26 @@
+"""Write a replication protocol as in a textbook, and search for a run that breaks it. See docs/LAB.md."""
+
+import os
+from pathlib import Path
+
+from engine.lab.api import Client, Message, Node, Timeout
+from webapp.lessons.exercises import Report, assess
+
+__all__ = ["Client", "Message", "Node", "Report", "Timeout", "check"]
+
+
+def check(file: str | os.PathLike[str], exercise: str | int | None = None) -> Report:
+    """Search for the shortest run that breaks the protocol in a file. This runs the file's code in your process.
+
+    Args:
+        exercise: The name or number of the exercise whose checks to use. By default, it's in the file's first line.
+
+    Returns:
+        A report, which is true if all checks pass. So in a test, ``assert (report := check(file)), str(report)`` shows
+        the run that fails.
+
+    Raises:
+        OSError: The file can't be read.
+        ValueError: There is no such exercise, or the file isn't UTF-8.
+    """
+    return assess(Path(file).read_text(encoding="utf-8-sig"), None if exercise is None else str(exercise))

@@ -1,0 +1,50 @@
+title: Versions
+text: |
+  Now A writes twice. A read may get apple from one node and pear from another. Which one is newer?
+
+  Give each write a version. A message can have any fields, and `start` is the place to create a client’s attributes.
+  Remember that a message can be very late, and arrive after the next write.
+checks:
+  - {name: Two writes, clients: {A: [write apple, write pear], B: [read]}, overlap: none}
+  - {name: A node stays down, clients: {A: [write apple, write pear], B: [read]}, overlap: none, faults: [crash]}
+hints:
+  - problem: stuck
+    text: "A node that is down never replies. How many replies can you always count on?"
+  - text: "A node should keep the higher version, even if the lower one arrives last. A read returns the highest of its replies."
+solution: |
+  from quorumscope.lab import Client, Message, Node
+
+  EMPTY = 0, None
+
+
+  class Get(Message):
+      key: str
+
+
+  class Put(Message):
+      key: str
+      version: int
+      value: str
+
+
+  class Replica(Node):
+      def on_get(self, key):
+          return self.disk.get(key, EMPTY)
+
+      def on_put(self, key, version, value):
+          if version > self.disk.get(key, EMPTY)[0]:
+              self.disk[key] = version, value
+
+
+  class Shopper(Client):
+      def start(self):
+          self.version = 0
+
+      async def write(self, key, value):
+          self.version += 1
+          await self.quorum(Put(key, self.version, value), self.majority)
+
+      async def read(self, key):
+          replies = await self.quorum(Get(key), self.majority)
+          _, value = max(replies, key=lambda reply: reply[0])
+          return value

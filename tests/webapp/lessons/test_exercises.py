@@ -1,0 +1,51 @@
+"""Each exercise of the lab rejects its starting code and small changes of its solution, and accepts that solution."""
+
+import re
+
+import pytest
+
+from tests.support import ROOT
+from tests.support.lab_protocols import MUTATIONS, solution
+from webapp.lessons.exercises import assess, exercises
+
+# These take a second or more.
+SLOW = ("writing-back", "duplicates", "restarts", "gossip", "paxos")
+
+
+def _marks(name: str) -> tuple[pytest.MarkDecorator, ...]:
+    return (pytest.mark.long,) if name in SLOW else ()
+
+
+@pytest.mark.parametrize("name", exercises())
+def test_the_starting_code_fails_with_a_hint(name: str) -> None:
+    exercise = exercises()[name]
+    report = assess(exercise.file_with(exercise.start))
+    assert (report.exercise, report.word) == (exercise, "violated")
+    assert "\nHint: " in str(report)
+    assert {hint.check for hint in exercise.hints} <= {None, *(check.name for check in exercise.checks)}
+
+
+@pytest.mark.parametrize("name", [pytest.param(name, marks=_marks(name)) for name in exercises()])
+def test_the_solution_passes(name: str) -> None:
+    report = assess(solution(name), name)
+    assert report, str(report)
+
+
+@pytest.mark.parametrize(("name", "old", "new"), [pytest.param(*one, marks=_marks(one[0])) for one in MUTATIONS])
+def test_a_wrong_line_is_caught(name: str, old: str, new: str) -> None:
+    report = assess(solution(name, old, new), name)
+    assert report.problem and ".mistake." not in report.problem.code, str(report)
+    assert "\nHint: " in str(report)
+
+
+def test_costs_are_compared_with_the_solution() -> None:
+    asks_twice = "        await self.quorum(Get(key), 1)\n        replies ="
+    report = str(assess(solution("majorities", "        replies =", asks_twice), "majorities"))
+    assert "write: round trips 1, messages 6. Our solution: 1 and 6." in report
+    assert "read: round trips 2, messages 12. Our solution: 1 and 6." in report
+
+
+def test_the_guide_shows_what_its_example_prints() -> None:
+    guide = (ROOT / "docs" / "LAB.md").read_text()
+    code, output = (re.findall(rf"```{kind}\n(.*?)```", guide, re.S)[0] for kind in ("python", "text"))
+    assert output in str(assess(code))
