@@ -2,7 +2,7 @@
 
 import re
 import sys
-from collections.abc import Callable, Coroutine, Generator, Hashable, Sequence
+from collections.abc import Callable, Coroutine, Generator, Hashable, Iterable, Sequence
 from copy import deepcopy
 from inspect import iscoroutine
 from typing import Any, Literal, NamedTuple
@@ -10,7 +10,7 @@ from typing import Any, Literal, NamedTuple
 from msgspec import structs
 
 from engine.lab.api import Actor, Message, Timeout
-from engine.lab.program import FILENAME, Mistake, Program, text_of
+from engine.lab.program import FILENAME, Mistake, Program, mutables_in, text_of
 
 _WIRING = ("_process", "name", "nodes", "peers", "majority")
 
@@ -56,11 +56,15 @@ class Call:
 
 
 class Task:
-    """A coroutine, which can't be copied or compared. But it's determined by its ``past``: everything that it could see."""
+    """A coroutine, which can't be copied or compared. Its ``past`` determines it: everything that it could see.
+
+    It may still hold any object that it has ``seen`` in an attribute, and others can change that while it waits.
+    """
 
     def __init__(self, coroutine: Coroutine[Call, Any, Any], cause: Event) -> None:
         self.coroutine, self.cause = coroutine, cause
         self.past: tuple[Hashable, ...] = (cause,)
+        self.seen: dict[int, object] = {}
 
 
 class Process:
@@ -84,8 +88,11 @@ class Process:
         calls = tuple((number, tuple(one.replies), one.task and one.task.past) for number, one in self.calls.items())
         return self.name, self._data, self.count, calls
 
-    def step(self, event: Event) -> list[Event]:
-        """Handle an event, and return the requests, the replies, and the ``return`` that it causes."""
+    def step(self, event: Event, *, is_known: bool = False) -> list[Event]:
+        """Handle an event, and return the requests, the replies, and the ``return`` that it causes.
+
+        A step that ``is_known`` was taken before. It skips the guards, and leaves no valid fingerprint.
+        """
         handlers: dict[str, Callable[[Event], None]] = {
             "restart": self._restart,
             "invoke": self._invoke,
@@ -97,10 +104,14 @@ class Process:
         self._outputs = []
         with self.program.running():
             handlers[event.kind](event)
-            self._data = self._attributes()
-        self.program.check_shared()
-        self.disk = getattr(self._actor, "disk", {})
-        self.calls = {number: call for number, call in self.calls.items() if call.is_open}
+            if self.name in self.nodes:
+                if not isinstance(disk := getattr(self._actor, "disk", None), dict):
+                    raise Mistake("disk")
+                self.disk = disk
+            self.calls = {number: call for number, call in self.calls.items() if call.is_open}
+            if not is_known:
+                self._data = self._memory(call.task for call in self.calls.values() if call.task)
+                self.program.check_shared()
         return self._outputs
 
     def call(self, message: Message, targets: Sequence[str] | None, need: int | None, has_timeout: bool) -> Call:
@@ -124,8 +135,19 @@ class Process:
         self.calls[self.count] = Call(need, has_timeout, frame.f_lineno)
         return self.calls[self.count]
 
-    def _attributes(self) -> str:
-        return text_of({name: value for name, value in vars(self._actor).items() if name not in _WIRING})
+    def _attributes(self) -> list[object]:
+        return [item for item in vars(self._actor).items() if item[0] != "_process"]
+
+    def _memory(self, tasks: Iterable[Task]) -> Hashable:
+        """Describe the attributes and what the tasks have seen: the data, its types, and which parts are one object."""
+        data = self._attributes(), [list(task.seen.values()) for task in tasks]
+        text, numbers = text_of(data), dict[int, int]()
+        return text, tuple(
+            (type(one).__name__, numbers.setdefault(id(one), len(numbers))) for one in list(mutables_in(data))
+        )
+
+    def _show(self, task: Task) -> None:
+        task.seen |= {id(one): one for one in mutables_in(tuple(self._attributes()))}
 
     # Events
 
@@ -199,7 +221,8 @@ class Process:
 
     def _resume(self, task: Task, value: object, *, is_timeout: bool = False) -> None:
         while True:
-            task.past += (self._attributes(), self.count, is_timeout, text_of(value))
+            task.past += (self._memory([task]), self.count, is_timeout, text_of(value))
+            self._show(task)
             try:
                 call = task.coroutine.throw(Timeout()) if is_timeout else task.coroutine.send(value)
             except StopIteration as stop:
@@ -207,6 +230,7 @@ class Process:
                 return
             if not self._is_ready(call):
                 call.task = task
+                self._show(task)
                 return
             value, is_timeout = self._take(call), False
 

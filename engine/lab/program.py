@@ -2,13 +2,16 @@
 
 import ast
 import builtins
+import gc
+import sys
 from collections import deque
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from dataclasses import fields, is_dataclass
 from enum import Enum
 from functools import partial
 from traceback import walk_tb
-from types import FunctionType, SimpleNamespace
+from types import BuiltinMethodType, CellType, FunctionType, MethodType, SimpleNamespace
 from typing import Any, TypeVar
 
 from msgspec import Struct, structs
@@ -38,6 +41,8 @@ _REASONS = {"time": "clock", "datetime": "clock", "random": "chance", "secrets":
 # Their results differ between runs, or they reach outside of the simulation.
 _BUILTINS_REFUSED = ("breakpoint", "hash", "id", "input", "open")
 _PLAIN = (str, int, float, bytes, range, Enum, type(None))
+_COLLECTIONS = (list, tuple, set, frozenset, deque)
+_HOLDERS = (BuiltinMethodType, CellType, MethodType, classmethod, partial, property, staticmethod)
 
 T = TypeVar("T")
 
@@ -55,29 +60,60 @@ class Mistake(BaseException):
         self.code, self.line, self.facts = code, line, facts
 
 
-def text_of(value: object) -> str:
-    """Return a text that is the same for the same data. The order of a dict counts, because code can see it.
+def text_of(value: object, *, sorts_dicts: bool = False) -> str:
+    """Return a text that is the same for the same data. By default, the order of a dict counts, since code can see it.
 
     Raises Mistake if the value isn't plain data.
     """
     kind = type(value)
     if isinstance(value, _PLAIN):
         return repr(value)
+    text = partial(text_of, sorts_dicts=True) if sorts_dicts else text_of
     if isinstance(value, dict):
-        return "{" + ", ".join(f"{text_of(key)}: {text_of(item)}" for key, item in value.items()) + "}"
+        entries = [f"{text(key)}: {text(item)}" for key, item in value.items()]
+        return "{" + ", ".join(sorted(entries) if sorts_dicts else entries) + "}"
     if isinstance(value, set | frozenset):
-        return "{" + ", ".join(sorted(map(text_of, value))) + "}" if value else "set()"
+        return "{" + ", ".join(sorted(map(text, value))) + "}" if value else "set()"
     if isinstance(value, list | tuple | deque):
-        items = ", ".join(map(text_of, value))
+        items = ", ".join(map(text, value))
         return f"[{items}]" if kind is list else f"{'' if kind is tuple else kind.__name__}({items})"
-    if isinstance(value, Struct) or (hasattr(value, "__dict__") and not callable(value)):
-        fields = structs.asdict(value) if isinstance(value, Struct) else vars(value)
-        return f"{kind.__name__}({', '.join(f'{name}={text_of(item)}' for name, item in fields.items())})"
-    raise Mistake("not_data", kind=kind.__name__)
+    return f"{kind.__name__}({', '.join(f'{name}={text(item)}' for name, item in _fields_of(value).items())})"
+
+
+def _fields_of(value: Any) -> dict[str, Any]:
+    if isinstance(value, Struct):
+        return structs.asdict(value)
+    if hasattr(value, "__dict__") and not callable(value):
+        return dict(vars(value))
+    if is_dataclass(value) and not callable(value):
+        return {field.name: getattr(value, field.name) for field in fields(value)}
+    raise Mistake("not_data", kind=type(value).__name__)
+
+
+def mutables_in(value: object) -> Iterator[object]:
+    """Yield the parts of some data that can change, once for each place where they are."""
+    if isinstance(value, (*_PLAIN, frozenset)):
+        return
+    if not isinstance(value, tuple | api.Message):
+        yield value
+    if not isinstance(value, set):
+        parts = (
+            value
+            if isinstance(value, _COLLECTIONS)
+            else (value if isinstance(value, dict) else _fields_of(value)).values()
+        )
+        for part in parts:
+            yield from mutables_in(part)
 
 
 def _hook(name: str, line: int, *arguments: ast.expr) -> ast.Call:
     return ast.Call(ast.Name(name, ast.Load()), [ast.Constant(line), *arguments], [])
+
+
+def _unwind(_line: int) -> None:
+    """Skip an ``except`` or ``finally`` that would hide a Mistake, or run when a crashed coroutine is collected."""
+    if isinstance(error := sys.exc_info()[1], Mistake | GeneratorExit):
+        raise error
 
 
 class _Instrument(ast.NodeTransformer):
@@ -94,6 +130,12 @@ class _Instrument(ast.NodeTransformer):
 
     visit_While = visit_For = visit_AsyncFor = _charge  # noqa: N815
     visit_FunctionDef = visit_AsyncFunctionDef = _function  # noqa: N815
+
+    def visit_Try(self, node: ast.Try) -> ast.Try:
+        self.generic_visit(node)
+        for body in filter(None, (node.finalbody, *(handler.body for handler in node.handlers))):
+            body.insert(0, ast.copy_location(ast.Expr(_hook("_unwind_", node.lineno)), node))
+        return node
 
     def visit_comprehension(self, node: ast.comprehension) -> ast.comprehension:
         self.generic_visit(node)
@@ -113,7 +155,18 @@ def _check_awaits(tree: ast.Module) -> None:
     plain = [node for node in nodes if isinstance(node, ast.FunctionDef)]
     names = {"quorum", "ask"} | {node.name for node in nodes if isinstance(node, ast.AsyncFunctionDef)}
     names -= {function.name for function in plain}
-    awaited = {node.value for node in nodes if isinstance(node, ast.Await)}
+    awaited: set[ast.AST] = set()
+    for node in nodes:
+        match node:
+            case ast.Await(ast.Call() as call) | ast.AsyncFor(iter=call) | ast.comprehension(iter=call, is_async=1):
+                awaited.add(call)
+            case ast.Lambda():
+                awaited.update(ast.walk(node))
+            # It awaits something that it has created before, which may be any of its calls.
+            case ast.AsyncFunctionDef() if any(
+                isinstance(one, ast.Await) and not isinstance(one.value, ast.Call) for one in ast.walk(node)
+            ):
+                awaited.update(ast.walk(node))
     # A plain function can leave the waiting to its caller.
     awaited |= {node.value for one in plain for node in ast.walk(one) if isinstance(node, ast.Return) and node.value}
     for node in nodes:
@@ -132,6 +185,11 @@ def _import(name: str, _globals: object = None, _locals: object = None, names: A
 
 def _refuse(name: str, *_: object, **__: object) -> None:
     raise Mistake("builtin", name=name)
+
+
+def _public(names: Mapping[str, Any]) -> dict[str, Any]:
+    """Leave out what Python keeps for itself."""
+    return {name: value for name, value in names.items() if not name[0] == name[-1] == "_"}
 
 
 class Program:
@@ -154,7 +212,7 @@ class Program:
         }
         # Dataclasses look up the module of their class, so it has to be one that exists.
         self._names: dict[str, Any] = {"__name__": __package__, "__builtins__": vars(builtins) | own}
-        self._names |= {"_charge_": self._charge, "_return_": self._return}
+        self._names |= {"_charge_": self._charge, "_return_": self._return, "_unwind_": _unwind}
         try:
             tree = ast.parse(source, FILENAME)
             _check_awaits(tree)
@@ -175,7 +233,8 @@ class Program:
             for node in ast.walk(tree)
             if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
         }
-        self._shared_at_first = self._shared()
+        with self.running():
+            self._shared_at_first = self._shared()
 
     @property
     def has_timer(self) -> bool:
@@ -192,10 +251,14 @@ class Program:
         self._fuel, self.printed, self.returned_at = FUEL, [], 0
         try:
             yield
-        except (Exception, SystemExit, Mistake) as error:
+        except KeyboardInterrupt:
+            raise
+        except BaseException as error:
             lines = [line for frame, line in walk_tb(error.__traceback__) if frame.f_code.co_filename == FILENAME]
             if not isinstance(error, Mistake):
-                reason = f"{type(error).__name__}: {error}".removesuffix(": ")
+                reason = type(error).__name__
+                with suppress(Exception):
+                    reason = f"{reason}: {error}".removesuffix(": ")
                 raise Mistake("exception", lines[-1] if lines else self.returned_at, reason=reason[:300]) from None
             error.line = error.line or (lines[-1] if lines else self.returned_at)
             raise
@@ -214,23 +277,49 @@ class Program:
         if len(self.printed) < PRINTED_MAX:
             self.printed.append(sep.join(map(str, values))[:300])
 
-    def _shared(self) -> dict[tuple[int, str], str]:
-        """Return the data that all processes can see: globals, attributes of classes, and default arguments."""
-        found = {}
-        for place, names in enumerate((self._names, *map(vars, self._classes))):
-            for name, value in names.items():
-                data = value.__defaults__ if isinstance(value, FunctionType) else value
-                is_data = isinstance(data, (*_PLAIN, dict, list, set, tuple, deque)) or type(data) in self._classes
-                if is_data and not name.startswith("__") and not name.endswith("_"):
-                    try:
-                        found[place, name] = text_of(data)
-                    except Mistake:
-                        # A table of functions, for example.
-                        found[place, name] = repr(data)
-        return found
+    def _shared(self) -> dict[tuple[int, str], object]:
+        """Return the data that all processes can reach from the globals and the classes."""
+        classes = (*self._classes, api.Actor, api.Client, api.Message, api.Node, api.Timeout)
+        seen = set(map(id, classes))
+        return {
+            (place, name): self._snapshot(value, name, seen)
+            for place, names in enumerate((self._names, *map(vars, classes)))
+            for name, value in _public(names).items()
+        }
+
+    def _snapshot(self, value: Any, name: str, seen: set[int]) -> object:
+        """Return something that is different once a value has changed, even in a closure or a default argument."""
+        if isinstance(value, _PLAIN):
+            return repr(value)
+        if id(value) in seen:
+            return id(value)
+        parts: Iterable[object] = ()
+        if isinstance(value, FunctionType):
+            if value.__code__.co_filename != FILENAME:
+                return value
+            parts = [*(value.__defaults__ or ()), *(value.__closure__ or ())]
+            parts += [*(value.__kwdefaults__ or {}).values(), *vars(value).values()]
+        elif isinstance(value, dict):
+            parts = [*value, *value.values()]
+        elif isinstance(value, _COLLECTIONS):
+            parts = value
+        elif isinstance(value, type):
+            parts = _public(vars(value)).values() if value.__module__ == __package__ else ()
+        elif isinstance(value, Iterator):
+            raise Mistake("shared_iterator", self._assigned_at.get(name, 0), name=name)
+        elif type(value).__module__ == __package__:
+            # This moves its attributes into a dict, where they stay.
+            getattr(value, "__dict__", None)
+            parts = gc.get_referents(value)
+        elif isinstance(value, _HOLDERS):
+            parts = gc.get_referents(value)
+        elif hasattr(value, "cache_info"):
+            return value.cache_info().currsize
+        seen.add(id(value))
+        return [self._snapshot(part, name, seen) for part in parts]
 
     def check_shared(self) -> None:
         """Raise Mistake if something has changed that all nodes share. It would replicate without any message."""
-        for (place, name), text in self._shared().items():
-            if self._shared_at_first.get((place, name)) != text:
+        for (place, name), snapshot in self._shared().items():
+            if (place, name) not in self._shared_at_first or self._shared_at_first[place, name] != snapshot:
                 raise Mistake("shared", self._assigned_at.get(name, 0), name=name)

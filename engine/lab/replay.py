@@ -88,7 +88,8 @@ class Run:
 
     def judge_end(self, is_quiet: bool) -> Problem | None:
         nodes = [self.processes[name] for name in self.check.nodes if name in self.processes]
-        problem = self.check.judge_end(self.history, {one.name: text_of(one.disk.get(KEY)) for one in nodes}, is_quiet)
+        stored = {one.name: text_of(one.disk.get(KEY), sorts_dicts=True) for one in nodes}
+        problem = self.check.judge_end(self.history, stored, is_quiet)
         waits_at = [
             call.line for event in pending(self.history) for call in self.processes[event.source].calls.values()
         ]

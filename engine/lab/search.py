@@ -1,7 +1,9 @@
 """Search for the shortest run that breaks a learner's protocol: random runs first, then every order of events."""
 
+import math
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from typing import Literal, NamedTuple
 
 from msgspec import Struct
@@ -11,17 +13,24 @@ from engine.lab.check import Check, Problem
 from engine.lab.process import Event
 from engine.lab.program import Program
 from engine.lab.replay import Step, problem_of, replay
-from engine.lab.states import Move, Processes, State, StateSpace
+from engine.lab.states import Move, OverBudget, Processes, State, StateSpace
 
 STATES_MAX = 1_000_000
 # Once a random run has failed, this many states are tried for a shorter one.
 STATES_TO_SHORTEN = 20_000
 RUNS = 200
+# Random runs stop early after this many steps of the learner's code. With fewer runs than RUNS_MIN, gossip is unknown.
+BUDGET = 100_000
+RUNS_MIN = 20
 # A loop that retries, or a counter that grows, never repeats a state. So a process may only make this many calls.
 CALLS_MAX = 16
 # The longest random run, and how many more moves it gets to settle.
 MOVES_MAX = 80
 SETTLING_MAX = 300
+# While it comes to rest, a timer fires after this many moves at the latest.
+TIMER_EVERY = 10
+# How many rounds of timers without a change it takes to give up on a cluster.
+ROUNDS_MAX = 12
 
 
 class Result(Struct, frozen=True):
@@ -67,8 +76,10 @@ def examine(program: Program, checks: Iterable[Check], states_max: int = STATES_
 
 def _examine(processes: Processes, check: Check, states_max: int) -> Result:
     program = processes.program
+    processes.budget = BUDGET
     runs, failure = _by_chance(StateSpace(processes, check, None))
-    states, shortest, is_complete = 0, None, check.goal == "convergence"
+    processes.budget = math.inf
+    states, shortest, is_complete = 0, None, check.goal == "convergence" and runs >= RUNS_MIN
     # A timer can always fire again, so there is no end to the orders.
     if not program.has_timer and check.goal != "convergence":
         limit = min(states_max, STATES_TO_SHORTEN) if failure else states_max
@@ -77,7 +88,7 @@ def _examine(processes: Processes, check: Check, states_max: int) -> Result:
         return Result(check, "ok" if is_complete else "unknown", runs, states)
     moves, settling = ([(move.fault, move.events) for move in part] for part in failure[1:])
     problem, steps = replay(program, check, moves, settling, failure.problem)
-    return Result(check, "violated", runs, states, problem, steps, shortest is not None)
+    return Result(check, "violated", runs, states, problem, steps, shortest is not None and is_complete)
 
 
 def _problem(state: State, move: Move) -> Problem | None:
@@ -92,17 +103,25 @@ def _by_chance(space: StateSpace) -> tuple[int, _Failure | None]:
     """Return how many runs were tried, and the first failure, without the moves that it doesn't need."""
     chance = Streams(1).endless(("lab", space.check.name))
     for number in range(1, RUNS + 1):
-        state, moves = space.first, []
-        while len(moves) < MOVES_MAX and not (moves and _problem(state, moves[-1])):
-            luck = next(chance)
-            options = space.special(state, "faults" if luck < 0.1 else "timers") if luck < 0.25 else []
-            if not (options := options or space.moves(state) or space.special(state, "timeouts")):
-                break
-            moves.append(options[int(next(chance) * len(options))])
-            state = space.apply(state, moves[-1])
-        if failure := _failure(space, state, moves):
+        try:
+            failure = _random_run(space, chance)
+        except OverBudget:
+            return number - 1, None
+        if failure:
             return number, _shrunk(space, failure)
     return RUNS, None
+
+
+def _random_run(space: StateSpace, chance: Iterator[float]) -> _Failure | None:
+    state, moves = space.first, []
+    while len(moves) < MOVES_MAX and not (moves and _problem(state, moves[-1])):
+        luck = next(chance)
+        options = space.special(state, "faults" if luck < 0.1 else "timers") if luck < 0.25 else []
+        if not (options := options or space.moves(state) or space.special(state, "timeouts")):
+            break
+        moves.append(options[int(next(chance) * len(options))])
+        state = space.apply(state, moves[-1])
+    return _failure(space, state, moves)
 
 
 def _failure(space: StateSpace, state: State, moves: list[Move]) -> _Failure | None:
@@ -111,21 +130,24 @@ def _failure(space: StateSpace, state: State, moves: list[Move]) -> _Failure | N
         return _Failure(problem, moves)
     settling: list[Move] = []
     timers: list[int] = []
+    since: dict[tuple[Event, ...], int] = {}
     unchanged, stored = 0, space.stored(state)
     while len(settling) < SETTLING_MAX:
         options = [move for move in space.moves(state) if move.events[0].kind != "invoke"]
         options = options or space.special(state, "timeouts")
-        if not options:
+        if not options or len(settling) % TIMER_EVERY == TIMER_EVERY - 1:
             if not timers:
                 # A node may turn to another peer each time, so one round without a change isn't enough.
                 unchanged, stored = (unchanged + 1) * (stored == space.stored(state)), space.stored(state)
-                timers = [move.place for move in space.special(state, "timers") if unchanged <= space.check.size]
-            if not timers:
-                break
-            place = timers.pop(0)
-            options = [move for move in space.special(state, "timers") if move.place == place]
-        # Taking turns is fair: no message waits forever.
-        settling.append(options[len(settling) % len(options)])
+                rounds = ROUNDS_MAX if space.check.judge_end(state[-2].history, stored, True) else space.check.size
+                timers = [move.place for move in space.special(state, "timers") if unchanged <= rounds]
+            if timers:
+                place = timers.pop(0)
+                options = [move for move in space.special(state, "timers") if move.place == place]
+        if not options:
+            break
+        # The oldest goes first, so no message waits forever.
+        settling.append(min(options, key=lambda move: since.setdefault(move.events, len(settling))))
         state = space.apply(state, settling[-1])
         if problem := _problem(state, settling[-1]):
             return _Failure(problem, moves + settling)
@@ -135,14 +157,17 @@ def _failure(space: StateSpace, state: State, moves: list[Move]) -> _Failure | N
 
 def _shrunk(space: StateSpace, failure: _Failure) -> _Failure:
     """Leave out moves, for as long as the same kind of problem remains."""
-    while True:
-        for place in reversed(range(len(failure.moves))):
-            found = _failure(space, *_follow(space, failure.moves[:place] + failure.moves[place + 1 :]))
-            if found and found.problem.code == failure.problem.code and len(found.moves) < len(failure.moves):
-                failure = found
+    space.processes.budget = BUDGET
+    with suppress(OverBudget):
+        while True:
+            for place in reversed(range(len(failure.moves))):
+                found = _failure(space, *_follow(space, failure.moves[:place] + failure.moves[place + 1 :]))
+                if found and found.problem.code == failure.problem.code and len(found.moves) < len(failure.moves):
+                    failure = found
+                    break
+            else:
                 break
-        else:
-            return failure
+    return failure
 
 
 def _follow(space: StateSpace, wanted: list[Move]) -> tuple[State, list[Move]]:
@@ -174,7 +199,7 @@ def _follow(space: StateSpace, wanted: list[Move]) -> tuple[State, list[Move]]:
 
 
 def _in_every_order(processes: Processes, check: Check, states_max: int) -> tuple[int, _Failure | None, bool]:
-    """Return how many states were visited, the shortest failure, and whether every order was tried."""
+    """Return how many states were visited, the first failure, and whether every order before it was tried."""
     kept: set[Event] = set()
     visited = 0
     while True:
@@ -198,17 +223,26 @@ def _breadth_first(space: StateSpace, states_max: int) -> tuple[int, _Failure | 
             moves.append(move)
         return moves[::-1]
 
+    def stuck(state: State) -> _Failure | None:
+        if space.moves(state) or space.special(state, "timeouts"):
+            return None
+        problem = space.check.judge_end(state[-2].history, {}, is_quiet=True)
+        return _Failure(problem, moves_to(state)) if problem else None
+
     while queue and len(parents) <= states_max:
         state = queue.popleft()
         moves = space.moves(state) or space.special(state, "timeouts")
-        if not moves and (problem := space.check.judge_end(state[-2].history, {}, is_quiet=True)):
-            return len(parents), _Failure(problem, moves_to(state)), False
+        if not moves and (failure := stuck(state)):
+            return len(parents), failure, is_complete
         for move in moves + space.special(state, "faults") if moves and state[-1] else moves:
             after = space.apply(state, move)
             if move.mistake or after[-2].problem:
                 problem = _problem(after, move)
                 assert problem is not None
-                return len(parents), _Failure(problem, [*moves_to(state), move]), False
+                failure = _Failure(problem, [*moves_to(state), move])
+                # A state in the queue may be stuck, with one move less.
+                other = next(filter(None, map(stuck, queue)), failure)
+                return len(parents), other if len(other.moves) < len(failure.moves) else failure, is_complete
             if after in parents or after[-2].is_complete:
                 continue
             if move.after.state and move.after.state.count > CALLS_MAX:

@@ -8,6 +8,7 @@ a request that no one waits for anymore is dropped if it would change nothing. T
 later states, which ``wrongly_dropped`` checks.
 """
 
+import math
 from collections import defaultdict
 from collections.abc import Hashable, Iterator
 from itertools import combinations
@@ -20,6 +21,10 @@ from engine.lab.program import Mistake, Program, text_of
 CallId: TypeAlias = tuple[str, int]
 
 
+class OverBudget(Exception):
+    """The learner's code has run too often."""
+
+
 class ProcessState:
     """A state of one process. ``inputs`` lead to it, and ``steps`` are its known successors with their outputs."""
 
@@ -27,17 +32,22 @@ class ProcessState:
         self.name, self.inputs, self.count = process.name, inputs, process.count
         self.needs = {number: call.need for number, call in process.calls.items()}
         self.timeouts = [number for number, call in process.calls.items() if call.has_timeout]
-        self.stored = text_of(process.disk.get(KEY))
+        self.stored = text_of(process.disk.get(KEY), sorts_dicts=True)
         self.steps: dict[Event, tuple[ProcessState, list[Event]] | Mistake] = {}
         # The first step from here needs no replay.
         self.process: Process | None = process
 
 
 class Processes:
-    """All known states of the processes of a program, in a cluster of these nodes."""
+    """All known states of the processes of a program, in a cluster of these nodes.
+
+    Attributes:
+        budget: How many more steps of the learner's code may run, before ``step`` raises OverBudget.
+    """
 
     def __init__(self, program: Program, nodes: tuple[str, ...]) -> None:
         self.program, self.nodes = program, nodes
+        self.budget = math.inf
         self._states: dict[Hashable, ProcessState] = {}
 
     def first(self, name: str) -> ProcessState:
@@ -52,12 +62,15 @@ class Processes:
     def step(self, state: ProcessState, event: Event) -> tuple[ProcessState, list[Event]] | Mistake:
         """Return the next state and the outputs, or what went wrong."""
         if event not in state.steps:
+            self.budget -= 1 if state.process else 1 + len(state.inputs)
+            if self.budget < 0:
+                raise OverBudget
             process, state.process = state.process, None
             try:
                 if process is None:
                     process = Process(self.program, state.name, self.nodes)
                     for earlier in state.inputs:
-                        process.step(earlier)
+                        process.step(earlier, is_known=True)
                 outputs = process.step(event)
                 state.steps[event] = self._state_of(process, (*state.inputs, event)), outputs
             except Mistake as mistake:

@@ -166,7 +166,8 @@ def line_of(result: Result) -> str:
             "exercise.faults", {"count": check.faults_max if check.faults else 0, "kinds": ", ".join(check.faults)}
         ),
     }
-    return f"{check.name}: {sentence(f'exercise.result.{result.word}', facts)}\n  {sentence('exercise.bounds', bounds)}"
+    word = "too_busy" if result.word == "unknown" and check.goal == "convergence" else result.word
+    return f"{check.name}: {sentence(f'exercise.result.{word}', facts)}\n  {sentence('exercise.bounds', bounds)}"
 
 
 def _sentences_of(step: Step) -> Iterator[str]:
