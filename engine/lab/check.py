@@ -13,7 +13,7 @@ KEY = "x"
 
 Fault: TypeAlias = Literal["duplicate", "restart", "timeout", "crash", "loss"]
 """A message arrives twice, a node restarts with only its disk, a call times out although replies are on their way, a
-node stays down, or a message between two nodes is lost. Any delay of a message is normal, and not a fault."""
+node stays down, or a message to a node is lost. Any delay of a message is normal, and not a fault."""
 
 History: TypeAlias = tuple[Event, ...]
 """The ``invoke`` and ``return`` events of a run, in their order."""
@@ -100,7 +100,8 @@ class Check(Struct, frozen=True, forbid_unknown_fields=True):
         for node, other in others:
             if other != text:
                 return Problem("exercise.problem.diverged", {"node": first, "value": text, "other": node, "its": other})
-        if not any(repr(value) in text for value in written):
+        is_acknowledged = any(event.kind == "return" for event in history)
+        if is_acknowledged and not any(repr(value) in text for value in written):
             return Problem("exercise.problem.forgotten", {"value": text, "key": KEY})
         return None
 

@@ -106,7 +106,7 @@ class Process:
             handlers[event.kind](event)
             if self.name in self.nodes:
                 if not isinstance(disk := getattr(self._actor, "disk", None), dict):
-                    raise Mistake("disk")
+                    raise Mistake("disk_replaced")
                 self.disk = disk
             self.calls = {number: call for number, call in self.calls.items() if call.is_open}
             if not is_known:

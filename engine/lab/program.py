@@ -171,6 +171,8 @@ def _check_awaits(tree: ast.Module) -> None:
     awaited |= {node.value for one in plain for node in ast.walk(one) if isinstance(node, ast.Return) and node.value}
     for node in nodes:
         match node:
+            case ast.Await(ast.Subscript(ast.Call(ast.Attribute(ast.Name("self"), name)))) if name in names:
+                raise Mistake("await_order", node.lineno, name=name)
             case ast.Call(ast.Attribute(ast.Name("self"), name)) if name in names and node not in awaited:
                 raise Mistake("no_await", node.lineno, name=name)
 

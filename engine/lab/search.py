@@ -135,7 +135,8 @@ def _failure(space: StateSpace, state: State, moves: list[Move]) -> _Failure | N
     while len(settling) < SETTLING_MAX:
         options = [move for move in space.moves(state) if move.events[0].kind != "invoke"]
         options = options or space.special(state, "timeouts")
-        if not options or len(settling) % TIMER_EVERY == TIMER_EVERY - 1:
+        # The timers fire together. Then nodes that only swap their values never agree.
+        if not options or timers or len(settling) % TIMER_EVERY == TIMER_EVERY - 1:
             if not timers:
                 # A node may turn to another peer each time, so one round without a change isn't enough.
                 unchanged, stored = (unchanged + 1) * (stored == space.stored(state)), space.stored(state)

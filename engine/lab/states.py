@@ -295,7 +295,7 @@ class StateSpace:
             yield Move(self._places[name], (Event("crash", name, name),), fault, self._down)
         elif fault in ("duplicate", "loss"):
             for message in (self._numbered[number] for number in dict.fromkeys(local.inbox)):
-                if fault == "loss" and name in nodes and message.source in nodes:
+                if fault == "loss" and name in nodes:
                     after = self._local(local.state, self._without(local.inbox, (message,)), local.late)
                     yield Move(self._places[name], (message,), fault, after)
                 # A quorum counts each node once.

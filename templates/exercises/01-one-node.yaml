@@ -1,9 +1,11 @@
 title: One node
 text: |
   A client sends a message, and a node answers it. `Put(key, value)` goes to the node’s `on_put`, and `Get(key)` to
-  `on_get`. Whatever these return is the reply, which `await self.ask(...)` gives to the client.
+  `on_get`. Whatever these return is the reply, which `await self.ask(...)` gives to the client. A method without
+  `return` replies None, which still tells the client that its message has arrived.
 
-  Complete the two methods, so that a read returns what was written.
+  Complete `on_get` and `on_put`, so that a read returns what was written, or None if nothing was. In the checks, the
+  clients are called A and B, and the key is always "x".
 checks:
   - {name: A write and a read, clients: {A: [write apple], B: [read]}, size: 1}
   - {name: Two writes, clients: {A: [write apple, write pear], B: [read]}, size: 1}

@@ -1,9 +1,11 @@
 title: Write to all
 text: |
-  Now there are three nodes, and one of them may crash. Reads have to work anyway. A write may wait for the node.
+  Now there are three nodes, and one of them may crash. Reads have to work anyway. It’s fine if a write waits
+  forever while a node is down. Change the client’s `write` and `read`.
 
   `await self.quorum(message, 2)` sends a message to all nodes, and returns a list of the first two replies.
-  `self.nodes` has the names of all nodes. In this exercise, the clients take turns.
+  `self.nodes` has the names of all nodes. In this exercise, the clients take turns: each read or write ends before the
+  next one starts.
 checks:
   - {name: No faults, clients: {A: [write apple, write pear], B: [read]}, overlap: none}
   - {name: A node stays down, clients: {A: [write apple], B: [read]}, overlap: none, faults: [crash], may_wait: [write]}

@@ -2,7 +2,9 @@ title: Versions
 text: |
   Now A writes twice. A read may get apple from one node and pear from another. Which one is newer?
 
-  Give each write a version. A message can have any fields, and `start` is the place to create a client’s attributes.
+  Give each write a version. Add a field `version: int` to `Put`, and a parameter `version` to `on_put`. The client can
+  count its writes: give it a method `def start(self)`, which runs before anything else, and create the counter there.
+
   Remember that a message can be very late, and arrive after the next write.
 checks:
   - {name: Two writes, clients: {A: [write apple, write pear], B: [read]}, overlap: none}

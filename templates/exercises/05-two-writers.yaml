@@ -12,7 +12,7 @@ hints:
   - problem: stuck
     text: "A node that is down never replies. How many replies can you always count on?"
   - check: Writes overlap
-    text: "Two writers can pick the same number. Python compares tuples from left to right, so `(number, self.name)` has no ties."
+    text: "Two writers can pick the same number. Python compares tuples from left to right, so `(number, self.name)` has no ties. The version in `EMPTY` then has to be a tuple, too."
   - text: "Before it writes, a client can ask a majority for the highest version, and go one higher."
 solution: |
   from quorumscope.lab import Client, Message, Node

@@ -13,7 +13,7 @@ hints:
     text: "A node that is down never replies. How many replies can you always count on?"
   - check: Two writers
     text: "A read that stores a value again must keep its version, and versions must have no ties."
-  - text: "The read has returned a value that only one node had. What could it do first, so that every majority finds it?"
+  - text: "A read can see a value that only one node has. What could it do before it returns, so that every majority finds that value, with the same version?"
 solution: |
   from quorumscope.lab import Client, Message, Node
 

@@ -1,9 +1,9 @@
 title: Duplicates
 text: |
-  `quorum` has hidden something from you. This client does the counting itself: `broadcast` sends a message to all nodes,
+  `quorum` has hidden something from you. Here, `store` does the counting itself: `broadcast` sends a message to all nodes,
   and gives it each reply as it arrives.
 
-  Real networks can deliver a message twice. Make the client survive that, without going back to `quorum`.
+  Real networks can deliver a message twice. Make `store` survive that, without using `quorum` in it.
 checks:
   - {name: One writer, clients: {A: [write apple], B: [read, read]}}
   - {name: A duplicate, clients: {A: [write apple], B: [read, read]}, faults: [duplicate]}

@@ -3,7 +3,8 @@ text: |
   Disks are slow, so this node keeps its records in memory. After a crash, it starts again with `start`, and with nothing
   but `self.disk`.
 
-  Keep the cache for reads, but never lose a write that was acknowledged. These checks also repeat all earlier faults.
+  Keep the cache for reads, but never lose a write that was acknowledged. These checks also repeat all earlier faults, and
+  add timeouts, which only affect calls with `timeout=True`.
 checks:
   - {name: One writer, clients: {A: [write apple], B: [read, read]}}
   - {name: A restart, clients: {A: [write apple], B: [read, read]}, faults: [restart]}

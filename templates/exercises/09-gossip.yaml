@@ -7,7 +7,7 @@ text: |
   reply, and `self.peers` are the other nodes. Timers never end, so these checks use random runs.
 checks:
   - {name: Two writers, clients: {A: [write apple, write plum], B: [write pear]}, goal: convergence}
-  - {name: Lost messages and restarts, clients: {A: [write apple, write plum], B: [write pear]}, goal: convergence, faults: [loss, restart, duplicate], faults_max: 4}
+  - {name: Lost messages and restarts, clients: {A: [write apple, write plum], B: [write pear]}, goal: convergence, faults: [loss, restart, duplicate], faults_max: 4, may_wait: [write]}
 hints:
   - check: Two writers
     text: "Records arrive in any order. Every node has to pick the same winner anyway, even if two have the same number."

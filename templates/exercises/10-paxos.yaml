@@ -4,8 +4,10 @@ text: |
   because someone else was in the way.
 
   The two rounds of Paxos (Lamport 2001) are there, but not its rules. A node that answers `Prepare` promises to refuse
-  all lower ballots, and reports what it has accepted. A client has to propose the accepted value with the highest ballot,
-  and only its own if there is none.
+  all lower ballots, and reports what it has accepted. Accepting a ballot makes the same promise. A client has to propose
+  the accepted value with the highest ballot, and only its own if there is none.
+
+  A ballot numbers an attempt, as a version numbers a write. Change `on_prepare`, `on_accept`, and `propose`.
 checks:
   - {name: Proposers take turns, clients: {A: [propose apple, propose apple], B: [propose pear]}, goal: agreement, overlap: none, faults: [crash]}
   - {name: Two proposers, clients: {A: [propose apple, propose apple], B: [propose pear]}, goal: agreement}

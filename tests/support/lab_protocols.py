@@ -106,6 +106,7 @@ MUTATIONS = [
     ("restarts", "self.disk[key] = version, value", "pass"),
     ("restarts", "self.disk[key] = version, value", "self.disk[key] = self.cache.get(key, EMPTY)"),
     ("gossip", _NEWER, "if version[0] > self.disk.get(key, EMPTY)[0][0]:"),
+    ("gossip", _NEWER, "if True:"),
     ("gossip", "in self.peers", "in self.nodes[:2]"),
     ("gossip", "def on_timer(self)", "def on_time(self)"),
     ("gossip", "self.disk[key] = version, value", "self.disk[key] = version, None"),

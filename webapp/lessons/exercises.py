@@ -20,6 +20,15 @@ from webapp.paths import TEMPLATES
 
 _HEADER = "# Exercise: "
 _WIDTH = 100
+# The exceptions that beginners cause most often, by the name of their hint.
+_EXCEPTIONS = {
+    "missing_key": r"KeyError",
+    "none": r"TypeError: .*(not supported between.*NoneType|NoneType.* (subscriptable|object$))",
+    "self": r"NameError: name '(disk|nodes|peers|majority|quorum|ask|send|broadcast)'",
+    "fields": r"TypeError: (Missing required argument|Extra positional arguments)",
+    "handler": r"TypeError: \w+\.on_\w+\(\)",
+    "need": r"TypeError: .*quorum\(\) missing",
+}
 
 
 class Hint(Struct, frozen=True, forbid_unknown_fields=True):
@@ -48,7 +57,7 @@ class Exercise(Struct, frozen=True, forbid_unknown_fields=True):
         return f"{_HEADER}{self.name}\n#\n{text}\n\n{code}"
 
     def hint_for(self, check: Check, problem: Problem) -> str | None:
-        """Return the first hint that fits. A mistake in the code needs none, because its sentence says what to do."""
+        """Return the first hint that fits. These hints are about the protocol, so a mistake in the code gets none."""
         *_, group, kind = problem.code.split(".")
         fitting = (one.text for one in self.hints if one.check in (None, check.name) and one.problem in (None, kind))
         return None if group == "mistake" else next(fitting, None)
@@ -128,8 +137,22 @@ class Report(Struct, frozen=True):
         yield sentence(problem.code, problem.facts)
         if 0 < problem.line <= len(lines := self.source.split("\n")):
             yield "  " + sentence("exercise.line", {"line": problem.line, "code": lines[problem.line - 1].strip()})
-        if failed and self.exercise and (hint := self.exercise.hint_for(failed.check, problem)):
-            yield sentence("exercise.hint", {"text": hint})
+        if failed and self.exercise:
+            slip = _slip_in(failed.steps, problem)
+            if hint := sentence(f"exercise.hint.{slip}") if slip else self.exercise.hint_for(failed.check, problem):
+                yield sentence("exercise.hint", {"text": hint})
+
+
+def _slip_in(steps: tuple[Step, ...], problem: Problem) -> str | None:
+    """Name the hint for a common slip, for which an exercise's own hints would point the wrong way."""
+    if problem.code == "exercise.mistake.exception":
+        return next((name for name, text in _EXCEPTIONS.items() if re.match(text, str(problem.facts["reason"]))), None)
+    if problem.code == "exercise.problem.stuck":
+        return None if any(step.events[0].kind in ("crash", "restart") or step.fault for step in steps) else "all_up"
+    if problem.code.startswith("check."):
+        returned = [str(one.payload) for one in steps[-1].outputs if one.kind == "return"]
+        return "not_a_value" if any(text.startswith(("[", "(", "{")) for text in returned) else None
+    return None
 
 
 def assess(source: str, name: str | None = None, on_result: Callable[[Result], None] = lambda _: None) -> Report:

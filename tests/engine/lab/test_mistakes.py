@@ -52,7 +52,8 @@ def test_a_mistake_is_explained(old: str, new: str, sentence: str, line: str) ->
     source = solution("one-node", old, new)
     report = assess(source, "one-node")
     assert report.word == "violated" and report.problem
-    assert sentence in str(report) and "Hint" not in str(report)
+    assert sentence in str(report)
+    assert report.exercise and not any(hint.text in str(report) for hint in report.exercise.hints)
     assert line in ["", *source.split("\n")][report.problem.line] and bool(line) == bool(report.problem.line)
 
 

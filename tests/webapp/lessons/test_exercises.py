@@ -38,6 +38,31 @@ def test_a_wrong_line_is_caught(name: str, old: str, new: str) -> None:
     assert "\nHint: " in str(report)
 
 
+@pytest.mark.parametrize(
+    ("name", "old", "new", "advice"),
+    [
+        ("one-node", "self.disk.get(key)", "self.disk[key]", "`.get(key)` returns None"),
+        ("one-node", "self.disk[key] =", "disk[key] =", "Put `self.` before"),
+        ("one-node", "self.disk[key] =", "self.disk =", "has to stay a dict"),
+        ("one-node", "on_get(self, key)", "on_get(key)", "A handler’s parameters"),
+        ("one-node", "Put(key, value))", "Put(key, value, 1))", "one argument for each field"),
+        ("write-to-all", "Get(key), 1)", "Get(key))", "how many replies"),
+        ("write-to-all", "Get(key), 1)", "Get(key), 1)[0]", "needs parentheses"),
+        ("write-to-all", "replies[0]", "replies", "only the value"),
+        ("write-to-all", "replies[0]", "max(replies + replies)", "Skip those replies"),
+        ("duplicates", "acks.add(node)", "acks.add(reply)", "No node is down"),
+    ],
+)
+def test_a_slip_gets_its_own_advice(name: str, old: str, new: str, advice: str) -> None:
+    assert advice in str(assess(solution(name, old, new), name))
+
+
+def test_writing_to_all_nodes_is_not_gossip() -> None:
+    source = solution("versions", "self.majority)\n\n    async def read", "3)\n\n    async def read")
+    source = source.replace("EMPTY = 0,", "EMPTY = (0, ''),").replace("key, self.version,", "key, (self.version, self.name),")
+    assert [result.word for result in assess(source, "gossip").results] == ["ok", "violated"]
+
+
 def test_costs_are_compared_with_the_solution() -> None:
     asks_twice = "        await self.quorum(Get(key), 1)\n        replies ="
     report = str(assess(solution("majorities", "        replies =", asks_twice), "majorities"))
