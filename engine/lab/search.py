@@ -27,7 +27,7 @@ CALLS_MAX = 16
 # The longest random run, and how many more moves it gets to settle.
 MOVES_MAX = 80
 SETTLING_MAX = 300
-# While it comes to rest, a timer fires after this many moves at the latest.
+# While it settles, a timer fires after this many moves at the latest.
 TIMER_EVERY = 10
 # How many rounds of timers without a change it takes to give up on a cluster.
 ROUNDS_MAX = 12

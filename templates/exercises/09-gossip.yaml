@@ -1,7 +1,7 @@
 title: Gossip
 text: |
   A write now returns as soon as one node has it, and the nodes catch up in the background. In the end, all nodes must
-  have the same entry in `self.disk[key]`, with a value that someone wrote. Messages between nodes can get lost.
+  have the same entry in `self.disk[key]`, with a value that someone wrote. Messages to nodes can get lost.
 
   If a node has a method `on_timer(self)`, that’s called repeatedly. `self.send(node, message)` doesn’t wait for a
   reply, and `self.peers` are the other nodes. Timers never end, so these checks use random runs.

@@ -190,7 +190,8 @@ def line_of(result: Result) -> str:
         ),
     }
     word = "too_busy" if result.word == "unknown" and check.goal == "convergence" else result.word
-    return f"{check.name}: {sentence(f'exercise.result.{word}', facts)}\n  {sentence('exercise.bounds', bounds)}"
+    outcome = sentence(f"exercise.result.{word}", facts)
+    return f"{check.name}: {outcome}\n  {sentence('exercise.bounds', bounds)}"
 
 
 def _sentences_of(step: Step) -> Iterator[str]:

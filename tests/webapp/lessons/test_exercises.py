@@ -59,7 +59,8 @@ def test_a_slip_gets_its_own_advice(name: str, old: str, new: str, advice: str) 
 
 def test_writing_to_all_nodes_is_not_gossip() -> None:
     source = solution("versions", "self.majority)\n\n    async def read", "3)\n\n    async def read")
-    source = source.replace("EMPTY = 0,", "EMPTY = (0, ''),").replace("key, self.version,", "key, (self.version, self.name),")
+    source = source.replace("EMPTY = 0,", "EMPTY = (0, ''),")
+    source = source.replace("key, self.version,", "key, (self.version, self.name),")
     assert [result.word for result in assess(source, "gossip").results] == ["ok", "violated"]
 
 
