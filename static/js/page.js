@@ -29,6 +29,9 @@ export function openPage(boot, where, onRoom) {
   const connection = new Connection(where, {
     onFrame(frame) {
       playhead.receive(frame);
+      const [first] = frame.is_keyframe ? [] : frame.changes;
+      const { timeline, comparison } = app.run;
+      if (first) playhead.hurryTo(first.at_us, comparison ? [timeline, comparison] : [timeline]);
       app.run.receive(frame);
       app.wake();
       if (!isUp) app.redraw();

@@ -93,6 +93,21 @@ test("the timeline knows what was in flight at any moment, and forgets only the 
   }
 });
 
+test("after a rest, the playhead shows the next change at once, but it never skips anything", () => {
+  const change = (at_us, fate) => ({ at_us, kind: "message", id: "m1", fields: { sent_us: 0, due_us: 900, fate } });
+  for (const [known, expected_us] of [
+    [[change(0, "in_flight"), change(100, "delivered")], 1000],
+    [[change(0, "in_flight")], 550],
+    [[change(0, "in_flight"), change(900, "delivered")], 550],
+  ]) {
+    const [playhead, timeline] = [new Playhead(() => 0), new Timeline()];
+    timeline.append(known);
+    playhead.receive({ now_us: 1000, is_keyframe: true, quiet_until_us: null, pace: { running: true, speed: 0.01 } });
+    playhead.hurryTo(1000, [timeline]);
+    assert.equal(playhead.now(), expected_us);
+  }
+});
+
 test("the playhead follows the server, but is never ahead of it", () => {
   let wall_ms = 1000;
   const playhead = new Playhead(() => wall_ms);

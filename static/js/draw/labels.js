@@ -98,6 +98,7 @@ export function label(name, wordings, { x, y }, lettering) {
   const { text, size: fits, width } = fitted(wordings, lettering);
   if (!text) return nothing;
   const size = lettering.isCondensed ? lettering.size : fits;
+  // The browser prepares the font again for each new size, so use few sizes.
   return svg`<text class=${name} x=${px(x)} y=${px(y + size * 0.36)} font-size=${Math.floor(size * 10 + 0.001) / 10}
     textLength=${size > fits ? px(width) : nothing} lengthAdjust="spacingAndGlyphs"
     font-weight=${lettering.weight ?? 400} text-anchor=${lettering.anchor ?? "middle"}>${text}</text> `;

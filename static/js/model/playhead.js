@@ -8,6 +8,7 @@
  * In the past, the playhead stays at its moment, or plays from there until it's live again.
  *
  * @import { Frame, Pace } from "../protocol.js"
+ * @import { Timeline } from "./timeline.js"
  */
 /** How far the picture is behind the server, in ms of wall-clock time: a tick, and some network delay. */
 const BEHIND_MS = 45;
@@ -61,6 +62,17 @@ export class Playhead {
       }
     }
     this.pace = frame.pace;
+  }
+
+  /**
+   * Show a change as soon as it arrives, if there's nothing to see before it. The picture then waits there, until it's
+   * as far behind the server as usual.
+   * @param {number} at_us @param {Timeline[]} timelines what's known before that change
+   */
+  hurryTo(at_us, timelines) {
+    const from_us = this.present();
+    const isEmpty = timelines.every((one) => one.momentAfter(from_us) === null && !one.inFlight(from_us).length);
+    if (this.pace.running && isEmpty) this.shown_us = Math.max(from_us, at_us);
   }
 
   /** @param {number} wall_ms */
