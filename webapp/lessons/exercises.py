@@ -40,7 +40,7 @@ class Hint(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Exercise(Struct, frozen=True, forbid_unknown_fields=True):
-    """A file in templates/exercises. Without a ``start``, it starts from the solution of the one before."""
+    """A file in templates/lessons/exercises. Without a ``start``, it starts from the solution of the one before."""
 
     title: str
     text: str
@@ -68,7 +68,7 @@ def exercises() -> dict[str, Exercise]:
     """Return the exercises by name, in their order."""
     found: dict[str, Exercise] = {}
     previous = ""
-    for path in sorted((TEMPLATES / "exercises").glob("*.yaml")):
+    for path in sorted((TEMPLATES / "lessons" / "exercises").glob("*.yaml")):
         exercise, name = read_yaml(path, Exercise)[0], path.stem.partition("-")[2]
         found[name] = structs.replace(exercise, name=name, start=exercise.start or previous)
         previous = exercise.solution
@@ -191,7 +191,7 @@ def line_of(result: Result) -> str:
     }
     word = "too_busy" if result.word == "unknown" and check.goal == "convergence" else result.word
     outcome = sentence(f"exercise.result.{word}", facts)
-    return f"{check.name}: {outcome}\n  {sentence('exercise.bounds', bounds)}"
+    return f"{check.name}: {outcome}\n  " + sentence("exercise.bounds", bounds)
 
 
 def _sentences_of(step: Step) -> Iterator[str]:
