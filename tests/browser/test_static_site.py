@@ -29,7 +29,7 @@ from webapp.static_site import build, read_files
 from webapp.static_site.build import POLICY
 from webapp.store.log_store import RoomRow
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.deploy]
 
 FIRST_CLICK_BYTES_MAX = 6_000_000
 SNAPSHOTS = "caches.open('quorumscope.snapshot').then((cache) => cache.keys())"
