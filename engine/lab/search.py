@@ -1,9 +1,10 @@
 """Search for the shortest run that breaks a learner's protocol: random runs first, then every order of events."""
 
+import gc
 import math
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from typing import Literal, NamedTuple
 
 from msgspec import Struct
@@ -74,6 +75,19 @@ def examine(program: Program, checks: Iterable[Check], states_max: int = STATES_
             return
 
 
+@contextmanager
+def _without_collecting_garbage() -> Iterator[None]:
+    """The search keeps all of its states, so looking for garbage among them would waste a quarter of the time."""
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
+
+
+@_without_collecting_garbage()
 def _examine(processes: Processes, check: Check, states_max: int) -> Result:
     program = processes.program
     processes.budget = BUDGET
