@@ -143,7 +143,7 @@ $(SITE_READY): $(SET_UP_FILES) $(BIN)/python
 	@$(PIP_INSTALL) --editable '.[build-site]'
 	@touch $(RUN_READY) $@
 
-# uv, one of the test tools, installs the others in a third of the time. It doesn't read pip's settings, though.
+# uv installs the test tools three times as fast. It ignores the settings of pip, so pip is the fallback.
 $(TEST_READY): $(SET_UP_FILES) $(BIN)/python
 	@echo 'Installing Quorumscope and its test tools into .venv ...'
 	@$(PIP_INSTALL) 'uv ~= 0.13.15'

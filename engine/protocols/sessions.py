@@ -86,7 +86,7 @@ class SessionClient(ClientRole):
             known = self._newest.get(key, ())
             self._newest[key] = self.merged(known, records)
             if self._newest[key] == known and _is_written_below_a_tombstone(operation, records, known):
-                # The counter has started over. Neither that tombstone nor its absence is a right answer anymore.
+                # The counter has started over. From now on, a read must not return that tombstone, or nothing.
                 above = structs.replace(known[-1].version, tie=(*known[-1].version.tie, 0))
                 self._newest[key] = (structs.replace(records[-1], version=above),)
         if operation.settings.session != "sticky" or not operation.type.reads:

@@ -165,7 +165,7 @@ def test_after_one_small_visit_everything_works_offline(folder: Path, open_page:
     open_dialog(page)
     copy = open_tab(page, page.input_value("#share-run"))
     assert address_of(copy) != room
-    # A recording plays from its start, and the digest is that of the moment on screen.
+    # A recording plays from its start, and the digest belongs to the moment on screen.
     expect(copy.locator("#toasts")).to_contain_text("recording")
     copy.wait_for_function("quorumscope.playhead.isLive")
     open_dialog(copy)

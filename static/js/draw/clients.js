@@ -90,7 +90,7 @@ function summaryOf({ state, outcome, values }) {
   return { what: reads(state.type) ? t("card.a_read") : values.map(wordOf).join(), outcome: t(`operation.${outcome}`) };
 }
 
-/** Return all that a card says. @param {ClientCard} client @param {Drawing} drawing */
+/** Return the words on a card. @param {ClientCard} client @param {Drawing} drawing */
 function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture, actions }) {
   const words = { letter: id.charAt(0), name: name.length > 1 ? name : "", skew: skew_us ? ahead(skew_us) : "" };
   if (!operation) {

@@ -230,7 +230,7 @@ export class Messages {
       drawn.place = place;
       drawn.element.setAttribute("transform", place);
       if (!hasPath) continue;
-      // The message hides the end of its solid path, so that only has to catch up now and then.
+      // The message hides the end of its solid path, so that path needs fewer updates.
       const path = drawn.path ?? this.showPath(dot, drawn, layout);
       if (this.isMoving && distance(path.end, dot.at) < Math.min(drawn.box.width, drawn.box.height) / 2) continue;
       path.end = dot.at;
@@ -270,7 +270,7 @@ export class Messages {
    */
   describe(dot, drawn, look, isSelected, { layout, isSmall }) {
     const { type, source, target, sent_us, due_us, fate, role } = dot.state;
-    // The words may be beside the message's position.
+    // The words may be next to the message's position.
     const shift = Math.round(drawn.box.x + drawn.box.width / 2 - dot.at.x);
     const signature = `${look} ${shift} ${fate} ${due_us} ${isSelected}`;
     if (signature === drawn.look) return;

@@ -127,7 +127,7 @@ def _times(cost: Latency | None) -> list[Sentence]:
 
 
 def _summary(cluster: MyCluster, settings: ClusterState, places: Datacenters) -> Section:
-    """Say which cluster this is, and what was assumed or left out."""
+    """Describe the cluster, our assumptions, and the parts that we ignore."""
     write, read = f"w = {settings.w}", f"r = {settings.r}"
     if has_levels(settings):
         write, read = settings.write_level, settings.read_level

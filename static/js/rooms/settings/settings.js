@@ -52,7 +52,7 @@ export class SettingsControls {
       const canAsk = app.view?.scene.nodes.some(
         ({ state }) => !["down", "frozen"].includes(state.status) && !leads(state),
       );
-      // Such a round would leave no trace in the run, so the caption couldn't tell of it.
+      // Such a round would leave no trace in the run, so the caption couldn't mention it.
       if (canAsk) void actions.gossip();
       else toast(t("gossip.no_one"));
     });
