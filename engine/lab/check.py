@@ -19,14 +19,16 @@ History: TypeAlias = tuple[Event, ...]
 """The ``invoke`` and ``return`` events of a run, in their order."""
 
 
-class Problem(Struct, frozen=True):
-    """The flaw of a run. ``code`` names its sentence, which the ``facts`` complete.
-
-    ``line`` is the line of the learner's code that is closest to it, or 0.
-    """
+class Sentence(Struct, frozen=True):
+    """The code of a text in the catalog, and the facts that complete it."""
 
     code: str
     facts: dict[str, Fact] = {}
+
+
+class Problem(Sentence, frozen=True):
+    """The flaw of a run. ``line`` is the line of the learner's code that is closest to it, or 0."""
+
     line: int = 0
 
 

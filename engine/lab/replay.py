@@ -70,7 +70,13 @@ class Run:
             del self.processes[name]
         if fault in ("crash", "loss"):
             return Step(fault, events)
-        process = self.processes[name]
+        step = self.handle(fault, events)
+        self.in_flight += [event for event in step.outputs if event.kind != "return"]
+        return step
+
+    def handle(self, fault: Fault | None, events: tuple[Event, ...]) -> Step:
+        """Give some events to their process, and judge the history. The caller sends the outputs."""
+        process = self.processes[events[0].target]
         before, outputs = text_of(process.disk), []
         try:
             for event in events:
@@ -78,7 +84,6 @@ class Run:
         except Mistake as mistake:
             self.problem = problem_of(mistake)
             return Step(fault, events, printed=tuple(self.program.printed))
-        self.in_flight += [event for event in outputs if event.kind != "return"]
         for event in (*events, *outputs):
             self.history += (event,) if event.kind in ("invoke", "return") else ()
             if event.kind == "return" and (problem := self.check.judge(self.history)):

@@ -3,9 +3,9 @@
 import gc
 import math
 from collections import deque
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from typing import Literal, NamedTuple
+from typing import Literal, NamedTuple, TypeAlias
 
 from msgspec import Struct
 
@@ -32,6 +32,10 @@ SETTLING_MAX = 300
 TIMER_EVERY = 10
 # How many rounds of timers without a change it takes to give up on a cluster.
 ROUNDS_MAX = 12
+PROGRESS_EVERY = 5_000
+
+OnProgress: TypeAlias = Callable[[int], None]
+"""Gets the number of states that the current check has visited."""
 
 
 class Result(Struct, frozen=True):
@@ -62,7 +66,9 @@ class _Failure(NamedTuple):
     settling: Sequence[Move] = ()
 
 
-def examine(program: Program, checks: Iterable[Check], states_max: int = STATES_MAX) -> Iterator[Result]:
+def examine(
+    program: Program, checks: Iterable[Check], states_max: int = STATES_MAX, on_progress: OnProgress = lambda _: None
+) -> Iterator[Result]:
     """Yield the result of each check, up to the first one that fails. The same code always gets the same results.
 
     Raises Mistake if a process can't start, or if a failure doesn't happen again in a replay.
@@ -70,7 +76,7 @@ def examine(program: Program, checks: Iterable[Check], states_max: int = STATES_
     known: dict[int, Processes] = {}
     for check in checks:
         processes = known.setdefault(check.size, Processes(program, check.nodes))
-        yield (result := _examine(processes, check, states_max))
+        yield (result := _examine(processes, check, states_max, on_progress))
         if result.word == "violated":
             return
 
@@ -88,7 +94,7 @@ def _without_collecting_garbage() -> Iterator[None]:
 
 
 @_without_collecting_garbage()
-def _examine(processes: Processes, check: Check, states_max: int) -> Result:
+def _examine(processes: Processes, check: Check, states_max: int, on_progress: OnProgress) -> Result:
     program = processes.program
     processes.budget = BUDGET
     runs, failure = _by_chance(StateSpace(processes, check, None))
@@ -97,7 +103,7 @@ def _examine(processes: Processes, check: Check, states_max: int) -> Result:
     # A timer can always fire again, so there is no end to the orders.
     if not program.has_timer and check.goal != "convergence":
         limit = min(states_max, STATES_TO_SHORTEN) if failure else states_max
-        states, shortest, is_complete = _in_every_order(processes, check, limit)
+        states, shortest, is_complete = _in_every_order(processes, check, limit, on_progress)
     if (failure := shortest or failure) is None:
         return Result(check, "ok" if is_complete else "unknown", runs, states)
     moves, settling = ([(move.fault, move.events) for move in part] for part in failure[1:])
@@ -213,13 +219,15 @@ def _follow(space: StateSpace, wanted: list[Move]) -> tuple[State, list[Move]]:
 # Every order
 
 
-def _in_every_order(processes: Processes, check: Check, states_max: int) -> tuple[int, _Failure | None, bool]:
+def _in_every_order(
+    processes: Processes, check: Check, states_max: int, on_progress: OnProgress
+) -> tuple[int, _Failure | None, bool]:
     """Return how many states were visited, the first failure, and whether every order before it was tried."""
     kept: set[Event] = set()
     visited = 0
     while True:
         space = StateSpace(processes, check, kept)
-        states, failure, is_complete = _breadth_first(space, states_max)
+        states, failure, is_complete = _breadth_first(space, states_max, on_progress)
         visited += states
         wrong = space.wrongly_dropped() if failure or is_complete else None
         if not wrong:
@@ -227,7 +235,7 @@ def _in_every_order(processes: Processes, check: Check, states_max: int) -> tupl
         kept |= wrong
 
 
-def _breadth_first(space: StateSpace, states_max: int) -> tuple[int, _Failure | None, bool]:
+def _breadth_first(space: StateSpace, states_max: int, on_progress: OnProgress) -> tuple[int, _Failure | None, bool]:
     parents: dict[State, tuple[State, Move] | None] = {space.first: None}
     queue, is_complete = deque(parents), True
 
@@ -265,4 +273,6 @@ def _breadth_first(space: StateSpace, states_max: int) -> tuple[int, _Failure | 
                 continue
             parents[after] = state, move
             queue.append(after)
+            if not len(parents) % PROGRESS_EVERY:
+                on_progress(len(parents))
     return len(parents), None, is_complete and not queue

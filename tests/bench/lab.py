@@ -3,7 +3,7 @@
 import time
 
 from tests.support.lab_protocols import CLASSIC_BUGS, CORRECT
-from webapp.lessons.exercises import assess
+from webapp.lessons.assessment import assess
 
 
 def row(name: str, source: str) -> float:

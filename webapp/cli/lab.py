@@ -18,7 +18,8 @@ import click
 from webapp.classroom.report import safe
 from webapp.cli.console import fail
 from webapp.i18n.catalog import sentence
-from webapp.lessons.exercises import Exercise, assess, exercise_named, exercises, line_of
+from webapp.lessons.assessment import assess, line_of
+from webapp.lessons.exercises import Exercise, exercise_named, exercises
 
 MEGABYTES_MAX = 2_000
 COLUMNS = ("file", "exercise", "result", "checks_passed", "checks", "failed_check", "line", "problem")

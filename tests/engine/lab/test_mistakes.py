@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support.lab_protocols import solution
-from webapp.lessons.exercises import assess
+from webapp.lessons.assessment import assess
 
 GET = "        return self.disk.get(key)\n"
 PUT = "        self.disk[key] = value\n"
@@ -53,7 +53,7 @@ def test_a_mistake_is_explained(old: str, new: str, sentence: str, line: str) ->
     report = assess(source, "one-node")
     assert report.word == "violated" and report.problem
     assert sentence in str(report)
-    assert report.exercise and not any(hint.text in str(report) for hint in report.exercise.hints)
+    assert report.exercise and not any(hint["text"] in str(report) for hint in report.exercise.hints)
     assert line in ["", *source.split("\n")][report.problem.line] and bool(line) == bool(report.problem.line)
 
 

@@ -6,7 +6,8 @@ import pytest
 
 from tests.support import ROOT
 from tests.support.lab_protocols import MUTATIONS, solution
-from webapp.lessons.exercises import assess, exercises
+from webapp.lessons.assessment import assess
+from webapp.lessons.exercises import exercises
 
 # These take a second or more.
 SLOW = ("writing-back", "duplicates", "restarts", "gossip", "paxos")
@@ -22,7 +23,7 @@ def test_the_starting_code_fails_with_a_hint(name: str) -> None:
     report = assess(exercise.file_with(exercise.start))
     assert (report.exercise, report.word) == (exercise, "violated")
     assert "\nHint: " in str(report)
-    assert {hint.check for hint in exercise.hints} <= {None, *(check.name for check in exercise.checks)}
+    assert {hint.get("check") for hint in exercise.hints} <= {None, *(check["name"] for check in exercise.checks)}
 
 
 @pytest.mark.parametrize("name", [pytest.param(name, marks=_marks(name)) for name in exercises()])

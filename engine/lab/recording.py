@@ -1,0 +1,318 @@
+"""Run a learner's protocol in a simulation, and record what the lab's page shows of it."""
+
+from collections.abc import Iterable
+from contextlib import suppress
+from typing import Annotated, Literal
+
+from msgspec import Meta, Struct, structs
+
+from engine import commands
+from engine.changes import Change, MessageState
+from engine.lab.adapter import STRATEGY, Adapter
+from engine.lab.check import KEY, Check, Problem, Sentence, argument_of
+from engine.lab.narration import Label, label_of, sentences_of, short
+from engine.lab.process import Event
+from engine.lab.program import Mistake, Program, text_of
+from engine.lab.replay import Run, Step
+from engine.outcomes import Refused
+from engine.scenario import Scenario
+from engine.simulation import Simulation
+from engine.units import MS, Us
+
+# A protocol that keeps sending is stopped after this many moments or messages.
+MOMENTS_MAX = 400
+MESSAGES_MAX = 1_000
+# Longer than any round trip of a live run.
+TIMEOUT_US = 4 * MS
+# In a failure, each message takes one millisecond, and waits after this much of it until its step comes.
+WAITS_AFTER_US = 650
+DISK_ENTRIES_MAX = 8
+
+
+class Move(Struct, frozen=True, forbid_unknown_fields=True):
+    """What a learner does in a live run, and when."""
+
+    at_us: Annotated[Us, Meta(ge=0, le=2**40)]
+    command: (
+        commands.Write
+        | commands.Read
+        | commands.Crash
+        | commands.Restart
+        | commands.Partition
+        | commands.Hold
+        | commands.Release
+        | commands.Drop
+        | commands.Duplicate
+        | commands.Gossip
+    )
+
+
+class Contents(Struct, frozen=True):
+    """A message's data, and the line that has sent it. ``name`` is its class, or empty for a reply."""
+
+    id: str
+    name: str
+    text: str
+    label: Label
+    line: int
+
+
+class Entry(Struct, frozen=True):
+    """An entry of a disk. ``name`` is empty for the clients' key."""
+
+    name: str
+    label: Label
+
+
+class Reply(Struct, frozen=True):
+    node: str
+    label: Label
+
+
+class ActorView(Struct):
+    """A node or a client at one moment.
+
+    Attributes:
+        disk: The text of a node's disk, and ``entries`` are its parts.
+        waits_at: The line at which it waits for ``need`` replies, or 0. With a ``need`` of 0, it counts them itself.
+        operation: A client's latest operation, with the ``value`` that it writes, or else that it has returned.
+        replies: Those to a client's latest call.
+    """
+
+    id: str
+    disk: str = ""
+    entries: tuple[Entry, ...] = ()
+    waits_at: int = 0
+    need: int = 0
+    operation: str = ""
+    is_pending: bool = False
+    value: Label | None = None
+    replies: tuple[Reply, ...] = ()
+
+
+class Moment(Struct, frozen=True):
+    """Something happens to ``actor``, whose code gets to ``line``, or to none with 0. ``actors`` are from afterward."""
+
+    at_us: Us
+    actor: str
+    line: int
+    sentences: tuple[Sentence, ...]
+    printed: tuple[str, ...]
+    actors: tuple[ActorView, ...]
+
+
+class Recording(Struct, frozen=True):
+    """A run. It can be shown without its code.
+
+    Attributes:
+        kind: A failure only has the messages that matter.
+        changes: Those of the nodes, the links, and the messages.
+        problem: What is wrong at its last moment.
+    """
+
+    kind: Literal["live", "shortest", "short"]
+    nodes: tuple[str, ...]
+    clients: tuple[str, ...]
+    has_timer: bool
+    operations: tuple[str, ...]
+    changes: list[Change]
+    messages: list[Contents]
+    moments: list[Moment]
+    problem: Problem | None
+
+
+def record_live(program: Program, checks: tuple[Check, ...], moves: Iterable[Move]) -> Recording:
+    """Run the cluster of an exercise until nothing moves, or something is wrong. Refused moves are skipped.
+
+    Raises Mistake if a process can't start.
+    """
+    operations = {one.split()[0] for check in checks for own in check.clients.values() for one in own}
+    recorder = _Recorder(program, checks[0], TIMEOUT_US)
+    with recorder.adapter.registered():
+        recorder.start("UNIFORM")
+        for move in sorted(moves, key=lambda move: move.at_us):
+            recorder.play(move.at_us)
+            if not recorder.is_over:
+                recorder.command(move)
+        recorder.play(None)
+    return recorder.recording("live", recorder.run.problem or recorder.cutoff, sorted(operations, reverse=True))
+
+
+def record_failure(
+    program: Program, check: Check, steps: Iterable[Step], problem: Problem, *, is_shortest: bool
+) -> Recording:
+    """Run the steps of a failure, with one moment for each. Raises Mistake if they don't happen again."""
+    recorder = _Recorder(program, check, None)
+    with recorder.adapter.registered():
+        recorder.start("EVEN")
+        for step in steps:
+            recorder.enact(step)
+    recorder.hide_bystanders(is_stuck=problem.code == "exercise.problem.stuck")
+    return recorder.recording("shortest" if is_shortest else "short", problem, ())
+
+
+class _Recorder:
+    def __init__(self, program: Program, check: Check, timeout_us: Us | None) -> None:
+        self.run = Run(program, check)
+        self.adapter = Adapter(self.run, self._on_step, timeout_us)
+        self.moments: list[Moment] = []
+        self._changes: list[Change] = []
+        self._messages: dict[str, MessageState] = {}
+        self._written: list[str] = []
+        self._views = {name: ActorView(name) for name in check.actors}
+        # The latest call of each client.
+        self._calls: dict[str, int] = {}
+
+    def start(self, latency: str) -> None:
+        check, settings = self.run.check, commands.Configure(strategy=STRATEGY, latency=latency)
+        scenario = Scenario(name="", title="", claim="", nodes=check.size, clients=(*check.clients,), settings=settings)
+        self._simulation = Simulation(scenario, 1)
+        self._add_moment("", 0, ())
+
+    def recording(
+        self, kind: Literal["live", "shortest", "short"], problem: Problem | None, operations: Iterable[str]
+    ) -> Recording:
+        check, messages = self.run.check, [self._contents(name) for name in self._take_changes()]
+        changes = [one for one in self._changes if one.kind != "message" or one.id in self._messages]
+        cluster = check.nodes, (*check.clients,), self.run.program.has_timer, (*operations,)
+        return Recording(kind, *cluster, changes, messages, self.moments, problem)
+
+    # Live runs
+
+    @property
+    def cutoff(self) -> Problem | None:
+        is_long = len(self.moments) >= MOMENTS_MAX or len(self.adapter.sent) >= MESSAGES_MAX
+        return Problem("exercise.problem.too_long") if is_long else None
+
+    @property
+    def is_over(self) -> bool:
+        return bool(self.run.problem or self.cutoff)
+
+    def play(self, until_us: Us | None) -> None:
+        simulation = self._simulation
+        while not self.is_over and (next_us := simulation.next_event_us) is not None:
+            if until_us is not None and next_us > until_us:
+                break
+            simulation.run_until(next_us)
+
+    def command(self, move: Move) -> None:
+        command = move.command
+        self._simulation.run_until(move.at_us)
+        with suppress(Refused):
+            self._simulation.apply(command)
+            if isinstance(command, commands.Partition):
+                groups = " | ".join(", ".join(group) for group in command.groups)
+                self._add_moment("", 0, [Sentence("exercise.step.partition", {"groups": groups})])
+            elif isinstance(command, commands.MessageCommand):
+                self._take_changes()
+                event, verb = self._event(command.message), type(command).__name__.lower()
+                facts = {"payload": short(event.payload), "source": event.source, "target": event.target}
+                self._add_moment("", 0, [Sentence(f"exercise.step.by_hand.{verb}", {**facts})])
+
+    # Failures
+
+    def enact(self, step: Step) -> None:
+        """Let one step happen, and hold all other messages."""
+        simulation, event, before = self._simulation, step.events[0], len(self.moments)
+        end_us = simulation.now_us + MS
+        messages = [self._held(one) for one in step.events if one.kind in ("request", "reply")]
+        for message in messages:
+            simulation.apply(commands.Release(message))
+        simulation.run_until(simulation.now_us + 1)
+        if event.kind == "restart":
+            simulation.apply(commands.Crash(event.target))
+        simulation.run_until(end_us - WAITS_AFTER_US - 1)
+        if step.fault in ("duplicate", "loss"):
+            simulation.apply((commands.Drop if step.fault == "loss" else commands.Duplicate)(messages[0]))
+        simulation.run_until(end_us - WAITS_AFTER_US)
+        self._cause(event)
+        line = self.moments[-1].line if len(self.moments) > before else 0
+        del self.moments[before:]
+        self._add_moment(event.target, line, sentences_of(step), step.printed)
+        simulation.run_until(end_us)
+        for name, state in self._take_changes().items():
+            if state.fate == "in_flight":
+                simulation.apply(commands.Hold(name))
+
+    def _cause(self, event: Event) -> None:
+        """Cause an event that isn't a message."""
+        apply, name = self._simulation.apply, event.target
+        if event.kind == "invoke":
+            apply(commands.Write(name, KEY, value) if (value := argument_of(event)) else commands.Read(name, KEY))
+        elif event.kind == "timeout":
+            self.adapter.roles[name].handle(event)
+        elif event.kind in ("timer", "restart", "crash"):
+            apply({"timer": commands.Gossip, "restart": commands.Restart, "crash": commands.Crash}[event.kind](name))
+
+    def _held(self, event: Event) -> str:
+        for name, state in self._take_changes().items():
+            if state.fate == "held" and self._event(name) == event:
+                return name
+        raise Mistake("not_repeatable", event.line)
+
+    def hide_bystanders(self, *, is_stuck: bool) -> None:
+        """Leave out the messages that never arrive, unless they take a value to a node, or someone is stuck."""
+        for name, state in list(self._take_changes().items()):
+            event = self._event(name)
+            is_awaited = is_stuck and event.call in self.run.processes[event.source].calls
+            matters = event.kind == "request" and (is_awaited or self._contents(name).label.value)
+            if state.fate == "held" and not matters:
+                del self._messages[name]
+
+    # What is shown
+
+    def _take_changes(self) -> dict[str, MessageState]:
+        """Return the latest state of each message."""
+        for change in self._simulation.take_changes():
+            if isinstance(change.fields, MessageState):
+                if int(str(change.fields.operation)) >= MESSAGES_MAX:
+                    continue
+                self._messages[change.id] = change.fields
+            if change.kind in ("node", "link", "message"):
+                self._changes.append(change)
+        return self._messages
+
+    def _event(self, message: str) -> Event:
+        return self.adapter.sent[int(str(self._messages[message].operation))]
+
+    def _contents(self, message: str) -> Contents:
+        event = self._event(message)
+        name = type(event.payload.value).__name__ if event.kind == "request" else ""
+        return Contents(message, name, short(event.payload), self._label(event.payload.value), event.line)
+
+    def _label(self, data: object) -> Label:
+        return label_of(data, self._written)
+
+    def _on_step(self, step: Step) -> None:
+        event = step.events[0]
+        name, view = event.target, self._views[event.target]
+        if event.kind == "invoke":
+            value = argument_of(event)
+            self._written += [value] if value and value not in self._written else []
+            view.operation, view.is_pending, view.replies = event.payload.value[0], True, ()
+            view.value = Label(value, "") if value else None
+        elif event.kind == "reply" and view.is_pending and event.call == self._calls.get(name):
+            others = [reply for reply in view.replies if reply.node != event.source]
+            view.replies = (*others, Reply(event.source, self._label(event.payload.value)))
+        for output in step.outputs:
+            if output.kind == "return":
+                view.is_pending = False
+                view.value = view.value if view.operation == "write" else self._label(output.payload.value)
+            elif output.kind == "request":
+                self._calls[name], view.replies = output.call, ()
+        self._add_moment(name, step.outputs[-1].line if step.outputs else 0, sentences_of(step), step.printed)
+
+    def _add_moment(self, actor: str, line: int, sentences: Iterable[Sentence], printed: tuple[str, ...] = ()) -> None:
+        for name, view in self._views.items():
+            process = self.run.processes[name]
+            call = next((call for call in reversed(process.calls.values()) if call.task), None)
+            view.waits_at, view.need = (call.line, call.need or 0) if call else (0, 0)
+            # After a mistake, the disk may hold something that isn't data.
+            if name in process.nodes and actor in (name, ""):
+                with suppress(Mistake):
+                    view.disk, entries = short(text_of(process.disk)), list(process.disk.items())[:DISK_ENTRIES_MAX]
+                    view.entries = tuple(
+                        Entry("" if key == KEY else short(str(key)), self._label(data)) for key, data in entries
+                    )
+        views = tuple(structs.replace(view) for view in self._views.values())
+        self.moments.append(Moment(self._simulation.now_us, actor, line, (*sentences,), printed, views))

@@ -1,0 +1,154 @@
+"""A learner's protocol runs in the engine's simulation, live or along the steps of a failure."""
+
+import json
+from typing import Any
+
+import msgspec
+import pytest
+
+from engine.changes import MessageState
+from engine.cluster import PROTOCOLS
+from engine.lab.narration import Label, label_of
+from engine.lab.recording import MOMENTS_MAX, Recording
+from tests.support.lab_protocols import MUTATIONS, PRIMARY_BACKUP, solution
+from webapp.lessons.assessment import assess
+from webapp.lessons.exercises import exercises
+from webapp.static_site.browser.lab import answer
+
+WRITE = {"type": "write", "client": "A", "key": "x", "value": "apple"}
+READ = {"type": "read", "client": "B", "key": "x"}
+
+
+def ask(kind: str, name: str, source: str, **more: object) -> Any:
+    request = {"type": kind, "source": source, "exercise": exercises()[name], **more}
+    return json.loads(answer(msgspec.json.encode(request).decode(), lambda _: None))
+
+
+def live(name: str, *moves: tuple[int, dict[str, Any]], source: str = "") -> Any:
+    moves_as_json = [{"at_us": at_us, "command": command} for at_us, command in moves]
+    return ask("run", name, source or solution(name), moves=moves_as_json)["recording"]
+
+
+def last_view(recording: Any) -> dict[str, Any]:
+    return {view["id"]: view for view in recording["moments"][-1]["actors"]}
+
+
+def fates(recording: Recording) -> list[tuple[str, str, str, str]]:
+    states = {one.id: one.fields for one in recording.changes if isinstance(one.fields, MessageState)}
+    return [(one.name, states[one.id].source, states[one.id].target, states[one.id].fate) for one in recording.messages]
+
+
+def test_a_live_read_finds_what_was_written() -> None:
+    views = last_view(live("writing-back", (1, WRITE), (10_000, READ)))
+    assert views["B"]["value"] == {"value": "apple", "rest": ""}
+    assert [views[node]["disk"] for node in ("n1", "n2", "n3")] == ["{'x': ((1, 'A'), 'apple')}"] * 3
+    assert "lab" not in PROTOCOLS
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        {"type": "crash", "node": "n3"},
+        {"type": "partition", "groups": [["A", "n1", "n2"], ["n3"]]},
+        {"type": "hold", "message": "m3"},
+        {"type": "drop", "message": "m3"},
+    ],
+)
+def test_a_write_to_all_waits_for_a_node_that_it_cannot_reach(fault: dict[str, Any]) -> None:
+    client = last_view(live("write-to-all", (1, WRITE), (2, fault)))["A"]
+    assert (client["is_pending"], client["need"]) == (True, 3)
+    assert sorted(reply["node"] for reply in client["replies"]) == ["n1", "n2"]
+    assert "Put(key, value)" in solution("write-to-all").split("\n")[client["waits_at"] - 1]
+
+
+def test_a_restart_keeps_only_the_disk() -> None:
+    moves = (1, WRITE), (5000, {"type": "crash", "node": "n1"}), (5001, {"type": "restart", "node": "n1"}), (6000, READ)
+    in_memory = solution("one-node").replace("self.disk", "self.data")
+    in_memory = in_memory.replace("(Node):\n", "(Node):\n    def start(self):\n        self.data = {}\n")
+    assert live("one-node", *moves)["problem"] is None
+    assert live("one-node", *moves, source=in_memory)["problem"]["code"].startswith("check.")
+
+
+def test_a_call_times_out_while_its_node_is_down() -> None:
+    recording = live("restarts", (1, {"type": "crash", "node": "n1"}), (2, WRITE), source=PRIMARY_BACKUP)
+    codes = [sentence["code"] for moment in recording["moments"] for sentence in moment["sentences"]]
+    assert codes.count("exercise.step.timeout") == 1
+    assert not last_view(recording)["A"]["is_pending"]
+
+
+def test_timers_spread_a_write() -> None:
+    views = last_view(live("gossip", (1, WRITE), (5000, {"type": "gossip"})))
+    assert [views[node]["entries"][0]["label"]["value"] for node in ("n1", "n2", "n3")] == ["apple"] * 3
+
+
+def test_a_write_is_a_proposal_in_consensus() -> None:
+    recording = live("paxos", (1, WRITE), (20_000, WRITE | {"client": "B", "value": "pear"}))
+    assert (recording["operations"], last_view(recording)["B"]["value"]["value"]) == (["propose"], "apple")
+
+
+def test_a_run_ends_at_a_mistake_with_what_was_printed() -> None:
+    source = solution("one-node", "self.disk[key] = value", "print('got', value); self.disk[key] = lambda: 1")
+    recording = live("one-node", (1, WRITE), (5000, READ), source=source)
+    assert recording["problem"]["code"] == "exercise.mistake.not_data"
+    assert (recording["moments"][-1]["actor"], recording["moments"][-1]["printed"]) == ("n1", ["got apple"])
+
+
+def test_a_run_without_an_end_is_cut_off() -> None:
+    source = solution("one-node", "self.disk[key] = value", "self.send('n1', Put(key, value))")
+    recording = live("one-node", (1, WRITE), source=source)
+    assert (recording["problem"]["code"], len(recording["moments"])) == ("exercise.problem.too_long", MOMENTS_MAX)
+
+
+def test_a_failure_shows_only_the_messages_that_matter() -> None:
+    recording = assess(solution("write-to-all"), "writing-back").recording
+    assert recording
+    assert fates(recording) == [
+        ("Put", "A", "n1", "delivered"),
+        ("Put", "A", "n2", "held"),
+        ("Put", "A", "n3", "held"),
+        ("Get", "B", "n1", "delivered"),
+        ("", "n1", "B", "delivered"),
+        ("Get", "B", "n2", "delivered"),
+        ("", "n2", "B", "delivered"),
+    ]
+
+
+WRONG = [
+    *(pytest.param(name, one.start, id=name) for name, one in exercises().items()),
+    pytest.param("restarts", PRIMARY_BACKUP, id="timeout"),
+    *(pytest.param(one[0], solution(*one), marks=pytest.mark.long, id=one[2]) for one in MUTATIONS),
+]
+
+
+@pytest.mark.parametrize(("name", "source"), WRONG)
+def test_the_simulation_ends_where_the_search_did(name: str, source: str) -> None:
+    report = assess(source, name)
+    recording = report.recording
+    assert report.failed and recording
+    assert len(recording.moments) == len(report.failed.steps) + 1
+    views = {view.id: view for view in recording.moments[-1].actors}
+    disks = {step.events[0].target: step.disk for step in report.failed.steps if step.disk}
+    assert {node: views[node].disk for node in disks} == disks
+    assert sum(fate == "delivered" for *_, fate in fates(recording)) == sum(
+        event.kind in ("request", "reply") and step.fault != "loss"
+        for step in report.failed.steps
+        for event in step.events
+    )
+
+
+def test_code_that_does_not_load_has_a_line_and_no_run() -> None:
+    report = ask("check", "one-node", "\nclass (")
+    assert (report["problem"]["code"], report["line"], report["recording"]) == ("exercise.mistake.syntax", 2, None)
+
+
+@pytest.mark.parametrize(
+    ("data", "label"),
+    [
+        (((1, "A"), "apple"), Label("apple", "(1,'A')")),
+        ({"x": (2, "pear")}, Label("pear", "2")),
+        ((0, None), Label("", "(0,None)")),
+        (["apple", "pear"], Label("", "['apple','pear']")),
+    ],
+)
+def test_a_label_names_the_only_value(data: object, label: Label) -> None:
+    assert label_of(data, ["apple", "pear"]) == label
