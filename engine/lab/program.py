@@ -25,7 +25,7 @@ FUEL = 100_000
 PRINTED_MAX = 20
 
 _API = SimpleNamespace(Client=api.Client, Message=api.Message, Node=api.Node, Timeout=api.Timeout)
-_MODULES = (
+MODULES = (
     "__future__",
     "collections",
     "copy",
@@ -180,7 +180,7 @@ def _check_awaits(tree: ast.Module) -> None:
 def _import(name: str, _globals: object = None, _locals: object = None, names: Any = (), _level: int = 0) -> object:
     if name in ("quorumscope", "quorumscope.lab"):
         return _API if names and name != "quorumscope" else SimpleNamespace(lab=_API)
-    if name.partition(".")[0] not in _MODULES:
+    if name.partition(".")[0] not in MODULES:
         raise Mistake(_REASONS.get(name, "import"), name=name)
     return __import__(name, fromlist=names)
 

@@ -4,12 +4,13 @@ import gzip
 import shlex
 import shutil
 import tempfile
+from contextlib import suppress
 from pathlib import Path
 
 import click
 
 from webapp.cli.console import fail, settings_or_fail
-from webapp.server.runtime_folder import runtime_folder
+from webapp.server.runtime_folder import BUILDING, runtime_folder
 from webapp.settings import ServerSettings
 
 
@@ -45,11 +46,11 @@ def build_site(folder: Path) -> None:
 def build_runtime() -> None:
     """Build Python for browsers, for the server to serve.
 
-    This puts it into QUORUMSCOPE_RUNTIME, unless it's up to date. Run it again after an upgrade, or if your lessons or
-    translations have changed.
+    The lab needs it. This puts it into QUORUMSCOPE_RUNTIME, or else into the data folder, unless it's up to date. Run
+    it again after an upgrade, or if your lessons or translations have changed.
     """
     settings = settings_or_fail()
-    folder = runtime_folder(settings) or fail("Set QUORUMSCOPE_RUNTIME to a folder that the server can read.")
+    folder = runtime_folder(settings)
     if not folder.is_dir():
         _build(settings, folder)
     click.echo(f"The runtime is in {folder}")
@@ -63,10 +64,11 @@ def _build(settings: ServerSettings, folder: Path) -> None:
     from webapp.lessons.lesson import SHIPPED, Library
     from webapp.static_site import CannotBuild, runtime, write_files
 
+    building = folder.with_name(BUILDING)
     try:
+        write_files(folder.parent, {BUILDING: b""})
         lessons = Library(SHIPPED, settings.lessons)
         files = runtime.build_runtime(lessons, Languages(TRANSLATIONS, settings.translations))
-        folder.parent.mkdir(parents=True, exist_ok=True)
         # A running server must never see half of the files.
         with tempfile.TemporaryDirectory(dir=folder.parent) as work:
             built = Path(work, folder.name)
@@ -76,3 +78,6 @@ def _build(settings: ServerSettings, folder: Path) -> None:
             built.rename(folder)
     except (CannotBuild, BrokenLesson, BadTranslation, OSError) as error:
         fail(str(error))
+    finally:
+        with suppress(OSError):
+            building.unlink()

@@ -105,7 +105,7 @@ def _contradictions(settings: ServerSettings) -> Iterator[Finding]:
             f"QUORUMSCOPE_ACCOUNTS is {settings.accounts}, but the site has no https address, so others can read"
             " passwords and cookies. Set QUORUMSCOPE_SITE to an address that starts with https://."
         )
-    if (runtime := runtime_folder(settings)) and not runtime.is_dir():
+    if settings.runtime and not runtime_folder(settings).is_dir():
         yield problem("QUORUMSCOPE_RUNTIME has nothing for this version. Run: quorumscope build-runtime")
     if (settings.worker or settings.redis_url) and not settings.database_url:
         yield problem(

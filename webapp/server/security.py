@@ -39,9 +39,12 @@ _PAGE = {
 }
 # Other responses can't load anything, even if a browser can be tricked into showing them as a page.
 _NO_PAGE = {"default-src": "'none'", "form-action": "'none'", "base-uri": "'none'"}
-# A worker follows its script's policy. So only Python's worker can run WebAssembly, and no page can.
+# A worker follows its script's policy. So Python's worker can run WebAssembly, although its page can't.
 _WORKER_SCRIPT = "/js/local/worker.js"
 _WORKER = _NO_PAGE | {"script-src": "'self' 'wasm-unsafe-eval'", "connect-src": "'self'"}
+# The lab's frame inherits the policy of its page, and then restricts it. The hash allows FRAME_SCRIPT in
+# static/js/lab/sandbox.js. A frame with its own URL and policy wouldn't load offline.
+LAB_SCRIPTS = "'wasm-unsafe-eval' blob: 'sha256-LDMofkMy2IHBJJaFKviR2oct8p3GS6coKtCZgRKTSEo='"
 
 _HEADERS = {
     "X-Content-Type-Options": "nosniff",
@@ -109,6 +112,11 @@ def is_embeddable() -> bool:
     return f"{request.path}/".startswith("/embed/")
 
 
+def is_lab(path: str) -> bool:
+    """Return True if the page at this path runs a learner's code."""
+    return f"{path}/".startswith("/lab/")
+
+
 def check_origin() -> None:
     """Raise Refused if the gate has refused the request, or if a page of another site requests a change."""
     if (refused := request.environ.get(_REFUSED)) is not None:
@@ -140,7 +148,8 @@ def address(endpoint: str, **values: Any) -> str:
 
 
 def _policy(is_page: bool, embedded: bool) -> str:
-    policy = _PAGE | {"script-src": " ".join(["'self'", *g.get("inline_scripts", [])])} if is_page else _NO_PAGE
+    scripts = ["'self'", *g.get("inline_scripts", []), *([LAB_SCRIPTS] if is_lab(request.path) else [])]
+    policy = _PAGE | {"script-src": " ".join(scripts)} if is_page else _NO_PAGE
     if not is_page and request.path.endswith(_WORKER_SCRIPT):
         policy = _WORKER
     if not embedded:

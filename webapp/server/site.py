@@ -4,6 +4,7 @@ import logging
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
+from functools import cache, partial
 from typing import Any, TypeVar
 
 from flask import Flask, current_app, request
@@ -55,7 +56,10 @@ class Site(Parts):
         super().__init__()
         self.app = app
         self.settings = settings
-        self.runtime = runtime_folder(settings)
+        # Finding the folder reads all sources. Do it now if a build is likely, because they may change later.
+        self.runtime = cache(partial(runtime_folder, settings))
+        if settings.runtime:
+            self.runtime()
         self.metrics = Metrics()
         self.store = SqlLogStore(open_database(settings))
         self._store_monitor = StoreMonitor(self.metrics)

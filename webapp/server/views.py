@@ -13,6 +13,7 @@ from webapp import __version__
 from webapp.server import DOCTOR, responses
 from webapp.server.logs import changed_settings
 from webapp.server.monitoring import PREFIX, VALID_S, Diagnosis, Metrics
+from webapp.server.runtime_folder import runtime_state
 from webapp.server.site import bearer_token, site
 from webapp.server.static_files import FOREVER
 
@@ -77,11 +78,19 @@ def doctor() -> Response:
     return responses.json(Diagnosis(__version__, host, addresses, open_files, settings))
 
 
+@blueprint.get("/python")
+def runtime() -> Response:
+    """Tell the lab whether the runtime is ready, and where it is."""
+    folder = site().runtime()
+    url = f"{request.script_root}/python/{folder.name}/"
+    return responses.json({"state": runtime_state(folder), "folder": url})
+
+
 @blueprint.get("/python/<version>/<name>")
 def runtime_file(version: str, name: str) -> Response:
     """Send one of the runtime's files. They are stored compressed, and every browser accepts gzip."""
-    folder = site().runtime
-    if folder is None or folder.name != version:
+    folder = site().runtime()
+    if folder.name != version:
         abort(404)
     response = send_from_directory(folder, f"{name}.gz", download_name=name, conditional=False)
     response.headers.update({"Content-Encoding": "gzip", "Cache-Control": FOREVER})

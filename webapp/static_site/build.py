@@ -21,6 +21,7 @@ from webapp.rooms.frames import Frame
 from webapp.rooms.scenarios import HOME, text_of
 from webapp.server.feature import CreateApp
 from webapp.server.responses import SERVERLESS
+from webapp.server.security import LAB_SCRIPTS, is_lab
 from webapp.server.site import Site
 from webapp.server.static_files import assets
 from webapp.settings import ServerSettings
@@ -34,11 +35,14 @@ INVENTORY = "quorumscope-files.txt"
 _ELEMENT = STATIC / "js/embed/element.js"
 
 # What the pages need, and everything that they're allowed to do.
-POLICY = (
-    "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; connect-src 'self'; "
+_POLICY = (
+    "default-src 'none'; script-src 'self' {scripts}; worker-src {workers}; connect-src 'self'; "
     "style-src 'self'; font-src 'self'; img-src 'self' data: blob:; frame-src 'self'; manifest-src 'self'; "
     "form-action 'self'; base-uri 'none'"
 )
+# The lab needs the most. So a host can send its policy with every file.
+POLICY = _POLICY.format(scripts=LAB_SCRIPTS, workers="'self' blob:")
+_OUTSIDE_THE_LAB = _POLICY.format(scripts="'wasm-unsafe-eval'", workers="'self'")
 
 # The pages are rendered below this path, so that their URLs are easy to find.
 _ROOT = "/__site__/"
@@ -170,7 +174,8 @@ def render_pages(site: Site, language: Language, runtime: str, scripts: set[str]
     for path in paths:
         folder = home + _as_folder(path)
         top = "../" * folder.count("/") or "./"
-        serverless = {"top": top, "python": top + runtime, "manifest": top + home + MANIFEST, "policy": POLICY}
+        policy = POLICY if is_lab(f"/{path}") else _OUTSIDE_THE_LAB
+        serverless = {"top": top, "python": top + runtime, "manifest": top + home + MANIFEST, "policy": policy}
         page = client.get(
             f"/{path}?{LANG}={language.code}",
             f"http://localhost{_ROOT}",

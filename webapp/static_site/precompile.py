@@ -1,18 +1,23 @@
 """A script for Pyodide, because compiled code only fits the Python that made it.
 
 It uses a room once. Then it compiles the modules that were imported into ``start``, and our others into ``more``.
+In a second run, it compiles all modules that the lab can need into ``lab``.
 """
 
 import json
 import marshal
+import os
 import sys
 from importlib.util import MAGIC_NUMBER
 from pathlib import Path
 
-from webapp.static_site.browser.host import BrowserHost
+# The modules that learners can use only import these when they need them.
+IMPORTED_LATE = ("annotationlib", "heapq", "inspect", "typing", "warnings", "weakref")
 
 
 def use_a_room() -> None:
+    from webapp.static_site.browser.host import BrowserHost
+
     host = BrowserHost(lambda name: Path("source", name).read_bytes(), lambda *_: None)
     room = json.loads(host.on_request(1, "en", "open", '{"scenario": "home"}'))["room"]
     host.on_request(1, "en", "command", '{"command": {"type": "write", "client": "Ada", "key": "x", "value": "plum"}}')
@@ -30,13 +35,25 @@ def save(folder: str, name: str, source: bytes) -> None:
     file.write_bytes(MAGIC_NUMBER + bytes(12) + marshal.dumps(compile(source, name, "exec", optimize=2)))
 
 
-def main() -> None:
-    use_a_room()
-    __import__("webapp.static_site.browser.archives")
+def save_imported(folder: str) -> None:
     for spec in [getattr(module, "__spec__", None) for module in list(sys.modules.values())]:
         if spec and str(spec.origin).endswith(".py"):
             name = spec.name.replace(".", "/") + ("/__init__.py" if spec.submodule_search_locations else ".py")
-            save("start", name, spec.loader.get_data(spec.origin))  # type: ignore[union-attr]
+            save(folder, name, spec.loader.get_data(spec.origin))  # type: ignore[union-attr]
+
+
+def compile_lab() -> None:
+    from engine.lab.program import MODULES
+
+    for name in ("webapp.static_site.browser.lab", *MODULES, *IMPORTED_LATE):
+        __import__(name)
+    save_imported("lab")
+
+
+def compile_rooms() -> None:
+    use_a_room()
+    __import__("webapp.static_site.browser.archives")
+    save_imported("start")
     for package in ("engine", "webapp"):
         for file in Path("source", package).rglob("*.py"):
             name = file.relative_to("source").as_posix()
@@ -45,4 +62,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    {"start": compile_rooms, "lab": compile_lab}[os.environ["ARCHIVE"]]()

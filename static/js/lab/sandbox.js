@@ -1,0 +1,227 @@
+/**
+ * Run a learner's Python where it can't do harm: in a worker (worker.js), inside a frame that has no origin and no
+ * network. Assume that the code takes over that worker, so nothing that comes back can be trusted.
+ *
+ * @typedef {"loading" | "ready" | "preparing" | "missing" | "failed"} State
+ * @typedef {{ text: string, onProgress: (value: unknown) => void, resolve: (value: unknown) => void,
+ *   reject: (error: Error) => void }} Request
+ */
+import { engine } from "../lib/http.js";
+import { urlOf } from "../lib/urls.js";
+import { t } from "../lib/words.js";
+
+/** The frame also inherits the page's policy, which allows this script by its hash (webapp/server/security.py). */
+const FRAME_SCRIPT =
+  "onmessage = ({ source, data, ports }) => source === parent && " +
+  "(self.worker = new Worker(URL.createObjectURL(new Blob([data.script])))).postMessage(data.files, ports)";
+const FRAME_POLICY = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob:; worker-src blob:";
+const FRAME = `<meta http-equiv="Content-Security-Policy" content="${FRAME_POLICY}"><script>${FRAME_SCRIPT}</script>`;
+
+/** The worker can't download anything, so it gets these files of the runtime. */
+const FILES = [
+  "loader.js",
+  "pyodide.js",
+  "pyodide.asm.js",
+  "pyodide.wasm",
+  "msgspec.wasm",
+  "pyodide-lock.json",
+  "lab.bin",
+  "python_stdlib.zip",
+];
+/** How often to ask a server that has no runtime yet. */
+const RETRY_MS = 2000;
+/** A worker that's silent for this long is stuck, or the browser has ended it. */
+const SILENCE_MS = 30_000;
+/** How much a worker can send in a second. Each message counts as at least `MESSAGE_COST` characters. */
+const CHARACTERS_MAX = 8_000_000;
+const MESSAGE_COST = 8000;
+
+/** It sends the event `change` when `state` has changed. */
+export class Sandbox extends EventTarget {
+  /** @type {State} */
+  state = "loading";
+  /** @type {{ script: string, files: Record<string, ArrayBuffer> } | null} */
+  #runtime = null;
+  /** @type {{ frame: HTMLIFrameElement, port: MessagePort, isUsed: boolean } | null} */
+  #worker = null;
+  /** The request that's waiting or running. @type {Request | null} */
+  #request = null;
+  #watchdog = 0;
+  #sent = { since_ms: 0, characters: 0 };
+
+  /** Start to load Python. That doesn't run any learner's code. */
+  constructor() {
+    super();
+    void this.#load();
+  }
+
+  /** What's the matter and what to do about it, or "". */
+  get advice() {
+    return this.state === "loading" || this.state === "ready" ? "" : t(`python.${this.state}`);
+  }
+
+  /**
+   * Stop the previous request, wait for Python, and return its answer as untrusted JSON. Errors have a sentence for the
+   * learner.
+   * @param {object} request for `answer` in webapp/static_site/browser/lab.py
+   * @param {(value: unknown) => void} [onProgress]
+   * @returns {Promise<unknown>}
+   */
+  ask(request, onProgress = () => {}) {
+    this.stop();
+    return new Promise((resolve, reject) => {
+      this.#request = { text: JSON.stringify(request), onProgress, resolve, reject };
+      if (this.state === "ready") this.#send();
+      else if (this.state === "failed") void this.#load();
+    });
+  }
+
+  /** End the current request, if any, with an AbortError. */
+  stop() {
+    if (!this.#request) return;
+    this.#reject(new DOMException(t("python.stopped"), "AbortError"));
+    if (this.state === "ready") this.#start();
+  }
+
+  /** Stop, and forget whatever earlier code did to its worker. */
+  reset() {
+    this.stop();
+    if (this.#worker?.isUsed) this.#start();
+  }
+
+  async #load() {
+    if (this.state === "failed") this.#become("loading");
+    try {
+      const { state, folder } = await findRuntime();
+      if (state !== "ready") {
+        setTimeout(() => this.#load(), RETRY_MS);
+        this.#become(state);
+        return;
+      }
+      this.#become("loading");
+      this.#runtime ??= await download(folder);
+      this.#start();
+    } catch {
+      this.#fail("failed");
+    }
+  }
+
+  /** Replace the worker. Removing its frame ends it, even inside an endless loop. */
+  #start() {
+    this.#end();
+    const frame = Object.assign(document.createElement("iframe"), { hidden: true });
+    const { port1: port, port2 } = new MessageChannel();
+    frame.setAttribute("sandbox", "allow-scripts");
+    frame.srcdoc = FRAME;
+    frame.addEventListener("load", () => frame.contentWindow?.postMessage(this.#runtime, "*", [port2]), { once: true });
+    port.onmessage = ({ data }) => this.#receive(data);
+    this.#worker = { frame, port, isUsed: false };
+    document.body.append(frame);
+    this.#watch();
+    this.#become("loading");
+  }
+
+  #end() {
+    clearTimeout(this.#watchdog);
+    if (!this.#worker) return;
+    this.#worker.port.onmessage = null;
+    this.#worker.port.close();
+    this.#worker.frame.remove();
+    this.#worker = null;
+  }
+
+  #send() {
+    if (!this.#worker || !this.#request) return;
+    this.#worker.isUsed = true;
+    this.#worker.port.postMessage(this.#request.text);
+    this.#watch();
+  }
+
+  /** @param {unknown} message a word, a space, and JSON */
+  #receive(message) {
+    if (typeof message !== "string" || !this.#isWithinLimit(message)) return this.#fail("too_much");
+    const [kind] = message.split(" ", 1);
+    const request = this.#request;
+    if (this.state !== "ready" && kind === "ready") {
+      clearTimeout(this.#watchdog);
+      this.state = "ready";
+      this.#send();
+      return void this.dispatchEvent(new Event("change"));
+    }
+    const value = parsed(message.slice(kind.length));
+    if (!request || value === undefined || (kind !== "progress" && kind !== "answer"))
+      return this.#fail(kind === "memory" || kind === "too_much" ? kind : "crashed");
+    if (kind === "progress") {
+      this.#watch();
+      return request.onProgress(value);
+    }
+    clearTimeout(this.#watchdog);
+    this.#request = null;
+    request.resolve(value);
+  }
+
+  /** @param {string} message */
+  #isWithinLimit(message) {
+    const now_ms = performance.now();
+    if (now_ms - this.#sent.since_ms > 1000) this.#sent = { since_ms: now_ms, characters: 0 };
+    this.#sent.characters += Math.max(message.length, MESSAGE_COST);
+    return this.#sent.characters <= CHARACTERS_MAX;
+  }
+
+  #watch() {
+    clearTimeout(this.#watchdog);
+    this.#watchdog = setTimeout(() => this.#fail("stuck"), SILENCE_MS);
+  }
+
+  /** Replace a worker that has misbehaved. If Python didn't even start, wait for the next request. @param {string} why */
+  #fail(why) {
+    const hasStarted = this.state === "ready";
+    this.#reject(new Error(t(`python.${hasStarted ? why : "failed"}`)));
+    if (hasStarted) return this.#start();
+    this.#end();
+    this.#become("failed");
+  }
+
+  /** @param {Error} error */
+  #reject(error) {
+    this.#request?.reject(error);
+    this.#request = null;
+  }
+
+  /** @param {State} state */
+  #become(state) {
+    if (state === this.state) return;
+    this.state = state;
+    this.dispatchEvent(new Event("change"));
+  }
+}
+
+/** A site without a server always has its runtime. @returns {Promise<{ state: State, folder: string }>} */
+async function findRuntime() {
+  return engine ? { state: "ready", folder: engine.runtime } : (await get(urlOf("python"))).json();
+}
+
+/** @param {string} folder the runtime's URL */
+async function download(folder) {
+  const [script, files] = await Promise.all([
+    get(`${folder}lab.js`).then((response) => response.text()),
+    Promise.all(FILES.map(async (name) => [name, await (await get(folder + name)).arrayBuffer()])),
+  ]);
+  return { script, files: Object.fromEntries(files) };
+}
+
+/** @param {string} url */
+async function get(url) {
+  const response = await fetch(url);
+  if (!response.ok) throw new Error(`${url}: ${response.status}`);
+  return response;
+}
+
+/** Return undefined if it isn't JSON. @param {string} text @returns {unknown} */
+function parsed(text) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * The worker behind sandbox.js. It's a classic script, because Chromium can't start a module in a frame without an
+ * origin. The frame keeps the learner's code away from the site and the network. The limits here keep the page
+ * responsive.
+ */
+{
+  const scope = /** @type {any} */ (self);
+  const MEMORY_MAX = 512 * 2 ** 20;
+  const WASM_PAGE = 2 ** 16;
+  const MESSAGE_LENGTH_MAX = 4_000_000;
+  let isOutOfMemory = false;
+
+  scope.onmessage = async (/** @type {MessageEvent} */ { data: files, ports: [port] }) => {
+    const post = port.postMessage.bind(port);
+    const send = (/** @type {string} */ text) => post(text.length > MESSAGE_LENGTH_MAX ? "too_much" : text);
+    try {
+      limit();
+      const answer = await start(files);
+      port.onmessage = ({ data }) => {
+        isOutOfMemory = false;
+        try {
+          const json = answer(data, (/** @type {string} */ progress) => send(`progress ${progress}`));
+          send(isOutOfMemory ? "memory" : `answer ${json}`);
+        } catch (error) {
+          send(isOutOfMemory ? "memory" : "crashed");
+          console.warn(error);
+        }
+      };
+      send("ready");
+    } catch (error) {
+      send("crashed");
+      console.error(error);
+    }
+  };
+
+  /** Limit Python's memory, and leave no way to post a message or start a thread, other than `send`. */
+  const limit = () => {
+    const { grow } = WebAssembly.Memory.prototype;
+    WebAssembly.Memory.prototype.grow = function (pages) {
+      isOutOfMemory = this.buffer.byteLength + pages * WASM_PAGE > MEMORY_MAX;
+      if (isOutOfMemory) throw new RangeError("out of memory");
+      return grow.call(this, pages);
+    };
+    for (const name of ["postMessage", "Worker", "BroadcastChannel"]) delete scope[name];
+    Reflect.deleteProperty(MessagePort.prototype, "postMessage");
+  };
+
+  /** Start Python, and return its function that answers requests. @param {Record<string, ArrayBuffer>} files */
+  const start = async (files) => {
+    const importFile = (/** @type {string} */ name) =>
+      import(URL.createObjectURL(new Blob([files[name]], { type: "text/javascript" })));
+    // Pyodide wants to download its files, and refuses to start if `importScripts` works.
+    scope.fetch = async (/** @type {URL | string} */ url) =>
+      new Response(files[String(url).replace(/.*\//, "")], { headers: { "Content-Type": "application/wasm" } });
+    scope.importScripts = undefined;
+    const { load } = await importFile("loader.js");
+    const python = await load("https://runtime.invalid/", {}, { archive: "lab.bin", importFile });
+    delete scope.fetch;
+    delete scope.importScripts;
+    const { answer } = python.pyimport("webapp.static_site.browser.lab");
+    python.pyimport("gc").enable();
+    return answer;
+  };
+}
