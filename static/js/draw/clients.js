@@ -91,8 +91,9 @@ function summaryOf({ state, outcome, values }) {
 }
 
 /** Return the words on a card. @param {ClientCard} client @param {Drawing} drawing */
-function wordsOf({ id, name, skew_us, operation, earlier, staleRead }, { picture, actions }) {
+function wordsOf({ id, name, skew_us, operation, earlier, staleRead, words: own }, { picture, actions }) {
   const words = { letter: id.charAt(0), name: name.length > 1 ? name : "", skew: skew_us ? ahead(skew_us) : "" };
+  if (own) return { ...words, ...own };
   if (!operation) {
     const reason = actions.get(id)?.some(({ value }) => value) ? t("card.start") : "";
     return { ...words, verb: "", blank: t("card.nothing"), verdict: "", reason };

@@ -417,7 +417,7 @@ function versionAt(versions, at_us) {
  */
 function dotOf(id, state, way, { picture, timeline }) {
   if (!way) return null;
-  const { value, text, acknowledged } = contentsOf(timeline, id, state, picture);
+  const { value, text, acknowledged } = picture.contentsOf?.(id) ?? contentsOf(timeline, id, state, picture);
   return {
     id,
     state,

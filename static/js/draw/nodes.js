@@ -165,10 +165,11 @@ function stored({ values, hints }, disk, isSlim) {
 }
 
 /** Return the most important thing about a node now. @param {NodeCard} node @param {Picture} picture @returns {Tag} */
-function statusOf({ id, state, standing, values }, { operation, shared, isRushing }) {
+function statusOf({ id, state, standing, values, status }, { operation, shared, isRushing }) {
   /** @param {string} name @param {string[]} wordings */
   const tag = (name, ...wordings) => ({ name, wordings });
   if (state.status !== "up") return tag(state.status, t(`node.${state.status}`));
+  if (status) return tag(standing, status);
   if (shared.includes(id)) return tag("both", t("node.both"), t("node.both_short"));
   const isHub = !isRushing && operation?.by === id;
   if (isHub && ["pending", "fail"].includes(operation.outcome) && !operation.isHinted && operation.needed !== null)

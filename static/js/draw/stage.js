@@ -103,7 +103,7 @@ export class Stage {
   /** Draw everything that doesn't move. @param {Shown} shown */
   draw(shown) {
     const { handlers } = this;
-    const picture = pictureOf(shown);
+    const picture = shown.describe?.(pictureOf(shown)) ?? pictureOf(shown);
     const actions = new Map(picture.clients.map(({ id }) => [id, handlers.actionsOf?.(id) ?? []]));
     // On a phone, two buttons that name their levels need the room of three.
     const roomFor = (/** @type {Action[]} */ own) =>

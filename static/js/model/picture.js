@@ -19,6 +19,7 @@
  * @property {boolean} [hidesThreshold] don't tell how many answers an operation needs, because a question asks that
  * @property {boolean} [hidesQuorums] only show those of an operation that the user selects, because no text has explained them yet
  * @property {boolean} [hidesHolds] don't mention held messages, because an activity holds them only to order them
+ * @property {(picture: Picture) => Picture} [describe] completes the picture of a protocol that the stage doesn't know
  *
  * @typedef {object} Picture
  * @property {string} key the key whose values the nodes show
@@ -42,6 +43,7 @@
  * @property {boolean} hidesThreshold
  * @property {(text: string, version: Version | null, withWriter?: boolean) => Value} toValue by default, it only
  *   names the writer if the number is ambiguous
+ * @property {(id: string) => ReturnType<typeof contentsOf>} [contentsOf] replaces what each message says
  *
  * @typedef {object} NodeCard
  * @property {string} id
@@ -57,6 +59,7 @@
  * @property {{ target: string, value: Value }[]} hints
  * @property {string[]} timeLeft wordings of the time until its value expires, or its tombstone can be purged
  * @property {number} otherKeys how many other keys it stores
+ * @property {string} [status] replaces what it says about its values
  *
  * @typedef {object} ClientCard
  * @property {string} id
@@ -65,6 +68,7 @@
  * @property {Operation | null} operation its latest one, unless another one is selected
  * @property {Operation | null} earlier one that began before that, and hadn't ended by then
  * @property {string | null} staleRead the stale read that “Why?” explains
+ * @property {{ verb: string, blank: string, verdict: string, reason: string }} [words] replace those about its operation
  *
  * @typedef {object} Operation
  * @property {string} id

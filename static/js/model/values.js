@@ -8,7 +8,7 @@
  * @property {string} version its label; "": it has no version yet
  * @property {Style} style
  *
- * @typedef {number | "deleted"} Style picks a color and a shape
+ * @typedef {number | "deleted" | "none"} Style picks a color and a shape; none: data that no client has written
  */
 import { hasSiblings, merges, uses } from "../lib/protocols.js";
 import { clientName, t } from "../lib/words.js";
@@ -102,7 +102,7 @@ export function versionLabel({ counter, writer }, cluster, withWriter = false) {
 /** Return the `data-color` of a value, or of no value. @param {Pick<Value, "style"> | null | undefined} value */
 export function colorOf(value) {
   if (!value) return "none";
-  return value.style === "deleted" ? value.style : String(value.style % STYLES);
+  return typeof value.style === "string" ? value.style : String(value.style % STYLES);
 }
 
 /** Return the word for a value. @param {Pick<Value, "text">} value */

@@ -1,0 +1,134 @@
+/**
+ * What Python says about a learner's code. That code can forge it, and so can the author of a link. So this copies only
+ * the known fields, with their types and sizes. engine/lab/recording.py explains them.
+ *
+ * @import { Facts } from "../lib/words.js"
+ *
+ * @typedef {{ code: string, facts: Facts }} Sentence
+ * @typedef {ReturnType<typeof readReport>} Report
+ * @typedef {ReturnType<typeof readRecording>} Recording
+ * @typedef {Recording["moments"][number]} Moment
+ * @typedef {Moment["actors"][number]} ActorView
+ * @typedef {ReturnType<typeof label>} Label
+ */
+/** @template T @typedef {(value: any) => T} Reader */
+import { hasText, t, withClientNames } from "../lib/words.js";
+
+const TEXT_MAX = 1000;
+const ACTORS_MAX = 9;
+
+/** @returns {never} */
+function refuse() {
+  throw new Error(t("exercise.theater.damaged"));
+}
+
+/** @type {Reader<string>} */
+const text = (value) => (typeof value === "string" ? value.slice(0, TEXT_MAX) : refuse());
+/** @type {Reader<number>} */
+const number = (value) => (Number.isSafeInteger(value) && value >= 0 ? value : refuse());
+/** @type {Reader<boolean>} */
+const flag = (value) => (typeof value === "boolean" ? value : refuse());
+/** The name of a node, a client, or a message. The stage uses these in selectors. @type {Reader<string>} */
+const id = (value) => (/^[A-Za-z]\d{0,5}$/.test(text(value)) ? value : refuse());
+
+/** @template {string} const T @param {T[]} words @returns {Reader<T>} */
+const oneOf = (words) => (value) => (words.includes(value) ? value : refuse());
+/** @template T @param {Reader<T>} read @returns {Reader<T | null>} */
+const nullOr = (read) => (value) => (value === null ? null : read(value));
+/** @template T @param {Reader<T>} read @param {number} most @returns {Reader<T[]>} */
+const list = (read, most) => (value) => (Array.isArray(value) && value.length <= most ? value.map(read) : refuse());
+
+/**
+ * @template {Record<string, Reader<unknown>>} Fields @param {Fields} fields
+ * @returns {Reader<{ [Name in keyof Fields]: ReturnType<Fields[Name]> }>}
+ */
+const record = (fields) => (value) =>
+  /** @type {any} */ (Object.fromEntries(Object.entries(fields).map(([name, read]) => [name, read(value?.[name])])));
+
+const SENTENCE = {
+  code: (/** @type {any} */ code) => (/^(exercise|check)\./.test(text(code)) && hasText(code) ? text(code) : refuse()),
+  /** @type {Reader<Facts>} */
+  facts: (value) =>
+    Object.fromEntries(
+      Object.entries(value ?? refuse())
+        .slice(0, 20)
+        .map(([name, fact]) => [name, typeof fact === "number" ? fact : text(fact)]),
+    ),
+};
+const label = record({ value: text, rest: text });
+
+/** The fields of the engine's entities that the stage needs. */
+const ENTITIES = {
+  node: record({ place: number, status: oneOf(["up", "down"]) }),
+  link: record({ source: id, target: id, cut: flag }),
+  message: record({
+    source: id,
+    target: id,
+    sent_us: number,
+    due_us: number,
+    fate: oneOf(["in_flight", "held", "delivered", "lost"]),
+  }),
+};
+const changeOf = record({ at_us: number, kind: oneOf(["node", "link", "message"]), id: text });
+
+/** @param {any} value */
+function change(value) {
+  const known = changeOf(value);
+  return { ...known, fields: known.kind === "link" && !value.fields ? null : ENTITIES[known.kind](value.fields) };
+}
+
+const actor = record({
+  id,
+  disk: text,
+  entries: list(record({ name: text, label }), 8),
+  waits_at: number,
+  need: number,
+  operation: oneOf(["", "write", "read", "propose"]),
+  is_pending: flag,
+  value: nullOr(label),
+  replies: list(record({ node: id, label }), ACTORS_MAX),
+});
+
+const moment = record({
+  at_us: number,
+  actor: text,
+  line: number,
+  sentences: list(record(SENTENCE), 40),
+  printed: list(text, 20),
+  actors: list(actor, 2 * ACTORS_MAX),
+});
+
+/** Return a checked copy of a recording, or throw an error with a sentence. */
+export const readRecording = record({
+  kind: oneOf(["live", "shortest", "short"]),
+  nodes: list(id, ACTORS_MAX),
+  clients: list(id, ACTORS_MAX),
+  has_timer: flag,
+  operations: list(oneOf(["write", "read", "propose"]), 3),
+  changes: list(change, 10_000),
+  messages: list(record({ id, name: text, text, label, line: number }), 2000),
+  moments: list(moment, 1000),
+  problem: nullOr(record({ ...SENTENCE, line: number })),
+});
+
+const costs = list(
+  record({ operation: oneOf(["write", "read", "propose"]), round_trips: number, messages: number }),
+  3,
+);
+
+/** Return a checked copy of a report, or throw an error with a sentence. */
+export const readReport = record({
+  results: list(record({ word: oneOf(["ok", "violated", "unknown"]), outcome: record(SENTENCE) }), 20),
+  states: number,
+  problem: nullOr(record(SENTENCE)),
+  line: number,
+  hint: nullOr(record(SENTENCE)),
+  costs,
+  best: costs,
+  recording: nullOr(readRecording),
+});
+
+/** Return the text of a sentence: one of the lab's, or one of the checker's, `check.<code>`. @param {Sentence} one */
+export function sentence({ code, facts }) {
+  return t(code, withClientNames(facts));
+}

@@ -1,0 +1,110 @@
+/**
+ * The stage's picture of a learner's protocol. The stage knows nothing about its versions or quorums, so nodes, messages,
+ * and cards only say what the code has stored, sent, and returned.
+ *
+ * @import { ClientCard, Operation, Picture, Trail } from "../model/picture.js"
+ * @import { Value } from "../model/values.js"
+ * @import { ActorView, Label, Moment, Recording } from "./answers.js"
+ */
+import { listed, t } from "../lib/words.js";
+import { Timeline } from "../model/timeline.js";
+import { VALUES } from "../model/values.js";
+
+/** What the engine's entities have by default. A recording leaves that out. */
+const USUAL = {
+  cluster: { strategy: "", datacenters: [] },
+  node: { slow: 1, skew_us: 0, role: null, term: null },
+  link: { loss: 0, duplicate: 0, reorder: 0 },
+  message: { operation: null },
+};
+
+/** @param {Recording} recording */
+export function timelineOf({ nodes, clients, changes, messages }) {
+  const timeline = new Timeline();
+  const add = (/** @type {object} */ change) => timeline.add(/** @type {any} */ (change));
+  add({ at_us: 0, kind: "cluster", id: "cluster", fields: { ...USUAL.cluster, nodes: nodes.length, n: nodes.length } });
+  for (const [place, id] of clients.entries()) add({ at_us: 0, kind: "client", id, fields: { place, skew_us: 0 } });
+  const names = new Map(messages.map(({ id, name }) => [id, name]));
+  for (const { kind, id, at_us, fields } of changes) {
+    const name = names.get(id);
+    const own = kind === "message" ? { type: name || "reply", role: name ? "request" : "reply" } : {};
+    if (kind === "link" || (kind === "node" ? nodes.includes(id) : name !== undefined))
+      add({ kind, id, at_us, fields: fields && { ...USUAL[kind], ...fields, ...own } });
+  }
+  return timeline;
+}
+
+/** @param {Label} label @param {string} [name] what to say before it @returns {Value} */
+function toValue({ value, rest }, name = "") {
+  const text = `${name} ${value || rest}`.trim();
+  return value
+    ? { text, version: rest, style: Math.max(0, VALUES.indexOf(value)) }
+    : { text, version: "", style: "none" };
+}
+
+/**
+ * Return the function that turns the stage's own picture into that of a moment.
+ * @param {Recording} recording @param {Timeline} timeline @param {Moment} moment
+ * @returns {(picture: Picture) => Picture}
+ */
+export function describerOf(recording, timeline, moment) {
+  const contents = new Map(recording.messages.map(({ id, label, name }) => [id, toValue(label, name)]));
+  const viewOf = (/** @type {string} */ id) => moment.actors.find((view) => view.id === id);
+  const problem = moment === recording.moments.at(-1) ? recording.problem : null;
+  /** @type {Trail[]} */
+  const trails = timeline.flightsBetween(moment.at_us, moment.at_us).flatMap(({ id, versions, until_us }) => {
+    const { source, target, fate } = versions.at(-1)?.fields ?? {};
+    const value = contents.get(id) ?? null;
+    return until_us === moment.at_us && fate === "delivered" ? { id, source, target, value, lostAt: null } : [];
+  });
+  return (picture) => ({
+    ...picture,
+    trails,
+    nodes: picture.nodes.map((node) => ({
+      ...node,
+      standing: "empty",
+      values: (viewOf(node.id)?.entries ?? []).map(({ name, label }) => toValue(label, name && `${name}:`)),
+      status: t("exercise.theater.disk"),
+    })),
+    clients: picture.clients.map((card) => {
+      const view = viewOf(card.id);
+      const isToBlame = problem && (problem.facts.client ?? moment.actor) === card.id;
+      return view?.operation ? { ...card, ...cardOf(view, Boolean(isToBlame)) } : card;
+    }),
+    contentsOf(id) {
+      const value = contents.get(id);
+      return { value: value?.style === "none" ? null : (value ?? null), text: value?.text ?? "", acknowledged: null };
+    },
+  });
+}
+
+/** @param {ActorView} view @param {boolean} isToBlame @returns {Pick<ClientCard, "operation" | "words">} */
+function cardOf({ operation, is_pending, value, replies, need, waits_at }, isToBlame) {
+  const received = replies.map(({ node, label }) => {
+    const has = toValue(label);
+    return {
+      node,
+      status: "counted",
+      kind: label.value ? "value" : "version",
+      count: 1,
+      value: { ...has, version: label.value || has.text },
+    };
+  });
+  const count = need ? t("card.count", { have: replies.length, needed: need }) : "";
+  const nodes = listed(replies.map(({ node }) => node).sort());
+  const waits = waits_at ? t("exercise.theater.waits", { line: waits_at }) : "";
+  const outcome = isToBlame ? "fail" : is_pending ? "pending" : "ok";
+  return {
+    operation: /** @type {Operation} */ ({ state: {}, outcome, values: value ? [toValue(value)] : [], received }),
+    words: {
+      verb: t(`exercise.theater.${is_pending ? "does" : "did"}.${operation}`),
+      blank: value ? "" : t("card.blank.pending"),
+      verdict: isToBlame
+        ? t(is_pending ? "exercise.theater.stuck" : "exercise.theater.wrong")
+        : is_pending
+          ? count
+          : t("operation.ok"),
+      reason: is_pending ? waits : nodes && t("exercise.theater.replied", { nodes }),
+    },
+  };
+}
