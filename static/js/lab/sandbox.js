@@ -116,6 +116,7 @@ export class Sandbox extends EventTarget {
     frame.addEventListener("load", () => frame.contentWindow?.postMessage(this.#runtime, "*", [port2]), { once: true });
     port.onmessage = ({ data }) => this.#receive(data);
     this.#worker = { frame, port, isUsed: false };
+    this.#sent.characters = 0;
     document.body.append(frame);
     this.#watch();
     this.#become("loading");
