@@ -17,6 +17,14 @@ from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 # Each module, as our code imports it, and the npm files that it contains. A .min.js is copied, all others are bundled.
 LIBRARIES = {
+    "codemirror": [
+        "@codemirror/commands/dist/index.js",
+        "@codemirror/lang-python/dist/index.js",
+        "@codemirror/language/dist/index.js",
+        "@codemirror/state/dist/index.js",
+        "@codemirror/view/dist/index.js",
+        "@lezer/highlight/dist/index.js",
+    ],
     "gifenc": ["gifenc/dist/gifenc.esm.js"],
     "lit": [
         "lit-html/lit-html.js",
@@ -147,7 +155,8 @@ def copy_font(work: Path, folder: Path) -> None:
 
 def licences(modules: Path) -> str:
     """The licences of the font, the libraries, and what they depend on. The build tools aren't shipped."""
-    packages = [FONT, *(files[0].partition("/")[0] for files in LIBRARIES.values())]
+    bundled = "\n".join(file for files in LIBRARIES.values() for file in files)
+    packages = [FONT, *set(re.findall(r"^(?:@[^/]+/)?[^/]+", bundled, re.M))]
     # The list grows while dependencies are found.
     for package in packages:
         needed = json.loads((modules / package / "package.json").read_bytes()).get("dependencies", {})

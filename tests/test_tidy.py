@@ -151,7 +151,7 @@ def _layer(script: Path) -> int:
         {"histories", "rooms"},
         {"challenges", "static_site"},
         {"page.js", "parts.js"},
-        {"embed", "lessons"},
+        {"embed", "lab", "lessons"},
         {"classroom"},
         {"accounts"},
     )

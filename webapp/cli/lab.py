@@ -1,25 +1,32 @@
 """``quorumscope lab``: write a protocol, and search for a run that breaks it."""
 
+import base64
 import csv
+import gzip
 import json
 import os
+import re
 import resource
 import signal
 import subprocess
 import sys
 import tempfile
+import webbrowser
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
+from urllib.parse import urlencode
 
 import click
+import msgspec
 
 from webapp.classroom.report import safe
-from webapp.cli.console import fail
+from webapp.cli.console import fail, settings_or_fail
 from webapp.i18n.catalog import sentence
-from webapp.lessons.assessment import assess, line_of
+from webapp.lessons.assessment import Report, assess, line_of
 from webapp.lessons.exercises import Exercise, exercise_named, exercises
+from webapp.server.runtime_folder import runtime_folder
 
 MEGABYTES_MAX = 2_000
 COLUMNS = ("file", "exercise", "result", "checks_passed", "checks", "failed_check", "line", "problem")
@@ -75,7 +82,8 @@ def solution(name: str) -> None:
 @click.option(
     "--seconds", type=click.IntRange(1, 3600), default=120, show_default=True, help="With --csv: a file's time."
 )
-def check(path: Path, name: str | None, as_csv: bool, seconds: int) -> None:
+@click.option("--open", "opens", is_flag=True, help="Show the code and its failing run in your browser.")
+def check(path: Path, name: str | None, as_csv: bool, seconds: int, opens: bool) -> None:
     """Search for the shortest run that breaks a protocol.
 
     This runs the code with your permissions. To check other people's files, use a container: see docs/LAB.md.
@@ -83,6 +91,8 @@ def check(path: Path, name: str | None, as_csv: bool, seconds: int) -> None:
     Exit status: 0 if all checks pass, 1 if one fails, and 3 if the search couldn't try everything.
     """
     name = name and _exercise_or_fail(name).name
+    if as_csv and opens:
+        fail("--open doesn't work with --csv")
     if as_csv:
         sys.exit(_print_rows(path, name, seconds))
     if path.is_dir():
@@ -96,7 +106,43 @@ def check(path: Path, name: str | None, as_csv: bool, seconds: int) -> None:
     names = list(exercises())
     if report and report.exercise and report.exercise.name in names[:-1]:
         click.echo(sentence("exercise.next", {"name": names[names.index(report.exercise.name) + 1]}))
+    if opens:
+        _show_in_browser(report)
     sys.exit(_EXIT_CODES[report.word])
+
+
+def _show_in_browser(report: Report) -> None:
+    """Serve the lab's page until Ctrl+C, and open a link with the code and its run (static/js/lab/sharing.js)."""
+    shared = gzip.compress(msgspec.json.encode({"source": report.source, "recording": report.recording}))
+    # A file without an exercise got the checks of one.
+    checks = report.exercise and report.exercise.checks
+    name = next((one.name for one in exercises().values() if one.checks == checks), "restarts")
+    # This process has run the learner's code, so another one serves. It doesn't get the settings or the data of a site.
+    environment = {
+        "PYTHONPATH": os.pathsep.join(sys.path),
+        "QUORUMSCOPE_SETTINGS": os.devnull,
+        "QUORUMSCOPE_RUNTIME": str(runtime_folder(settings_or_fail()).parent),
+    }
+    command = [sys.executable, "-m", "quorumscope", "serve", "--host", "127.0.0.1", "--port", "0"]
+    with (
+        tempfile.TemporaryDirectory() as folder,
+        subprocess.Popen(
+            command, cwd=folder, env=environment, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True
+        ) as server,
+        suppress(KeyboardInterrupt),
+    ):
+        try:
+            signal.signal(signal.SIGTERM, signal.default_int_handler)
+            address = re.search(r"http://\S+", server.stdout.readline() if server.stdout else "")
+            if not address:
+                fail("cannot start a server. To see why, run: quorumscope serve")
+            link = f"{address[0]}lab/{name}#{urlencode({'gzip': base64.b64encode(shared)})}"
+            click.echo(f"\nOpening {address[0]}lab/{name} in your browser. Press Ctrl+C to stop.")
+            if not webbrowser.open(link):
+                click.echo(f"There is no browser. Open this link yourself: {link}")
+            server.communicate()
+        finally:
+            server.terminate()
 
 
 def _print_rows(path: Path, name: str | None, seconds: int) -> int:

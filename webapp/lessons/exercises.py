@@ -18,6 +18,7 @@ class Exercise(Struct, frozen=True, forbid_unknown_fields=True):
     """A file in templates/lessons/exercises. Without a ``start``, it starts from the solution of the one before.
 
     The ``checks`` and ``hints`` are those of ``engine.lab.findings.Rubric``, which a server must not import.
+    ``lesson`` is the slug of the lesson about the same idea. The two link to each other.
     """
 
     title: str
@@ -26,6 +27,7 @@ class Exercise(Struct, frozen=True, forbid_unknown_fields=True):
     hints: tuple[dict[str, str], ...]
     solution: str
     start: str = ""
+    lesson: str = ""
     name: str = ""
 
     def file_with(self, code: str) -> str:

@@ -1,4 +1,5 @@
 title: One node
+lesson: one-leader
 text: |
   A client sends a message, and a node answers it. `Put(key, value)` goes to the node’s `on_put`, and `Get(key)` to
   `on_get`. Whatever these return is the reply, which `await self.ask(...)` gives to the client. A method without

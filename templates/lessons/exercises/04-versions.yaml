@@ -1,4 +1,5 @@
 title: Versions
+lesson: version-numbers
 text: |
   Now A writes twice. A read may get apple from one node and pear from another. Which one is newer?
 

@@ -1,4 +1,5 @@
 title: Two writers
+lesson: two-writers
 text: |
   B writes, too, and doesn’t know how far A has counted. The later write has to win.
 

@@ -1,0 +1,42 @@
+/** A learner's code for one exercise, in this browser's storage. */
+import { readList, readStored, writeStored } from "../lib/storage.js";
+
+const EARLIER_MAX = 20;
+
+export class SavedCode {
+  /** @param {string} exercise its name */
+  constructor(exercise) {
+    this.key = `quorumscope.lab.${exercise}`;
+  }
+
+  /** The code in the editor; null: it was never edited. */
+  get draft() {
+    return readStored(this.key);
+  }
+
+  /** The last code that passed all checks, or null. */
+  get passed() {
+    return readStored(`${this.key}.passed`);
+  }
+
+  /** Code that other code has replaced, the newest first. @returns {string[]} */
+  get earlier() {
+    return readList(`${this.key}.earlier`).filter((code) => typeof code === "string");
+  }
+
+  /** Return false if the storage is blocked or full. @param {string} code */
+  saveDraft(code) {
+    writeStored(this.key, code);
+    return this.draft === code;
+  }
+
+  /** @param {string} code */
+  savePassed(code) {
+    writeStored(`${this.key}.passed`, code);
+  }
+
+  /** @param {string} code */
+  saveEarlier(code) {
+    writeStored(`${this.key}.earlier`, JSON.stringify([...new Set([code, ...this.earlier])].slice(0, EARLIER_MAX)));
+  }
+}

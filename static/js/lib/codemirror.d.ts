@@ -1,0 +1,9 @@
+/** The parts of CodeMirror that hatch_build.py bundles into one module. */
+declare module "codemirror" {
+  export * from "@codemirror/commands";
+  export * from "@codemirror/lang-python";
+  export * from "@codemirror/language";
+  export * from "@codemirror/state";
+  export * from "@codemirror/view";
+  export * from "@lezer/highlight";
+}
