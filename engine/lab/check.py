@@ -11,6 +11,17 @@ from engine.lab.process import Event, Payload
 
 KEY = "x"
 
+# The checker's own sentences also prove their claims. Here, the run is right next to them.
+_BRIEF = {
+    "stale_read": "exercise.read.old",
+    "lost_write": "exercise.read.old",
+    "stale_read_initial": "exercise.read.nothing",
+    "lost_write_initial": "exercise.read.nothing",
+    "new_old_inversion": "exercise.read.back",
+    "new_old_inversion_by_read": "exercise.read.back",
+    "new_old_inversion_initial": "exercise.read.back_to_nothing",
+}
+
 Fault: TypeAlias = Literal["duplicate", "restart", "timeout", "crash", "loss"]
 """A message arrives twice, a node restarts with only its disk, a call times out although replies are on their way, a
 node stays down, or a message to a node is lost. Any delay of a message is normal, and not a fault."""
@@ -81,7 +92,9 @@ class Check(Struct, frozen=True, forbid_unknown_fields=True):
         if self.goal == "convergence":
             return None
         verdict = linearizable(_operations(history))
-        return Problem(f"check.{verdict.code}", verdict.facts) if verdict.word == "violated" else None
+        if verdict.word != "violated":
+            return None
+        return Problem(_BRIEF.get(verdict.code, f"check.{verdict.code}"), verdict.facts)
 
     def judge_end(self, history: History, stored: Mapping[str, str], is_quiet: bool) -> Problem | None:
         """Return what is wrong once the faults are over, and everything has had its time.

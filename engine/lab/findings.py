@@ -117,7 +117,7 @@ def _slip_in(result: Result, problem: Problem) -> str | None:
         return next((name for name, text in _EXCEPTIONS.items() if re.match(text, str(problem.facts["reason"]))), None)
     if problem.code == "exercise.problem.stuck":
         return None if any(step.events[0].kind in ("crash", "restart") or step.fault for step in steps) else "all_up"
-    if problem.code.startswith("check."):
+    if problem.code.startswith(("check.", "exercise.read.")):
         returned = [str(one.payload) for one in steps[-1].outputs if one.kind == "return"]
         return "not_a_value" if any(text.startswith(("[", "(", "{")) for text in returned) else None
     return None

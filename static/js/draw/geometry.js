@@ -12,9 +12,10 @@
  *   node or a card; index: from the left; sockets: the nodes that a card has one for, by default all
  * @typedef {{ width: number, gap: number }} Spacing
  *
- * @typedef {object} Plan what data centers change in a layout
+ * @typedef {object} Plan what is unusual about a layout
  * @property {number} [ceiling]
  * @property {Spacing} [node]
+ * @property {number} [arcShare] how much of the height above the cards the arcs get
  * @property {number} [nodeShare] how much of the height above the cards the nodes get
  * @property {Spacing} [card] at most
  * @property {number} [sockets] how many a card has at most
@@ -97,7 +98,7 @@ export function layOut(width, height, nodeIds, clientIds, actionCount, plan = {}
   const reasonHeight = card === "wide" && spare >= 22 ? 22 : card === "narrow" && spare >= 32 ? 32 : 0;
   const cardHeight = CARD_HEAD[card] + reasonHeight + buttonsHeight + (card === "wide" ? 14 : 8);
   const cardTop = height - foot - cardHeight;
-  const top = ceiling + Math.round(clamp((cardTop - ceiling) * 0.24, 46, 130));
+  const top = ceiling + Math.round(clamp((cardTop - ceiling) * (plan.arcShare ?? 0.24), 46, 130));
   const nodeHeight = Math.round(clamp((cardTop - ceiling) * (plan.nodeShare ?? 0.37), 68, 200));
   const pitch = Math.min(300, inner / nodeIds.length);
   const nodeWidth = plan.node?.width ?? Math.min(210, pitch - clamp(pitch * (pitch < 100 ? 0.12 : 0.18), 1.5, 36));

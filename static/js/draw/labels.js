@@ -176,7 +176,8 @@ const rowHeight = (row) => (row.length === 1 && row[0] === SHAPE ? 1.45 : LINE);
 
 /** Return the width of a value on one line, in ems. @param {Value} value */
 export function chipWidth(value) {
-  return rowWidth([SHAPE, ...piece("", wordOf(value), 700), ...piece("", value.version, 500)]) + 0.95;
+  const shape = value.style === "none" ? [] : [SHAPE];
+  return rowWidth([...shape, ...piece("", wordOf(value), 700), ...piece("", value.version, 500)]) + 0.95;
 }
 
 /**
@@ -202,7 +203,9 @@ export function valueBox(value, box, largest, title = "", isSlim = false) {
   const head = condensed("title", title, 500);
   const version = condensed("version", hasVersion ? value.version : "", 500);
   const sized = (/** @type {Piece[][]} */ lines) => {
-    const rows = [head, ...lines].filter((row) => row.length);
+    const rows = [head, ...lines]
+      .map((row) => (value.style === "none" ? row.filter((one) => one !== SHAPE) : row))
+      .filter((row) => row.length);
     const height = rows.reduce((sum, row) => sum + rowHeight(row), 0);
     return {
       rows,

@@ -171,7 +171,13 @@ export class Stage {
   layOut(picture, buttons) {
     const [nodes = [], clients = []] = [picture.nodes, picture.clients].map((cards) => cards.map(({ id }) => id));
     const { strategy, datacenters: places } = picture.cluster;
-    const roster = [nodes, clients, buttons, places.length && strategy + JSON.stringify(places)].join(" ");
+    const roster = [
+      nodes,
+      clients,
+      buttons,
+      picture.hasNoArcs,
+      places.length && strategy + JSON.stringify(places),
+    ].join(" ");
     if (this.drawing && roster === this.roster) return this.drawing.layout;
     if (!this.size.width) {
       const { width, height } = this.box.getBoundingClientRect();
@@ -186,7 +192,7 @@ export class Stage {
     const layout =
       places.length && datacenters
         ? datacenters.layOutDatacenters(width, height, picture, buttons)
-        : layOut(width, height, nodes, clients, buttons);
+        : layOut(width, height, nodes, clients, buttons, picture.hasNoArcs ? { arcShare: 0 } : {});
     this.roster = roster;
     set(this.svg, { viewBox: `0 0 ${width} ${height}`, ...this.size, "data-detail": layout.detail });
     set(this.controls, { "data-detail": layout.detail, "data-card": layout.card });

@@ -23,7 +23,7 @@ const SHAPES = [
 ];
 const GRAVESTONE = "M3.5 13V6a4.5 4.5 0 0 1 9 0v7H15v2.5H1V13z";
 
-/** Return the path of a value's shape, 16 by 16. @param {Style} style */
+/** Return the path of a value's shape, 16 by 16, if it has one. @param {Style} style */
 export function shapeOf(style) {
   if (typeof style === "string") return style === "deleted" ? GRAVESTONE : "";
   return /** @type {string} */ (SHAPES[(style + Math.floor(style / STYLES)) % STYLES]);

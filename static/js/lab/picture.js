@@ -18,6 +18,8 @@ const USUAL = {
   message: { operation: null },
 };
 
+const SOCKET_LETTERS = 8;
+
 /** @param {Recording} recording */
 export function timelineOf({ nodes, clients, changes, messages }) {
   const timeline = new Timeline();
@@ -57,9 +59,13 @@ export function describerOf(recording, timeline, moment) {
     const value = contents.get(id) ?? null;
     return until_us === moment.at_us && fate === "delivered" ? { id, source, target, value, lostAt: null } : [];
   });
+  const hasNoArcs = timeline.flights.every(({ versions: [first] }) =>
+    [first?.fields.source, first?.fields.target].some((id) => recording.clients.includes(id)),
+  );
   return (picture) => ({
     ...picture,
     trails,
+    hasNoArcs,
     nodes: picture.nodes.map((node) => ({
       ...node,
       standing: "empty",
@@ -81,14 +87,10 @@ export function describerOf(recording, timeline, moment) {
 /** @param {ActorView} view @param {boolean} isToBlame @returns {Pick<ClientCard, "operation" | "words">} */
 function cardOf({ operation, is_pending, value, replies, need, waits_at }, isToBlame) {
   const received = replies.map(({ node, label }) => {
-    const has = toValue(label);
-    return {
-      node,
-      status: "counted",
-      kind: label.value ? "value" : "version",
-      count: 1,
-      value: { ...has, version: label.value || has.text },
-    };
+    const text = label.value || label.rest;
+    // A socket with a long reply only has a check mark.
+    const kind = label.value ? "value" : text.length > SOCKET_LETTERS ? "ack" : "version";
+    return { node, status: "counted", kind, count: 1, value: { ...toValue(label), version: text } };
   });
   const count = need ? t("card.count", { have: replies.length, needed: need }) : "";
   const nodes = listed(replies.map(({ node }) => node).sort());

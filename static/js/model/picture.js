@@ -43,6 +43,7 @@
  * @property {boolean} hidesThreshold
  * @property {(text: string, version: Version | null, withWriter?: boolean) => Value} toValue by default, it only
  *   names the writer if the number is ambiguous
+ * @property {boolean} [hasNoArcs] whether the nodes never send to each other, so that the lane can have that room
  * @property {(id: string) => ReturnType<typeof contentsOf>} [contentsOf] replaces what each message says
  *
  * @typedef {object} NodeCard

@@ -66,7 +66,7 @@ def test_a_restart_keeps_only_the_disk() -> None:
     in_memory = solution("one-node").replace("self.disk", "self.data")
     in_memory = in_memory.replace("(Node):\n", "(Node):\n    def start(self):\n        self.data = {}\n")
     assert live("one-node", *moves)["problem"] is None
-    assert live("one-node", *moves, source=in_memory)["problem"]["code"].startswith("check.")
+    assert live("one-node", *moves, source=in_memory)["problem"]["code"] == "exercise.read.nothing"
 
 
 def test_a_call_times_out_while_its_node_is_down() -> None:

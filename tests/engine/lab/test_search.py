@@ -100,7 +100,7 @@ def test_a_late_request_that_only_matters_later_is_found() -> None:
     # The first write's request changes nothing while its value is there. It does after the second write.
     check = Check("late", {"A": ("write apple", "write pear", "read")}, size=1, faults=("duplicate",))
     [result] = examine(Program(solution("one-node")), [check])
-    assert result.is_shortest and result.problem and result.problem.code.startswith("check.")
+    assert result.is_shortest and result.problem and result.problem.code.startswith("exercise.read.")
 
 
 def test_a_protocol_that_never_answers_fails() -> None:
