@@ -142,7 +142,7 @@ def test_the_page_describes_the_checks_that_the_engine_runs(server: Server, open
         "A node stays down: 3 nodes. Ada: write apple. Ben: read, read. Operations can overlap. Up to one fault: a node"
         " that stays down. The history must be linearizable."
     )
-    page.get_by_role("link", name="See it in lesson 12").click()
+    page.get_by_role("link", name="This goes with lesson 12").click()
     expect(page.locator("#lesson-exercise")).to_have_attribute("href", re.compile("/lab/writing-back/?$"))
 
 

@@ -6,7 +6,7 @@ text: |
   `return` replies None, which still tells the client that its message has arrived.
 
   Complete `on_get` and `on_put`, so that a read returns what was written, or None if nothing was. In the checks, the
-  clients are called A and B, and the key is always "x".
+  clients are called A (Ada) and B (Ben), and the key is always "x".
 checks:
   - {name: A write and a read, clients: {A: [write apple], B: [read]}, size: 1}
   - {name: Two writes, clients: {A: [write apple, write pear], B: [read]}, size: 1}

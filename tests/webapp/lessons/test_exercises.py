@@ -8,6 +8,7 @@ from tests.support import ROOT
 from tests.support.lab_protocols import MUTATIONS, solution
 from webapp.lessons.assessment import assess
 from webapp.lessons.exercises import exercises
+from webapp.lessons.lesson import built_in
 
 # These take a second or more.
 SLOW = ("writing-back", "duplicates", "restarts", "gossip", "paxos")
@@ -56,6 +57,11 @@ def test_a_wrong_line_is_caught(name: str, old: str, new: str) -> None:
 )
 def test_a_slip_gets_its_own_advice(name: str, old: str, new: str, advice: str) -> None:
     assert advice in str(assess(solution(name, old, new), name))
+
+
+def test_an_exercise_names_a_lesson_that_exists() -> None:
+    slugs = [one.lesson for one in exercises().values() if one.lesson]
+    assert len(slugs) == len(set(slugs) & {lesson.slug for lesson in built_in()}) > 0
 
 
 def test_writing_to_all_nodes_is_not_gossip() -> None:

@@ -56,7 +56,7 @@ def navigation(server: Server, path: str) -> tuple[list[str], set[str]]:
 
 def test_all_pages_have_the_same_navigation_and_mark_their_place_in_it(server: Server, client: Make) -> None:
     usual, _ = navigation(server, "/")
-    assert usual[:4] == ["Lessons /lessons", "Sandbox /sandbox", "Challenges /challenges", "Teach /teach"]
+    assert usual[:5] == ["Lessons /lessons", "Sandbox /sandbox", "Challenges /challenges", "Lab /lab", "Teach /teach"]
     assert {"Quiz /lessons/quiz", "Glossary /glossary", "Check a history /linearizability"} <= {*usual}
     for link in usual:
         name, _, path = link.rpartition(" ")
