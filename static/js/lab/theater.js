@@ -148,13 +148,13 @@ export class Theater {
     cancelAnimationFrame(this.frame);
     this.draw();
     const isFailure = this.recording?.kind !== "live";
-    /** @param {number} before_ms */
+    /** @param {number} [before_ms] the time of the last frame */
     const request = (before_ms) => {
       if (this.at_us >= stop_us) return;
       this.frame = requestAnimationFrame((now_ms) => {
         const { timeline, at_us, step } = this;
         const isIdle = !isFailure && timeline.inFlight(at_us).every(([, { fate }]) => fate === "held");
-        const elapsed_us = (1000 * Math.max(0, now_ms - before_ms)) / HOP_MS[isFailure ? "failure" : "live"];
+        const elapsed_us = (1000 * (now_ms - (before_ms ?? now_ms))) / HOP_MS[isFailure ? "failure" : "live"];
         this.at_us = Math.min(stop_us, at_us + elapsed_us * (isIdle ? 5 : 1));
         const isSame = step === this.step && timeline.changesBy(at_us) === timeline.changesBy(this.at_us);
         if (isSame && this.shown && this.at_us < stop_us)
@@ -163,7 +163,7 @@ export class Theater {
         request(now_ms);
       });
     };
-    request(performance.now());
+    request();
   }
 
   // Moves
