@@ -112,7 +112,7 @@ pictures: $(TEST_READY) $(NODE_READY)
 
 bench: $(TEST_READY) $(NODE_READY) $(if $(filter static_site,$(NAME)),site)
 	@$(if $(filter-out $(BENCHMARKS),$(NAME)),echo 'There is no benchmark $(NAME). Choose from: $(BENCHMARKS)' >&2; exit 2)
-	@$(if $(filter browser static_site,$(NAME)),$(PROVIDE) browser)
+	@$(if $(filter browser static_site,$(NAME) $(ARGS)),$(PROVIDE) browser)
 	@for name in $(NAME); do echo "== $$name"; $(BIN)/python -m tests.bench.$$name $(ARGS) || exit; done
 
 lock: $(TEST_READY)
