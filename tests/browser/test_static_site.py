@@ -9,16 +9,18 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Browser, Page, expect
 
 from engine import ENGINE_VERSION, SCENARIOS
 from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
+from tests.support.browser.firefox import firefox
 from tests.support.browser.gestures import Mouse
+from tests.support.browser.hostile import Victim
 from tests.support.browser.incidents import watch_a_deleted_value_return
 from tests.support.browser.learner import Learner
-from tests.support.browser.pages import Open, address_of, faster, live, watch
+from tests.support.browser.pages import DESKTOP, Open, address_of, faster, live, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.server import CONSOLE
 from tests.support.static_host import UNTIL_STORED, StaticHost, gzipped
@@ -351,3 +353,30 @@ def test_a_cluster_continues_if_the_one_with_the_engine_is_removed(host: StaticH
 @pytest.mark.long
 def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -> None:
     assert watch_a_deleted_value_return(open_page(host.address, ready=loaded), is_patient=False) == 3
+
+
+def test_nothing_gets_out_of_the_lab_and_it_works_offline(folder: Path, browser: Browser) -> None:
+    # This page isn't watched, because the browser reports everything that it blocks.
+    with browser.new_context() as context:
+        page = context.new_page()
+        with StaticHost(folder, policy=None) as host:
+            page.goto(f"{host.address}lab/one-node/")
+            page.evaluate(UNTIL_STORED)
+            Victim(page.evaluate).suffer_everything(host.address)
+            assert not [file for file in host.sent if "leak" in file.name]
+        context.new_cdp_session(page).send("Network.clearBrowserCache")
+        context.set_offline(True)
+        page.reload()
+        Victim(page.evaluate).check_recovered()
+
+
+def test_the_lab_works_if_the_host_sends_the_policy(host: StaticHost, open_page: Open) -> None:
+    Victim(open_page(f"{host.address}lab/one-node/", ready=loaded).evaluate).check_recovered()
+
+
+@pytest.mark.long
+def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path) -> None:
+    with StaticHost(folder, missing=("service-worker.js",), policy=None) as host, firefox(tmp_path) as tab:
+        tab.open(f"{host.address}lab/one-node/", DESKTOP)
+        Victim(tab.evaluate).suffer_everything(host.address)
+        assert not [file for file in host.sent if "leak" in file.name]

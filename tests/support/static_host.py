@@ -33,17 +33,21 @@ class StaticHost(ThreadingHTTPServer):
     Attributes:
         missing: The endings of files that it pretends not to have.
         bits_per_s: If set, it compresses files, and all connections share this speed.
+        policy: The Content Security Policy that it sends, if any.
         sent: The files that it has sent.
     """
 
     request_queue_size = 64
 
-    def __init__(self, folder: Path, missing: tuple[str, ...] = (), bits_per_s: int = 0) -> None:
+    def __init__(
+        self, folder: Path, missing: tuple[str, ...] = (), bits_per_s: int = 0, policy: str | None = POLICY
+    ) -> None:
         super().__init__(("127.0.0.1", 0), functools.partial(_Handler, directory=str(folder)))
         self.address = f"http://127.0.0.1:{self.server_port}{PATH}"
         self.sandbox = f"{self.address}sandbox/"
         self.missing = missing
         self.bits_per_s = bits_per_s
+        self.policy = policy
         self.sent: list[Path] = []
         self._lock = threading.Lock()
         self._free_s = 0.0
@@ -99,7 +103,8 @@ class _Handler(SimpleHTTPRequestHandler):
             self.wfile.write(chunk)
 
     def end_headers(self) -> None:
-        self.send_header("Content-Security-Policy", POLICY)
+        if self.server.policy:
+            self.send_header("Content-Security-Policy", self.server.policy)
         super().end_headers()
 
     def log_message(self, *_: object) -> None:

@@ -4,7 +4,7 @@
  *
  * @typedef {"loading" | "ready" | "preparing" | "missing" | "failed"} State
  * @typedef {{ text: string, onProgress: (value: unknown) => void, resolve: (value: unknown) => void,
- *   reject: (error: Error) => void }} Request
+ *   reject: (error: Error) => void, progress?: unknown }} Request
  */
 import { engine } from "../lib/http.js";
 import { urlOf } from "../lib/urls.js";
@@ -30,6 +30,7 @@ const FILES = [
 ];
 /** How often to ask a server that has no runtime yet. */
 const RETRY_MS = 2000;
+const PROGRESS_MS = 50;
 /** A worker that's silent for this long is stuck, or the browser has ended it. */
 const SILENCE_MS = 30_000;
 /** How much a worker can send in a second. Each message counts as at least `MESSAGE_COST` characters. */
@@ -47,11 +48,15 @@ export class Sandbox extends EventTarget {
   /** The request that's waiting or running. @type {Request | null} */
   #request = null;
   #watchdog = 0;
-  #sent = { since_ms: 0, characters: 0 };
+  /** How many characters the worker has sent in this second. */
+  #sent = 0;
 
   /** Start to load Python. That doesn't run any learner's code. */
   constructor() {
     super();
+    setInterval(() => {
+      this.#sent = 0;
+    }, 1000);
     void this.#load();
   }
 
@@ -116,7 +121,7 @@ export class Sandbox extends EventTarget {
     frame.addEventListener("load", () => frame.contentWindow?.postMessage(this.#runtime, "*", [port2]), { once: true });
     port.onmessage = ({ data }) => this.#receive(data);
     this.#worker = { frame, port, isUsed: false };
-    this.#sent.characters = 0;
+    this.#sent = 0;
     document.body.append(frame);
     this.#watch();
     this.#become("loading");
@@ -140,7 +145,9 @@ export class Sandbox extends EventTarget {
 
   /** @param {unknown} message a word, a space, and JSON */
   #receive(message) {
-    if (typeof message !== "string" || !this.#isWithinLimit(message)) return this.#fail("too_much");
+    if (typeof message !== "string") return this.#fail("crashed");
+    this.#sent += Math.max(message.length, MESSAGE_COST);
+    if (this.#sent > CHARACTERS_MAX) return this.#fail("too_much");
     const [kind] = message.split(" ", 1);
     const request = this.#request;
     if (this.state !== "ready" && kind === "ready") {
@@ -152,21 +159,24 @@ export class Sandbox extends EventTarget {
     const value = parsed(message.slice(kind.length));
     if (!request || value === undefined || (kind !== "progress" && kind !== "answer"))
       return this.#fail(kind === "memory" || kind === "too_much" ? kind : "crashed");
-    if (kind === "progress") {
-      this.#watch();
-      return request.onProgress(value);
-    }
+    if (kind === "progress") return this.#report(request, value);
     clearTimeout(this.#watchdog);
     this.#request = null;
     request.resolve(value);
   }
 
-  /** @param {string} message */
-  #isWithinLimit(message) {
-    const now_ms = performance.now();
-    if (now_ms - this.#sent.since_ms > 1000) this.#sent = { since_ms: now_ms, characters: 0 };
-    this.#sent.characters += Math.max(message.length, MESSAGE_COST);
-    return this.#sent.characters <= CHARACTERS_MAX;
+  /**
+   * Pass on only the latest progress, because drawing takes longer than sending.
+   * @param {Request} request @param {unknown} value
+   */
+  #report(request, value) {
+    this.#watch();
+    if (request.progress === undefined)
+      setTimeout(() => {
+        if (request === this.#request) request.onProgress(request.progress);
+        request.progress = undefined;
+      }, PROGRESS_MS);
+    request.progress = value;
   }
 
   #watch() {

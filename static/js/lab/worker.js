@@ -8,15 +8,24 @@
   const MEMORY_MAX = 512 * 2 ** 20;
   const WASM_PAGE = 2 ** 16;
   const MESSAGE_LENGTH_MAX = 4_000_000;
+  /** What one request can send, in characters. A flood can keep Firefox from ever getting to the page's own limit. */
+  const ALLOWANCE = 16_000_000;
+  const MESSAGE_COST = 1000;
+  let left = ALLOWANCE;
   let isOutOfMemory = false;
 
   scope.onmessage = async (/** @type {MessageEvent} */ { data: files, ports: [port] }) => {
     const post = port.postMessage.bind(port);
-    const send = (/** @type {string} */ text) => post(text.length > MESSAGE_LENGTH_MAX ? "too_much" : text);
+    const send = (/** @type {string} */ text) => {
+      if (left < 0) return;
+      left -= text.length + MESSAGE_COST;
+      post(left < 0 || text.length > MESSAGE_LENGTH_MAX ? "too_much" : text);
+    };
     try {
       limit();
       const answer = await start(files);
-      port.onmessage = ({ data }) => {
+      port.addEventListener("message", ({ data, isTrusted }) => {
+        if (isTrusted) left = ALLOWANCE;
         isOutOfMemory = false;
         try {
           const json = answer(data, (/** @type {string} */ progress) => send(`progress ${progress}`));
@@ -25,7 +34,8 @@
           send(isOutOfMemory ? "memory" : "crashed");
           console.warn(error);
         }
-      };
+      });
+      port.start();
       send("ready");
     } catch (error) {
       send("crashed");

@@ -46,6 +46,7 @@ FAILED = (
     "class/none",
     "scenario/sleeping-node?seed=x",
     "embedded",
+    "labs",
     "r/embed",
 )
 
