@@ -16,6 +16,9 @@ from engine.lab.search import Result, examine
 _EXCEPTIONS = {
     "missing_key": r"KeyError",
     "none": r"TypeError: .*(not supported between.*NoneType|NoneType.* (subscriptable|object$))",
+    "attribute": r"AttributeError: '[A-Z]\w*(?<!NoneType)' object has no attribute",
+    "number": r"TypeError: 'int' object is not callable",
+    "tuple": r"TypeError: .*not supported between instances of ('tuple' and 'int'|'int' and 'tuple')",
     "self": r"NameError: name '(disk|nodes|peers|majority|quorum|ask|send|broadcast)'",
     "fields": r"TypeError: (Missing required argument|Extra positional arguments)",
     "handler": r"TypeError: \w+\.on_\w+\(\)",

@@ -140,7 +140,7 @@ def test_the_page_describes_the_checks_that_the_engine_runs(server: Server, open
     page.get_by_role("button", name=check.name).click()
     expect(page.locator(".bounds")).to_have_text(
         "A node stays down: 3 nodes. Ada: write apple. Ben: read, read. Operations can overlap. Up to one fault: a node"
-        " that stays down. The history must be linearizable."
+        " that stays down. Reads must be up to date (linearizable)."
     )
     page.get_by_role("link", name="This goes with lesson 12").click()
     expect(page.locator("#lesson-exercise")).to_have_attribute("href", re.compile("/lab/writing-back/?$"))

@@ -231,7 +231,7 @@ export class Theater {
     const headline = sentences.find(({ code }) => code === "exercise.step.returns") ?? sentences[0];
     const showsProblem = problem && (kind !== "live" || moments.at(-1) === all.at(-1));
     const start = `exercise.theater.start.${kind === "live" && !this.isLive ? "shared" : kind}`;
-    return html`${showsProblem ? html`<p class="theater-problem">${sentence(problem)}</p>` : nothing}
+    return html`${showsProblem ? html`<p class="theater-problem">${withLine(problem)}</p>` : nothing}
       <p class="theater-step" aria-live="polite" tabindex="0"><b>${headline ? withCode(headline) : t(start)}</b>
         ${sentences.map((one) => (one === headline ? nothing : html`${withCode(one)} `))}
         ${headline ? nothing : t(`${start}_more`)}</p>`;
@@ -323,6 +323,16 @@ function button(name, run, isDisabled = false, sign = "") {
   const label = t(`exercise.theater.do.${name}`);
   return html`<button class="button" type="button" data-do=${name} aria-label=${label} aria-disabled=${isDisabled}
     @click=${() => isDisabled || run()}>${sign || label}</button>`;
+}
+
+/**
+ * Say where a mistake in the code is, because the step below it may name another line: the sender's.
+ * @param {Sentence & { line: number }} problem
+ */
+function withLine(problem) {
+  const { code, line } = problem;
+  const text = sentence(problem);
+  return line && code.startsWith("exercise.mistake.") ? t("exercise.line", { line, code: text }) : text;
 }
 
 /** Return a sentence with its data in the font of code. @param {Sentence} one */

@@ -2,11 +2,11 @@ title: One node
 lesson: one-leader
 text: |
   A client sends a message, and a node answers it. `Put(key, value)` goes to the node’s `on_put`, and `Get(key)` to
-  `on_get`. Whatever these return is the reply, which `await self.ask(...)` gives to the client. A method without
-  `return` replies None, which still tells the client that its message has arrived.
+  `on_get`. What these return is the reply, even if that’s None. The client sends with `await self.ask(...)`: `await`
+  means “wait here for the reply,” and only works in an `async def`.
 
-  Complete `on_get` and `on_put`, so that a read returns what was written, or None if nothing was. In the checks, the
-  clients are called A (Ada) and B (Ben), and the key is always "x".
+  Complete `on_get` and `on_put`, so that a read returns what was written, or None if nothing was. Then press
+  “Break it” to test your code. Its clients are Ada (A) and Ben (B), and the key is always "x".
 checks:
   - {name: A write and a read, clients: {A: [write apple], B: [read]}, size: 1}
   - {name: Two writes, clients: {A: [write apple, write pear], B: [read]}, size: 1}

@@ -38,4 +38,7 @@ solution: |
 
       async def read(self, key):
           replies = await self.quorum(Get(key), self.majority)
-          return next((value for value in replies if value is not None), None)
+          for value in replies:
+              if value is not None:
+                  return value
+          return None

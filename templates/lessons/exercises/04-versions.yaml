@@ -1,19 +1,19 @@
 title: Versions
 lesson: version-numbers
 text: |
-  Now A writes twice. A read may get apple from one node and pear from another. Which one is newer?
+  Now Ada writes twice. A read may get apple from one node and pear from another. Which one is newer?
 
   Give each write a version. Add a field `version: int` to `Put`, and a parameter `version` to `on_put`. The client can
-  count its writes: give it a method `def start(self)`, which runs before anything else, and create the counter there.
+  count its writes: set `self.version = 0` in a new method `def start(self)`, which runs first.
 
-  Remember that a message can be very late, and arrive after the next write.
+  A message can be very late, and arrive after the next write.
 checks:
   - {name: Two writes, clients: {A: [write apple, write pear], B: [read]}, overlap: none}
   - {name: A node stays down, clients: {A: [write apple, write pear], B: [read]}, overlap: none, faults: [crash]}
 hints:
   - problem: stuck
     text: "A node that is down never replies. How many replies can you always count on?"
-  - text: "A node should keep the higher version, even if the lower one arrives last. A read returns the highest of its replies."
+  - text: "Store `(version, value)` on the node, but only if that version is higher than the one it has. A read returns the value of the reply with the highest version."
 solution: |
   from quorumscope.lab import Client, Message, Node
 

@@ -1,10 +1,10 @@
 title: Two writers
 lesson: two-writers
 text: |
-  B writes, too, and doesn’t know how far A has counted. The later write has to win.
+  Ben writes, too, and doesn’t know how far Ada has counted. The later write has to win.
 
   In the last check, the two writes can overlap. Then either may win, but all reads have to agree. `self.name` is the
-  client’s own name.
+  client’s own name: "A" or "B".
 checks:
   - {name: Writers take turns, clients: {A: [write apple, write plum], B: [write pear, read]}, overlap: none}
   - {name: A node stays down, clients: {A: [write apple], B: [write pear, read]}, overlap: none, faults: [crash]}

@@ -52,6 +52,9 @@ def test_a_wrong_line_is_caught(name: str, old: str, new: str) -> None:
         ("write-to-all", "Get(key), 1)", "Get(key), 1)[0]", "needs parentheses"),
         ("write-to-all", "replies[0]", "replies", "only the value"),
         ("write-to-all", "replies[0]", "max(replies + replies)", "Skip those replies"),
+        ("one-node", "self.disk[key] =", "self.data[key] =", "Create any other attribute"),
+        ("majorities", "Get(key), self.majority", "Get(key), self.majority()", "takes no parentheses"),
+        ("versions", "key, self.version,", "key, (self.version, self.name),", "need the same form"),
         ("duplicates", "acks.add(node)", "acks.add(reply)", "No node is down"),
     ],
 )
