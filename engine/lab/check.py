@@ -8,6 +8,7 @@ from msgspec import Meta, Struct
 from engine.changes import Fact
 from engine.checks import Operation, linearizable
 from engine.lab.process import Event, Payload
+from engine.lab.program import encodable
 
 KEY = "x"
 
@@ -140,7 +141,7 @@ def _operations(history: History) -> list[Operation]:
         if event.kind != "invoke":
             continue
         end, result = ends.get((event.source, event.call), (None, Payload(None)))
-        read = result.value if isinstance(result.value, str | None) else str(result)
+        read = None if result.value is None else encodable(result.value if isinstance(result.value, str) else result)
         kind, value = event.payload.value[0], argument_of(event) or read
         if argument_of(event) or end is not None:
             found.append(Operation(f"{event.source}{event.call}", event.source, kind, KEY, value, at, end))

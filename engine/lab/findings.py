@@ -8,7 +8,7 @@ from msgspec import Struct, structs
 
 from engine.lab.check import Check, Problem, Sentence
 from engine.lab.program import Mistake, Program
-from engine.lab.recording import Recording, record_failure
+from engine.lab.recording import MESSAGES_MAX, Recording, record_failure
 from engine.lab.replay import Cost, costs, problem_of
 from engine.lab.search import Result, examine
 
@@ -70,8 +70,13 @@ class Findings(Struct, frozen=True, kw_only=True):
         return next((result for result in self.results if result.problem), None)
 
     def record(self, program: Program) -> Recording | None:
-        """Return the run that fails in the form that the page shows. Raises Mistake if it doesn't happen again."""
+        """Return the run that fails in the form that the page shows, unless it has too many messages for that.
+
+        Raises Mistake if it doesn't happen again.
+        """
         if (failed := self.failed) is None or failed.problem is None:
+            return None
+        if sum(len(step.outputs) for step in failed.steps) > MESSAGES_MAX:
             return None
         return record_failure(program, failed.check, failed.steps, failed.problem, is_shortest=failed.is_shortest)
 

@@ -8,10 +8,11 @@ from msgspec import Struct, structs
 from engine.changes import Fact
 from engine.lab.api import Message
 from engine.lab.check import KEY, Sentence
-from engine.lab.program import text_of
+from engine.lab.program import encodable, text_of
 from engine.lab.replay import Step
 
 TEXT_MAX = 300
+SENDS_MAX = 10
 
 
 class Label(Struct, frozen=True):
@@ -45,7 +46,7 @@ def _around(value: str, data: object) -> Iterator[str]:
 
 def short(text: str) -> str:
     """Return a text of limited length. It's never a Payload, which JSON can't hold."""
-    return str(text) if len(text) <= TEXT_MAX else f"{text[:TEXT_MAX]}…"
+    return encodable(text if len(text) <= TEXT_MAX else f"{text[:TEXT_MAX]}…")
 
 
 def sentences_of(step: Step) -> Iterator[Sentence]:
@@ -61,18 +62,18 @@ def sentences_of(step: Step) -> Iterator[Sentence]:
             payload = " ".join((method, *value))
         facts = {"source": event.source, "target": event.target, "fault": step.fault or ""}
         yield says("loss" if step.fault == "loss" else event.kind, payload=payload, line=event.line, **facts)
-    if step.fault == "duplicate":
-        yield says("duplicate")
     if step.disk:
         yield says("disk", disk=short(step.disk))
+    if step.fault == "duplicate":
+        yield says("duplicate")
     actor = step.events[0].target
-    for (kind, text, line), alike in groupby(step.outputs, lambda one: (one.kind, one.payload, one.line)):
-        if kind != "reply":
-            targets = ", ".join(one.target for one in alike)
-            yield says(
-                "returns" if kind == "return" else "sends",
-                source=actor,
-                payload=short(text),
-                line=line,
-                targets=targets,
-            )
+    requests = [one for one in step.outputs if one.kind == "request"]
+    sends = [list(alike) for _, alike in groupby(requests, lambda one: (one.payload, one.line))]
+    for alike in sends[:SENDS_MAX]:
+        targets = short(", ".join(one.target for one in alike))
+        yield says("sends", source=actor, payload=short(alike[0].payload), line=alike[0].line, targets=targets)
+    if more := sum(map(len, sends[SENDS_MAX:])):
+        yield says("sends_more", source=actor, count=more)
+    for one in step.outputs:
+        if one.kind == "return":
+            yield says("returns", source=actor, payload=short(one.payload), line=one.line)

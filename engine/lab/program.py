@@ -80,6 +80,11 @@ def text_of(value: object, *, sorts_dicts: bool = False) -> str:
     return f"{kind.__name__}({', '.join(f'{name}={text(item)}' for name, item in _fields_of(value).items())})"
 
 
+def encodable(text: str) -> str:
+    """Escape any lone surrogates, which neither JSON nor a terminal can take."""
+    return text.encode(errors="backslashreplace").decode()
+
+
 def _fields_of(value: Any) -> dict[str, Any]:
     if isinstance(value, Struct):
         return structs.asdict(value)
@@ -260,7 +265,7 @@ class Program:
             if not isinstance(error, Mistake):
                 reason = type(error).__name__
                 with suppress(Exception):
-                    reason = f"{reason}: {error}".removesuffix(": ")
+                    reason = encodable(f"{reason}: {error}").removesuffix(": ")
                 raise Mistake("exception", lines[-1] if lines else self.returned_at, reason=reason[:300]) from None
             error.line = error.line or (lines[-1] if lines else self.returned_at)
             raise
@@ -277,7 +282,7 @@ class Program:
 
     def _print(self, *values: object, sep: str = " ", **_: object) -> None:
         if len(self.printed) < PRINTED_MAX:
-            self.printed.append(sep.join(map(str, values))[:300])
+            self.printed.append(encodable(sep.join(map(str, values)))[:300])
 
     def _shared(self) -> dict[tuple[int, str], object]:
         """Return the data that all processes can reach from the globals and the classes."""

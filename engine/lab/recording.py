@@ -77,6 +77,7 @@ class ActorView(Struct):
         waits_at: The line at which it waits for ``need`` replies, or 0. With a ``need`` of 0, it counts them itself.
         operation: A client's latest operation, with the ``value`` that it writes, or else that it has returned.
         replies: Those to a client's latest call.
+        printed: The lines that it prints at this moment.
     """
 
     id: str
@@ -88,6 +89,7 @@ class ActorView(Struct):
     is_pending: bool = False
     value: Label | None = None
     replies: tuple[Reply, ...] = ()
+    printed: tuple[str, ...] = ()
 
 
 class Moment(Struct, frozen=True):
@@ -97,7 +99,6 @@ class Moment(Struct, frozen=True):
     actor: str
     line: int
     sentences: tuple[Sentence, ...]
-    printed: tuple[str, ...]
     actors: tuple[ActorView, ...]
 
 
@@ -307,12 +308,15 @@ class _Recorder:
             process = self.run.processes[name]
             call = next((call for call in reversed(process.calls.values()) if call.task), None)
             view.waits_at, view.need = (call.line, call.need or 0) if call else (0, 0)
-            # After a mistake, the disk may hold something that isn't data.
+            view.printed = (printed if name == actor else ()) if self.moments else self.run.printed_at_start[name]
+            # After a mistake, the disk may hold something that has no text, such as itself.
             if name in process.nodes and actor in (name, ""):
-                with suppress(Mistake):
+                with suppress(Mistake), self.run.program.running():
                     view.disk, entries = short(text_of(process.disk)), list(process.disk.items())[:DISK_ENTRIES_MAX]
-                    view.entries = tuple(
-                        Entry("" if key == KEY else short(str(key)), self._label(data)) for key, data in entries
-                    )
+                    view.entries = tuple(Entry(_name_of(key), self._label(data)) for key, data in entries)
         views = tuple(structs.replace(view) for view in self._views.values())
-        self.moments.append(Moment(self._simulation.now_us, actor, line, (*sentences,), printed, views))
+        self.moments.append(Moment(self._simulation.now_us, actor, line, (*sentences,), views))
+
+
+def _name_of(key: object) -> str:
+    return "" if key == KEY else short(key if isinstance(key, str) else text_of(key))

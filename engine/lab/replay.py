@@ -52,7 +52,11 @@ class Run:
 
     def __init__(self, program: Program, check: Check) -> None:
         self.program, self.check = program, check
-        self.processes = {name: Process(program, name, check.nodes) for name in check.actors}
+        self.processes: dict[str, Process] = {}
+        self.printed_at_start: dict[str, tuple[str, ...]] = {}
+        for name in check.actors:
+            self.processes[name] = Process(program, name, check.nodes)
+            self.printed_at_start[name] = tuple(program.printed)
         self.in_flight: list[Event] = []
         self.history: History = ()
         self.problem: Problem | None = None

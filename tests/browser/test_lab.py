@@ -20,6 +20,8 @@ from engine.lab.check import Check
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import PHONE, Open, in_scheme, watch
 from tests.support.server import UNLIMITED, Server
+from webapp.i18n.catalog import sentence
+from webapp.lessons.assessment import assess
 from webapp.lessons.exercises import exercises
 
 pytestmark = pytest.mark.browser
@@ -194,9 +196,69 @@ def test_a_shared_run_shows_on_a_phone_without_python(with_python: Server, serve
     phone = open_page(link.replace(with_python.address, server.address), PHONE, ready=has_editor)
     expect(phone.locator("#notices")).to_contain_text("wasn’t checked here")
     expect(phone.locator("#theater g.node")).to_have_count(3)
+    expect(phone.locator(".theater-problem")).to_be_in_viewport()
     expect(phone.locator("#checks [data-state=skipped]")).to_have_count(2)
     assert phone.evaluate("document.documentElement.scrollWidth") == PHONE["width"]
     check_accessible(phone)
+
+
+@pytest.mark.deploy
+def test_a_live_run_with_the_keyboard_and_hasty_clicks(with_python: Server, open_page: Open) -> None:
+    page = open_page(f"{with_python.address}lab/write-to-all", ready=has_editor)
+    type_code(page, SECOND.solution.replace("(Node):\n", "(Node):\n    def start(self):\n        print(self.name)\n"))
+    press(page, "Run")
+    expect(page.locator(".theater-printed")).to_have_text(["n1", "n2", "n3"])
+    write, caption = page.locator("[data-do=write]").first, page.locator(".theater-step")
+    # All in one task, so that Python can't answer in between.
+    write.evaluate("button => { button.click(); button.click() }")
+    expect(caption).not_to_contain_text("Your protocol is running")
+    page.get_by_role("slider").fill("1")
+    expect(write).to_contain_text("plum")
+    page.locator("[data-message=m1]").press("Enter")
+    page.locator("[data-do=hold]").press("Enter")
+    expect(page.locator("[data-do=release]")).to_be_focused()
+    expect(page.locator("[data-do=replay]")).to_be_visible()
+    check_accessible(page)
+    page.keyboard.press("Enter")
+    expect(caption).to_contain_text("Ada returns")
+    expect(page.locator(".theater-bar button").first).to_be_focused()
+
+    # A move that was stopped doesn't come back with a later one.
+    page.get_by_role("slider").fill("1")
+    page.get_by_role("switch", name="n3").evaluate("one => { one.click(); document.getElementById('break').click() }")
+    page.get_by_role("slider").press("End")
+    page.locator("[data-do=read]").last.click()
+    expect(page.locator("g[data-client=B]")).to_contain_text("apple")
+    expect(page.get_by_role("switch", name="n3")).to_be_checked()
+
+
+@pytest.mark.deploy
+def test_a_card_only_takes_the_blame_that_is_its_own(server: Server, open_page: Open) -> None:
+    source = FIRST.solution.replace('await self.ask("n1", Put(key, value))', "1 / 0")
+    recording = msgspec.to_builtins(assess(source, FIRST.name).recording)
+    page = open_page(f"{server.address}lab/one-node", ready=has_editor)
+    page.goto(page.url + fragment({"source": source, "recording": recording}))
+    expect(page.locator("g[data-client=A]")).to_contain_text("Error")
+    expect(page.locator("#checks")).to_contain_text(sentence("exercise.status.shared"))
+
+    # A forged run can have any number of moments at the same time, and marks in its texts.
+    recording["problem"] = {"code": "exercise.problem.too_long", "facts": {}, "line": 0}
+    forged = {"code": "exercise.step.disk", "facts": {"disk": "\0a" * 50}}
+    recording["moments"] = [recording["moments"][-1] | {"sentences": [forged]}] * 300
+    page.evaluate("hash => location.hash = hash", fragment({"source": source, "recording": recording}))
+    expect(page.locator(".theater-step code")).to_have_count(10)
+    expect(page.locator("g[data-client=A]")).to_have_attribute("data-outcome", "pending")
+
+
+@pytest.mark.deploy
+def test_leaving_asks_first_if_the_code_is_not_saved(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}lab/one-node", ready=has_editor)
+    page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('full') } }")
+    type_code(page, "mine = 1")
+    with page.expect_event("dialog") as dialog:
+        page.evaluate("setTimeout(() => location.reload())")
+    dialog.value.dismiss()
+    expect(editor(page)).to_have_text("mine = 1")
 
 
 @pytest.mark.deploy

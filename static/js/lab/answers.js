@@ -22,8 +22,8 @@ function refuse() {
   throw new Error(t("exercise.theater.damaged"));
 }
 
-/** @type {Reader<string>} */
-const text = (value) => (typeof value === "string" ? value.slice(0, TEXT_MAX) : refuse());
+/** The theater uses the null character as a mark. @type {Reader<string>} */
+const text = (value) => (typeof value === "string" ? value.slice(0, TEXT_MAX).replaceAll("\0", "") : refuse());
 /** @type {Reader<number>} */
 const number = (value) => (Number.isSafeInteger(value) && value >= 0 ? value : refuse());
 /** @type {Reader<boolean>} */
@@ -87,6 +87,7 @@ const actor = record({
   is_pending: flag,
   value: nullOr(label),
   replies: list(record({ node: id, label }), ACTORS_MAX),
+  printed: list(text, 20),
 });
 
 const moment = record({
@@ -94,7 +95,6 @@ const moment = record({
   actor: text,
   line: number,
   sentences: list(record(SENTENCE), 40),
-  printed: list(text, 20),
   actors: list(actor, 2 * ACTORS_MAX),
 });
 

@@ -27,6 +27,8 @@ if (unsolved === exercise.name) {
   startMenu(bench);
   startLinks(bench);
   for (const event of ["storage", "pageshow"]) addEventListener(event, () => bench.catchUp());
+  // If the storage is blocked or full, this page has the only copy of the code.
+  addEventListener("beforeunload", (event) => bench.isSaved || event.preventDefault());
 } else {
   location.replace(urlOf(`lab/${unsolved}`) + location.search);
 }

@@ -74,8 +74,7 @@ export function describerOf(recording, timeline, moment) {
     })),
     clients: picture.clients.map((card) => {
       const view = viewOf(card.id);
-      const isToBlame = problem && (problem.facts.client ?? moment.actor) === card.id;
-      return view?.operation ? { ...card, ...cardOf(view, Boolean(isToBlame)) } : card;
+      return view?.operation ? { ...card, ...cardOf(view, blameOf(view, problem, moment)) } : card;
     }),
     contentsOf(id) {
       const value = contents.get(id);
@@ -84,8 +83,20 @@ export function describerOf(recording, timeline, moment) {
   });
 }
 
-/** @param {ActorView} view @param {boolean} isToBlame @returns {Pick<ClientCard, "operation" | "words">} */
-function cardOf({ operation, is_pending, value, replies, need, waits_at }, isToBlame) {
+/**
+ * Return the word for a client's part in a problem, or "". Disks that differ and a run that's too long aren't its fault.
+ * @param {ActorView} view @param {Recording["problem"]} problem @param {Moment} moment
+ */
+function blameOf({ id, is_pending }, problem, { actor }) {
+  if (!problem || (problem.facts.client ?? actor) !== id || /\.(diverged|forgotten|too_long)$/.test(problem.code))
+    return "";
+  return t(
+    `exercise.theater.${problem.code.startsWith("exercise.mistake.") ? "error" : is_pending ? "stuck" : "wrong"}`,
+  );
+}
+
+/** @param {ActorView} view @param {string} blame @returns {Pick<ClientCard, "operation" | "words">} */
+function cardOf({ operation, is_pending, value, replies, need, waits_at }, blame) {
   const received = replies.map(({ node, label }) => {
     const text = label.value || label.rest;
     // A socket with a long reply only has a check mark.
@@ -95,17 +106,13 @@ function cardOf({ operation, is_pending, value, replies, need, waits_at }, isToB
   const count = need ? t("card.count", { have: replies.length, needed: need }) : "";
   const nodes = listed(replies.map(({ node }) => node).sort());
   const waits = waits_at ? t("exercise.theater.waits", { line: waits_at }) : "";
-  const outcome = isToBlame ? "fail" : is_pending ? "pending" : "ok";
+  const outcome = blame ? "fail" : is_pending ? "pending" : "ok";
   return {
     operation: /** @type {Operation} */ ({ state: {}, outcome, values: value ? [toValue(value)] : [], received }),
     words: {
       verb: t(`exercise.theater.${is_pending ? "does" : "did"}.${operation}`),
       blank: value ? "" : t("card.blank.pending"),
-      verdict: isToBlame
-        ? t(is_pending ? "exercise.theater.stuck" : "exercise.theater.wrong")
-        : is_pending
-          ? count
-          : t("operation.ok"),
+      verdict: blame || (is_pending ? count : t("operation.ok")),
       reason: is_pending ? waits : nodes && t("exercise.theater.replied", { nodes }),
     },
   };

@@ -26,6 +26,8 @@ import { describerOf, timelineOf } from "./picture.js";
 const HOP_MS = { live: 900, failure: 1500 };
 /** A step ends this long after its event, when its messages are well on their way. As in engine/lab/recording.py. */
 const REST_US = 650;
+/** The caption describes up to this many moments that happen at the same time. */
+const TOGETHER_MAX = 10;
 /** Marks the data in a sentence. No text has this character. */
 const CODE = "\u0000";
 
@@ -57,7 +59,7 @@ export class Theater {
     this.recording = null;
     this.timeline = new Timeline();
     this.isLive = false;
-    /** @type {Move[]} */
+    /** The moves that have led to the recording. @type {Move[]} */
     this.moves = [];
     /** The moves that Python hasn't answered yet. @type {Move[]} */
     this.asked = [];
@@ -66,7 +68,8 @@ export class Theater {
     this.at_us = 0;
     /** Time moves until here. */
     this.stop_us = 0;
-    this.frame = 0;
+    /** Counts the animations. Only the latest one goes on. */
+    this.animation = 0;
     /** @type {Shown | null} */
     this.shown = null;
     /** The marks that the page has, as JSON. */
@@ -75,7 +78,8 @@ export class Theater {
 
   /** Show a recording from its end. @param {Recording} recording @param {boolean} isLive whether it takes moves */
   show(recording, isLive) {
-    [this.isLive, this.moves, this.marks] = [isLive, [], ""];
+    [this.isLive, this.moves, this.asked, this.marks] = [isLive, [], [], ""];
+    this.selection.thing = null;
     this.load(recording);
     this.seek(this.end_us);
   }
@@ -83,7 +87,7 @@ export class Theater {
   /** Show only a sentence. @param {string} message */
   clear(message) {
     this.recording = null;
-    cancelAnimationFrame(this.frame);
+    this.animation++;
     this.box.hidden = this.bar.hidden = true;
     show(html`<p class="theater-empty">${message}</p>`, this.caption);
     this.mark([]);
@@ -99,11 +103,11 @@ export class Theater {
     this.rests = moments.map(({ at_us }, i) => {
       const next = moments[i + 1];
       if (!next) return Math.max(at_us, end_us);
-      return i ? Math.max(at_us, Math.min(at_us + REST_US, next.at_us - 1)) : 0;
+      // A move takes a microsecond, and has to come before the next moment.
+      return i ? Math.max(at_us, Math.min(at_us + REST_US, next.at_us - 2)) : 0;
     });
     this.box.hidden = this.bar.hidden = false;
     this.box.classList.toggle("is-live", kind === "live");
-    this.selection.thing = null;
   }
 
   // Time
@@ -145,13 +149,14 @@ export class Theater {
   /** @param {number} stop_us */
   playUntil(stop_us) {
     this.stop_us = stop_us;
-    cancelAnimationFrame(this.frame);
+    const animation = ++this.animation;
     this.draw();
     const isFailure = this.recording?.kind !== "live";
     /** @param {number} [before_ms] the time of the last frame */
     const request = (before_ms) => {
       if (this.at_us >= stop_us) return;
-      this.frame = requestAnimationFrame((now_ms) => {
+      requestAnimationFrame((now_ms) => {
+        if (animation !== this.animation) return;
         const { timeline, at_us, step } = this;
         const isIdle = !isFailure && timeline.inFlight(at_us).every(([, { fate }]) => fate === "held");
         const elapsed_us = (1000 * (now_ms - (before_ms ?? now_ms))) / HOP_MS[isFailure ? "failure" : "live"];
@@ -170,18 +175,20 @@ export class Theater {
 
   /** @param {Move["command"]} command */
   async act(command) {
-    if (!this.isLive) return;
+    // A second click may come before Python has answered the first. A double click is only one move.
+    if (!this.isLive || this.asked.some((move) => JSON.stringify(move.command) === JSON.stringify(command))) return;
     const [before, at_us] = [this.recording, Math.floor(this.at_us) + 1];
     this.playUntil(this.at_us);
-    // A second click may come before Python has answered the first.
-    const earlier = this.moves.filter((move) => move.at_us < at_us || this.asked.includes(move));
-    const move = { at_us, command };
-    const moves = [...earlier, move];
-    [this.moves, this.asked] = [moves, [...this.asked, move]];
+    const asked = [...this.asked, { at_us, command }];
+    const moves = [...this.moves.filter((move) => asked.every((later) => move.at_us < later.at_us)), ...asked];
+    this.asked = asked;
     const report = await this.page.run(moves);
-    if (this.moves !== moves) return;
+    if (this.asked !== asked) return;
     this.asked = [];
     if (!report?.recording || this.recording !== before) return;
+    this.moves = moves;
+    // A held message stays selected, so that its button can release it.
+    if (command.type !== "hold") this.selection.thing = null;
     this.load(report.recording);
     this.at_us = Math.min(at_us, this.end_us);
     this.playUntil(this.end_us);
@@ -216,13 +223,17 @@ export class Theater {
     if (!recording || !moment || !scene) return;
     const describe = describerOf(recording, timeline, moment);
     this.shown = { scene, timeline, at_us, isMoving: at_us < this.stop_us, selection, hidesThreshold: true, describe };
-    const together = recording.moments.filter((one) => one.at_us === moment.at_us);
+    const together = recording.moments.filter((one) => one.at_us === moment.at_us).slice(-TOGETHER_MAX);
+    const focused = this.box.parentElement?.querySelector(":focus");
     show(this.captionOf(recording, together), this.caption);
     show(this.barOf(recording, scene.links.length > 0), this.bar);
     this.stage.draw(this.shown);
     this.stage.move(this.shown, REST_US);
     show([this.printedOf(recording), this.detailsOf(recording, moment, actorsOf(scene))], this.notes);
     this.mark(this.marksOf(recording, moment));
+    // Messages and some buttons disappear, and the keyboard shouldn't have to start over.
+    if (focused && document.activeElement === document.body)
+      this.bar.querySelector("button")?.focus({ preventScroll: true });
   }
 
   /** @param {Recording} recording @param {Moment[]} moments those that happen now */
@@ -257,7 +268,8 @@ export class Theater {
     const { drawing, times } = this.stage;
     const past = moments.slice(0, this.step + 1);
     return [...(drawing?.layout.places.values() ?? [])].map(({ id, x, y, width, isClient }) => {
-      const printed = past.findLast(({ actor }) => actor === id)?.printed ?? [];
+      const latest = past.findLast(({ actor }) => actor === id) ?? past[0];
+      const printed = latest?.actors.find((view) => view.id === id)?.printed ?? [];
       const box = { left: x, top: y - (isClient ? 18 : 4), "max-width": width };
       const [left, top, most] = Object.entries(box).map(([name, units]) => style(name, `${units * times}px`));
       return printed.length

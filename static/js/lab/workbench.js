@@ -111,8 +111,8 @@ export class Workbench {
     else this.theater.clear(t("exercise.no_run"));
     this.draw();
     // On a phone, the answer is below the code.
-    if (report && !this.problem)
-      byId(this.#hasPassed() ? "passed" : report.recording ? "theater" : "checks").scrollIntoView({ block: "nearest" });
+    if (report && !report.recording && !this.problem)
+      byId(this.#hasPassed() ? "passed" : "checks").scrollIntoView({ block: "nearest" });
   }
 
   toggleHint() {
@@ -127,9 +127,7 @@ export class Workbench {
     const source = this.editor.code;
     this.#clear();
     const report = await this.#ask({ type: "run", source, moves: [] });
-    if (!report?.recording) return;
-    this.#present(source, report.recording, true);
-    byId("theater").scrollIntoView({ block: "nearest" });
+    if (report?.recording) this.#present(source, report.recording, true);
   }
 
   /**
@@ -199,6 +197,9 @@ export class Workbench {
     // The theater has to be visible to measure itself.
     this.draw();
     this.theater.show(recording, isLive);
+    this.draw();
+    // On a phone, the run is below the code.
+    byId("theater").scrollIntoView({ block: "nearest" });
   }
 
   #hasPassed() {

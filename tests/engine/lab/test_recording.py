@@ -8,8 +8,13 @@ import pytest
 
 from engine.changes import MessageState
 from engine.cluster import PROTOCOLS
+from engine.lab.check import Check, Problem
+from engine.lab.findings import Findings
 from engine.lab.narration import Label, label_of
+from engine.lab.program import Program
 from engine.lab.recording import MOMENTS_MAX, Recording
+from engine.lab.replay import Run
+from engine.lab.search import Result
 from tests.support.lab_protocols import MUTATIONS, PRIMARY_BACKUP, solution
 from webapp.lessons.assessment import assess
 from webapp.lessons.exercises import exercises
@@ -90,7 +95,49 @@ def test_a_run_ends_at_a_mistake_with_what_was_printed() -> None:
     source = solution("one-node", "self.disk[key] = value", "print('got', value); self.disk[key] = lambda: 1")
     recording = live("one-node", (1, WRITE), (5000, READ), source=source)
     assert recording["problem"]["code"] == "exercise.mistake.not_data"
-    assert (recording["moments"][-1]["actor"], recording["moments"][-1]["printed"]) == ("n1", ["got apple"])
+    assert (recording["moments"][-1]["actor"], last_view(recording)["n1"]["printed"]) == ("n1", ["got apple"])
+
+
+def test_a_run_begins_with_what_start_has_printed() -> None:
+    source = solution("one-node", "(Node):\n", "(Node):\n    def start(self):\n        print('I am', self.name)\n")
+    first, *later = live("one-node", (1, WRITE), source=source)["moments"]
+    assert [view["printed"] for view in first["actors"]] == [["I am n1"], [], []]
+    assert not any(view["printed"] for moment in later for view in moment["actors"])
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        "self.disk[key] = self.disk",
+        "self.disk[key] = 10**5000",
+        "self.disk[type('Key', (), {'__str__': lambda _: 1 / 0})()] = value",
+        r"print('\ud800'); self.disk['\ud800'] = value",
+        r"self.disk[key] = '\ud800'",
+        r"raise ValueError('\ud800')",
+    ],
+)
+def test_odd_data_gets_a_recording(code: str) -> None:
+    source = solution("one-node", "self.disk[key] = value", code)
+    assert ask("check", "one-node", source)["recording"]["problem"]
+    assert live("one-node", (1, WRITE), (5000, READ), source=source)["problem"]
+
+
+def test_a_step_with_many_messages_has_few_sentences() -> None:
+    source = solution(
+        "one-node", 'await self.ask("n1", Put(key, value))', "[self.send('n1', Get(i)) for i in range(50)]"
+    )
+    *_, more, returns = sentences = live("one-node", (1, WRITE), source=source)["moments"][1]["sentences"]
+    assert (len(sentences), more["facts"]["count"], returns["code"]) == (13, 40, "exercise.step.returns")
+
+
+def test_a_failure_with_too_many_messages_keeps_its_problem() -> None:
+    program = Program(solution("one-node", "self.disk[key] = value", "[self.send('n1', Get(i)) for i in range(1000)]"))
+    check = Check("", {"A": ("write apple",)}, size=1)
+    run = Run(program, check)
+    steps = [run.take(None, (check.startable(())[0],))]
+    steps += [run.take(None, (run.in_flight[-1],)) for _ in range(2)]
+    result = Result(check, "violated", 1, 0, Problem("exercise.problem.stuck"), tuple(steps))
+    assert Findings(results=(result,)).record(program) is None
 
 
 def test_a_run_without_an_end_is_cut_off() -> None:
