@@ -214,7 +214,8 @@ def test_a_live_run_with_the_keyboard_and_hasty_clicks(with_python: Server, open
     expect(caption).not_to_contain_text("Your protocol is running")
     page.get_by_role("slider").fill("1")
     expect(write).to_contain_text("plum")
-    page.locator("[data-message=m1]").press("Enter")
+    # This message is the next one to arrive.
+    page.locator("[data-message=m3]").press("Enter")
     page.locator("[data-do=hold]").press("Enter")
     expect(page.locator("[data-do=release]")).to_be_focused()
     expect(page.locator("[data-do=replay]")).to_be_visible()
