@@ -14,6 +14,7 @@ KEY = "x"
 
 # The checker's own sentences also prove their claims. Here, the run is right next to them.
 _BRIEF = {
+    "value_from_nowhere": "exercise.read.unwritten",
     "stale_read": "exercise.read.old",
     "lost_write": "exercise.read.old",
     "stale_read_initial": "exercise.read.nothing",

@@ -94,7 +94,7 @@ def investigate(program: Program, rubric: Rubric, on_progress: Callable[[list[Re
             on_progress(results, 0)
         findings = Findings(results=tuple(results), problem=results[-1].problem)
         if findings.word != "ok":
-            return structs.replace(findings, hint=_hint_for(results[-1], rubric.hints))
+            return structs.replace(findings, hint=_hint_for(program, results[-1], rubric.hints))
         own, best = (tuple(costs(one, rubric.checks[0])) for one in (program, Program(rubric.solution)))
         return structs.replace(findings, costs=own, best=best)
     except Mistake as mistake:
@@ -107,10 +107,10 @@ def outcome_of(result: Result) -> Sentence:
     return Sentence(f"exercise.result.{word}", {**facts, "count": f"{result.states:,}"})
 
 
-def _hint_for(result: Result, hints: tuple[Hint, ...]) -> Sentence | None:
+def _hint_for(program: Program, result: Result, hints: tuple[Hint, ...]) -> Sentence | None:
     if result.problem is None:
         return None
-    if slip := _slip_in(result, result.problem):
+    if slip := _slip_in(program, result, result.problem):
         return Sentence(f"exercise.hint.{slip}")
     *_, group, kind = result.problem.code.split(".")
     fitting = [one.text for one in hints if one.check in (None, result.check.name) and one.problem in (None, kind)]
@@ -118,13 +118,15 @@ def _hint_for(result: Result, hints: tuple[Hint, ...]) -> Sentence | None:
     return Sentence("exercise.hint.own", {"text": fitting[0]}) if fitting and group != "mistake" else None
 
 
-def _slip_in(result: Result, problem: Problem) -> str | None:
+def _slip_in(program: Program, result: Result, problem: Problem) -> str | None:
     """Name the hint for a common slip, for which an exercise's own hints would point the wrong way."""
     steps = result.steps
     if problem.code == "exercise.mistake.exception":
         return next((name for name, text in _EXCEPTIONS.items() if re.match(text, str(problem.facts["reason"]))), None)
     if problem.code == "exercise.problem.stuck":
         return None if any(step.events[0].kind in ("crash", "restart") or step.fault for step in steps) else "all_up"
+    if problem.code == "exercise.read.nothing" and program.without_return & {"read", "on_get"}:
+        return "no_return"
     if problem.code.startswith(("check.", "exercise.read.")):
         returned = [str(one.payload) for one in steps[-1].outputs if one.kind == "return"]
         return "not_a_value" if any(text.startswith(("[", "(", "{")) for text in returned) else None

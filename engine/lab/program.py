@@ -206,6 +206,7 @@ class Program:
         node: Its last subclass of Node.
         client: Its last subclass of Client.
         returned_at: The line at which one of its functions has returned last.
+        without_return: The names of its functions that have no ``return`` with a value.
         printed: The lines that it has printed in the current step.
     """
 
@@ -223,6 +224,12 @@ class Program:
         try:
             tree = ast.parse(source, FILENAME)
             _check_awaits(tree)
+            self.without_return = {
+                function.name
+                for function in ast.walk(tree)
+                if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef)
+                and not any(isinstance(one, ast.Return) and one.value for one in ast.walk(function))
+            }
             code = compile(ast.fix_missing_locations(_Instrument().visit(tree)), FILENAME, "exec")
         except (SyntaxError, ValueError, RecursionError) as error:
             line, reason = getattr(error, "lineno", None) or 0, getattr(error, "msg", str(error))

@@ -279,7 +279,16 @@ class _Recorder:
     def _contents(self, message: str) -> Contents:
         event = self._event(message)
         name = type(event.payload.value).__name__ if event.kind == "request" else ""
-        return Contents(message, name, short(event.payload), self._label(event.payload.value), event.line)
+        return Contents(message, name, short(event.payload), self._message_label(event), event.line)
+
+    def _message_label(self, event: Event) -> Label:
+        """Name the request that an acknowledgment answers, so that it doesn't look like the reply to an empty read."""
+        if event.kind == "reply" and event.payload.value is None:
+            call = "request", event.target, event.call
+            request = next(one for one in self.adapter.sent if (one.kind, one.source, one.call) == call).payload.value
+            if self._label(request).value:
+                return Label("", f"{type(request).__name__}: None")
+        return self._label(event.payload.value)
 
     def _label(self, data: object) -> Label:
         return label_of(data, self._written)
@@ -294,7 +303,7 @@ class _Recorder:
             view.value = Label(value, "") if value else None
         elif event.kind == "reply" and view.is_pending and event.call == self._calls.get(name):
             others = [reply for reply in view.replies if reply.node != event.source]
-            view.replies = (*others, Reply(event.source, self._label(event.payload.value)))
+            view.replies = (*others, Reply(event.source, self._message_label(event)))
         for output in step.outputs:
             if output.kind == "return":
                 view.is_pending = False

@@ -5,7 +5,7 @@ text: |
   forever while a node is down. Change the client’s `write` and `read`.
 
   `await self.quorum(message, 2)` sends a message to all nodes, and returns a list of the first two replies.
-  `self.nodes` has the names of all nodes. In this exercise, the clients take turns: each read or write ends before the
+  `len(self.nodes)` is the number of nodes. In this exercise, the clients take turns: each read or write ends before the
   next one starts.
 checks:
   - {name: No faults, clients: {A: [write apple, write pear], B: [read]}, overlap: none}
