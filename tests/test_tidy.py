@@ -153,7 +153,7 @@ def _layer(script: Path) -> int:
         {"page.js", "parts.js"},
         {"embed", "lab", "lessons"},
         {"classroom"},
-        {"accounts"},
+        {"accounts", "homework"},
     )
     if script.name.endswith("_page.js"):
         return len(layers)

@@ -4,7 +4,7 @@ from flask import Flask
 
 from webapp.accounts.views import feature as accounts
 from webapp.challenges.views import feature as challenges
-from webapp.classroom.views import feature as classroom
+from webapp.classroom.homework.views import feature as classroom
 from webapp.histories.views import feature as histories
 from webapp.i18n.catalog import ENGLISH
 from webapp.incidents.views import feature as incidents

@@ -971,6 +971,7 @@ export interface PendingJoin {
  * - `title`: Empty for a question, because it could give the answer away.
  * - `room`: The class cluster that the `caption` is about.
  * - `began_ms` and `since_ms`: When the first item and this one began, in ms since 1970.
+ * - `path`: The page of a challenge, a history, or an exercise of the lab, or else empty.
  */
 export interface ItemView {
   readonly place: number;
@@ -979,6 +980,7 @@ export interface ItemView {
   readonly room: string;
   readonly began_ms: number;
   readonly since_ms: number;
+  readonly path: string;
 }
 
 /**
@@ -989,7 +991,7 @@ export interface Agenda {
 }
 
 /**
- * An item of the plan. `kind` is `note`, `cluster`, `lesson`, `question`, or `activity`.
+ * An item of the plan. `kind` is as in the plan's file.
  */
 export interface AgendaItem {
   readonly kind: string;

@@ -13,6 +13,7 @@ from webapp.rooms.commands import RoomId
 
 TITLE_MAX = 60
 NAME_MAX = 24
+STUDENT_ID_MAX = 40
 QUESTION_MAX = 160
 CHOICE_MAX = 80
 CHOICES_MAX = 6

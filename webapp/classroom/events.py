@@ -1,10 +1,10 @@
 """The events of a class. They make up its log, and ``state`` computes its state from them."""
 
 import re
-from typing import Any, Literal, TypeAlias, TypeGuard
+from typing import Annotated, Any, Literal, TypeAlias, TypeGuard
 
 import msgspec
-from msgspec import Struct
+from msgspec import Meta, Struct
 
 from engine.commands import Mistake, OperationCommand
 from engine.outcomes import Word
@@ -253,6 +253,59 @@ class DataErased(_Event, frozen=True):
     """Replaces an event with personal data that was deleted."""
 
 
+# Homework
+
+
+Outcome: TypeAlias = Literal["solved", "wrong", "watched", "answered", "self_reported", "not_passing"]
+"""The server has checked that a hand-in is ``solved`` or ``wrong``. A question without a right answer is only
+``answered``. For the lab, the student's browser says that the code passes, or that it doesn't."""
+
+
+class HomeworkTerms(Struct, frozen=True, forbid_unknown_fields=True):
+    """The deadline in ms since 1970, and whether solutions and right answers are hidden until then."""
+
+    due_ms: Annotated[int, Meta(ge=0, le=2**42)]
+    hides_solutions: bool = False
+
+
+class HomeworkSet(_Event, frozen=True):
+    """The class has new homework. Each item is a ``PlanItem`` as JSON, and has the path of its page, or ""."""
+
+    homework: str
+    title: str
+    items: list[dict[str, Any]]
+    paths: tuple[str, ...]
+    terms: HomeworkTerms
+
+
+class HomeworkChanged(_Event, frozen=True):
+    """Homework has other terms, or was withdrawn (None)."""
+
+    homework: str
+    terms: HomeworkTerms | None
+
+
+class HandedIn(_Event, frozen=True):
+    """A student's attempt at an item of homework, which arrived at ``at_ms``.
+
+    ``answer`` is the same for the same actions, settings, answer, or code. ``path`` is a page that shows it, or "".
+    """
+
+    member: str
+    homework: str
+    place: int
+    at_ms: int
+    receipt: str
+    outcome: Outcome
+    answer: str = ""
+    path: str = ""
+
+
+class StudentIdSet(_Event, frozen=True):
+    member: str
+    student_id: str
+
+
 # Activities. Groups count from 1, and an entry's actor says who moved. These events contain nothing that students
 # typed, so they stay if a student's data is erased.
 
@@ -374,6 +427,7 @@ Event: TypeAlias = (
     | QuestionAnswered | DiscussionStarted | SecondVoteStarted | VotesShown | QuestionClosed | AnswerShown
     | AuthorsHidden | QuestionHidden | ProgressReported | CommentSent | ClassLocked | StudentsPaused | LinksRevoked
     | CodeReplaced | ClassEnded | DataErased | WaitingRoomChanged | GroupsMoved | ActivityEvent
+    | HomeworkSet | HomeworkChanged | HandedIn | StudentIdSet
 )  # fmt: skip
 
 # Decodes an event from JSON. Raises msgspec.ValidationError.

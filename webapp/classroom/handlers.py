@@ -153,7 +153,7 @@ def check_question(poll_id: str, command: commands.AskQuestion, nodes: tuple[str
     explanation = command.explanation and line(command.explanation, "explanation", COMMENT_MAX)
     checked = structs.replace(command, question=text, choices=choices, explanation=explanation)
     asked = QuestionAsked(poll_id, **structs.asdict(checked))
-    return asked if asked.right is None else structs.replace(asked, right=_normalized(asked, asked.right, "right"))
+    return asked if asked.right is None else structs.replace(asked, right=normalized(asked, asked.right, "right"))
 
 
 def ask_question(state: ClassState, asked: QuestionAsked, first: Iterable[Event] = ()) -> list[Event]:
@@ -194,7 +194,7 @@ def _advance_question(state: ClassState, command: commands.PollCommand) -> list[
             return close_question(state)
         case commands.ShowAnswer(given):
             asked = poll.asked
-            right = asked.right if given is None or asked.slug else _normalized(asked, given, "right")
+            right = asked.right if given is None or asked.slug else normalized(asked, given, "right")
             if (poll.phase, poll.right) != ("revealed", right):
                 return [events.AnswerShown(poll.id, right)]
     return []
@@ -205,7 +205,7 @@ def _answer_question(state: ClassState, member: str, command: commands.AnswerQue
     poll = state.polls.get(command.poll)
     if poll is None or command.vote > len(poll.votes):
         raise Refused("poll_closed", "poll")
-    given, known = _normalized(poll.asked, command.choice, "choice"), poll.votes[command.vote - 1].get(member)
+    given, known = normalized(poll.asked, command.choice, "choice"), poll.votes[command.vote - 1].get(member)
     # Students resend an answer if they don't know whether it arrived.
     if given == known:
         return []
@@ -214,7 +214,7 @@ def _answer_question(state: ClassState, member: str, command: commands.AnswerQue
     return [events.QuestionAnswered(poll.id, member, given, command.vote)]
 
 
-def _normalized(asked: QuestionAsked, given: Response, field: str) -> Response:
+def normalized(asked: QuestionAsked, given: Response, field: str) -> Response:
     """Return an answer in the form in which it's counted: “2,50” is the same as “2.5”, and “Pear” as “pear”."""
     if asked.kind == "text":
         return line(str(given).lower(), field, ANSWER_MAX)

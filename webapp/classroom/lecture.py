@@ -142,7 +142,8 @@ class Lecture:
             if state.mode != "watch":
                 started.append(events.ModeChanged("watch", room or state.stage, 0))
             self.record(access.class_id, actor(access), [*started, events.ItemStarted(place)])
-            self._decide(access, commands.SetBoard("note" if isinstance(item, plan.NoteItem) else "stage"))
+            is_note = isinstance(item, plan.NoteItem | plan.LinkedItem)
+            self._decide(access, commands.SetBoard("note" if is_note else "stage"))
             if isinstance(start, commands.GoToStep | commands.StartActivity):
                 self._decide(access, start)
         if isinstance(start, commands.AskQuestion):
@@ -153,7 +154,7 @@ class Lecture:
 
     def _prepare(self, access: Access, item: plan.PlanItem) -> tuple[str | None, ClassCommand | None]:
         """Create an item's room, if it has one. Return it with the command that starts the item."""
-        if isinstance(item, plan.NoteItem):
+        if isinstance(item, plan.NoteItem | plan.LinkedItem):
             return None, None
         if isinstance(item, plan.ActivityItem):
             return None, commands.StartActivity(item.activity, item.variant)

@@ -128,6 +128,10 @@ TABLE: dict[str, Rules] = {
     **_each("class.", "request_place answer_question raise_hand change_name report_progress confirm_device", _MEMBER),
     **_each("class.", "start_activity advance_activity choose_replay end_activity", _TEACHING),
     **_each("class.", "join_group answer_message attack choose_design", _PLAYING),
+    # Homework
+    "assign": _TEACHING,
+    "homework": _rules("students_only", "students_only", YES),
+    "hand_in": _MEMBER,
     # Records of the class
     **_each("", "report replay", _rules(YES, YES, "teachers_only")),
     **_each("", "export delete", _OWNER),

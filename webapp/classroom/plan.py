@@ -1,14 +1,17 @@
 """A plan for a class, as it's stored in a file (docs/CLASSROOM.md), and what people see of it. Pure."""
 
-from typing import Annotated, Literal, TypeAlias
+from base64 import b64encode
+from typing import Annotated, Any, Literal, TypeAlias
+from urllib.parse import quote, urlencode
 
-from msgspec import Meta, Struct
+from msgspec import Meta, Struct, json
 
 from webapp.classroom.commands import ITEMS_MAX, AskQuestion, Slug
 from webapp.classroom.events import Kind, Variant
 from webapp.rooms.prepared_cluster import PreparedCluster
 
 NOTES_MAX = 2_000
+HISTORY_MAX = 4_000
 
 
 class _Item(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True, kw_only=True, tag_field="kind"):
@@ -18,6 +21,11 @@ class _Item(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True,
     caption: str = ""
     notes: str = ""
     minutes: Annotated[int, Meta(ge=0, le=600)] = 0
+
+    @property
+    def path(self) -> str:
+        """The page where students work on it by themselves, without the first slash, or ""."""
+        return ""
 
 
 class NoteItem(_Item, frozen=True, tag="note"):
@@ -32,6 +40,10 @@ class LessonItem(_Item, frozen=True, tag="lesson"):
     slug: Slug
     second_vote: bool = False
 
+    @property
+    def path(self) -> str:
+        return f"lessons/{self.slug}"
+
 
 class QuestionItem(_Item, frozen=True, tag="question"):
     """Without a ``cluster``, the question is about the current class cluster."""
@@ -45,7 +57,47 @@ class ActivityItem(_Item, frozen=True, tag="activity"):
     variant: Variant | None = None
 
 
-PlanItem: TypeAlias = NoteItem | ClusterItem | LessonItem | QuestionItem | ActivityItem
+class ChallengeItem(_Item, frozen=True, tag="challenge"):
+    """A built-in challenge, or a ``custom`` one as in its link (static/js/challenges/links.js)."""
+
+    slug: Annotated[str, Meta(max_length=64)] = ""
+    custom: dict[str, Any] | None = None
+
+    @property
+    def path(self) -> str:
+        return f"challenges#play={self.slug}" if self.custom is None else f"challenges#custom={encoded(self.custom)}"
+
+
+class HistoryItem(_Item, frozen=True, tag="history"):
+    """Students say whether one history is linearizable. In homework, the checker fills in the ``right`` answer."""
+
+    text: Annotated[str, Meta(max_length=HISTORY_MAX)]
+    initial: Annotated[str, Meta(max_length=100)] = ""
+    right: Literal["ok", "violated"] | None = None
+
+    @property
+    def path(self) -> str:
+        return f"linearizability#{urlencode({'guess': 1, 'initial': self.initial, 'text': self.text})}"
+
+
+class ExerciseItem(_Item, frozen=True, tag="exercise"):
+    """An exercise of the lab."""
+
+    name: Slug
+
+    @property
+    def path(self) -> str:
+        return f"lab/{self.name}"
+
+
+# In class, the projector shows these as a note, and students get a link.
+LinkedItem: TypeAlias = ChallengeItem | HistoryItem | ExerciseItem
+PlanItem: TypeAlias = NoteItem | ClusterItem | LessonItem | QuestionItem | ActivityItem | LinkedItem
+
+
+def encoded(value: object) -> str:
+    """Return data for the link of a challenge."""
+    return quote(b64encode(json.encode(value)), safe="")
 
 
 class ClassPlan(Struct, frozen=True, forbid_unknown_fields=True):
@@ -57,7 +109,7 @@ class ClassPlan(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class AgendaItem(Struct, frozen=True):
-    """An item of the plan. `kind` is `note`, `cluster`, `lesson`, `question`, or `activity`."""
+    """An item of the plan. `kind` is as in the plan's file."""
 
     kind: str
     title: str
@@ -77,6 +129,7 @@ class ItemView(Struct, frozen=True):
     - `title`: Empty for a question, because it could give the answer away.
     - `room`: The class cluster that the `caption` is about.
     - `began_ms` and `since_ms`: When the first item and this one began, in ms since 1970.
+    - `path`: The page of a challenge, a history, or an exercise of the lab, or else empty.
     """
 
     place: int
@@ -85,6 +138,7 @@ class ItemView(Struct, frozen=True):
     room: str
     began_ms: int
     since_ms: int
+    path: str
 
 
 def agenda(items: tuple[PlanItem, ...]) -> Agenda:

@@ -12,21 +12,28 @@ from engine.outcomes import Refused
 from webapp.classroom import handlers, plan
 from webapp.classroom.commands import COMMENT_MAX, QUESTION_MAX, TITLE_MAX
 from webapp.classroom.handlers import Experiments
+from webapp.classroom.homework.proofs import CheckItem
+from webapp.classroom.jobs import DescribeCluster
 from webapp.classroom.plan import NOTES_MAX, ClassPlan, PlanItem
 from webapp.i18n.text_validation import clean, each_text, line
-from webapp.rooms.prepared_cluster import ClusterDescription, PreparedCluster
+from webapp.lessons.exercises import exercises
+from webapp.rooms.prepared_cluster import PACKED_MAX, ClusterDescription, PreparedCluster
 from webapp.rooms.replay import never_yield
 from webapp.rooms.run import WORK_MAX
+from webapp.server.jobs import Answer, Job
 
 # For all clusters of a plan together, in changes. Otherwise, one request could cost as much as 50 of the largest runs.
 PLAN_WORK_MAX = 3 * WORK_MAX
 
-# Like ``prepared_cluster.describe``.
+
 Describe: TypeAlias = Callable[[PreparedCluster, OperationCommand | None], ClusterDescription]
 
 
 def checked(
-    given: ClassPlan, experiments: Experiments, describe: Describe, yield_control: Callable[[], None] = never_yield
+    given: ClassPlan,
+    experiments: Experiments,
+    run: Callable[[Job], Answer],
+    yield_control: Callable[[], None] = never_yield,
 ) -> ClassPlan:
     """Return the plan with clean texts. Raises Refused, with a field like ``items[2].choices``."""
     title, items, work = line(given.title, "title", TITLE_MAX), [], 0
@@ -34,7 +41,7 @@ def checked(
     @cache
     def describe_once(cluster: PreparedCluster, action: OperationCommand | None) -> ClusterDescription:
         nonlocal work
-        described = describe(cluster, action)
+        described = msgspec.convert(run(DescribeCluster(cluster, action))["description"], ClusterDescription)
         work += described.work
         if work > PLAN_WORK_MAX:
             raise Refused("large_plan", max=PLAN_WORK_MAX)
@@ -43,19 +50,25 @@ def checked(
     for place, item in enumerate(given.items):
         yield_control()
         try:
-            items.append(_checked(item, experiments, describe_once))
+            items.append(_checked(item, experiments, describe_once, run))
         except Refused as refused:
             raise Refused(refused.code, f"items[{place}].{refused.field or 'cluster'}", **refused.facts) from None
     return ClassPlan(1, title, tuple(items))
 
 
-def _checked(item: PlanItem, experiments: Experiments, describe: Describe) -> PlanItem:
+def _checked(item: PlanItem, experiments: Experiments, describe: Describe, run: Callable[[Job], Answer]) -> PlanItem:
     title = item.title
     match item:
         case plan.LessonItem(slug=slug):
             experiments(slug)
         case plan.ActivityItem(activity=kind, variant=variant):
             handlers.check_variant(kind, variant)
+        case plan.ChallengeItem() | plan.HistoryItem():
+            if len(item.path) > PACKED_MAX:
+                raise Refused("long_text", "custom", max=PACKED_MAX)
+            run(CheckItem(item))
+        case plan.ExerciseItem(name=name) if name not in exercises():
+            raise Refused("invalid", "name", reason=f"Expected one of {', '.join(exercises())}")
         case plan.ClusterItem(cluster=cluster):
             describe(cluster, None)
         case plan.QuestionItem(ask=ask, cluster=cluster):

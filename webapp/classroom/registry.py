@@ -167,6 +167,10 @@ class Classes:
                 self.loaded[class_id] = self.read(class_id)
             return self.loaded[class_id]
 
+    def use(self, class_id: str) -> None:
+        """Keep a class in memory for a while, although no one is connected. Raises Refused."""
+        self._own(class_id).idle_since_s = self.rooms.clock()
+
     def tick(self) -> None:
         """Send updates to all classes. Unload those that no one is in, or that another process has taken over."""
         with self.rooms.lock:

@@ -11,7 +11,8 @@ from webapp.classroom.activities.be_the_node import BeTheNode
 from webapp.classroom.activities.break_it import BreakIt
 from webapp.classroom.activities.design_it import DesignIt
 from webapp.classroom.events import Board, Control, Event, Kind, LinkRole, Mode, ModeChanged, ProgressReported
-from webapp.classroom.plan import ItemView, PlanItem, QuestionItem
+from webapp.classroom.homework.results import Homework
+from webapp.classroom.plan import ItemView, LinkedItem, PlanItem, QuestionItem
 from webapp.classroom.polls import Poll
 from webapp.i18n.text_validation import lookalike_key
 
@@ -38,6 +39,7 @@ class Member(Struct):
 
     id: str
     name: str
+    student_id: str = ""
     joined_ms: int = 0
     advanced_ms: int = 0
     hand: int | None = None
@@ -78,6 +80,9 @@ class ClassState:
         self.members: dict[str, Member] = {}
         self.plan: tuple[PlanItem, ...] = ()
         self.item: ItemView | None = None
+        self.homework: dict[str, Homework] = {}
+        # Including homework that was withdrawn.
+        self.homework_count = 0
         self.polls: dict[str, Poll] = {}
         # Those that were asked since the plan's current item began.
         self.item_polls: list[Poll] = []
@@ -220,7 +225,21 @@ class ClassState:
                 self.item_polls = []
                 item, began_ms = self.plan[place], self.item.began_ms if self.item else wall_ms
                 title = "" if isinstance(item, QuestionItem) else item.title
-                self.item = ItemView(place, title, item.caption, self.stage, began_ms, wall_ms)
+                path = item.path if isinstance(item, LinkedItem) else ""
+                self.item = ItemView(place, title, item.caption, self.stage, began_ms, wall_ms, path)
+
+            # Homework
+            case events.HomeworkSet(name):
+                self.homework[name] = Homework(event)
+                self.homework_count += 1
+            case events.HomeworkChanged(name, terms) if terms:
+                self.homework[name].terms = terms
+            case events.HomeworkChanged(name):
+                del self.homework[name]
+            case events.HandedIn(homework=name):
+                self.homework[name].add(event)
+            case events.StudentIdSet(member_id, student_id):
+                self.members[member_id].student_id = student_id
 
             # Questions
             case events.QuestionAsked(poll_id):

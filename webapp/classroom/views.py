@@ -15,10 +15,9 @@ from typing import Annotated, Any
 import msgspec
 import segno
 from flask import Response, request
-from msgspec import Meta, Struct, convert, structs
+from msgspec import Meta, Struct, structs
 
 from engine import SCENARIOS
-from engine.commands import OperationCommand
 from engine.outcomes import Refused
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import accounts, require_account, with_account
@@ -26,9 +25,10 @@ from webapp.classroom import commands, report
 from webapp.classroom.access import TOKEN_MAX, Access, is_staff
 from webapp.classroom.admission import MustWait, as_typed
 from webapp.classroom.commands import ITEMS_MAX, NAME_MAX, TITLE_MAX
+from webapp.classroom.homework.proofs import CHALLENGES
 from webapp.classroom.jobs import DescribeCluster
 from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line
-from webapp.classroom.plan import NOTES_MAX, ClassPlan
+from webapp.classroom.plan import HISTORY_MAX, NOTES_MAX, ClassPlan
 from webapp.classroom.preparation import checked
 from webapp.classroom.protocol import CLASS_REQUESTS
 from webapp.classroom.registry import Classes
@@ -37,13 +37,14 @@ from webapp.classroom.report import DecimalMark, QuestionTexts, Report, list_roo
 from webapp.classroom.sockets import ClassSockets, refuse_visitor
 from webapp.classroom.state import ACTIVITIES
 from webapp.i18n.languages import current_language, translating
+from webapp.lessons.exercises import exercises
 from webapp.lessons.experiment import UNSURE
 from webapp.lessons.lesson import Library
 from webapp.lessons.rendering import plain_translation
 from webapp.lessons.views import lesson_boot, lesson_summary
 from webapp.paths import TEMPLATES
 from webapp.rooms.endpoints import LogAccess
-from webapp.rooms.prepared_cluster import PACKED_MAX, ClusterDescription, PreparedCluster
+from webapp.rooms.prepared_cluster import PACKED_MAX, PreparedCluster
 from webapp.rooms.registry import Rooms, new_id
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import RoomStart, built_in
@@ -52,6 +53,7 @@ from webapp.rooms.views import sandbox_boot
 from webapp.server import responses
 from webapp.server.endpoints import Cost, costs
 from webapp.server.feature import Feature
+from webapp.server.jobs import Answer, Job
 from webapp.server.limits import Counters, RateLimit, network
 from webapp.server.protocol import http_status, rejected
 from webapp.server.responses import page, refused_page
@@ -307,13 +309,12 @@ def add_member(class_id: str) -> Response:
 
 
 def checked_plan(plan: ClassPlan) -> ClassPlan:
-    return checked(plan, lambda slug: site()[Library].get(slug).experiment, described, site()[Rooms].yield_control)
+    return checked(plan, lambda slug: site()[Library].get(slug).experiment, run_job, site()[Rooms].yield_control)
 
 
-def described(cluster: PreparedCluster, action: OperationCommand | None = None) -> ClusterDescription:
-    """Replay a cluster of a plan in a job. Raises Refused."""
-    answer = site().pool.result(lambda: DescribeCluster(cluster, action), visitor.get(), is_short=True)
-    return convert(answer["description"], ClusterDescription)
+def run_job(job: Job) -> Answer:
+    """Run a job that takes a few seconds at most. Raises Refused."""
+    return site().pool.result(lambda: job, visitor.get(), is_short=True)
 
 
 def _class(name: str, class_id: str, slug: str | None) -> str:
@@ -343,7 +344,10 @@ def editor() -> str:
         "scenarios": sandbox_boot()["scenarios"],
         "lessons": [lesson_summary(lesson) for lesson in site()[Library]],
         "activities": {name: list(kind.variants) for name, kind in ACTIVITIES.items()},
-        "limits": LIMITS | {"notes": NOTES_MAX, "items": ITEMS_MAX},
+        "now_ms": wall_ms(),
+        "challenges": list(CHALLENGES),
+        "exercises": {name: exercise.title for name, exercise in exercises().items()},
+        "limits": LIMITS | {"history": HISTORY_MAX, "notes": NOTES_MAX, "items": ITEMS_MAX},
     }
     return page("classroom/plan", with_account(boot))
 
@@ -371,7 +375,7 @@ def describe_cluster() -> Response:
         if packed is None or len(packed) > PACKED_MAX:
             raise Refused("large_cluster", "room")
     cluster = PreparedCluster(source.scenario, packed, source.before)
-    return responses.json({"cluster": cluster} | msgspec.structs.asdict(described(cluster)))
+    return responses.json({"cluster": cluster} | run_job(DescribeCluster(cluster, None))["description"])
 
 
 class StoredTokens(Struct, frozen=True, forbid_unknown_fields=True):
@@ -450,6 +454,7 @@ def _summary(token: str) -> dict[str, Any]:
         "ended": state.ended,
         "here": len(classroom.members_here),
         "members": len(state.students),
+        "homework": len(state.homework),
         "opened_ms": extent.first_ms,
         "last_ms": extent.last_ms,
         "kept_until_ms": extent.used_ms + kept_days * DAY_MS if kept_days else None,

@@ -1,5 +1,6 @@
 /** The challenges page: the list, a challenge, or the teacher's form, as the link says. */
 
+import { openAssignment } from "../homework/hand_in.js";
 import { byId, createElement } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -10,6 +11,7 @@ import { challengeList } from "./list.js";
 import { ChallengeMaker } from "./maker.js";
 
 const { challenges } = startReadingPage();
+await openAssignment();
 
 async function open() {
   // Each view gets a new element, so that a late answer for the previous view changes nothing on screen.

@@ -3,7 +3,9 @@
  *
  * @import { Attempt, Board, Challenge, Result, Solution } from "./model.js"
  */
+
 import { html, nothing } from "lit";
+import { assignment } from "../lib/assignment.js";
 import { createElement, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
@@ -63,6 +65,7 @@ export class Game {
     this.isReplaying = false;
     this.attempts.push(this.shown);
     this.compared = result.won ? [this.shown] : [];
+    void assignment?.handIn({ type: "solution", solution });
     if (result.won) saveScore(this.challenge, result.score);
     this.draw();
     this.focus(".challenge-result");
@@ -80,6 +83,7 @@ export class Game {
   }
 
   async showBest() {
+    void assignment?.handIn({ type: "watched" });
     const solution = this.challenge.best;
     /** @type {Attempt} */
     const best = { whose: "best", solution, result: await judge(this.challenge, solution) };
@@ -131,7 +135,7 @@ export class Game {
     const title = !won
       ? t(`challenges.result.lost.${challenge.kind}`)
       : t(over > 0 ? "challenges.result.over" : "challenges.result.par", {}, over);
-    const movesOn = next && won && this.attempts.some(({ result }) => result.won);
+    const movesOn = next && !assignment && won && this.attempts.some(({ result }) => result.won);
     return html`<div class="challenge-result" role="status" tabindex="-1" data-won=${won}>
         <h2><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${whose === "yours" || !won ? title : t(`challenges.whose.${whose}`)}</h2>
         <p>${(won && textOf(challenge, "takeaway")) || sentenceText(feedback)}</p>
@@ -153,8 +157,8 @@ export class Game {
     </div>`;
     return html`<div class="card">
       <div class="challenge-solutions">${this.compared.map(side)}</div>
-      ${this.compared.at(-1)?.whose === "best" ? nothing : this.button("challenges.compare", () => this.showBest())}
-      ${linkField(t("challenges.share"), challengeLink(this.challenge, first.solution))}
+      ${this.compared.at(-1)?.whose === "best" || assignment?.hidesSolutions ? nothing : this.button("challenges.compare", () => this.showBest())}
+      ${assignment ? nothing : linkField(t("challenges.share"), challengeLink(this.challenge, first.solution))}
     </div>`;
   }
 
@@ -174,7 +178,7 @@ export class Game {
           : html`<p class="soft">${t("challenges.no_attempts")}</p>`
       }
       ${hint ? html`<details class="more"><summary>${t("challenges.hint")}</summary><p>${hint}</p></details>` : nothing}
-      ${attempts.length > 1 && !this.compared.length ? this.button("challenges.reveal", () => this.showBest()) : nothing}
+      ${attempts.length > 1 && !this.compared.length && !assignment?.hidesSolutions ? this.button("challenges.reveal", () => this.showBest()) : nothing}
     </div>`;
   }
 

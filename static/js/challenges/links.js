@@ -30,12 +30,12 @@ export function makerLink(cluster) {
 }
 
 /**
- * Read this page's link. Throws if it's damaged, or names no known challenge. The server checks the rest.
- * @param {Challenge[]} builtIn
+ * Read a link, by default this page's. Throws if it's damaged, or names no known challenge. The server checks the rest.
+ * @param {Challenge[]} builtIn @param {string} [fragment]
  * @returns {{ challenge?: Challenge, solution?: Solution, cluster?: Record<string, any> }}
  */
-export function readLink(builtIn) {
-  const { play, custom, solution, make } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+export function readLink(builtIn, fragment = location.hash.slice(1)) {
+  const { play, custom, solution, make } = Object.fromEntries(new URLSearchParams(fragment));
   if (make) return { cluster: decode(make) };
   if (!play && !custom) return {};
   const challenge = custom ? { ...decode(custom), kind: "break", slug: "" } : builtIn.find(({ slug }) => slug === play);

@@ -69,9 +69,10 @@ function write(all) {
 /**
  * Create a class and open it. If the user has to sign in, do that first, then return to this page.
  * @param {{ title: string, room?: string, plan?: object }} request
- * @returns {Promise<{ sentence?: string } | null>} why it failed; null: the page is leaving
+ * @param {(id: string) => void} [onCreated] what to do instead of opening it
+ * @returns {Promise<{ sentence?: string } | null>} why it failed, or null
  */
-export async function createClass(request) {
+export async function createClass(request, onCreated = (id) => location.assign(withCurrentLanguage(`teach/${id}`))) {
   const answer = await send("classes", request);
   if (answer.error?.code === "sign_in_first") {
     writeStored(AFTER_SIGN_IN, request.title, true);
@@ -86,7 +87,7 @@ export async function createClass(request) {
     const others = before.account === account ? before.classes : [];
     writeStored(FROM_ACCOUNT, JSON.stringify({ account, classes: [class_id, ...others] }));
   }
-  location.assign(withCurrentLanguage(`teach/${class_id}`));
+  onCreated(class_id);
   return null;
 }
 

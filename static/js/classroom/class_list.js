@@ -14,6 +14,7 @@
  * @property {boolean} ended
  * @property {number} here how many students are online
  * @property {number} members how many have joined
+ * @property {number} homework how many assignments it has
  * @property {number} opened_ms
  * @property {number} last_ms
  * @property {number | null} kept_until_ms when the server deletes the class if no one uses it until then
@@ -110,6 +111,7 @@ export class ClassList {
       ${head(html`<a href=${withCurrentLanguage(`teach/${id}`)}>${title}</a>`, ended ? "ended" : "open")}
       <p class="class-facts">${factsOf(listed, isOwner && inAccount).map((text) => html`<span>${text}</span>`)}</p>
       <p class="row">
+        ${listed.homework ? html`<a class="button primary" href=${withCurrentLanguage(`teach/${id}/gradebook`)}>${t("teach.gradebook")}</a>` : nothing}
         <a class="button" href=${withCurrentLanguage(`teach/${id}`)}
           aria-label=${t("teach.open_of", { title })}>${t("teach.open")}</a>
         <a class="button" href=${withCurrentLanguage(`teach/${id}/report`)}

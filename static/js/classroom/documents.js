@@ -6,9 +6,15 @@ import { byId, download, setText, toast, whileDisabled } from "../lib/dom.js";
 import { fetchAnswer, fetchFrom } from "../lib/http.js";
 import { t } from "../lib/words.js";
 
-/** Send a request with an access token. @param {string} path @param {string} token @param {string} [method] */
-export function ask(path, token, method) {
-  return fetchAnswer(path, withToken(token, method));
+/** Spreadsheets read a table in the way in which their language writes numbers. */
+export const TABLE_FORMAT = `?decimal=${(0.5).toLocaleString().includes(",") ? "comma" : "point"}`;
+
+/**
+ * Send a request with an access token.
+ * @param {string} path @param {string} token @param {string} [method] @param {object} [body]
+ */
+export function ask(path, token, method, body) {
+  return fetchAnswer(path, { ...withToken(token, method), body: JSON.stringify(body) });
 }
 
 /** Say why a request failed. @param {{ error?: { sentence: string } | null }} answer */
@@ -88,5 +94,8 @@ export function after(ms) {
 
 /** @param {string} token @param {string} [method] @returns {RequestInit} */
 function withToken(token, method = "GET") {
-  return { method, headers: { Authorization: `Bearer ${token}`, Accept: "application/json" } };
+  return {
+    method,
+    headers: { Authorization: `Bearer ${token}`, Accept: "application/json", "Content-Type": "application/json" },
+  };
 }

@@ -24,7 +24,9 @@ const form = byId("join", HTMLFormElement);
 const code = byId("join-code", HTMLInputElement);
 const name = byId("join-name", HTMLInputElement);
 const again = byId("join-again", HTMLButtonElement);
+const isForHomework = location.hash === "#homework";
 let isAsking = false;
+if (isForHomework) setText(byId("join-name-hint"), t("join.name_for_homework"));
 
 onSubmit(form, () => join(false));
 again.addEventListener("click", () => void join(true));
@@ -101,7 +103,7 @@ async function ask(id, request) {
 /** Replace this page, or the Back button would lead into the class again. @param {string} id */
 function enter(id) {
   writeStored(WAITING, null, true);
-  location.replace(withCurrentLanguage(`class/${id}`));
+  location.replace(withCurrentLanguage(isForHomework ? `class/${id}/homework` : `class/${id}`));
 }
 
 /** @param {number} number @param {JoinRequest} request */
@@ -125,8 +127,12 @@ function refuse(error) {
     form.hidden = false;
     name.focus();
   }
-  again.hidden = !FOR_NEWCOMERS.has(error?.code ?? "");
-  const sentence = error?.code === "name_taken" ? t("join.name_taken") : (error?.sentence ?? t("join.no_answer"));
+  // Outside of class, no one is there to let them in.
+  again.hidden = isForHomework || !FOR_NEWCOMERS.has(error?.code ?? "");
+  const sentence =
+    error?.code === "name_taken"
+      ? t(isForHomework ? "join.use_own_link" : "join.name_taken")
+      : (error?.sentence ?? t("join.no_answer"));
   if (error?.field === "code") judge(code, sentence);
   else if (error?.field === "name") judge(name, sentence);
   else setText(byId("join-problem"), sentence);

@@ -7,11 +7,14 @@
  * @import { Cluster, Item } from "./plans.js"
  *
  * @typedef {{ scenarios: Boot["scenarios"], lessons: LessonSummary[], activities: Record<string, string[]>,
- *   limits: Record<string, number> }} Catalog
+ *   challenges: string[], exercises: Record<string, string>, limits: Record<string, number> }} Catalog
  * @typedef {{ nodes: string[], clients: string[], datatype: "register" | "counter" | "set",
  *   operations: { at_us: number, command: Command }[], preview: string }} Described
  */
 import { html, nothing } from "lit";
+import { readLink as readChallenge } from "../challenges/links.js";
+import { EXAMPLES } from "../histories/examples.js";
+import { readLink as readHistory } from "../histories/link.js";
 import { labelOf } from "../lessons/moves.js";
 import { send, withCurrentLanguage } from "../lib/http.js";
 import { recentRooms } from "../lib/storage.js";
@@ -27,8 +30,14 @@ import {
   textField,
 } from "./question_form.js";
 
+const HISTORIES = EXAMPLES.split("#\n").slice(1);
+
 /** @param {Item["kind"]} kind @param {Catalog} catalog @returns {Item} */
-export function newItem(kind, { scenarios: [scenario], lessons: [lesson], activities }) {
+export function newItem(
+  kind,
+  { scenarios: [scenario], lessons: [lesson], challenges: [challenge], activities, exercises },
+) {
+  const [[name = "", title = ""] = []] = Object.entries(exercises);
   const [activity = ""] = Object.keys(activities);
   /** @type {Record<Item["kind"], Partial<Item>>} */
   const fields = {
@@ -36,6 +45,9 @@ export function newItem(kind, { scenarios: [scenario], lessons: [lesson], activi
     cluster: { title: scenario?.title ?? "", cluster: { scenario: scenario?.name ?? "" } },
     lesson: { title: lesson?.title ?? "", slug: lesson?.slug ?? "", minutes: 15 },
     question: { ask: { type: "ask_question", question: "" } },
+    challenge: { title: t(`challenge.${challenge}.title`), slug: challenge },
+    history: { title: t("plan.history_named"), text: HISTORIES[0] },
+    exercise: { title, name, minutes: 20 },
     activity: { title: t(`activity.${activity}`), activity, minutes: 10 },
   };
   return { kind, minutes: 5, ...fields[kind] };
@@ -92,6 +104,9 @@ export class ItemForm {
       textField(name, t(label), item[name], max, (typed) => this.set({ [name]: typed }));
     return html`
       ${item.kind === "lesson" ? this.lessonFields() : nothing}
+      ${item.kind === "challenge" ? this.challengeFields() : nothing}
+      ${item.kind === "history" ? this.historyFields() : nothing}
+      ${item.kind === "exercise" ? this.exerciseFields() : nothing}
       ${item.kind === "activity" ? this.activityFields() : nothing}
       ${item.kind === "cluster" || item.kind === "question" ? this.clusterFields() : nothing}
       ${item.ask ? this.askFields(item.ask) : text("title", "plan.item_title", limits.question)}
@@ -120,6 +135,65 @@ export class ItemForm {
       this.set({ slug, title: lessons.find((one) => one.slug === slug)?.title ?? "" }),
     )}
       ${secondVoteField(this.item.second_vote, (second_vote) => this.set({ second_vote }))}`;
+  }
+
+  challengeFields() {
+    const titleOf = (/** @type {string} */ slug) => t(`challenge.${slug}.title`);
+    const { slug = "", custom } = this.item;
+    const options = this.catalog.challenges.map((one) => option(one, titleOf(one)));
+    return html`${selectField(
+      "slug",
+      t("plan.kind.challenge"),
+      custom ? [option("", t("plan.own_challenge")), ...options] : options,
+      slug,
+      (one) => (one ? this.set({ slug: one, custom: null, title: titleOf(one) }) : undefined),
+    )}
+      ${slug ? html`<p>${t(`challenge.${slug}.goal`)}</p>` : nothing}
+      ${this.linkField("custom", "plan.challenge_link", (fragment) => {
+        const { challenge } = readChallenge([], fragment);
+        if (challenge?.kind !== "break") throw new Error("not a teacher's challenge");
+        return { slug: "", custom: challenge, title: String(challenge.title) };
+      })}`;
+  }
+
+  historyFields() {
+    const { text = "" } = this.item;
+    const examples = HISTORIES.map((one, i) => option(one, t("plan.history_example", { number: i + 1 })));
+    const options = HISTORIES.includes(text) ? examples : [option(text, t("plan.own_history")), ...examples];
+    return html`${selectField("text", t("plan.kind.history"), options, text, (one) => this.set({ text: one, initial: "" }))}
+      <pre class="plan-history" dir="ltr" tabindex="0">${text}</pre>
+      ${this.linkField("link", "plan.history_link", async (fragment) => {
+        const link = await readHistory(fragment);
+        if (!link.text) throw new Error("not a history");
+        return { text: link.text, initial: link.initial };
+      })}`;
+  }
+
+  exerciseFields() {
+    const { exercises } = this.catalog;
+    const options = Object.entries(exercises).map(([name, title], i) => option(name, `${i + 1}. ${title}`));
+    return selectField("name", t("plan.kind.exercise"), options, this.item.name ?? "", (name) =>
+      this.set({ name, title: exercises[name] }),
+    );
+  }
+
+  /**
+   * A field for the link to a teacher's own challenge or history.
+   * @param {string} name @param {string} label
+   * @param {(fragment: string) => Partial<Item> | Promise<Partial<Item>>} read throws if it's another link
+   */
+  linkField(name, label, read) {
+    const paste = async (/** @type {string} */ link) => {
+      [this.link, this.problem] = [link, ""];
+      try {
+        if (link) this.set(await read(link.split("#")[1] ?? ""));
+      } catch {
+        this.problem = t("plan.other_link");
+      }
+      this.onChange();
+    };
+    return html`${textField(name, t(label), this.link ?? "", undefined, paste)}
+      <p class="problem" role="alert" ?hidden=${!this.problem}>${this.problem}</p>`;
   }
 
   activityFields() {

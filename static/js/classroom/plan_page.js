@@ -4,6 +4,7 @@
  * @import { Item, Plan } from "./plans.js"
  */
 import { html, keyed, nothing, repeat } from "lit";
+import { startAssigning } from "../homework/assigning.js";
 import { byId, onClick, setText, whileDisabled } from "../lib/dom.js";
 import { send } from "../lib/http.js";
 import { show } from "../lib/templates.js";
@@ -13,7 +14,16 @@ import { createClass } from "./access_tokens.js";
 import { ItemForm, newItem } from "./plan_item.js";
 import { exportPlan, newPlanId, problemOf, storedPlans, storePlan, summaryOf } from "./plans.js";
 
-const KINDS = /** @type {const} */ (["question", "cluster", "lesson", "activity", "note"]);
+const KINDS = /** @type {const} */ ([
+  "question",
+  "cluster",
+  "lesson",
+  "challenge",
+  "history",
+  "exercise",
+  "activity",
+  "note",
+]);
 
 const boot = startReadingPage();
 const id = location.hash.slice(1) || newPlanId();
@@ -42,6 +52,7 @@ start.addEventListener("click", async () => {
   const refusal = await whileDisabled(start, createClass({ title: plan.title, plan }));
   if (refusal) refuse(refusal);
 });
+startAssigning(() => plan, boot, refuse);
 // Another tab may have changed this plan, or opened a sandbox for it.
 addEventListener("storage", () =>
   JSON.stringify(storedPlans().get(id) ?? plan) === JSON.stringify(plan) ? draw() : load(),

@@ -5,7 +5,7 @@
  *
  * @typedef {{ scenario?: string, packed?: string, before?: number | null }} Cluster
  * @typedef {object} Item
- * @property {"note" | "cluster" | "lesson" | "question" | "activity"} kind
+ * @property {"note" | "cluster" | "lesson" | "question" | "activity" | "challenge" | "history" | "exercise"} kind
  * @property {string} [title]
  * @property {string} [caption]
  * @property {string} [notes]
@@ -16,6 +16,10 @@
  * @property {boolean} [second_vote]
  * @property {string} [activity]
  * @property {string | null} [variant]
+ * @property {Record<string, any> | null} [custom] a teacher's own challenge
+ * @property {string} [text] a history
+ * @property {string} [initial]
+ * @property {string} [name] an exercise of the lab
  * @typedef {{ quorumscope_plan: 1, title: string, items: Item[] }} Plan
  */
 import { html } from "lit";

@@ -59,7 +59,7 @@ import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { isolated, t } from "../lib/words.js";
 import { tokenFor } from "./access_tokens.js";
-import { after, ask, fileName, moment, reasonOf, saveFile, startDeletion } from "./documents.js";
+import { after, ask, fileName, moment, reasonOf, saveFile, startDeletion, TABLE_FORMAT } from "./documents.js";
 import { lessonResult } from "./lesson_result.js";
 import { pollResults } from "./poll_results.js";
 
@@ -341,8 +341,7 @@ function sentence(event, name, { plan, questions }) {
 }
 
 // The teacher's spreadsheet follows the computer's region, not the page's language.
-const decimal = (0.5).toLocaleString().includes(",") ? "comma" : "point";
-for (const [kind, query] of Object.entries({ csv: `?decimal=${decimal}`, json: "" })) {
+for (const [kind, query] of Object.entries({ csv: TABLE_FORMAT, json: "" })) {
   const button = byId(`report-${kind}`, HTMLButtonElement);
   const path = `classes/${id}/report.${kind}${query}`;
   button.addEventListener("click", () => saveFile(button, path, token, fileName(title, `report.${kind}`)));

@@ -11,6 +11,7 @@
  * @property {string[]} problems what's wrong with the text
  * @property {string} error why the text wasn't checked, or ""
  */
+import { assignment } from "../lib/assignment.js";
 import { toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { typeOf } from "../model/operations.js";
@@ -189,7 +190,11 @@ export class Editor {
   }
 
   /** @param {"ok" | "violated"} word */
-  guess(word) {
+  async guess(word) {
+    if (assignment) {
+      await assignment.handIn({ type: "answer", answer: word });
+      if (assignment.hidesSolutions) return assignment.leave();
+    }
     const { chart, verdict } = this;
     this.guesses.set(chart.id, { chart, isRight: verdict?.word === word });
     this.onChange();

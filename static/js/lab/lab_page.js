@@ -3,7 +3,10 @@
  *
  * @import { Exercise } from "./workbench.js"
  */
+
 import { html } from "lit";
+import { openAssignment } from "../homework/hand_in.js";
+import { assignment } from "../lib/assignment.js";
 import { closePops, startDialog } from "../lib/dialogs.js";
 import { byId, copy, download, onClick, setText, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
@@ -19,6 +22,7 @@ import { Workbench } from "./workbench.js";
  * @type {{ exercise: Exercise, choices: string[], previous: string | null }}
  */
 const { exercise, choices, previous } = startReadingPage();
+await openAssignment();
 const unsolved = choices.find((name) => new SavedCode(name).passed === null) ?? exercise.name;
 
 if (unsolved === exercise.name) {
@@ -42,6 +46,9 @@ function startButtons(bench) {
   };
   onClick("break", () => (bench.request ? bench.sandbox.stop() : start("check")));
   onClick("run", () => start("run"));
+  byId("hand-in").hidden = !assignment;
+  byId("share").hidden = Boolean(assignment);
+  onClick("hand-in", () => bench.handIn());
   onClick("hint", () => bench.toggleHint());
   addEventListener("keydown", (event) => {
     if (event.key === "Escape") byId("api").hidePopover();
@@ -56,7 +63,11 @@ function startMenu(bench) {
   byId("code-menu").addEventListener("click", closePops);
   onClick("start-over", () => bench.replace(exercise.start));
   startDialog("solution-dialog", "solution");
-  onClick("use-solution", () => bench.replace(exercise.solution));
+  byId("solution").hidden = Boolean(assignment?.hidesSolutions);
+  onClick("use-solution", () => {
+    void assignment?.handIn({ type: "watched" });
+    bench.replace(exercise.solution);
+  });
   startDialog("earlier-dialog", "earlier", () => {
     const { earlier, passed } = bench.saved;
     const versions = [...new Set(passed === null ? earlier : [passed, ...earlier])].map(

@@ -6,7 +6,9 @@
  * @import { LineMark as Mark } from "./theater.js"
  * @typedef {{ name: string, start: string, solution: string, checks: Check[] }} Exercise
  */
+
 import { html, nothing } from "lit";
+import { assignment } from "../lib/assignment.js";
 import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
@@ -106,13 +108,21 @@ export class Workbench {
     const report = await this.#ask({ type: "check", source: checked.source }, (soFar) => (checked.report = soFar));
     if (this.checked !== checked || this.request) return;
     checked.report = report ?? checked.report;
-    if (report && this.#hasPassed() && !this.isShared) this.saved.savePassed(checked.source);
+    if (report && this.#hasPassed() && !this.isShared) {
+      this.saved.savePassed(checked.source);
+      this.handIn(checked.source);
+    }
     if (report?.recording) this.#present(checked.source, report.recording, false);
     else this.theater.clear(t("exercise.no_run"));
     this.draw();
     // On a phone, the answer is below the code.
     if (report && !report.recording && !this.problem)
       byId(this.#hasPassed() ? "passed" : "checks").scrollIntoView({ block: "nearest" });
+  }
+
+  /** Hand in code, if the exercise is homework. */
+  handIn(source = this.editor.code) {
+    void assignment?.handIn({ type: "code", source, passes: source === this.saved.passed });
   }
 
   toggleHint() {

@@ -5,6 +5,7 @@
  * @import { App, LessonStep } from "../app.js"
  * @import { Course } from "./course.js"
  */
+import { assignment } from "../lib/assignment.js";
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { Coach } from "./coach.js";
@@ -192,7 +193,7 @@ class Help {
   show() {
     const { step, place, known } = this.course;
     this.row.hidden = step.tasks.length === 0 || this.course.isWaiting;
-    this.play.hidden = !step.show;
+    this.play.hidden = !step.show || (step.kind === "puzzle" && Boolean(assignment?.hidesSolutions));
     setText(this.play, t(step.kind === "puzzle" ? "lesson.solution" : "lesson.play"));
     for (const [i, hints] of this.hints.entries()) {
       const shown = known.hints[this.course.steps[i]?.id ?? ""] ?? 0;

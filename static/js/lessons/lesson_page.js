@@ -1,5 +1,6 @@
 /** A lesson's page: the sandbox, with an experiment in its panel that introduces the controls one by one. */
 
+import { openAssignment } from "../homework/hand_in.js";
 import { readBoot } from "../lib/boot.js";
 import { byId } from "../lib/dom.js";
 import { openPage } from "../page.js";
@@ -14,6 +15,7 @@ import { startTerms } from "./terms.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
 const boot = readBoot();
+await openAssignment();
 
 const course = new Course(boot.lesson, Progress.load());
 // A friend's link leads straight to the puzzle.

@@ -5,7 +5,9 @@
  * @import { Course } from "./course.js"
  * @import { Command } from "./moves.js"
  */
+
 import { html, nothing } from "lit";
+import { assignment } from "../lib/assignment.js";
 import { createElement } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
 import { show } from "../lib/templates.js";
@@ -20,6 +22,12 @@ const RETRY_MS = 3000;
 const shortLabel = (command) =>
   command.client ? `${t(`hands.${command.type}`)} ${command.value ?? ""}`.trim() : labelOf([command]);
 
+/** Return a room's log; null: it can't be loaded. @param {string} room */
+const logOf = (room) =>
+  fetchFrom(`r/${room}/log.jsonl`)
+    .then((answer) => (answer.ok ? answer.text() : null))
+    .catch(() => null);
+
 export class Puzzle {
   /** @param {App} app @param {Course} course */
   constructor(app, course) {
@@ -30,6 +38,8 @@ export class Puzzle {
      * @type {{ room: string, isOwn: boolean | null }}
      */
     this.solution = { room: "", isOwn: null };
+    /** The room whose log was last handed in as homework, and whether it was solved then. */
+    this.handedIn = "";
     this.board = createElement("div", "puzzle");
     this.board.tabIndex = -1;
     const section = document.querySelector("#prose [data-kind=puzzle]");
@@ -44,10 +54,7 @@ export class Puzzle {
    */
   async usedIn(room) {
     const { allowed } = this.course.step;
-    const log = await fetchFrom(`r/${room}/log.jsonl`)
-      .then((answer) => (answer.ok ? answer.text() : null))
-      .catch(() => null);
-    const entries = log
+    const entries = (await logOf(room))
       ?.trim()
       .split("\n")
       .slice(1)
@@ -95,6 +102,16 @@ export class Puzzle {
     course.notify();
   }
 
+  /** Hand in the room's log once, if the lesson is homework. It also shows if our solution played. @param {boolean} isDone */
+  async handIn(isDone) {
+    const { room } = this.app.run;
+    if (!assignment || this.handedIn === `${room} ${isDone}`) return;
+    this.handedIn = `${room} ${isDone}`;
+    let log = await logOf(room);
+    for (; log === null; log = await logOf(room)) await new Promise((done) => setTimeout(done, RETRY_MS));
+    await assignment.handIn({ type: "log", log });
+  }
+
   /** Return why the rules forbid a command, or "". @param {Command} command @param {number} used */
   refusal(command, used) {
     const { step, isDone } = this.course;
@@ -128,6 +145,7 @@ export class Puzzle {
     const board = html`${status}
       <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>
       ${rows.length ? html`<div class="options" role="group" aria-label=${t("puzzle.options")}>${rows}</div>` : nothing}`;
+    if (isDone || (left === 0 && !queued.length && !isBusy)) void this.handIn(isDone);
     const isNew = this.board.childElementCount === 0;
     // Students who share a cluster don't know how many actions were used.
     show((mayAct || isDone) && !(isDone && this.solution.isOwn) ? board : html``, this.board);

@@ -1,0 +1,176 @@
+"""The pages of homework, and their HTTP requests. The requests need an access token (``Authorization: Bearer``)."""
+
+from typing import Annotated
+
+from flask import Blueprint, Response
+from msgspec import Meta, Struct
+
+from engine.outcomes import Refused
+from webapp.classroom import events
+from webapp.classroom.access import Access
+from webapp.classroom.commands import STUDENT_ID_MAX
+from webapp.classroom.events import HomeworkTerms
+from webapp.classroom.homework import gradebook
+from webapp.classroom.homework.course import Courses
+from webapp.classroom.homework.proofs import Proof
+from webapp.classroom.plan import ClassPlan
+from webapp.classroom.registry import Classes
+from webapp.classroom.views import CsvArguments, checked_plan, feature, run_job
+from webapp.i18n.languages import current_language
+from webapp.i18n.text_validation import line
+from webapp.lessons.lesson import Library
+from webapp.server import responses
+from webapp.server.endpoints import Cost, costs
+from webapp.server.protocol import register_status
+from webapp.server.responses import page
+from webapp.server.site import Site, arguments, bearer_token, body, site
+
+register_status(404, "unknown_homework")
+register_status(409, "already_answered")
+
+blueprint = Blueprint("homework", __name__)
+feature.register_blueprint(blueprint)
+
+
+class NewHomework(Struct, frozen=True, forbid_unknown_fields=True):
+    plan: ClassPlan
+    terms: HomeworkTerms
+
+
+class HandIn(Struct, frozen=True, forbid_unknown_fields=True):
+    proof: Proof
+
+
+class StudentId(Struct, frozen=True, forbid_unknown_fields=True):
+    student_id: Annotated[str, Meta(max_length=4 * STUDENT_ID_MAX)]
+
+
+@feature.setup
+def _set_up(site: Site) -> None:
+    site.add(Courses(site[Classes], site[Library].get, run_job))
+
+
+def allowed(class_id: str, action: str) -> Access:
+    """Return the request's access if it allows this for the class, which then stays in memory. Raises Refused."""
+    classes = site()[Classes]
+    if not bearer_token():
+        raise Refused("not_in_class")
+    access = classes.tokens.read(bearer_token())
+    if access.class_id != class_id:
+        raise Refused("bad_token", "token")
+    classes.use(class_id)
+    classes.allow(access, action)
+    return access
+
+
+def _sheet(access: Access) -> gradebook.CourseSheet:
+    classes = site()[Classes]
+    with classes.storage():
+        classroom, now_ms = classes.read(access.class_id), classes.wall_ms()
+        if access.member is None:
+            return gradebook.teacher_sheet(classroom.state, classroom.row.code, now_ms)
+        return gradebook.student_sheet(classroom.state, classroom.state.members[access.member], now_ms)
+
+
+# Students
+
+
+@blueprint.get("/class/<class_id>/homework")
+def student_page(class_id: str) -> str:
+    site()[Classes].row(class_id)
+    return page("classroom/homework", {"class_id": class_id, "id_max": STUDENT_ID_MAX}, script="homework/homework")
+
+
+@blueprint.get("/classes/<class_id>/homework")
+def own_homework(class_id: str) -> Response:
+    """Return a student's homework, with their results."""
+    return responses.json(_sheet(allowed(class_id, "homework")))
+
+
+@blueprint.post("/classes/<class_id>/homework/<name>/<int:place>")
+def hand_in(class_id: str, name: str, place: int) -> Response:
+    """Hand in a proof for an item, counted from 0. Returns its ``receipt``, if it was stored, and the item's result."""
+    access = allowed(class_id, "hand_in")
+    stored = site()[Courses].hand_in(access, name, place, body(HandIn).proof)
+    results = (sheet.items[place].result for sheet in _sheet(access).homework if sheet.id == name)
+    return responses.json({"receipt": stored and stored.receipt, "result": next(results, None)})
+
+
+@blueprint.post("/classes/<class_id>/student-id")
+def set_student_id(class_id: str) -> Response:
+    """Set the student's own ID, or remove it with an empty text."""
+    access, typed = allowed(class_id, "hand_in"), body(StudentId).student_id.strip()
+    event = events.StudentIdSet(str(access.member), typed and line(typed, "student_id", STUDENT_ID_MAX))
+    site()[Courses].record(access, "hand_in", lambda: [event])
+    return responses.json(_sheet(access))
+
+
+# Teachers
+
+
+@blueprint.get("/teach/<class_id>/gradebook")
+def gradebook_page(class_id: str) -> str:
+    site()[Classes].row(class_id)
+    return page("classroom/gradebook", {"class_id": class_id}, script="homework/gradebook")
+
+
+@blueprint.post("/classes/<class_id>/homework")
+def assign(class_id: str) -> Response:
+    """Give a plan as homework. Returns the gradebook."""
+    access, form = allowed(class_id, "assign"), body(NewHomework)
+    if form.terms.due_ms <= site()[Classes].wall_ms():
+        raise Refused("past_deadline", "due_ms")
+    site()[Courses].assign(access, checked_plan(form.plan), form.terms)
+    return responses.json(_sheet(access))
+
+
+@blueprint.post("/classes/<class_id>/homework/<name>")
+def change(class_id: str, name: str) -> Response:
+    """Change the terms of homework. A later deadline also counts for earlier hand-ins. Returns the gradebook."""
+    return _change(class_id, name, body(HomeworkTerms))
+
+
+@blueprint.delete("/classes/<class_id>/homework/<name>")
+def withdraw(class_id: str, name: str) -> Response:
+    """Remove homework from the course and from its gradebook, which this returns."""
+    return _change(class_id, name, None)
+
+
+def _change(class_id: str, name: str, terms: HomeworkTerms | None) -> Response:
+    access, courses = allowed(class_id, "assign"), site()[Courses]
+    courses.record(access, "assign", lambda: [events.HomeworkChanged(courses.homework(class_id, name).id, terms)])
+    return responses.json(_sheet(access))
+
+
+@blueprint.get("/classes/<class_id>/gradebook.json")
+@costs(Cost.LONG | Cost.LARGE)
+def gradebook_json(class_id: str) -> Response:
+    return responses.json(_sheet(allowed(class_id, "report")))
+
+
+@blueprint.get("/classes/<class_id>/gradebook.csv")
+@costs(Cost.LONG | Cost.LARGE)
+def gradebook_table(class_id: str) -> Response:
+    allowed(class_id, "report")
+    table = gradebook.gradebook_csv(
+        site()[Classes].state(class_id), arguments(CsvArguments).decimal, current_language()
+    )
+    return responses.download(Response(table, mimetype="text/csv"), f"class-{class_id}-gradebook.csv")
+
+
+@blueprint.get("/classes/<class_id>/homework/<name>/code.zip")
+@costs(Cost.LONG | Cost.LARGE)
+def code(class_id: str, name: str) -> Response:
+    """Return the students' code for the lab's exercises."""
+    allowed(class_id, "report")
+    archive = gradebook.code_archive(site()[Classes].state(class_id), site()[Courses].homework(class_id, name))
+    return responses.download(Response(archive, mimetype="application/zip"), f"class-{class_id}-{name}-code.zip")
+
+
+@blueprint.get("/classes/<class_id>/members/<member>/token")
+def student_token(class_id: str, member: str) -> Response:
+    """Return the access token of a student who has lost theirs."""
+    allowed(class_id, "export")
+    if member not in [one.id for one in site()[Classes].state(class_id).students]:
+        raise Refused("unknown_member", "member")
+    return responses.json({"token": site()[Classes].tokens.sign(Access(class_id, "student", member))})

@@ -1,0 +1,100 @@
+"""Judge an attempt at a lesson's puzzle from its log alone. Pure."""
+
+from typing import Literal
+
+from msgspec import Struct, structs
+
+from engine.changes import ClusterState, GoalState
+from engine.commands import COMMANDS, Command, Configure
+from engine.outcomes import Refused
+from engine.settings import named
+from engine.units import SECOND, Us
+from webapp.lessons.lesson import PATIENCE_S, Lesson
+from webapp.rooms.commands import COMMAND_DECODER
+from webapp.rooms.replay import blaming_lines
+from webapp.rooms.run import WORK_MAX, Run
+from webapp.rooms.scenarios import scenario_of, text_of
+from webapp.store.log_store import NOBODY, Entry, RoomRow
+
+
+class Attempt(Struct, frozen=True):
+    """What a log achieves. ``actions`` are the entries that count, and ``row`` ends where the result is certain."""
+
+    outcome: Literal["solved", "wrong", "watched"]
+    row: RoomRow
+    actions: list[Entry]
+
+
+class Puzzle(Struct, frozen=True):
+    """The rules of a puzzle.
+
+    Attributes:
+        start: Its room, at the moment when the learner can begin.
+        solution: The scenario of the room that plays our solution.
+        patience_us: How long the run goes on after the last action.
+    """
+
+    start: RoomRow
+    solution: str
+    allowed: list[Command]
+    actions: int
+    tasks: list[str]
+    patience_us: Us
+
+    def judge(self, row: RoomRow, entries: list[Entry]) -> Attempt:
+        """Replay a log. This can take seconds, so call it in a job.
+
+        Raises:
+            Refused: It's about another cluster (other_cluster), breaks the rules (forbidden_action), or can't be
+                replayed.
+        """
+        scenario = scenario_of(row.scenario, row.engine_version)
+        if scenario == scenario_of(self.solution):
+            return Attempt("watched", self.start, [])
+        if (scenario, row.seed) != (scenario_of(self.start.scenario), self.start.seed):
+            raise Refused("other_cluster", "log")
+        run, actions = Run(self.start), list[Entry]()
+        with blaming_lines(entries) as lines:
+            commands = [(entry.at_us, COMMAND_DECODER.decode(entry.command)) for entry in lines]
+        # The clock's commands and a comparison change nothing in the cluster.
+        for at_us, command in (one for one in commands if isinstance(one[1], COMMANDS)):
+            if self._is_solved_by(run, at_us):
+                break
+            change = _without_current(command, run)
+            if change == Configure():
+                continue
+            if at_us < self.start.clock_us or len(actions) == self.actions or not self._allows(change):
+                raise Refused("forbidden_action", "log", max=self.actions)
+            actions.append(run.apply(NOBODY, command))
+        is_solved = self._is_solved_by(run, max(run.now_us, self.start.clock_us) + self.patience_us)
+        return Attempt("solved" if is_solved else "wrong", structs.replace(self.start, clock_us=run.now_us), actions)
+
+    def _allows(self, command: object) -> bool:
+        if not isinstance(command, Configure):
+            return command in self.allowed
+        options = (named(one) for one in self.allowed if isinstance(one, Configure))
+        return any(named(command).items() <= option.items() for option in options)
+
+    def _is_solved_by(self, run: Run, at_us: Us) -> bool:
+        for _ in run.advance(max(at_us, run.now_us), in_step=False):
+            run.drain()
+            if run.work > WORK_MAX:
+                raise Refused("too_long", max=WORK_MAX)
+        goals = {one.id: one.fields.done_us for one in run.first.present() if isinstance(one.fields, GoalState)}
+        return all(goals[task] is not None for task in self.tasks)
+
+
+def _without_current(command: object, run: Run) -> object:
+    """Leave out the settings that stay the same. The page's sliders always send n, w, and r."""
+    if not isinstance(command, Configure):
+        return command
+    (now,) = (one.fields for one in run.first.present() if isinstance(one.fields, ClusterState))
+    return Configure(**{name: value for name, value in named(command).items() if getattr(now, name) != value})
+
+
+def puzzle_of(lesson: Lesson) -> Puzzle:
+    step = lesson.experiment.steps[-1]
+    start, solution = (lesson.opening(step.id, show=show) for show in (False, True))
+    allowed = [command for row in step.options for command in row]
+    tasks, patience_us = [task.id for task in step.tasks], round(PATIENCE_S * start.speed * SECOND)
+    return Puzzle(start.log()[0], text_of(solution.scenario), allowed, step.actions, tasks, patience_us)
