@@ -1,16 +1,11 @@
 """The lab's page. The tests that start Python are for deployments."""
 
-import base64
-import gzip
-import json
 import os
 import re
 import signal
 import subprocess
 import sys
-from collections.abc import Iterator
 from pathlib import Path
-from urllib.parse import urlencode
 
 import msgspec
 import pytest
@@ -18,8 +13,9 @@ from playwright.sync_api import Locator, Page, expect
 
 from engine.lab.check import Check
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.lab import fragment
 from tests.support.browser.pages import PHONE, Open, in_scheme, watch
-from tests.support.server import UNLIMITED, Server
+from tests.support.server import Server
 from webapp.i18n.catalog import sentence
 from webapp.lessons.assessment import assess
 from webapp.lessons.exercises import exercises
@@ -27,14 +23,6 @@ from webapp.lessons.exercises import exercises
 pytestmark = pytest.mark.browser
 
 FIRST, SECOND = list(exercises().values())[:2]
-
-
-@pytest.fixture(scope="module")
-def with_python(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
-    runtime = {"QUORUMSCOPE_RUNTIME": str(tmp_path_factory.mktemp("runtime"))}
-    subprocess.run([sys.executable, "-m", "quorumscope", "build-runtime"], env=os.environ | runtime, check=True)
-    with Server(tmp_path_factory.mktemp("data"), **UNLIMITED, **runtime) as server:
-        yield server
 
 
 def editor(page: Page) -> Locator:
@@ -59,14 +47,11 @@ def choose(page: Page, item: str) -> None:
     press(page, item)
 
 
-def fragment(content: object) -> str:
-    return "#" + urlencode({"gzip": base64.b64encode(gzip.compress(json.dumps(content).encode()))})
-
-
 def test_the_page_fits_is_accessible_and_keeps_the_code(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab", ready=has_editor)
     expect(page.get_by_role("heading", level=1)).to_have_text(FIRST.title)
     assert page.evaluate("[document.documentElement.scrollWidth, document.documentElement.scrollHeight]") == [1280, 800]
+    expect(page.locator(".cm-line").get_by_text("pass", exact=True)).to_be_in_viewport()
     check_accessible(page)
     type_code(page, "mine = 1")
     page.keyboard.press("Tab")
@@ -142,7 +127,7 @@ def test_the_page_describes_the_checks_that_the_engine_runs(server: Server, open
     page.get_by_role("button", name=check.name).click()
     expect(page.locator(".bounds")).to_have_text(
         "A node stays down: 3 nodes. Ada: write apple. Ben: read, read. Operations can overlap. Up to one fault: a node"
-        " that stays down. Reads must be up to date (linearizable)."
+        " that stays down. Reads must be linearizable: as if there were only one copy of the data."
     )
     page.get_by_role("link", name="This goes with lesson 12").click()
     expect(page.locator("#lesson-exercise")).to_have_attribute("href", re.compile("/lab/writing-back/?$"))
@@ -241,6 +226,11 @@ def test_a_card_only_takes_the_blame_that_is_its_own(server: Server, open_page: 
     page.goto(page.url + fragment({"source": source, "recording": recording}))
     expect(page.locator("g[data-client=A]")).to_contain_text("Error")
     expect(page.locator("#checks")).to_contain_text(sentence("exercise.status.shared"))
+
+    reader = FIRST.solution.replace('await self.ask("n1", Get(key))', "1 / 0")
+    failed = msgspec.to_builtins(assess(reader, FIRST.name).recording)
+    page.evaluate("hash => location.hash = hash", fragment({"source": reader, "recording": failed}))
+    expect(page.locator("g[data-client=B]")).to_contain_text("No answer")
 
     # A forged run can have any number of moments at the same time, and marks in its texts.
     recording["problem"] = {"code": "exercise.problem.too_long", "facts": {}, "line": 0}

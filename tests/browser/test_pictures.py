@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+import msgspec
 import pytest
 from PIL import Image, ImageChops
 from playwright.sync_api import Page, expect
@@ -19,11 +20,14 @@ from engine.commands import AddNode
 from tests.support import ROOT
 from tests.support.browser import class_scenes, runs
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.lab import fragment
 from tests.support.browser.learner import painted
 from tests.support.browser.pages import DESKTOP, PHONE, TABLET, Open, in_scheme, settled
 from tests.support.browser.pictures import TROUBLED, State, compare, row, select, view
 from tests.support.programs import needs_linux
 from tests.support.server import Server
+from webapp.lessons.assessment import assess
+from webapp.lessons.exercises import exercises
 
 pytestmark = pytest.mark.browser
 
@@ -150,6 +154,19 @@ def delayed(page: Page) -> None:
     expect(page.locator(".message.held")).to_have_count(1)
 
 
+def broken(page: Page) -> None:
+    page.get_by_role("button", name="Break it").click()
+    expect(page.locator(".theater-problem")).to_be_visible(timeout=60_000)
+
+
+def shared(page: Page) -> None:
+    """The same failure, from a link."""
+    source = exercises()["writing-back"].start
+    recording = msgspec.to_builtins(assess(source, "writing-back").recording)
+    page.goto(page.url + fragment({"source": source, "recording": recording}))
+    expect(page.locator(".theater-problem")).to_be_in_viewport()
+
+
 # Other pages: the address, what to wait for, and what to do there.
 PAGES: dict[str, tuple[str, str, State]] = {
     "home": ("", "g.node", surprised),
@@ -159,6 +176,8 @@ PAGES: dict[str, tuple[str, str, State]] = {
     "challenge": ("challenges#play=slow_mail", "g.node", delayed),
     "history": ("linearizability", "text=No order works", nothing),
     "quiz": ("lessons/quiz?seed=5", "input[type=radio]", nothing),
+    "lab": ("lab/writing-back", ".cm-line", broken),
+    "lab-shared": ("lab/writing-back", ".cm-line", shared),
 }
 
 # Pages of a class, as its members see them.
@@ -180,6 +199,7 @@ APPROVED = dict.fromkeys(ALL, "desktop") | {
     "lessons": "phone",
     "lesson": "desktop-dark",
     "quiz": "phone",
+    "lab-shared": "phone",
     "class-teacher": "desktop-dark",
     "class-student": "phone",
     "trouble": "desktop-dark",
@@ -191,6 +211,12 @@ APPROVED = dict.fromkeys(ALL, "desktop") | {
 SAMPLE = {"both-views", "why", "lessons", "lesson", "quiz", "class-teacher", "class-student", "class-projector"}
 
 
+@pytest.fixture
+def site(request: pytest.FixtureRequest, state: str) -> Server:
+    """The server for this state. Only the lab needs Python in the browser, which takes time to build."""
+    return request.getfixturevalue("with_python" if state == "lab" else "server")
+
+
 # Other systems draw text differently, and their Chromium ignores our choice of fonts.
 @needs_linux
 @pytest.mark.parametrize(
@@ -198,10 +224,10 @@ SAMPLE = {"both-views", "why", "lessons", "lesson", "quiz", "class-teacher", "cl
     [pytest.param(*pair, marks=() if pair[0] in SAMPLE else pytest.mark.long) for pair in APPROVED.items()],
 )
 def test_the_page_looks_like_the_approved_screenshot(
-    server: Server, open_page: Open, tmp_path: Path, subtests: pytest.Subtests, state: str, screen: str
+    site: Server, open_page: Open, tmp_path: Path, subtests: pytest.Subtests, state: str, screen: str
 ) -> None:
     name = f"{state}-{screen}.png"
-    with taken(server, open_page, state, *SCREENS[screen]) as page:
+    with taken(site, open_page, state, *SCREENS[screen]) as page:
         if os.environ.get("TEST_PICTURES"):
             save(page, ALL_PICTURES / name)
             shutil.copy(ALL_PICTURES / name, GALLERY)
@@ -219,9 +245,9 @@ def test_the_page_looks_like_the_approved_screenshot(
     ("state", "screen"), [(state, screen) for state in ALL for screen in SCREENS if screen != APPROVED[state]]
 )
 def test_the_page_fits_the_other_screens(
-    server: Server, open_page: Open, subtests: pytest.Subtests, state: str, screen: str
+    site: Server, open_page: Open, subtests: pytest.Subtests, state: str, screen: str
 ) -> None:
-    with taken(server, open_page, state, *SCREENS[screen]) as page:
+    with taken(site, open_page, state, *SCREENS[screen]) as page:
         if os.environ.get("TEST_PICTURES"):
             save(page, ALL_PICTURES / f"{state}-{screen}.png")
             return

@@ -45,13 +45,14 @@ function typeOverSelection({ inputType, data }, view) {
 }
 
 /**
- * Scroll to a mark. CodeMirror's own scrolling would also move the page, and on a phone, the stage out of sight.
+ * Scroll to a line. CodeMirror's own scrolling would also move the page, and on a phone, the stage out of sight.
  * @param {cm.EditorView} view @param {cm.SelectionRange} range @param {{ y: string }} options
  */
-function scrollToMark(view, { head }, { y }) {
-  if (y !== "center") return false;
+function scrollToLine(view, { head }, { y }) {
+  if (y !== "center" && y !== "start") return false;
   const [box, { top, height }] = [view.scrollDOM, view.lineBlockAt(head)];
-  box.scrollTop = Math.min(Math.max(box.scrollTop, top + 4 * height - box.clientHeight), top - 2 * height);
+  if (y === "start") box.scrollTop = top - height;
+  else box.scrollTop = Math.min(Math.max(box.scrollTop, top + 4 * height - box.clientHeight), top - 2 * height);
   return true;
 }
 
@@ -83,7 +84,7 @@ export class CodeEditor {
       cm.EditorView.contentAttributes.of({ "aria-label": t("exercise.editor"), tabindex: "0" }),
       cm.EditorView.updateListener.of(({ docChanged }) => docChanged && onEdit()),
       cm.EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
-      cm.EditorView.scrollHandler.of(scrollToMark),
+      cm.EditorView.scrollHandler.of(scrollToLine),
       marks,
     ];
   }
@@ -96,6 +97,9 @@ export class CodeEditor {
   open(code, isReadOnly) {
     const extensions = [this.extensions, cm.EditorState.readOnly.of(isReadOnly)];
     this.view.setState(cm.EditorState.create({ doc: code, extensions }));
+    // The lines to edit come after the messages.
+    const start = this.code.search(/^class \w+\((?!Message\))/m);
+    if (start > 0) this.view.dispatch({ effects: cm.EditorView.scrollIntoView(start, { y: "start" }) });
   }
 
   /** Replace all code, as one step for undo. @param {string} code */

@@ -111,7 +111,7 @@ function cardOf({ operation, is_pending, value, replies, need, waits_at }, blame
     operation: /** @type {Operation} */ ({ state: {}, outcome, values: value ? [toValue(value)] : [], received }),
     words: {
       verb: t(`exercise.theater.${is_pending ? "does" : "did"}.${operation}`),
-      blank: value ? "" : t("card.blank.pending"),
+      blank: value ? "" : t(blame ? "card.blank.tried" : "card.blank.pending"),
       verdict: blame || (is_pending ? count : t("operation.ok")),
       reason: is_pending ? waits : nodes && t("exercise.theater.replied", { nodes }),
     },

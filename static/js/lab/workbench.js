@@ -113,7 +113,7 @@ export class Workbench {
       this.handIn(checked.source);
     }
     if (report?.recording) this.#present(checked.source, report.recording, false);
-    else this.theater.clear(t("exercise.no_run"));
+    else this.theater.clear(t(this.problem ? "exercise.see_problem" : "exercise.no_run"));
     this.draw();
     // On a phone, the answer is below the code.
     if (report && !report.recording && !this.problem)

@@ -6,7 +6,7 @@ text: |
   Give each write a version. Add a field `version: int` to `Put`, and a parameter `version` to `on_put`. The client can
   count its writes: set `self.version = 0` in a new method `def start(self)`, which runs first.
 
-  `on_get` has to reply with the version, too. A message can be very late, and arrive after the next write.
+  `on_get` has to reply with the version, too, even before the first write. A message can be very late, and arrive after the next write.
 checks:
   - {name: Two writes, clients: {A: [write apple, write pear], B: [read]}, overlap: none}
   - {name: A node stays down, clients: {A: [write apple, write pear], B: [read]}, overlap: none, faults: [crash]}

@@ -19,7 +19,7 @@ def test_a_learner_starts_fails_and_passes(tmp_path: Path, monkeypatch: pytest.M
     assert "one-node" in run(lab, "list").output
     assert "quorumscope lab check one_node.py" in run(lab, "start 1").output
     failed = run(lab, "check one_node.py")
-    assert failed.exit_code == 1 and "B read nothing, but A’s write" in failed.output
+    assert failed.exit_code == 1 and "B read None, but A’s write" in failed.output
     assert not quorumscope.lab.check(file)
 
     file.write_text(run(lab, "solution one-node").output)
