@@ -1,7 +1,10 @@
 """Check texts that one person types and others see. They must not contain hidden characters."""
 
+import re
 import unicodedata
+from base64 import b64decode
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from typing import Any, Literal
 
 from engine.outcomes import Refused
@@ -31,6 +34,11 @@ _LOOKALIKES = str.maketrans(
 # Allowed between the letters of a name.
 _JOINERS = set(" .-_'’·")
 
+# In characters of its URL. That's a file of 75 kB.
+PICTURE_MAX = 100_000
+# How each kind of file begins. SVG isn't one of them, because it can contain scripts.
+_SIGNATURES = {"png": rb"\x89PNG\r\n\x1a\n", "jpeg": rb"\xff\xd8\xff", "webp": rb"(?s)RIFF....WEBP"}
+
 
 def normalized(form: Literal["NFC", "NFKC"], text: str, field: str | None, longest: int = NORMALIZED_MAX) -> str:
     """Return a text in a normal form of Unicode. Raises Refused("long_text"), which names ``longest`` as the limit."""
@@ -57,6 +65,15 @@ def line(text: str, field: str, longest: int) -> str:
     if len(shown) > longest:
         raise Refused("long_text", field, max=longest)
     return shown
+
+
+def picture(url: str, field: str | None) -> str:
+    """Return the ``data:`` URL of a PNG, JPEG, or WebP file. Raises Refused("bad_picture") for any other text."""
+    if len(url) <= PICTURE_MAX and (found := re.fullmatch(r"data:image/(png|jpeg|webp);base64,(.+)", url)):
+        with suppress(ValueError):
+            if re.match(_SIGNATURES[found[1]], b64decode(found[2], validate=True)):
+                return url
+    raise Refused("bad_picture", field, max=PICTURE_MAX * 3 // 4_000)
 
 
 def mark_hidden(text: str) -> str:
