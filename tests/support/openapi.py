@@ -11,6 +11,8 @@ from msgspec import Struct
 from webapp import __version__
 from webapp.app import FEATURES
 from webapp.classroom import views
+from webapp.classroom.events import HomeworkTerms
+from webapp.classroom.homework import views as homework
 from webapp.classroom.plan import ClassPlan
 from webapp.rooms.embed import EmbedRequest
 from webapp.rooms.searching import FindCounterexample
@@ -76,6 +78,16 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("get", "/classes/<class_id>/export", _JSON, with_key=True),
     Endpoint("get", "/classes/<class_id>/members/<member>", _JSON, with_key=True),
     Endpoint("delete", "/classes/<class_id>/members/<member>", _JSON, with_key=True),
+    Endpoint("get", "/classes/<class_id>/members/<member>/token", _JSON, with_key=True),
+    Endpoint("post", "/classes/<class_id>/student-id", _JSON, body=homework.StudentId, with_key=True),
+    Endpoint("get", "/classes/<class_id>/homework", _JSON, with_key=True),
+    Endpoint("post", "/classes/<class_id>/homework", _JSON, body=homework.NewHomework, with_key=True),
+    Endpoint("post", "/classes/<class_id>/homework/<name>", _JSON, body=HomeworkTerms, with_key=True),
+    Endpoint("delete", "/classes/<class_id>/homework/<name>", _JSON, with_key=True),
+    Endpoint("post", "/classes/<class_id>/homework/<name>/<place>", _JSON, body=homework.HandIn, with_key=True),
+    Endpoint("get", "/classes/<class_id>/homework/<name>/code.zip", "application/zip", with_key=True),
+    Endpoint("get", "/classes/<class_id>/gradebook.json", _JSON, with_key=True),
+    Endpoint("get", "/classes/<class_id>/gradebook.csv", "text/csv", views.CsvArguments, with_key=True),
     Endpoint("post", "/classes/<class_id>/replay", _JSON, with_key=True),
     Endpoint("delete", "/classes/<class_id>", _JSON, with_key=True),
 )

@@ -346,7 +346,7 @@ def editor() -> str:
         "activities": {name: list(kind.variants) for name, kind in ACTIVITIES.items()},
         "now_ms": wall_ms(),
         "challenges": list(CHALLENGES),
-        "exercises": {name: exercise.title for name, exercise in exercises().items()},
+        "exercises": [(name, exercise.title) for name, exercise in exercises().items()],
         "limits": LIMITS | {"history": HISTORY_MAX, "notes": NOTES_MAX, "items": ITEMS_MAX},
     }
     return page("classroom/plan", with_account(boot))

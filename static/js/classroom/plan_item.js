@@ -7,7 +7,7 @@
  * @import { Cluster, Item } from "./plans.js"
  *
  * @typedef {{ scenarios: Boot["scenarios"], lessons: LessonSummary[], activities: Record<string, string[]>,
- *   challenges: string[], exercises: Record<string, string>, limits: Record<string, number> }} Catalog
+ *   challenges: string[], exercises: [name: string, title: string][], limits: Record<string, number> }} Catalog
  * @typedef {{ nodes: string[], clients: string[], datatype: "register" | "counter" | "set",
  *   operations: { at_us: number, command: Command }[], preview: string }} Described
  */
@@ -37,7 +37,7 @@ export function newItem(
   kind,
   { scenarios: [scenario], lessons: [lesson], challenges: [challenge], activities, exercises },
 ) {
-  const [[name = "", title = ""] = []] = Object.entries(exercises);
+  const [[name = "", title = ""] = []] = exercises;
   const [activity = ""] = Object.keys(activities);
   /** @type {Record<Item["kind"], Partial<Item>>} */
   const fields = {
@@ -171,9 +171,9 @@ export class ItemForm {
 
   exerciseFields() {
     const { exercises } = this.catalog;
-    const options = Object.entries(exercises).map(([name, title], i) => option(name, `${i + 1}. ${title}`));
+    const options = exercises.map(([name, title], i) => option(name, `${i + 1}. ${title}`));
     return selectField("name", t("plan.kind.exercise"), options, this.item.name ?? "", (name) =>
-      this.set({ name, title: exercises[name] }),
+      this.set({ name, title: new Map(exercises).get(name) }),
     );
   }
 

@@ -17,7 +17,7 @@ import { linkField, onFields, pointsOf, receiptText, resultTag, termsFields, ter
 /** How many of the hardest items to list for each homework. */
 const MISTAKES_SHOWN = 3;
 
-const { class_id: id } = startReadingPage();
+const { class_id: id, topics } = startReadingPage();
 const token = tokenFor(id, ["owner", "assistant"])?.token ?? "";
 const confirmDeletion = startDeletion("forget");
 const confirmWithdrawal = startDeletion("withdraw");
@@ -89,10 +89,11 @@ function card({ now_ms, students }, { id: name, title, terms, items }) {
 /** @param {ItemSheet} sheet */
 function mistakeRow({ item, mistake }) {
   const { tried = 0, wrong = 0, same = 0, answer = "", path = "" } = mistake ?? {};
+  const idea = item.kind === "challenge" && item.slug ? t(`challenge.${item.slug}.takeaway`) : topics[item.slug ?? ""];
   const typical = item.ask
     ? t("homework.typical_answer", { answer }, same)
     : html`<a href=${withCurrentLanguage(path)} target="_blank">${t(item.text ? "homework.typical_history" : "homework.typical_run", {}, same)}</a>`;
-  return html`<li><b>${item.title}</b><span class="homework-bar" ${share((100 * wrong) / tried)}></span>
+  return html`<li><span><b>${item.title}</b><small>${idea}</small></span><span class="homework-bar" ${share((100 * wrong) / tried)}></span>
     <span>${t("homework.wrong_at_first", { wrong, tried })}</span> <span>${same ? typical : nothing}</span></li>`;
 }
 

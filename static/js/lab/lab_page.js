@@ -47,7 +47,6 @@ function startButtons(bench) {
   onClick("break", () => (bench.request ? bench.sandbox.stop() : start("check")));
   onClick("run", () => start("run"));
   byId("hand-in").hidden = !assignment;
-  byId("share").hidden = Boolean(assignment);
   onClick("hand-in", () => bench.handIn());
   onClick("hint", () => bench.toggleHint());
   addEventListener("keydown", (event) => {

@@ -7,7 +7,7 @@ import pytest
 from msgspec import Struct
 
 from engine.operations import OPERATION_TYPES
-from tests.support.classroom import Person, call, code_of, new_class
+from tests.support.classroom import Person, call, code_of, new_class, plan_of
 from tests.support.server import UNLIMITED, Server
 from webapp.app import ALL_REFUSALS, REQUESTS
 from webapp.classroom.commands import CLASS_COMMANDS
@@ -113,7 +113,7 @@ INSIDE: dict[str, dict[str, Any]] = {
     "rename": {"room": "nosuchroom", "name": "x"},
 }
 ELSEWHERE = ("join", "peek", "copy")
-OVER_HTTP = ("history", "download", "report", "replay", "export", "delete")
+OVER_HTTP = ("history", "download", "report", "replay", "export", "delete", "assign", "homework", "hand_in")
 
 # All answers that the table can give.
 CODES = {
@@ -366,17 +366,22 @@ def test_records_of_a_class_are_available_to_the_roles_in_the_table(server: Serv
         link: owner.does("invite", link=link)["token"] for link in ("assistant", "viewer")
     }
     ways = {
-        "report": [("GET", "report.json"), ("GET", "report.csv"), ("GET", "rooms")],
+        "report": [("GET", "report.json"), ("GET", "report.csv"), ("GET", "rooms"), ("GET", "gradebook.json")],
         "replay": [("POST", "replay")],
-        "export": [("GET", "export")],
+        "export": [("GET", "export"), ("GET", "members/m1/token")],
+        "assign": [("POST", "homework")],
+        "homework": [("GET", "homework")],
+        "hand_in": [("POST", "student-id")],
         # The owner comes last, because the class is deleted then.
         "delete": [("DELETE", "")],
     }
+    homework = {"plan": plan_of({"kind": "note", "title": "Read"}), "terms": {"due_ms": 2**42}}
+    bodies = {"homework": homework, "student-id": {"student_id": "1"}}
     for action, paths in ways.items():
         for role in reversed(get_args(Role)):
             for method, path in paths:
                 address = f"classes/{one.id}/{path}".rstrip("/")
-                answer = call(server, method, address, {} if method == "POST" else None, token=tokens[role])
+                answer = call(server, method, address, bodies.get(path, {}) if method == "POST" else None, tokens[role])
                 expected = why_not(role, action, Situation())
                 got = YES if answer.status == 200 else answer.error["code"]
                 assert answer.status in (200, 403)

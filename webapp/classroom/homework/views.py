@@ -8,7 +8,7 @@ from msgspec import Meta, Struct
 from engine.outcomes import Refused
 from webapp.classroom import events
 from webapp.classroom.access import Access
-from webapp.classroom.commands import STUDENT_ID_MAX
+from webapp.classroom.commands import ITEMS_MAX, STUDENT_ID_MAX
 from webapp.classroom.events import HomeworkTerms
 from webapp.classroom.homework import gradebook
 from webapp.classroom.homework.course import Courses
@@ -19,6 +19,7 @@ from webapp.classroom.views import CsvArguments, checked_plan, feature, run_job
 from webapp.i18n.languages import current_language
 from webapp.i18n.text_validation import line
 from webapp.lessons.lesson import Library
+from webapp.lessons.views import lesson_summary
 from webapp.server import responses
 from webapp.server.endpoints import Cost, costs
 from webapp.server.protocol import register_status
@@ -87,12 +88,14 @@ def own_homework(class_id: str) -> Response:
     return responses.json(_sheet(allowed(class_id, "homework")))
 
 
-@blueprint.post("/classes/<class_id>/homework/<name>/<int:place>")
-def hand_in(class_id: str, name: str, place: int) -> Response:
+@blueprint.post("/classes/<class_id>/homework/<name>/<place>")
+def hand_in(class_id: str, name: str, place: str) -> Response:
     """Hand in a proof for an item, counted from 0. Returns its ``receipt``, if it was stored, and the item's result."""
     access = allowed(class_id, "hand_in")
-    stored = site()[Courses].hand_in(access, name, place, body(HandIn).proof)
-    results = (sheet.items[place].result for sheet in _sheet(access).homework if sheet.id == name)
+    if place not in map(str, range(ITEMS_MAX)):
+        raise Refused("unknown_item", "place")
+    stored = site()[Courses].hand_in(access, name, int(place), body(HandIn).proof)
+    results = (sheet.items[int(place)].result for sheet in _sheet(access).homework if sheet.id == name)
     return responses.json({"receipt": stored and stored.receipt, "result": next(results, None)})
 
 
@@ -111,7 +114,8 @@ def set_student_id(class_id: str) -> Response:
 @blueprint.get("/teach/<class_id>/gradebook")
 def gradebook_page(class_id: str) -> str:
     site()[Classes].row(class_id)
-    return page("classroom/gradebook", {"class_id": class_id}, script="homework/gradebook")
+    topics = {lesson.slug: lesson_summary(lesson)["topics"] for lesson in site()[Library]}
+    return page("classroom/gradebook", {"class_id": class_id, "topics": topics}, script="homework/gradebook")
 
 
 @blueprint.post("/classes/<class_id>/homework")

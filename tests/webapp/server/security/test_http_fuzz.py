@@ -21,7 +21,8 @@ def known(server: Server) -> Iterator[dict[str, str]]:
     """IDs that exist, so that some requests find something."""
     one = new_class(server)
     with Client(server) as client:
-        yield {"member": "m1", "room": client.open(), "class_id": one.id, "code": one.code, "name": "five-masters"}
+        ids = {"member": "m1", "room": client.open(), "class_id": one.id, "code": one.code}
+        yield ids | {"name": "five-masters", "place": "0"}
 
 
 @pytest.mark.parametrize("endpoint", ENDPOINTS, ids=lambda endpoint: f"{endpoint.method} {endpoint.path}")

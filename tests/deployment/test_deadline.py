@@ -1,0 +1,65 @@
+"""A whole course hands in at once, from one address, next to a live class. The server is killed in the middle."""
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, suppress
+from http.client import HTTPException
+from pathlib import Path
+
+import pytest
+
+from tests.support.classroom import Person, new_class
+from tests.support.homework import ATTACK, BEST_ATTACK, LESSON, Course, log_proof, puzzle
+from tests.support.server import Server
+
+STUDENTS = 300
+# As in static/js/homework/hand_in.js.
+RETRY_S = 2
+# On a busy machine. A class that had to wait for the replays would take much longer.
+ANSWER_WITHIN_S = 2
+
+
+@pytest.mark.deploy
+@pytest.mark.parametrize("within_s", [15, pytest.param(60, marks=pytest.mark.long)])
+def test_every_hand_in_with_a_receipt_is_there(tmp_path: Path, within_s: int) -> None:
+    proofs = {LESSON: log_proof(*puzzle()), ATTACK: BEST_ATTACK}
+    with Server(tmp_path) as server:
+        course, live = Course(server), new_class(server)
+        tokens, listener = [course.known.join(f"Student {number}") for number in range(STUDENTS)], live.join("Ada")
+        receipts: dict[str, tuple[int, str]] = {}
+
+        def hand_in(number: int) -> None:
+            time.sleep(max(0, start_s + within_s * number / STUDENTS - time.monotonic()))
+            place = list(proofs)[number % 2]
+            while time.monotonic() < start_s + 120:
+                with suppress(OSError, HTTPException):
+                    if receipt := course.hand_in(tokens[number], place, proofs[place]).get("receipt"):
+                        receipts[f"Student {number}"] = place, receipt
+                        return
+                time.sleep(RETRY_S)
+
+        def attend_until(count: int) -> float:
+            """Return the longest that a student of the live class has waited for the server."""
+            waits_s = []
+            with closing(Person(server, listener)) as student:
+                while len(receipts) < count and time.monotonic() < start_s + 120:
+                    asked_s = time.monotonic()
+                    student.does("raise_hand", up=len(waits_s) % 2 == 0)
+                    waits_s.append(time.monotonic() - asked_s)
+                    time.sleep(0.5)
+            return max(waits_s)
+
+        with ThreadPoolExecutor(STUDENTS) as students:
+            start_s = time.monotonic()
+            students.map(hand_in, range(STUDENTS))
+            before_s = attend_until(STUDENTS // 2)
+            server.kill()
+            server.start()
+            after_s = attend_until(STUDENTS)
+        print(f"Done in {time.monotonic() - start_s:.1f} s. The class waited up to {max(before_s, after_s):.2f} s.")
+
+        results = course.results()
+        assert len(receipts) == STUDENTS
+        assert {name: (place, results[name][place]["receipt"]) for name, (place, _) in receipts.items()} == receipts
+        assert sum(result["points"] for own in results.values() for result in own) == STUDENTS
+        assert max(before_s, after_s) < ANSWER_WITHIN_S
