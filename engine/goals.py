@@ -163,7 +163,9 @@ def _measure_problems(path: str, measure: Measure) -> Iterator[Problem]:
 def _where_problems(path: str, kind: str, where: Where) -> Iterator[Problem]:
     for field, test in where.items():
         if not (types := _types_of(kind, field)):
-            yield f"{path}.{field}", f"{kind} has no field {field}"
+            fields = next(state.__struct_fields__ for state in STATES if state.kind == kind)
+            known = ", ".join(("id", *fields, *DERIVED.get(kind, ())))
+            yield f"{path}.{field}", f"{kind} has no field {field}. Choose from {known}"
         elif choices := _choices(types):
             names = ", ".join(sorted(map(str, choices)))
             for expected in _scalars(test):

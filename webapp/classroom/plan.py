@@ -8,6 +8,7 @@ from msgspec import Meta, Struct, json
 
 from webapp.classroom.commands import ITEMS_MAX, AskQuestion, Slug
 from webapp.classroom.events import Kind, Variant
+from webapp.lessons.lesson import LessonFiles
 from webapp.rooms.prepared_cluster import PreparedCluster
 
 NOTES_MAX = 2_000
@@ -37,8 +38,12 @@ class ClusterItem(_Item, frozen=True, tag="cluster"):
 
 
 class LessonItem(_Item, frozen=True, tag="lesson"):
-    slug: Slug
+    """One of the site's lessons, or a teacher's own ``files``. The server fills in their slug, and ``has_puzzle``."""
+
+    slug: Slug = "own"
     second_vote: bool = False
+    files: LessonFiles | None = None
+    has_puzzle: bool = True
 
     @property
     def path(self) -> str:

@@ -14,9 +14,11 @@ from webapp.classroom.commands import COMMENT_MAX, QUESTION_MAX, TITLE_MAX
 from webapp.classroom.handlers import Experiments
 from webapp.classroom.homework.proofs import CheckItem
 from webapp.classroom.jobs import DescribeCluster
+from webapp.classroom.own_lessons import OWN_LESSONS_MAX, CheckLesson
 from webapp.classroom.plan import NOTES_MAX, ClassPlan, PlanItem
 from webapp.i18n.text_validation import clean, each_text, line
 from webapp.lessons.exercises import exercises
+from webapp.lessons.lesson import LessonFiles
 from webapp.rooms.prepared_cluster import PACKED_MAX, ClusterDescription, PreparedCluster
 from webapp.rooms.replay import never_yield
 from webapp.rooms.run import WORK_MAX
@@ -37,6 +39,8 @@ def checked(
 ) -> ClassPlan:
     """Return the plan with clean texts. Raises Refused, with a field like ``items[2].choices``."""
     title, items, work = line(given.title, "title", TITLE_MAX), [], 0
+    if sum(isinstance(item, plan.LessonItem) and item.files is not None for item in given.items) > OWN_LESSONS_MAX:
+        raise Refused("too_many_lessons", "items", max=OWN_LESSONS_MAX)
 
     @cache
     def describe_once(cluster: PreparedCluster, action: OperationCommand | None) -> ClusterDescription:
@@ -59,8 +63,12 @@ def checked(
 def _checked(item: PlanItem, experiments: Experiments, describe: Describe, run: Callable[[Job], Answer]) -> PlanItem:
     title = item.title
     match item:
+        case plan.LessonItem(files=LessonFiles() as files):
+            if (lesson := run(CheckLesson(files))["lesson"]) is None:
+                raise Refused("broken_lesson", "files")
+            item = structs.replace(item, has_puzzle=lesson["has_puzzle"])
         case plan.LessonItem(slug=slug):
-            experiments(slug)
+            item = structs.replace(item, has_puzzle=experiments(slug).has_puzzle)
         case plan.ActivityItem(activity=kind, variant=variant):
             handlers.check_variant(kind, variant)
         case plan.ChallengeItem() | plan.HistoryItem():

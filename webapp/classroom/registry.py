@@ -22,9 +22,11 @@ from webapp.classroom.commands import TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event
 from webapp.classroom.handlers import Experiments
 from webapp.classroom.lecture import Lecture
+from webapp.classroom.own_lessons import class_of, files_in, in_class, parsed
 from webapp.classroom.plan import ClassPlan
 from webapp.classroom.state import ClassState
 from webapp.i18n.text_validation import line
+from webapp.lessons.lesson import Lesson
 from webapp.rooms.registry import SAVE_EVERY_S, UNLOAD_AFTER_S, Rooms, new_id
 from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
@@ -97,7 +99,7 @@ class Classes:
         try:
             copy = source and Sharing(self.rooms).copy_into_class(source, class_id)
             room = copy or self.rooms.open(scenario, None, class_id)
-            planned = [events.PlanLoaded(msgspec.to_builtins(list(plan.items)))] if plan else []
+            planned = [events.PlanLoaded(msgspec.to_builtins(in_class(plan.items, class_id)))] if plan else []
             self.record(class_id, "owner", [events.ClassOpened(title, room), *planned])
         except Refused:
             with suppress(Refused):
@@ -157,6 +159,14 @@ class Classes:
 
     def state(self, class_id: str) -> ClassState:
         return self.read(class_id).state
+
+    def own_lesson(self, slug: str) -> Lesson | None:
+        """Return a lesson that a teacher has added to a class's plan or homework. Raises Refused("unknown_class")."""
+        if (class_id := class_of(slug)) is None:
+            return None
+        state = self.state(class_id)
+        files = files_in([*state.plan, *(item for one in state.homework.values() for item in one.items)]).get(slug)
+        return parsed(slug, files) if files else None
 
     def _own(self, class_id: str) -> Classroom:
         """Return the class in order to change it, and become its owner if necessary. Raises Refused."""

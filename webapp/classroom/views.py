@@ -27,6 +27,7 @@ from webapp.classroom.admission import MustWait, as_typed
 from webapp.classroom.commands import ITEMS_MAX, NAME_MAX, TITLE_MAX
 from webapp.classroom.homework.proofs import CHALLENGES
 from webapp.classroom.jobs import DescribeCluster
+from webapp.classroom.own_lessons import CheckLesson, files_in, parsed
 from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line
 from webapp.classroom.plan import HISTORY_MAX, NOTES_MAX, ClassPlan
 from webapp.classroom.preparation import checked
@@ -39,7 +40,7 @@ from webapp.classroom.state import ACTIVITIES
 from webapp.i18n.languages import current_language, translating
 from webapp.lessons.exercises import exercises
 from webapp.lessons.experiment import UNSURE
-from webapp.lessons.lesson import Library
+from webapp.lessons.lesson import HTML_MAX, SHIPPED, YAML_MAX, Lesson, LessonFiles, Library
 from webapp.lessons.rendering import plain_translation
 from webapp.lessons.views import lesson_boot, lesson_summary
 from webapp.paths import TEMPLATES
@@ -157,6 +158,7 @@ def _set_up(site: Site) -> None:
     store, unload_after_s = site.monitored(SqlClassStore(site.store)), settings.unload_after_s
     classes = Classes(store, rooms, lambda slug: lessons.get(slug).experiment, opening, wall_ms, unload_after_s)
     site.add(classes)
+    lessons.find_unlisted = classes.own_lesson
     site.add(ClassSockets(site, classes))
     site.add(JoinLimits(settings.wrong_codes, site.limits.shared))
     site[LogAccess].check = _check_log_access
@@ -313,19 +315,26 @@ def checked_plan(plan: ClassPlan) -> ClassPlan:
 
 
 def run_job(job: Job) -> Answer:
-    """Run a job that takes a few seconds at most. Raises Refused."""
-    return site().pool.result(lambda: job, visitor.get(), is_short=True)
+    """Run a job. Hand-ins never wait for the check of a lesson, which can be slow. Raises Refused."""
+    return site().pool.result(lambda: job, visitor.get(), is_short=not isinstance(job, CheckLesson))
+
+
+def _lessons(class_id: str) -> list[Lesson]:
+    """Return the teacher's own lessons in the plan of a class, and then the site's. Raises Refused("unknown_class")."""
+    own = files_in(site()[Classes].state(class_id).plan)
+    return [*(parsed(slug, files) for slug, files in own.items()), *site()[Library]]
 
 
 def _class(name: str, class_id: str, slug: str | None) -> str:
     """Render a page of a class. Raises Refused: unknown_class or unknown_lesson."""
     site()[Classes].row(class_id)
     lesson = None if slug is None else site()[Library].get(slug)
+    listed = site()[Library] if name == "classroom/student" else _lessons(class_id)
     boot = sandbox_boot(scenario=None) | {
         "class_id": class_id,
         "audience": site()[ClassSockets].relay is not None,
         "limits": LIMITS,
-        "lessons": [lesson_summary(one) | {"first": one.experiment.steps[0].id} for one in site()[Library]],
+        "lessons": [lesson_summary(one) | {"first": one.experiment.steps[0].id} for one in listed],
     }
     # Students get the feedback to a prediction when the class has moved on.
     data: dict[str, Any] = {} if lesson is None else lesson_boot(lesson, feedback=name != "classroom/student")
@@ -345,9 +354,11 @@ def editor() -> str:
         "lessons": [lesson_summary(lesson) for lesson in site()[Library]],
         "activities": {name: list(kind.variants) for name, kind in ACTIVITIES.items()},
         "now_ms": wall_ms(),
+        "skeleton": {kind: (SHIPPED / f"skeleton.{kind}").read_text("utf-8") for kind in ("html", "yaml")},
         "challenges": list(CHALLENGES),
         "exercises": [(name, exercise.title) for name, exercise in exercises().items()],
-        "limits": LIMITS | {"history": HISTORY_MAX, "notes": NOTES_MAX, "items": ITEMS_MAX},
+        "limits": LIMITS
+        | {"history": HISTORY_MAX, "notes": NOTES_MAX, "items": ITEMS_MAX, "html": HTML_MAX, "yaml": YAML_MAX},
     }
     return page("classroom/plan", with_account(boot))
 
@@ -358,6 +369,14 @@ def check() -> Response:
     given = body(ClassPlan)
     checked_plan(given)
     return responses.json(given)
+
+
+@feature.post("/plan/lesson")
+@costs(Cost.CREATES)
+def check_lesson() -> Response:
+    """Check a teacher's own lesson, without storing it."""
+    answer = run_job(CheckLesson(body(LessonFiles)))
+    return responses.json({"problems": answer["problems"], "lesson": answer["lesson"]})
 
 
 @feature.post("/plan/cluster")
@@ -393,9 +412,8 @@ class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
 
 @feature.get("/teach/<class_id>/report")
 def report_page(class_id: str) -> str:
-    site()[Classes].row(class_id)
     lessons = []
-    for lesson in site()[Library]:
+    for lesson in _lessons(class_id):
         steps = {step.id: _lesson_texts(lesson.slug, step.id).question for step in lesson.experiment.steps}
         lessons.append({"slug": lesson.slug, "title": lesson_summary(lesson)["title"], "steps": steps})
     return page("classroom/report", {"class_id": class_id, "lessons": lessons})

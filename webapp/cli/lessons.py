@@ -8,7 +8,7 @@ import click
 from webapp.cli.console import fail
 from webapp.lessons import checking
 from webapp.lessons.experiment import BrokenLesson, Problem
-from webapp.lessons.lesson import SHIPPED, Lesson, built_in, lesson_files, number_and_slug
+from webapp.lessons.lesson import SHIPPED, Lesson, lesson_files, number_and_slug
 
 _FOLDER = click.Path(file_okay=False, path_type=Path)
 
@@ -49,7 +49,7 @@ def check(paths: tuple[Path, ...]) -> None:
     A lesson has two files, NN-slug.html and NN-slug.yaml. Name one of them, or a folder to check all lessons in it.
     Without arguments, this checks the built-in lessons.
 
-    Each problem is printed with its file and line. Exit status: 1 if there are any problems, otherwise 0.
+    Each problem is printed with its file and line. Exit status: 1 if there's more than warnings, otherwise 0.
     """
     files = [file for path in paths or (SHIPPED,) for file in (lesson_files(path) if path.is_dir() else [path])]
     if not files:
@@ -62,11 +62,10 @@ def check(paths: tuple[Path, ...]) -> None:
         except BrokenLesson as broken:
             found = list(broken.problems)
         problems += found
-        if not found:
+        if all(problem.is_warning for problem in found):
             goals, numbers = len(lesson.experiment.goals), len(lesson.experiment.measures)
             click.echo(f"{file.stem}: OK. Goals: {goals}, numbers: {numbers}, digest: {lesson.run.digest}")
-    if not paths and not problems:
-        problems += checking.terms_problems(built_in())
     if problems:
         click.echo("\n".join(map(str, problems)), err=True)
+    if not all(problem.is_warning for problem in problems):
         raise SystemExit(1)

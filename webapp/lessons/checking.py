@@ -10,18 +10,17 @@ from lxml import etree
 from msgspec import structs
 
 from engine.changes import GoalState, MeasureState
+from engine.checks.goal_tracker import Derived
+from engine.goals import Goal
 from engine.goals import problems as pattern_problems
 from engine.outcomes import Refused
 from engine.settings import Settings
 from engine.units import Us
-from webapp.i18n.catalog import explain, sentence
+from webapp.i18n.catalog import explain
 from webapp.lessons.experiment import CONTROLS, UNSURE, Experiment, LessonStep, Problem
-from webapp.lessons.lesson import Lesson, RefusedCue, ScriptRun, begins_us, shown
-from webapp.lessons.prose import CONDITIONAL, TERMS, Element, plain
+from webapp.lessons.lesson import Lesson, RefusedCue, ScriptRun, StepResults, begins_us, shown
+from webapp.lessons.prose import CONDITIONAL, TERMS, Element
 from webapp.rooms.scenarios import text_of
-
-# Steps of the kind do can be anywhere between the first and the last step.
-_ORDER = ("claim", "predict", "number", "change", "why")
 
 # The goals and measures of a step, as in ``Experiment.goals`` and ``Experiment.measures``.
 _PARTS = (("goals", "tasks"), ("goals", "proofs"), ("measures", "numbers"), ("measures", "near"))
@@ -32,22 +31,38 @@ _PACES = {"hasty": 0.3, "slow": 20}
 # How long the answer to a mistake may take, in seconds.
 _ANSWER_S = 10
 
+# How much of the run to show if it misses a goal.
+_SEEN_MAX = 8
+
 # Problems in the experiment's file: the path of each, such as ``$.steps[2].proof``, and what's wrong.
 Found: TypeAlias = Iterator[tuple[str, str]]
 
 
 def check(lesson: Lesson) -> list[Problem]:
-    """Return all problems of a lesson, sorted by line. If there are none, the lesson is ready to publish."""
-    if problems := [*blocking_problems(lesson), *wording_problems(lesson)]:
-        return sorted(problems)
-    found = [*_results(lesson, lesson.run), *_puzzle(lesson)] or [*_rehearsals(lesson), *_near_misses(lesson)]
-    return sorted([*_located(lesson, found), *number_problems(lesson)])
+    """Return all problems and warnings of a lesson, sorted by line. Only a valid experiment can be run."""
+    problems = [*_mismatches(lesson), *wording_problems(lesson), *_unexplained_numbers(lesson)]
+    found = [*_patterns(lesson)] or [*_refusals(lesson)]
+    if not found:
+        try:
+            found += _story(lesson)
+            found += _puzzle(lesson) if lesson.experiment.has_puzzle else ()
+            found += _near_misses(lesson)
+            found += _wrong_numbers(lesson)
+        except RefusedCue:
+            # ``stated`` needs the puzzle's run, whose problem is already in the list.
+            pass
+        except Refused as refused:
+            found.append(("$.steps", f"the simulation refuses this: {explain(refused)}"))
+    return sorted([*problems, *_located(lesson, found)])
 
 
 def blocking_problems(lesson: Lesson) -> list[Problem]:
     """Return the problems that keep a lesson from being shown, such as files that don't match or invalid commands."""
-    found = _located(lesson, chain(_shape(lesson), _patterns(lesson)))
-    return sorted([*found, *reference_problems(lesson)]) or _located(lesson, _refusals(lesson))
+    return sorted([*_mismatches(lesson), *_located(lesson, [*_patterns(lesson)] or _refusals(lesson))])
+
+
+def _mismatches(lesson: Lesson) -> list[Problem]:
+    return [*lesson.prose.problems, *_located(lesson, _shape(lesson)), *reference_problems(lesson)]
 
 
 def _located(lesson: Lesson, found: Iterable[tuple[str, str]]) -> list[Problem]:
@@ -56,7 +71,9 @@ def _located(lesson: Lesson, found: Iterable[tuple[str, str]]) -> list[Problem]:
 
 def _refusals(lesson: Lesson) -> Found:
     try:
-        text_of(lesson.opening(lesson.experiment.steps[-1].id, show=True).scenario)
+        # A puzzle has its own scenario, so the step before it has the longest script.
+        for step in lesson.experiment.steps[-2:]:
+            text_of(lesson.opening(step.id, show=True).scenario)
         _ = lesson.run
     except RefusedCue as error:
         yield f"$.steps[{error.step}].script[{error.cue}]", str(error)
@@ -65,7 +82,7 @@ def _refusals(lesson: Lesson) -> Found:
 
 
 def _shape(lesson: Lesson) -> Found:
-    """Check each step, that the steps match the sections of the text, and that their kinds are in order."""
+    """Check each step, that the steps match the sections of the text, and the kinds of the first and last."""
     steps = lesson.experiment.steps
     named = [step.id for step in steps]
     written = list(lesson.prose.sections)
@@ -76,18 +93,10 @@ def _shape(lesson: Lesson) -> Found:
             yield f"$.steps[{place}].id", f"two steps have the ID {step.id}"
         yield from ((f"$.steps[{place}]{path}", reason) for path, reason in _step(lesson, step))
     kinds = [step.kind for step in steps]
-    rest = iter(kinds)
-    for kind in (*_ORDER, "do"):
-        if kind not in kinds:
-            yield "$.steps", f"a step of the kind {kind} is missing"
-        elif kind in _ORDER and kind not in rest:
-            # ``in`` consumes the iterator, so this finds kinds only in this order.
-            yield "$.steps", f"the kinds of steps must be in this order: {', '.join(_ORDER)}"
-            break
     if kinds[:1] != ["claim"]:
         yield "$.steps[0]", "the first step must be of the kind claim"
-    if kinds[-1] != "puzzle" or "puzzle" in kinds[:-1]:
-        yield f"$.steps[{len(kinds) - 1}]", "the last step must be of the kind puzzle"
+    if "puzzle" in kinds[:-1]:
+        yield f"$.steps[{kinds.index('puzzle')}]", "only the last step can be of the kind puzzle"
 
 
 def _step(lesson: Lesson, step: LessonStep) -> Found:
@@ -177,9 +186,9 @@ def _results(lesson: Lesson, run: ScriptRun) -> Found:
         path, before, after = f"$.steps[{place}]", run.results[place], run.results[place + 1]
         for part in ("tasks", "proofs"):
             for number, goal in enumerate(getattr(step, part)):
-                where, end = f"{path}.{part}[{number}]", after.goals[goal.id]
+                where = f"{path}.{part}[{number}]"
                 if goal.id not in after.met:
-                    yield where, f"the scripts don't meet {goal.id}: {end.count} of {end.needed} by the end of the step"
+                    yield where, f"the scripts don't meet {goal.id}: {_shortfall(goal, run, after)}"
                 elif part == "tasks" and goal.id in before.met:
                     yield where, f"{goal.id} is already met before its step starts"
         for near in dict.fromkeys(filter(None, _answers(step, run, before.at_us))):
@@ -205,11 +214,31 @@ def _results(lesson: Lesson, run: ScriptRun) -> Found:
                 yield f"{path}.lasts_ms", f"{step.proof} isn't met in this time"
 
 
-def _rehearsals(lesson: Lesson) -> Found:
-    """Check the same claims for learners who do the tasks by hand."""
+def _shortfall(goal: Goal, run: ScriptRun, end: StepResults) -> str:
+    """Say how far a run got toward a goal, and which values it had in the goal's fields."""
+    fields = [*goal.where] or ["id"]
+    derived, seen = Derived({*fields}), list[str]()
+    readers = {field: derived.reader(goal.kind, field) for field in fields}
+    for change in (change for change in run.changes if change.at_us <= end.at_us):
+        derived.observe(change)
+        if change.kind == goal.kind and change.fields is not None:
+            seen.append(", ".join(f"{field}: {read(change.id, change.fields)}" for field, read in readers.items()))
+    latest = [f"{{{one}}}" for one in dict.fromkeys(reversed(seen))][:_SEEN_MAX]
+    state, since = end.goals[goal.id], f" after {goal.after}" if goal.after else ""
+    return (
+        f"{state.count} of {state.needed}{since} by the end of the step (lasts_ms)."
+        f" Of the kind {goal.kind}, the run had, latest first: {_list(latest)}"
+    )
+
+
+def _story(lesson: Lesson) -> Found:
+    """Check the claims for the scripts, and those that hold also for learners who do the tasks by hand."""
+    found = [*_results(lesson, lesson.run)]
+    yield from found
     for pace, think_s in _PACES.items():
-        run = lesson.run_part(lesson.experiment.story, think_s)
-        yield from ((path, f"at a {pace} learner's pace, {reason}") for path, reason in _results(lesson, run))
+        for path, reason in _results(lesson, lesson.run_part(lesson.experiment.story, think_s)):
+            if path not in dict(found):
+                yield path, f"at a {pace} learner's pace, {reason}"
 
 
 def _puzzle(lesson: Lesson) -> Found:
@@ -224,7 +253,8 @@ def _puzzle(lesson: Lesson) -> Found:
     by_hand = {pace: lesson.run_part(puzzle, think_s) for pace, think_s in _PACES.items()}
     for number, goal in enumerate(step.tasks):
         if goal.id not in solved.results[-1].met:
-            yield f"{path}.tasks[{number}]", f"the script doesn't meet {goal.id}"
+            reason = f"the script doesn't meet {goal.id}: {_shortfall(goal, solved, solved.results[-1])}"
+            yield f"{path}.tasks[{number}]", reason
         else:
             paces = (pace for pace, run in by_hand.items() if goal.id not in run.results[-1].met)
             yield from ((f"{path}.tasks[{number}]", f"a {pace} learner doesn't meet {goal.id}") for pace in paces)
@@ -283,7 +313,6 @@ def _list(names: Iterable[str]) -> str:
 SENTENCE_WORDS_MAX = 22
 PARAGRAPH_SENTENCES_MAX = 4
 WHY_SENTENCES = 3
-# For lessons that end with a puzzle.
 STEP_WORDS_MAX = 60
 
 _END = re.compile(r"(?<=[.!?])\s+")
@@ -298,44 +327,44 @@ GENERAL = "general"
 # Doesn't match digits in names, such as n1 or v2.
 _NUMBER = re.compile(rf"(?<![\w.])(?:\d+(?:\.\d+)?|{'|'.join(WORDS)})(?![\w])", re.IGNORECASE)
 
-# Selects a block's text without code, and without numbers that are inserted from the run.
-_WRITTEN = etree.XPath(".//text()[not(parent::code or parent::q-number or parent::q-run)]")
-
-# Words that readers understand without an explanation.
-EVERYDAY = frozenset(
-    {"client", "concurrent", "crash", "digest", "key", "message", "node", "outage", "read", "tie", "version", "write"}
-)
+# Selects a block's text without code, citations, and numbers that are inserted from the run.
+_WRITTEN = etree.XPath(".//text()[not(ancestor::code or ancestor::cite or parent::q-number or parent::q-run)]")
 
 
 def wording_problems(lesson: Lesson) -> Iterator[Problem]:
-    """Check that the text is easy to follow."""
+    """Yield warnings if the text isn't easy to follow."""
     prose = lesson.prose
     for block in prose.blocks():
         sentences = _sentences(block)
         if not sentences and not len(block):
-            yield prose.problem(block, f"<{block.tag}> is empty")
-        for words in (len(text.split()) for text in sentences):
+            yield prose.warning(block, f"<{block.tag}> is empty")
+        for words in map(_word_count, sentences):
             if words > SENTENCE_WORDS_MAX:
-                yield prose.problem(block, f"this sentence has {words} words. The limit is {SENTENCE_WORDS_MAX}")
+                yield prose.warning(block, f"this sentence has {words} words. Aim for {SENTENCE_WORDS_MAX} at most")
         if len(sentences) > PARAGRAPH_SENTENCES_MAX:
-            reason = f"this paragraph has {len(sentences)} sentences. The limit is {PARAGRAPH_SENTENCES_MAX}"
-            yield prose.problem(block, reason)
+            reason = f"this paragraph has {len(sentences)} sentences. Aim for {PARAGRAPH_SENTENCES_MAX} at most"
+            yield prose.warning(block, reason)
     kinds = {step.id: step.kind for step in lesson.experiment.steps}
     for name, section in prose.sections.items():
-        if [child.tag for child in section].count("h2") != 1 or section[0].tag != "h2":
-            yield prose.problem(section, "a section must start with an <h2>, and have only this one")
         # Other paragraphs appear only if they're needed.
         always = (one for one in section.iter("p", "li") if all(f"data-{on}" not in one.attrib for on in CONDITIONAL))
-        words = sum(len(plain(block).split()) for block in always)
+        words = sum(_word_count(text) for block in always for text in _sentences(block))
         if words > STEP_WORDS_MAX:
-            yield prose.problem(section, f"this step has {words} words. The limit is {STEP_WORDS_MAX}")
+            yield prose.warning(section, f"this step has {words} words. Aim for {STEP_WORDS_MAX} at most")
         count = sum(len(_sentences(block)) for block in section.iter("p"))
         if kinds.get(name) == "why" and count != WHY_SENTENCES:
-            yield prose.problem(section, f"the explanation must have {WHY_SENTENCES} sentences, not {count}")
+            yield prose.warning(section, f"the explanation should have {WHY_SENTENCES} sentences, not {count}")
+
+
+def _word_count(text: str) -> int:
+    """Count the words, but not signs such as = and +."""
+    return sum(any(map(str.isalnum, word)) for word in text.split())
 
 
 def _sentences(block: Element) -> list[str]:
-    return [text for text in _END.split(plain(block)) if text]
+    """Return a block's sentences, without its citations."""
+    uncited = "".join(block.xpath(".//text()[not(ancestor::cite)]"))
+    return [text for text in _END.split(uncited.strip()) if text]
 
 
 def reference_problems(lesson: Lesson) -> Iterator[Problem]:
@@ -345,10 +374,11 @@ def reference_problems(lesson: Lesson) -> Iterator[Problem]:
     choices = {f"{step.id}:{choice}": place for place, step in enumerate(experiment.steps) for choice in step.choices}
     unsure = {f"{step.id}:{UNSURE}" for step in experiment.steps if step.kind == "predict"}
     reads = {goal.id for goal in experiment.goals if goal.kind == "operation" and goal.where.get("type") == "read"}
+    goals = {goal.id for step in experiment.steps if step.kind == "puzzle" for goal in step.tasks}
     answered = set()
     for element in prose.root.iter("q-term", "q-number", "q-run", "q-goal", "figure", "p"):
         of, side = element.get("of"), element.get("side")
-        if element.tag == "q-goal" and of not in {goal.id for goal in experiment.steps[-1].tasks}:
+        if element.tag == "q-goal" and of not in goals:
             yield prose.problem(element, f"the puzzle has no goal {of}")
         if element.tag == "figure" and of not in (reads if element.get("data-figure") == "reads" else {None}):
             yield prose.problem(element, "only the figure reads has `of`, and it needs a goal that counts reads")
@@ -369,27 +399,31 @@ def reference_problems(lesson: Lesson) -> Iterator[Problem]:
             yield lesson.yaml.problem(f"$.steps[{place}].choices", reason)
 
 
-def number_problems(lesson: Lesson) -> Iterator[Problem]:
-    """Check that ``stated`` explains each number in the text, and that the run has the same value."""
+def _unexplained_numbers(lesson: Lesson) -> Iterator[Problem]:
+    """Yield warnings unless ``stated`` has exactly the numbers in the text."""
     stated = lesson.experiment.stated
     used = set()
     for block in lesson.prose.blocks():
         for number in _NUMBER.findall("".join(_WRITTEN(block))):
             used.add(number.lower())
             if number.lower() not in stated:
-                yield lesson.prose.problem(block, f"the number {number} has no source. Add it to stated")
-    for number, names in stated.items():
+                reason = f"the number {number} has no source. Add it to stated, or put it in <cite>"
+                yield lesson.prose.warning(block, reason)
+    for number in stated.keys() - used:
+        yield structs.replace(lesson.yaml.problem(f"$.stated.{number}", f"{number} isn't in the text"), is_warning=True)
+
+
+def _wrong_numbers(lesson: Lesson) -> Found:
+    """Check that the run has the values that ``stated`` claims."""
+    for number, names in lesson.experiment.stated.items():
         for name in (names,) if isinstance(names, str) else names:
             if name == GENERAL:
                 continue
             values = _values(lesson, lesson.experiment, lesson.run, name)
             if not values:
-                yield lesson.yaml.problem(f"$.stated.{number}", f"unknown number, goal, or setting {name}")
+                yield f"$.stated.{number}", f"unknown number, goal, or setting {name}"
             elif str(WORDS.get(number, number)) not in values:
-                reason = f"{name} is {', '.join(dict.fromkeys(values))} when the scripts run"
-                yield lesson.yaml.problem(f"$.stated.{number}", reason)
-        if number not in used:
-            yield lesson.yaml.problem(f"$.stated.{number}", f"{number} isn't in the text")
+                yield f"$.stated.{number}", f"{name} is {', '.join(dict.fromkeys(values))} when the scripts run"
 
 
 def _values(lesson: Lesson, experiment: Experiment, run: ScriptRun, name: str) -> list[str]:
@@ -400,7 +434,7 @@ def _values(lesson: Lesson, experiment: Experiment, run: ScriptRun, name: str) -
     """
     if name.startswith("comparison."):
         return _values(lesson, experiment, run.comparison, name.removeprefix("comparison.")) if run.comparison else []
-    if name.startswith("puzzle."):
+    if name.startswith("puzzle.") and experiment.has_puzzle:
         puzzle = experiment.puzzle
         return _values(lesson, puzzle, lesson.run_part(puzzle), name.removeprefix("puzzle."))
     if name == "clients":
@@ -413,19 +447,3 @@ def _values(lesson: Lesson, experiment: Experiment, run: ScriptRun, name: str) -
     if name in results[-1].measures:
         return [shown(result.measures[name].value) for result in results]
     return [shown(getattr(result.cluster, name)) for result in results if hasattr(result.cluster, name)]
-
-
-def terms_problems(lessons: Iterable[Lesson]) -> Iterator[Problem]:
-    """Yield the terms that are used before a ``q-term`` explains them."""
-    words = {term: sentence(f"term.{term}.word") for term in TERMS}
-    known = set(EVERYDAY)
-    for lesson in lessons:
-        for block in lesson.prose.blocks():
-            known |= {mark.get("of", "") for mark in block.iter("q-term")}
-            if block.tag in ("h1", "h2") or block.get("class") in ("claim", "topics"):
-                continue
-            text = plain(block)
-            for term, word in words.items():
-                if term not in known and re.search(rf"\b{re.escape(word)}(?:e?s)?\b", text, re.IGNORECASE):
-                    known.add(term)
-                    yield lesson.prose.problem(block, f"{word} is used before a <q-term> explains it")

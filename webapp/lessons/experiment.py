@@ -23,14 +23,15 @@ _S = TypeVar("_S")
 
 
 class Problem(Struct, frozen=True, order=True):
-    """A problem. ``file`` is a name without its folder, and ``line`` counts from 1."""
+    """A problem. ``file`` is a name without its folder, and ``line`` counts from 1. A warning stops nothing."""
 
     file: str
     line: int
     reason: str
+    is_warning: bool = False
 
     def __str__(self) -> str:
-        return f"{self.file}:{self.line}: {self.reason}"
+        return f"{self.file}:{self.line}: {'warning: ' * self.is_warning}{self.reason}"
 
 
 class BrokenLesson(Exception):
@@ -89,6 +90,14 @@ class YamlFile(Struct, frozen=True):
         """Return the content as lists, dicts, and scalars, or None if it's empty. Raises BrokenLesson."""
         root: Any = self._parse()
         return None if root is None else self._value(root, iter(range(VALUES_MAX)), 1)
+
+    def convert(self, content: object, kind: type[_S], path: str = "$") -> _S:
+        """Return a part of the content, which is at ``path``, as a type. Raises BrokenLesson."""
+        try:
+            return msgspec.convert(content, kind)
+        except msgspec.ValidationError as error:
+            reason, _, where = str(error).partition(" - at `$")
+            raise BrokenLesson(self.problem(path + where.rstrip("`"), reason)) from None
 
     def problem(self, path: str, reason: str) -> Problem:
         """Return a problem with its line.
@@ -192,6 +201,8 @@ CONTROLS = (
     "verdict",
     "workload",
 )
+
+STEPS_MAX = 20
 
 # “I don't know”, a choice that the page adds to each prediction.
 UNSURE = "unsure"
@@ -310,7 +321,7 @@ class Experiment(_Part, frozen=True, kw_only=True):
     scenario: Setup = Setup()
     seed: Annotated[int, Meta(ge=0, le=2**53 - 1)] = 1
     speed: Speed = SPEED_DEFAULT
-    steps: Annotated[tuple[LessonStep, ...], Meta(min_length=1, max_length=20)]
+    steps: Annotated[tuple[LessonStep, ...], Meta(min_length=1, max_length=STEPS_MAX)]
     stated: dict[str, str | tuple[str, ...]] = {}
     hides_quorums: bool = False
 
@@ -323,12 +334,12 @@ class Experiment(_Part, frozen=True, kw_only=True):
 
     def part_of(self, step: str) -> tuple["Experiment", int]:
         """Return the puzzle or the story, whichever has a step, and its position there. Raises like ``place``."""
-        return (self.puzzle, 0) if step == self.steps[-1].id else (self.story, self.place(step))
+        return (self.puzzle, 0) if self.has_puzzle and step == self.steps[-1].id else (self.story, self.place(step))
 
     def awaited(self, place: int) -> str | None:
         """Return the goal that the run must meet before a step is shown, because the step tells the result."""
         before = self.steps[place - 1]
-        return before.proof if before.lasts_ms else None
+        return before.proof if place and before.lasts_ms else None
 
     def is_stopped(self, place: int) -> bool:
         """Return True if an earlier step has stopped time, and it hasn't continued before this one."""
@@ -338,6 +349,10 @@ class Experiment(_Part, frozen=True, kw_only=True):
         """Return True if saying how an operation gets its outcome would give a prediction away in this step."""
         is_in_flight = any(step.kind == "predict" and step.lasts_ms for step in self.steps[place : place + 2])
         return is_in_flight or any(step.hides_threshold for step in self.steps[place:])
+
+    @property
+    def has_puzzle(self) -> bool:
+        return self.steps[-1].kind == "puzzle"
 
     @property
     def story(self) -> "Experiment":
@@ -373,17 +388,34 @@ class Experiment(_Part, frozen=True, kw_only=True):
         return tuple(found)
 
 
-def read_yaml(path: Path, kind: type[_S]) -> tuple[_S, YamlFile]:
-    """Read an experiment or an incident, and return it with its file. Raises BrokenLesson."""
+def read_text(path: Path) -> str:
+    """Return the text of a file. Raises BrokenLesson."""
     try:
-        file = YamlFile(path.name, path.read_text(encoding="utf-8"))
+        return path.read_text(encoding="utf-8")
     except OSError as error:
         raise BrokenLesson(Problem(path.name, 1, f"cannot be read: {error.strerror}.")) from None
     except UnicodeDecodeError as error:
         line = error.object.count(b"\n", 0, error.start) + 1
         raise BrokenLesson(Problem(path.name, line, f"is not UTF-8: {error.reason}")) from None
+
+
+def read_yaml(path: Path, kind: type[_S]) -> tuple[_S, YamlFile]:
+    """Read an experiment or an incident, and return it with its file. Raises BrokenLesson."""
+    file = YamlFile(path.name, read_text(path))
+    return file.convert(file.load(), kind), file
+
+
+def experiment_in(file: YamlFile) -> Experiment:
+    """Return a file's experiment. Raises BrokenLesson, with the first problem of each step."""
+    content = file.load()
     try:
-        return msgspec.convert(file.load(), kind), file
-    except msgspec.ValidationError as error:
-        reason, _, where = str(error).partition(" - at `")
-        raise BrokenLesson(file.problem(where.rstrip("`"), reason)) from None
+        return file.convert(content, Experiment)
+    except BrokenLesson as broken:
+        problems = {*broken.problems}
+    steps = content.get("steps") if isinstance(content, dict) else None
+    for place, step in enumerate(steps[:STEPS_MAX] if isinstance(steps, list) else ()):
+        try:
+            file.convert(step, LessonStep, f"$.steps[{place}]")
+        except BrokenLesson as broken:
+            problems.update(broken.problems)
+    raise BrokenLesson(*sorted(problems))

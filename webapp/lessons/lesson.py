@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from functools import cache, cached_property
 from pathlib import Path
-from typing import TypeVar
+from typing import Annotated, TypeVar
 
-from msgspec import Struct, structs
+from msgspec import Meta, Struct, structs
 
 from engine import Scenario, Scripted
 from engine.changes import Change, ClusterState, GoalState, MeasureState, MessageState, OperationState, WorkloadState
@@ -19,10 +19,20 @@ from engine.commands import Command, Gossip, OperationCommand, Promote
 from engine.outcomes import Refused
 from engine.units import MS, SECOND, Us
 from webapp.i18n.catalog import explain, rounded
-from webapp.lessons.experiment import BrokenLesson, Cue, Experiment, LessonStep, Problem, Setup, read_yaml
+from webapp.lessons.experiment import (
+    BrokenLesson,
+    Cue,
+    Experiment,
+    LessonStep,
+    Problem,
+    Setup,
+    YamlFile,
+    experiment_in,
+    read_text,
+)
 from webapp.lessons.prose import Prose
 from webapp.paths import TEMPLATES
-from webapp.rooms.run import MonitoredCluster, Run
+from webapp.rooms.run import WORK_MAX, MonitoredCluster, Run
 from webapp.rooms.scenarios import RoomStart
 
 # “Play step” waits this long before the first command, in wall-clock time, so that learners see the starting point.
@@ -45,7 +55,18 @@ _NAME = re.compile(r"(?P<number>\d\d)-(?P<slug>[a-z][a-z0-9]*(?:-[a-z0-9]+)*)")
 
 SHIPPED = TEMPLATES / "lessons"
 
+# For the files of a teacher's own lesson, in characters. The text can contain pictures.
+HTML_MAX = 300_000
+YAML_MAX = 30_000
+
 _S = TypeVar("_S")
+
+
+class LessonFiles(Struct, frozen=True, forbid_unknown_fields=True):
+    """The two files of a teacher's own lesson."""
+
+    html: Annotated[str, Meta(max_length=HTML_MAX)]
+    yaml: Annotated[str, Meta(max_length=YAML_MAX)]
 
 
 class StepResults(Struct, frozen=True):
@@ -134,7 +155,9 @@ class _Player:
         return structs.replace(run, comparison=others[0] if others else None)
 
     def _advance(self, at_us: Us) -> None:
-        deque(self._run.advance(at_us, in_step=False), maxlen=0)
+        for _ in self._run.advance(at_us, in_step=False):
+            if self._run.work > WORK_MAX:
+                raise Refused("too_long", max=WORK_MAX)
 
     def _run_script(self, place: int, step: LessonStep) -> None:
         end_us = begins_us(self._experiment, place + 1)
@@ -216,11 +239,22 @@ def _results(cluster: MonitoredCluster) -> StepResults:
 class Lesson:
     """A lesson. Slow results are computed once, when they're first needed."""
 
-    def __init__(self, path: Path) -> None:
-        """Read the lesson from ``path``, which can be either of its two files. Raises BrokenLesson."""
+    def __init__(self, path: Path, files: LessonFiles | None = None) -> None:
+        """Read the lesson from ``files``, or else from ``path``, which is either of its files. Raises BrokenLesson."""
         self.number, self.slug = number_and_slug(path.stem)
-        self.prose = Prose(path.with_suffix(".html"))
-        self.experiment, self.yaml = read_yaml(path.with_suffix(".yaml"), Experiment)
+        html, yaml = path.with_suffix(".html"), path.with_suffix(".yaml")
+        self.yaml = YamlFile(yaml.name, files.yaml if files else read_text(yaml))
+        problems: tuple[Problem, ...] = ()
+        try:
+            self.prose = Prose(html.name, files.html if files else read_text(html))
+        except BrokenLesson as broken:
+            problems = broken.problems
+        try:
+            self.experiment = experiment_in(self.yaml)
+        except BrokenLesson as broken:
+            raise BrokenLesson(*(problems or self.prose.problems), *broken.problems) from None
+        if problems:
+            raise BrokenLesson(*problems)
         self.title = self.prose.title
         # The context of the lesson's texts in the translations.
         self.context = f"lesson.{self.slug}"
@@ -307,11 +341,12 @@ def shown(value: float | str | None) -> str:
 
 
 class Library:
-    """The lessons, sorted by number."""
+    """The lessons, sorted by number. ``find_unlisted`` returns any other lesson by its slug, or None."""
 
     def __init__(self, *folders: Path | None) -> None:
         """Load the lessons. Raises BrokenLesson if a file can't be read, or if two lessons have the same slug."""
         self._lessons: dict[str, Lesson] = {}
+        self.find_unlisted: Callable[[str], Lesson | None] = lambda _slug: None
         problems: list[Problem] = []
         for path in (path for folder in folders if folder for path in lesson_files(folder)):
             try:
@@ -319,6 +354,7 @@ class Library:
             except BrokenLesson as broken:
                 problems += broken.problems
                 continue
+            problems += lesson.prose.problems
             if lesson.slug in self._lessons:
                 problems.append(Problem(path.name, 1, f"another lesson has the slug {lesson.slug}"))
             self._lessons[lesson.slug] = lesson
@@ -329,10 +365,10 @@ class Library:
         return iter(sorted(self._lessons.values(), key=lambda lesson: lesson.number))
 
     def get(self, slug: str) -> Lesson:
-        """Return a lesson. Raises Refused("unknown_lesson")."""
-        if slug not in self._lessons:
+        """Return a lesson. Raises Refused: unknown_lesson, or what ``find_unlisted`` raises."""
+        if (lesson := self._lessons.get(slug) or self.find_unlisted(slug)) is None:
             raise Refused("unknown_lesson", "slug")
-        return self._lessons[slug]
+        return lesson
 
     def opening(self, slug: str, step: str, show: bool) -> RoomStart:
         """Return a room for a step of a lesson. Raises Refused: unknown_lesson or unknown_step."""

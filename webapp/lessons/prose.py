@@ -6,12 +6,13 @@ and attributes. For how the page shows them, see webapp.lessons.rendering.
 
 import re
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any, TypeAlias
 
 from lxml import etree
 
-from webapp.i18n.catalog import ENGLISH
+from engine.outcomes import Refused
+from webapp.i18n.catalog import ENGLISH, explain
+from webapp.i18n.text_validation import picture
 from webapp.lessons.experiment import BrokenLesson, Problem
 
 # lxml has no type hints.
@@ -19,9 +20,9 @@ Element: TypeAlias = Any
 
 # Only BLOCKS contain text, and only INLINE elements can be inside them. FRAMES contain blocks.
 BLOCKS = frozenset({"h1", "h2", "h3", "p", "li", "td", "th", "figcaption"})
-FRAMES = frozenset({"article", "section", "ul", "ol", "table", "thead", "tbody", "tr", "figure"})
+FRAMES = frozenset({"article", "section", "ul", "ol", "table", "thead", "tbody", "tr", "figure", "img"})
 MARKS = frozenset({"q-node", "q-client", "q-value", "q-key", "q-term", "q-number", "q-run", "q-goal"})
-INLINE = MARKS | {"strong", "em", "code", "sup", "sub", "br", "a"}
+INLINE = MARKS | {"strong", "em", "code", "cite", "sup", "sub", "br", "a"}
 
 # Paragraphs with ``data-hint`` and so on appear only when they're needed.
 CONDITIONAL = ("hint", "near", "next", "feedback", "won")
@@ -37,6 +38,7 @@ ATTRIBUTES = {
     "q-goal": {"of"},
     "figure": {"data-figure", "of", "side"},
     "a": {"href"},
+    "img": {"src", "alt"},
 }
 
 # The pictures that a step can name. static/js/lessons/figures.js loads them.
@@ -50,20 +52,24 @@ _LINK = re.compile(r"https?://|mailto:|[^:/?#]*(?:[/?#]|\Z)")
 
 
 class Prose:
-    """A lesson's text. ``sections`` has the sections by the ID of their step, in order."""
+    """A lesson's text.
 
-    def __init__(self, path: Path) -> None:
-        """Read and check the file. Raises BrokenLesson."""
-        self.file = path.name
+    Attributes:
+        sections: By the ID of their step, in order.
+        problems: Markup that isn't allowed. If there's any, the text can be checked further, but must never be shown.
+    """
+
+    def __init__(self, file: str, text: str) -> None:
+        """Parse and check the text of a file. Raises BrokenLesson."""
+        self.file = file
         parser = etree.XMLParser(resolve_entities=False, no_network=True, remove_comments=True, remove_pis=True)
         try:
-            self.root: Element = etree.fromstring(path.read_bytes(), parser)
+            self.root: Element = etree.fromstring(text.encode(), parser)
         except etree.XMLSyntaxError as error:
             raise BrokenLesson(Problem(self.file, error.lineno or 1, f"{error.msg}.")) from None
-        except OSError as error:
-            raise BrokenLesson(Problem(self.file, 1, f"cannot be read: {error.strerror}.")) from None
+        self.problems = [problem for element in self.root.iter(etree.Element) for problem in self._misplaced(element)]
         if problems := list(self._malformed()):
-            raise BrokenLesson(*problems)
+            raise BrokenLesson(*problems, *self.problems)
         self.title = plain(self.root[0])
         self.claim = plain(self.root[1])
         self.minutes = int(self.root.get("data-minutes", "5"))
@@ -71,6 +77,9 @@ class Prose:
 
     def problem(self, element: Element, reason: str) -> Problem:
         return Problem(self.file, element.sourceline or 1, reason)
+
+    def warning(self, element: Element, reason: str) -> Problem:
+        return Problem(self.file, element.sourceline or 1, reason, is_warning=True)
 
     def _malformed(self) -> Iterator[Problem]:
         root = self.root
@@ -87,8 +96,6 @@ class Prose:
             yield self.problem(root, f"expected {expected} in <article>")
         elif not plain(root[2]):
             yield self.problem(root[2], "name the lesson's topics, as in: Sloppy quorums, hinted handoff")
-        for element in root.iter(etree.Element):
-            yield from self._misplaced(element)
 
     def _misplaced(self, element: Element) -> Iterator[Problem]:
         tag = str(element.tag)
@@ -111,10 +118,26 @@ class Prose:
             yield self.problem(element, f"text in <{tag}> must be inside a paragraph")
         if tag == "section" and not element.get("id"):
             yield self.problem(element, "a <section> needs the ID of its step")
-        if tag == "figure" and element.get("data-figure") not in FIGURES:
+        if tag == "section" and (len(element.findall("h2")) != 1 or element[0].tag != "h2"):
+            yield self.problem(element, "a section must start with an <h2>, and have only this one")
+        if tag == "section" and parent is not self.root:
+            yield self.problem(element, "a <section> must be directly inside <article>")
+        if element.get("class", "claim") not in ("claim", "topics"):
+            yield self.problem(element, "class must be claim or topics")
+        if tag == "img":
+            yield from self._bad_picture(element)
+        if tag == "figure" and element.get("data-figure") not in (*FIGURES, None):
             yield self.problem(element, f"data-figure must be one of {', '.join(FIGURES)}")
         if tag in ("q-term", "q-number", "q-run", "q-goal") and not element.get("of"):
             yield self.problem(element, f"<{tag}> needs the attribute of")
+
+    def _bad_picture(self, image: Element) -> Iterator[Problem]:
+        if not image.get("alt"):
+            yield self.problem(image, "<img> needs the attribute alt, which describes the picture")
+        try:
+            picture(image.get("src", ""), "src")
+        except Refused as refused:
+            yield self.problem(image, f"src must be a data: URL. {explain(refused)}")
 
     def blocks(self) -> Iterator[Element]:
         """Yield all blocks of text, in order. Each is translated as a whole."""
@@ -123,7 +146,9 @@ class Prose:
 
 def source(block: Element) -> str:
     """Return a block's text with its markup, as in the translation files."""
-    parts = [block.text or "", *(etree.tostring(child, encoding="unicode") for child in block)]
+    # The result is parsed again, so text must not turn into markup.
+    text = (block.text or "").replace("&", "&amp;").replace("<", "&lt;").replace("]]>", "]]&gt;")
+    parts = [text, *(etree.tostring(child, encoding="unicode") for child in block)]
     return " ".join("".join(parts).split())
 
 

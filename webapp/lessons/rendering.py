@@ -22,7 +22,7 @@ def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str
         block.text, block[:] = translated.text, [*translated]
     for mark in [*section.iter("q-client", "q-goal", "q-number", "q-run", "q-term")]:
         _mark(mark, lesson)
-    for figure in section.iter("figure"):
+    for figure in section.findall(".//figure[@data-figure]"):
         _figure(figure, lesson)
     # The prefix avoids clashes with other IDs on the page.
     name = f"step-{step.id}"
@@ -34,7 +34,8 @@ def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str
         section.set("data-hides-threshold", "")
     if step.kind == "puzzle":
         section.set("data-goals", " ".join(goal.id for goal in step.tasks))
-        section.insert(0, _takeaway(lesson, translate))
+        if why := next((one for one in lesson.experiment.steps if one.kind == "why"), None):
+            section.insert(0, _takeaway(lesson.prose.sections[why.id], translate))
         for line in section.xpath("p[*[@data-goal]]"):
             line.set("class", "goal")
     for heading in section.iter("h2"):
@@ -56,11 +57,10 @@ def _translated(block: Element, translate: Translate) -> Element:
     return etree.fromstring(f"<x>{translate(source(block))}</x>")
 
 
-def _takeaway(lesson: Lesson, translate: Translate) -> Element:
+def _takeaway(why: Element, translate: Translate) -> Element:
     """Return the sentence to remember, which is the heading of the explanation."""
-    why = next(step for step in lesson.experiment.steps if step.kind == "why")
     takeaway = etree.Element("p", {"class": "takeaway"})
-    takeaway.text = plain_translation(lesson.prose.sections[why.id][0], translate)
+    takeaway.text = plain_translation(why[0], translate)
     return takeaway
 
 

@@ -1,5 +1,6 @@
 """Pages for learners: the home page, the lessons, the lab, the glossary, and the quiz."""
 
+import copy
 import secrets
 import time
 from typing import Annotated, Any
@@ -38,7 +39,7 @@ def _set_up(site: Site) -> None:
     # This library only checks the lessons, and is discarded along with their runs.
     if problems := [problem for lesson in Library(own) for problem in blocking_problems(lesson)]:
         raise BrokenLesson(*problems)
-    lessons = site.add(Library(SHIPPED, own) if own else built_in())
+    lessons = site.add(Library(SHIPPED, own) if own else copy.copy(built_in()))
     site.unlinked_pages += [f"embed/lessons/{lesson.slug}" for lesson in lessons]
 
     def open_lesson(viewer: Viewer, request: OpenLesson) -> Joined:
@@ -60,7 +61,7 @@ def lesson(slug: str, embedded: bool = False) -> str:
     """Render a lesson. Raises Refused("unknown_lesson")."""
     lesson = site()[Library].get(slug)
     order = list(site()[Library])
-    following = next(map(lesson_summary, order[order.index(lesson) + 1 :]), None)
+    following = next(map(lesson_summary, order[order.index(lesson) + 1 :]), None) if lesson in order else None
     data = lesson_boot(lesson)
     boot = sandbox_boot(scenario=None) | data.pop("boot")
     exercise = next((one for one in exercises().values() if one.lesson == slug), None)
@@ -114,7 +115,8 @@ def lesson_summary(lesson: Lesson) -> dict[str, Any]:
     title, claim, topics = (plain_translation(block, translating(lesson.context)) for block in lesson.prose.root[:3])
     return {
         "slug": lesson.slug,
-        "number": lesson.number,
+        # A teacher's own lesson has none.
+        "number": lesson.number or "★",
         "title": title,
         "claim": claim,
         "topics": topics,

@@ -7,7 +7,8 @@
  * @import { Cluster, Item } from "./plans.js"
  *
  * @typedef {{ scenarios: Boot["scenarios"], lessons: LessonSummary[], activities: Record<string, string[]>,
- *   challenges: string[], exercises: [name: string, title: string][], limits: Record<string, number> }} Catalog
+ *   challenges: string[], exercises: [name: string, title: string][], limits: Record<string, number>,
+ *   skeleton: { html: string, yaml: string } }} Catalog
  * @typedef {{ nodes: string[], clients: string[], datatype: "register" | "counter" | "set",
  *   operations: { at_us: number, command: Command }[], preview: string }} Described
  */
@@ -20,6 +21,7 @@ import { send, withCurrentLanguage } from "../lib/http.js";
 import { recentRooms } from "../lib/storage.js";
 import { milliseconds, t } from "../lib/words.js";
 import { typeOf } from "../model/operations.js";
+import { OwnLesson } from "./own_lesson.js";
 import {
   actionsOf,
   linesField,
@@ -66,6 +68,7 @@ export class ItemForm {
     this.problem = "";
     /** @type {object | null} */
     this.requested = null;
+    this.ownLesson = new OwnLesson(this);
     if (item.cluster) void this.load(item.cluster);
   }
 
@@ -131,9 +134,14 @@ export class ItemForm {
   lessonFields() {
     const { lessons } = this.catalog;
     const options = lessons.map(({ slug, number, title, topics }) => option(slug, `${number}. ${title} · ${topics}`));
-    return html`${selectField("slug", t("plan.kind.lesson"), options, this.item.slug ?? "", (slug) =>
-      this.set({ slug, title: lessons.find((one) => one.slug === slug)?.title ?? "" }),
-    )}
+    const { slug = "", files } = this.item;
+    const choose = (/** @type {string} */ chosen) => {
+      const title = lessons.find((one) => one.slug === chosen)?.title ?? t("plan.kind.lesson");
+      this.ownLesson = new OwnLesson(this);
+      this.set({ slug: chosen || undefined, title, files: chosen ? null : { html: "", yaml: "" } });
+    };
+    return html`${selectField("slug", t("plan.kind.lesson"), [option("", t("plan.lesson.own")), ...options], files ? "" : slug, choose)}
+      ${files ? this.ownLesson.draw() : nothing}
       ${secondVoteField(this.item.second_vote, (second_vote) => this.set({ second_vote }))}`;
   }
 

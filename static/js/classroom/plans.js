@@ -13,6 +13,7 @@
  * @property {Cluster | null} [cluster]
  * @property {AskQuestion} [ask]
  * @property {string} [slug]
+ * @property {{ html: string, yaml: string } | null} [files] a teacher's own lesson
  * @property {boolean} [second_vote]
  * @property {string} [activity]
  * @property {string | null} [variant]

@@ -93,7 +93,7 @@ function row(sheet, key) {
   const isOwnPage = is_task && !item.ask;
   const link = isOwnPage && sheet.answer === null ? addressFor(path, key) : withCurrentLanguage(path);
   const isHidden = isOwnPage && result.word === "answered";
-  const label = !isOwnPage ? "cluster" : result.word === "open" ? "start" : "open";
+  const label = !isOwnPage && item.kind !== "lesson" ? "cluster" : is_task && result.word === "open" ? "start" : "open";
   return html`<li data-kind=${item.kind}>
     <div><p class="soft">${t(`plan.kind.${item.kind}`)}</p><h3>${item.ask?.question ?? item.title}</h3></div>
     ${is_task ? resultTag(result) : nothing}

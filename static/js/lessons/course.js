@@ -91,7 +91,10 @@ export class Course {
     if (place < 0 || place >= this.steps.length) return;
     this.place = place;
     const step = this.step.id;
-    this.save(({ reached }) => ({ step, reached: Math.min(Math.max(reached, place), this.steps.length - 1) }));
+    const last = this.steps.length - 1;
+    // Without a puzzle, there's nothing to solve.
+    const ending = place === last && this.step.kind !== "puzzle" ? { finished: true } : {};
+    this.save(({ reached }) => ({ step, reached: Math.min(Math.max(reached, place), last), ...ending }));
   }
 
   /** @param {string} choice */

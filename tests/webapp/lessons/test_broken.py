@@ -118,7 +118,7 @@ def test_problems_in_the_experiment(tmp_path: Path, before: str, after: str, rea
             " remember where it began.",
             "this sentence has",
         ),
-        ("A second one does not.", "", "the explanation must have 3 sentences, not 2"),
+        ("A second one does not.", "", "the explanation should have 3 sentences, not 2"),
         ("Three copies", "Seven copies", "the number Seven has no source"),
         ("Three copies", "3 copies", "the number 3 has no source"),
         ("Three copies", '<q-term of="three">Three</q-term> copies', "the glossary has no term three"),
@@ -129,13 +129,38 @@ def test_problems_in_the_text(tmp_path: Path, before: str, after: str, reason: s
     assert lines_of(problems(tmp_path, prose=replaced(before, after)), reason)
 
 
-def test_the_structure_of_an_experiment_is_checked(tmp_path: Path) -> None:
-    steps = line_of(EXPERIMENT, "steps:")
-    found = problems(tmp_path, experiment=replaced("kind: number", "kind: why"))
-    assert f"22-mine.yaml:{steps}: a step of the kind number is missing" in found
-    (tmp_path / "22-mine.yaml").unlink()
-    found = problems(tmp_path, experiment=replaced("id: why\n    kind: why", "id: why\n    kind: claim"))
-    assert f"22-mine.yaml:{steps}: a step of the kind why is missing" in found
+def test_all_problems_are_reported_in_one_run(tmp_path: Path) -> None:
+    found = problems(
+        tmp_path,
+        prose=lambda text: text.replace("You said no.", "<b>No</b>" + " no" * 22).replace('task="down"', 'task="up"'),
+        experiment=lambda text: text.replace("outcome: fail}}", "outcome: unknown}}").replace("is: 2", "is: 3"),
+    )
+    for reason in ("can't contain <b>", "warning: this sentence has 23", "the tasks are", "acks is 2", "meet no-read"):
+        assert lines_of(found, reason)
+    assert lines_of(found, "latest first: {type: write, outcome: fail}")
+    assert not any("pace" in problem for problem in found)
+
+
+def test_both_files_and_all_steps_are_read_despite_errors(tmp_path: Path) -> None:
+    found = problems(tmp_path, replaced("</h1>", ""), lambda text: text.replace("lasts_ms: 5", "lasts: 5"))
+    assert lines_of(found, "mismatch")
+    assert len(lines_of(found, "unknown field `lasts`")) == 2
+
+
+def test_citations_and_signs_are_not_counted(tmp_path: Path) -> None:
+    text = "See <cite>DeCandia et al. 2007, Section 4.5</cite>:" + " w + r =" * 10 + " n."
+    assert problems(tmp_path, replaced("You said no.", text)) == []
+
+
+def test_a_warning_does_not_fail_the_command(tmp_path: Path) -> None:
+    assert len(problems(tmp_path, replaced("You said no.", "You said 7."))) == 1
+    checked = CliRunner().invoke(main, ["lessons", "check", str(tmp_path)])
+    assert (checked.exit_code, "warning: the number 7" in checked.stderr) == (0, True)
+
+
+def test_a_goal_with_an_unknown_field_lists_the_fields(tmp_path: Path) -> None:
+    found = problems(tmp_path, experiment=replaced("{status: down}", "{wiped: true}"))
+    assert lines_of(found, "node has no field wiped. Choose from id, place, status")
 
 
 def test_a_claim_must_hold_at_any_pace(tmp_path: Path) -> None:

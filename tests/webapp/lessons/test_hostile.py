@@ -156,7 +156,7 @@ def replaced(before: str, after: str) -> Callable[[str], str]:
         (replaced('id="write"', 'id="wrote"'), str, "but the HTML file has"),
         (str, replaced("id: acks", "id: many"), "unknown number acks"),
         (str, replaced("status: down", "state: down"), "node has no field state"),
-        (str, replaced("kind: puzzle", "kind: why"), "the last step must be of the kind puzzle"),
+        (str, replaced("kind: why", "kind: puzzle"), "only the last step can be of the kind puzzle"),
         (replaced("data-task", "data-choice"), str, "the tasks are"),
     ],
 )

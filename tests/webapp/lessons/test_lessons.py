@@ -1,14 +1,18 @@
 """Every built-in lesson is complete and correct, and matches its transcript."""
 
+import re
 import sys
+from collections.abc import Iterable, Iterator
 
 import pytest
 
 from engine import Simulation
 from tests.support.lesson_transcripts import FOLDER, transcript, transcript_of
-from webapp.lessons.checking import check, terms_problems
+from webapp.i18n.catalog import sentence
+from webapp.lessons.checking import check
+from webapp.lessons.experiment import Problem
 from webapp.lessons.lesson import Lesson, begins_us, built_in
-from webapp.lessons.prose import TERMS
+from webapp.lessons.prose import TERMS, plain
 from webapp.rooms.scenarios import scenario_of, text_of
 
 RENEW = f"if it is meant, run `{sys.executable} -m tests.webapp.lessons.renew` and read the difference"
@@ -16,6 +20,28 @@ RENEW = f"if it is meant, run `{sys.executable} -m tests.webapp.lessons.renew` a
 LESSONS = list(built_in())
 
 each = pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.slug)
+
+
+# Words that readers understand without an explanation.
+EVERYDAY = frozenset(
+    {"client", "concurrent", "crash", "digest", "key", "message", "node", "outage", "read", "tie", "version", "write"}
+)
+
+
+def terms_problems(lessons: Iterable[Lesson]) -> Iterator[Problem]:
+    """Yield the terms that are used before a ``q-term`` explains them."""
+    words = {term: sentence(f"term.{term}.word") for term in TERMS}
+    known = set(EVERYDAY)
+    for lesson in lessons:
+        for block in lesson.prose.blocks():
+            known |= {mark.get("of", "") for mark in block.iter("q-term")}
+            if block.tag in ("h1", "h2") or block.get("class") in ("claim", "topics"):
+                continue
+            text = plain(block)
+            for term, word in words.items():
+                if term not in known and re.search(rf"\b{re.escape(word)}(?:e?s)?\b", text, re.IGNORECASE):
+                    known.add(term)
+                    yield lesson.prose.problem(block, f"{word} is used before a <q-term> explains it")
 
 
 def test_there_are_21_in_order() -> None:
@@ -27,6 +53,11 @@ def test_there_are_21_in_order() -> None:
 @each
 def test_lessons_are_complete_and_match_their_runs(lesson: Lesson) -> None:
     assert [str(problem) for problem in check(lesson)] == []
+    kinds = [step.kind for step in lesson.experiment.steps]
+    # ``in`` consumes the iterator, so this finds kinds only in this order.
+    rest = iter(kinds)
+    assert all(kind in rest for kind in ("claim", "predict", "number", "change", "why", "puzzle"))
+    assert "do" in kinds
     assert lesson.experiment.stated or not any(step.numbers for step in lesson.experiment.steps)
 
 

@@ -16,6 +16,7 @@ from webapp.classroom.homework import proofs
 from webapp.classroom.homework.proofs import Judgment, Proof
 from webapp.classroom.homework.results import Homework, has_one_try
 from webapp.classroom.jobs import DescribeCluster
+from webapp.classroom.own_lessons import in_class
 from webapp.classroom.registry import Classes
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.puzzle import puzzle_of
@@ -54,7 +55,8 @@ class Courses:
 
     def assign(self, access: Access, checked: plan.ClassPlan, terms: HomeworkTerms) -> None:
         """Give a plan as homework, without its activities, which need a group."""
-        prepared = [self._prepared(item) for item in checked.items if not isinstance(item, plan.ActivityItem)]
+        planned = in_class(checked.items, access.class_id)
+        prepared = [self._prepared(item) for item in planned if not isinstance(item, plan.ActivityItem)]
         if not prepared:
             raise Refused("no_homework_items", "items")
         items, paths = msgspec.to_builtins([item for item, _ in prepared]), tuple(path for _, path in prepared)
@@ -115,6 +117,8 @@ class Courses:
 
     def _judged(self, item: plan.PlanItem, proof: Proof) -> Judgment:
         match item, proof:
+            case plan.LessonItem(has_puzzle=False), _:
+                raise Refused("wrong_proof", "type")
             case plan.LessonItem(), proofs.LogProof(log):
                 job: Job = proofs.JudgePuzzle(puzzle_of(self.lesson(item.slug)), log)
             case plan.ChallengeItem(), proofs.SolutionProof():

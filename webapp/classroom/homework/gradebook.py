@@ -98,7 +98,9 @@ def student_sheet(state: ClassState, member: Member, now_ms: int) -> CourseSheet
 
 
 def _sheet(homework: Homework, now_ms: int) -> HomeworkSheet:
-    pairs = zip(homework.items, homework.paths, strict=True)
+    # A lesson's files are large, and contain its answers.
+    listed = (structs.replace(one, files=None) if isinstance(one, plan.LessonItem) else one for one in homework.items)
+    pairs = zip(listed, homework.paths, strict=True)
     items = [ItemSheet(item, path, is_task(item), is_graded(item)) for item, path in pairs]
     hides = homework.hides_solutions(now_ms)
     return HomeworkSheet(homework.id, homework.title, homework.terms, hides, homework.points_max, items)

@@ -36,6 +36,8 @@ class Result(Struct, frozen=True):
 
 def is_task(item: PlanItem) -> bool:
     """Return True if students hand something in for an item. The others are there to be read."""
+    if isinstance(item, plan.LessonItem):
+        return item.has_puzzle
     return not isinstance(item, plan.NoteItem | plan.ClusterItem | plan.ActivityItem)
 
 

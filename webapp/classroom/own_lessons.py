@@ -1,0 +1,91 @@
+"""A teacher's own lessons. Their files are in the items of a plan, and so in the log of its class.
+
+Anyone can send such files. The server's own process only parses them after ``CheckLesson`` has found no problem.
+"""
+
+import re
+from collections.abc import Iterable, Iterator
+from functools import lru_cache
+from hashlib import sha256
+from pathlib import Path
+
+from msgspec import json, structs
+
+from webapp.classroom.plan import LessonItem, PlanItem
+from webapp.lessons.checking import check
+from webapp.lessons.experiment import BrokenLesson, Problem
+from webapp.lessons.lesson import Lesson, LessonFiles
+from webapp.server.jobs import Answer, Emit, Job
+
+# In one plan. Each takes a job to check.
+OWN_LESSONS_MAX = 5
+# In bytes of JSON. YAML's aliases can make an experiment much larger than its file.
+EXPERIMENT_MAX = 100_000
+ELEMENTS_MAX = 2_000
+PROBLEMS_MAX = 100
+
+_SLUG = re.compile(r"own-((?:[2-7][0-9a-f])+)-[0-9a-f]{16}")
+
+
+def in_class(items: Iterable[PlanItem], class_id: str) -> list[PlanItem]:
+    """Give each lesson with files a slug that names its class and its content, so that any worker can find it."""
+    return [
+        structs.replace(item, slug=_slug(class_id, item.files)) if isinstance(item, LessonItem) and item.files else item
+        for item in items
+    ]
+
+
+def _slug(class_id: str, files: LessonFiles) -> str:
+    return f"own-{class_id.encode().hex()}-{sha256(json.encode(files)).hexdigest()[:16]}"
+
+
+def class_of(slug: str) -> str | None:
+    """Return the ID of the class that a slug names, if it names one."""
+    named = _SLUG.fullmatch(slug)
+    return bytes.fromhex(named[1]).decode() if named else None
+
+
+def files_in(items: Iterable[PlanItem]) -> dict[str, LessonFiles]:
+    """Return the files of lessons by their slug."""
+    return {item.slug: item.files for item in items if isinstance(item, LessonItem) and item.files}
+
+
+@lru_cache(maxsize=50)
+def parsed(slug: str, files: LessonFiles) -> Lesson:
+    """Return the lesson in these files. Raises BrokenLesson."""
+    return Lesson(Path(f"00-{slug}"), files)
+
+
+class CheckLesson(Job, frozen=True):
+    """Return a lesson's ``problems``, with warnings last. If it's usable, describe it as a ``lesson``."""
+
+    files: LessonFiles
+
+    def run(self, emit: Emit) -> Answer:
+        summary = None
+        try:
+            # As long as a real slug, because it counts toward the size of a scenario.
+            lesson = Lesson(Path(f"00-{_slug('x' * 12, self.files)}"), self.files)
+            problems = [*_excesses(lesson)] or check(lesson)
+        except BrokenLesson as broken:
+            problems = [*broken.problems]
+        if all(problem.is_warning for problem in problems):
+            has_puzzle = lesson.experiment.has_puzzle
+            summary = {"title": lesson.title, "minutes": lesson.prose.minutes, "has_puzzle": has_puzzle}
+        listed = sorted(problems, key=lambda problem: problem.is_warning)[:PROBLEMS_MAX]
+        named = [structs.replace(one, file=Path(one.file).suffix, reason=one.reason[:1000]) for one in listed]
+        return {"problems": named, "lesson": summary}
+
+
+def _excesses(lesson: Lesson) -> Iterator[Problem]:
+    """Yield what would keep the server's own process busy whenever it shows the lesson."""
+    prose, experiment = lesson.prose, lesson.experiment
+    if len(json.encode(experiment)) > EXPERIMENT_MAX:
+        yield lesson.yaml.problem("$", f"the experiment is too large. The limit is {EXPERIMENT_MAX} bytes as JSON")
+    if prose.root.xpath("count(//*)") > ELEMENTS_MAX:
+        yield prose.problem(prose.root, f"the text has too many tags. The limit is {ELEMENTS_MAX}")
+    numbers = {number.id: number for step in experiment.steps for number in step.numbers}
+    for mark in prose.root.iter("q-run"):
+        number = numbers.get(mark.get("of"))
+        if number is None or (number.expected_in_comparison if mark.get("side") else number.expected) is None:
+            yield prose.problem(mark, "in a plan, <q-run> needs a number with its expected value: `is` or `comparison`")
