@@ -76,7 +76,7 @@ test-fast: $(TEST_READY)
 	$(PYTEST) -m 'not long and not deploy and not server' $(addprefix tests/,$(FAST_TESTS)) $(ARGS)
 
 test-deploy: $(TEST_READY) $(NODE_READY)
-	@$(PROVIDE) browser services
+	@$(PROVIDE) browser services open-edx
 	$(PYTEST) -m 'deploy and not long' $(ARGS)
 
 test-long: $(TEST_READY) $(NODE_READY) site

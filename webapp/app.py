@@ -31,5 +31,12 @@ def create_app(settings: ServerSettings, async_mode: str) -> tuple[Flask, Site]:
         StoreFailed: The database can't be opened.
         BrokenLesson: One of the site's own lessons has errors.
         BadTranslation: One of the site's own translations has errors.
+        SettingError: The file with the LTI platforms has errors.
     """
-    return assemble(FEATURES, settings, async_mode)
+    app, site = assemble(FEATURES, settings, async_mode)
+    if settings.lti:
+        # Its libraries are optional.
+        from webapp.classroom.lti.views import set_up
+
+        set_up(site, settings.lti)
+    return app, site

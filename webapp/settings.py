@@ -159,6 +159,7 @@ class ServerSettings(Struct, frozen=True):
     oidc_client_secret: Annotated[str | None, Setting("QUORUMSCOPE_OIDC_CLIENT_SECRET", secret=True)] = None
     allowed_domain: Annotated[str | None, Setting("QUORUMSCOPE_OIDC_DOMAIN", _DOMAIN)] = None
     allowed_claim: Annotated[str | None, Setting("QUORUMSCOPE_OIDC_CLAIM", _CLAIM)] = None
+    lti: Annotated[Path | None, Setting("QUORUMSCOPE_LTI", _if(os.path.isfile, "an existing file", Path))] = None
     log_style: Annotated[LogStyle, Setting("QUORUMSCOPE_LOG", _one_of(LogStyle))] = "plain"
     metrics: Annotated[Switch, Setting("QUORUMSCOPE_METRICS", _one_of(Switch))] = "off"
     connections: Annotated[int, Setting("QUORUMSCOPE_CONNECTIONS", _integer(0, 100_000))] = 3_000
@@ -254,6 +255,7 @@ def _require_extras(settings: ServerSettings) -> None:
     for is_needed, why, extra, module in (
         (settings.async_mode == "gevent", "QUORUMSCOPE_ASYNC=gevent", "gevent", "gevent"),
         (settings.accounts == "oidc", "QUORUMSCOPE_ACCOUNTS=oidc", "oidc", "authlib"),
+        (settings.lti, "QUORUMSCOPE_LTI", "lti", "pylti1p3"),
         (settings.database_url, "DATABASE_URL", "postgresql", "pg8000"),
         (settings.redis_url, "REDIS_URL", "redis", "redis"),
     ):

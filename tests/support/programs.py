@@ -1,6 +1,6 @@
 """The programs that some tests need besides Python: a browser, Firefox, services, and tools for containers.
 
-``python -m tests.support.programs browser firefox services containers`` gets what's missing, if it can. The browser
+``python -m tests.support.programs browser firefox services containers open-edx`` gets what's missing. The browser
 comes from Playwright's installer, into the user's cache. System packages are only installed by root, with apt. A test
 whose program is still missing doesn't run, and the last lines of the report say so (tests/conftest.py).
 """
@@ -34,6 +34,10 @@ _PACKAGES = {name: package for group in GROUPS.values() for name, package in gro
     "pg_isready": "postgresql",
     "setpriv": "util-linux",
 }
+
+# Open edX's code has the AGPL, so it gets its own environment, which only its own process uses.
+OPEN_EDX = Path(sys.prefix) / "open-edx"
+_OPEN_EDX_PACKAGE = "lti-consumer-xblock==11.4.4"
 
 # Every reason for a missing program starts like this.
 MISSING = "there's no "
@@ -83,6 +87,22 @@ def provide_browser() -> None:
     print("There's still no browser, so only the other tests will run.", flush=True)
 
 
+def open_edx_python() -> Path:
+    """Return the Python that has Open edX's LTI code, or skip the test if it's missing."""
+    if not (OPEN_EDX / "ready").exists():
+        pytest.skip(f"{MISSING}Open edX. Run `python -m tests.support.programs open-edx`, then the same command again")
+    return OPEN_EDX / "bin" / "python"
+
+
+def provide_open_edx() -> None:
+    uv, where = (sys.executable, "-m", "uv"), str(OPEN_EDX)
+    if not (OPEN_EDX / "ready").exists():
+        print(f"Installing {_OPEN_EDX_PACKAGE} into {where} ...", flush=True)
+        is_created = _run(*uv, "venv", "--clear", "--python", sys.executable, where)
+        if is_created and _run(*uv, "pip", "install", "--python", where, _OPEN_EDX_PACKAGE, "pyjwt[crypto]"):
+            (OPEN_EDX / "ready").touch()
+
+
 def provide_packages(group: str) -> None:
     def missing() -> list[str]:
         return [package for name, package in GROUPS[group].items() if not find(name)]
@@ -121,10 +141,12 @@ def _run(*command: str) -> bool:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("groups", nargs="+", choices=["browser", *GROUPS])
+    parser.add_argument("groups", nargs="+", choices=["browser", "open-edx", *GROUPS])
     for group in parser.parse_args().groups:
         if group == "browser":
             provide_browser()
+        elif group == "open-edx":
+            provide_open_edx()
         else:
             provide_packages(group)
 

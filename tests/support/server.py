@@ -135,7 +135,9 @@ class Server:
 
     def _start(self) -> "subprocess.Popen[str] | Forked":
         # These settings need other imports.
-        needs_more = any(map(self.environment.get, ("DATABASE_URL", "REDIS_URL", "QUORUMSCOPE_OIDC_ISSUER")))
+        needs_more = any(
+            map(self.environment.get, ("DATABASE_URL", "REDIS_URL", "QUORUMSCOPE_OIDC_ISSUER", "QUORUMSCOPE_LTI"))
+        )
         is_gevent = self.environment.get("QUORUMSCOPE_ASYNC") == "gevent"
         if CAN_FORK and self.command == COMMAND and not needs_more and not is_gevent:
             return _preloaded().serve(self.environment)

@@ -147,15 +147,20 @@ def join(
     if returning and (member := state.named(name(typed, NAME_MAX))) is not None:
         waiting.ask(ticket, member.name, member.id, now_s)
         return member.id, []
-    if state.locked:
-        raise Refused("class_locked")
-    if len(state.students) >= MEMBERS_MAX:
-        raise Refused("class_full", max=MEMBERS_MAX)
-    joined = MemberJoined(f"m{len(state.members) + 1}", free_name(state, typed))
+    joined = newcomer(state, typed)
     if state.waiting_room:
         waiting.ask(ticket, joined.name, None, now_s)
     waiting.leave(ticket)
     return joined.member, [joined]
+
+
+def newcomer(state: ClassState, typed: str) -> MemberJoined:
+    """Return the event that adds a student. Raises Refused."""
+    if state.locked:
+        raise Refused("class_locked")
+    if len(state.students) >= MEMBERS_MAX:
+        raise Refused("class_full", max=MEMBERS_MAX)
+    return MemberJoined(f"m{len(state.members) + 1}", free_name(state, typed))
 
 
 def free_name(state: ClassState, typed: str, member: Member | None = None) -> str:

@@ -306,6 +306,44 @@ class StudentIdSet(_Event, frozen=True):
     student_id: str
 
 
+# LTI
+
+
+class PlatformCourse(Struct, frozen=True):
+    """A course of a learning platform. The ID of its ``context`` is only unique within the rest."""
+
+    issuer: str
+    client_id: str
+    deployment: str
+    context: str
+
+
+class PlatformConnected(_Event, frozen=True):
+    course: PlatformCourse
+    title: str
+
+
+class NonceUsed(_Event, frozen=True):
+    """A launch was accepted. This names no student, so erasing one doesn't allow a replay."""
+
+    nonce: str
+
+
+class StudentLinked(_Event, frozen=True):
+    """A student is the platform's ``user``. Their points for this homework go to the URL ``line_item``."""
+
+    member: str
+    user: str
+    homework: str
+    line_item: str | None
+
+
+class GradeSent(_Event, frozen=True):
+    member: str
+    homework: str
+    points: float
+
+
 # Activities. Groups count from 1, and an entry's actor says who moved. These events contain nothing that students
 # typed, so they stay if a student's data is erased.
 
@@ -428,6 +466,7 @@ Event: TypeAlias = (
     | AuthorsHidden | QuestionHidden | ProgressReported | CommentSent | ClassLocked | StudentsPaused | LinksRevoked
     | CodeReplaced | ClassEnded | DataErased | WaitingRoomChanged | GroupsMoved | ActivityEvent
     | HomeworkSet | HomeworkChanged | HandedIn | StudentIdSet
+    | PlatformConnected | NonceUsed | StudentLinked | GradeSent
 )  # fmt: skip
 
 # Decodes an event from JSON. Raises msgspec.ValidationError.

@@ -83,6 +83,12 @@ class ClassState:
         self.homework: dict[str, Homework] = {}
         # Including homework that was withdrawn.
         self.homework_count = 0
+        self.platform: events.PlatformConnected | None = None
+        self.platform_users: dict[str, str] = {}
+        self.nonces: set[str] = set()
+        # Both are by student and homework.
+        self.links: dict[tuple[str, str], events.StudentLinked] = {}
+        self.grades_sent: dict[tuple[str, str], float] = {}
         self.polls: dict[str, Poll] = {}
         # Those that were asked since the plan's current item began.
         self.item_polls: list[Poll] = []
@@ -240,6 +246,17 @@ class ClassState:
                 self.homework[name].add(event)
             case events.StudentIdSet(member_id, student_id):
                 self.members[member_id].student_id = student_id
+
+            # LTI
+            case events.PlatformConnected():
+                self.platform = event
+            case events.NonceUsed(nonce):
+                self.nonces.add(nonce)
+            case events.StudentLinked(member_id, user, name):
+                self.platform_users[user], self.links[member_id, name] = member_id, event
+                self.grades_sent.pop((member_id, name), None)
+            case events.GradeSent(member_id, name, points):
+                self.grades_sent[member_id, name] = points
 
             # Questions
             case events.QuestionAsked(poll_id):

@@ -10,7 +10,7 @@ import click
 
 from webapp.cli.console import fail, protocol_files, protocols_or_fail, settings_or_fail
 from webapp.server.backend import Backend, CannotServe
-from webapp.settings import ServerSettings
+from webapp.settings import ServerSettings, SettingError
 
 
 @click.command()
@@ -54,7 +54,7 @@ def serve(host: str | None, port: int | None, opens: bool, protocols: tuple[Path
 
     try:
         run(settings, backend, create_app, announce)
-    except CannotServe as cannot:
+    except (CannotServe, SettingError) as cannot:
         fail(str(cannot))
     except BrokenLesson as broken:
         fail(f"cannot use the lesson {broken.problems[0]}")
@@ -64,7 +64,7 @@ def serve(host: str | None, port: int | None, opens: bool, protocols: tuple[Path
 
 def _backend(settings: ServerSettings) -> Backend:
     """Start eventlet or gevent, which no other command needs."""
-    if not any((settings.database_url, settings.redis_url, settings.oidc_issuer)):
+    if not any((settings.database_url, settings.redis_url, settings.oidc_issuer, settings.lti)):
         # eventlet's own DNS resolver is slow to load, and without other servers, there are no names to look up.
         os.environ.setdefault("EVENTLET_NO_GREENDNS", "yes")
     return import_module(f"webapp.server.{settings.async_mode}_backend").serve

@@ -22,6 +22,8 @@ from webapp.settings import ServerSettings
 
 FOR_ANY_HOST = (*MONITORING, DOCTOR, PREFIX)
 SAFE_METHODS = frozenset({"GET", "HEAD", "OPTIONS"})
+# A learning platform's pages send forms to these endpoints. Its signature and a nonce protect them instead.
+FOR_PLATFORMS = ("lti.login", "lti.launch", "lti.enter")
 
 HSTS_S = 365 * 24 * 3600
 
@@ -109,7 +111,7 @@ def guard_all(app: Flask, settings: ServerSettings) -> None:
 
 def is_embeddable() -> bool:
     """Return True if other sites can embed the requested page."""
-    return f"{request.path}/".startswith("/embed/")
+    return f"{request.path}/".startswith("/embed/") or request.endpoint == "lti.login"
 
 
 def is_lab(path: str) -> bool:
@@ -121,7 +123,8 @@ def check_origin() -> None:
     """Raise Refused if the gate has refused the request, or if a page of another site requests a change."""
     if (refused := request.environ.get(_REFUSED)) is not None:
         raise refused
-    if request.method not in SAFE_METHODS and is_cross_site(request.environ, _origin(site().settings.site)):
+    is_open = request.method in SAFE_METHODS or request.endpoint in FOR_PLATFORMS
+    if not is_open and is_cross_site(request.environ, _origin(site().settings.site)):
         raise Refused("cross_site")
 
 

@@ -278,6 +278,11 @@ class SqlClassStore(SqlOwnership):
         """Return all classes, the oldest first."""
         return [ClassRow(*row) for row in self.database.fetch_all(_CLASS.order_by(classes.c.created_ns, classes.c.id))]
 
+    def classes_with(self, event_type: str) -> list[str]:
+        """Return the classes whose log has an event of this type. This reads all logs."""
+        is_of_type = class_log.c.event.startswith(f'{{"type":"{event_type}"', autoescape=True)
+        return self.database.fetch_column(select(class_log.c["class"]).where(is_of_type).distinct())
+
     def class_entries(self, class_id: str) -> list[ClassEntry]:
         found = self.database.fetch_all(_CLASS_LOG.where(class_log.c["class"] == class_id))
         return [ClassEntry(*row) for row in found]

@@ -17,13 +17,17 @@ import { linkField, onFields, pointsOf, receiptText, resultTag, termsFields, ter
 /** How many of the hardest items to list for each homework. */
 const MISTAKES_SHOWN = 3;
 
-const { class_id: id, topics } = startReadingPage();
+const { class_id: id, topics, has_lti } = startReadingPage();
 const token = tokenFor(id, ["owner", "assistant"])?.token ?? "";
 const confirmDeletion = startDeletion("forget");
 const confirmWithdrawal = startDeletion("withdraw");
 const studentDialog = startDialog("student");
 
+/** The titles of the course on a learning platform. @type {{ connected?: string | null, offered?: string | null }} */
+let platform = {};
+
 async function load() {
+  if (has_lti) platform = await ask(`classes/${id}/lti`, token);
   const course = await ask(`classes/${id}/gradebook.json`, token);
   setText(byId("course-note"), "error" in course ? reasonOf(course) : "");
   if (!("error" in course)) draw(course);
@@ -36,6 +40,19 @@ function saveButton(code, path, name) {
   return html`<button class="button" type="button" @click=${save}>${t(code)}</button>`;
 }
 
+function platformRow() {
+  const { connected, offered } = platform;
+  const connect = async () => {
+    const answer = await ask(`classes/${id}/lti`, token, "POST");
+    if ("error" in answer) toast(reasonOf(answer));
+    await load();
+  };
+  if (connected) return html`<p>${t("lti.connected", { title: connected })}</p>`;
+  if (!offered) return html`<p class="soft">${t("lti.how")}</p>`;
+  return html`<p>${t("lti.offered", { title: offered })}</p>
+    <p><button class="button primary" type="button" @click=${connect}>${t("lti.connect")}</button></p>`;
+}
+
 /** @param {Course} course */
 function draw(course) {
   const { title, code, homework, students } = course;
@@ -46,6 +63,7 @@ function draw(course) {
         <p class="row"><a class="button" href=${withCurrentLanguage("teach")}>${t("homework.more")}</a>
           ${saveButton("homework.csv", `gradebook.csv${TABLE_FORMAT}`, fileName(title, "gradebook.csv"))}
           <a class="button quiet" href=${withCurrentLanguage(`teach/${id}`)}>${t("homework.live")}</a></p>
+        ${has_lti ? platformRow() : nothing}
       </section>
       ${homework.toReversed().map((one) => keyed(one.id, card(course, one)))}
       <section class="card"><h2>${t("homework.students", {}, students.length)}</h2>${students.length ? table(course) : nothing}</section>`,
@@ -78,6 +96,7 @@ function card({ now_ms, students }, { id: name, title, terms, items }) {
           <span class="soft">${t("homework.code_how")} <code>quorumscope lab check hand-ins --csv</code></span></p>`
         : nothing
     }
+    ${has_lti ? linkField(`lti-${name}`, t("lti.link"), withCurrentLanguage(`lti/launch?homework=${id}.${name}`)) : nothing}
     <details class="more"><summary>${t("homework.change")}</summary>
       <form class="form" @submit=${onFields(change)}>${termsFields(terms)}
         <p class="row"><button class="button primary">${t("homework.save")}</button>

@@ -49,6 +49,7 @@ WRONG: list[tuple[str, str, str]] = [
     ("QUORUMSCOPE_KEEP_CLASSES", "1.5", "whole number"),
     ("QUORUMSCOPE_CONTACT", "our office", "an e-mail address"),
     ("QUORUMSCOPE_ACCOUNTS", "yes", "none or password or oidc"),
+    ("QUORUMSCOPE_LTI", "/no/such/lti.toml", "an existing file"),
     ("QUORUMSCOPE_SIGN_UP", "closed", "open or invited"),
     ("QUORUMSCOPE_OIDC_ISSUER", "id.example.org", "the address of an OpenID provider"),
     ("QUORUMSCOPE_OIDC_DOMAIN", "ada@school.example", "after the @"),
@@ -155,6 +156,7 @@ def test_a_limit_of_0_means_no_limit() -> None:
         ({"QUORUMSCOPE_ASYNC": "gevent"}, "gevent", "gevent"),
         ({"DATABASE_URL": "postgresql://owner@db/quorum"}, "pg8000", "postgresql"),
         ({"REDIS_URL": "redis://cache"}, "redis", "redis"),
+        ({"QUORUMSCOPE_LTI": __file__}, "pylti1p3", "lti"),
         (
             {"QUORUMSCOPE_ACCOUNTS": "oidc"}
             | dict.fromkeys(("QUORUMSCOPE_OIDC_CLIENT_ID", "QUORUMSCOPE_OIDC_CLIENT_SECRET"), "quorum")

@@ -115,7 +115,8 @@ def set_student_id(class_id: str) -> Response:
 def gradebook_page(class_id: str) -> str:
     site()[Classes].row(class_id)
     topics = {lesson.slug: lesson_summary(lesson)["topics"] for lesson in site()[Library]}
-    return page("classroom/gradebook", {"class_id": class_id, "topics": topics}, script="homework/gradebook")
+    boot = {"class_id": class_id, "topics": topics, "has_lti": bool(site().settings.lti)}
+    return page("classroom/gradebook", boot, script="homework/gradebook")
 
 
 @blueprint.post("/classes/<class_id>/homework")
