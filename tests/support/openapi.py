@@ -14,6 +14,7 @@ from webapp.classroom import views
 from webapp.classroom.events import HomeworkTerms
 from webapp.classroom.homework import views as homework
 from webapp.classroom.plan import ClassPlan
+from webapp.lessons.lesson import LessonFiles
 from webapp.rooms.embed import EmbedRequest
 from webapp.rooms.searching import FindCounterexample
 from webapp.server.endpoints import NDJSON, Attachment, JobStream, Route
@@ -68,6 +69,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("get", "/join/<code>/qr.svg", "image/svg+xml"),
     Endpoint("post", "/classes", _JSON, body=views.StartClass),
     Endpoint("post", "/plan/check", _JSON, body=ClassPlan),
+    Endpoint("post", "/plan/lesson", _JSON, body=LessonFiles),
     Endpoint("post", "/plan/cluster", _JSON, body=views.ClusterSource),
     Endpoint("post", "/classes/find", _JSON, body=views.FindClass),
     Endpoint("post", "/classes/<class_id>/members", _JSON, body=views.JoinClass),
