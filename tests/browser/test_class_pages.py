@@ -75,8 +75,7 @@ def test_a_teacher_can_use_every_page_on_a_phone(server: Server, open_page: Open
     check(page, "replay")
 
     page.goto(f"{server.address}teach")
-    page.click(".class-rooms summary")
-    expect(page.locator(".room-row").first).to_be_visible()
+    expect(page.locator(".class-card").first).to_be_visible()
     check(page, "classes", "dark")
     page.get_by_role("button", name="Delete Quorums").click()
     check(page, "deleting a class")

@@ -43,7 +43,7 @@ class Drill:
         found = self.site.ask("POST", "classes/find", {"code": code})
         assert found == {"class_id": class_id}
         member = self.site.ask("POST", f"classes/{class_id}/members", {"code": code, "name": "Anna"})["token"]
-        listed = self.site.ask("GET", f"classes/{class_id}/rooms", Authorization=f"Bearer {owner}")
+        listed = self.site.ask("GET", f"classes/{class_id}/export", Authorization=f"Bearer {owner}")["rooms"]
         (stage,) = (room["id"] for room in listed)
         assert stage[0] == class_id[0]
         self.come(stage, token=owner, class_id=class_id, commands=writes("teacher"))

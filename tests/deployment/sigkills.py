@@ -50,7 +50,7 @@ def run(folder: Path, kills: int, seed: int) -> None:
     with Server(folder) as server:
         one = new_class(server)
         site = Plain(server)
-        rooms = json.loads(call(server, "GET", f"classes/{one.id}/rooms", token=one.token).content)
+        rooms = json.loads(call(server, "GET", f"classes/{one.id}/export", token=one.token).content)["rooms"]
         (stage,) = (room["id"] for room in rooms)
         teacher = Visitor(site, stage, token=one.token, class_id=one.id, commands=writes("teacher"), acts_every_s=0.25)
         # Each student also changes their own sandbox outside the class. Others watch the class cluster.

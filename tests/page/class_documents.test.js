@@ -107,9 +107,6 @@ test("the list shows a teacher's classes and rooms, and deletes them permanently
   assert.match(textOf(mine), new RegExp(`Code ${classView.code}`));
   assert.match(textOf(mine), /1 student, 1 here now/);
   assert.match(textOf(gone), /Gone ?No longer available/);
-  mine.querySelector(".class-rooms").open = true;
-  await until(() => list.all(".class-rooms .room-row").length);
-  assert.match(list.text(".class-rooms .room-row"), /Class cluster/);
   assert.equal(list.text("#teach-rooms a"), "Five equal nodes");
   await list.press("#teach-rooms button");
   assert.deepEqual(list.all("#teach-rooms li"), []);

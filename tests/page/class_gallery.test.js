@@ -46,9 +46,10 @@ test("the teacher opens a copy, shows it to the class, and brings a student back
   await anna.app.actions.write("A", "x", "apple");
   await until(() => teacher.all(`${tile("Anna")} .message`).length);
   assert.deepEqual(teacher.all(`${tile("Ben")} .message`), []);
-  // Messages keep moving between two requests.
-  assert.ok((await positions(tile("Anna"))) > 2);
-  await teacher.press(`${tile("Ben")} .tile-call`);
+  await teacher.press("#class-people");
+  await teacher.press(".member-name", "Ben");
+  await teacher.press("[data-act=bring_back]");
+  await teacher.press("#members-dialog [data-close]");
   await teacher.shows(`${tile("Ben")} .tile-state`, "brought back");
   await isIn(ben, stage);
 

@@ -54,10 +54,9 @@ test("the class takes a lesson together", async () => {
   await anna.shows("#lesson-with", "Sending your answer…");
   anna.app.connection.socket.connect();
   await anna.shows("#lesson-with", "Your answer is in. You can still change it.");
-  await teacher.press("#class-progress");
-  await teacher.shows("#progress-summary", "Everyone is at step 4 of 10. 1 of 2 has answered.");
-  assert.deepEqual(teacher.texts("#progress-rows .progress-words"), ["Answered", "Not answered yet"]);
-  await teacher.press("#progress-board [data-close]");
+  await teacher.press("#class-people");
+  await lists("answered", "");
+  await teacher.press("#members-dialog [data-close]");
   assert.equal(judged(anna, "old"), "");
   await does(teacher, "show_answer");
   await until(() => judged(anna, "old") === "right" && judged(anna, "new") === "");
@@ -117,10 +116,8 @@ test("students take a lesson at their own pace", async () => {
   await isAt(teacher, "claim");
   assert.notEqual(teacher.app.classroom.classView.poll?.phase, "open");
 
-  await teacher.press("#class-progress");
-  await teacher.shows("#progress-summary", "No one has finished yet. 2 are at steps 1 to 4.");
-  const rows = () => ["name", "words"].map((part) => teacher.texts(`#progress-rows .progress-${part}`).join());
-  assert.deepEqual(rows(), ["Ben,Anna", "Step 4 of 10,Step 1 of 10"]);
+  await teacher.press("#class-people");
+  await lists("working solo · step 1 of 10", "working solo · step 4 of 10");
   for (const step of ["count", "ask", "change", "price", "why", "puzzle"]) {
     await ben.press("#lesson-next");
     await isAt(ben, step);
@@ -138,8 +135,7 @@ test("students take a lesson at their own pace", async () => {
   await ben.shows(".slots", "Restart n2");
   await ben.press(".stage-actions button:not([aria-disabled])", "pear");
   await ben.shows("#lesson-with", "You’ve finished the lesson.");
-  await teacher.shows("#progress-summary", "1 of 2 has finished. 1 has reached step 1.");
-  assert.deepEqual(rows(), ["Ben,Anna", "Finished,Step 1 of 10"]);
+  await lists("working solo · step 1 of 10", "working solo · Finished");
 
   // A student who is brought back keeps their place in the lesson.
   const { member } = ben.app.classroom.ownView;
@@ -177,19 +173,23 @@ test("watching the teacher's solution doesn't finish the lesson", async () => {
       .join(),
     "Ben",
   );
-  await teacher.shows("#progress-rows", "Watched the solution");
+  await teacher.shows("#members-list", "Watched the solution");
 
   // Nor does a copy of the solved cluster, also after a reload.
   await does(teacher, "set_mode", { mode: "solo" });
   await until(() => anna.app.classroom.ownView.mode === "solo" && anna.app.classroom.ownView.room);
   await anna.goto(`class/${week.id}/lesson/${LESSON}`, isInClass);
   await anna.shows(".solved", "The solution");
-  assert.deepEqual(await results(anna), ["Finished", "Watched the solution"]);
-  await teacher.shows("#progress-summary", "1 of 2 has finished. 1 has reached step 10. Watched the solution: 1.");
+  assert.deepEqual(await results(anna), ["working solo · Watched the solution", "working solo · Finished"]);
 });
 
+/** Wait until the list of students says this about Anna and Ben. @param {string[]} texts */
+function lists(...texts) {
+  return until(() => teacher.texts(".member-where").join() === texts.join());
+}
+
 /**
- * Return the words on the progress board, once the server has everything that a student has reported.
+ * Return what the list of students says about them, once the server has everything that a student has reported.
  * @param {Page} student
  */
 async function results(student) {
@@ -200,7 +200,7 @@ async function results(student) {
       ({ id, hand }) => id === student.app.classroom.ownView.member && (hand !== null) === up,
     ),
   );
-  return teacher.texts("#progress-rows .progress-words");
+  return teacher.texts(".member-where");
 }
 
 test("“Show me” doesn't finish the lesson, and the report says who solved the puzzle afterward (long)", async () => {
@@ -231,37 +231,6 @@ test("“Show me” doesn't finish the lesson, and the report says who solved th
   await until(() => cleo.app.classroom.ownView.progress.finished);
   await report.goto(`teach/${lab.id}/report`, (page) => page.all("#report-members td").length);
   await report.shows("#report-members", "Finished after watching the solution");
-});
-
-test("the progress summary is accurate", () => {
-  const { classroom } = teacher.app;
-  const row = (/** @type {number | null} */ step, finished = false, id = Math.random()) => ({
-    id: String(id),
-    name: "",
-    here: true,
-    slug: step === null ? null : LESSON,
-    place: step,
-    reached: step,
-    finished,
-  });
-  /** @type {[string, (number | null)[], number][]} */
-  const cases = [
-    ["No students yet.", [], 0],
-    ["All 3 students have finished.", [], 3],
-    ["No one has finished yet. 3 haven’t started.", [null, null, null], 0],
-    ["No one has finished yet. Everyone has reached step 4.", [3, 3, 3], 0],
-    ["No one has finished yet. Most students have reached step 4.", [3, 3, 1], 0],
-    ["2 of 5 have finished. The others have reached step 4.", [3, 3, 3], 2],
-    ["2 of 5 have finished. Most of the others have reached step 4.", [3, 3, 1], 2],
-    ["1 of 5 has finished. 2 are at steps 2 to 4. 2 haven’t started.", [3, 1, null, null], 1],
-    ["No one has finished yet. 1 has reached step 2. 1 hasn’t started.", [1, null], 0],
-    ["No one has finished yet. 4 are at steps 2 to 4.", [3, 3, 1, 1], 0],
-  ];
-  for (const [text, reached, finished] of cases) {
-    const rows = [...reached.map((step) => row(step)), ...Array.from({ length: finished }, () => row(7, true))];
-    classroom.receive("roster", { rows });
-    assert.equal(teacher.text("#progress-summary"), text);
-  }
 });
 
 for (const groups of [1, 2]) {

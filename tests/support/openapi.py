@@ -74,7 +74,6 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("post", "/classes/find", _JSON, body=views.FindClass),
     Endpoint("post", "/classes/<class_id>/members", _JSON, body=views.JoinClass),
     Endpoint("post", "/classes/mine", _JSON, body=views.StoredTokens),
-    Endpoint("get", "/classes/<class_id>/rooms", _JSON, with_key=True),
     Endpoint("get", "/classes/<class_id>/report.json", _JSON, with_key=True),
     Endpoint("get", "/classes/<class_id>/report.csv", "text/csv", views.CsvArguments, with_key=True),
     Endpoint("get", "/classes/<class_id>/export", _JSON, with_key=True),

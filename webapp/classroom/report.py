@@ -1,4 +1,4 @@
-"""Report on a class: questions and answers, progress in lessons, what each student did, and the class's rooms. Pure.
+"""Report on a class: questions and answers, progress in lessons, and what each student did. Pure.
 
 Fields in `_ms` are in ms since 1970.
 """
@@ -20,7 +20,7 @@ from webapp.classroom.polls import Poll, PollSummary
 from webapp.classroom.state import ClassState, fold
 from webapp.i18n.catalog import sentence
 from webapp.lessons.experiment import UNSURE
-from webapp.store.log_store import ClassEntry, ClassRow, RoomRow
+from webapp.store.log_store import ClassEntry, ClassRow
 
 # The version of the report format (docs/CLASSROOM.md).
 REPORT_VERSION = 1
@@ -327,53 +327,6 @@ def question_texts(poll: QuestionAsked | PollSummary, texts: LessonTexts) -> tup
         return poll.question, list(poll.choices)
     found = texts(poll.slug, poll.step)
     return found.question, [found.choices.get(choice, choice) for choice in poll.choices]
-
-
-# The class cluster, a former one, a group's cluster, a student's copy, or a room that's no longer used.
-Use: TypeAlias = Literal["stage", "was_stage", "group", "copy", "other"]
-
-
-class ReportedRoom(Struct, frozen=True):
-    """A room of a class.
-
-    Attributes:
-        group: The group's number, from 1.
-        member: The name of the student whose copy it is.
-        created_at: When it was created, in UTC.
-    """
-
-    id: str
-    use: Use
-    name: str | None
-    group: int | None
-    member: str | None
-    created_at: str
-    commands: int
-
-
-def list_rooms(log: ClassLog, rooms: Iterable[tuple[RoomRow, str, int]]) -> list[ReportedRoom]:
-    """Return the class's rooms in the order in which they were created, without recordings."""
-    state = fold(event for _, event in log)
-    uses: dict[str, Use] = {}
-    groups: dict[str, int] = {}
-    copies: dict[str, str] = {}
-    for _, event in log:
-        match event:
-            case events.ClassOpened(room=room) | events.StageChanged(room=room):
-                uses[room] = "was_stage"
-            case events.ModeChanged(rooms=made) | events.GroupsMoved(made):
-                groups |= {room: number for number, room in enumerate(made, start=1)}
-            case events.MemberPlaced(member, room, client=None):
-                # In shared rooms, students have a client.
-                copies[room] = state.members[member].name
-    uses |= {**dict.fromkeys(groups, "group"), **dict.fromkeys(copies, "copy"), state.stage: "stage"}
-    return [
-        ReportedRoom(
-            row.id, uses.get(row.id, "other"), row.name, groups.get(row.id), copies.get(row.id), created_at, commands
-        )
-        for row, created_at, commands in rooms
-        if not row.is_recording
-    ]
 
 
 # The report as a CSV table for spreadsheets, with one row per student (RFC 4180, UTF-8)

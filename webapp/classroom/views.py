@@ -34,7 +34,7 @@ from webapp.classroom.preparation import checked
 from webapp.classroom.protocol import CLASS_REQUESTS
 from webapp.classroom.registry import Classes
 from webapp.classroom.replay_timeline import KeyMoment, NameFilter, Outline, outline
-from webapp.classroom.report import DecimalMark, QuestionTexts, Report, list_rooms, question_texts, read_log
+from webapp.classroom.report import DecimalMark, QuestionTexts, Report, question_texts, read_log
 from webapp.classroom.sockets import ClassSockets, refuse_visitor
 from webapp.classroom.state import ACTIVITIES
 from webapp.i18n.languages import current_language, translating
@@ -479,13 +479,6 @@ def _summary(token: str) -> dict[str, Any]:
         "rooms": extent.rooms,
         "runs": extent.runs,
     }
-
-
-@feature.get("/classes/<class_id>/rooms")
-@costs(Cost.LONG | Cost.LARGE)
-def class_room_list(class_id: str) -> Response:
-    with _allowed(class_id, "report").storage() as store:
-        return responses.json(list_rooms(read_log(store.class_entries(class_id)), store.class_rooms(class_id)))
 
 
 # The report

@@ -21,15 +21,6 @@
  * @property {number} rooms how many clusters it has
  * @property {number} runs how many recordings were shared
  *
- * @typedef {object} ReportedRoom a room of a class (webapp/classroom/report.py)
- * @property {string} id
- * @property {"stage" | "was_stage" | "group" | "copy" | "other"} use
- * @property {string | null} name
- * @property {number | null} group
- * @property {string | null} member
- * @property {string} created_at
- * @property {number} commands
- *
  * @typedef {{ id: string, title: string, token: string }} Known a class that this browser has an access token for
  */
 import { html, nothing, render, repeat } from "lit";
@@ -55,16 +46,10 @@ export class ClassList {
     this.again = byId("teach-again", HTMLButtonElement);
     this.again.addEventListener("click", () => void this.load());
     this.confirmDeletion = startDeletion("delete");
-    /**
-     * The rooms of each class whose list was opened; a string: why there are none.
-     * @type {Map<string, ReportedRoom[] | string>}
-     */
-    this.rooms = new Map();
     /** The result of the latest action. */
     this.news = "";
     /** Counts requests: only the latest one matters. */
     this.requests = 0;
-    this.draw = () => {};
   }
 
   async load() {
@@ -94,8 +79,7 @@ export class ClassList {
       const one = /** @type {Listed | { error: Refusal }} */ (listed[i]);
       return "error" in one ? this.lostCard(mine, one.error) : this.card(one, mine.token);
     };
-    this.draw = () => render(repeat(known, idOf, card), this.list);
-    this.draw();
+    render(repeat(known, idOf, card), this.list);
     setText(this.note, known.length ? this.news : `${this.news} ${t("teach.none")}`.trim());
   }
 
@@ -120,7 +104,6 @@ export class ClassList {
         ${isOwner ? button("teach.export", t("teach.export_of", { title }), save) : nothing}
         ${isOwner ? button("teach.delete", t("teach.delete_of", { title }), () => this.askToDelete(listed, token)) : nothing}
       </p>
-      ${this.roomList(listed, token)}
     </li>`;
   }
 
@@ -135,24 +118,6 @@ export class ClassList {
       <p class="class-facts">${error.sentence}</p>
       <p class="row">${button("teach.forget", t("teach.forget_class", { title }), forget)}</p>
     </li>`;
-  }
-
-  /** The rooms of a class, loaded when the user opens the list. @param {Listed} listed @param {string} token */
-  roomList({ id, rooms }, token) {
-    const loaded = this.rooms.get(id) ?? "";
-    const load = async () => {
-      if (Array.isArray(this.rooms.get(id))) return;
-      this.rooms.set(id, t("teach.rooms_loading"));
-      this.draw();
-      const answer = await ask(`classes/${id}/rooms`, token);
-      this.rooms.set(id, Array.isArray(answer) ? answer : reasonOf(answer));
-      this.draw();
-    };
-    return html`<details class="class-rooms" @toggle=${(/** @type {{ target: HTMLDetailsElement }} */ { target }) => target.open && load()}>
-      <summary>${t("teach.rooms", {}, rooms)}</summary>
-      <p class="soft" role="status">${typeof loaded === "string" ? loaded : ""}</p>
-      <ul class="teach-rooms">${typeof loaded === "string" ? nothing : loaded.map(roomRow)}</ul>
-    </details>`;
   }
 
   /** @param {Listed} listed @param {string} token */
@@ -212,16 +177,6 @@ function head(title, state) {
  */
 function button(code, label, act) {
   return html`<button class="button quiet" type="button" aria-label=${label} @click=${act}>${t(code)}</button>`;
-}
-
-/** @param {ReportedRoom} room */
-function roomRow({ use, name, group, member, created_at, commands }) {
-  const what = t(`teach.use.${use}`, { group: group ?? 0, member: member ?? "" });
-  return html`<li class="room-row">
-    <span class="room-what">${name === null ? what : `${what}: ${name}`}</span>
-    <span class="soft">${t("teach.commands", {}, commands)}</span>
-    <span class="soft">${moment(Date.parse(`${created_at.replace(" ", "T")}Z`))}</span>
-  </li>`;
 }
 
 /** List the rooms that this browser has opened outside of classes. */

@@ -6,7 +6,7 @@
  *
  * @import { App, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
- * @import { ClassView, Frame, RosterRow } from "../protocol.js"
+ * @import { ClassView } from "../protocol.js"
  * @import { StudentCluster, Visiting } from "./student_clusters.js"
  */
 import { html, nothing, repeat } from "lit";
@@ -14,10 +14,9 @@ import { Thumbnail } from "../draw/thumbnail.js";
 import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
-import { Playhead } from "../model/playhead.js";
 import { SIGNS, titleOf } from "../rooms/analysis/verdict.js";
 import { lessonResult } from "./lesson_result.js";
-import { copiesOf, groupsOf, handsFirst, hasGallery, toggleBroughtBack } from "./student_clusters.js";
+import { copiesOf, groupsOf, handsFirst, hasGallery } from "./student_clusters.js";
 
 /** Shortest time between two requests. */
 const PEEK_EVERY_MS = 125;
@@ -141,17 +140,7 @@ export class Gallery {
         </span>
         <span class="tile-state">${states.filter(Boolean).join(" · ")}</span>
       </button>
-      ${member ? this.bringBackButton(member) : nothing}
     </li>`;
-  }
-
-  /** @param {RosterRow} row */
-  bringBackButton(row) {
-    const { name, brought_back } = row;
-    const label = t(brought_back ? "gallery.release_of" : "gallery.bring_back_of", { name });
-    const call = () => toggleBroughtBack(this.classroom, row);
-    return html`<button class="tile-call" type="button" aria-label=${label}
-      @click=${call}>${t(brought_back ? "gallery.release" : "gallery.bring_back")}</button>`;
   }
 
   /** Return to the gallery, at the tile that was opened. @param {string} room */
@@ -171,7 +160,6 @@ export class Gallery {
     let next = null;
     for (const tile of this.tiles.values()) {
       if (!tile.isInSight) continue;
-      tile.picture?.move();
       const every_ms = tile.cluster.isHere ? SAME_EVERY_MS : STILL_EVERY_MS;
       const isDue = !tile.isLoading && now_ms - tile.requested_ms >= every_ms;
       if (isDue && tile.requested_ms < (next?.requested_ms ?? Infinity)) next = tile;
@@ -188,8 +176,7 @@ export class Gallery {
     tile.isLoading = false;
     this.requests -= 1;
     if (!answer || "error" in answer || !this.isOpen || answer.frame.room !== tile.cluster.room) return;
-    tile.picture ??= new GalleryPicture(this.app);
-    tile.picture.isStill = !tile.cluster.isHere;
+    tile.picture ??= new Thumbnail(this.app);
     tile.picture.show(answer.frame);
     this.drawTiles();
   }
@@ -199,7 +186,7 @@ class Tile {
   /** @param {StudentCluster} cluster */
   constructor(cluster) {
     this.cluster = cluster;
-    /** Created when the tile is first visible. @type {GalleryPicture | null} */
+    /** Created when the tile is first visible. @type {Thumbnail | null} */
     this.picture = null;
     this.isInSight = false;
     this.isLoading = false;
@@ -215,51 +202,5 @@ class Tile {
     }
     this.cluster = cluster;
     return this;
-  }
-}
-
-/**
- * A small picture of a room that keeps moving between two requests: messages in flight arrive when they're due. The
- * next request shows everything else.
- */
-class GalleryPicture extends Thumbnail {
-  /** @param {App} app */
-  constructor(app) {
-    super(app);
-    this.reducedMotion = app.reducedMotion;
-    this.playhead = new Playhead();
-    this.epoch = "";
-    /** A room without viewers is paused, whatever its speed. */
-    this.isStill = false;
-    /** When the last message in flight is due. */
-    this.ends_us = -Infinity;
-  }
-
-  /** @override @param {Frame} frame a keyframe */
-  show(frame) {
-    const { playhead } = this;
-    // Adjust a known clock smoothly, unless the picture is ahead of the room.
-    const isKnown = this.epoch === frame.epoch && playhead.present() <= frame.now_us;
-    this.epoch = frame.epoch;
-    playhead.receive({ ...frame, is_keyframe: !isKnown, quiet_until_us: null });
-    this.view = this.viewOf(frame);
-    if (!this.view) return;
-    this.ends_us = -Infinity;
-    for (const flight of this.view.timeline.flights) {
-      const state = flight.versions.at(-1)?.fields;
-      if (state?.fate !== "in_flight") continue;
-      flight.until_us = state.due_us;
-      this.ends_us = Math.max(this.ends_us, state.due_us);
-    }
-    this.view.isMoving = frame.pace.running && !this.isStill && !this.reducedMotion.matches;
-    if (this.view.isMoving) this.view.at_us = playhead.present();
-    this.draw();
-  }
-
-  move() {
-    const { view } = this;
-    if (!view?.isMoving || view.at_us > this.ends_us) return;
-    view.at_us = this.playhead.present();
-    this.stage.move(view);
   }
 }

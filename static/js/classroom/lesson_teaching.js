@@ -14,13 +14,11 @@ import { byId, oneAtATime, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { ownsOpenClass, turnToLessons } from "./classroom.js";
 import { ClassCard, placeOfStep } from "./lesson_card.js";
-import { startProgressBoard } from "./progress_board.js";
 
 /** @param {App} app @param {Classroom} classroom */
 export function startTeachingLesson(app, classroom) {
   const { lesson } = app.boot;
   startLessonChoice(app, classroom);
-  startProgressBoard(app, classroom);
   turnToLessons("teach", app, classroom);
   if (!lesson) return null;
   app.introduced = new Set();
@@ -209,8 +207,6 @@ function startLessonChoice(app, classroom) {
       <p class="class-lesson-name"
         ?hidden=${!lesson}><span class="lesson-number">${lesson?.number}</span> <span class="class-lesson-title">${lesson?.title}</span></p>
       <div class="row">
-        <button class="button small" id="class-progress" type="button" aria-haspopup="dialog"
-          ?hidden=${!lesson}>${t("class_lesson.progress")}</button>
         <button class=${lesson ? "button small quiet" : "button small"} id="class-take-lesson" type="button"
           aria-haspopup="dialog">${t(lesson ? "class_lesson.take_another" : "class_lesson.take")}</button>
         <button class="button small quiet" id="class-leave-lesson" type="button" ?hidden=${!lesson}

@@ -55,6 +55,7 @@
 import { html, nothing, render } from "lit";
 import { byId, copy, onClick, setText, toast, whileDisabled } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
+import { headsAndRows } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { isolated, t } from "../lib/words.js";
@@ -277,12 +278,7 @@ function dataOf(member, name) {
  * @param {unknown[][]} rows
  */
 function table(label, heads, rows) {
-  return html`<div class="report-table" tabindex="0" role="region" aria-label=${label}><table>
-    <thead><tr>${heads.map((text) => html`<th scope="col">${text}</th>`)}</tr></thead>
-    <tbody>${rows.map(
-      ([name, ...texts]) => html`<tr><th scope="row">${name}</th>${texts.map((text) => html`<td>${text}</td>`)}</tr>`,
-    )}</tbody>
-  </table></div>`;
+  return html`<div class="report-table" tabindex="0" role="region" aria-label=${label}><table>${headsAndRows(heads, rows)}</table></div>`;
 }
 
 /** Students who joined in a row share one entry. @param {Report} report */

@@ -23,17 +23,12 @@ export class Thumbnail {
 
   /** @param {Frame} frame a keyframe */
   show(frame) {
-    this.view = this.viewOf(frame);
-    this.draw();
-  }
-
-  /** @param {Frame} frame @returns {Shown | null} */
-  viewOf(frame) {
     const timeline = new Timeline();
     const at_us = frame.now_us;
     timeline.begin(frame.changes, at_us);
     const scene = sceneAt(timeline, at_us, this.app.key);
-    return scene && { at_us, isMoving: false, timeline, scene, selection: new Selection() };
+    this.view = scene && { at_us, isMoving: false, timeline, scene, selection: new Selection() };
+    this.draw();
   }
 
   draw() {

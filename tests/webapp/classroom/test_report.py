@@ -35,7 +35,6 @@ from webapp.classroom.report import (
     CommandCount,
     QuestionTexts,
     Report,
-    list_rooms,
     read_log,
     report,
     report_csv,
@@ -273,25 +272,3 @@ def test_hidden_results_are_not_in_the_outline() -> None:
         [question] = [moment for moment in outline(log(*events)).moments if moment.kind == "question"]
         assert question.poll is not None
         assert question.poll.counts == counts
-
-
-def test_each_room_has_its_purpose() -> None:
-    events = (
-        *CLASS,
-        ModeChanged("together", "r1", 5, "clients", ("g1", "g2")),
-        MemberPlaced("m1", "g2", 2, "A"),
-        ModeChanged("solo", "r1", 5),
-        MemberPlaced("m1", "copy1"),
-        StageChanged("r2"),
-    )
-    rows = [RoomRow(name, 1, "five-masters", 1, class_id="c1") for name in ("r1", "g1", "g2", "copy1", "r2", "r3")]
-    recording = RoomRow("s", 1, "five-masters", 1, is_recording=True, class_id="c1")
-    held = list_rooms(log(*events), [(row, "2026-01-01 00:00:00", 4) for row in (*rows, recording)])
-    assert [(one.id, one.use, one.group, one.member) for one in held] == [
-        ("r1", "was_stage", None, None),
-        ("g1", "group", 1, None),
-        ("g2", "group", 2, None),
-        ("copy1", "copy", None, "Robin"),
-        ("r2", "stage", None, None),
-        ("r3", "other", None, None),
-    ]
