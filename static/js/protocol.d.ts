@@ -617,6 +617,7 @@ export interface ClassView {
   readonly here: number;
   readonly poll: PollView | null;
   readonly activity: ActivityView | null;
+  readonly has_homework: boolean;
 }
 
 /**
@@ -972,6 +973,7 @@ export interface PendingJoin {
  * - `room`: The class cluster that the `caption` is about.
  * - `began_ms` and `since_ms`: When the first item and this one began, in ms since 1970.
  * - `path`: The page of a challenge, a history, or an exercise of the lab, or else empty.
+ * - `picture_alt`: What its picture shows, or empty if it has none. Get the picture with HTTP.
  */
 export interface ItemView {
   readonly place: number;
@@ -981,6 +983,7 @@ export interface ItemView {
   readonly began_ms: number;
   readonly since_ms: number;
   readonly path: string;
+  readonly picture_alt: string;
 }
 
 /**

@@ -3,14 +3,17 @@
 To save a picture of each step, set TEST_LECTURE_PICTURES to a folder.
 """
 
+import random
 from pathlib import Path
 
 import pytest
+from PIL import Image
 from playwright.sync_api import Page, expect
 
 from tests.support.browser import runs
 from tests.support.browser.lecture_hall import LectureHall, check_page
 from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.homework import Course
 from tests.support.server import Server
 
 pytestmark = [pytest.mark.browser, pytest.mark.long]
@@ -264,3 +267,44 @@ def test_a_colleague_teaches_from_an_exported_plan(server: Server, open_page: Op
     hall.check("ask")
     teacher.keyboard.press("Control+Enter")
     expect(anna.locator("#poll-choices label")).to_have_text(["Yes", "No"])
+
+
+def test_notes_and_questions_have_pictures_and_formatting(server: Server, open_page: Open, tmp_path: Path) -> None:
+    # Noise is as hard to compress as a picture can be.
+    Image.frombytes("RGB", (1600, 1000), random.Random(1).randbytes(4_800_000)).save(photo := tmp_path / "photo.jpg")
+    teacher = open_page(f"{server.address}plan", ready=lambda page: page.wait_for_selector("#plan-items button"))
+    text = "Is **w + r** > *n*? Try `2 * n`, or 2 * 3 * 4.\n- <img src=x>\n- Two"
+    for kind, fields in (("note", {}), ("question", {"question": "What does **Ben** read?", "choices": "Pear\nFig"})):
+        teacher.get_by_role("button", name=f"Add {kind}").click()
+        teacher.set_input_files("[name=picture]", photo)
+        for name, typed in {"alt": "Noise", "caption": text, **fields}.items():
+            teacher.fill(f"#plan-item [name={name}]", typed)
+    check_page(teacher, "material-editor")
+    teacher.get_by_role("button", name="Add history").click()
+    hall = LectureHall(server, open_page, teacher, "Gwendolyn")
+    phone = hall.phones[0]
+    assert phone.locator("#me-name").evaluate("name => name.scrollWidth <= name.clientWidth")
+    for label, name in (("Start: Note", "note"), ("Next: What does Ben read?", "question")):
+        hall.press(label)
+        for page in (teacher, hall.projector, phone):
+            if name == "question":
+                expect(page.locator(":is(.poll-question, legend) strong")).to_have_text("Ben")
+            expect(page.locator("img[alt=Noise][src^='data:']")).to_be_in_viewport()
+        for shown in (page.locator(".material:visible") for page in (hall.projector, phone)):
+            expect(shown.locator("strong, em, code, li")).to_have_text(["w + r", "n", "2 * n", "<img src=x>", "Two"])
+        hall.check(f"material-{name}")
+    teacher.click("#agenda-items li:last-child button")
+    for page in (teacher, phone):
+        with page.expect_popup() as opened:
+            page.get_by_role("link", name="Open in a new tab").click()
+        assert "linearizability#guess=1" in opened.value.url
+        opened.value.close()
+    hall.check("material-link")
+
+    items = teacher.evaluate("JSON.parse(localStorage['quorumscope.plans'])[0][1].items")
+    course = Course(server, items)
+    phone.goto(f"{server.address}class/{course.known.id}#student={course.known.join('Gwen')}")
+    phone.get_by_role("link", name="Your homework").click()
+    expect(phone.locator("img[alt=Noise][src^='data:']")).to_have_count(2)
+    expect(phone.locator("h3 strong")).to_have_text("Ben")
+    check_page(phone, "material-homework", whole=True)

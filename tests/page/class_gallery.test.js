@@ -49,6 +49,7 @@ test("the teacher opens a copy, shows it to the class, and brings a student back
   await teacher.press("#class-people");
   await teacher.press(".member-name", "Ben");
   await teacher.press("[data-act=bring_back]");
+  await teacher.press(".member-name", "Ben");
   await teacher.press("#members-dialog [data-close]");
   await teacher.shows(`${tile("Ben")} .tile-state`, "brought back");
   await isIn(ben, stage);
@@ -88,14 +89,8 @@ test("the teacher opens a copy, shows it to the class, and brings a student back
   await until(() => !teacher.all("#gallery-choice").length);
 });
 
-/** How many positions a message has within some frames. @param {string} tile */
-async function positions(tile) {
-  const found = new Set();
-  for (let i = 0; i < 20; i++) {
-    await new Promise((done) => teacher.window.requestAnimationFrame(done));
-    found.add(teacher.all(`${tile} .message`)[0]?.getAttribute("transform"));
-  }
-  return found.size;
+async function someFrames() {
+  for (let i = 0; i < 20; i++) await new Promise((done) => teacher.window.requestAnimationFrame(done));
 }
 
 test("pictures are requested in turns, and groups have one tile each", async () => {
@@ -116,11 +111,11 @@ test("pictures are requested in turns, and groups have one tile each", async () 
   playhead.clock = () => now_ms;
   isHeld = true;
   requested.length = 0;
-  await positions(".tile");
+  await someFrames();
   assert.equal(requested.length, 1);
   for (let i = 0; i < 5; i++) {
     now_ms += 1000;
-    await positions(".tile");
+    await someFrames();
   }
   assert.ok(requested.length <= 3);
   isHeld = false;

@@ -49,6 +49,7 @@ test("the class takes a lesson together", async () => {
   assert.equal(feedback.textContent, "");
   await anna.press("[data-step=guess] input[value=new]");
   await anna.shows("#lesson-with", "Your answer is in. You can still change it.");
+  await anna.shows("#lesson-note", "5 nodes.");
   anna.app.connection.socket.disconnect();
   await anna.press("[data-step=guess] input[value=old]");
   await anna.shows("#lesson-with", "Sending your answer…");

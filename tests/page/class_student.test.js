@@ -66,7 +66,7 @@ test("a student can raise their hand, change their name, and dismiss a message",
 test("students who work together have one client each, and wait while the class is paused", async () => {
   await does(teacher, "set_mode", { mode: "together", groups: 2, control: "clients" });
   for (const page of [anna, ben]) {
-    await page.shows("#attend-title", /^You’re client \w in group \d$/);
+    await page.shows("#attend-title", /^Your client is \w+, in group \d$/);
     await until(() => isInClass(page) && page.all(".stage-actions").length === 1);
     assert.equal(pastOf(page), null);
   }
@@ -83,7 +83,7 @@ test("students who work together have one client each, and wait while the class 
   await does(teacher, "pause_students", { on: false });
   await until(() => !anna.one(".stage-actions [data-do=write]").disabled);
   await does(teacher, "set_mode", { mode: "together", groups: 1, control: "nodes" });
-  await anna.shows("#attend-title", /^You’re client \w$/);
+  await anna.shows("#attend-title", /^Your client is \w{2,}$/);
   await until(() => isInClass(anna) && isInClass(ben));
   // In one cluster, they get different suggested values.
   await until(() => next(anna) !== next(ben));

@@ -86,6 +86,8 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     Endpoint("post", "/classes/<class_id>/homework/<name>", _JSON, body=HomeworkTerms, with_key=True),
     Endpoint("delete", "/classes/<class_id>/homework/<name>", _JSON, with_key=True),
     Endpoint("post", "/classes/<class_id>/homework/<name>/<place>", _JSON, body=homework.HandIn, with_key=True),
+    Endpoint("get", "/classes/<class_id>/homework/<name>/<place>/picture", _JSON, with_key=True),
+    Endpoint("get", "/classes/<class_id>/plan/<place>/picture", _JSON, with_key=True),
     Endpoint("get", "/classes/<class_id>/homework/<name>/code.zip", "application/zip", with_key=True),
     Endpoint("get", "/classes/<class_id>/gradebook.json", _JSON, with_key=True),
     Endpoint("get", "/classes/<class_id>/gradebook.csv", "text/csv", views.CsvArguments, with_key=True),

@@ -29,7 +29,7 @@ _NUMBER = re.compile(r"[-+.,\d]+(e[-+]\d+)?")
 
 # The fields that contain what people typed, at any depth of an event. Some must still fit into a command afterward.
 _TYPED: dict[str, int | None] = {
-    **dict.fromkeys(("title", "text", "caption", "notes")),
+    **dict.fromkeys(("title", "text", "caption", "notes", "alt")),
     **dict.fromkeys(("choices", "choice", "right"), commands.CHOICE_MAX),
     "question": commands.QUESTION_MAX,
     "explanation": commands.COMMENT_MAX,

@@ -13,6 +13,16 @@ from webapp.rooms.prepared_cluster import PreparedCluster
 
 NOTES_MAX = 2_000
 HISTORY_MAX = 4_000
+# The text of a note is part of each update of the class.
+TEXT_MAX = 1_000
+PICTURES_MAX = 10
+
+
+class Picture(Struct, frozen=True, forbid_unknown_fields=True):
+    """A ``data:`` URL, and what the picture shows."""
+
+    url: str
+    alt: str
 
 
 class _Item(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True, kw_only=True, tag_field="kind"):
@@ -29,7 +39,11 @@ class _Item(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True,
         return ""
 
 
-class NoteItem(_Item, frozen=True, tag="note"):
+class IllustratedItem(_Item, frozen=True, kw_only=True):
+    picture: Picture | None = None
+
+
+class NoteItem(IllustratedItem, frozen=True, tag="note"):
     """The title and the caption fill the projector."""
 
 
@@ -50,7 +64,7 @@ class LessonItem(_Item, frozen=True, tag="lesson"):
         return f"lessons/{self.slug}"
 
 
-class QuestionItem(_Item, frozen=True, tag="question"):
+class QuestionItem(IllustratedItem, frozen=True, tag="question"):
     """Without a ``cluster``, the question is about the current class cluster."""
 
     ask: AskQuestion
@@ -100,6 +114,10 @@ LinkedItem: TypeAlias = ChallengeItem | HistoryItem | ExerciseItem
 PlanItem: TypeAlias = NoteItem | ClusterItem | LessonItem | QuestionItem | ActivityItem | LinkedItem
 
 
+def picture_of(item: PlanItem) -> Picture | None:
+    return item.picture if isinstance(item, IllustratedItem) else None
+
+
 def encoded(value: object) -> str:
     """Return data for the link of a challenge."""
     return quote(b64encode(json.encode(value)), safe="")
@@ -135,6 +153,7 @@ class ItemView(Struct, frozen=True):
     - `room`: The class cluster that the `caption` is about.
     - `began_ms` and `since_ms`: When the first item and this one began, in ms since 1970.
     - `path`: The page of a challenge, a history, or an exercise of the lab, or else empty.
+    - `picture_alt`: What its picture shows, or empty if it has none. Get the picture with HTTP.
     """
 
     place: int
@@ -144,6 +163,7 @@ class ItemView(Struct, frozen=True):
     began_ms: int
     since_ms: int
     path: str
+    picture_alt: str
 
 
 def agenda(items: tuple[PlanItem, ...]) -> Agenda:

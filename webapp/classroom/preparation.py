@@ -1,5 +1,6 @@
 """Check a plan, so that its mistakes show before the class starts. Pure."""
 
+import re
 from collections.abc import Callable
 from functools import cache
 from typing import TypeAlias
@@ -15,8 +16,8 @@ from webapp.classroom.handlers import Experiments
 from webapp.classroom.homework.proofs import CheckItem
 from webapp.classroom.jobs import DescribeCluster
 from webapp.classroom.own_lessons import OWN_LESSONS_MAX, CheckLesson
-from webapp.classroom.plan import NOTES_MAX, ClassPlan, PlanItem
-from webapp.i18n.text_validation import clean, each_text, line
+from webapp.classroom.plan import NOTES_MAX, PICTURES_MAX, TEXT_MAX, ClassPlan, PlanItem
+from webapp.i18n.text_validation import clean, each_text, line, picture
 from webapp.lessons.exercises import exercises
 from webapp.lessons.lesson import LessonFiles
 from webapp.rooms.prepared_cluster import PACKED_MAX, ClusterDescription, PreparedCluster
@@ -27,6 +28,8 @@ from webapp.server.jobs import Answer, Job
 # For all clusters of a plan together, in changes. Otherwise, one request could cost as much as 50 of the largest runs.
 PLAN_WORK_MAX = 3 * WORK_MAX
 
+# The marks of formatted text (static/js/classroom/material.js). Titles are plain text.
+_MARKS = re.compile(r"\*\*|`|(?<!\w)\*(?=\w)|(?<=\w)\*(?!\w)")
 
 Describe: TypeAlias = Callable[[PreparedCluster, OperationCommand | None], ClusterDescription]
 
@@ -41,6 +44,8 @@ def checked(
     title, items, work = line(given.title, "title", TITLE_MAX), [], 0
     if sum(isinstance(item, plan.LessonItem) and item.files is not None for item in given.items) > OWN_LESSONS_MAX:
         raise Refused("too_many_lessons", "items", max=OWN_LESSONS_MAX)
+    if sum(plan.picture_of(item) is not None for item in given.items) > PICTURES_MAX:
+        raise Refused("too_many_pictures", "items", max=PICTURES_MAX)
 
     @cache
     def describe_once(cluster: PreparedCluster, action: OperationCommand | None) -> ClusterDescription:
@@ -84,12 +89,21 @@ def _checked(item: PlanItem, experiments: Experiments, describe: Describe, run: 
             # Without its own cluster, the nodes are only known in class.
             nodes = describe(cluster, ask.action).nodes if cluster else (str(ask.right),)
             asked = handlers.check_question("", ask, nodes)
-            title = title or asked.question
-    if len(item.notes) > NOTES_MAX:
-        raise Refused("long_text", "notes", max=NOTES_MAX)
+            title = title or _MARKS.sub("", asked.question)
+    if isinstance(item, plan.NoteItem | plan.QuestionItem) and (given := item.picture):
+        if not given.alt.strip():
+            raise Refused("no_alt_text", "alt")
+        alt = line(given.alt, "alt", COMMENT_MAX)
+        item = structs.replace(item, picture=plan.Picture(picture(given.url, "picture"), alt))
     return structs.replace(
         item,
         title=line(title, "title", QUESTION_MAX),
-        caption=item.caption.strip() and line(item.caption, "caption", COMMENT_MAX),
-        notes="\n".join(clean(one, "notes") for one in item.notes.splitlines()),
+        caption=_lines(item.caption, "caption", TEXT_MAX if isinstance(item, plan.NoteItem) else COMMENT_MAX),
+        notes=_lines(item.notes, "notes", NOTES_MAX),
     )
+
+
+def _lines(text: str, field: str, longest: int) -> str:
+    if len(text) > longest:
+        raise Refused("long_text", field, max=longest)
+    return "\n".join(clean(one, field) for one in text.strip().splitlines())

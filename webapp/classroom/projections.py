@@ -84,6 +84,7 @@ class ClassView(Struct, frozen=True):
     here: int
     poll: PollView | None
     activity: ActivityView | None
+    has_homework: bool
 
 
 class LessonProgress(Struct, frozen=True):
@@ -194,6 +195,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, seconds_l
         origin=state.origin.room if state.origin else None,
         members=len(state.students),
         here=here,
+        has_homework=bool(state.homework),
         poll=_poll_view(state.poll) if state.poll else None,
         activity=_activity_view(state.activity, seconds_left) if state.activity else None,
     )

@@ -355,9 +355,12 @@ _Column: TypeAlias = tuple[str, list[str] | list[int] | list[int | None]]
 
 
 def report_csv(report: Report, decimal: DecimalMark = "point") -> str:
-    """Return the report as CSV. It starts with a byte order mark, so that spreadsheets read it as UTF-8."""
+    return as_csv(([heading, *cells] for heading, cells in _columns(report, decimal)), decimal)
+
+
+def as_csv(columns: Iterable[Sequence[object]], decimal: DecimalMark) -> str:
+    """Return a table as CSV. It starts with a byte order mark, so that spreadsheets read it as UTF-8."""
     file = io.StringIO()
-    columns = ([heading, *cells] for heading, cells in _columns(report, decimal))
     csv.writer(file, delimiter=";" if decimal == "comma" else ",").writerows(zip(*columns, strict=True))
     return f"\ufeff{file.getvalue()}"
 

@@ -12,7 +12,7 @@ from webapp.classroom.activities.break_it import BreakIt
 from webapp.classroom.activities.design_it import DesignIt
 from webapp.classroom.events import Board, Control, Event, Kind, LinkRole, Mode, ModeChanged, ProgressReported
 from webapp.classroom.homework.results import Homework
-from webapp.classroom.plan import ItemView, LinkedItem, PlanItem, QuestionItem
+from webapp.classroom.plan import ItemView, LinkedItem, PlanItem, QuestionItem, picture_of
 from webapp.classroom.polls import Poll
 from webapp.i18n.text_validation import lookalike_key
 
@@ -232,7 +232,8 @@ class ClassState:
                 item, began_ms = self.plan[place], self.item.began_ms if self.item else wall_ms
                 title = "" if isinstance(item, QuestionItem) else item.title
                 path = item.path if isinstance(item, LinkedItem) else ""
-                self.item = ItemView(place, title, item.caption, self.stage, began_ms, wall_ms, path)
+                alt = picture.alt if (picture := picture_of(item)) else ""
+                self.item = ItemView(place, title, item.caption, self.stage, began_ms, wall_ms, path, alt)
 
             # Homework
             case events.HomeworkSet(name):
@@ -261,6 +262,9 @@ class ClassState:
             # Questions
             case events.QuestionAsked(poll_id):
                 self.poll = self.polls[poll_id] = Poll(event, wall_ms)
+                if self.item_polls and self.item and not self.item.title:
+                    # The picture belongs to the question in the plan.
+                    self.item = structs.replace(self.item, picture_alt="")
                 self.item_polls.append(self.poll)
                 if event.predicts:
                     self.board = "stage"

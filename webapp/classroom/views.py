@@ -29,7 +29,7 @@ from webapp.classroom.homework.proofs import CHALLENGES
 from webapp.classroom.jobs import DescribeCluster
 from webapp.classroom.own_lessons import CheckLesson, files_in, parsed
 from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line
-from webapp.classroom.plan import HISTORY_MAX, NOTES_MAX, ClassPlan
+from webapp.classroom.plan import HISTORY_MAX, NOTES_MAX, TEXT_MAX, ClassPlan, picture_of
 from webapp.classroom.preparation import checked
 from webapp.classroom.protocol import CLASS_REQUESTS
 from webapp.classroom.registry import Classes
@@ -38,6 +38,7 @@ from webapp.classroom.report import DecimalMark, QuestionTexts, Report, question
 from webapp.classroom.sockets import ClassSockets, refuse_visitor
 from webapp.classroom.state import ACTIVITIES
 from webapp.i18n.languages import current_language, translating
+from webapp.i18n.text_validation import PICTURE_MAX
 from webapp.lessons.exercises import exercises
 from webapp.lessons.experiment import UNSURE
 from webapp.lessons.lesson import HTML_MAX, SHIPPED, YAML_MAX, Lesson, LessonFiles, Library
@@ -87,6 +88,15 @@ LIMITS = {
     "answer": commands.ANSWER_MAX,
     "comment": commands.COMMENT_MAX,
     "groups": commands.GROUPS_MAX,
+}
+PLAN_LIMITS = {
+    "history": HISTORY_MAX,
+    "notes": NOTES_MAX,
+    "items": ITEMS_MAX,
+    "text": TEXT_MAX,
+    "picture": PICTURE_MAX,
+    "html": HTML_MAX,
+    "yaml": YAML_MAX,
 }
 
 TOKENS_MAX = 100
@@ -310,6 +320,16 @@ def add_member(class_id: str) -> Response:
     return responses.json({"class_id": class_id, "token": token})
 
 
+@feature.get("/classes/<class_id>/plan/<int:place>/picture")
+@costs(Cost.LARGE)
+def item_picture(class_id: str, place: int) -> Response:
+    """Return the picture of the current item. Those of later items could give their questions away."""
+    state = _allowed(class_id, "join").state(class_id)
+    if not (state.item and state.item.place == place and (found := picture_of(state.plan[place]))):
+        raise Refused("unknown_item", "place")
+    return responses.json(found)
+
+
 def checked_plan(plan: ClassPlan) -> ClassPlan:
     return checked(plan, lambda slug: site()[Library].get(slug).experiment, run_job, site()[Rooms].yield_control)
 
@@ -357,8 +377,7 @@ def editor() -> str:
         "skeleton": {kind: (SHIPPED / f"skeleton.{kind}").read_text("utf-8") for kind in ("html", "yaml")},
         "challenges": list(CHALLENGES),
         "exercises": [(name, exercise.title) for name, exercise in exercises().items()],
-        "limits": LIMITS
-        | {"history": HISTORY_MAX, "notes": NOTES_MAX, "items": ITEMS_MAX, "html": HTML_MAX, "yaml": YAML_MAX},
+        "limits": LIMITS | PLAN_LIMITS,
     }
     return page("classroom/plan", with_account(boot))
 

@@ -14,6 +14,7 @@ import { t } from "../lib/words.js";
 import { isBusy, usedBy } from "../rooms/inspector/keys.js";
 import { isInOtherLesson } from "./classroom.js";
 import { timeOfDay } from "./documents.js";
+import { itemLink, noteBody } from "./material.js";
 import { PollCard } from "./poll_asking.js";
 import { PollDialog } from "./poll_dialog.js";
 import { isOpen, markPicture } from "./poll_steps.js";
@@ -229,6 +230,9 @@ export class Lecture {
       this.listed = current;
       list.scrollTop = list.querySelectorAll("li")[current - 1]?.offsetTop ?? 0;
     }
+    byId("lecture-note").hidden = classView?.ended !== false || (classView.board !== "note" && !classView.item?.path);
+    const note = html`<h2>${classView?.item?.title}</h2>${noteBody(this.classroom)}${itemLink(this.classroom)}`;
+    render(note, byId("lecture-note"));
     const notes = agenda[current]?.notes ?? (agenda.length ? t("lecture.welcome") : "");
     byId("lecture-notes").hidden = !notes || classView?.ended === true;
     setText(byId("lecture-notes-text"), notes);

@@ -16,6 +16,7 @@ import { writeStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
 import { ClassCard, placeOfStep } from "./lesson_card.js";
 import { fetchProse } from "./lesson_prose.js";
+import { clusterFacts } from "./poll_results.js";
 import { isOpen } from "./poll_steps.js";
 import { controlsFor } from "./student_room.js";
 
@@ -340,7 +341,9 @@ class AttendingCard extends ClassCard {
     setText(byId("lesson-with"), this.predicted() || (isHere && !isLast ? t("class_lesson.with") : ""));
     const isWatched = this.course.isWatching && step.tasks.length > 0 && isHere;
     const isPast = step.kind === "predict" && !this.attended.poll(step.id) && isDone;
-    this.noteWith(isPast ? t("lesson.chosen") : isWatched && !isDone ? t("class_lesson.watch") : "");
+    // On a phone, the question's own card with these facts is scrolled out of view.
+    const facts = this.attended.poll(step.id)?.phase === "open" ? clusterFacts(this.app) : "";
+    this.noteWith(isPast ? t("lesson.chosen") : isWatched && !isDone ? t("class_lesson.watch") : facts);
   }
 
   /** Say what happened to the answer to the class's question about this step, if there is one. */

@@ -10,7 +10,7 @@ import { html, nothing, repeat } from "lit";
 import { startDialog } from "../lib/dialogs.js";
 import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
-import { t } from "../lib/words.js";
+import { clientName, t } from "../lib/words.js";
 import { lessonResult } from "./lesson_result.js";
 import { Overview } from "./overview.js";
 import { handsFirst, toggleBroughtBack } from "./student_clusters.js";
@@ -155,7 +155,7 @@ function button(act, perform) {
 
 /** Say briefly where a member is. @param {Row} row @param {ClassView} classView */
 function whereabouts(row, { mode, slug, poll }) {
-  const { client, group } = row;
+  const [client, group] = [row.client && clientName(row.client), row.group];
   const texts = row.here ? [] : [t("members.away")];
   if (mode === "solo" && row.brought_back) texts.push(t("members.back"));
   else if (mode === "solo" && row.copy) texts.push(t("members.copy"));

@@ -22,6 +22,7 @@ import { recentRooms } from "../lib/storage.js";
 import { milliseconds, t } from "../lib/words.js";
 import { typeOf } from "../model/operations.js";
 import { OwnLesson } from "./own_lesson.js";
+import { pictureFields } from "./picture_field.js";
 import {
   actionsOf,
   linesField,
@@ -103,8 +104,11 @@ export class ItemForm {
     const { limits } = this.catalog;
     const minutes = (/** @type {any} */ { target }) =>
       this.set({ minutes: Math.max(0, Math.min(600, Math.round(Number(target.value)))) });
-    const text = (/** @type {"title" | "caption"} */ name, /** @type {string} */ label, max = limits.comment) =>
-      textField(name, t(label), item[name], max, (typed) => this.set({ [name]: typed }));
+    const isNote = item.kind === "note";
+    const title = textField("title", t("plan.item_title"), item.title, limits.question, (title) => this.set({ title }));
+    const [label, longest] = isNote ? [t("plan.text"), limits.text] : [t("plan.caption"), limits.comment];
+    const caption = html`${linesField("caption", label, item.caption, longest, (caption) => this.set({ caption }))}
+      <p class="soft">${t("plan.formatting")}</p>`;
     return html`
       ${item.kind === "lesson" ? this.lessonFields() : nothing}
       ${item.kind === "challenge" ? this.challengeFields() : nothing}
@@ -112,8 +116,9 @@ export class ItemForm {
       ${item.kind === "exercise" ? this.exerciseFields() : nothing}
       ${item.kind === "activity" ? this.activityFields() : nothing}
       ${item.kind === "cluster" || item.kind === "question" ? this.clusterFields() : nothing}
-      ${item.ask ? this.askFields(item.ask) : text("title", "plan.item_title", limits.question)}
-      ${item.kind === "activity" ? nothing : text("caption", item.kind === "note" ? "plan.text" : "plan.caption")}
+      ${item.ask ? this.askFields(item.ask) : title}
+      ${item.kind === "activity" ? nothing : caption}
+      ${isNote || item.ask ? pictureFields(item.picture, limits, (picture) => this.set({ picture })) : nothing}
       ${linesField("notes", t("plan.notes"), item.notes, limits.notes, (notes) => this.set({ notes }))}
       <label class="form-field">${t("plan.duration")}<input name="minutes" type="number" min="0" max="600"
         value=${item.minutes ?? 0} @input=${minutes}></label>`;

@@ -11,6 +11,7 @@ import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 import { createClass } from "./access_tokens.js";
+import { inline } from "./material.js";
 import { ItemForm, newItem } from "./plan_item.js";
 import { exportPlan, newPlanId, problemOf, storedPlans, storePlan, summaryOf } from "./plans.js";
 
@@ -114,7 +115,7 @@ function draw() {
   const isFull = items.length >= boot.limits.items;
   const row = (/** @type {Item} */ item) => html`<li><button type="button" aria-current=${item === form?.item}
     @click=${() => select(item, "h2")}>
-    <strong>${item.title || item.ask?.question || t("plan.untitled")}</strong>
+    <strong>${item.title || inline(item.ask?.question || t("plan.untitled"))}</strong>
     <span>${t(`plan.kind.${item.kind}`)} · ${t("plan.minutes", { minutes: item.minutes ?? 0 })}</span>
   </button></li>`;
   const list = html`<h2>${summaryOf(plan)}</h2>

@@ -4,10 +4,12 @@
  * @import { AskQuestion } from "../protocol.js"
  *
  * @typedef {{ scenario?: string, packed?: string, before?: number | null }} Cluster
+ * @typedef {{ url: string, alt: string }} Picture
  * @typedef {object} Item
  * @property {"note" | "cluster" | "lesson" | "question" | "activity" | "challenge" | "history" | "exercise"} kind
  * @property {string} [title]
  * @property {string} [caption]
+ * @property {Picture | null} [picture]
  * @property {string} [notes]
  * @property {number} [minutes]
  * @property {Cluster | null} [cluster]

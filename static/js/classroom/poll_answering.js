@@ -10,6 +10,7 @@
 import { html, keyed, live, nothing, render } from "lit";
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { formatted, inline, itemPicture } from "./material.js";
 import { answered, clusterFacts, isTyped, letter, pollResults, pollTexts } from "./poll_results.js";
 import { headingOf, isOpen, markPicture, startTimer, stepOf } from "./poll_steps.js";
 
@@ -77,7 +78,8 @@ export class PollAnswering {
     const results = poll.tally && pollResults({ ...poll, ...poll.tally }, texts, "", texts.choices.indexOf(own));
     const recallsFirst = first && !poll.tally && (isInProse || isTyped(poll));
     const body = html`
-      ${caption ? html`<p class="soft">${caption}</p>` : nothing}
+      <div class="soft">${formatted(caption || "")}</div>
+      ${itemPicture(this.classroom, "question")}
       ${poll.phase === "discuss" ? talk : nothing}
       ${results ?? (isInProse ? nothing : keyed(`${poll.id} ${poll.vote}`, this.fields(poll, texts, first)))}
       ${recallsFirst ? html`<p class="soft">${t("polls.first_was", { answer: first })}</p>` : nothing}`;
@@ -117,7 +119,7 @@ export class PollAnswering {
       <button class="button primary" ?disabled=${isClosed}>${t("classroom.send")}</button>
     </form>`;
     return html`<fieldset class="poll-answers" id="poll-answers" data-kind=${poll.kind}>
-      <legend id="poll-open-question">${question}</legend>
+      <legend id="poll-open-question">${inline(question)}</legend>
       ${isTyped(poll) ? typed : html`<div class="choices" id="poll-choices">${choices.map(choice)}</div>`}
     </fieldset>`;
   }

@@ -10,6 +10,7 @@
 import { html, nothing, render } from "lit";
 import { byId, onClick, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { itemPicture } from "./material.js";
 import { proposal } from "./poll_questions.js";
 import { answered, isTyped, percentOf, pollResults, pollTexts } from "./poll_results.js";
 import { startTimer, stepOf } from "./poll_steps.js";
@@ -134,6 +135,7 @@ export class PollCard {
       "answer",
     ];
     const texts = pollTexts({ ...poll, tally }, document.getElementById("prose"));
+    const picture = itemPicture(classroom, "question");
     const right = this.overruled ?? texts.choices[tally?.right ?? -1] ?? "";
     const place = texts.choices.indexOf(right);
     const judged = tally && { ...tally, right: place < 0 ? null : place };
@@ -152,7 +154,10 @@ export class PollCard {
         @click=${() => this.hide(null)}>${t("polls.unhide", {}, tally.hidden)}</button>`
       : nothing;
     render(
-      [pollResults({ ...poll, ...judged }, texts, sees, null, poll.kind === "text" ? hide : undefined), unhide],
+      [
+        pollResults({ ...poll, ...judged }, { ...texts, picture }, sees, null, poll.kind === "text" ? hide : undefined),
+        unhide,
+      ],
       byId("poll-open-picture"),
     );
     setText(byId("poll-count"), this.count(poll));

@@ -4,12 +4,13 @@
  * @import { App } from "../app.js"
  * @import { PollView } from "../protocol.js"
  *
- * @typedef {{ question: string, choices: string[] }} PollTexts
+ * @typedef {{ question: string, choices: string[], picture?: unknown }} PollTexts
  */
 import { html, keyed, nothing } from "lit";
 import { hasLeaderQuorum, readQuorumOf, uses } from "../lib/protocols.js";
 import { share } from "../lib/templates.js";
 import { t } from "../lib/words.js";
+import { inline } from "./material.js";
 
 const NODES_LISTED = 6;
 
@@ -50,7 +51,7 @@ export function pollResults(poll, texts, count, own = null, action) {
   const others = total - sum(counts);
   // The bars of a question grow only once.
   return html`<div class="poll-picture" data-phase=${phase}>
-    <h3 class="poll-question">${texts.question}</h3>
+    <h3 class="poll-question">${inline(texts.question)}</h3>${texts.picture}
     ${count ? html`<p class="poll-count">${count}</p>` : nothing}
     ${keyed(id, html`<ol class="poll-choices">${texts.choices.map(choice)}</ol>`)}
     ${others > 0 ? html`<p class="poll-legend">${t("polls.others", {}, others)}</p>` : nothing}

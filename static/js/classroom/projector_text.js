@@ -10,6 +10,7 @@ import { showNumbers } from "../lessons/experiment.js";
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { fetchProse } from "./lesson_prose.js";
+import { formatted, itemPicture, noteBody } from "./material.js";
 import { answered, clusterFacts, pollResults, pollTexts, textOf } from "./poll_results.js";
 import { headingOf, markPicture, startTimer } from "./poll_steps.js";
 
@@ -28,7 +29,8 @@ export class BoardText {
     this.fetched = new Map();
     /** The section of the prose that's on screen. @type {Element | null} */
     this.section = null;
-    for (const panel of [this.question, this.step]) new ResizeObserver(() => fit(panel)).observe(panel);
+    for (const panel of [this.question, this.step, byId("board-note")])
+      new ResizeObserver(() => fit(panel)).observe(panel);
     startTimer(classroom);
     classroom.on(["class"], () => this.show());
   }
@@ -38,7 +40,8 @@ export class BoardText {
     if (!classView) return;
     byId("board-note").hidden = classView.board !== "note";
     setText(byId("board-note-title"), classView.item?.title || classView.title);
-    setText(byId("board-note-text"), classView.item?.caption ?? "");
+    render(noteBody(this.classroom), byId("board-note-text"));
+    fit(byId("board-note"));
     this.draw();
     if (classView.poll) this.ask(classView.poll, classView.here);
   }
@@ -87,7 +90,7 @@ export class BoardText {
     const right = poll && pollTexts(poll, this.prose(poll.slug)).choices[poll.tally?.right ?? -1];
     const context = byId("board-context");
     context.toggleAttribute("data-answer", Boolean(right));
-    setText(context, right ? poll.explanation || right : story || this.about(classView, lesson?.claim));
+    render(right ? poll.explanation || right : story || formatted(this.about(classView, lesson?.claim)), context);
     setText(byId("board-facts"), clusterFacts(app));
     markPicture(poll);
   }
@@ -112,7 +115,8 @@ export class BoardText {
   /** @param {PollView} poll @param {number} here */
   ask(poll, here) {
     setText(byId("board-poll-title"), headingOf(poll));
-    const body = html`${pollResults({ ...poll, ...poll.tally }, pollTexts(poll, this.prose(poll.slug)), "")}
+    const texts = { ...pollTexts(poll, this.prose(poll.slug)), picture: itemPicture(this.classroom, "question") };
+    const body = html`${pollResults({ ...poll, ...poll.tally }, texts, "")}
       ${poll.phase === "open" && poll.kind !== "choice" ? html`<p>${t(`board.answer.${poll.kind}`)}</p>` : nothing}
       ${
         poll.phase === "discuss"

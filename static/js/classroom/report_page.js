@@ -62,6 +62,7 @@ import { isolated, t } from "../lib/words.js";
 import { tokenFor } from "./access_tokens.js";
 import { after, ask, fileName, moment, reasonOf, saveFile, startDeletion, TABLE_FORMAT } from "./documents.js";
 import { lessonResult } from "./lesson_result.js";
+import { inline } from "./material.js";
 import { pollResults } from "./poll_results.js";
 
 /** How many names to list when several students join in a row. */
@@ -147,7 +148,7 @@ function finding({ question, choices, counts, answers, right, right_share, first
     answer: choices[right ?? 0] ?? "",
   };
   return html`<li>
-    <strong>${question}</strong>
+    <strong>${inline(question)}</strong>
     <p>${t(first_right_share === null ? "report.one_vote" : "report.two_votes", facts)}</p>
     ${mistake === null ? nothing : html`<p>${t("report.mistake", { answer: choices[mistake] ?? "" }, counts[mistake])}</p>`}
   </li>`;

@@ -6,6 +6,7 @@
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, OwnView } from "../protocol.js"
  */
+import { render } from "lit";
 import { startDialog } from "../lib/dialogs.js";
 import { byId, onClick, onSubmit, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
@@ -13,6 +14,7 @@ import { JOINED_AS, REMOVED, readStored, writeStored } from "../lib/storage.js";
 import { clientName, t } from "../lib/words.js";
 import { forgetToken, tokenFor } from "./access_tokens.js";
 import { TYPED } from "./classroom.js";
+import { itemLink, noteBody } from "./material.js";
 import { Following } from "./shared_view.js";
 import { Permissions } from "./student_room.js";
 
@@ -65,6 +67,8 @@ function startStatusCard(classroom, following) {
     byId("attend").dataset.state = state;
     setText(heading, title);
     setText(byId("attend-hint"), hint);
+    render([state === "note" ? noteBody(classroom) : null, itemLink(classroom)], byId("attend-note"));
+    byId("attend-homework").hidden = !classView.has_homework;
     byId("attend-back").hidden = !following.isExploring;
     const { comment } = ownView;
     const isNew = comment !== null && comment.number > dismissed;
@@ -91,12 +95,12 @@ function stateOf(classView, ownView, isExploring) {
   }
   if (ownView.mode === "together") {
     if (client === null) return ["waits", t("student.client_wait"), t("student.client_wait_hint")];
-    const title = group === null ? t("student.client", { client }) : t("student.client_in", { client, group });
+    const facts = { client: clientName(client), group: group ?? 0 };
     const hint = classView.control === "nodes" ? "student.client_breaks" : "student.client_hint";
-    return ["client", title, t(hint, { client: clientName(client) })];
+    return ["client", t(group === null ? "student.client" : "student.client_in", facts), t(hint, facts)];
   }
   if (isExploring) return ["wanders", t("student.wander"), t("student.wander_hint")];
-  if (classView.board === "note" && classView.item) return ["note", classView.item.title, classView.item.caption];
+  if (classView.board === "note" && classView.item) return ["note", classView.item.title, ""];
   return ownView.brought_back
     ? ["called", t("student.called"), t("student.called_hint")]
     : ["follows", t("student.watch"), t("student.watch_hint")];

@@ -6,6 +6,7 @@
 import { html, nothing } from "lit";
 import { storeToken, tokenInAddress } from "../classroom/access_tokens.js";
 import { ask, fileName, moment, reasonOf } from "../classroom/documents.js";
+import { formatted, inline, picture } from "../classroom/material.js";
 import { byId, download, setText, toast } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { show } from "../lib/templates.js";
@@ -83,23 +84,25 @@ function card({ now_ms }, homework) {
   return html`<section class="card" data-homework=${homework.id}>
     <h2>${title}</h2>
     <p class="soft">${facts.filter(Boolean).join(" · ")}</p>
-    <ol class="homework-items">${items.map((sheet, place) => row(sheet, `${id}/${homework.id}/${place}`))}</ol>
+    <ol class="homework-items">${items.map((sheet, place) => row(sheet, homework.id, place))}</ol>
   </section>`;
 }
 
-/** @param {ItemSheet} sheet @param {string} key the item in an address */
-function row(sheet, key) {
+/** @param {ItemSheet} sheet @param {string} name the homework's @param {number} place */
+function row(sheet, name, place) {
+  const key = `${id}/${name}/${place}`;
   const { item, path, is_task, result } = sheet;
   const isOwnPage = is_task && !item.ask;
   const link = isOwnPage && sheet.answer === null ? addressFor(path, key) : withCurrentLanguage(path);
   const isHidden = isOwnPage && result.word === "answered";
   const label = !isOwnPage && item.kind !== "lesson" ? "cluster" : is_task && result.word === "open" ? "start" : "open";
   return html`<li data-kind=${item.kind}>
-    <div><p class="soft">${t(`plan.kind.${item.kind}`)}</p><h3>${item.ask?.question ?? item.title}</h3></div>
+    <div><p class="soft">${t(`plan.kind.${item.kind}`)}</p><h3>${item.ask ? inline(item.ask.question) : item.title}</h3></div>
     ${is_task ? resultTag(result) : nothing}
     ${path && !isHidden ? html`<a class=${label === "start" ? "button primary" : "button"} href=${link}>${t(`homework.go.${label}`)}</a>` : nothing}
     <div class="homework-more">
-      ${item.caption ? html`<p>${item.caption}</p>` : nothing}
+      ${formatted(item.caption ?? "")}
+      ${picture(`classes/${id}/homework/${name}/${place}/picture`, studentToken(id), item.picture?.alt)}
       ${isOwnPage && result.word === "open" ? html`<p class="soft">${t(`homework.how.${item.kind}`)}</p>` : nothing}
       ${item.ask ? question(sheet, key) : nothing}
       ${result.receipt ? html`<p class="soft">${receiptText(result)}</p>` : nothing}

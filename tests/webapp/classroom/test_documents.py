@@ -128,13 +128,6 @@ def test_the_list_has_classes_for_valid_tokens_and_errors_for_others(busy: Finis
     assert busy.ask("/classes/mine", method="POST", json={"tokens": ["x"] * 101}).status_code == 400
 
 
-def test_each_room_is_listed_with_its_purpose(busy: FinishedClass) -> None:
-    held = busy.fetch_json("rooms")
-    assert [(one["use"], one["member"]) for one in held] == [("stage", None), ("copy", NAME), ("copy", "Kim")]
-    # Two writes and a crash, and maybe AddClient and clock commands.
-    assert held[0]["commands"] >= 3
-
-
 def test_the_report_counts_copied_commands_once(busy: FinishedClass) -> None:
     received = busy.fetch_json("report.json")
     assert received["quorumscope_report"] == 1

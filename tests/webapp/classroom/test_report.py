@@ -17,7 +17,6 @@ from webapp.classroom.events import (
     Event,
     GroupJoined,
     MemberJoined,
-    MemberPlaced,
     MemberRemoved,
     MemberRenamed,
     ModeChanged,
@@ -40,7 +39,7 @@ from webapp.classroom.report import (
     report_csv,
     safe,
 )
-from webapp.store.log_store import NOBODY, ClassEntry, ClassRow, Entry, RoomRow
+from webapp.store.log_store import NOBODY, ClassEntry, ClassRow, Entry
 
 BEGAN_MS = 1_700_000_000_000
 

@@ -366,7 +366,7 @@ def test_records_of_a_class_are_available_to_the_roles_in_the_table(server: Serv
         link: owner.does("invite", link=link)["token"] for link in ("assistant", "viewer")
     }
     ways = {
-        "report": [("GET", "report.json"), ("GET", "report.csv"), ("GET", "rooms"), ("GET", "gradebook.json")],
+        "report": [("GET", "report.json"), ("GET", "report.csv"), ("GET", "gradebook.json")],
         "replay": [("POST", "replay")],
         "export": [("GET", "export"), ("GET", "members/m1/token")],
         "assign": [("POST", "homework")],

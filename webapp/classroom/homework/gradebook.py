@@ -1,6 +1,5 @@
 """What students and teachers see of a course's homework. Pure."""
 
-import csv
 import io
 import re
 from collections import Counter
@@ -12,7 +11,7 @@ from msgspec import Struct, structs
 from webapp.classroom import plan
 from webapp.classroom.events import HandedIn, HomeworkTerms
 from webapp.classroom.homework.results import Homework, Result, has_one_try, is_graded, is_task
-from webapp.classroom.report import DecimalMark, safe
+from webapp.classroom.report import DecimalMark, as_csv, safe
 from webapp.classroom.state import ClassState, Member
 from webapp.i18n.catalog import Language, sentence
 from webapp.lessons.exercises import HEADER
@@ -98,12 +97,18 @@ def student_sheet(state: ClassState, member: Member, now_ms: int) -> CourseSheet
 
 
 def _sheet(homework: Homework, now_ms: int) -> HomeworkSheet:
-    # A lesson's files are large, and contain its answers.
-    listed = (structs.replace(one, files=None) if isinstance(one, plan.LessonItem) else one for one in homework.items)
-    pairs = zip(listed, homework.paths, strict=True)
-    items = [ItemSheet(item, path, is_task(item), is_graded(item)) for item, path in pairs]
+    pairs = zip(homework.items, homework.paths, strict=True)
+    items = [ItemSheet(_without_files(item), path, is_task(item), is_graded(item)) for item, path in pairs]
     hides = homework.hides_solutions(now_ms)
     return HomeworkSheet(homework.id, homework.title, homework.terms, hides, homework.points_max, items)
+
+
+def _without_files(item: plan.PlanItem) -> plan.PlanItem:
+    """Leave out what's large, because pages load the sheet often. A lesson's files also contain its answers."""
+    if isinstance(item, plan.LessonItem):
+        return structs.replace(item, files=None)
+    found = plan.picture_of(item)
+    return structs.replace(item, picture=plan.Picture("", found.alt)) if found else item
 
 
 def _for_student(homework: Homework, member: Member, place: int, sheet: ItemSheet, now_ms: int) -> ItemSheet:
@@ -133,7 +138,7 @@ def _by_name(state: ClassState) -> list[Member]:
 
 
 def gradebook_csv(state: ClassState, decimal: DecimalMark, language: Language) -> str:
-    """Return a row for each student. It starts with a byte order mark, so that spreadsheets read it as UTF-8."""
+    """Return a row for each student."""
 
     def say(code: str, **facts: str | int) -> str:
         return sentence(code, facts, language)
@@ -159,10 +164,7 @@ def gradebook_csv(state: ClassState, decimal: DecimalMark, language: Language) -
         text = "" if result.word == "open" else say(f"hand_in.result.{result.word}")
         return say("hand_in.late", result=text) if result.is_late else text
 
-    file = io.StringIO()
-    rows = zip(*columns(_by_name(state)), strict=True)
-    csv.writer(file, delimiter=";" if decimal == "comma" else ",").writerows(rows)
-    return f"\ufeff{file.getvalue()}"
+    return as_csv(columns(_by_name(state)), decimal)
 
 
 def code_archive(state: ClassState, homework: Homework) -> bytes:

@@ -13,7 +13,7 @@ from webapp.classroom.events import HomeworkTerms
 from webapp.classroom.homework import gradebook
 from webapp.classroom.homework.course import Courses
 from webapp.classroom.homework.proofs import Proof
-from webapp.classroom.plan import ClassPlan
+from webapp.classroom.plan import ClassPlan, picture_of
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import CsvArguments, checked_plan, feature, run_job
 from webapp.i18n.languages import current_language
@@ -97,6 +97,16 @@ def hand_in(class_id: str, name: str, place: str) -> Response:
     stored = site()[Courses].hand_in(access, name, int(place), body(HandIn).proof)
     results = (sheet.items[int(place)].result for sheet in _sheet(access).homework if sheet.id == name)
     return responses.json({"receipt": stored and stored.receipt, "result": next(results, None)})
+
+
+@blueprint.get("/classes/<class_id>/homework/<name>/<int:place>/picture")
+@costs(Cost.LARGE)
+def picture(class_id: str, name: str, place: int) -> Response:
+    allowed(class_id, "homework")
+    items = site()[Courses].homework(class_id, name).items
+    if place >= len(items) or not (found := picture_of(items[place])):
+        raise Refused("unknown_item", "place")
+    return responses.json(found)
 
 
 @blueprint.post("/classes/<class_id>/student-id")

@@ -98,7 +98,7 @@ def over_http(server: Server, school: School, token: str) -> tuple[int, str]:
     for method, what in (
         ("GET", "report.json"),
         ("GET", "export"),
-        ("GET", "rooms"),
+        ("GET", "report.csv"),
         ("POST", "replay"),
         ("DELETE", ""),
     ):
