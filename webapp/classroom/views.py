@@ -320,12 +320,12 @@ def add_member(class_id: str) -> Response:
     return responses.json({"class_id": class_id, "token": token})
 
 
-@feature.get("/classes/<class_id>/plan/<int:place>/picture")
+@feature.get("/classes/<class_id>/plan/<place>/picture")
 @costs(Cost.LARGE)
-def item_picture(class_id: str, place: int) -> Response:
+def item_picture(class_id: str, place: str) -> Response:
     """Return the picture of the current item. Those of later items could give their questions away."""
     state = _allowed(class_id, "join").state(class_id)
-    if not (state.item and state.item.place == place and (found := picture_of(state.plan[place]))):
+    if not (state.item and str(state.item.place) == place and (found := picture_of(state.plan[int(place)]))):
         raise Refused("unknown_item", "place")
     return responses.json(found)
 

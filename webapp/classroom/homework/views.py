@@ -99,12 +99,12 @@ def hand_in(class_id: str, name: str, place: str) -> Response:
     return responses.json({"receipt": stored and stored.receipt, "result": next(results, None)})
 
 
-@blueprint.get("/classes/<class_id>/homework/<name>/<int:place>/picture")
+@blueprint.get("/classes/<class_id>/homework/<name>/<place>/picture")
 @costs(Cost.LARGE)
-def picture(class_id: str, name: str, place: int) -> Response:
+def picture(class_id: str, name: str, place: str) -> Response:
     allowed(class_id, "homework")
     items = site()[Courses].homework(class_id, name).items
-    if place >= len(items) or not (found := picture_of(items[place])):
+    if place not in map(str, range(len(items))) or not (found := picture_of(items[int(place)])):
         raise Refused("unknown_item", "place")
     return responses.json(found)
 
