@@ -8,10 +8,12 @@ from playwright.sync_api import Locator, Page, expect
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open
 from tests.support.classroom import call
-from tests.support.homework import ASKED, ATTACK, ITEMS, SLUG, Course, now_ms
+from tests.support.homework import ASKED, ATTACK, ITEMS, LESSON, SLUG, Course, now_ms
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
+
+HAND_IN = "**/homework/h1/0*"
 
 
 def has_heading(page: Page) -> None:
@@ -72,9 +74,59 @@ def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(tmp_path: Pat
         expect(item(other, 0)).to_contain_text(course.results()["Ada"][0]["receipt"])
 
 
-def solve_the_puzzle(page: Page) -> None:
+@pytest.mark.long
+def test_two_students_share_a_computer(server: Server, open_page: Open) -> None:
+    course = Course(server, [ITEMS[ASKED]])
+    link = f"{server.address}join/{course.known.code}#homework"
+    page = join(open_page, link, "Ada")
+    page.route(HAND_IN, lambda route: route.fulfill(json={"error": {"code": "moved"}}))
+    page.get_by_label("No", exact=True).check()
+    press(page, "Hand in")
+    expect(page.locator("#course-note")).to_contain_text("isn’t handed in yet")
+    page.once("dialog", lambda dialog: dialog.accept())
+    with page.expect_navigation():
+        press(page, "Sign out")
+    page.goto(link)
+    page.get_by_label("Your name").fill("Ben")
+    page.unroute(HAND_IN)
+    with page.expect_response(HAND_IN):
+        page.click("#join-go")
+    assert {name: results[0]["word"] for name, results in course.results().items()} == {"Ada": "solved", "Ben": "open"}
+
+
+def open_the_puzzle(page: Page) -> None:
     page.goto(f"{item(page, 0).get_by_role('link').get_attribute('href')}#!puzzle")
     page.wait_for_function("() => window.quorumscope?.joined")
+
+
+@pytest.mark.long
+def test_a_solution_whose_last_action_is_slow_is_no_wrong_attempt(server: Server, open_page: Open) -> None:
+    course = Course(server, [ITEMS[LESSON]])
+    page = join(open_page, f"{server.address}join/{course.known.code}#homework", "Ada")
+    open_the_puzzle(page)
+    page.evaluate("""() => {
+      const { actions } = quorumscope, deliver = actions.deliver.bind(actions);
+      actions.deliver = (...all) => new Promise((done) => setTimeout(done, 500)).then(() => deliver(...all));
+    }""")
+    page.click("[data-switch=n2]")
+    press(page, "Write pear")
+    come_back(page, 0, "Solved")
+    assert course.ask("GET", "gradebook.json")["homework"][0]["items"][0]["mistake"]["wrong"] == 0
+
+
+@pytest.mark.long
+def test_a_solution_counts_as_watched_before_it_ends(server: Server, open_page: Open) -> None:
+    course = Course(server, [ITEMS[LESSON]])
+    page = join(open_page, f"{server.address}join/{course.known.code}#homework", "Ada")
+    open_the_puzzle(page)
+    with page.expect_response(HAND_IN) as first:
+        page.click("#lesson-show")
+    assert first.value.request.post_data_json == {"proof": {"type": "watched"}}
+    assert course.results()["Ada"][0]["word"] == "watched"
+
+
+def solve_the_puzzle(page: Page) -> None:
+    open_the_puzzle(page)
     expect(page.locator("#lesson-show")).to_be_hidden()
     page.click("[data-switch=n2]")
     press(page, "Write pear")

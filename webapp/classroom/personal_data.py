@@ -35,6 +35,8 @@ _TYPED: dict[str, int | None] = {
     "explanation": commands.COMMENT_MAX,
     "value": VALUE_MAX,
 }
+# A history and a custom challenge in a plan. With another word in them, they'd mean something else, or be unreadable.
+_EXACT = ("items.text", "items.right", "items.custom.space", "items.custom.best")
 
 
 class StudentData:
@@ -82,6 +84,9 @@ class StudentData:
         elif _is_about(event, self.member):
             has_joined = isinstance(event, events.MemberJoined)
             return events.MemberJoined(self.member, self._number) if has_joined else events.DataErased()
+        # A classmate's answer to a question. The others have a path, or are code.
+        if isinstance(event, events.HandedIn) and event.outcome in ("answered", "solved", "wrong") and not event.path:
+            return structs.replace(event, answer=self._erased_from_field(event.answer, "choice"))
         if isinstance(event, events.MemberJoined | events.MemberRenamed) or getattr(event, "slug", None) is not None:
             return event
         return msgspec.convert(each_text(msgspec.to_builtins(event), self._erased_from_field), Event)
@@ -89,7 +94,7 @@ class StudentData:
     def _erased_from_field(self, text: str, path: str) -> str:
         field = path.rpartition(".")[2]
         # A name can be a number, but answers that are numbers must stay numbers.
-        if field not in _TYPED or (field in ("choice", "right") and _NUMBER.fullmatch(text)):
+        if field not in _TYPED or path.startswith(_EXACT) or (field in ("choice", "right") and _NUMBER.fullmatch(text)):
             return text
         return self.names.replace(text)[: _TYPED[field]]
 

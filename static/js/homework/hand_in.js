@@ -34,21 +34,18 @@ export function resultText({ word, is_late }) {
 }
 
 /**
- * Send a proof until the server answers it.
- * @param {string} item @param {object} proof @param {() => void} onDelay @returns {Promise<Answer>}
+ * Send a proof until the server answers it. It keeps its author's token, because a computer can be shared.
+ * @param {string} item @param {object} proof @param {string} token @param {() => void} onDelay
+ * @returns {Promise<Answer>}
  */
-export async function handIn(item, proof, onDelay) {
-  const entry = JSON.stringify([item, proof]);
+export async function handIn(item, proof, token, onDelay) {
+  const entry = JSON.stringify([item, proof, token]);
   keep(entry);
   const [, id = "", homework, place] = item.match(ITEM) ?? [];
   for (;;) {
     const answer = await fetchFrom(`classes/${id}/homework/${homework}/${place}`, {
       method: "POST",
-      headers: {
-        Authorization: `Bearer ${studentToken(id)}`,
-        "Content-Type": "application/json",
-        Accept: "application/json",
-      },
+      headers: { Authorization: `Bearer ${token}`, "Content-Type": "application/json", Accept: "application/json" },
       body: JSON.stringify({ proof }),
     })
       .then((response) => (response.status >= 500 || response.status === 429 ? null : response.json()))
@@ -65,8 +62,8 @@ export async function handIn(item, proof, onDelay) {
 /** Send what earlier pages couldn't, in order. @param {() => void} onDelay */
 export async function handInWaiting(onDelay) {
   for (const entry of readList(WAITING)) {
-    const [item, proof] = JSON.parse(entry);
-    const { error } = await handIn(item, proof, onDelay);
+    const [item, proof, token] = JSON.parse(entry);
+    const { error } = await handIn(item, proof, token, onDelay);
     if (error) toast(error.sentence);
   }
 }
@@ -80,7 +77,8 @@ export async function openAssignment() {
   link.href = withCurrentLanguage(`class/${id}/homework`);
   link.append(t("hand_in.back"), status);
   document.querySelector(".bar-items")?.prepend(link);
-  const sheet = await ask(`classes/${id}/homework`, studentToken(id));
+  const token = studentToken(id);
+  const sheet = await ask(`classes/${id}/homework`, token);
   const own = sheet.homework?.find((/** @type {{ id: string }} */ one) => one.id === homework);
   if (sheet.error) toast(sheet.error.sentence);
   const showResult = (/** @type {Result | undefined} */ result) => result && setText(status, resultText(result));
@@ -94,7 +92,7 @@ export async function openAssignment() {
   // In order, because watching a solution before solving it is another result than the other way around.
   let last = handInWaiting(onDelay);
   const send = async (/** @type {object} */ proof) => {
-    const { receipt, result, error } = await handIn(item, proof, onDelay);
+    const { receipt, result, error } = await handIn(item, proof, token, onDelay);
     showResult(result);
     if (error) setText(status, t("hand_in.refused"));
     if (error) toast(error.sentence);
@@ -105,7 +103,7 @@ export async function openAssignment() {
     hidesSolutions,
     leave: () => link.click(),
     handIn(proof) {
-      keep(JSON.stringify([item, proof]));
+      keep(JSON.stringify([item, proof, token]));
       last = last.then(() => send(proof));
       return last;
     },

@@ -4,7 +4,7 @@
  * @import { Course, Homework, ItemSheet } from "./sheet.js"
  */
 import { html, nothing } from "lit";
-import { storeToken, tokenInAddress } from "../classroom/access_tokens.js";
+import { forgetToken, storeToken, tokenInAddress } from "../classroom/access_tokens.js";
 import { ask, fileName, moment, reasonOf } from "../classroom/documents.js";
 import { formatted, inline, picture } from "../classroom/material.js";
 import { byId, download, setText, toast } from "../lib/dom.js";
@@ -63,7 +63,8 @@ function draw(course) {
           <button class="button">${t("homework.save")}</button></div></form>
         ${linkField("own-link", t("homework.own_link"), withCurrentLanguage(`class/${id}/homework#student=${studentToken(id)}`))}
         <p class="row"><button class="button" type="button" @click=${() => saveReceipts(course)}>${t("homework.save_receipts")}</button>
-          <a class="button quiet" href=${withCurrentLanguage(`class/${id}`)}>${t("homework.live")}</a></p>
+          <a class="button quiet" href=${withCurrentLanguage(`class/${id}`)}>${t("homework.live")}</a>
+          <button class="button quiet" type="button" @click=${leave}>${t("homework.leave")}</button></p>
       </section>`,
     byId("course"),
   );
@@ -117,7 +118,7 @@ function question({ item: { ask: asked, title = "" }, answer }, key) {
     return html`<p>${t("homework.your_answer", { answer })}
       ${right == null || right === answer ? "" : t("homework.right_answer", { answer: right })} ${explanation}</p>`;
   const submit = async (/** @type {FormData} */ fields) => {
-    const { error } = await handIn(key, { type: "answer", answer: fields.get("answer") }, onDelay);
+    const { error } = await handIn(key, { type: "answer", answer: fields.get("answer") }, studentToken(id), onDelay);
     if (error) toast(error.sentence);
     await load();
   };
@@ -139,6 +140,13 @@ function saveReceipts({ title, students: [student], homework }) {
   ]);
   const text = [title, `${student?.name} ${student?.student_id}`, ...lines, ""].join("\n");
   download(new Blob([text], { type: "text/plain" }), fileName(title, "receipts.txt"));
+}
+
+/** On a shared computer, the course's link would open this student's homework for the next one. */
+function leave() {
+  if (!confirm(t("homework.leave_warning"))) return;
+  forgetToken(id, studentToken(id));
+  location.reload();
 }
 
 async function start() {

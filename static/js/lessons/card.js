@@ -185,6 +185,8 @@ class Help {
       button.addEventListener("click", ({ detail }) => {
         if (detail > 1) return;
         sections[course.place]?.querySelector(".task")?.scrollIntoView({ block: "nearest" });
+        // Right away, because the learner can start over before the solution ends.
+        if (show && course.step.kind === "puzzle") void assignment?.handIn({ type: "watched" });
         void coach.begin(show);
       });
     }

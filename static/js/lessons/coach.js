@@ -438,7 +438,9 @@ export class Coach {
     const isPuzzle = step.kind === "puzzle";
     const used = course.isWatching ? [] : this.isShowing ? step.solution : this.sent.map(({ command }) => command);
     if (isPuzzle && !this.beginning) void this.puzzle.credit(this.isShowing);
-    if (isPuzzle) this.puzzle.show(used, this.turns.queued, this.mayAct, this.hasWorkload ? !mistake : this.isInFlight);
+    // Until the last action is in the room's log, homework would be handed in without it.
+    const isBusy = !this.turns.isSettled || (this.hasWorkload ? !mistake : this.isInFlight);
+    if (isPuzzle) this.puzzle.show(used, this.turns.queued, this.mayAct, isBusy);
     else this.puzzle.ending.show(false, false);
     this.showOffer(this.leads() && app.held === null && !course.isDone && step.tasks.length > 0);
     for (const answer of this.answers) this.reveal(answer, answer.dataset.near === mistake);

@@ -184,6 +184,33 @@ def test_a_students_data_is_exported_and_deleted_with_their_homework(server: Ser
     assert {name: results[ATTACK]["points"] for name, results in course.results().items()} == {"Ben": 1}
 
 
+@pytest.mark.parametrize("name", ["violated", "Wx1"])
+def test_deleting_a_student_changes_no_history_but_takes_their_name_out_of_answers(server: Server, name: str) -> None:
+    who = {"kind": "question", "ask": {"type": "ask_question", "question": "Who helped?", "kind": "text"}}
+    course = Course(server, [ITEMS[HISTORY], who])
+    _, ben = map(course.known.join, (name, "Ben"))
+    course.hand_in(ben, 0, answer("violated"))
+    course.hand_in(ben, 1, answer(name))
+    course.ask("DELETE", "members/m1")
+    history, question = course.ask("GET", "homework", None, ben)["homework"][0]["items"]
+    assert history["item"] == ITEMS[HISTORY] | {"right": "violated"}
+    assert (history["answer"], question["answer"]) == ("violated", "student-1")
+
+
+def test_a_tiny_number_can_be_the_right_answer(server: Server) -> None:
+    ask = {"type": "ask_question", "question": "How likely?", "kind": "number", "right": "0.00001"}
+    course = Course(server, [{"kind": "question", "ask": ask}])
+    assert course.hand_in(course.known.join("Ada"), 0, answer("0,00001"))["result"]["word"] == "solved"
+
+
+def test_code_that_passes_is_taken_after_too_many_versions_that_dont(server: Server) -> None:
+    course = Course(server, [ITEMS[EXERCISE]])
+    ada = course.known.join("Ada")
+    *_, last = (course.hand_in(ada, 0, {"type": "code", "source": str(n), "passes": False}) for n in range(21))
+    assert last["error"]["code"] == "too_many_hand_ins"
+    assert course.hand_in(ada, 0, {"type": "code", "source": "", "passes": True})["result"]["word"] == "self_reported"
+
+
 @pytest.mark.parametrize(
     ("item", "code"),
     [

@@ -11,7 +11,7 @@ from engine.outcomes import Refused
 from webapp.classroom import handlers, plan
 from webapp.classroom.access import Access, actor
 from webapp.classroom.admission import CODE_LETTERS
-from webapp.classroom.events import Event, HandedIn, HomeworkSet, HomeworkTerms
+from webapp.classroom.events import Event, HandedIn, HomeworkSet, HomeworkTerms, QuestionAsked
 from webapp.classroom.homework import proofs
 from webapp.classroom.homework.proofs import Judgment, Proof
 from webapp.classroom.homework.results import Homework, has_one_try
@@ -105,7 +105,9 @@ class Courses:
                 return same[0]
             if earlier and has_one_try(items[place]):
                 raise Refused("already_answered", "answer")
-            if isinstance(proof, proofs.CodeProof) and len(earlier) >= VERSIONS_OF_CODE_MAX:
+            # Failed versions mustn't keep out one that passes.
+            alike = sum(one.outcome == new.outcome for one in earlier)
+            if isinstance(proof, proofs.CodeProof) and alike >= VERSIONS_OF_CODE_MAX:
                 raise Refused("too_many_hand_ins", max=VERSIONS_OF_CODE_MAX)
             if new.outcome == "wrong" and len(earlier) >= WRONG_MAX:
                 return None
@@ -130,7 +132,7 @@ class Courses:
             case plan.HistoryItem(), proofs.AnswerProof("ok" | "violated" as answer):
                 return Judgment("solved" if answer == item.right else "wrong", answer, item.path)
             case plan.QuestionItem(ask=ask), proofs.AnswerProof(answer):
-                given = handlers.normalized(handlers.check_question("", ask), answer, "answer")
+                given = handlers.normalized(QuestionAsked("", **structs.asdict(ask)), answer, "answer")
                 text = ask.choices[given] if isinstance(given, int) else given
                 return Judgment("answered" if ask.right is None else "solved" if text == ask.right else "wrong", text)
             case _:
