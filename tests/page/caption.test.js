@@ -23,6 +23,18 @@ async function openRun(until_ms, commands) {
   return { page, says };
 }
 
+test("an overlap gets no credit if the node in both quorums has lost the value", async () => {
+  const { says } = await openRun(40, [
+    [2, write("apple")],
+    [10, crash("n4", "lost")],
+    [11, restart("n4")],
+    [12, crash("n1")],
+    [13, crash("n2")],
+    [20, { type: "read", client: "B", key: "x" }],
+  ]);
+  await says(39, /^Ben reads apple v1$/, /newest reply/);
+});
+
 test("a write says who will miss it, and a node that restarts says what it missed", async () => {
   const { page, says } = await openRun(40, [
     [1, crash("n5")],

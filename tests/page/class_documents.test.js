@@ -56,7 +56,6 @@ test("a report shows the answers, members, and events, and can be replayed witho
       ["Kimberly", "0", "–", "0", "0", "0"],
     ],
   );
-  assert.match(teacher.text("#report-timeline"), /2 joined: Robin, Kimberly\./);
 
   await teacher.press("#report-replay");
   const address = await until(() => teacher.all("#report-address")[0]?.value);
@@ -107,9 +106,6 @@ test("the list shows a teacher's classes and rooms, and deletes them permanently
   assert.match(textOf(mine), new RegExp(`Code ${classView.code}`));
   assert.match(textOf(mine), /1 student, 1 here now/);
   assert.match(textOf(gone), /Gone ?No longer available/);
-  assert.equal(list.text("#teach-rooms a"), "Five equal nodes");
-  await list.press("#teach-rooms button");
-  assert.deepEqual(list.all("#teach-rooms li"), []);
   await list.press(".class-card button", "Forget");
   await until(() => list.all(".class-card").length === 1);
 

@@ -35,9 +35,4 @@ test("a plan is saved while you edit it, and its copy leads through a class", as
   await page.shows("#lecture-next", "End class");
   await page.press("#agenda-again");
   await page.shows("#lecture-next", "Let time run");
-  await page.goto(`teach/${page.app.classroom.id}/report`, (one) => one.all("#report-timeline li").length);
-  assert.deepEqual(page.texts("#report-timeline li span:last-child").slice(1, 3), [
-    "Item 1 of the plan: Welcome",
-    "Item 2 of the plan: Five equal nodes",
-  ]);
 });

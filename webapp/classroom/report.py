@@ -15,7 +15,7 @@ from msgspec import Struct
 
 from engine.operations import OPERATION_TYPES
 from webapp.classroom import events
-from webapp.classroom.events import ActivityStarted, Event, Phase, QuestionAsked, read_event
+from webapp.classroom.events import Event, Phase, QuestionAsked, read_event
 from webapp.classroom.polls import Poll, PollSummary
 from webapp.classroom.state import ClassState, fold
 from webapp.i18n.catalog import sentence
@@ -23,22 +23,13 @@ from webapp.lessons.experiment import UNSURE
 from webapp.store.log_store import ClassEntry, ClassRow
 
 # The version of the report format (docs/CLASSROOM.md).
-REPORT_VERSION = 1
+REPORT_VERSION = 2
 
 # In peer instruction, a teacher moves on if at least this share of the answers is right.
 UNDERSTOOD_SHARE = 0.7
 
 # ``learned``: the class got there only in the second vote.
 Understanding: TypeAlias = Literal["understood", "learned", "not_understood"]
-
-# Events for the timeline. Answers, progress, and places are in the tables instead, and messages to students are
-# private.
-_ON_TIMELINE = (
-    events.ClassOpened, events.ClassRenamed, events.MemberJoined, events.MemberRenamed, events.MemberRemoved,
-    events.ModeChanged, events.MemberBroughtBack, events.ItemStarted, events.StepChanged, events.QuestionAsked,
-    events.QuestionClosed, events.AnswerShown, events.ClassLocked, events.StudentsPaused, events.CodeReplaced,
-    events.ClassEnded, ActivityStarted,
-)  # fmt: skip
 
 # A class's log, with the events parsed.
 ClassLog: TypeAlias = Sequence[tuple[ClassEntry, Event]]
@@ -162,19 +153,8 @@ class ReportedMember(Struct, frozen=True):
     commands: dict[str, int]
 
 
-class TimelineEvent(Struct, frozen=True):
-    """An event in the timeline, as in the class's log (``events.py``). ``by`` is a student's ID or a role."""
-
-    at_ms: int
-    by: str
-    event: Event
-
-
 class Report(Struct, frozen=True):
-    """The whole report. ``staff`` counts the commands to the class's clusters by role and kind.
-
-    ``plan`` has the titles of the plan's items, which the timeline names by their places.
-    """
+    """The whole report."""
 
     quorumscope_report: int
     id: str
@@ -185,9 +165,6 @@ class Report(Struct, frozen=True):
     questions: list[ReportedQuestion]
     members: list[ReportedMember]
     activities: list[ReportedActivity]
-    staff: dict[str, dict[str, int]]
-    plan: list[str]
-    timeline: list[TimelineEvent]
 
 
 def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: LessonTexts) -> Report:
@@ -205,8 +182,7 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
     moves = ((entry.actor, _kind_of_move(event), 1) for entry, event in log if events.is_move(event))
     for actor, kind, count in chain(counts, moves):
         commands[actor][kind] = commands[actor].get(kind, 0) + count
-    abandoned = {poll.id for poll in state.polls.values() if poll.is_abandoned}
-    questions = [_question(poll, when_ms, texts) for poll in state.polls.values() if poll.id not in abandoned]
+    questions = [_question(poll, when_ms, texts) for poll in state.polls.values() if not poll.is_abandoned]
     verdicts: defaultdict[str, list[bool | None]] = defaultdict(list)
     for answer in chain.from_iterable(question.answers for question in questions):
         verdicts[answer.member].append(answer.right)
@@ -238,13 +214,6 @@ def report(row: ClassRow, log: ClassLog, counts: Iterable[CommandCount], texts: 
         questions=questions,
         members=members,
         activities=list(_activities(log)),
-        staff={role: commands[role] for role in ("owner", "assistant") if role in commands},
-        plan=[item.title for item in state.plan],
-        timeline=[
-            TimelineEvent(entry.wall_ms, entry.actor, event)
-            for entry, event in log
-            if isinstance(event, _ON_TIMELINE) and getattr(event, "poll", None) not in abandoned
-        ],
     )
 
 

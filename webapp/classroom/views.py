@@ -431,11 +431,8 @@ class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
 
 @feature.get("/teach/<class_id>/report")
 def report_page(class_id: str) -> str:
-    lessons = []
-    for lesson in _lessons(class_id):
-        steps = {step.id: _lesson_texts(lesson.slug, step.id).question for step in lesson.experiment.steps}
-        lessons.append({"slug": lesson.slug, "title": lesson_summary(lesson)["title"], "steps": steps})
-    return page("classroom/report", {"class_id": class_id, "lessons": lessons})
+    titles = {lesson.slug: lesson_summary(lesson)["title"] for lesson in _lessons(class_id)}
+    return page("classroom/report", {"class_id": class_id, "lessons": titles})
 
 
 @feature.get("/class-run/<run_id>")
@@ -493,7 +490,6 @@ def _summary(token: str) -> dict[str, Any]:
         "members": len(state.students),
         "homework": len(state.homework),
         "opened_ms": extent.first_ms,
-        "last_ms": extent.last_ms,
         "kept_until_ms": extent.used_ms + kept_days * DAY_MS if kept_days else None,
         "rooms": extent.rooms,
         "runs": extent.runs,

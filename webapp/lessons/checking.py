@@ -9,7 +9,7 @@ import msgspec
 from lxml import etree
 from msgspec import structs
 
-from engine.changes import GoalState, MeasureState
+from engine.changes import GoalState, MeasureState, OperationState
 from engine.checks.goal_tracker import Derived
 from engine.goals import Goal
 from engine.goals import problems as pattern_problems
@@ -44,6 +44,7 @@ def check(lesson: Lesson) -> list[Problem]:
     found = [*_patterns(lesson)] or [*_refusals(lesson)]
     if not found:
         try:
+            problems += _failed_preparation(lesson)
             found += _story(lesson)
             found += _puzzle(lesson) if lesson.experiment.has_puzzle else ()
             found += _near_misses(lesson)
@@ -229,6 +230,15 @@ def _shortfall(goal: Goal, run: ScriptRun, end: StepResults) -> str:
         f"{state.count} of {state.needed}{since} by the end of the step (lasts_ms)."
         f" Of the kind {goal.kind}, the run had, latest first: {_list(latest)}"
     )
+
+
+def _failed_preparation(lesson: Lesson) -> Iterator[Problem]:
+    """Warn about prepared operations that don't end with OK. Authors rarely want that, and no step would show it."""
+    states = (change.fields for change in lesson.run.changes)
+    for state in {(one.client, one.invoked_us): one for one in states if isinstance(one, OperationState)}.values():
+        if state.invoked_us < lesson.run.results[0].at_us and state.outcome != "ok":
+            reason = f"the prepared {state.type} of {state.key} isn't OK: {state.outcome} ({state.code})"
+            yield structs.replace(lesson.yaml.problem("$.scenario.prepared", reason), is_warning=True)
 
 
 def _story(lesson: Lesson) -> Found:

@@ -1,8 +1,7 @@
 /**
- * The teacher's list: the classes that this browser has a teacher's access token for, and the rooms outside of classes.
+ * The teacher's list: the classes that this browser has a teacher's access token for.
  *
  * @import { TemplateResult } from "lit"
- * @import { RecentRoom } from "../lib/storage.js"
  * @import { Error as Refusal } from "../protocol.js"
  * @import { AccountClasses } from "./access_tokens.js"
  *
@@ -16,7 +15,6 @@
  * @property {number} members how many have joined
  * @property {number} homework how many assignments it has
  * @property {number} opened_ms
- * @property {number} last_ms
  * @property {number | null} kept_until_ms when the server deletes the class if no one uses it until then
  * @property {number} rooms how many clusters it has
  * @property {number} runs how many recordings were shared
@@ -26,7 +24,6 @@
 import { html, nothing, render, repeat } from "lit";
 import { byId, setText } from "../lib/dom.js";
 import { send, withCurrentLanguage } from "../lib/http.js";
-import { forgetRoom, recentRooms } from "../lib/storage.js";
 import { t } from "../lib/words.js";
 import { forgetToken, knownClasses, tokenFor } from "./access_tokens.js";
 import { ask, day, fileName, moment, reasonOf, saveFile, startDeletion } from "./documents.js";
@@ -152,12 +149,11 @@ export class ClassList {
 }
 
 /** The facts on a class's card, in this order. @param {Listed} listed @param {boolean} isInAccount */
-function factsOf({ code, ended, here, members, opened_ms, last_ms, kept_until_ms, role }, isInAccount) {
+function factsOf({ code, ended, here, members, opened_ms, kept_until_ms, role }, isInAccount) {
   return [
     ...(ended || code === null ? [] : [t("teach.code", { code })]),
     t("teach.members", { here }, members),
     t("teach.opened", { when: moment(opened_ms) }),
-    t("teach.last", { when: moment(last_ms) }),
     ...(kept_until_ms === null ? [] : [t("teach.stored_until", { when: day(kept_until_ms) })]),
     t(`teach.role.${role}`),
     ...(isInAccount ? [t("account.holds")] : []),
@@ -177,24 +173,4 @@ function head(title, state) {
  */
 function button(code, label, act) {
   return html`<button class="button quiet" type="button" aria-label=${label} @click=${act}>${t(code)}</button>`;
-}
-
-/** List the rooms that this browser has opened outside of classes. */
-export function drawRooms() {
-  const list = byId("teach-rooms");
-  const rooms = recentRooms();
-  const forget = (/** @type {string} */ id, /** @type {number} */ place) => {
-    forgetRoom(id);
-    drawRooms();
-    // The next row, if any, has moved up.
-    (list.querySelectorAll("button")[Math.min(place, rooms.length - 2)] ?? byId("teach-rooms-title")).focus();
-  };
-  setText(byId("teach-rooms-note"), t(rooms.length ? "teach.rooms_about" : "teach.rooms_none"));
-  list.hidden = !rooms.length;
-  const row = (/** @type {RecentRoom} */ { id, title }, /** @type {number} */ place) => html`<li class="room-row">
-    <a class="room-what" href=${withCurrentLanguage(`r/${id}`)}>${title}</a>
-    <code class="soft">${id}</code>
-    ${button("teach.forget", t("teach.forget_room", { title }), () => forget(id, place))}
-  </li>`;
-  render(repeat(rooms, idOf, row), list);
 }

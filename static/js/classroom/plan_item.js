@@ -35,11 +35,9 @@ import {
 
 const HISTORIES = EXAMPLES.split("#\n").slice(1);
 
-/** @param {Item["kind"]} kind @param {Catalog} catalog @returns {Item} */
-export function newItem(
-  kind,
-  { scenarios: [scenario], lessons: [lesson], challenges: [challenge], activities, exercises },
-) {
+/** @param {Item["kind"]} kind @param {Catalog} catalog @param {Item[]} items the plan so far @returns {Item} */
+export function newItem(kind, { scenarios: [scenario], lessons: [lesson], challenges, activities, exercises }, items) {
+  const challenge = challenges.find((one) => !items.some(({ slug }) => slug === one)) ?? challenges[0];
   const [[name = "", title = ""] = []] = exercises;
   const [activity = ""] = Object.keys(activities);
   /** @type {Record<Item["kind"], Partial<Item>>} */

@@ -121,7 +121,7 @@ function draw() {
   const list = html`<h2>${summaryOf(plan)}</h2>
     <ol class="agenda-items">${repeat(items, (item) => item, row)}</ol>
     <div class="row">
-      ${KINDS.map((kind) => button(t(`plan.add.${kind}`), () => put(newItem(kind, boot), items.length), isFull))}
+      ${KINDS.map((kind) => button(t(`plan.add.${kind}`), () => put(newItem(kind, boot, items), items.length), isFull))}
       ${removed ? button(t("plan.restore"), () => removed && put(removed.item, removed.place), isFull) : nothing}
     </div>`;
   show(list, byId("plan-items"));

@@ -1,10 +1,8 @@
 /**
- * A class report, for its teacher: the questions, members, and events.
+ * A class report, for its teacher: the questions, activities, and members.
  *
  * @typedef {object} Question (webapp/classroom/report.py)
- * @property {string} id
  * @property {string | null} lesson
- * @property {string | null} step
  * @property {string} question
  * @property {string[]} choices
  * @property {"open" | "closed" | "revealed"} phase
@@ -45,12 +43,6 @@
  * @property {Question[]} questions
  * @property {Member[]} members
  * @property {Activity[]} activities
- * @property {string[]} plan the titles of its items
- * @property {{ at_ms: number, by: string, event: any }[]} timeline events as in the class log
- *   (webapp/classroom/events.py)
- *
- * @typedef {{ slug: string, title: string, steps: Record<string, string> }} Lesson its title, and the headings of its
- *   steps
  */
 import { html, nothing, render } from "lit";
 import { byId, copy, onClick, setText, toast, whileDisabled } from "../lib/dom.js";
@@ -65,17 +57,13 @@ import { lessonResult } from "./lesson_result.js";
 import { inline } from "./material.js";
 import { pollResults } from "./poll_results.js";
 
-/** How many names to list when several students join in a row. */
-const NAMES_MAX = 12;
-
-/** @type {{ class_id: string, lessons: Lesson[], words: Record<string, string> }} */
+/** `lessons` has their titles, by slug. @type {{ class_id: string, lessons: Record<string, string>, words: Record<string, string> }} */
 const boot = startReadingPage();
 
 const id = boot.class_id;
 const token = tokenFor(id, ["owner", "assistant"])?.token ?? "";
 /** Only the owner can export and delete the data of a student. */
 const isOwner = Boolean(tokenFor(id, ["owner"]));
-const lessons = new Map(boot.lessons.map((lesson) => [lesson.slug, lesson]));
 const again = byId("report-again", HTMLButtonElement);
 let title = "";
 const confirmDeletion = startDeletion("forget");
@@ -101,7 +89,6 @@ async function load() {
       ? activities.map((one) => activityResults(one, members))
       : empty("report.no_activities"),
     members: members.length ? memberTable(members) : empty("report.no_members"),
-    timeline: timelineOf(report),
   };
   for (const [name, content] of Object.entries(sections)) render(content, byId(`report-${name}`));
   byId("report").hidden = false;
@@ -168,7 +155,7 @@ function article(question, members) {
   const open = (/** @type {{ target: HTMLDetailsElement }} */ { target }) =>
     render(answerTable(question, members), /** @type {HTMLElement} */ (target.lastElementChild));
   return html`<article class="report-question">
-    ${lesson === null ? nothing : html`<p class="soft">${t("report.of_lesson", { title: lessons.get(lesson)?.title ?? lesson })}</p>`}
+    ${lesson === null ? nothing : html`<p class="soft">${t("report.of_lesson", { title: boot.lessons[lesson] ?? lesson })}</p>`}
     ${pollResults({ ...question, phase: "revealed" }, question, count)}
     <p class="soft">${judged}</p>
     ${
@@ -280,61 +267,6 @@ function dataOf(member, name) {
  */
 function table(label, heads, rows) {
   return html`<div class="report-table" tabindex="0" role="region" aria-label=${label}><table>${headsAndRows(heads, rows)}</table></div>`;
-}
-
-/** Students who joined in a row share one entry. @param {Report} report */
-function timelineOf(report) {
-  /** Current names of the members. They can change during the class. @type {Map<string, string>} */
-  const names = new Map();
-  /** @type {{ at_ms: number, text?: string, joined?: string[] }[]} */
-  const entries = [];
-  for (const { at_ms, event } of report.timeline) {
-    const joined = entries.at(-1)?.joined;
-    if (event.type !== "member_joined")
-      entries.push({ at_ms, text: sentence(event, names.get(event.member) ?? "", report) });
-    else if (joined) joined.push(event.name);
-    else entries.push({ at_ms, joined: [event.name] });
-    if (event.type === "member_joined" || event.type === "member_renamed") names.set(event.member, event.name);
-  }
-  return entries.map(({ at_ms, text, joined = [] }) => {
-    const listed = joined.slice(0, NAMES_MAX).join(", ") + (joined.length > NAMES_MAX ? ", …" : "");
-    return html`<li><span class="report-at">${after(at_ms - report.opened_ms)}</span><span>${
-      text ?? t("report.event.member_joined", { names: listed }, joined.length)
-    }</span></li>`;
-  });
-}
-
-/** @param {any} event @param {string} name the member's @param {Report} report */
-function sentence(event, name, { plan, questions }) {
-  const { type, on, slug, step } = event;
-  const lesson = lessons.get(slug);
-  switch (type) {
-    case "item_started":
-      return t("report.event.item_started", { number: event.place + 1, title: plan[event.place] ?? "" });
-    case "member_renamed":
-      return t("report.event.member_renamed", { before: name, name: event.name });
-    case "mode_changed":
-      return event.rooms
-        ? t("report.event.groups", { count: event.rooms.length })
-        : t(`report.event.mode_changed.${event.mode}`);
-    case "step_changed":
-      // The lesson may no longer exist.
-      return slug
-        ? t("report.event.step_changed", { title: lesson?.title ?? slug, heading: lesson?.steps[step] ?? step })
-        : t("report.event.lesson_left");
-    case "question_asked":
-      return t("report.event.question_asked", {
-        question: questions.find(({ id }) => id === event.poll)?.question ?? "",
-      });
-    case "activity_started":
-      return t("report.event.activity", { title: t(`activity.${event.kind}`) });
-    case "member_brought_back":
-    case "class_locked":
-    case "students_paused":
-      return t(`report.event.${type}.${on ? "on" : "off"}`, { name });
-    default:
-      return t(`report.event.${type}`, { name, title: event.title });
-  }
 }
 
 // The teacher's spreadsheet follows the computer's region, not the page's language.

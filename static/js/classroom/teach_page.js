@@ -4,7 +4,7 @@ import { byId, onSubmit, setText, whileDisabled } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 import { AccountClasses, createClass, popPendingTitle } from "./access_tokens.js";
-import { ClassList, drawRooms } from "./class_list.js";
+import { ClassList } from "./class_list.js";
 import { PlanList } from "./plans.js";
 
 const boot = startReadingPage();
@@ -32,6 +32,5 @@ for (const event of ["pageshow", "storage"]) {
   addEventListener(event, () => {
     void account.load().then(() => list.load());
     plans.draw();
-    drawRooms();
   });
 }

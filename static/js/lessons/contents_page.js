@@ -38,7 +38,7 @@ function draw() {
     );
   }
   if (lessons.length) drawNext();
-  document.getElementById("sandboxes")?.replaceChildren(...recentRooms().map(sandboxItem));
+  byId("sandboxes").replaceChildren(...recentRooms().map(sandboxItem));
 }
 
 /** @param {{ id: string, title: string }} room */

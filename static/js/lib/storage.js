@@ -60,15 +60,6 @@ export function recentRooms() {
 
 /** Add the room that's open now. @param {RecentRoom} room */
 export function addRecentRoom({ id, title }) {
-  write([{ id, title }, ...recentRooms().filter((room) => room.id !== id)].slice(0, ROOMS_MAX));
-}
-
-/** @param {string} id */
-export function forgetRoom(id) {
-  write(recentRooms().filter((room) => room.id !== id));
-}
-
-/** @param {RecentRoom[]} rooms */
-function write(rooms) {
-  writeStored(NAME, rooms.length ? JSON.stringify(rooms) : null);
+  const others = recentRooms().filter((room) => room.id !== id);
+  writeStored(NAME, JSON.stringify([{ id, title }, ...others].slice(0, ROOMS_MAX)));
 }

@@ -350,6 +350,8 @@ function read(picture, operation, facts) {
     return ["caption.reads", [source, repairs]];
   if (!shared.length) return ["caption.reads", [source, repairs || t("caption.apart.luck")]];
   const fresh = replies.filter((reply) => counted.includes(reply.node) && reply.value?.version === value.version);
+  // A node that has lost its disk is in both quorums, but the value came from elsewhere.
+  if (!fresh.some(({ node }) => shared.includes(node))) return ["caption.reads", [source, repairs]];
   const isDecisive = fresh.length < counted.length && fresh.every(({ node }) => shared.includes(node));
   // Fallback nodes aren't among the n replicas, so a sloppy quorum can be anywhere.
   const n = (!cluster.sloppy && idsOf(nodes, ({ isHome }) => isHome).length) || nodes.length;

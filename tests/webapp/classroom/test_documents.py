@@ -121,8 +121,8 @@ def test_the_list_has_classes_for_valid_tokens_and_errors_for_others(busy: Finis
         "rooms": 3,
         "runs": 0,
     }
-    assert mine["last_ms"] >= mine["opened_ms"] > 1_700_000_000_000
-    assert mine["kept_until_ms"] >= mine["last_ms"] + 400 * DAY_MS
+    assert mine["opened_ms"] > 1_700_000_000_000
+    assert mine["kept_until_ms"] >= mine["opened_ms"] + 400 * DAY_MS
     assert assistant["role"] == "assistant"
     assert (not_mine["error"]["code"], nonsense["error"]["code"]) == ("revoked", "bad_token")
     assert busy.ask("/classes/mine", method="POST", json={"tokens": ["x"] * 101}).status_code == 400
@@ -130,11 +130,10 @@ def test_the_list_has_classes_for_valid_tokens_and_errors_for_others(busy: Finis
 
 def test_the_report_counts_copied_commands_once(busy: FinishedClass) -> None:
     received = busy.fetch_json("report.json")
-    assert received["quorumscope_report"] == 1
+    assert received["quorumscope_report"] == 2
     first, other = received["members"]
     assert first["commands"] == {"write": 2}
     assert other["commands"] == {}
-    assert received["staff"] == {"owner": {"crash": 1}}
     assert received["questions"][0]["counts"] == [1, 1]
     assert received["questions"][0]["right_share"] == 0.5
     rows = list(csv.DictReader(io.StringIO(busy.ask(f"/classes/{busy.id}/report.csv", busy.owner).text[1:])))

@@ -121,7 +121,7 @@ def test_a_lesson_that_starts_over_asks_again_and_the_report_has_only_finished_v
             owner.does("show_answer")
     report = json.loads(call(server, "GET", f"classes/{week.id}/report.json", token=week.token).content)
     assert [one["counts"] for one in report["questions"]] == [[0, 1, 0, 0], [0, 0, 1, 0]]
-    assert {one["event"].get("poll") for one in report["timeline"]} == {None, *requested[1:]}
+    assert [one["id"] for one in report["questions"]] == requested[1:]
 
 
 @pytest.mark.parametrize(

@@ -121,29 +121,15 @@ def test_members_are_listed_with_their_commands() -> None:
     assert (progress.title, progress.reached, progress.steps, progress.finished) == ("One-Leader", 5, 5, True)
 
 
-def test_commands_of_teachers_are_separate_and_automatic_ones_do_not_count() -> None:
+def test_commands_of_teachers_and_automatic_ones_count_for_no_student() -> None:
     done = report_of(*CLASS, commands=[("owner", "crash", 1), ("class", "run", 9)])
-    assert done.staff == {"owner": {"crash": 1}}
+    assert [member.commands for member in done.members] == [{}, {}, {}]
 
 
 def test_a_question_from_a_lesson_has_its_text() -> None:
     [question] = report_of(CLASS[0], QuestionAsked("l/s", ("a", "gone", "unsure"), "", "l", "s")).questions
     assert question.question == "What about s?"
     assert question.choices == ["An apple", "gone", "I do not know"]
-
-
-def test_the_timeline_leaves_out_answers_and_private_messages() -> None:
-    kinds = [type(one.event) for one in report_of(*CLASS, CommentSent("Well done", "m1"), ClassEnded()).timeline]
-    assert kinds == [
-        ClassOpened,
-        MemberJoined,
-        MemberJoined,
-        MemberJoined,
-        QuestionAsked,
-        QuestionClosed,
-        AnswerShown,
-        ClassEnded,
-    ]
 
 
 def two_votes(first: str, second: str) -> Report:

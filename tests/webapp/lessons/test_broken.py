@@ -152,6 +152,14 @@ def test_citations_and_signs_are_not_counted(tmp_path: Path) -> None:
     assert problems(tmp_path, replaced("You said no.", text)) == []
 
 
+def test_a_prepared_write_that_fails_gets_a_warning(tmp_path: Path) -> None:
+    write = "{type: write, client: A, key: y, value: fig}"
+    outage = f"{{type: crash, node: n1}}, {{type: crash, node: n2}}, {write}, {{type: restart_all}}"
+    for commands, warnings in ((write, 0), (outage, 1)):
+        found = problems(tmp_path, experiment=replaced("scenario:\n", f"scenario:\n  prepared: [{commands}]\n"))
+        assert sum("warning: the prepared write of y isn't OK" in problem for problem in found) == warnings
+
+
 def test_a_warning_does_not_fail_the_command(tmp_path: Path) -> None:
     assert len(problems(tmp_path, replaced("You said no.", "You said 7."))) == 1
     checked = CliRunner().invoke(main, ["lessons", "check", str(tmp_path)])
