@@ -2,6 +2,7 @@
  * A class report, for its teacher: the questions, activities, and members.
  *
  * @typedef {object} Question (webapp/classroom/report.py)
+ * @property {string} id
  * @property {string | null} lesson
  * @property {string} question
  * @property {string[]} choices
