@@ -1,4 +1,4 @@
-"""A pure, deterministic simulation of a replicated cluster. This module exports the public API (docs/PYTHON.md)."""
+"""A pure, deterministic simulation of a replicated cluster. This module exports the public API."""
 
 from engine.checks import linearizable as check
 from engine.outcomes import Refused

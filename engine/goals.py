@@ -59,7 +59,7 @@ Where: TypeAlias = Annotated[dict[Field, Test], Meta(max_length=10)]
 class Pattern(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True):
     """A pattern that matches entities of one kind if every field in ``where`` passes its test.
 
-    A test is a value, a list of accepted values, or Bounds. The fields are the ones in docs/PROTOCOL.md and in DERIVED.
+    A test is a value, a list of accepted values, or Bounds. The fields are those of a change, and those in DERIVED.
     ``id`` is the entity's id, a dot selects a nested field (``version.counter``), and ``.count`` is the length of a
     list.
 

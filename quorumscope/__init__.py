@@ -1,6 +1,6 @@
 """Run a replicated database, break it, and see why.
 
-Everything that Quorumscope offers to Python programs is in this module. docs/PYTHON.md has examples.
+Everything that Quorumscope offers to Python programs is in this module. docs/guides/python.md has examples.
 """
 
 from typing import TYPE_CHECKING

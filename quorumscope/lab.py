@@ -1,4 +1,4 @@
-"""Write a replication protocol as in a textbook, and search for a run that breaks it. See docs/LAB.md."""
+"""Write a replication protocol as in a textbook, and search for a run that breaks it. See docs/guides/lab.md."""
 
 import os
 from pathlib import Path

@@ -15,7 +15,9 @@ from webapp.cli import COMMANDS
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *(ROOT / "docs").rglob("*.md")]
 
 
-@pytest.mark.parametrize(("page", "examples_min"), [("PYTHON.md", 21), ("WRITE_A_PROTOCOL.md", 10)])
+@pytest.mark.parametrize(
+    ("page", "examples_min"), [("guides/python.md", 21), ("guides/engine-protocol.md", 10), ("start/python.md", 3)]
+)
 def test_the_python_examples_work(
     page: str, examples_min: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -34,7 +36,7 @@ def test_examples_import_only_the_public_name() -> None:
 
 
 def test_the_docs_list_every_command() -> None:
-    named = set(re.findall(r"^ {4}quorumscope ([\w-]+)", (ROOT / "docs" / "COMMANDS.md").read_text(), re.M))
+    named = {name for page in PAGES for name in re.findall(r"^ {4}quorumscope ([\w-]+)", page.read_text(), re.M)}
     assert named == set(COMMANDS)
 
 
@@ -59,7 +61,7 @@ def test_the_workflow_is_valid_and_tests_the_oldest_and_the_newest_python() -> N
 
 
 def test_contributing_names_files_and_functions_that_exist() -> None:
-    steps = re.findall(r"^\| `(.+?)` \| `(\w+)` \|", (ROOT / "CONTRIBUTING.md").read_text(), re.M)
+    steps = re.findall(r"^\| `(.+?)` \| `(\w+)` \|", (ROOT / "docs" / "contribute" / "guide.md").read_text(), re.M)
     assert len(steps) > 10
     for file, function in steps:
         defined = rf"^ *(?:def |async |export function )?{function}\((?:.*[:{{(])?$"

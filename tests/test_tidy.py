@@ -196,8 +196,8 @@ def test_generated_files_are_up_to_date() -> None:
     generated = {
         "static/js/protocol.d.ts": codegen.types(),
         "static/js/model/operation_types.js": codegen.operations(),
-        "docs/PROTOCOL.md": codegen.docs(),
-        "docs/GUARANTEES.md": codegen.guarantees(),
+        "docs/reference/protocol.md": codegen.docs(),
+        "docs/reference/guarantees.md": codegen.guarantees(),
     }
     for file, text in generated.items():
         assert (ROOT / file).read_text() == text, f"{file} is out of date: run `make generate`"

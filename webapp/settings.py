@@ -1,6 +1,6 @@
 """Read the settings from environment variables and from a file. If one is invalid, the server doesn't start.
 
-docs/OPERATION.md explains each of them.
+docs/guides/operation.md explains each of them.
 """
 
 import os
@@ -273,5 +273,5 @@ def _refuse_misspelled(names: Iterable[str]) -> None:
 
             known = {variable.removeprefix(_OURS): variable for variable in variables}
             close = get_close_matches(name.removeprefix(_OURS), known, n=1)
-            hint = f"Did you mean {known[close[0]]}?" if close else "docs/OPERATION.md lists all settings."
+            hint = f"Did you mean {known[close[0]]}?" if close else "docs/reference/settings.md lists all settings."
             raise SettingError(f"There is no setting {name}. {hint}")

@@ -22,7 +22,7 @@ from engine.settings import Settings, majority, named
 
 
 class Protocol:
-    """A replication protocol. A subclass needs only a ``name`` and ``node_roles`` (docs/WRITE_A_PROTOCOL.md).
+    """A replication protocol. A subclass needs only a ``name`` and ``node_roles`` (docs/guides/engine-protocol.md).
 
     The class attributes say what the protocol has. Everything else, including the page, asks them instead of comparing
     names. Each cluster creates one instance, which sees all nodes. That's for a learner's commands: what the nodes do

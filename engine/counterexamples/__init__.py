@@ -1,4 +1,4 @@
-"""Find the run with the fewest faults that violates a guarantee. docs/PYTHON.md says which runs are searched."""
+"""Find the run with the fewest faults that violates a guarantee. docs/guides/python.md says which runs are searched."""
 
 from engine.counterexamples.deepening import Counterexample, SearchResult, find, search
 from engine.counterexamples.space import FAULT_KINDS, InjectedFault, SearchSpace

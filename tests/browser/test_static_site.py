@@ -87,7 +87,7 @@ def test_the_folder_has_what_its_pages_link_to_and_nothing_that_needs_a_server(f
     assert not {"join", "teach", "account", "classes"} & {path.name for path in folder.iterdir()}
     licenses = (folder / "LICENSES.txt").read_text()
     assert all(name in licenses for name in ("The Quorumscope authors", "Pyodide", "msgspec", "lit-html", "Inter"))
-    assert POLICY in " ".join((ROOT / "docs" / "STATIC_SITE.md").read_text().split())
+    assert POLICY in " ".join((ROOT / "docs" / "guides" / "static-site.md").read_text().split())
 
 
 def _links(page: Path) -> list[str]:

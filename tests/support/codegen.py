@@ -171,7 +171,7 @@ def _outcome(code: str) -> tuple[str, ...]:
 
 
 def docs() -> str:
-    """Return the text of docs/PROTOCOL.md."""
+    """Return the text of docs/reference/protocol.md."""
     notes = {key.removeprefix("note."): text for key, text in ENGLISH.words.items() if re.fullmatch(r"note\.\w+", key)}
     parts = [
         "# Protocol\n",
@@ -204,7 +204,7 @@ def docs() -> str:
         *map(_section, (Version, Answer, Sibling, Datacenter)),
         "## Inspections\n",
         "The data inside a node and the hash ring are not part of the frames. To get them, see `inspect` and `ring` in"
-        " [HTTP.md](HTTP.md).\n",
+        " [the HTTP API](http.md).\n",
         *map(_section, (Inspection, MerkleLeaf, RingWalk)),
         "## Notes\n",
         "Each note is one message of the log panel. Its facts fill in its sentence, and `{reason}` explains the fact"
@@ -226,7 +226,7 @@ def docs() -> str:
 
 
 def guarantees() -> str:
-    """Return the text of docs/GUARANTEES.md."""
+    """Return the text of docs/reference/guarantees.md."""
     parts = [
         "# Guarantees\n",
         "`make generate` generates this page from `engine/protocols/*/guarantees.py`. Don't edit it.\n",

@@ -22,7 +22,7 @@ from webapp.store.log_store import NOBODY, ClassEntry, Entry
 if TYPE_CHECKING:
     from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
-# The version of the export format (docs/CLASSROOM.md).
+# The version of the export format (docs/guides/class.md).
 EXPORT_VERSION = 1
 
 _NUMBER = re.compile(r"[-+.,\d]+(e[-+]\d+)?")

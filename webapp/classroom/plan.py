@@ -1,4 +1,4 @@
-"""A plan for a class, as it's stored in a file (docs/CLASSROOM.md), and what people see of it. Pure."""
+"""A plan for a class, as it's stored in a file (docs/guides/class.md), and what people see of it. Pure."""
 
 from base64 import b64encode
 from typing import Annotated, Any, Literal, TypeAlias

@@ -22,7 +22,7 @@ from webapp.i18n.catalog import sentence
 from webapp.lessons.experiment import UNSURE
 from webapp.store.log_store import ClassEntry, ClassRow
 
-# The version of the report format (docs/CLASSROOM.md).
+# The version of the report format (docs/guides/class.md).
 REPORT_VERSION = 2
 
 # In peer instruction, a teacher moves on if at least this share of the answers is right.

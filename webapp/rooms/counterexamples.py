@@ -52,7 +52,7 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
 
 
 def break_promise(name: PromiseName, settings: ClusterState, emit: Emit) -> Answer:
-    """Try the known violations, and then search. docs/HTTP.md describes the answer. Raises Refused("too_long")."""
+    """Try the known violations, then search. The answer is in docs/reference/http.md. Raises Refused("too_long")."""
     space = space_of(name, settings)
     promise = promises(settings).get(name)
     # What stops a cluster may only stop the clients of one data center.

@@ -1,4 +1,4 @@
-"""A cluster that is embedded in another page. docs/EMBEDDING.md explains each of its options.
+"""A cluster that is embedded in another page. docs/guides/embedding.md explains each of its options.
 
 It has no room. Each request replays it with all of the reader's commands.
 """

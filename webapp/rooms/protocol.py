@@ -1,6 +1,6 @@
 """The socket events about rooms, and their answers. Changes in a room are only sent as frames.
 
-docs/PROTOCOL.md and the browser's types are generated from these types.
+docs/reference/protocol.md and the browser's types are generated from these types.
 """
 
 from abc import ABC, abstractmethod

@@ -1,4 +1,4 @@
-"""HTTP endpoints that work both with and without a server, so they don't use Flask. docs/HTTP.md describes them."""
+"""HTTP endpoints that work both with and without a server, so they don't use Flask. See docs/reference/http.md."""
 
 from collections.abc import Callable, Mapping
 from enum import Flag, auto

@@ -1,4 +1,4 @@
-"""Protocols from the operator's files (docs/WRITE_A_PROTOCOL.md). No code ever comes from a visitor."""
+"""Protocols from the operator's files (docs/guides/engine-protocol.md). No code ever comes from a visitor."""
 
 import hashlib
 import sys

@@ -1,6 +1,6 @@
 """Security headers, and checks that run before anything else handles a request.
 
-For the threats, see docs/SECURITY.md.
+For the threats, see docs/guides/security.md.
 """
 
 from base64 import b64encode

@@ -1,4 +1,4 @@
-"""Build a site that needs no server: a folder of pages, and a Python runtime for the browser (docs/STATIC_SITE.md)."""
+"""Build a site that needs no server: a folder of pages, and a Python runtime for the browser."""
 
 import hashlib
 from pathlib import Path

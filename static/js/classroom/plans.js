@@ -1,5 +1,5 @@
 /**
- * The plans that this browser stores, and their list. For the format, see docs/CLASSROOM.md.
+ * The plans that this browser stores, and their list. For the format, see docs/guides/class.md.
  *
  * @import { AskQuestion } from "../protocol.js"
  *

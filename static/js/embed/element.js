@@ -1,5 +1,5 @@
 /**
- * `<quorum-scope>`: a cluster in any page (docs/EMBEDDING.md). It shows the player in a frame, and sends it the page's
+ * `<quorum-scope>`: a cluster in any page (docs/guides/embedding.md). It shows the player in a frame, and sends it the page's
  * colors. The player checks the attributes.
  *
  * This is a classic script without imports, because a module from another origin would need CORS headers.

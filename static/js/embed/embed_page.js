@@ -1,6 +1,6 @@
 /**
  * The player for other pages. It plays a part of a run, with the controls that its address asks for
- * (docs/EMBEDDING.md).
+ * (docs/guides/embedding.md).
  *
  * @import { Boot, Part } from "../app.js"
  * @import { Source } from "./embedded_run.js"

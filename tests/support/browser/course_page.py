@@ -16,7 +16,7 @@ TEXT = "<p>Some text.</p>" * 40
 
 @contextmanager
 def course_page(site: str, body: str) -> Iterator[str]:
-    """Serve a page from another site, with only the permissions that docs/EMBEDDING.md asks for. Yield its address."""
+    """Serve a page from another site, with only the permissions that the guide asks for. Yield its address."""
     origin = urljoin(site, "/").rstrip("/")
 
     class Handler(BaseHTTPRequestHandler):

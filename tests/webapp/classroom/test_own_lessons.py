@@ -19,7 +19,7 @@ from webapp.lessons.rendering import render
 FILES = {"html": PROSE, "yaml": EXPERIMENT}
 ITEM = {"kind": "lesson", "title": "Mine", "files": FILES}
 PICTURE = "data:image/png;base64,iVBORw0KGgo="
-GUIDE = (Path(__file__).parents[3] / "docs" / "LESSONS.md").read_text()
+GUIDE = (Path(__file__).parents[3] / "docs" / "guides" / "lessons.md").read_text()
 # The guide's example has no puzzle.
 SHORT = {kind: re.findall(f"(?s)```{kind}\n(.*?)```", GUIDE)[0] for kind in FILES}
 

@@ -85,6 +85,6 @@ def test_costs_are_compared_with_the_solution() -> None:
 
 
 def test_the_guide_shows_what_its_example_prints() -> None:
-    guide = (ROOT / "docs" / "LAB.md").read_text()
+    guide = (ROOT / "docs" / "guides" / "lab.md").read_text()
     code, output = (re.findall(rf"```{kind}\n(.*?)```", guide, re.S)[0] for kind in ("python", "text"))
     assert output in str(assess(code))

@@ -98,7 +98,7 @@ def test_a_wrong_move_is_refused(at_us: int, code: str) -> None:
 
 
 def test_the_docs_list_all_options_and_controls_and_only_valid_goals() -> None:
-    rows = re.findall(r"^\| `(.+?)` \|", (ROOT / "docs" / "EMBEDDING.md").read_text(), re.M)
+    rows = re.findall(r"^\| `(.+?)` \|", (ROOT / "docs" / "guides" / "embedding.md").read_text(), re.M)
     names = [*EmbedOptions.__struct_encode_fields__, *CONTROLS]
     assert rows[: len(names)] == names
     assert all(parse_goals(goal) for goal in rows[len(names) :])

@@ -247,7 +247,7 @@ def test_errors_in_a_packed_log_name_the_line(server: Server) -> None:
 
 def test_every_address_is_in_the_docs(tmp_path: Path) -> None:
     app, _ = create_app(ServerSettings(data_dir=tmp_path), "threading")
-    docs = (ROOT / "docs" / "HTTP.md").read_text().replace("`", " ")
+    docs = (ROOT / "docs" / "reference" / "http.md").read_text().replace("`", " ")
     rules = {rule.rule for rule in app.url_map.iter_rules() if rule.endpoint != "static"}
     assert len(rules) > 60
     assert {rule for rule in rules if f" {rule}" not in docs} == set()

@@ -1,1 +1,1 @@
-"""LTI 1.3: students come from a platform such as Moodle, and their points go back. See docs/LTI.md."""
+"""LTI 1.3: students come from a platform such as Moodle, and their points go back. See docs/guides/lti.md."""

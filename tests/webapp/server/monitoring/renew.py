@@ -1,4 +1,4 @@
-"""Update the table of metrics in docs/OPERATION.md: ``python -m tests.webapp.server.monitoring.renew``."""
+"""Update the table of metrics in docs/guides/operation.md: ``python -m tests.webapp.server.monitoring.renew``."""
 
 import re
 from contextlib import closing
@@ -13,7 +13,7 @@ from webapp.app import create_app
 from webapp.server.monitoring import PREFIX
 from webapp.settings import ServerSettings
 
-HANDBOOK = ROOT / "docs" / "OPERATION.md"
+HANDBOOK = ROOT / "docs" / "guides" / "operation.md"
 
 
 @cache

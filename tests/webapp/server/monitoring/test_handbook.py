@@ -1,4 +1,4 @@
-"""docs/OPERATION.md and the dashboard match the code."""
+"""The docs for operators and the dashboard match the code."""
 
 import json
 import re
@@ -15,6 +15,8 @@ from webapp.server.monitoring import LIMITS, LOGGED, is_limit
 from webapp.settings import SETTINGS, SETTINGS_VARIABLE, ServerSettings
 
 TEXT = HANDBOOK.read_text()
+SETTINGS_PAGE, LIMITS_PAGE = ((ROOT / "docs" / "reference" / name).read_text() for name in ("settings.md", "limits.md"))
+ALL_TEXT = "\n".join((TEXT, SETTINGS_PAGE, LIMITS_PAGE))
 DASHBOARD = json.loads((ROOT / "docs" / "operation" / "grafana.json").read_text())
 
 
@@ -23,7 +25,7 @@ def test_the_table_of_metrics_is_up_to_date() -> None:
 
 
 def test_the_table_of_settings_is_complete() -> None:
-    table = TEXT.partition("| variable | default | what it does |\n|---|---|---|\n")[2].partition("\n\n")[0]
+    table = SETTINGS_PAGE.partition("| variable | default | what it does |\n|---|---|---|\n")[2].partition("\n\n")[0]
     rows = [[cell.strip(" `") for cell in line.strip("|").split("|")] for line in table.splitlines()]
     defaults = {field: getattr(ServerSettings(), field) for field in SETTINGS}
     expected = [
@@ -36,7 +38,7 @@ def test_the_table_of_settings_is_complete() -> None:
 
 def test_every_variable_in_the_docs_exists() -> None:
     known = {setting.variable for setting in SETTINGS.values()} | {SETTINGS_VARIABLE}
-    assert set(re.findall(r"\b(?:QUORUMSCOPE_\w+|\w+_URL)\b", TEXT)) <= known
+    assert set(re.findall(r"\b(?:QUORUMSCOPE_\w+|\w+_URL)\b", ALL_TEXT)) <= known
 
 
 def _is_about_a_limit(code: str) -> bool:
@@ -46,7 +48,7 @@ def _is_about_a_limit(code: str) -> bool:
 
 
 def test_the_table_of_limits_is_complete() -> None:
-    table = TEXT.partition("| resource | limit | above it |\n")[2].partition("\n\n")[0]
+    table = LIMITS_PAGE.partition("| resource | limit | above it |\n")[2].partition("\n\n")[0]
     codes = {code for line in table.splitlines() for code in re.findall(r"`(\w+)`", line.split("|")[3])}
     assert {code for code in ALL_REFUSALS if _is_about_a_limit(code)} <= codes <= set(ALL_REFUSALS)
     rates = {setting.variable for setting in SETTINGS.values() if setting.parse is SETTINGS["commands"].parse}
@@ -69,7 +71,7 @@ def _command(words: list[str]) -> click.Command:
 
 
 def test_every_command_in_the_docs_exists_with_its_options() -> None:
-    named = re.findall(r"quorumscope ((?:[a-z]+(?:-[a-z]+)* ?)+)([^\n`#]*)", TEXT)
+    named = re.findall(r"quorumscope ((?:[a-z]+(?:-[a-z]+)* ?)+)([^\n`#]*)", ALL_TEXT)
     assert len(named) > 12
     for words, rest in named:
         command = _command(words.split())
