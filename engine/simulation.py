@@ -63,31 +63,17 @@ class Simulation:
             self._schedule.discard()
         return self._schedule.next_us()
 
-    def run_until(self, at_us: Us, events_max: int | None = None) -> None:
+    def run_until(self, at_us: Us) -> None:
         """Run all events that are due by ``at_us``, and advance the clock to it.
-
-        Args:
-            at_us: The new time.
-            events_max: Stop early after about this many events, but never in the middle of a moment.
 
         Raises:
             Refused: The time has passed ("time_runs_forward") or isn't an integer ("invalid").
         """
         schedule = self._schedule
         _check_time(at_us, schedule.now_us)
-        if events_max is None:
-            pop, dispatch = schedule.pop_until, self._dispatch
-            while (event := pop(at_us)) is not None:
-                dispatch(event)
-        else:
-            for _ in range(max(0, events_max)):
-                if (event := schedule.pop_until(at_us)) is None:
-                    break
-                self._dispatch(event)
-            while (event := schedule.pop_until(schedule.now_us)) is not None:
-                self._dispatch(event)
-            if (next_us := schedule.next_us()) is not None and next_us <= at_us:
-                return
+        pop, dispatch = schedule.pop_until, self._dispatch
+        while (event := pop(at_us)) is not None:
+            dispatch(event)
         schedule.now_us = at_us
 
     def run_slice(self, at_us: Us, work_max: int) -> bool:

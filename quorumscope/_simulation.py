@@ -98,14 +98,11 @@ class Simulation(engine.Simulation):
         self.run_until((self.now_us // MS + 1) * MS)
 
     @explained()
-    def run_until(self, at_us: float, events_max: int | None = None) -> None:
-        """Run everything that is due by ``at_us``, in microseconds since the start, and advance the clock to it.
-
-        With ``events_max``, stop early after about this many events.
-        """
+    def run_until(self, at_us: float) -> None:
+        """Run everything that is due by ``at_us``, in microseconds since the start, and advance the clock to it."""
         # 1.5 * SECOND is a float.
         is_whole = isinstance(at_us, float) and at_us.is_integer()
-        super().run_until(int(at_us) if is_whole else cast(Us, at_us), events_max)
+        super().run_until(int(at_us) if is_whole else cast(Us, at_us))
 
     @explained()
     def inspect(self, node: str) -> Inspection:

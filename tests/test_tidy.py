@@ -9,7 +9,7 @@ from engine.operations import OPERATION_TYPES
 from engine.outcomes import OUTCOMES
 from tests.support import ROOT, codegen
 from tests.support.catalog import note_facts, refusal_codes
-from webapp.app import ALL_REFUSALS
+from tests.support.site_protocol import ALL_REFUSALS
 from webapp.i18n.catalog import ENGLISH
 from webapp.server.protocol import STATUSES
 

@@ -156,6 +156,7 @@ class Node(Actor[S]):
         self.storage.clear()
 
     def restart(self) -> None:
+        """Start a new process with what is on the disk. If gossip is automatic, catch up right away."""
         self.up, self.listens = True, True
         self.out.note("node_up", node=self.id, records=len(self.storage.records))
         self.start()
@@ -163,6 +164,7 @@ class Node(Actor[S]):
             self.gossip()
 
     def freeze(self) -> None:
+        """Pause the process, as a long garbage collection would. Unlike in a crash, no one gets a refusal."""
         self.frozen, self.listens, self._froze_with = True, False, self.settings
         self.show()
         self.out.note("node_frozen", node=self.id)

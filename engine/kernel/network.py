@@ -148,6 +148,7 @@ class Network:
 
     @property
     def is_full(self) -> bool:
+        """Whether the next message would be lost, because of ``MESSAGES_MAX``."""
         return len(self._in_flight) + len(self._held) >= MESSAGES_MAX
 
     def _delayed_ms(self, ms: float, source: str, target: str, body: Message) -> float:
@@ -213,12 +214,13 @@ class Network:
 
     def find(self, message: str) -> Envelope | None:
         """Return a message that is in flight or held."""
-        return self._in_flight.get(message) or self._held.get(message, (None, 0))[0]
+        return self._held[message][0] if message in self._held else self._in_flight.get(message)
 
     def is_held(self, message: str) -> bool:
         return message in self._held
 
     def hold(self, message: str) -> None:
+        """Stop a message until ``release``. Its arrival stays in the schedule, but is void."""
         envelope = self._in_flight.pop(message)
         self._held[message] = (envelope, self._schedule.now_us)
         self._record(envelope, "held")
@@ -237,6 +239,7 @@ class Network:
         self._record(self._remove(message), "lost")
 
     def duplicate(self, message: str) -> None:
+        """Send a copy of a message from its source, with a latency of its own."""
         envelope = self.find(message)
         assert envelope is not None
         self.send(envelope.source, envelope.target, envelope.body, is_copy=True)

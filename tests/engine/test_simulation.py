@@ -73,11 +73,13 @@ def test_a_step_goes_to_the_next_visible_event(story: Story) -> None:
     assert story.sim.now_us == 2000
 
 
-def test_a_run_can_be_limited_but_stops_between_moments(story: Story) -> None:
+def test_a_slice_can_stop_in_the_middle_of_a_moment(story: Story) -> None:
     story.do(Write("A", "x", "apple"))
-    story.sim.run_until(10_000, events_max=1)
-    assert story.sim.now_us == 1000
-    assert story.versions() == [1] * 5, "events of the same moment run together"
+    assert not story.sim.run_slice(10_000, 1)
+    assert (story.sim.now_us, story.sim.moment_is_over) == (1000, False)
+    while not story.sim.moment_is_over:
+        story.sim.run_slice(10_000, 1)
+    assert (story.sim.now_us, story.versions()) == (1000, [1] * 5)
 
 
 def test_a_fork_continues_independently_like_the_original() -> None:

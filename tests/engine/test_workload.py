@@ -129,8 +129,8 @@ def test_time_slices_make_no_difference(story: Story) -> None:
     story.do(Workload(700))
     fork = story.sim.fork()
     story.wait(50)
-    while fork.now_us < 50_000:
-        fork.run_until(50_000, events_max=3)
+    while not fork.run_slice(50_000, 3):
+        pass
     assert story.sim.digest() == fork.digest()
 
 

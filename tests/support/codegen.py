@@ -23,7 +23,7 @@ from engine.operations import OPERATION_TYPES, OperationType
 from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
 from engine.values import Version
-from webapp.app import ALL_REFUSALS, REQUESTS
+from tests.support.site_protocol import ALL_REFUSALS, REQUESTS
 from webapp.classroom.commands import CLASS_COMMANDS
 from webapp.classroom.projections import CLASS_VIEWS
 from webapp.classroom.protocol import Entered

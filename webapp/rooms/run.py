@@ -26,17 +26,13 @@ from webapp.store.log_store import Entry, RoomRow
 
 # Limit for the events or changes in a slice of work: about a millisecond. With many patterns to match, there are fewer.
 SLICE = 80
+PATTERNS_PER_SLICE = 10
 
 # The clock doesn't run or step toward an event that is further away, such as a purge in ten days. It takes SkipTime.
 HORIZON_US = HOUR // 6
-PATTERNS_PER_SLICE = 10
 
 # This many pattern matches cost as much as one change.
 MATCHES_PER_CHANGE = 4
-
-
-T = TypeVar("T")
-Route = tuple[str, str, str, str | None]
 
 # A log of this length replays in a few seconds. No one clicks this often in one room.
 LOG_MAX = 20_000
@@ -44,13 +40,19 @@ LOG_MAX = 20_000
 # Limit for the cost of a log from an unknown user, or of a comparison cluster: about a second of processor time.
 WORK_MAX = 300_000
 
+# How often a new comparison cluster catches up while the room continues, before its command waits for the rest.
 CATCH_UPS = 3
+
+T = TypeVar("T")
+
+# A message's type, source, target, and operation. Its ID can mean another message in a comparison cluster.
+Route = tuple[str, str, str, str | None]
 
 _log = logging.getLogger(__name__)
 
 
 def route(simulation: Simulation, command: object) -> Route | None:
-    """Return the type, source, target, and operation of the message that a command names, or None if there is none."""
+    """Return the route of the message that a command names, or None if there is none."""
     message = simulation.get("message", getattr(command, "message", ""))
     if not isinstance(message, MessageState):
         return None

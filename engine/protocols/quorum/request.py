@@ -235,6 +235,7 @@ class QuorumRequest(OperationRole, Generic[Op]):
             self._settle(operation)
 
     def _answered(self, node: str, message: messages.RoundMessage, kind: ReplyKind) -> Op | None:
+        """Add an answer to its operation, and return that. None: it's forgotten, or has no use for the answer."""
         operation = self.operations.get(message.operation)
         if operation is None or not operation.answer(node, kind, message.round, message.records, self.out.now_us):
             return None
@@ -281,6 +282,7 @@ class QuorumRequest(OperationRole, Generic[Op]):
             self.operations.pop(operation.id, None)
 
     def _reached(self, operation: Op) -> None:
+        """The round has its quorum. Begin the next one, or say OK."""
         is_blocking_read = operation.phase == "get" and operation.settings.read_repair == "blocking"
         if operation.phase == "ask" and operation.allows(operation.found):
             self._put(operation)
@@ -317,6 +319,7 @@ class QuorumRequest(OperationRole, Generic[Op]):
         self.send_to(operation, more)
 
     def _impossible(self, operation: Op) -> None:
+        """The round can't get its quorum. Try a higher version, fail, or leave the next attempt to the timeout."""
         if operation.superseded_by is not None:
             if operation.round == 1:
                 self._try_again(operation)

@@ -186,15 +186,6 @@ function describe(shown) {
   const hasKeys = scene.records.some((record) => record.key !== key);
   const nodes = inPlace(nodesOf(shown, toValue), sides, cluster);
   const cards = inPlace(clients, sides, cluster);
-  const exchanges = (focus.isGossiping ? timeline.inFlight(at_us) : []).flatMap(([id, message]) => {
-    const { source, target, type } = message;
-    const isOpen = !scene.links.some((link) => link.source === source && link.target === target);
-    const [one, other] = nodes.filter((node) => node.id === source || node.id === target);
-    if (!isOpen || !one || !other || !type.startsWith("gossip")) return [];
-    const { value } = contentsOf(timeline, id, message, { toValue, hasKeys, key });
-    return { source, target, value, agrees: !hasKeys && valuesText(one.values) === valuesText(other.values) };
-  });
-  const [carrying, idle] = [exchanges.find(({ value }) => value), exchanges.find((one) => !one.value && one.agrees)];
   return {
     key,
     hasKeys,
@@ -208,12 +199,33 @@ function describe(shown) {
     areas,
     shared: areas[1]?.operation.counted.filter((node) => areas[0]?.operation.counted.includes(node)) ?? [],
     trails: traced.flatMap((one) => trailsOf(shown, one, one === marked, areas.length > 0)),
-    transfer: carrying?.value ? { source: carrying.source, target: carrying.target, value: carrying.value } : null,
-    agreeing: idle ? [idle.source, idle.target] : [],
+    ...(focus.isGossiping ? gossipOf(shown, nodes, toValue, hasKeys) : { transfer: null, agreeing: [] }),
     sides,
     isRushing: isRushing(shown),
     hidesThreshold,
     toValue,
+  };
+}
+
+/**
+ * Return what the gossip messages in flight show: a value on its way, and two nodes that have nothing to exchange.
+ * @param {Shown} shown @param {NodeCard[]} nodes @param {Picture["toValue"]} toValue @param {boolean} hasKeys
+ * @returns {Pick<Picture, "transfer" | "agreeing">}
+ */
+function gossipOf({ timeline, scene: { at_us, key, links } }, nodes, toValue, hasKeys) {
+  const exchanges = timeline.inFlight(at_us).flatMap(([id, message]) => {
+    const { source, target, type } = message;
+    const isOpen = !links.some((link) => link.source === source && link.target === target);
+    const [one, other] = nodes.filter((node) => node.id === source || node.id === target);
+    if (!isOpen || !one || !other || !type.startsWith("gossip")) return [];
+    const { value } = contentsOf(timeline, id, message, { toValue, hasKeys, key });
+    return { source, target, value, agrees: !hasKeys && valuesText(one.values) === valuesText(other.values) };
+  });
+  const carrying = exchanges.find(({ value }) => value);
+  const idle = exchanges.find(({ value, agrees }) => !value && agrees);
+  return {
+    transfer: carrying?.value ? { source: carrying.source, target: carrying.target, value: carrying.value } : null,
+    agreeing: idle ? [idle.source, idle.target] : [],
   };
 }
 

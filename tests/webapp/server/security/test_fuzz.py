@@ -4,8 +4,8 @@ from pathlib import Path
 
 from tests.support.invalid_messages import EVENTS, Maker
 from tests.support.server import Server
+from tests.support.site_protocol import ALL_REFUSALS
 from tests.webapp.server.security.fuzz import GROWS_MB_MAX, WITHOUT_LIMITS, Fuzz, check_server, memory_mb
-from webapp.app import ALL_REFUSALS
 
 MESSAGES = 3_000
 
