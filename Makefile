@@ -100,10 +100,7 @@ format: $(TEST_READY) $(NODE_READY)
 	$(BIOME) check --write
 
 generate: $(RUN_READY)
-	$(BIN)/python -m tests.support.codegen types > static/js/protocol.d.ts
-	$(BIN)/python -m tests.support.codegen operations > static/js/model/operation_types.js
-	$(BIN)/python -m tests.support.codegen docs > docs/reference/protocol.md
-	$(BIN)/python -m tests.support.codegen guarantees > docs/reference/guarantees.md
+	$(BIN)/python -m tests.support.codegen
 	$(BIN)/python -m webapp.cli.translations
 
 pictures: $(TEST_READY) $(NODE_READY)

@@ -54,6 +54,7 @@ class Simulation:
 
     @property
     def now_us(self) -> Us:
+        """The virtual time, in microseconds since the start."""
         return self._schedule.now_us
 
     @property
@@ -151,7 +152,11 @@ class Simulation:
         check(command, self._cluster)
 
     def apply(self, command: Command) -> None:
-        """Run a command now. If it raises Refused, nothing has changed."""
+        """Run a command now, without advancing the clock. So an operation only starts.
+
+        Raises:
+            Refused: The command is invalid, or isn't possible now. Nothing has changed.
+        """
         self.check(command)
         self._execute(command)
 
@@ -170,7 +175,7 @@ class Simulation:
         return self._journal.world.entities()
 
     def get(self, kind: str, entity: str) -> State | None:
-        """Return the current state of an entity, or None if it doesn't exist."""
+        """Return the current state of an entity, as in ``get("node", "n1")``, or None if it doesn't exist."""
         return self._journal.world.get(kind, entity)
 
     def replicas_of(self, key: str) -> tuple[str, ...]:

@@ -1,6 +1,14 @@
 """Run a replicated database, break it, and see why.
 
 Everything that Quorumscope offers to Python programs is in this module. docs/guides/python.md has examples.
+
+Attributes:
+    MS: A millisecond, in microseconds. The engine counts time in whole microseconds, so write ``20 * MS``.
+    SECOND: A second, in microseconds.
+    SCENARIOS: The built-in scenarios: a dict from each name to its ``Scenario``. ``quorumscope scenarios`` lists them.
+    Command: The union of all commands. To send one, call ``Simulation.apply``.
+    ENGINE_VERSION: The version of the engine's behavior, as a whole number. Each log records it.
+    __version__: The version of Quorumscope, as text.
 """
 
 from typing import TYPE_CHECKING

@@ -15,8 +15,9 @@ def assess(keyspace: str | None = None, **choices: Any) -> Assessment:
 
     Args:
         keyspace: ``CREATE KEYSPACE`` in CQL, or the output of ``DESCRIBE``. Without it, the cluster is the preset's.
-        choices: ``preset``, ``write_level``, ``read_level``, ``nodes`` and ``zones`` per data center, ``distance_ms``
-            between them (one way), and the client's ``datacenter``.
+        choices: ``preset`` (essay, dynamo, riak, or by default cassandra), ``write_level`` and ``read_level`` (by
+            default QUORUM), ``nodes`` and ``zones`` per data center, ``distance_ms`` between them (one way, by default
+            40), and the client's ``datacenter``.
 
     Raises:
         Refused: An argument is invalid. For a mistake in the CQL, the facts have its ``line`` and ``column``.

@@ -44,8 +44,12 @@ class SearchResult(deepening.SearchResult, frozen=True):
 def find(space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = RUNS_DEFAULT) -> SearchResult:
     """Look for the run with the fewest faults that violates a guarantee. Finding none isn't a proof.
 
+    Args:
+        faults_max: The most faults in one run.
+        runs_max: Give up after this many runs, with the status out_of_runs.
+
     Raises:
-        Refused: The search space is invalid.
+        Refused: The search space or a limit is invalid.
     """
     return deque(search(space, faults_max, runs_max), maxlen=1)[0]
 

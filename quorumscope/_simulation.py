@@ -34,6 +34,7 @@ class Simulation(engine.Simulation):
         seed: Decides every random choice, such as latencies.
         nodes: Replaces the scenario's number of nodes.
         settings: Replace the scenario's settings. These are the fields of ``Configure``, such as ``w=1``.
+            docs/guides/python.md has the most important defaults.
 
     Raises:
         Refused: An argument is invalid, or the settings conflict. The methods raise it, too, and then change nothing.
@@ -99,14 +100,22 @@ class Simulation(engine.Simulation):
 
     @explained()
     def run_until(self, at_us: float) -> None:
-        """Run everything that is due by ``at_us``, in microseconds since the start, and advance the clock to it."""
+        """Run everything that is due by ``at_us``, in microseconds since the start, and advance the clock to it.
+
+        Raises:
+            Refused: The time has passed, or isn't a whole number.
+        """
         # 1.5 * SECOND is a float.
         is_whole = isinstance(at_us, float) and at_us.is_integer()
         super().run_until(int(at_us) if is_whole else cast(Us, at_us))
 
     @explained()
     def inspect(self, node: str) -> Inspection:
-        """Return a node's internal state: its clock, its Merkle tree, and what it believes about the leader."""
+        """Return a node's internal state: its clock, its Merkle tree, and what it believes about the leader.
+
+        Raises:
+            Refused: There is no such node.
+        """
         return super().inspect(node)
 
     def take_changes(self) -> list[Change]:

@@ -3,6 +3,7 @@
 import gzip
 import os
 import pickle
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -14,6 +15,8 @@ import engine
 import quorumscope as qs
 from engine.checks import from_changes
 from engine.commands import COMMANDS
+from quorumscope import lab
+from tests.support import ROOT, reference
 from tests.support.server import CONSOLE
 from webapp.rooms.scenarios import row_of
 from webapp.store.log_file import write_log
@@ -34,6 +37,17 @@ def test_every_command_is_public_and_every_public_name_exists() -> None:
     assert {command.__name__ for command in COMMANDS} <= set(qs.__all__)
     assert all(hasattr(qs, name) and name in dir(qs) for name in qs.__all__)
     assert not hasattr(qs, "explained")
+
+
+def test_every_public_name_has_its_own_docstring_and_is_in_the_reference() -> None:
+    headings = set(re.findall(r"^#+ `(.+)`$", (ROOT / "docs" / "reference" / "python.md").read_text(), re.M))
+    public = {name: getattr(qs, name) for name in qs.__all__} | {f"lab.{n}": getattr(lab, n) for n in lab.__all__}
+    assert [name for name, thing in public.items() if not reference.docstring(name, thing)] == []
+    assert public.keys() - headings == set()
+    for name, thing in public.items():
+        # These are parts of the engine. Their methods without a docstring are overrides, or only for the engine.
+        if isinstance(thing, type) and name not in reference.topics()["Your own protocol"]:
+            assert {f"{name}.{member}" for member in reference.members(thing)} - headings == set()
 
 
 @pytest.mark.parametrize("name", qs.SCENARIOS)

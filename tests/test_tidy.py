@@ -193,14 +193,8 @@ def test_a_form_that_needs_a_script_does_nothing_before_it_is_loaded() -> None:
 
 
 def test_generated_files_are_up_to_date() -> None:
-    generated = {
-        "static/js/protocol.d.ts": codegen.types(),
-        "static/js/model/operation_types.js": codegen.operations(),
-        "docs/reference/protocol.md": codegen.docs(),
-        "docs/reference/guarantees.md": codegen.guarantees(),
-    }
-    for file, text in generated.items():
-        assert (ROOT / file).read_text() == text, f"{file} is out of date: run `make generate`"
+    for file, generate in codegen.FILES.items():
+        assert (ROOT / file).read_text() == generate(), f"{file} is out of date: run `make generate`"
         assert f"/{file} linguist-generated" in (ROOT / ".gitattributes").read_text()
 
 

@@ -44,11 +44,14 @@ DIGITS_MAX = 20
 
 
 class HistoryError(Exception):
-    """The input isn't a history. ``code`` says why: the sentence is ``check.refused.<code>`` in the catalog.
+    """The input isn't a history.
 
-    ``field`` is what's wrong: ``ops[3].end`` of a line of JSON, ``end_us`` of an Operation, or "" if it's
-    the whole input. ``facts`` are the numbers and names in the sentence, including ``field``.
-    ``line`` is the line in the file, or None if it isn't known. ``count`` is how often the file has this error.
+    Attributes:
+        code: The reason. Its sentence is ``check.refused.<code>`` in the catalog.
+        field: What's wrong: ``ops[3].end`` of a line of JSON, ``end_us`` of an Operation, or "" for the whole input.
+        facts: The numbers and names in the sentence, including ``field``.
+        line: The line in the file, or None if it isn't known.
+        count: How often the file has this error.
     """
 
     def __init__(self, code: str, field: str, **facts: Fact) -> None:

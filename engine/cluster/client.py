@@ -240,7 +240,7 @@ class ClientRole(OperationRole):
 
 
 class Client(Actor[Any]):
-    """A client."""
+    """A client in the simulation. Its one role, such as ``ClientRPC``, runs its operations."""
 
     @property
     def driver(self) -> ClientRole:

@@ -16,7 +16,7 @@ S = TypeVar("S", bound=Storage)
 
 
 class Node(Actor[S]):
-    """A node.
+    """A node in the simulation: a disk, and the roles that its protocol gives it.
 
     Attributes:
         place: Counts from 0, in the order in which the nodes joined.

@@ -48,7 +48,9 @@ class Findings(Struct, frozen=True, kw_only=True):
     Attributes:
         results: One for each check, up to the first that has failed.
         problem: The flaw in the protocol or its code, if there is one.
-        costs: What its operations take, if it has passed. ``best`` are those of our solution.
+        hint: A hint about the problem, if there is one.
+        costs: What its operations take, if it has passed.
+        best: The costs of our solution.
     """
 
     results: tuple[Result, ...] = ()

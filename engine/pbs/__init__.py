@@ -52,7 +52,7 @@ _Progress: TypeAlias = Callable[[int], None]
 
 
 class Staleness(Struct, frozen=True):
-    """The results of a simulation.
+    """How stale reads are, and how long operations take. The keys of the dicts are numbers as text, such as "10".
 
     Attributes:
         consistent_at: The probability that a read sees the write, for each time after the commit, in ms.
@@ -61,7 +61,8 @@ class Staleness(Struct, frozen=True):
         read_ms: The 99.9th percentile of read latencies.
         write_ms: The 99.9th percentile of write latencies.
         k_staleness: The probability that a read returns one of the last k versions, for k = 1, 2, and so on. It doesn't
-            depend on latencies (section 3.1).
+            depend on latencies (Bailis et al., VLDB 2012, section 3.1).
+        trials: How many writes were simulated.
     """
 
     consistent_at: dict[str, float]
@@ -98,11 +99,16 @@ def staleness(
     at_ms: Sequence[float] | None = (0, 10),
     progress: _Progress = lambda trials: None,
 ) -> Staleness:
-    """Estimate the staleness of reads.
+    """Estimate the staleness of reads with the WARS model (Bailis et al., VLDB 2012).
 
     Args:
-        at_ms: The times for ``consistent_at``. With None, there are CURVE_POINTS times, from 0 until nearly all reads
-            see the write.
+        profile: The latencies of messages, such as "LNKD-DISK". ``quorumscope staleness --help`` lists the names.
+        n: The number of replicas.
+        r: How many replies a read waits for.
+        w: How many acknowledgments a write waits for.
+        trials: How many pairs of a write and a read to simulate.
+        at_ms: The times for ``consistent_at``, in ms after the commit. With None, the times go from 0 until nearly all
+            reads see the write.
         progress: Called with the number of trials done since the last call.
 
     Raises:

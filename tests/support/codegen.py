@@ -1,13 +1,10 @@
-"""Generate the protocol's TypeScript types and its reference from the Python types.
+"""Generate the protocol's TypeScript types and the reference from the code.
 
-``make generate`` updates all generated files, and a test checks that they're current. To print one, run ``python -m
-tests.support.codegen`` with ``types``, ``operations``, ``docs``, or ``guarantees``.
+``make generate`` updates all generated files, and a test checks that they're current.
 """
 
 import inspect
 import re
-import sys
-from collections.abc import Iterable
 
 import msgspec
 from msgspec import inspect as shapes
@@ -23,6 +20,8 @@ from engine.operations import OPERATION_TYPES, OperationType
 from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
 from engine.values import Version
+from tests.support import ROOT, reference
+from tests.support.reference import table
 from tests.support.site_protocol import ALL_REFUSALS, REQUESTS
 from webapp.classroom.commands import CLASS_COMMANDS
 from webapp.classroom.projections import CLASS_VIEWS
@@ -150,18 +149,12 @@ def operations() -> str:
     )
 
 
-def _table(head: tuple[str, ...], rows: Iterable[tuple[str, ...]]) -> str:
-    lines = [f"| {' | '.join(head)} |", f"|{'---|' * len(head)}"]
-    lines += [f"| {' | '.join(cell.replace('|', chr(92) + '|') for cell in row)} |" for row in rows]
-    return "\n".join(lines) + "\n"
-
-
 def _section(struct: Struct, title: str = "", optional: bool = False) -> str:
     rows = [
         (f"`{name}`", f"`{kind}`" + (" (optional)" if optional and may else "")) for name, kind, may in _fields(struct)
     ]
     return f"### {title or struct.__name__}\n\n{_doc(struct)}\n" + (
-        "\n" + _table(("field", "type"), rows) if rows else ""
+        "\n" + table(("field", "type"), rows) if rows else ""
     )
 
 
@@ -209,15 +202,15 @@ def docs() -> str:
         "## Notes\n",
         "Each note is one message of the log panel. Its facts fill in its sentence, and `{reason}` explains the fact"
         " `code`. A note can have more facts, such as the `operation` that it's about.\n",
-        _table(("code", "sentence in English"), ((f"`{code}`", sentence) for code, sentence in notes.items())),
+        table(("code", "sentence in English"), ((f"`{code}`", sentence) for code, sentence in notes.items())),
         "## Outcomes\n",
         "An operation is `pending` while its client waits, and ends with `quorum_reached` if enough nodes answer. If a"
         " write's outcome is indefinite, nodes that stored it keep it, and more may still store it.\n",
-        _table(("code", "label", "for a checker", "meaning for a write"), map(_outcome, OUTCOMES)),
+        table(("code", "label", "for a checker", "meaning for a write"), map(_outcome, OUTCOMES)),
         "## Refusals\n",
         "After `wrong_worker`, connect again, with the ID of the room or class as the query parameter `at`. After",
         "`moved`, another process has continued the room: you get its current state, and can try again.\n",
-        _table(
+        table(
             ("code", "HTTP status", "sentence in English"),
             ((f"`{code}`", str(status), ENGLISH.words[f"refused.{code}"]) for code, status in ALL_REFUSALS.items()),
         ),
@@ -255,14 +248,14 @@ def guarantees() -> str:
         parts += [
             f"## {guarantee.replace('_', ' ').capitalize()}\n",
             f"{meaning}\n",
-            _table(("strategy", "needs", "holds despite", "holds while members change"), rows),
+            table(("strategy", "needs", "holds despite", "holds while members change"), rows),
         ]
     parts += [
         "## Crashes\n",
         "This is how many nodes can be down at the same time while reads and writes still succeed, whichever nodes they"
         " are. The examples have five nodes."
         " With data centers, it's the number for the place that can spare the fewest.\n",
-        _table(("settings", "reads survive", "writes survive"), map(_survived, _EXAMPLES)),
+        table(("settings", "reads survive", "writes survive"), map(_survived, _EXAMPLES)),
     ]
     return "\n".join(parts)
 
@@ -285,5 +278,15 @@ def _survived(settings: dict[str, object]) -> tuple[str, str, str]:
     return ", ".join(f"{name} = {value}" for name, value in settings.items()), str(found.reads), str(found.writes)
 
 
+FILES = {
+    "static/js/protocol.d.ts": types,
+    "static/js/model/operation_types.js": operations,
+    "docs/reference/protocol.md": docs,
+    "docs/reference/guarantees.md": guarantees,
+    "docs/reference/python.md": reference.python,
+    "docs/reference/commands.md": reference.commands,
+}
+
 if __name__ == "__main__":
-    sys.stdout.write({"types": types, "operations": operations, "docs": docs, "guarantees": guarantees}[sys.argv[1]]())
+    for file, generate in FILES.items():
+        (ROOT / file).write_text(generate())

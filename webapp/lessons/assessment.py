@@ -22,6 +22,7 @@ class Report(Findings, frozen=True, kw_only=True):
     """What the checks have found out about a protocol. It's true if all of them pass. Print it to read that.
 
     Attributes:
+        source: The code that was checked.
         exercise: The exercise with the checks. It's None if the code couldn't be loaded.
     """
 

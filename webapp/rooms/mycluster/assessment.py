@@ -62,8 +62,12 @@ class Assessment(Struct, frozen=True):
 
     Attributes:
         scenario: The cluster, for a ``Simulation``. The client is in its first data center.
-        promises: The rows of the guarantees card.
-        reads: What a read costs. It's None if one of them wasn't OK. So is ``writes``.
+        settings: Its settings, including the defaults.
+        promises: The rows of the guarantees card. Each has a ``name``, whether it ``holds``, and the ``reason``.
+        failures: Whether ``reads`` and ``writes`` work (yes, failover, or no) if one ``kind`` of thing is down: a node,
+            a zone, or a ``datacenter``.
+        reads: How long a read takes, as ``p50_ms`` and ``p99_ms``. It's None if one of them wasn't OK.
+        writes: The same for a write.
         report: What the page and the terminal say: ``summary``, ``failures``, ``costs``, and ``simplified``.
     """
 
