@@ -1,3 +1,3 @@
 """The Quorumscope server: pages, sockets, rooms, and their logs."""
 
-__version__ = "0.7.0"
+__version__ = "1.0.0"

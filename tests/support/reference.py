@@ -179,7 +179,7 @@ def signature(name: str, thing: Any, typed: bool = True) -> str:
 
 
 def _classes(cls: type) -> list[type]:
-    """Return a class, and those of its bases that have no section of their own."""
+    """Return a class, and its bases that the reference doesn't list."""
     public = [thing for names in topics().values() for thing in names.values() if inspect.isclass(thing)]
     listed = [base for base in cls.__mro__[1:] if base in public]
     own = [base for base in cls.__mro__ if base.__module__.startswith(_PACKAGES)]
