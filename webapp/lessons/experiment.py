@@ -96,7 +96,8 @@ class YamlFile(Struct, frozen=True):
         try:
             return msgspec.convert(content, kind)
         except msgspec.ValidationError as error:
-            reason, _, where = str(error).partition(" - at `$")
+            message = str(error).replace(" - at `key` in `$", " as a key. Put it in quotes - at `$")
+            reason, _, where = message.partition(" - at `$")
             raise BrokenLesson(self.problem(path + where.rstrip("`"), reason)) from None
 
     def problem(self, path: str, reason: str) -> Problem:

@@ -70,6 +70,7 @@ def test_a_new_lesson_has_no_problems(tmp_path: Path) -> None:
         ("at_least: 2", "at_least: 3", "the scripts don't meet two-down: 2 of 3"),
         ("of: acks, is: 2", "of: acks, is: 3", "acks is 2 when the scripts run"),
         ("of: acks, is: 2", "of: acts, is: 2", "operation has no field acts"),
+        ("stated: {three: nodes}", "stated: {3: nodes}", "as a key. Put it in quotes"),
         ("stated: {three: nodes}", "stated: {three: w}", "w is 2 when the scripts run"),
         ("stated: {three: nodes}", "stated: {three: nodes, four: nodes}", "four"),
         ("controls: [clients, nodes]", "controls: [clients, knobs]", "unknown control knobs"),
