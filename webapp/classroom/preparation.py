@@ -13,10 +13,10 @@ from engine.outcomes import Refused
 from webapp.classroom import handlers, plan
 from webapp.classroom.commands import COMMENT_MAX, QUESTION_MAX, TITLE_MAX
 from webapp.classroom.handlers import Experiments
-from webapp.classroom.homework.proofs import CheckItem
 from webapp.classroom.jobs import DescribeCluster
 from webapp.classroom.own_lessons import OWN_LESSONS_MAX, CheckLesson
 from webapp.classroom.plan import NOTES_MAX, PICTURES_MAX, TEXT_MAX, ClassPlan, PlanItem
+from webapp.classroom.proofs import CheckItem
 from webapp.i18n.text_validation import clean, each_text, line, picture
 from webapp.lessons.exercises import exercises
 from webapp.lessons.lesson import LessonFiles

@@ -11,7 +11,7 @@ from webapp.classroom.activities.be_the_node import BeTheNode
 from webapp.classroom.activities.break_it import BreakIt
 from webapp.classroom.activities.design_it import DesignIt
 from webapp.classroom.events import Board, Control, Event, Kind, LinkRole, Mode, ModeChanged, ProgressReported
-from webapp.classroom.homework.results import Homework
+from webapp.classroom.homework_results import Homework
 from webapp.classroom.plan import ItemView, LinkedItem, PlanItem, QuestionItem, picture_of
 from webapp.classroom.polls import Poll
 from webapp.i18n.text_validation import lookalike_key

@@ -25,12 +25,12 @@ from webapp.classroom import commands, report
 from webapp.classroom.access import TOKEN_MAX, Access, is_staff
 from webapp.classroom.admission import MustWait, as_typed
 from webapp.classroom.commands import ITEMS_MAX, NAME_MAX, TITLE_MAX
-from webapp.classroom.homework.proofs import CHALLENGES
 from webapp.classroom.jobs import DescribeCluster
 from webapp.classroom.own_lessons import CheckLesson, files_in, parsed
 from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line
 from webapp.classroom.plan import HISTORY_MAX, NOTES_MAX, TEXT_MAX, ClassPlan, picture_of
 from webapp.classroom.preparation import checked
+from webapp.classroom.proofs import CHALLENGES
 from webapp.classroom.protocol import CLASS_REQUESTS
 from webapp.classroom.registry import Classes
 from webapp.classroom.replay_timeline import KeyMoment, NameFilter, Outline, outline

@@ -5,7 +5,7 @@
  * @typedef {object} Assignment
  * @property {boolean} hidesSolutions
  * @property {(proof: Record<string, unknown>) => Promise<void>} handIn takes a proof of
- *   webapp/classroom/homework/proofs.py. It's done once the server has answered
+ *   webapp/classroom/proofs.py. It's done once the server has answered
  * @property {() => void} leave goes back to the list of homework
  */
 

@@ -8,15 +8,14 @@ import msgspec
 from msgspec import convert, structs
 
 from engine.outcomes import Refused
-from webapp.classroom import handlers, plan
+from webapp.classroom import handlers, plan, proofs
 from webapp.classroom.access import Access, actor
 from webapp.classroom.admission import CODE_LETTERS
 from webapp.classroom.events import Event, HandedIn, HomeworkSet, HomeworkTerms, QuestionAsked
-from webapp.classroom.homework import proofs
-from webapp.classroom.homework.proofs import Judgment, Proof
-from webapp.classroom.homework.results import Homework, has_one_try
+from webapp.classroom.homework_results import Homework, has_one_try
 from webapp.classroom.jobs import DescribeCluster
 from webapp.classroom.own_lessons import in_class
+from webapp.classroom.proofs import Judgment, Proof
 from webapp.classroom.registry import Classes
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.puzzle import puzzle_of

@@ -10,7 +10,7 @@ from msgspec import Struct, structs
 
 from webapp.classroom import plan
 from webapp.classroom.events import HandedIn, HomeworkTerms
-from webapp.classroom.homework.results import Homework, Result, has_one_try, is_graded, is_task
+from webapp.classroom.homework_results import Homework, Result, has_one_try, is_graded, is_task
 from webapp.classroom.report import DecimalMark, as_csv, safe
 from webapp.classroom.state import ClassState, Member
 from webapp.i18n.catalog import Language, sentence

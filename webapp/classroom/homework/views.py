@@ -12,8 +12,8 @@ from webapp.classroom.commands import ITEMS_MAX, STUDENT_ID_MAX
 from webapp.classroom.events import HomeworkTerms
 from webapp.classroom.homework import gradebook
 from webapp.classroom.homework.course import Courses
-from webapp.classroom.homework.proofs import Proof
 from webapp.classroom.plan import ClassPlan, picture_of
+from webapp.classroom.proofs import Proof
 from webapp.classroom.registry import Classes
 from webapp.classroom.views import CsvArguments, checked_plan, feature, run_job
 from webapp.i18n.languages import current_language

@@ -16,7 +16,7 @@ from pylti1p3.grade import Grade
 from pylti1p3.lineitem import LineItem
 
 from webapp.classroom.events import GradeSent, PlatformConnected, StudentLinked, snake_case
-from webapp.classroom.homework.results import has_one_try
+from webapp.classroom.homework_results import has_one_try
 from webapp.classroom.lti.platforms import Platforms
 from webapp.classroom.registry import Classes
 from webapp.classroom.state import ClassState

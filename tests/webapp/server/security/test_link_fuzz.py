@@ -26,7 +26,7 @@ from webapp.classroom.preparation import checked
 from webapp.i18n import text_validation
 from webapp.lessons.lesson import built_in
 from webapp.rooms.embed import EmbedRequest, embed_log, parse_options
-from webapp.rooms.prepared_cluster import PreparedCluster, PreparedLog, describe
+from webapp.rooms.prepared_cluster import PreparedCluster, PreparedLog
 from webapp.rooms.protocol import Unpack
 from webapp.rooms.replay import blaming_lines, replay, unpack
 from webapp.server.endpoints import JSON_BYTES_MAX, parse_json
@@ -111,7 +111,8 @@ def read_challenge(text: str) -> None:
 
 
 def read_plan(text: str) -> None:
-    checked(parse_json(text.encode(), ClassPlan), lambda slug: built_in().get(slug).experiment, describe)
+    plan = parse_json(text.encode(), ClassPlan)
+    checked(plan, lambda slug: built_in().get(slug).experiment, lambda job: job.run(lambda _part: None))
 
 
 READERS: dict[str, tuple[Any, Callable[[str], None]]] = {
