@@ -12,6 +12,7 @@ from tests.support import ROOT
 from tests.support.protocols import own_protocols
 from webapp.cli import COMMANDS
 
+DOCS = ROOT / "docs"
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *(ROOT / "docs").rglob("*.md")]
 
 
@@ -52,10 +53,10 @@ def test_make_has_few_targets_and_the_docs_name_only_these() -> None:
             assert target in {*targets, "help"} and name in (*benchmarks, ""), f"{page.name}: make {target} {name}"
 
 
-def test_the_workflow_is_valid_and_tests_the_oldest_and_the_newest_python() -> None:
+def test_the_workflows_are_valid_and_test_the_oldest_and_the_newest_python() -> None:
     file = ROOT / ".github" / "workflows" / "tests.yml"
-    command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", "vendor.github-workflows", file]
-    subprocess.run(command, check=True)
+    command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", "vendor.github-workflows"]
+    subprocess.run([*command, file, file.with_name("pages.yml")], check=True)
     versions = re.findall(r"Python :: (3\.\d+)", (ROOT / "pyproject.toml").read_text())
     assert f'python: ["{versions[0]}", "{versions[-1]}"]' in file.read_text()
 
@@ -71,7 +72,10 @@ def test_contributing_names_files_and_functions_that_exist() -> None:
 def test_every_link_and_path_in_the_docs_leads_somewhere() -> None:
     for page in PAGES:
         text = page.read_text()
+        # `make check` finds broken links between pages of the site, but not those to other files.
         for link in re.findall(r"\]\((?!http|#)([^)#]+)", text):
-            assert (page.parent / link).exists(), f"{page.name} links to {link}"
+            target = (page.parent / link).resolve()
+            assert target.exists(), f"{page.name} links to {link}"
+            assert target.is_relative_to(DOCS) or not page.is_relative_to(DOCS), f"{page.name}: the site has no {link}"
         for path in re.findall(r"`((?:engine|webapp|static|templates)/[\w./-]+)`", text):
             assert (ROOT / path).exists(), f"{page.name} mentions {path}"

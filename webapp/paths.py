@@ -1,4 +1,4 @@
-"""The folders for static files and templates: next to the package in a checkout, and inside it when installed."""
+"""Static files, templates, and docs are next to the package in a checkout, and inside it when installed."""
 
 from pathlib import Path
 
@@ -7,3 +7,5 @@ _ROOT = _HERE if (_HERE / "static").is_dir() else _HERE.parent
 
 STATIC = _ROOT / "static"
 TEMPLATES = _ROOT / "templates"
+# The documentation site, once it's built (mkdocs.yml).
+DOCS = _ROOT / "dist" / "docs"

@@ -273,5 +273,5 @@ def _refuse_misspelled(names: Iterable[str]) -> None:
 
             known = {variable.removeprefix(_OURS): variable for variable in variables}
             close = get_close_matches(name.removeprefix(_OURS), known, n=1)
-            hint = f"Did you mean {known[close[0]]}?" if close else "docs/reference/settings.md lists all settings."
+            hint = f"Did you mean {known[close[0]]}?" if close else "See /docs/reference/settings/ on your site."
             raise SettingError(f"There is no setting {name}. {hint}")

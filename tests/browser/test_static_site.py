@@ -15,6 +15,7 @@ from engine import ENGINE_VERSION, SCENARIOS
 from tests.support import ROOT, pseudo
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, scroll_to
+from tests.support.browser.docs import search_and_play
 from tests.support.browser.firefox import firefox
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.hostile import Victim
@@ -35,6 +36,13 @@ pytestmark = [pytest.mark.browser, pytest.mark.deploy]
 
 FIRST_CLICK_BYTES_MAX = 6_000_000
 SNAPSHOTS = "caches.open('quorumscope.snapshot').then((cache) => cache.keys())"
+UNTIL_DOCS_STORED = """async (count) => {
+  const cache = await caches.open((await caches.keys()).find((name) => name.includes("/")));
+  for (let tries = 600; (await cache.keys()).filter(({ url }) => url.includes("/docs/")).length < count; ) {
+    if (!tries--) throw new Error("the docs weren't stored");
+    await new Promise((done) => setTimeout(done, 100));
+  }
+}"""
 LONG_SEARCH = {"space": {"nodes": 7, "settings": {"read_repair": "blocking"}}}
 
 
@@ -91,7 +99,8 @@ def test_the_folder_has_what_its_pages_link_to_and_nothing_that_needs_a_server(f
 
 
 def _links(page: Path) -> list[str]:
-    return re.findall(r' (?:href|src)="(?!https:)([^"?#]+)', page.read_text())
+    # The docs link to a server on the reader's own computer, and have examples of HTML.
+    return re.findall(r'<\w[^<>]* (?:href|src)="(?!https:|http://127\.0\.0\.1:)([^"?#]+)', page.read_text())
 
 
 @pytest.mark.parametrize("snapshot", [True, pytest.param(False, marks=pytest.mark.long)])
@@ -184,6 +193,20 @@ def test_after_one_small_visit_everything_works_offline(folder: Path, open_page:
     learner.next_step()
     learner.do()
     assert learner.known["done"]
+
+
+def test_the_docs_are_stored_once_they_are_opened_and_then_work_offline(folder: Path, open_page: Open) -> None:
+    with StaticHost(folder) as host:
+        page = open_page(f"{host.address}glossary/", ready=loaded)
+        page.wait_for_function("navigator.serviceWorker.controller", timeout=120_000)
+        assert not [file for file in host.sent if file.is_relative_to(folder / "docs")]
+        page.click("#more > summary")
+        page.get_by_role("link", name="Docs").click()
+        count = len(read_files(folder / "docs"))
+        page.evaluate(UNTIL_DOCS_STORED, count)
+    page.context.new_cdp_session(page).send("Network.clearBrowserCache")
+    page.context.set_offline(True)
+    search_and_play(page, host.address)
 
 
 @pytest.mark.long

@@ -24,7 +24,7 @@ STAMPED_FILES = ("package-lock.json", "hatch_build.py")
 
 PACKAGES = ("engine", "quorumscope", "webapp")
 FOLDERS = (*PACKAGES, ".ci", ".github", "docs", "requirements", "static", "templates", "tests")
-AT_THE_TOP = ("*.md", "*.json*", "*.toml", ".gitignore", ".npmrc", "hatch_build.py", "LICENSE", "Makefile")
+AT_THE_TOP = ("*.md", "*.json*", "*.toml", "*.yml", ".gitignore", ".npmrc", "hatch_build.py", "LICENSE", "Makefile")
 NOT_OURS = {".DS_Store", ".env", "__pycache__", "vendor"}
 
 # Trust the same certificates as the system, for networks with a proxy.
@@ -97,7 +97,9 @@ def test_the_wheel_contains_everything_that_the_server_needs(wheel: Path) -> Non
         libraries = [archive.read(f"webapp/static/vendor/{name}") for name in vendored[:3]]
 
     carried = {file for file in carried if not file.parts[0].endswith(".dist-info")}
-    assert carried == expected >= {Path(package, "py.typed") for package in PACKAGES}
+    docs = {file for file in carried if file.is_relative_to("webapp/dist/docs")}
+    assert {Path("webapp/dist/docs", name) for name in ("search.json", "start/teachers/index.html")} <= docs
+    assert carried - docs == expected >= {Path(package, "py.typed") for package in PACKAGES}
     assert all(b"export{" in library for library in libraries)
     assert stamp == hashlib.sha256(b"".join((ROOT / n).read_bytes() for n in STAMPED_FILES)).hexdigest()
 
@@ -124,10 +126,10 @@ def test_the_example_in_the_readme_prints_what_the_readme_says(installed: Path, 
 
 @pytest.mark.packaging
 def test_the_installed_application_finds_its_pages(installed: Path, tmp_path: Path) -> None:
-    code = "import webapp.app; from webapp.paths import *; print(STATIC, TEMPLATES, sep='\\n')"
+    code = "import webapp.app; from webapp.paths import *; print(STATIC, TEMPLATES, DOCS.parent, sep='\\n')"
     folders = [Path(line) for line in run(installed / "python", "-c", code, cwd=tmp_path).splitlines()]
 
-    assert [folder.name for folder in folders] == ["static", "templates"]
+    assert [folder.name for folder in folders] == ["static", "templates", "dist"]
     for folder in folders:
         assert folder.is_dir()
         assert folder.parent.name == "webapp"

@@ -87,4 +87,7 @@ class OneLine(click.Group):
 @click.group(cls=OneLine, context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(__version__, prog_name="quorumscope")
 def main() -> None:
-    """Run a replicated database, break it, and see why."""
+    """Run a replicated database, break it, and see why.
+
+    The docs are at /docs/ on every site. To read them here, run `quorumscope serve`.
+    """

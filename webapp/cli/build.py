@@ -20,7 +20,7 @@ def build_site(folder: Path) -> None:
     """Build a site that needs no server.
 
     FOLDER gets everything for a single learner, for any host of static files. If its name ends in .zip, it's a ZIP
-    file. The site includes QUORUMSCOPE_LESSONS and QUORUMSCOPE_TRANSLATIONS. See docs/guides/static-site.md.
+    file. The site includes QUORUMSCOPE_LESSONS and QUORUMSCOPE_TRANSLATIONS. See /docs/guides/static-site/.
     """
     # Imported here, so that listing the commands doesn't load the web application.
     from webapp.app import create_app

@@ -86,7 +86,7 @@ def solution(name: str) -> None:
 def check(path: Path, name: str | None, as_csv: bool, seconds: int, opens: bool) -> None:
     """Search for the shortest run that breaks a protocol.
 
-    This runs the code with your permissions. To check other people's files, use a container: see docs/guides/lab.md.
+    This runs the code with your permissions. To check other people's files, use a container: see /docs/guides/lab/.
 
     Exit status: 0 if all checks pass, 1 if one fails, and 3 if the search couldn't try everything.
     """

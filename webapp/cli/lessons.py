@@ -15,7 +15,7 @@ _FOLDER = click.Path(file_okay=False, path_type=Path)
 
 @click.group()
 def lessons() -> None:
-    """Create and check your own lessons. See docs/guides/lessons.md."""
+    """Create and check your own lessons. See /docs/guides/lessons/."""
 
 
 @lessons.command()

@@ -79,7 +79,7 @@ def run(
     --set changes a setting before the run starts. You can use it several times. The settings include n, w, r,
     strategy (client, coordinator, leader), versions (counter, ask, clock, vector), read_repair (off, async,
     blocking), sloppy, and latency. Times are in microseconds. For all settings, see the command `configure` in
-    docs/reference/protocol.md.
+    /docs/reference/protocol/.
 
     \b
       quorumscope run sleeping-node
@@ -239,7 +239,7 @@ def find(
     In --operations, a client reads, writes VALUE, or deletes. For a compare-and-set, it claims VALUE if there is none,
     or swaps OLD for NEW. With a counter, it increments. With a set, it adds ITEM, removes ITEM, or clears.
 
-    Finding nothing doesn't prove that the settings are safe. For the exact limits, see docs/guides/python.md.
+    Finding nothing doesn't prove that the settings are safe. For the exact limits, see /docs/guides/python/.
 
     With --keyspace, --preset, or a level, this first prints the cluster's guarantees, which failures it survives, and
     what reads and writes cost.

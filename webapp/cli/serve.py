@@ -27,7 +27,7 @@ def serve(host: str | None, port: int | None, opens: bool, protocols: tuple[Path
     """Start the server.
 
     Its other settings come from environment variables and /etc/quorumscope/quorumscope.env, such as QUORUMSCOPE_DATA
-    (the folder for the database). docs/reference/settings.md lists all of them.
+    (the folder for the database). /docs/reference/settings/ lists all of them.
     """
     settings = settings_or_fail(HOST=host, PORT=port)
     # Everything created during startup stays in memory, so garbage collection would only waste time. It's enabled

@@ -11,7 +11,7 @@ from engine.outcomes import Refused
 from webapp.i18n.languages import Languages, add_languages, current_language
 from webapp.i18n.translations import TRANSLATIONS
 from webapp.paths import TEMPLATES
-from webapp.server import responses, views
+from webapp.server import docs, responses, views
 from webapp.server.endpoints import NDJSON, ApiCall, Attachment, Endpoints, JobStream, Route
 from webapp.server.jobs import Answer
 from webapp.server.protocol import SocketRequest
@@ -82,6 +82,6 @@ def assemble(features: Iterable[Feature], settings: ServerSettings, async_mode: 
     views.count_refusals(app, new_site.metrics)
     app.register_error_handler(HTTPException, responses.failed_page)
     app.register_error_handler(Refused, responses.refused_page)
-    for blueprint in (views.blueprint, *features):
+    for blueprint in (views.blueprint, docs.blueprint, *features):
         app.register_blueprint(blueprint)
     return app, new_site

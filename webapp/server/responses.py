@@ -67,7 +67,7 @@ def words_of(entry: str) -> dict[str, str]:
 def failed_page(error: HTTPException) -> tuple[str, int]:
     code = error.code or 500
     known = current_language().words.get(f"page.{code}")
-    return _message(known or sentence("page.other", {"code": code}, current_language()), code)
+    return message_page(known or sentence("page.other", {"code": code}, current_language()), code)
 
 
 def refused_page(refused: Refused) -> tuple[str, int, dict[str, str]]:
@@ -76,10 +76,10 @@ def refused_page(refused: Refused) -> tuple[str, int, dict[str, str]]:
     if key not in current_language().words:
         key = f"refused.{refused.code}"
     text = sentence(key, refused.facts | {"field": refused.field or "?"}, current_language())
-    return *_message(text, http_status(refused.code)), retry_after(refused)
+    return *message_page(text, http_status(refused.code)), retry_after(refused)
 
 
-def _message(text: str, status: int) -> tuple[str, int]:
+def message_page(text: str, status: int) -> tuple[str, int]:
     return render_template("server/error.html", words=current_language().words, text=text, modules=()), status
 
 

@@ -47,6 +47,8 @@ _WORKER = _NO_PAGE | {"script-src": "'self' 'wasm-unsafe-eval'", "connect-src": 
 # The lab's frame inherits the policy of its page, and then restricts it. The hash allows FRAME_SCRIPT in
 # static/js/lab/sandbox.js. A frame with its own URL and policy wouldn't load offline.
 LAB_SCRIPTS = "'wasm-unsafe-eval' blob: 'sha256-LDMofkMy2IHBJJaFKviR2oct8p3GS6coKtCZgRKTSEo='"
+# The search of the docs adds a style element. Its hash changes with the version of Zensical.
+DOCS_STYLES = "'sha256-0MOMOGzZ//TBN590Lumlu3crn6cfvZkHnskzDX1Rj90='"
 
 _HEADERS = {
     "X-Content-Type-Options": "nosniff",
@@ -153,6 +155,8 @@ def address(endpoint: str, **values: Any) -> str:
 def _policy(is_page: bool, embedded: bool) -> str:
     scripts = ["'self'", *g.get("inline_scripts", []), *([LAB_SCRIPTS] if is_lab(request.path) else [])]
     policy = _PAGE | {"script-src": " ".join(scripts)} if is_page else _NO_PAGE
+    if is_page and request.blueprint == "docs":
+        policy = policy | {"style-src": f"'self' {DOCS_STYLES}"}
     if not is_page and request.path.endswith(_WORKER_SCRIPT):
         policy = _WORKER
     if not embedded:

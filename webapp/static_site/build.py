@@ -14,14 +14,15 @@ from engine.commands import Read, Write
 from engine.units import MS
 from webapp.i18n.catalog import ENGLISH, LANG, Language
 from webapp.lessons.lesson import Library
-from webapp.paths import STATIC
+from webapp.paths import DOCS, STATIC
 from webapp.rooms import replay
 from webapp.rooms.commands import SPEED_DEFAULT, Pace
 from webapp.rooms.frames import Frame
 from webapp.rooms.scenarios import HOME, text_of
+from webapp.server.docs import INLINE_SCRIPT
 from webapp.server.feature import CreateApp
 from webapp.server.responses import SERVERLESS
-from webapp.server.security import LAB_SCRIPTS, is_lab
+from webapp.server.security import DOCS_STYLES, LAB_SCRIPTS, is_lab
 from webapp.server.site import Site
 from webapp.server.static_files import assets
 from webapp.settings import ServerSettings
@@ -37,12 +38,13 @@ _ELEMENT = STATIC / "js/embed/element.js"
 # What the pages need, and everything that they're allowed to do.
 _POLICY = (
     "default-src 'none'; script-src 'self' {scripts}; worker-src {workers}; connect-src 'self'; "
-    "style-src 'self'; font-src 'self'; img-src 'self' data: blob:; frame-src 'self'; manifest-src 'self'; "
+    "style-src {styles}; font-src 'self'; img-src 'self' data: blob:; frame-src 'self'; manifest-src 'self'; "
     "form-action 'self'; base-uri 'none'"
 )
-# The lab needs the most. So a host can send its policy with every file.
-POLICY = _POLICY.format(scripts=LAB_SCRIPTS, workers="'self' blob:")
-_OUTSIDE_THE_LAB = _POLICY.format(scripts="'wasm-unsafe-eval'", workers="'self'")
+# What the lab and the docs need together. So a host can send this policy with every file.
+POLICY = _POLICY.format(scripts=LAB_SCRIPTS, workers="'self' blob:", styles=f"'self' {DOCS_STYLES}")
+_OUTSIDE_THE_LAB = _POLICY.format(scripts="'wasm-unsafe-eval'", workers="'self'", styles="'self'")
+_IN_THE_DOCS = _POLICY.format(scripts="", workers="'self'", styles=f"'self' {DOCS_STYLES}")
 
 # The pages are rendered below this path, so that their URLs are easy to find.
 _ROOT = "/__site__/"
@@ -52,6 +54,8 @@ _URL = re.compile(rf"{_ROOT}([\w./-]*)")
 ASSETS = "static/__version__/"
 
 MANIFEST = "manifest.json"
+
+_DOCS = "docs/"
 
 _WORKER = "js/local/worker.js"
 
@@ -64,6 +68,7 @@ def build_site(settings: ServerSettings, create_app: CreateApp) -> Files:
 
     Raises CannotBuild, BrokenLesson, or BadTranslation.
     """
+    docs = _docs()
     own = {name: getattr(settings, name) for name in ("lessons", "translations", "contact")}
     with tempfile.TemporaryDirectory(prefix="quorumscope-site-") as data:
         app, site = create_app(ServerSettings(data_dir=Path(data), requests="", **own), "threading")
@@ -81,10 +86,28 @@ def build_site(settings: ServerSettings, create_app: CreateApp) -> Files:
             static = _static_files(languages, scripts) | record_previews(site[Library])
     assets = f"static/{content_hash(static)}/"
     files = {name: content.replace(ASSETS.encode(), assets.encode()) for name, content in pages.items()}
-    files |= below(assets, static) | below(runtime, python)
+    files |= below(assets, static) | below(runtime, python) | below(_DOCS, docs)
     ours = metadata.distribution("quorumscope").read_text("licenses/LICENSE")
     files[LICENSES] = f"--- Quorumscope\n\n{ours}\n".encode() + python[LICENSES] + static[f"vendor/{LICENSES}"]
     return files | service_worker(files, (assets, runtime))
+
+
+def _docs() -> Files:
+    """Return the documentation site. Its inline scripts become files, so it works with ``POLICY``."""
+    if not (DOCS / "index.html").is_file():
+        raise CannotBuild("The docs aren't built yet. Run `make site`.")
+    files = read_files(DOCS)
+    # This page only works at the top of a host.
+    del files["404.html"]
+    policy = f'<head><meta http-equiv="Content-Security-Policy" content="{_IN_THE_DOCS}">'.encode()
+    for name in [name for name in files if name.endswith(".html")]:
+        page = files[name].replace(b"<head>", policy, 1)
+        for script in INLINE_SCRIPT.finditer(page):
+            file = f"assets/javascripts/{content_hash({'': script[1]})}.js"
+            files[file] = script[1]
+            page = page.replace(script[0], f'<script src="{"../" * name.count("/")}{file}"></script>'.encode())
+        files[name] = page
+    return files
 
 
 def _static_files(languages: list[Language], scripts: set[str]) -> Files:
@@ -163,7 +186,7 @@ def render_pages(site: Site, language: Language, runtime: str, scripts: set[str]
         target = url[1]
         if target.startswith("static/"):
             return top + ASSETS + target.split("/", 2)[2]
-        if "." in target:
+        if "." in target or target.startswith(_DOCS):
             return top + target
         if target not in paths:
             paths.append(target)

@@ -17,6 +17,8 @@ const CACHE = PREFIX + version;
 /** The caches and tabs that existed when this version took over. */
 const HANDOVER = `${scope}handover`;
 const VERSIONED = /^(static|python)\/[0-9a-f]{12}\//;
+/** Most learners never open the docs, so these are only stored once someone does. */
+const docs = paths.filter((path) => path.startsWith("docs/"));
 /** Leave some connections for the page. */
 const DOWNLOADS = 3;
 
@@ -34,20 +36,29 @@ worker.onfetch = (/** @type {any} */ event) => {
   else if (paths.includes(path)) answerFrom(CACHE);
   else if (paths.includes(`${path}/`))
     event.respondWith(Response.redirect(`${scope}${path}/${new URL(request.url).search}`));
-  if (request.mode === "navigate") event.waitUntil(deleteOlder());
+  if (request.mode !== "navigate") return;
+  event.waitUntil(deleteOlder());
+  if (docs.includes(path)) event.waitUntil(store(docs));
 };
 
-/** Download all files. After a failure, the next visit continues with those that are missing. */
 async function install() {
+  await store(paths.filter((path) => !docs.includes(path)));
+  await worker.skipWaiting();
+}
+
+/**
+ * Download these files. After a failure, the next visit continues with those that are missing.
+ * @param {string[]} wanted
+ */
+async function store(wanted) {
   const cache = await caches.open(CACHE);
-  const left = [...paths];
+  const left = [...wanted];
   const work = async () => {
     for (let path = left.pop(); path !== undefined; path = left.pop()) {
       if (!(await cache.match(scope + path))) await cache.put(scope + path, await load(path));
     }
   };
   await Promise.all(Array.from({ length: DOWNLOADS }, work));
-  await worker.skipWaiting();
 }
 
 /** @param {string} path */
@@ -56,8 +67,8 @@ async function load(path) {
   const response = VERSIONED.test(path)
     ? ((await caches.match(url)) ?? (await fetch(url, { cache: "force-cache" })))
     : await fetch(url, { cache: "reload" });
-  // During an upload, the host may still have pages of another version.
-  const page = path.includes(".") ? null : await response.clone().text();
+  // During an upload, the host may still have pages of another version. Those of the docs don't name theirs.
+  const page = path.includes(".") || docs.includes(path) ? null : await response.clone().text();
   if (!response.ok || response.redirected || folders.some((folder) => page?.includes(folder) === false))
     throw new Error(`${url} is missing or out of date`);
   return response;

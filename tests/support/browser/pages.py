@@ -18,7 +18,9 @@ mistakes: list[str] = []
 
 # Draw at most 15 frames a second. Without a graphics card, drawing takes most of the browser's time.
 _DRAW_LESS_OFTEN = (ROOT / "tests" / "support" / "page" / "frames.js").read_text().replace("export ", "")
-_FEWER_FRAMES = f"""if (!window.drawsLessOften) ({_DRAW_LESS_OFTEN})(window, 50, requestAnimationFrame.bind(window));
+# The theme of the docs also cancels frames, so it gets the browser's own function.
+_FEWER_FRAMES = f"""if (!window.drawsLessOften && !location.pathname.includes("/docs/"))
+  ({_DRAW_LESS_OFTEN})(window, 50, requestAnimationFrame.bind(window));
 window.drawsLessOften = true;"""
 
 

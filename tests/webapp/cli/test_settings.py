@@ -192,7 +192,7 @@ def test_openid_needs_all_of_its_settings() -> None:
         ("QUORUMSCOPE_HOST", "Did you mean HOST?"),
         ("QUORUMSCOPE_DATABASE_URL", "Did you mean DATABASE_URL?"),
         ("QUORUMSCOPE_SETTING", "Did you mean QUORUMSCOPE_SETTINGS?"),
-        ("QUORUMSCOPE_XYZZY", "docs/reference/settings.md lists all settings."),
+        ("QUORUMSCOPE_XYZZY", "See /docs/reference/settings/ on your site."),
     ],
 )
 def test_a_misspelled_variable_is_refused_with_the_right_name(variable: str, expected: str) -> None:

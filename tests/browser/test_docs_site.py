@@ -1,0 +1,24 @@
+"""The documentation site on a server. test_static_site.py tries it without one, offline, and below a path."""
+
+import pytest
+
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.docs import search_and_play
+from tests.support.browser.pages import Open
+from tests.support.server import Server
+
+pytestmark = [pytest.mark.browser, pytest.mark.deploy]
+
+
+def test_the_search_leads_to_a_live_cluster(server: Server, open_page: Open) -> None:
+    search_and_play(open_page("about:blank", ready=bool), server.address)
+
+
+@pytest.mark.parametrize(("width", "scheme"), [(1280, "light"), (375, "dark")])
+def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
+    page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
+    for path in ("", "start/python/", "guides/class/", "reference/settings/"):
+        page.goto(f"{server.address}docs/{path}", wait_until="networkidle")
+        assert page.get_attribute("body", "data-md-color-scheme") == {"light": "default", "dark": "slate"}[scheme]
+        assert page.evaluate("document.documentElement.scrollWidth") <= width
+        check_accessible(page)
