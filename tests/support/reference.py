@@ -44,8 +44,13 @@ MARKER = "<!-- `make generate` generates the rest of this page. Don't edit it. -
 
 def table(head: tuple[str, ...], rows: Iterable[tuple[str, ...]]) -> str:
     lines = [f"| {' | '.join(head)} |", f"|{'---|' * len(head)}"]
-    lines += [f"| {' | '.join(cell.replace('|', chr(92) + '|') for cell in row)} |" for row in rows]
+    lines += [f"| {' | '.join(map(_cell, row))} |" for row in rows]
     return "\n".join(lines) + "\n"
+
+
+def _cell(text: str) -> str:
+    """Escape the bars, and move them out of code. There, the docs site would show the backslash."""
+    return re.sub(r"`.+?`", lambda code: code[0].replace(" | ", "` | `"), text).replace("|", r"\|")
 
 
 @cache
