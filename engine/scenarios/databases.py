@@ -25,9 +25,9 @@ DELETED_VALUE_RETURNS = Scenario(
     title="A deleted value returns",
     claim="If a replica misses a delete and stays down for longer than the grace period, the value comes back.",
     text=(
-        "Client A deletes plum while n3 is down. n1 and n2 keep a tombstone for 10 days, and then purge it. After 11"
-        " days, n3 restarts, and it still has plum. Nothing says that plum was deleted, so a repair copies it to the"
-        " others, and B reads it."
+        "Ada deletes plum while n3 is down. n1 and n2 keep a tombstone for 10 days, and then purge it. After 11 days,"
+        " n3 restarts, and it still has plum. Nothing says that plum was deleted, so a repair copies it to the others,"
+        " and Ben reads it."
     ),
     nodes=3,
     settings=Configure(versions="counter", tombstone_gc="timeout", latency="EVEN", timeout_us=6 * MS),
@@ -48,9 +48,9 @@ THREE_DATACENTERS = Scenario(
     title="Three data centers",
     claim="With LOCAL_QUORUM, a write is OK before other data centers have it, so a read there can miss it.",
     text=(
-        "Each of three data centers keeps three copies. Client A writes plum in Virginia, and two nodes there are"
-        " enough. Right after its OK, client B reads in Tokyo. Two nodes there are enough, too, but plum is still on"
-        " its way, so B gets apple. A moment later, B gets plum."
+        "Each of three data centers keeps three copies. Ada writes plum in Virginia, and two nodes there are enough."
+        " Right after her OK, Ben reads in Tokyo. Two nodes there are enough, too, but plum is still on its way, so Ben"
+        " gets apple. A moment later, Ben gets plum."
     ),
     nodes=9,
     settings=Configure(
@@ -77,8 +77,8 @@ STICKY_CLIENT = Scenario(
     title="A sticky client has to switch",
     claim="A client that keeps to one replica doesn’t go back, until that replica is down.",
     text=(
-        "Only n1 is up when client A writes plum. Then the others are back, and client B keeps reading from n1, so it"
-        " gets plum every time. When n1 crashes, B has to switch to another replica, and gets apple."
+        "Only n1 is up when Ada writes plum. Then the others are back, and Ben keeps reading from n1, so he gets plum"
+        " every time. When n1 crashes, Ben has to switch to another replica, and gets apple."
     ),
     nodes=3,
     settings=Configure(w=1, r=1, versions="counter", session="sticky", latency="EVEN"),
@@ -102,8 +102,8 @@ LAST_SEAT = Scenario(
     title="The last seat",
     claim="With quorums alone, two compare-and-sets can both be applied.",
     text=(
-        "The key is the last seat on a flight, and it’s empty. Clients A and B each read it from a majority, and write"
-        " only if it’s still empty. Both reads end before either write arrives, so both clients get the seat."
+        "The key is the last seat on a flight, and it’s empty. Ada and Ben each read it from a majority, and write only"
+        " if it’s still empty. Both reads end before either write arrives, so both get the seat."
     ),
     nodes=3,
     settings=Configure(latency="EVEN"),
@@ -116,9 +116,9 @@ LAST_SEAT_WITH_PAXOS = Scenario(
     title="The last seat, with Paxos",
     claim="With Paxos, only one of two compare-and-sets is applied.",
     text=(
-        "Clients A and B want the same seat. B’s coordinator has the higher ballot, so the replicas reject A's"
-        " proposal. A’s coordinator tries again, and finds the seat taken. B’s booking took four rounds: prepare, read,"
-        " propose, and commit. A plain write takes one."
+        "Ada and Ben want the same seat. Ben’s coordinator has the higher ballot, so the replicas reject Ada’s"
+        " proposal. Ada’s coordinator tries again, and finds the seat taken. Ben’s booking took four rounds: prepare,"
+        " read, propose, and commit. A plain write takes one."
     ),
     nodes=3,
     settings=replace(CASSANDRA, latency="EVEN", timeout_us=60 * MS),
@@ -131,9 +131,9 @@ CART_SIBLINGS = Scenario(
     title="The item that comes back",
     claim="If siblings merge by union, no added item is lost, but a removed one can come back.",
     text=(
-        "This is Dynamo’s shopping cart. Clients A and B both know that it has an apple. At the same time, A removes"
-        " the apple, and B adds a plum. Each writes the whole cart, so the nodes keep two siblings. A read merges them"
-        " by union. The plum is there, but so is the apple, because B’s cart still had it."
+        "This is Dynamo’s shopping cart. Ada and Ben both know that it has an apple. At the same time, Ada removes the"
+        " apple, and Ben adds a plum. Each writes the whole cart, so the nodes keep two siblings. A read merges them by"
+        " union. The plum is there, but so is the apple, because Ben’s cart still had it."
     ),
     nodes=3,
     settings=Configure(datatype="set", merge="siblings", latency="EVEN"),

@@ -9,10 +9,10 @@ PARTITION = Scenario(
     title="A network partition",
     claim="During a partition, only the side with a majority can continue. The other side catches up later.",
     text=(
-        "A partition leaves client A with n1, n2, and n3, and client B with n4 and n5. Three of five nodes are a"
-        " majority, so client A’s write of pear is OK. Client B gets only two replies, and its read fails after a"
-        " timeout. That’s better than returning an old value. When the partition heals, the same read returns pear."
-        " Then n4 and n5 each ask two peers what they missed, and get pear, too."
+        "A partition leaves Ada with n1, n2, and n3, and Ben with n4 and n5. Three of five nodes are a majority, so"
+        " Ada’s write of pear is OK. Ben gets only two replies, and his read fails after a timeout. That’s better than"
+        " returning an old value. When the partition heals, the same read returns pear. Then n4 and n5 each ask two"
+        " peers what they missed, and get pear, too."
     ),
     nodes=5,
     settings=Configure(versions="counter", timeout_us=8 * MS, gossip_fanout=2, latency="EVEN"),
@@ -34,9 +34,9 @@ ONE_WAY_CUT = Scenario(
     title="A one-way cut",
     claim="If only the acknowledgments get lost, a write fails for its client, although every node has stored it.",
     text=(
-        "Client A’s messages arrive, but n2 and n3 can’t send anything back. All three nodes store apple. Client A gets"
-        " one acknowledgment and waits for a second one until the write times out and fails. Client B has no such"
-        " problem: it reads apple."
+        "Ada’s messages arrive, but n2 and n3 can’t send anything back. All three nodes store apple. Ada gets one"
+        " acknowledgment and waits for a second one until the write times out and fails. Ben has no such problem: he"
+        " reads apple."
     ),
     nodes=3,
     settings=Configure(versions="counter", timeout_us=8 * MS, latency="EVEN"),
@@ -54,10 +54,10 @@ WIPED_NODE = Scenario(
     title="One copy, one disk",
     claim="With w = 1, an acknowledged write may be on only one disk. If that disk is lost, so is the write.",
     text=(
-        "A partition leaves client A with only n1. With w = 1, that’s enough, so apple is OK. After the partition,"
-        " client B reads it. Then n1 loses its disk and comes back empty. No other node ever had apple, so a read from"
-        " all three nodes finds nothing. Here, w + r = 4 > 3, so every read asks the node that acknowledged the write."
-        " But the overlap doesn’t help if that node has lost its data."
+        "A partition leaves Ada with only n1. With w = 1, that’s enough, so apple is OK. After the partition, Ben reads"
+        " it. Then n1 loses its disk and comes back empty. No other node ever had apple, so a read from all three nodes"
+        " finds nothing. Here, w + r = 4 > 3, so every read asks the node that acknowledged the write. But the overlap"
+        " doesn’t help if that node has lost its data."
     ),
     nodes=3,
     settings=Configure(versions="counter", w=1, r=3, latency="EVEN"),
@@ -78,10 +78,9 @@ COORDINATOR_DIES = Scenario(
     title="The coordinator crashes mid-write",
     claim="If the coordinator crashes during a write, its client can’t know whether the write happened: UNKNOWN.",
     text=(
-        "Client A sends pear to n1, which sends it to all three nodes. They store it, but n1 crashes before it gets"
-        " their acknowledgments, so it never answers client A. After a timeout, client A gives up. It can’t know"
-        " whether pear was stored, so the outcome is UNKNOWN, not FAIL. In this run, it was stored: client B reads"
-        " pear."
+        "Ada sends pear to n1, which sends it to all three nodes. They store it, but n1 crashes before it gets their"
+        " acknowledgments, so it never answers Ada. After a timeout, she gives up. She can’t know whether pear was"
+        " stored, so the outcome is UNKNOWN, not FAIL. In this run, it was stored: Ben reads pear."
     ),
     nodes=3,
     settings=Configure(versions="counter", strategy="coordinator", timeout_us=8 * MS, latency="EVEN"),

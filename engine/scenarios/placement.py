@@ -11,9 +11,9 @@ THREE_OF_EIGHT = Scenario(
     title="Three of eight nodes",
     claim="However many nodes there are, only n of them store a key: the first n that follow it on the ring.",
     text=(
-        "There are eight nodes, and n = 3, so each key has three replicas. Client A’s write of x goes to only three"
-        " nodes. Its write of y goes to three nodes, too, and n2 is the only one that stores both. Clients can compute"
-        " a key’s replicas from its name. So client B asks the right three nodes for x, without looking them up first."
+        "There are eight nodes, and n = 3, so each key has three replicas. Ada’s write of x goes to only three nodes."
+        " Her write of y goes to three nodes, too, and n2 is the only one that stores both. Clients can compute a key’s"
+        " replicas from its name. So Ben asks the right three nodes for x, without looking them up first."
     ),
     nodes=8,
     settings=Configure(versions="counter", n=3, w=2, r=2, latency="EVEN"),
@@ -56,7 +56,7 @@ NODE_LEAVES = replace(
     text=(
         "Five keys are on five nodes, two copies of each. n2 stores x, y, z, and u, and has to leave. For each of these"
         " keys, the next node on the ring takes its place and gets the record. Then n2 is gone. Every key has two"
-        " copies again, and client B can still read x."
+        " copies again, and Ben can still read x."
     ),
     script=timed(*_FIVE_KEYS, (16, RemoveNode("n2")), (20, Read("B", "x"))),
 )

@@ -48,10 +48,10 @@ JUST_MISSES = Scenario(
     title="w + r = n isn’t enough",
     claim="With w + r = n, all replies to a read can come from nodes that don’t have the latest write yet.",
     text=(
-        "Client A is close to n1 and n2, and client B to n3 and n4. Their messages to the other two nodes take five"
-        " times as long. With w = 2, pear is OK as soon as n1 and n2 have it. Then client B reads with r = 2. n3 and n4"
-        " reply first, and they still have apple. Two plus two is four, and there are four nodes, so the two quorums"
-        " don’t have to overlap. The second read comes later and finds pear."
+        "Ada is close to n1 and n2, and Ben to n3 and n4. Their messages to the other two nodes take five times as"
+        " long. With w = 2, pear is OK as soon as n1 and n2 have it. Then Ben reads with r = 2. n3 and n4 reply first,"
+        " and they still have apple. Two plus two is four, and there are four nodes, so the two quorums don’t have to"
+        " overlap. The second read comes later and finds pear."
     ),
     nodes=4,
     settings=Configure(versions="counter", w=2, r=2, latency="EVEN"),
@@ -76,9 +76,9 @@ OVERLAP = replace(
     claim="With w + r > n, every read hears from at least one node that has the latest acknowledged write.",
     text=(
         "The same run as “w + r = n isn’t enough”, but now a read waits for three replies. n3 and n4 reply first, again"
-        " with apple. Client B has to wait for a third reply, and the other two nodes both have pear. Pear wins,"
-        " because its version is higher. Any two of the four nodes and any three of them have one in common. The price:"
-        " client B’s read takes 6 ms instead of 2 ms."
+        " with apple. Ben has to wait for a third reply, and the other two nodes both have pear. Pear wins, because its"
+        " version is higher. Any two of the four nodes and any three of them have one in common. The price: Ben’s read"
+        " takes 6 ms instead of 2 ms."
     ),
     settings=Configure(versions="counter", w=2, r=3, latency="EVEN"),
 )
@@ -88,9 +88,9 @@ ONE_RANDOM_NODE = Scenario(
     title="One random node",
     claim="Reading from one random node is cheap, but it can miss an acknowledged write.",
     text=(
-        "A partition leaves client A with n1 and n2. With w = 2, that’s enough, so its write of pear is OK. Client B"
-        " can reach all nodes. It reads five times, each time from one random node. n1 and n2 return pear, and the"
-        " other three return apple. So the result depends on luck, and a later read can return an older value."
+        "A partition leaves Ada with n1 and n2. With w = 2, that’s enough, so her write of pear is OK. Ben can reach"
+        " all nodes. He reads five times, each time from one random node. n1 and n2 return pear, and the other three"
+        " return apple. So the result depends on luck, and a later read can return an older value."
     ),
     nodes=5,
     settings=Configure(versions="counter", w=2, read_from="one", latency="EVEN"),
@@ -129,8 +129,8 @@ FAILED_WRITE_SURFACES = Scenario(
     title="FAIL doesn’t mean undone",
     claim="A node that stored a failed write keeps it, so a later read can return it.",
     text=(
-        "n2 and n3 are down when client A writes pear. The write can’t get two acknowledgments, so it fails. But n1 has"
-        " stored pear, and nothing removes it. When the other two nodes are back, client B reads. The newest of its two"
+        "n2 and n3 are down when Ada writes pear. The write can’t get two acknowledgments, so it fails. But n1 has"
+        " stored pear, and nothing removes it. When the other two nodes are back, Ben reads. The newest of his two"
         " replies is pear, the value of the failed write."
     ),
     nodes=3,
@@ -152,9 +152,9 @@ SAME_WRITE_AGAIN = Scenario(
     title="A retry is the same write",
     claim="A client that gets too few replies sends the same write again. Nodes that already have it only confirm it.",
     text=(
-        "All three nodes store apple, but the acknowledgments from n1 and n2 get lost. Client A needs two and has only"
-        " one, from n3. After a timeout, it sends the write to n1 and n2 again, with the same version and the same"
-        " write ID. Both already have that write, so they change nothing and acknowledge it again."
+        "All three nodes store apple, but the acknowledgments from n1 and n2 get lost. Ada needs two and has only one,"
+        " from n3. After a timeout, she sends the write to n1 and n2 again, with the same version and the same write"
+        " ID. Both already have that write, so they change nothing and acknowledge it again."
     ),
     nodes=3,
     clients=("A",),
@@ -174,10 +174,10 @@ NEW_OLD_INVERSION = Scenario(
     title="First the new value, then the old",
     claim="Even with w + r > n, a read during a slow write can return the new value, and the next read the old one.",
     text=(
-        "Client A’s write of pear is slow: n2 has it, but the messages to n1 and n3 are held. Client B reads, hears"
-        " from n2 and n1, and gets pear. Then n2 freezes for a while. Client B reads again, hears from n1 and n3, and"
-        " gets apple. Both reads had a quorum, and still the second one returned the older value. The write isn’t"
-        " acknowledged yet, and until it is, w + r > n promises nothing about it."
+        "Ada’s write of pear is slow: n2 has it, but the messages to n1 and n3 are held. Ben reads, hears from n2 and"
+        " n1, and gets pear. Then n2 freezes for a while. Ben reads again, hears from n1 and n3, and gets apple. Both"
+        " reads had a quorum, and still the second one returned the older value. The write isn’t acknowledged yet, and"
+        " until it is, w + r > n promises nothing about it."
     ),
     nodes=3,
     settings=Configure(versions="counter", latency="EVEN"),

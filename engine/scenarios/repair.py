@@ -11,9 +11,9 @@ SLEEPING_NODE = Scenario(
     title="A node sleeps through a write",
     claim="A node that was down has missed a write. It gets the write from a peer when it gossips.",
     text=(
-        "n2 is down while client A replaces apple with pear. The write is still OK, because it needs only three of the"
-        " other four nodes. When n2 is back, it still has apple. Client B’s read is safe: it waits for three replies,"
-        " and at most one of them comes from n2. Finally, n2 asks a random peer what it missed, and gets pear."
+        "n2 is down while Ada replaces apple with pear. The write is still OK, because it needs only three of the other"
+        " four nodes. When n2 is back, it still has apple. Ben’s read is safe: it waits for three replies, and at most"
+        " one of them comes from n2. Finally, n2 asks a random peer what it missed, and gets pear."
     ),
     settings=Configure(versions="counter"),
     script=timed(
@@ -32,9 +32,9 @@ READ_REPAIR = Scenario(
     title="A read repairs a node",
     claim="If a read finds an old version on a node, it sends the newer one to that node.",
     text=(
-        "n1 was down when client A wrote pear, and came back with apple. Client B reads: n2 replies with pear, and n1"
-        " with apple. The newer version wins, so client B gets pear. Then it sends pear to n1 in the background. Until"
-        " this read, no one had noticed that n1 was behind."
+        "n1 was down when Ada wrote pear, and came back with apple. Ben reads: n2 replies with pear, and n1 with apple."
+        " The newer version wins, so Ben gets pear. Then he sends pear to n1 in the background. Until this read, no one"
+        " had noticed that n1 was behind."
     ),
     nodes=3,
     settings=Configure(versions="counter", read_repair="async", latency="EVEN"),
@@ -53,9 +53,9 @@ HINTED_HANDOFF = Scenario(
     title="Hinted handoff",
     claim="A fallback stores a write as a hint for a replica that is down, and delivers it when the replica is back.",
     text=(
-        "x lives on n1, n2, and n4, and n2 is down. It can’t take client A’s write, so n3 is its fallback: it stores"
-        " pear as a hint for n2, apart from its own records. From time to time, n3 offers the hint to n2. The first"
-        " offer fails, because n2 is still down. The second one succeeds, and n3 deletes the hint."
+        "x lives on n1, n2, and n4, and n2 is down. It can’t take Ada’s write, so n3 is its fallback: it stores pear as"
+        " a hint for n2, apart from its own records. From time to time, n3 offers the hint to n2. The first offer"
+        " fails, because n2 is still down. The second one succeeds, and n3 deletes the hint."
     ),
     nodes=4,
     clients=("A",),
@@ -96,9 +96,9 @@ SLOPPY_QUORUM = Scenario(
     claim="With fallbacks, writes still succeed during a partition. But reads can miss them, even with w + r > n.",
     text=(
         "x lives on n1, n2, and n4. With w = 2 and r = 2, any two quorums of these nodes overlap. A partition leaves"
-        " client A with only one of them, n4. After 3 ms, n5 and n3 fill in for the other two, and pear is OK. On the"
-        " other side of the partition, client B hears from n2 and n1. Neither of them has pear, so it reads apple. When"
-        " the partition has healed, the fallbacks deliver their hints, and the same read finds pear."
+        " Ada with only one of them, n4. After 3 ms, n5 and n3 fill in for the other two, and pear is OK. On the other"
+        " side of the partition, Ben hears from n2 and n1. Neither of them has pear, so he reads apple. When the"
+        " partition has healed, the fallbacks deliver their hints, and the same read finds pear."
     ),
     nodes=5,
     settings=Configure(

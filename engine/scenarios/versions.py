@@ -11,10 +11,10 @@ SECOND_ROUND = Scenario(
     title="Two writers with their own counters",
     claim="A writer with its own counter needs a second round trip whenever another writer is ahead.",
     text=(
-        "Client A writes twice, with versions 1 and 2. Each write takes one round trip. Client B doesn’t know about"
-        " them and starts with version 1. The nodes refuse it and reply that they have version 2, so client B tries"
-        " again with version 3. Now client A is behind, and its next write needs two round trips, too. A single writer"
-        " never pays this price."
+        "Ada writes twice, with versions 1 and 2. Each write takes one round trip. Ben doesn’t know about them and"
+        " starts with version 1. The nodes refuse it and reply that they have version 2, so Ben tries again with"
+        " version 3. Now Ada is behind, and her next write needs two round trips, too. A single writer never pays this"
+        " price."
     ),
     nodes=3,
     settings=Configure(versions="counter", latency="EVEN"),
@@ -36,7 +36,7 @@ ASK_FIRST = replace(
         "The same four writes as in “Two writers with their own counters”, but now each write starts with a question:"
         " which version do you have? Two of three replies are enough, because any two nodes include one that has the"
         " latest acknowledged write. Then the client writes with the next number. No node refuses a write, but every"
-        " write takes 4 ms, even while client A is the only writer."
+        " write takes 4 ms, even while Ada is the only writer."
     ),
     settings=Configure(versions="ask", latency="EVEN"),
 )
@@ -60,11 +60,11 @@ WRITTEN_TWICE = Scenario(
     title="One write takes effect twice",
     claim="If clients use their own counters, an old value can come back, even with w + r > n.",
     text=(
-        "Client A writes apple, but two of its three requests are stuck in the network. Client B reads apple, writes"
-        " pear, and reads pear. Then client A’s late requests arrive. The nodes refuse them, because pear has a higher"
-        " version. So client A sends apple again with an even higher version, and apple wins. Client B has now read"
-        " apple, pear, and apple again. The quorums overlapped every time. But they only help client B find the highest"
-        " version, and client A gave it to an old value."
+        "Ada writes apple, but two of her three requests are stuck in the network. Ben reads apple, writes pear, and"
+        " reads pear. Then Ada’s late requests arrive. The nodes refuse them, because pear has a higher version. So Ada"
+        " sends apple again with an even higher version, and apple wins. Ben has now read apple, pear, and apple again."
+        " The quorums overlapped every time. But they only help Ben find the highest version, and Ada gave it to an old"
+        " value."
     ),
     nodes=3,
     settings=Configure(versions="counter", w=2, r=2, read_repair="blocking", latency="EVEN"),
@@ -79,9 +79,9 @@ WRITTEN_ONCE = replace(
     claim="A writer that first asks for the latest version can keep its number, so an old value stays old.",
     text=(
         "The same story as “One write takes effect twice”, with one setting changed: each client asks the nodes for"
-        " their version before it writes. Client A gives apple version 1 and never changes it. When its late requests"
-        " arrive, the nodes already have pear with version 2, so they keep pear. Client B reads apple, pear, and pear."
-        " The price is a second round trip for every write, even if no one else is writing."
+        " their version before it writes. Ada gives apple version 1 and never changes it. When her late requests"
+        " arrive, the nodes already have pear with version 2, so they keep pear. Ben reads apple, pear, and pear. The"
+        " price is a second round trip for every write, even if no one else is writing."
     ),
     settings=Configure(versions="ask", w=2, r=2, read_repair="blocking", latency="EVEN"),
     script=_late_requests(0, ("m8", "m9")),
@@ -92,10 +92,9 @@ SKEWED_CLOCK = Scenario(
     title="A clock that’s ahead",
     claim="If the latest wall-clock time wins, a clock that’s ahead makes newer writes disappear.",
     text=(
-        "Versions are wall-clock times here, and the latest time wins. Client A’s clock is 50 ms ahead. Client A writes"
-        " apple. Then client B writes pear, hears OK, and reads: apple! Every node got pear, but considered it older"
-        " than apple. No node failed, and no message was lost. Still, an acknowledged write is gone, and no one"
-        " noticed."
+        "Versions are wall-clock times here, and the latest time wins. Ada’s clock is 50 ms ahead. She writes apple."
+        " Then Ben writes pear, hears OK, and reads: apple! Every node got pear, but considered it older than apple. No"
+        " node failed, and no message was lost. Still, an acknowledged write is gone, and no one noticed."
     ),
     nodes=3,
     settings=Configure(versions="clock", latency="EVEN"),
@@ -113,10 +112,10 @@ SIBLINGS = Scenario(
     title="Two concurrent writes",
     claim="Version vectors keep both of two concurrent writes until a client reads both and writes again.",
     text=(
-        "Clients A and B write at the same time, through different coordinators. Neither has seen the other’s value, so"
-        " neither write replaces the other. Every node keeps both values as siblings. Client B reads and gets both. It"
-        " merges them and writes the result. This write has seen both siblings, so it replaces them, and client A reads"
-        " one value again."
+        "Ada and Ben write at the same time, through different coordinators. Neither has seen the other’s value, so"
+        " neither write replaces the other. Every node keeps both values as siblings. Ben reads and gets both. He"
+        " merges them and writes the result. This write has seen both siblings, so it replaces them, and Ada reads one"
+        " value again."
     ),
     nodes=3,
     settings=Configure(strategy="coordinator", versions="vector", latency="EVEN"),
@@ -136,11 +135,11 @@ SAME_COORDINATOR = replace(
     title="Siblings through one coordinator",
     claim="Two writes through one coordinator stay siblings if neither client had seen the other’s value.",
     text=(
-        "Client A writes apple through n1. Then client B writes pear, also through n1, which numbers the writes 1 and"
-        " 2. But client B hasn’t read apple, so its write doesn’t replace it, and the nodes keep both values. It"
-        " matters what the client has seen, not what the coordinator knew. A plain version vector, with one number for"
-        " n1, couldn’t tell this write from one that had seen apple. So each value also stores which write created it:"
-        " a dotted version vector."
+        "Ada writes apple through n1. Then Ben writes pear, also through n1, which numbers the writes 1 and 2. But Ben"
+        " hasn’t read apple, so his write doesn’t replace it, and the nodes keep both values. It matters what the"
+        " client has seen, not what the coordinator knew. A plain version vector, with one number for n1, couldn’t tell"
+        " this write from one that had seen apple. So each value also stores which write created it: a dotted version"
+        " vector."
     ),
     script=timed(
         (0, Write("A", "x", "apple", via="n1")),
