@@ -287,7 +287,7 @@ class _Recorder:
             call = "request", event.target, event.call
             request = next(one for one in self.adapter.sent if (one.kind, one.source, one.call) == call).payload.value
             if self._label(request).value:
-                return Label("", f"{type(request).__name__}: None")
+                return Label("", f"✓ {type(request).__name__}")
         return self._label(event.payload.value)
 
     def _label(self, data: object) -> Label:

@@ -99,8 +99,8 @@ function blameOf({ id, is_pending }, problem, { actor }) {
 function cardOf({ operation, is_pending, value, replies, need, waits_at }, blame) {
   const received = replies.map(({ node, label }) => {
     const text = label.value || label.rest;
-    // A socket with a long reply only has a check mark.
-    const kind = label.value ? "value" : text.length > SOCKET_LETTERS ? "ack" : "version";
+    // A socket with an acknowledgment or a long reply only has a check mark.
+    const kind = label.value ? "value" : text.startsWith("✓") || text.length > SOCKET_LETTERS ? "ack" : "version";
     return { node, status: "counted", kind, count: 1, value: { ...toValue(label), version: text } };
   });
   const count = need ? t("card.count", { have: replies.length, needed: need }) : "";

@@ -52,7 +52,7 @@ def test_a_live_read_finds_what_was_written() -> None:
 
 def test_an_acknowledgment_differs_from_an_empty_read() -> None:
     views = last_view(live("one-node", (1, READ), (10_000, WRITE)))
-    assert [views[client]["replies"][0]["label"]["rest"] for client in "AB"] == ["Put: None", "None"]
+    assert [views[client]["replies"][0]["label"]["rest"] for client in "AB"] == ["✓ Put", "None"]
 
 
 @pytest.mark.parametrize(
