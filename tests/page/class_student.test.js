@@ -23,6 +23,8 @@ test("students see what the teacher sees, until they explore on their own", asyn
   await teacher.app.actions.write("A", "x", "apple");
   await holds(anna, "apple");
   await holds(teacher, "apple");
+  // The session guarantees would take the picture's room on a phone.
+  await anna.shows("#history #sessions", /Read own writes/);
   assert.equal((await anna.app.actions.write("A", "x", "pear")).error.code, "watch_only");
   await teacher.press("#back");
   teacher.app.selection.select("node", "n2");

@@ -30,7 +30,8 @@ export class Sessions {
   /** @param {View} view */
   draw({ scene: { cluster, clients }, timeline, at_us, other }) {
     const { app, box, history } = this;
-    const isTopic = cluster.session !== "none" || app.introduced?.has("sessions");
+    // Outside a lesson, `introduced` only says what a student may look at.
+    const isTopic = cluster.session !== "none" || (app.boot.lesson && app.introduced?.has("sessions"));
     const isAtStage = Boolean(isTopic) && clients.length <= AT_STAGE_MAX && !other;
     if (isAtStage && box.parentElement === history) byId("stages", HTMLElement).after(box);
     else if (!isAtStage && box.parentElement !== history) history.querySelector("summary")?.after(box);
