@@ -125,6 +125,9 @@ def test_a_finger_drags_draws_and_scrolls(server: Server, browser: Browser, cont
     swipe((3, 28), (2, 28), (1, 28), word="ok")
     page.wait_for_function("() => scrollY > 0")
     expect(page.locator("#history-text")).to_have_value(text)
+    page.locator("#history-initial").scroll_into_view_if_needed()
+    page.get_by_role("button", name="No. 2").tap()
+    expect(page.locator("#answer")).to_be_in_viewport(ratio=0.9)
 
 
 def test_every_drawing_of_a_file_gets_its_verdict(server: Server, open_page: Open) -> None:

@@ -165,8 +165,13 @@ export function choices(editor) {
       ? html`<b role="img" data-word=${word} aria-label=${t(`history.mark.${word}`)}>${SIGNS[word]}</b>`
       : nothing;
   };
+  const open = (/** @type {Chart} */ chart) => {
+    editor.open(chart);
+    // On a phone, the choices are below the picture.
+    document.getElementById("answer")?.scrollIntoView({ block: "nearest" });
+  };
   const choice = (/** @type {Chart} */ chart, /** @type {number} */ index) =>
-    html`<li><button type="button" aria-current=${chart.id === editor.chart.id} @click=${() => editor.open(chart)}>
+    html`<li><button type="button" aria-current=${chart.id === editor.chart.id} @click=${() => open(chart)}>
       ${thumbnail(chart)}<span>${chart.name || t("history.number", { number: index + 1 })}</span> ${mark(chart)}
     </button></li>`;
   const right = results.filter(({ isRight }) => isRight).length;
