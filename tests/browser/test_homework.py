@@ -7,7 +7,7 @@ from playwright.sync_api import Locator, Page, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open
-from tests.support.classroom import call
+from tests.support.classroom import call, plan_of
 from tests.support.homework import ASKED, ATTACK, ITEMS, LESSON, SLUG, Course, now_ms
 from tests.support.server import Server
 
@@ -43,6 +43,7 @@ def work_on(page: Page, place: int) -> None:
 
 def come_back(page: Page, place: int, result: str) -> None:
     expect(page.locator(".homework-link span")).to_have_text(result)
+    expect(page.locator(".homework-link")).to_be_in_viewport(ratio=1)
     page.click(".homework-link")
     expect(item(page, place).locator(".homework-result")).to_have_text(result)
 
@@ -54,6 +55,7 @@ def delay_a_message(page: Page, place: int, target: str, result: str) -> None:
     while not page.locator(".challenge-result").count():
         page.get_by_role("button", name="Continue").or_(page.locator(".challenge-result")).click()
     expect(page.get_by_role("button", name="Compare with the best")).to_have_count(0)
+    expect(page.locator(".world > .caption")).to_be_in_viewport(ratio=0.9)
     come_back(page, place, result)
 
 
@@ -72,6 +74,20 @@ def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(tmp_path: Pat
         other = open_page(page.locator("#own-link").input_value(), DESKTOP, "dark", has_heading)
         expect(other.locator(".homework-result")).to_have_text(["Solved", "Answered"])
         expect(item(other, 0)).to_contain_text(course.results()["Ada"][0]["receipt"])
+
+
+def test_the_gradebook_has_the_weeks_in_the_order_of_its_csv(server: Server, open_page: Open) -> None:
+    course = Course(server, [ITEMS[ASKED]])
+    course.ask("POST", "homework/h1", {"due_ms": now_ms()})
+    later = plan_of(ITEMS[ATTACK]) | {"title": "Later"}
+    course.ask("POST", "homework", {"plan": later, "terms": {"due_ms": now_ms() + 3_600_000}})
+    course.known.join("Ada")
+    page = open_page(f"{server.address}teach/{course.known.id}/gradebook", DESKTOP, "light", has_heading)
+    known = [[course.known.id, {"title": "", "tokens": {"owner": course.known.token}}]]
+    page.evaluate("known => localStorage['quorumscope.classes'] = JSON.stringify(known)", known)
+    page.reload()
+    expect(page.locator(".homework-result")).to_have_text(["Overdue", "To do"])
+    assert course.download("gradebook.csv").decode().splitlines()[0].endswith('Later, 1. Slow mail"')
 
 
 @pytest.mark.long
@@ -178,11 +194,11 @@ def test_five_students_do_a_teachers_homework(server: Server, open_page: Open) -
     teacher.reload()
     expect(teacher.locator("tbody tr")).to_have_text(
         [
-            "Ada 3 3 Solved Solved To do Solved To do",
-            "Ben 1 1 To do Solved To do Not solved To do",
-            "Cleo 0 0 To do Not solved To do Not solved Not passed (self-reported)",
-            "Dev 0 0 To do Solved, late To do To do To do",
-            "Eve 3 3 Solved Solved To do Solved To do",
+            "Ada 3 3 Solved Solved Overdue Solved Overdue",
+            "Ben 1 1 Overdue Solved Overdue Not solved Overdue",
+            "Cleo 0 0 Overdue Not solved Overdue Not solved Not passed (self-reported)",
+            "Dev 0 0 Overdue Solved, late Overdue Overdue Overdue",
+            "Eve 3 3 Solved Solved Overdue Solved Overdue",
         ],
         use_inner_text=True,
     )

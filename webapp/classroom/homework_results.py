@@ -23,7 +23,7 @@ class Result(Struct, frozen=True):
     """How a student did in one item.
 
     Attributes:
-        is_late: Whether the hand-in that has this result came after the deadline. Then it has no points.
+        is_late: Whether the hand-in that has this result came after the deadline, or an open item is overdue.
         receipt: That of this hand-in, which arrived at ``at_ms``, in ms since 1970.
     """
 
@@ -90,16 +90,16 @@ class Homework:
 
         return max(self.attempts(member, place), key=rank, default=None)
 
-    def result(self, member: str, place: int) -> Result:
+    def result(self, member: str, place: int, now_ms: int = 0) -> Result:
         if (found := self.decisive(member, place)) is None:
-            return Result()
+            return Result(is_late=now_ms > self.terms.due_ms)
         attempts, is_late = self.attempts(member, place), found.at_ms > self.terms.due_ms
         has_watched = any(one.outcome == "watched" for one in attempts[: attempts.index(found)])
         word = _AFTER_WATCHING.get(found.outcome, found.outcome) if has_watched else found.outcome
         return Result(word, 0 if is_late else _POINTS.get(word, 0), is_late, found.receipt, found.at_ms)
 
-    def results(self, member: str) -> list[Result]:
-        return [self.result(member, place) for place in range(len(self.items))]
+    def results(self, member: str, now_ms: int = 0) -> list[Result]:
+        return [self.result(member, place, now_ms) for place in range(len(self.items))]
 
     def points(self, member: str) -> float:
         return sum(result.points for result in self.results(member))

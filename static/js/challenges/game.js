@@ -103,7 +103,9 @@ export class Game {
   focus(selector) {
     const element = /** @type {HTMLElement | null} */ (this.root.querySelector(selector));
     element?.focus({ preventScroll: true });
-    element?.scrollIntoView({ block: "nearest" });
+    // On a phone, the caption may have scrolled away. Show it too, if there's room for both.
+    for (const one of [this.root.querySelector(".world > .caption"), element])
+      one?.scrollIntoView({ block: "nearest" });
   }
 
   draw() {

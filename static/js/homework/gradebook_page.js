@@ -120,7 +120,7 @@ function mistakeRow({ item, mistake }) {
 function table(course) {
   const tasksOf = (/** @type {Homework} */ { items }) =>
     items.flatMap((one, place) => (one.is_task ? { ...one, place } : []));
-  const all = course.homework.toReversed().filter((one) => tasksOf(one).length);
+  const all = course.homework.filter((one) => tasksOf(one).length);
   const total = all.reduce((sum, { points_max }) => sum + points_max, 0);
   const heads = all.map(
     (one) => html`<th scope="col" class="homework-first">${t("homework.of", { max: one.points_max })}</th>

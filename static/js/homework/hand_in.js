@@ -29,6 +29,7 @@ export function addressFor(path, item) {
 
 /** @param {Result} result */
 export function resultText({ word, is_late }) {
+  if (is_late && word === "open") return t("hand_in.overdue");
   const text = t(`hand_in.result.${word}`);
   return is_late ? t("hand_in.late", { result: text }) : text;
 }
@@ -97,7 +98,7 @@ export async function openAssignment() {
     if (error) setText(status, t("hand_in.refused"));
     if (error) toast(error.sentence);
     else if (result && receipt === result.receipt && result.word !== "wrong")
-      toast(t("hand_in.received", { result: resultText(result), receipt }));
+      toast(t("hand_in.received", { result: resultText(result) }));
   };
   useAssignment({
     hidesSolutions,

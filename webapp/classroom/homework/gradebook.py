@@ -78,10 +78,9 @@ def teacher_sheet(state: ClassState, code: str | None, now_ms: int) -> CourseShe
             structs.replace(one, mistake=_mistake(state, homework, place)) for place, one in enumerate(sheet.items)
         ]
         sheets.append(structs.replace(sheet, items=items))
+    given = state.homework.values()
     rows = [
-        StudentRow(
-            one.id, one.name, one.student_id, {key: work.results(one.id) for key, work in state.homework.items()}
-        )
+        StudentRow(one.id, one.name, one.student_id, {work.id: work.results(one.id, now_ms) for work in given})
         for one in _by_name(state)
     ]
     return CourseSheet(state.title, code, now_ms, sheets, rows)
@@ -112,7 +111,7 @@ def _without_files(item: plan.PlanItem) -> plan.PlanItem:
 
 
 def _for_student(homework: Homework, member: Member, place: int, sheet: ItemSheet, now_ms: int) -> ItemSheet:
-    item, result = structs.replace(sheet.item, notes=""), homework.result(member.id, place)
+    item, result = structs.replace(sheet.item, notes=""), homework.result(member.id, place, now_ms)
     given = homework.decisive(member.id, place) if has_one_try(item) else None
     if has_one_try(item) and (given is None or homework.hides_solutions(now_ms)):
         result = structs.replace(result, word="answered" if given else "open", points=0)
