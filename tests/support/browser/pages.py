@@ -101,6 +101,8 @@ def _click_at_start(control: Locator) -> None:
 def reveal(page: Page, selector: str, press: Callable[[Locator], None] = _click_at_start) -> Locator:
     """Return a control. If it's in a row of the panel or among the time controls, expand those with one press."""
     control = page.locator(selector)
+    # A control that the server has yet to announce would seem to be in no row.
+    control.first.wait_for(state="attached")
     row = page.locator(".rows > details:not([open])", has=control)
     if row.count():
         press(row.locator("> summary"))
