@@ -298,7 +298,7 @@ def test_a_class_takes_a_whole_lesson(
     tiles = teacher.locator("#gallery-tiles > *")
     expect(tiles).to_have_count(3)
     story.check(teacher)
-    story.press(teacher, "#gallery-tiles > :has-text('Ben') .tile-open")
+    story.press(teacher, "#gallery-tiles > :has(.tile-name:text-is('Ben')) .tile-open")
     expect(teacher.locator("#visit-where")).to_contain_text("Ben")
     # The focus goes to the back button and stays there.
     expect(teacher.locator("#visit-back")).to_be_focused()

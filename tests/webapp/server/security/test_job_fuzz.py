@@ -48,7 +48,7 @@ def search(maker: Maker) -> Job:
 
 
 def promise(maker: Maker) -> Job:
-    space = SearchSpace(settings=Configure(**{"w": 1, "r": 1} | settings(maker)))
+    space = SearchSpace(settings=msgspec.convert({"w": 1, "r": 1} | settings(maker), Configure))
     return BreakPromise(maker.valid(type_info(PromiseName)), first_settings(space.scenario((WRITE,))))
 
 
