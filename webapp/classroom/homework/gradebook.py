@@ -170,10 +170,11 @@ def code_archive(state: ClassState, homework: Homework) -> bytes:
     """Return a ZIP file with each student's code for ``quorumscope lab check``, in a folder for each exercise."""
     content = io.BytesIO()
     with ZipFile(content, "w", ZIP_DEFLATED) as archive:
-        for place, item in enumerate(homework.items):
-            for member in state.students if isinstance(item, plan.ExerciseItem) else ():
+        exercises = ((place, item) for place, item in enumerate(homework.items) if isinstance(item, plan.ExerciseItem))
+        for place, item in exercises:
+            for member in state.students:
                 found = homework.decisive(member.id, place)
-                if found and found.outcome != "watched" and isinstance(item, plan.ExerciseItem):
+                if found and found.outcome != "watched":
                     path = f"hand-ins/{place + 1}-{item.name}/{_file_name(homework, member, found)}.py"
                     # This first line chooses the checks, so a student can't.
                     archive.writestr(path, f"{HEADER}{item.name}\n{found.answer}")
