@@ -108,7 +108,7 @@ class Recording(Struct, frozen=True):
     Attributes:
         kind: A failure only has the messages that matter.
         changes: Those of the nodes, the links, and the messages.
-        problem: What is wrong at its last moment.
+        problem: The problem at its last moment.
     """
 
     kind: Literal["live", "shortest", "short"]
@@ -260,7 +260,7 @@ class _Recorder:
             if state.fate == "held" and not matters:
                 del self._messages[name]
 
-    # What is shown
+    # The picture
 
     def _take_changes(self) -> dict[str, MessageState]:
         """Return the latest state of each message."""

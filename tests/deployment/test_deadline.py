@@ -1,4 +1,4 @@
-"""A whole course hands in at once, from one address, next to a live class. The server is killed in the middle."""
+"""A whole course hands in together, from one address, next to a live class. The server is killed halfway through."""
 
 import time
 from concurrent.futures import ThreadPoolExecutor

@@ -24,7 +24,7 @@ class Result(Struct, frozen=True):
 
     Attributes:
         is_late: Whether the hand-in that has this result came after the deadline, or an open item is overdue.
-        receipt: That of this hand-in, which arrived at ``at_ms``, in ms since 1970.
+        receipt: The code that confirms this hand-in. It arrived at ``at_ms``, in ms since 1970.
     """
 
     word: ResultWord = "open"
@@ -42,7 +42,7 @@ def is_task(item: PlanItem) -> bool:
 
 
 def has_one_try(item: PlanItem) -> bool:
-    """Return True if a second answer would be a guess that can't go wrong."""
+    """Return True if only the first answer counts. Otherwise, students could try every choice."""
     return isinstance(item, plan.QuestionItem | plan.HistoryItem)
 
 

@@ -17,7 +17,7 @@ _WIDTH = 100
 class Exercise(Struct, frozen=True, forbid_unknown_fields=True):
     """A file in templates/lessons/exercises. Without a ``start``, it starts from the solution of the one before.
 
-    The ``checks`` and ``hints`` are those of ``engine.lab.findings.Rubric``, which a server must not import.
+    The ``checks`` and ``hints`` are the same as in ``engine.lab.findings.Rubric``, which a server must not import.
     ``lesson`` is the slug of the lesson about the same idea. The two link to each other.
     """
 

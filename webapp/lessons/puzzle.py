@@ -31,7 +31,7 @@ class Puzzle(Struct, frozen=True):
     Attributes:
         start: Its room, at the moment when the learner can begin.
         solution: The scenario of the room that plays our solution.
-        patience_us: How long the run goes on after the last action.
+        patience_us: How long the run continues after the last action.
     """
 
     start: RoomRow

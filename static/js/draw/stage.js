@@ -63,7 +63,7 @@ export class Stage {
     /** Size in pixels of the page. One unit of the drawing is `times` pixels. */
     this.size = { width: 0, height: 0 };
     this.times = 1;
-    /** What was drawn last. @type {Drawing | null} */
+    /** The latest drawing. @type {Drawing | null} */
     this.drawing = null;
     /** The nodes, clients, and buttons that the layout was made for; "": make a new one. */
     this.roster = "";

@@ -1,4 +1,4 @@
-"""What the lab's page asks of Python. This runs the learner's code, so only the lab's isolated worker may import it."""
+"""Answer the lab's page from Python. This runs the learner's code, so only the lab's isolated worker may import it."""
 
 from collections.abc import Callable
 
