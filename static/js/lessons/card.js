@@ -182,12 +182,13 @@ class Help {
       [this.again, false],
     ])) {
       // Ignore the second click of a double click.
-      button.addEventListener("click", ({ detail }) => {
+      button.addEventListener("click", async ({ detail }) => {
         if (detail > 1) return;
-        sections[course.place]?.querySelector(".task")?.scrollIntoView({ block: "nearest" });
         // Right away, because the learner can start over before the solution ends.
         if (show && course.step.kind === "puzzle") void assignment?.handIn({ type: "watched" });
-        void coach.begin(show);
+        await coach.begin(show);
+        // Only now, because the new room removes the answer to a mistake, which moves the text.
+        sections[course.place]?.querySelector(".task")?.scrollIntoView({ block: "nearest" });
       });
     }
   }
