@@ -101,6 +101,11 @@ def run_of(node_count: int, client_count: int, kind: str = "client", datacenters
 
 def check_geometry(page: Page, runs: dict[str, dict[str, Any]], screens: list[tuple[int, int]] = SCREENS) -> None:
     """Check that no path touches a node, a card, or a label, that labels fit, and that areas cover just their nodes."""
+    # A site without a server has these modules only in a bundle.
+    page.route(
+        re.compile(r"/js/(model|lib)/\w+\.js$"),
+        lambda route: route.fulfill(path=ROOT / "static" / "js" / route.request.url.rpartition("/js/")[2]),
+    )
     page.evaluate("text => { window.runs = JSON.parse(text); }", msgspec.json.encode(runs).decode())
     page.evaluate(f"() => {{ {FLAWS}; window.flawsOf = flawsOf; }}")
     flaws = []

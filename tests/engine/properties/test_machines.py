@@ -9,6 +9,7 @@ from hypothesis.stateful import invariant, rule
 
 from engine.checks import converged, durable, from_changes
 from engine.commands import AddNode, Configure, Gossip, Promote, RemoveNode
+from engine.outcomes import Refused
 from engine.protocols.quorum.merge import has_seen
 from engine.values import Version
 from tests.support.state_machine import ClusterMachine, places
@@ -235,16 +236,25 @@ class PromotedLeaders(ClusterMachine):
     def promote(self, place: int) -> None:
         self.do(Promote(self.node(place)))
 
+    def can_lead(self, node: str) -> bool:
+        try:
+            self.sim.check(Promote(node))
+        except Refused as refused:
+            return refused.code != "lost_its_log"
+        return True
+
     def teardown(self) -> None:
         if not hasattr(self, "sim"):
             return
         self.quiet()
         self.wait(1_000)
+        # A node that has lost its log is refused as long as another one still has its own.
+        candidate = next(node for node in ("n3", *self.state("node")) if self.can_lead(node))
         # A promotion with an outdated term fails. The next one uses a later term.
         for _ in range(8):
-            self.do(Promote("n3"))
+            self.do(Promote(candidate))
             self.wait(1_000)
-        assert self.state("node")["n3"].role == "leader"
+        assert self.state("node")[candidate].role == "leader", (candidate, self.start, self.trace)
         self.do(Gossip())
         self.wait(1_000)
         self.observe()

@@ -4,9 +4,11 @@
  */
 export async function flawsOf({ changes, moments }) {
   const entry = document.querySelector("script[type=module][src*='/js/']").src;
-  const [{ Timeline }, { sceneAt }] = await Promise.all(
-    ["timeline", "scene"].map((name) => import(new URL(`../model/${name}.js`, entry))),
+  const [{ Timeline }, { sceneAt }, { useProtocols }] = await Promise.all(
+    ["model/timeline", "model/scene", "lib/protocols"].map((name) => import(new URL(`../${name}.js`, entry))),
   );
+  // Next to a bundle, these modules are new copies.
+  useProtocols(JSON.parse(document.getElementById("boot").text).protocols);
   const app = window.quorumscope;
   const { first: stage } = app.parts.find((part) => part.first);
   const timeline = new Timeline();
