@@ -28,10 +28,24 @@ TRANSLATIONS = HERE / "translations.test.js"
 SITE_LESSON = HERE / "site_lesson.test.js"
 PROTOCOLS = HERE / "protocols.test.js"
 CAPTIONS = HERE / "caption_property.test.js"
-OTHERS = sorted({*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS})
-GROUPS = [[TRANSLATIONS], *(OTHERS[first : first + TOGETHER] for first in range(0, len(OTHERS), TOGETHER))]
+OTHERS = {*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS}
+# These open a page for each person in a class, or play whole lessons, stories, and challenges.
+SLOW = {
+    *HERE.glob("class_*.test.js"),
+    *(HERE / f"{name}.test.js" for name in ("challenges", "coach", "lesson_page", "story")),
+}
+
+
+def grouped(scripts: set[Path], *marks: pytest.MarkDecorator) -> list[object]:
+    ordered = sorted(scripts)
+    groups = [ordered[first : first + TOGETHER] for first in range(0, len(ordered), TOGETHER)]
+    return [pytest.param(group, marks=marks) for group in groups]
+
+
 SCRIPTS = pytest.mark.parametrize(
-    "scripts", GROUPS, ids=lambda scripts: " ".join(script.name.removesuffix(".test.js") for script in scripts)
+    "scripts",
+    [*grouped({TRANSLATIONS}, pytest.mark.slow), *grouped(SLOW, pytest.mark.slow), *grouped(OTHERS - SLOW)],
+    ids=lambda scripts: " ".join(script.name.removesuffix(".test.js") for script in scripts),
 )
 
 
