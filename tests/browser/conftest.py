@@ -4,6 +4,7 @@ import os
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
@@ -17,7 +18,7 @@ from tests.support.browser.pages import (
     watch,
 )
 from tests.support.browser.waiting import poll_without_eval
-from tests.support.server import UNLIMITED, Server
+from tests.support.server import UNLIMITED, Serve, Server
 from tests.support.static_host import StaticHost
 
 # Tests share few cores with other programs. A passing test doesn't wait this long.
@@ -55,6 +56,22 @@ def contexts(browser: Browser) -> Iterator[list[BrowserContext]]:
     yield made
     for context in made:
         context.close()
+
+
+@pytest.fixture
+def own_server(tmp_path: Path, contexts: list[BrowserContext]) -> Iterator[Serve]:
+    """Start a server for this test alone, with these arguments and settings. It ends after the test's pages."""
+    with ExitStack() as servers:
+
+        def own_server(*arguments: str, **settings: str) -> Server:
+            server = Server(tmp_path, **settings)
+            server.command = [*server.command, *arguments]
+            return servers.enter_context(server)
+
+        yield own_server
+        # A page that's still loading a script would fail without its server.
+        for context in contexts:
+            context.close()
 
 
 @pytest.fixture(autouse=True)

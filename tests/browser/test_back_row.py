@@ -1,13 +1,11 @@
 """Try to break the page: go back and forth, type anything, and stop the server."""
 
-from pathlib import Path
-
 import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.pages import Open, live, reveal
 from tests.support.browser.sandbox import branch, card, forked, moment, room, where, written
-from tests.support.server import Server
+from tests.support.server import Serve, Server
 
 pytestmark = pytest.mark.browser
 
@@ -78,28 +76,28 @@ def test_a_branch_can_have_any_name(server: Server, open_page: Open) -> None:
 
 
 @pytest.mark.slow
-def test_losing_the_connection_changes_neither_focus_nor_moment(tmp_path: Path, open_page: Open) -> None:
-    with Server(tmp_path) as server:
-        page = open_page(server.sandbox)
-        written(page)
-        reveal(page, "#turn-back").click()
-        reveal(page, "#turn-back").click()
-        reveal(page, "#step").click()
-        shown = moment(page)
-        nodes = page.locator("#stage g.node").all_text_contents()
-        typed = reveal(page, "form[data-client=A] input")
-        typed.fill("half a val")
-        server.kill()
-        expect(typed).to_be_disabled()
-        # The page doesn't send this later.
-        page.evaluate("void quorumscope.actions.gossip()")
-        server.start()
-        live(page)
-        until_known(page)
-        expect(typed).to_be_focused()
-        page.keyboard.type("ue")
-        expect(typed).to_have_value("half a value")
-        assert moment(page) == shown
-        assert page.locator("#stage g.node").all_text_contents() == nodes
-        expect(page.locator("#branch-count")).to_have_text("1")
-        same_course(page)
+def test_losing_the_connection_changes_neither_focus_nor_moment(own_server: Serve, open_page: Open) -> None:
+    server = own_server()
+    page = open_page(server.sandbox)
+    written(page)
+    reveal(page, "#turn-back").click()
+    reveal(page, "#turn-back").click()
+    reveal(page, "#step").click()
+    shown = moment(page)
+    nodes = page.locator("#stage g.node").all_text_contents()
+    typed = reveal(page, "form[data-client=A] input")
+    typed.fill("half a val")
+    server.kill()
+    expect(typed).to_be_disabled()
+    # The page doesn't send this later.
+    page.evaluate("void quorumscope.actions.gossip()")
+    server.start()
+    live(page)
+    until_known(page)
+    expect(typed).to_be_focused()
+    page.keyboard.type("ue")
+    expect(typed).to_have_value("half a value")
+    assert moment(page) == shown
+    assert page.locator("#stage g.node").all_text_contents() == nodes
+    expect(page.locator("#branch-count")).to_have_text("1")
+    same_course(page)

@@ -1,7 +1,5 @@
 """From a teacher's plan to the gradebook, in the browsers of a teacher and five students."""
 
-from pathlib import Path
-
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
@@ -9,7 +7,7 @@ from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open
 from tests.support.classroom import call, plan_of
 from tests.support.homework import ASKED, ATTACK, ITEMS, LESSON, SLUG, Course, now_ms
-from tests.support.server import Server
+from tests.support.server import Serve, Server
 
 pytestmark = pytest.mark.browser
 
@@ -60,21 +58,21 @@ def delay_a_message(page: Page, place: int, target: str, result: str) -> None:
 
 
 @pytest.mark.slow
-def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(tmp_path: Path, open_page: Open) -> None:
-    with Server(tmp_path) as server:
-        course = Course(server, [ITEMS[ATTACK], ITEMS[ASKED]], hides_solutions=True)
-        page = join(open_page, f"{server.address}join/{course.known.code}#homework", "Ada", PHONE)
-        delay_a_message(page, 0, "n2", "Solved")
-        check_accessible(page)
-        page.get_by_label("No", exact=True).check()
-        server.kill()
-        press(page, "Hand in")
-        expect(page.locator("#course-note")).to_contain_text("isn’t handed in yet")
-        server.start()
-        expect(item(page, 1)).to_contain_text("Your answer: No.")
-        other = open_page(page.locator("#own-link").input_value(), DESKTOP, "dark", has_heading)
-        expect(other.locator(".homework-result")).to_have_text(["Solved", "Answered"])
-        expect(item(other, 0)).to_contain_text(course.results()["Ada"][0]["receipt"])
+def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(own_server: Serve, open_page: Open) -> None:
+    server = own_server()
+    course = Course(server, [ITEMS[ATTACK], ITEMS[ASKED]], hides_solutions=True)
+    page = join(open_page, f"{server.address}join/{course.known.code}#homework", "Ada", PHONE)
+    delay_a_message(page, 0, "n2", "Solved")
+    check_accessible(page)
+    page.get_by_label("No", exact=True).check()
+    server.kill()
+    press(page, "Hand in")
+    expect(page.locator("#course-note")).to_contain_text("isn’t handed in yet")
+    server.start()
+    expect(item(page, 1)).to_contain_text("Your answer: No.")
+    other = open_page(page.locator("#own-link").input_value(), DESKTOP, "dark", has_heading)
+    expect(other.locator(".homework-result")).to_have_text(["Solved", "Answered"])
+    expect(item(other, 0)).to_contain_text(course.results()["Ada"][0]["receipt"])
 
 
 def test_the_gradebook_has_the_weeks_in_the_order_of_its_csv(server: Server, open_page: Open) -> None:

@@ -2,7 +2,6 @@
 
 import gzip
 import re
-from pathlib import Path
 from urllib.parse import urlencode
 
 import pytest
@@ -13,7 +12,7 @@ from tests.support.browser.pages import PHONE, Open, address_of, watch
 from tests.support.data import DATA
 from tests.support.history_damage import damaged
 from tests.support.history_files import picture
-from tests.support.server import UNLIMITED, Server
+from tests.support.server import UNLIMITED, Serve, Server
 
 pytestmark = pytest.mark.browser
 
@@ -165,14 +164,14 @@ def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
 
 
 @pytest.mark.long
-def test_no_damaged_history_gets_a_yes_without_a_warning(tmp_path: Path, open_page: Open) -> None:
+def test_no_damaged_history_gets_a_yes_without_a_warning(own_server: Serve, open_page: Open) -> None:
     # This waits for each response, so it needs a server even if the other tests use a site without one.
-    with Server(tmp_path, **UNLIMITED) as server:
-        page = open_page(f"{server.address}linearizability", ready=expect_verdict)
-        for name, text in damaged():
-            with page.expect_response(re.compile("linearizability/check")):
-                page.set_input_files("#history-file", {"name": "it", "mimeType": "text/plain", "buffer": text.encode()})
-            expect(page.locator("#answer")).not_to_contain_text("Checking")
-            answer = page.inner_text("#answer")
-            assert "Couldn’t check" not in answer, name
-            assert "Yes." not in answer or re.search(r"[Ll]ine \d", page.inner_text("#answer .problem >> nth=0")), name
+    server = own_server(**UNLIMITED)
+    page = open_page(f"{server.address}linearizability", ready=expect_verdict)
+    for name, text in damaged():
+        with page.expect_response(re.compile("linearizability/check")):
+            page.set_input_files("#history-file", {"name": "it", "mimeType": "text/plain", "buffer": text.encode()})
+        expect(page.locator("#answer")).not_to_contain_text("Checking")
+        answer = page.inner_text("#answer")
+        assert "Couldn’t check" not in answer, name
+        assert "Yes." not in answer or re.search(r"[Ll]ine \d", page.inner_text("#answer .problem >> nth=0")), name

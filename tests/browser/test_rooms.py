@@ -1,13 +1,11 @@
 """An open page survives a crash of the server (tests/page/sandbox.test.js tests rooms with several viewers)."""
 
-from pathlib import Path
-
 import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser.pages import Open, address_of, arrived, faster, live, reveal
 from tests.support.browser.sandbox import act, card, toggle, until_versions
-from tests.support.server import Server
+from tests.support.server import Serve
 
 pytestmark = pytest.mark.browser
 
@@ -47,36 +45,36 @@ def pause(page: Page) -> None:
 
 
 @pytest.mark.long
-def test_a_room_survives_sigkill(tmp_path: Path, open_page: Open) -> None:
-    with Server(tmp_path) as server:
-        page = open_page(server.sandbox)
-        faster(page)
-        act(page, "A", "write", "apple")
-        until_versions(page, 1, 1, 1, 1, 1)
-        toggle(page, "n3")
-        act(page, "B", "write", "pear")
-        expect(card(page, "op2")).to_have_attribute("data-outcome", "ok")
-        pause(page)
-        act(page, "A", "read")
-        expect(card(page, "op3")).to_have_attribute("data-outcome", "pending")
-        stood_us = page.evaluate("quorumscope.playhead.limit_us")
-        reveal(page, "#step").click()
-        page.wait_for_function("stood_us => quorumscope.playhead.limit_us > stood_us", arg=stood_us)
-        arrived(page)
-        before = world(page)
-        server.kill()
-        expect(page.locator("#link")).to_have_text("Connection lost. Reconnecting…")
+def test_a_room_survives_sigkill(own_server: Serve, open_page: Open) -> None:
+    server = own_server()
+    page = open_page(server.sandbox)
+    faster(page)
+    act(page, "A", "write", "apple")
+    until_versions(page, 1, 1, 1, 1, 1)
+    toggle(page, "n3")
+    act(page, "B", "write", "pear")
+    expect(card(page, "op2")).to_have_attribute("data-outcome", "ok")
+    pause(page)
+    act(page, "A", "read")
+    expect(card(page, "op3")).to_have_attribute("data-outcome", "pending")
+    stood_us = page.evaluate("quorumscope.playhead.limit_us")
+    reveal(page, "#step").click()
+    page.wait_for_function("stood_us => quorumscope.playhead.limit_us > stood_us", arg=stood_us)
+    arrived(page)
+    before = world(page)
+    server.kill()
+    expect(page.locator("#link")).to_have_text("Connection lost. Reconnecting…")
 
-        server.start()
-        # The open page reconnects automatically, and a new one sees the same.
-        live(page)
-        expect(page.locator("#link")).to_have_text("Paused")
-        newcomer = open_page(address_of(page))
-        arrived(page)
-        arrived(newcomer)
-        assert world(newcomer) == before
-        assert world(page) == before
-        page.click("#run")
-        act(page, "A", "write", "plum")
-        expect(card(page, "op4")).to_have_attribute("data-outcome", "ok")
-        expect(card(newcomer, "op4")).to_have_attribute("data-outcome", "ok")
+    server.start()
+    # The open page reconnects automatically, and a new one sees the same.
+    live(page)
+    expect(page.locator("#link")).to_have_text("Paused")
+    newcomer = open_page(address_of(page))
+    arrived(page)
+    arrived(newcomer)
+    assert world(newcomer) == before
+    assert world(page) == before
+    page.click("#run")
+    act(page, "A", "write", "plum")
+    expect(card(page, "op4")).to_have_attribute("data-outcome", "ok")
+    expect(card(newcomer, "op4")).to_have_attribute("data-outcome", "ok")

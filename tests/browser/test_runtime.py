@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.browser.pages import Open
-from tests.support.server import CONSOLE, Server
+from tests.support.server import CONSOLE, Serve
 
 pytestmark = [pytest.mark.browser, pytest.mark.long]
 
@@ -19,10 +19,10 @@ _ASK_THE_ENGINE = """async (runtime) => {
 }"""
 
 
-def test_a_page_can_start_the_engine_from_its_server(tmp_path: Path, open_page: Open) -> None:
+def test_a_page_can_start_the_engine_from_its_server(tmp_path: Path, own_server: Serve, open_page: Open) -> None:
     settings = {"QUORUMSCOPE_RUNTIME": str(tmp_path / "runtime")}
     subprocess.run([CONSOLE, "build-runtime"], env=os.environ | settings, check=True, stdout=subprocess.DEVNULL)
     [folder] = (tmp_path / "runtime").iterdir()
-    with Server(tmp_path, **settings) as server:
-        joined = open_page(server.sandbox).evaluate(_ASK_THE_ENGINE, f"/python/{folder.name}/")
+    server = own_server(**settings)
+    joined = open_page(server.sandbox).evaluate(_ASK_THE_ENGINE, f"/python/{folder.name}/")
     assert (joined["scenario"], joined["seed"]) == ("five-masters", 7)

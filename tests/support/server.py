@@ -12,6 +12,7 @@ import sys
 import tempfile
 import threading
 import time
+from collections.abc import Callable
 from pathlib import Path
 from types import TracebackType
 from typing import IO
@@ -211,6 +212,9 @@ class Server:
             self.stop()
         else:
             self.kill()
+
+
+Serve = Callable[..., Server]
 
 
 @functools.cache
