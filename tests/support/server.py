@@ -214,6 +214,7 @@ class Server:
             self.kill()
 
 
+# The type of the fixture ``own_server``.
 Serve = Callable[..., Server]
 
 

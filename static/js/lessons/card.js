@@ -187,7 +187,7 @@ class Help {
         // Right away, because the learner can start over before the solution ends.
         if (show && course.step.kind === "puzzle") void assignment?.handIn({ type: "watched" });
         await coach.begin(show);
-        // Only now, because the new room removes the answer to a mistake, which moves the text.
+        // Scroll last: starting over hides the feedback on a mistake, which moves the tasks.
         sections[course.place]?.querySelector(".task")?.scrollIntoView({ block: "nearest" });
       });
     }

@@ -248,7 +248,7 @@ class PromotedLeaders(ClusterMachine):
             return
         self.quiet()
         self.wait(1_000)
-        # A node that has lost its log is refused as long as another one still has its own.
+        # Prefer a node that wasn't the first leader. If it lost its log and another didn't, it can't be promoted.
         candidate = next(node for node in ("n3", *self.state("node")) if self.can_lead(node))
         # A promotion with an outdated term fails. The next one uses a later term.
         for _ in range(8):

@@ -7,7 +7,7 @@ export async function flawsOf({ changes, moments }) {
   const [{ Timeline }, { sceneAt }, { useProtocols }] = await Promise.all(
     ["model/timeline", "model/scene", "lib/protocols"].map((name) => import(new URL(`../${name}.js`, entry))),
   );
-  // Next to a bundle, these modules are new copies.
+  // If the page runs from a bundle, these modules are separate copies, and don't know the protocols yet.
   useProtocols(JSON.parse(document.getElementById("boot").text).protocols);
   const app = window.quorumscope;
   const { first: stage } = app.parts.find((part) => part.first);
