@@ -18,7 +18,7 @@ from tests.support.browser.pages import (
     watch,
 )
 from tests.support.browser.waiting import poll_without_eval
-from tests.support.server import UNLIMITED, Serve, Server
+from tests.support.server import UNLIMITED, Server, StartServer
 from tests.support.static_host import StaticHost
 
 # Tests share few cores with other programs. A passing test doesn't wait this long.
@@ -59,7 +59,7 @@ def contexts(browser: Browser) -> Iterator[list[BrowserContext]]:
 
 
 @pytest.fixture
-def own_server(tmp_path: Path, contexts: list[BrowserContext]) -> Iterator[Serve]:
+def own_server(tmp_path: Path, contexts: list[BrowserContext]) -> Iterator[StartServer]:
     """Start a server for this test alone, with these arguments and settings. It ends after the test's pages."""
     with ExitStack() as servers:
 

@@ -5,7 +5,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.browser.pages import Open, live, reveal
 from tests.support.browser.sandbox import branch, card, forked, moment, room, where, written
-from tests.support.server import Serve, Server
+from tests.support.server import Server, StartServer
 
 pytestmark = pytest.mark.browser
 
@@ -76,7 +76,7 @@ def test_a_branch_can_have_any_name(server: Server, open_page: Open) -> None:
 
 
 @pytest.mark.slow
-def test_losing_the_connection_changes_neither_focus_nor_moment(own_server: Serve, open_page: Open) -> None:
+def test_losing_the_connection_changes_neither_focus_nor_moment(own_server: StartServer, open_page: Open) -> None:
     server = own_server()
     page = open_page(server.sandbox)
     written(page)

@@ -7,7 +7,7 @@ from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open
 from tests.support.classroom import call, plan_of
 from tests.support.homework import ASKED, ATTACK, ITEMS, LESSON, SLUG, Course, now_ms
-from tests.support.server import Serve, Server
+from tests.support.server import Server, StartServer
 
 pytestmark = pytest.mark.browser
 
@@ -58,7 +58,7 @@ def delay_a_message(page: Page, place: int, target: str, result: str) -> None:
 
 
 @pytest.mark.slow
-def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(own_server: Serve, open_page: Open) -> None:
+def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(own_server: StartServer, open_page: Open) -> None:
     server = own_server()
     course = Course(server, [ITEMS[ATTACK], ITEMS[ASKED]], hides_solutions=True)
     page = join(open_page, f"{server.address}join/{course.known.code}#homework", "Ada", PHONE)

@@ -12,7 +12,7 @@ from tests.support.browser.pages import PHONE, Open, address_of, watch
 from tests.support.data import DATA
 from tests.support.history_damage import damaged
 from tests.support.history_files import picture
-from tests.support.server import UNLIMITED, Serve, Server
+from tests.support.server import UNLIMITED, Server, StartServer
 
 pytestmark = pytest.mark.browser
 
@@ -164,7 +164,7 @@ def test_a_link_carries_a_large_file(server: Server, open_page: Open) -> None:
 
 
 @pytest.mark.long
-def test_no_damaged_history_gets_a_yes_without_a_warning(own_server: Serve, open_page: Open) -> None:
+def test_no_damaged_history_gets_a_yes_without_a_warning(own_server: StartServer, open_page: Open) -> None:
     # This waits for each response, so it needs a server even if the other tests use a site without one.
     server = own_server(**UNLIMITED)
     page = open_page(f"{server.address}linearizability", ready=expect_verdict)

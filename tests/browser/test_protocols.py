@@ -6,13 +6,13 @@ from playwright.sync_api import expect
 from tests.support.browser.pages import PHONE, Open, arrived, reveal
 from tests.support.browser.sandbox import open_dialog, until_versions, written
 from tests.support.protocol_files import CHAIN
-from tests.support.server import Serve
+from tests.support.server import StartServer
 
 pytestmark = pytest.mark.browser
 
 
 @pytest.mark.slow
-def test_chain_replication_runs_steps_back_and_can_be_shared(own_server: Serve, open_page: Open) -> None:
+def test_chain_replication_runs_steps_back_and_can_be_shared(own_server: StartServer, open_page: Open) -> None:
     server = own_server("--protocol", str(CHAIN))
     page = open_page(f"{server.sandbox}?strategy=chain&seed=1")
     expect(page.locator("#stage .pill.role")).to_have_text(["head", "middle", "middle", "middle", "tail"])

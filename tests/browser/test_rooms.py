@@ -5,7 +5,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.browser.pages import Open, address_of, arrived, faster, live, reveal
 from tests.support.browser.sandbox import act, card, toggle, until_versions
-from tests.support.server import Serve
+from tests.support.server import StartServer
 
 pytestmark = pytest.mark.browser
 
@@ -45,7 +45,7 @@ def pause(page: Page) -> None:
 
 
 @pytest.mark.long
-def test_a_room_survives_sigkill(own_server: Serve, open_page: Open) -> None:
+def test_a_room_survives_sigkill(own_server: StartServer, open_page: Open) -> None:
     server = own_server()
     page = open_page(server.sandbox)
     faster(page)

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.browser.pages import Open
-from tests.support.server import CONSOLE, Serve
+from tests.support.server import CONSOLE, StartServer
 
 pytestmark = [pytest.mark.browser, pytest.mark.long]
 
@@ -19,7 +19,7 @@ _ASK_THE_ENGINE = """async (runtime) => {
 }"""
 
 
-def test_a_page_can_start_the_engine_from_its_server(tmp_path: Path, own_server: Serve, open_page: Open) -> None:
+def test_a_page_can_start_the_engine_from_its_server(tmp_path: Path, own_server: StartServer, open_page: Open) -> None:
     settings = {"QUORUMSCOPE_RUNTIME": str(tmp_path / "runtime")}
     subprocess.run([CONSOLE, "build-runtime"], env=os.environ | settings, check=True, stdout=subprocess.DEVNULL)
     [folder] = (tmp_path / "runtime").iterdir()

@@ -215,7 +215,7 @@ class Server:
 
 
 # The type of the fixture ``own_server``.
-Serve = Callable[..., Server]
+StartServer = Callable[..., Server]
 
 
 @functools.cache
