@@ -70,6 +70,17 @@ test("a lesson introduces its steps and controls one by one, and continues where
   assert(page.one("input[value=unsure]").checked && page.one("input[value=unsure]").disabled);
 });
 
+test("a button that changes a setting says what it will do, not what's set", async () => {
+  for (const [lesson, guess, label] of /** @type {const} */ ([
+    ["sloppy-quorums", "fail", "Turn on Sloppy quorum"],
+    ["new-old-inversion", "old", "Set Read repair to “blocking”"],
+  ])) {
+    const progress = earlier({ step: "change", reached: 5, answers: { guess } }, lesson);
+    const page = await openPage(`lessons/${lesson}`, { saved: progress });
+    await until(() => (page.one("#lesson-do").title || page.text("#lesson-do")) === label);
+  }
+});
+
 test("an answer that the lesson no longer has can be given again", async () => {
   const page = await openPage(LESSON, { saved: earlier({ step: "guess", reached: 5, answers: { guess: "gone" } }) });
   next(page, "yes");

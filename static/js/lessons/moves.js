@@ -48,12 +48,11 @@ function variantOf(type, { disk, node, rate, cut, loss, skew_us, read_from, key 
   return disk === "lost" ? "crash_lost" : rate === 0 ? "stop" : skew_us < 0 ? "skew_back" : "";
 }
 
-/** @param {string} name @param {unknown} value */
+/** Start with a verb, or the button reads like the current state. @param {string} name @param {unknown} value */
 function settingLabel(name, value) {
-  const text = valueText({ name }, value);
-  return name.length === 1
-    ? t("move.quorum", { name, value: text })
-    : t("move.configure", { name: nameOf(name), value: text });
+  const facts = { name: name.length === 1 ? name : nameOf(name), value: valueText({ name }, value) };
+  if (typeof value === "boolean") return t(value ? "move.turn_on" : "move.turn_off", facts);
+  return t(typeof value === "number" ? "move.set_number" : "move.set_choice", facts);
 }
 
 /**
