@@ -54,6 +54,14 @@ def test_a_phone_shows_one_of_two_large_clusters_below_their_caption(open_page: 
     assert spare >= 0, "the caption covers the titles"
 
 
+def test_a_phone_shows_the_buttons_of_a_puzzle_without_scrolling(open_page: Open, server: Server) -> None:
+    page = open_page(f"{server.address}lessons/tune-w-r-n#!puzzle", PHONE, "light", ready)
+    last = page.get_by_role("button", name="Set r to 5")
+    expect(last).to_be_in_viewport(ratio=1)
+    box = last.bounding_box()
+    assert box["y"] + box["height"] <= page.locator(".lesson-foot").bounding_box()["y"]
+
+
 def test_two_majorities_cannot_be_dragged_apart(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/read-by-majority#!puzzle", PHONE, "light", ready)
     page.click("[data-dot=pull]")

@@ -142,9 +142,10 @@ export class Puzzle {
     const status = isDone
       ? html`<p class="solved"><strong>${t("puzzle.shown")}</strong> ${isNext ? t("puzzle.your_turn") : ""}</p>`
       : html`<p class="soft" role="status">${isBusy && left === 0 ? t("puzzle.busy") : t("puzzle.left", {}, left)}</p>`;
-    const board = html`${status}
-      <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>
-      ${rows.length ? html`<div class="options" role="group" aria-label=${t("puzzle.options")}>${rows}</div>` : nothing}`;
+    const options = html`<div class="options" role="group" aria-label=${t("puzzle.options")}>${rows}</div>`;
+    // The buttons come first, so that they're in sight on a phone, and stay in place when a slot grows.
+    const board = html`${rows.length ? options : nothing}${status}
+      <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>`;
     if (isDone || (left === 0 && !queued.length && !isBusy)) void this.handIn(isDone);
     const isNew = this.board.childElementCount === 0;
     // Students who share a cluster don't know how many actions were used.
