@@ -41,7 +41,7 @@ class NodeState(Struct, frozen=True, kw_only=True, tag_field="kind", tag="node")
     up to the protocol. With a single leader, the role is ``leader``, ``follower``, or ``candidate``. That's what the
     node itself believes, so two nodes may both believe that they lead.
 
-    If there are data centers, ``datacenter`` is the name of its own, and ``rack`` counts from 0.
+    If there are data centers, ``datacenter`` names the one that the node is in. ``rack`` counts from 0.
     """
 
     kind: ClassVar[str] = "node"
@@ -193,11 +193,11 @@ class OperationState(Struct, frozen=True, gc=False, tag_field="kind", tag="opera
     ``winner`` is the node whose reply gave a read its value, and ``write`` is the id of the write that the read saw. If
     it saw several siblings, ``siblings`` lists all of them. ``code`` is the outcome, from engine.outcomes.OUTCOMES.
 
-    If a node coordinates the operation, ``via`` is that node, and the replies it got are in the operation's
+    If the operation has a coordinator, ``via`` names that node, and the replies it got are in the operation's
     ``coordination``. ``fallbacks`` maps each fallback node to the replica that it fills in for. The two count as one.
     ``level`` is its consistency level, if the protocol has levels. ``ttl_us`` is how long a written value lives.
     A read of a counter or a set merges ``parts``.
-    ``skipped_us`` is that of the cluster, at the start of a write, or at the end of a read or a compare-and-set. It's
+    ``skipped_us`` is the cluster's value at the start of a write, or at the end of a read or a compare-and-set. It's
     left out until tombstones can be purged or time is skipped.
 
     A compare-and-set has ``expected``. Once it is OK, it has ``applied``, and ``found`` is what the key had. If it
@@ -246,7 +246,7 @@ class CoordinationState(Struct, frozen=True, gc=False, tag_field="kind", tag="co
 
     The fields mean the same as in an operation. The client may never learn the outcome. With a ``level``, an answer
     from the wrong data center doesn't count, so ``counted`` lists the nodes whose answers do in this round.
-    With Paxos, ``steps`` says what each round so far was for, and ``level`` is that of the current one.
+    With Paxos, ``steps`` lists the purpose of each round so far, and ``level`` applies to the current round.
     """
 
     kind: ClassVar[str] = "coordination"
