@@ -62,13 +62,14 @@ class Refused(Exception):
 
 
 # The parser's paths are short. A longer one is user input that looks like a path.
-_AT = re.compile(r"^(?P<reason>.*?)(?: - at `(?P<path>\$[^`]{0,60})`)?$", re.DOTALL)
+_AT = re.compile(r" - at `(?P<path>\$[^`]{0,60})`$")
 
 
 def invalid(error: ValidationError) -> Refused:
     """Convert a validation error to a refusal that names the invalid field."""
-    match = _AT.match(str(error))
-    reason, path = match.groups("") if match else (str(error), "")
+    text = str(error)
+    match = _AT.search(text)
+    reason, path = (text[: match.start()], match["path"]) if match else (text, "")
     # Don't repeat long user input in an error message.
     reason = reason if len(reason) <= 200 else reason[:197] + "..."
     return Refused("invalid", path.removeprefix("$.") or None, reason=reason)

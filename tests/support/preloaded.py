@@ -6,6 +6,7 @@ that a server does after its imports, it does as usual.
 ``python -m tests.support.preloaded`` reads requests from the socket at stdin, and ends with it.
 """
 
+import atexit
 import gc
 import json
 import os
@@ -22,7 +23,7 @@ from importlib import import_module
 from os import _exit, fork, pipe, waitpid, waitstatus_to_exitcode, write
 from pathlib import Path
 from select import select
-from typing import IO
+from typing import IO, cast
 
 from tests.support import ROOT
 
@@ -150,7 +151,12 @@ def _watch(request: tuple[str, dict[str, str]], out: int, err: int, status: int)
     hubs.use_hub(type(hubs.get_hub()))
     from webapp.cli import main as quorumscope
 
-    quorumscope(["serve"])
+    try:
+        quorumscope(["serve"])
+    except SystemExit as end:
+        # Python still waits for the server's threads. But it doesn't free each object, which takes as long as a start.
+        atexit.register(_exit, cast(int, end.code))
+        raise
 
 
 if __name__ == "__main__":
