@@ -98,6 +98,11 @@ def main() -> None:
     for module in MODULES:
         import_module(module)
     import_module("webapp.lessons.lesson").built_in()
+    # Read the scripts of the most common page only once.
+    assets, script = import_module("webapp.server.static_files").assets, "js/rooms/sandbox_page.js"
+    assets.modules(script)
+    assets.topics(script)
+    assets.topics(script, at_start=True)
     # Translate each template only once, not in each server.
     templates = tempfile.mkdtemp()
     cache = import_module("jinja2").FileSystemBytecodeCache(templates)

@@ -9,6 +9,7 @@ from sqlalchemy import func, select
 from engine.changes import OperationState
 from engine.commands import Configure, Crash, Gossip, Read, Restart, Write
 from engine.outcomes import Refused
+from tests.support.server import create_database
 from webapp.rooms.commands import Pause, RunClock, SetSpeed, Step
 from webapp.rooms.frames import Frame
 from webapp.rooms.registry import Rooms, RoomTicker
@@ -22,6 +23,7 @@ class Site:
     """Rooms in a real SQLite file, with a clock that the test controls and all frames that were sent."""
 
     def __init__(self, folder: Path) -> None:
+        create_database(folder)
         self.path = folder / "rooms.sqlite3"
         self.store = SqlLogStore(open_file(self.path))
         self.wall_s = 0.0

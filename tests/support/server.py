@@ -114,7 +114,7 @@ class Server:
     def start(self) -> "Server":
         assert not self.is_running, "the server runs already"
         if "DATABASE_URL" not in self._settings:
-            _lay_database(self.data_dir)
+            create_database(self.data_dir)
         self._printed = threading.Event()
         self._out.clear()
         self._process = self._start()
@@ -225,11 +225,11 @@ def _preloaded() -> Preloaded:
     return preloaded
 
 
-def _lay_database(folder: Path) -> None:
+def create_database(folder: Path) -> None:
     """Create an empty database if there is none, as a server does at its first start.
 
-    The tests start too many servers to run all migrations each time. If the folder is read-only, leave the error to the
-    server.
+    The tests need too many databases to run all migrations each time. If the folder is read-only, leave the error to
+    the server.
     """
     file = folder / "rooms.sqlite3"
     with contextlib.suppress(OSError):
