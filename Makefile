@@ -45,7 +45,7 @@ help:
 	@echo "make site         build a site that needs no server into dist/site"
 	@echo
 	@echo "make test-fast    run the tests that need no server or browser: about a minute"
-	@echo "make test-deploy  test the static site, and what needs Linux, root, PostgreSQL, Redis, Caddy, or systemd"
+	@echo "make test-deploy  test the static site, and what needs Linux, root, PostgreSQL, Redis, a proxy, or systemd"
 	@echo "make test-long    run everything that takes long, and look for new failures with random examples"
 	@echo "make check        run only the linters, the type checkers, and the rules for imports, and build the docs"
 	@echo "make format       format the Python, JavaScript, and CSS"

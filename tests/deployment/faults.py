@@ -94,7 +94,7 @@ class Drill:
 
     def route(self, *, all_to_b: bool) -> None:
         """Change the routes. Everyone reconnects, and brings the rooms along."""
-        self.site.caddy.reload(self.site.routed(all_to_b=all_to_b))
+        self.site.proxy.reload(self.site.routed(all_to_b=all_to_b))
 
     def move(self, sign: str) -> None:
         """Open each room through the other worker. The room moves there, and everyone follows."""

@@ -1,4 +1,4 @@
-"""One process behind Caddy with TLS, set up by the docs' recipe."""
+"""One process behind Caddy or nginx with TLS, set up by the docs' recipes."""
 
 import contextlib
 import http.client
@@ -14,13 +14,14 @@ from tests.support.deployment.log_audit import writes
 from tests.support.deployment.site import ANSWER_WITHIN_S, OneProcess
 from tests.support.deployment.visitors import Visitor
 from tests.support.http_client import fetch
+from tests.support.services import Caddy
 
 pytestmark = pytest.mark.deploy
 
 
-@pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[OneProcess]:
-    with OneProcess(tmp_path_factory.mktemp("site")).running() as site:
+@pytest.fixture(scope="module", params=["caddy", "nginx"])
+def site(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[OneProcess]:
+    with OneProcess(tmp_path_factory.mktemp("site")).running(request.param) as site:
         yield site
         assert "Traceback" not in site.server.errors, site.server.errors
 
@@ -92,6 +93,8 @@ def test_metrics_are_not_public(site: OneProcess) -> None:
     assert site.call("GET", "healthz")[0] == 200
 
 
+# nginx leaves these to its default server, which isn't part of the recipe.
+@pytest.mark.parametrize("site", ["caddy"], indirect=True)
 def test_other_hosts_get_no_page(site: OneProcess) -> None:
     assert site.call("GET", "", Host="elsewhere.example")[2] == b""
 
@@ -104,9 +107,10 @@ def test_the_log_contains_no_rooms_or_people(site: OneProcess) -> None:
     line = Line(site, room)
     assert line.ask("join", {"room": room})["accepted"]
     line.close()
-    site.caddy.stop()
-    log = site.caddy.log
-    site.caddy.start()
-    assert "connection refused" in log
+    site.proxy.stop()
+    log = site.proxy.log
+    site.proxy.start()
+    # nginx can't leave the request out of an error, so it logs none.
+    assert "connection refused" in log if isinstance(site.proxy, Caddy) else log == ""
     for secret in (room, "secret", "Somebody", "remote_ip"):
         assert secret not in log

@@ -23,6 +23,8 @@ GROUPS = {
         "postgres": "postgresql",
         "redis-server": "redis-server",
         "caddy": "caddy",
+        "nginx": "nginx",
+        "openssl": "openssl",
         "systemd-analyze": "systemd",
     },
     "containers": {"git": "git", "mmdebstrap": "mmdebstrap", "systemd-nspawn": "systemd-container"},

@@ -1,4 +1,4 @@
-"""PostgreSQL, Redis, and Caddy for the tests that are marked ``deploy``."""
+"""PostgreSQL, Redis, Caddy, and nginx for the tests that are marked ``deploy``."""
 
 import os
 import pwd
@@ -259,3 +259,33 @@ class Caddy(Service):
         """Use another configuration. This closes all WebSockets."""
         self._configure(site)
         subprocess.run(self.command("reload"), check=True, capture_output=True)
+
+
+class Nginx(Service):
+    """nginx at https://localhost:``port``, with a self-signed certificate.
+
+    Args:
+        site: The server blocks. Their certificate is fullchain.pem and privkey.pem in ``folder``.
+    """
+
+    def __init__(self, folder: Path, site: str, port: int) -> None:
+        super().__init__(folder)
+        self.port, self.authority = port, folder / "fullchain.pem"
+        certify = [
+            program("openssl"), "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost",
+            "-addext", "subjectAltName=DNS:localhost", "-keyout", folder / "privkey.pem", "-out", self.authority,
+        ]  # fmt: skip
+        subprocess.run(certify, check=True, capture_output=True)
+        # By default, these are in folders that only root can write to.
+        paths = "".join(f"{use}_temp_path {use};" for use in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
+        (folder / "nginx.conf").write_text(f"""
+            daemon off;
+            master_process off;
+            pid nginx.pid;
+            error_log stderr;
+            events {{}}
+            http {{ access_log log.txt; {paths} {site} }}
+        """)
+
+    def command(self) -> list[str]:
+        return [program("nginx"), "-p", str(self.folder), "-c", "nginx.conf", "-e", "stderr"]

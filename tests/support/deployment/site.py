@@ -1,4 +1,4 @@
-"""A complete site from the docs' recipes: two workers, PostgreSQL, Redis, and Caddy with TLS."""
+"""A complete site from the docs' recipes: one process or two workers, behind a proxy with TLS."""
 
 import contextlib
 import http.client
@@ -13,7 +13,7 @@ from click.testing import CliRunner
 
 from tests.support.deployment.recipes import RECIPES, put, settings
 from tests.support.server import Server
-from tests.support.services import Caddy, Postgres, Redis, free_port
+from tests.support.services import Caddy, Nginx, Postgres, Redis, free_port
 from webapp.cli import main
 from webapp.settings import ServerSettings
 from webapp.store.opening import open_database
@@ -27,21 +27,21 @@ def place(server: Server) -> str:
     return server.address.removeprefix("http://").rstrip("/")
 
 
-class RequestTracker:
+class PublicSite:
     """The site's public address, with TLS."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.port, self.http_port = free_port(), free_port()
         self.address = f"https://localhost:{self.port}/"
-        self.caddy: Caddy
+        self.proxy: Caddy | Nginx
 
     @property
     def trust(self) -> ssl.SSLContext:
-        return ssl.create_default_context(cafile=str(self.caddy.authority))
+        return ssl.create_default_context(cafile=str(self.proxy.authority))
 
     def start_caddy(self, stack: ExitStack, site: str) -> None:
-        self.caddy = stack.enter_context(Caddy(self.folder / "caddy", site, self.port, self.http_port))
+        self.proxy = stack.enter_context(Caddy(self.folder / "caddy", site, self.port, self.http_port))
 
     def open(self, method: str, path: str, body: Any = None, **headers: str) -> http.client.HTTPSConnection:
         """Send a request over TLS. The caller reads the answer and closes the connection."""
@@ -66,25 +66,37 @@ class RequestTracker:
 
     def diagnose(self, server: Server) -> set[str]:
         """Run ``quorumscope doctor``, and return the kinds of its findings."""
-        environment = server.environment | {"SSL_CERT_FILE": str(self.caddy.authority)}
+        environment = server.environment | {"SSL_CERT_FILE": str(self.proxy.authority)}
         output = CliRunner().invoke(main, ["doctor"], env=environment).output
         print(output)
         return {line.split()[0] for line in output.splitlines()}
 
 
-class OneProcess(RequestTracker):
+class OneProcess(PublicSite):
     @contextlib.contextmanager
-    def running(self) -> Iterator["OneProcess"]:
+    def running(self, proxy: str) -> Iterator["OneProcess"]:
         given = settings({"quorum.example.org": f"localhost:{self.port}", "/var/lib/quorumscope": "data"})
         with ExitStack() as stack:
             self.server = stack.enter_context(Server(self.folder / "data", **given | {"QUORUMSCOPE_METRICS": "on"}))
             instead = {"quorum.example.org": "localhost", "127.0.0.1:8000": place(self.server)}
-            self.start_caddy(stack, put((RECIPES / "Caddyfile").read_text(), instead))
+            recipe, start = {"caddy": ("Caddyfile", self.start_caddy), "nginx": ("nginx.conf", self.start_nginx)}[proxy]
+            start(stack, put((RECIPES / recipe).read_text(), instead))
             yield self
 
+    def start_nginx(self, stack: ExitStack, site: str) -> None:
+        instead = {
+            "/etc/letsencrypt/live/localhost/": "",
+            "listen 80;": f"listen 127.0.0.1:{self.http_port};",
+            "listen 443": f"listen 127.0.0.1:{self.port}",
+            "listen [::]": "# listen [::]",
+        }
+        self.proxy = stack.enter_context(Nginx(self.folder / "nginx", put(site, instead), self.port))
 
-class TwoWorkers(RequestTracker):
+
+class TwoWorkers(PublicSite):
     """Workers a and b, and services that can be stopped, killed, and restarted."""
+
+    proxy: Caddy
 
     @contextlib.contextmanager
     def running(self) -> Iterator["TwoWorkers"]:
