@@ -7,7 +7,8 @@
     there this to vs was what when where which why will with you your`.split(/\s+/),
   );
 
-  // What readers type, and what to search for instead. A word that isn't in the docs counts as a typo.
+  // What readers type, and what to search for instead. Repeat a word on the right if the docs use it, but only then:
+  // a word that isn't in the docs counts as a typo.
   const SYNONYMS = [
     ["create new make", "creat start make add new"],
     ["remove kick ban erase", "remov delet"],
@@ -17,9 +18,9 @@
     ["assign", "give assign"],
     ["submit submission", "submit hand"],
     ["custom", "own"],
-    ["lost lose forgot", "lost lose"],
+    ["lost lose forgot", "lost lose forgot"],
     ["kill", "crash"],
-    ["mobile tablet", "phone"],
+    ["mobile tablet", "phone tablet"],
     ["theme", "theme color dark"],
     ["duration", "duration long minute"],
     ["grade mark", "grade point mark"],

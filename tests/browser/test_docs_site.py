@@ -25,7 +25,7 @@ def test_the_first_result_answers_a_question_in_the_readers_words(server: Server
         ("What are tombstones?", "tombstone"),
         ("how do I submit homework", "Join a class, or hand in homework"),
         ("extending deadlines", "Extend a deadline"),
-        ("teacher forgot password", "If a teacher forgot their password"),
+        ("forgot password", "If a teacher forgot their password"),
         ("stale read rate", "Count stale reads"),
         ("quorum exception", "If a write or read misses its quorum"),
         ("poll", "Ask a question, or run a poll"),
