@@ -173,3 +173,14 @@ test("the time bar doesn't say Live while the connection is lost", async () => {
   await page.shows("#where", /^Offline$/);
   await page.shows("#where", /^Live$/);
 });
+
+test("the slider covers the whole run as soon as it has the focus", async () => {
+  const page = await openPage(await runAt(30, TWO_WRITES));
+  await until(() => page.one("#scrub").max === "30000");
+  // Without frames, only the focus can update the range.
+  page.window.requestAnimationFrame = () => {};
+  await page.command({ type: "run" });
+  await until(() => page.app.playhead.present() > 30_500);
+  page.one("#scrub").focus();
+  assert.ok(Number(page.one("#scrub").max) > 30_500);
+});

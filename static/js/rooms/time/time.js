@@ -60,10 +60,10 @@ export class TimeControls {
     more.addEventListener("click", () =>
       more.setAttribute("aria-expanded", String(more.getAttribute("aria-expanded") !== "true")),
     );
-    this.scrub.addEventListener("pointerdown", () => {
-      if (this.app.view) this.extend(this.app.view);
-      this.held = this.scrub;
-    });
+    // The range may be EXTEND_MS old, and lack a past that has just been loaded.
+    for (const start of ["focus", "pointerdown"])
+      this.scrub.addEventListener(start, () => this.app.view && this.extend(this.app.view));
+    this.scrub.addEventListener("pointerdown", () => (this.held = this.scrub));
     for (const end of ["pointerup", "pointercancel", "change"]) {
       this.scrub.addEventListener(end, () => {
         this.held = null;
