@@ -28,6 +28,7 @@ def test_the_first_result_answers_a_question_in_the_readers_words(server: Server
         ("forgot password", "If a teacher forgot their password"),
         ("stale read rate", "Count stale reads"),
         ("quorum exception", "If a write or read misses its quorum"),
+        ("share scenario with class", "Share a scenario with your class"),
         ("poll", "Ask a question, or run a poll"),
         ("quorum", "Quorums: why"),
         ("projector unplugged", "Class: the projector"),

@@ -29,7 +29,10 @@ def file(path: str) -> ResponseReturnValue:
     if not is_page and os.path.isdir(safe_join(str(DOCS), path) or ""):  # noqa: PTH112 (Path raises for a long name)
         # The links of a page are relative to its folder.
         return redirect(url_for("docs.file", path=f"{path}/"))
-    response = send_from_directory(DOCS, f"{path}index.html" if is_page else path, conditional=False)
+    name = f"{path}index.html" if is_page else path
+    # A browser would download a Caddyfile or a .service file instead of showing it.
+    is_recipe = name.startswith("recipes/") and not name.endswith(".html")
+    response = send_from_directory(DOCS, name, mimetype="text/plain" if is_recipe else None, conditional=False)
     # Read the whole file, so that it can be compressed.
     response.direct_passthrough = False
     response.make_sequence()

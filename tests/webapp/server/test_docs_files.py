@@ -27,6 +27,14 @@ def test_a_page_gets_its_slash_below_a_path_and_may_run_only_its_own_scripts(vis
     assert "script-src 'self' 'sha256-" in policy and "unsafe" not in policy
 
 
+def test_the_files_of_the_recipes_open_in_the_browser(visitor: FlaskClient) -> None:
+    for file in (ROOT / "docs" / "recipes").glob("[!.]*"):
+        if file.suffix != ".md":
+            response = visitor.get(f"/docs/recipes/{file.name}")
+            assert (response.content_type, response.data) == ("text/plain; charset=utf-8", file.read_bytes())
+    assert visitor.get("/docs/recipes/").mimetype == "text/html"
+
+
 @pytest.mark.parametrize("path", ["nothing/", "guides/", "../../Makefile", "..", "%00", "x" * 5000, "index.html/"])
 def test_there_are_no_other_files(visitor: FlaskClient, path: str) -> None:
     assert visitor.get(f"/docs/{path}").status_code == 404
