@@ -369,20 +369,23 @@ def explain(read: Operation, seen: Zone, newer: Zone) -> Verdict:
         facts["value"] = seen.write.label
     # The writes alone show which value is newer.
     in_order = seen.first_us < write.start_us
-    if in_order and write.end_us is not None and write.end_us < read.start_us:
+    if in_order and _precedes(write, read):
         code = "stale_read" if first or _is_delete(newer) else "lost_write"
         return Verdict("violated", initial(code, missing), facts, distinct(read.id, write.id, *_before(write, seen)))
-    assert first is not None and first.end_us is not None and last is not None
-    if first.end_us >= read.start_us:
-        facts["other"] = last.client
-        return Verdict("violated", "disagreement", facts, distinct(read.id, last.id, write.id, *_before(last, seen)))
-    facts["other"] = first.client
-    if in_order:
+    assert first is not None and last is not None
+    # Name no more reads than the proof needs. One read may show both that ``newer`` was in effect and that it's newer.
+    if in_order and len(_before(write, seen)) <= len(_before(first, seen)):
+        facts["other"] = first.client
         witness = distinct(read.id, first.id, write.id, *_before(write, seen))
         return Verdict("violated", initial("new_old_inversion", missing), facts, witness)
-    if first.start_us > seen.first_us:
+    if first.start_us > seen.first_us and _precedes(first, read):
         last = first
-    facts["last"] = last.client
+    if _precedes(last, read):
+        first = last
+    elif _precedes(write, read):
+        facts["other"] = last.client
+        return Verdict("violated", "disagreement", facts, distinct(read.id, last.id, write.id, *_before(last, seen)))
+    facts |= {"other": first.client, "last": last.client}
     witness = distinct(read.id, first.id, write.id, last.id, *_before(last, seen))
     return Verdict("violated", "new_old_inversion_by_read", facts, witness)
 
@@ -414,8 +417,12 @@ def _before(operation: Operation, seen: Zone) -> tuple[str, ...]:
     write = seen.write
     if write is None:
         return ()
-    has_ended = write.end_us is not None and write.end_us < operation.start_us
-    return (write.id,) if has_ended or seen.first is None else (seen.first.id, write.id)
+    return (write.id,) if _precedes(write, operation) or seen.first is None else (seen.first.id, write.id)
+
+
+def _precedes(earlier: Operation, later: Operation) -> bool:
+    """Return True if one operation ended before another began. Times that touch order nothing."""
+    return earlier.end_us is not None and earlier.end_us < later.start_us
 
 
 def from_nowhere(read: Operation, writes: Iterable[Operation]) -> Verdict:

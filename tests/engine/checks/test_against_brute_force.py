@@ -1,5 +1,7 @@
 """The fast checker agrees with a brute-force search on small random histories."""
 
+from random import Random
+
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -42,8 +44,8 @@ def test_with_two_keys(history: list[Operation]) -> None:
     assert (linearizable(history).word == "ok") == explained(history)
 
 
-@given(histories())
-def test_the_witness_is_sufficient_and_minimal(history: list[Operation]) -> None:
+def check_witness(history: list[Operation]) -> None:
+    """Check that the witness of a violation proves it alone, and needs each of its reads."""
     verdict = linearizable(history)
     if verdict.word == "violated":
         alone = [op for op in history if op.id in verdict.witness]
@@ -52,6 +54,24 @@ def test_the_witness_is_sufficient_and_minimal(history: list[Operation]) -> None
         for read in (op for op in alone if op.kind == "read"):
             assert explained([op for op in alone if op is not read])
         assert sentence(f"check.{verdict.code}", verdict.facts)
+
+
+@given(histories())
+def test_the_witness_is_sufficient_and_minimal(history: list[Operation]) -> None:
+    check_witness(history)
+
+
+def test_witnesses_among_many_reads_of_two_writes() -> None:
+    """A witness can only have a read too many if several reads overlap two writes. ``histories`` rarely draws that."""
+    random = Random(1)
+    for _ in range(10_000):
+        history = []
+        for number in range(6):
+            kind, value = ("write", number) if number < 2 else ("read", random.randrange(2))
+            start_us = random.randint(0, 4 if kind == "write" else 8)
+            end_us = start_us + random.randint(0, 8 if kind == "write" else 2)
+            history.append(Operation(f"op{number}", "A", kind, "x", value, start_us, end_us))
+        check_witness(history)
 
 
 @given(histories())
