@@ -131,3 +131,17 @@ test("a switch in the past starts a branch", async () => {
   await page.press("[data-switch=n1][aria-checked=true]");
   await until(() => page.app.joined.room !== room && page.one("[data-switch=n1][aria-checked=false]"));
 });
+
+test("an opened row scrolls into view, unless the next press comes first", async () => {
+  const page = await openPage();
+  const frame = () => new Promise((done) => page.window.requestAnimationFrame(done));
+  /** @type {string[]} */
+  const scrolled = [];
+  for (const id of ["measure", "how"]) page.one(`#${id}`).scrollIntoView = () => scrolled.push(id);
+  page.one("#measure > summary").click();
+  await frame();
+  page.one("#how > summary").click();
+  page.one("#gossip").click();
+  await frame();
+  assert.deepEqual(scrolled, ["measure"]);
+});

@@ -6,9 +6,12 @@ export function startRows(onChange) {
   for (const row of document.querySelectorAll(".rows > details")) {
     row.addEventListener("toggle", onChange);
     // The rows are at the end of the panel, so their content would open out of sight.
-    row.firstElementChild?.addEventListener("click", () =>
-      requestAnimationFrame(() => row.scrollIntoView({ block: "nearest" })),
-    );
+    row.firstElementChild?.addEventListener("click", () => {
+      // On a slow device, the next press can come before the next frame. Don't scroll away from its result.
+      let isLatest = true;
+      document.addEventListener("click", () => (isLatest = false), { capture: true, once: true });
+      requestAnimationFrame(() => isLatest && row.scrollIntoView({ block: "nearest" }));
+    });
   }
 }
 
