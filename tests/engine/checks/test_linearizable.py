@@ -88,8 +88,8 @@ ILLEGAL = {
         story("w(1) 0-5 by A, w(2) 0-6 by B, r(1) 10-20 by C, r(2) 11-19 by D"),
         "disagreement",
         "3421",
-        "Client C read x = 1, and at the same time, client D read 2. Both had already been written, so one of them "
-        "must have replaced the other.",
+        "Client C read x = 1, and at the same time, client D read 2. Both values were written before the later "
+        "read started, so one of them must have replaced the other.",
     ),
     "an early read adds nothing to a later one": (
         story("w(1) 0-9 by A, w(2) 0-6 by B, r(1) 2-6 by A, r(1) 10-11 by C, r(2) 12-13 by D"),
@@ -101,8 +101,8 @@ ILLEGAL = {
         story("w(1) 0-7 by A, w(2) 0-6 by B, r(1) 2-6 by A, r(1) 10-12 by C, r(2) 11-13 by D"),
         "disagreement",
         "5412",
-        "Client D read x = 2, and at the same time, client C read 1. Both had already been written, so one of them "
-        "must have replaced the other.",
+        "Client D read x = 2, and at the same time, client C read 1. Both values were written before the later "
+        "read started, so one of them must have replaced the other.",
     ),
     "an early read of the old value adds nothing": (
         story("w(1) 0-8 by A, r(1) 5-6 by A, w(2) 7-? by B, r(2) 9-10 by C, r(1) 11-12 by D"),
