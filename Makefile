@@ -91,6 +91,7 @@ test-long: $(TEST_READY) $(NODE_READY) site
 	TEST_SITE=dist/site $(PYTEST) -m '' $(addprefix tests/browser/test_,$(addsuffix .py,$(SITE_TESTS)))
 	$(BIN)/python -m tests.webapp.server.security.fuzz --messages 100000
 	$(BIN)/python -m tests.deployment.sigkills --kills 100
+	$(BIN)/python -m tests.engine.properties.verdicts
 	$(PYTEST) -m 'slow or long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600 $(ARGS)
 
 check: $(TEST_READY) $(NODE_READY)

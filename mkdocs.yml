@@ -58,6 +58,7 @@ nav:
       - ideas/glossary.md
       - Reading list: ideas/reading.md
       - ideas/simplifications.md
+      - ideas/real-databases.md
       - ideas/comparison.md
   - Reference:
       - reference/python.md

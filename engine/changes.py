@@ -297,11 +297,12 @@ class StaleReadState(Struct, frozen=True, tag_field="kind", tag="stale_read"):
 
     It didn't return ``value``, from the newer ``write``, which ``client`` had known since ``known_us``. ``missed``:
     that client had got OK for the write. ``outranked``: the same, but the older value has the higher version, so nodes
-    prefer it. ``inversion``: that client had read the newer value.
+    prefer it. ``inversion``: that client had read the newer value. ``expired``: the read found a value that had
+    expired before its TTL was over.
     """
 
     kind: ClassVar[str] = "stale_read"
-    reason: Literal["missed", "outranked", "inversion"]
+    reason: Literal["missed", "outranked", "inversion", "expired"]
     write: str
     value: str
     client: str

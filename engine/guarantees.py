@@ -1,7 +1,8 @@
 """The guarantees that a protocol can give, and the form in which it states them.
 
 A guarantee holds in every run if all settings that its rule *needs* are in place. It then covers the *faults* that the
-rule names. If one needed setting is missing, some run violates the guarantee. Random runs check both.
+rule names, apart from its *caveats*. If one needed setting is missing, some run violates the guarantee, and so does
+each caveat. Random runs check all of that.
 """
 
 from collections.abc import Callable, Mapping
@@ -32,8 +33,7 @@ GUARANTEES: dict[Guarantee, str] = {
     "monotonic_reads": "A client never reads an older version than it has read before.",
     "read_your_writes": "A client reads its own last acknowledged write, or a newer version.",
     "no_lost_writes": "An acknowledged write stays until a later write replaces it.",
-    "stays_deleted": "After a delete is OK, the replicas never settle on a value that its tombstone has replaced. All"
-    " other guarantees assume that no tombstone is purged, no hint expires, and no write has its own timestamp.",
+    "stays_deleted": "After a delete is OK, the replicas never settle on a value that its tombstone has replaced.",
     "one_winner": "Compare-and-sets are linearizable: of two that expect the same value, only one is applied. This"
     " assumes that the key has no plain writes or deletes. Quorums alone never guarantee it.",
     "changes_count_once": "A counter counts each acknowledged increment, and none twice. A set keeps each acknowledged"
@@ -48,6 +48,14 @@ class Need(Struct, frozen=True):
 
     meaning: str
     is_met: Callable[[ClusterState], bool]
+
+
+class Caveat(Struct, frozen=True):
+    """A way to lose some guarantees although a cluster has all that they need. Real databases have it, too."""
+
+    guarantees: tuple[Guarantee, ...]
+    meaning: str
+    applies_to: Callable[[ClusterState], bool]
 
 
 KEPT_DISKS: tuple[Fault, ...] = get_args(CommonFault)
@@ -98,12 +106,14 @@ class Guarantees:
 
     Attributes:
         needs: The conditions that its rules name.
+        caveats: The exceptions to its rules, by name.
         waivers: The table covers whole families of clusters. These are the cases in which one of them has a guarantee
             without some of its needs. For example, if a read waits for all n replicas, it needs no read repair.
     """
 
     rules: ClassVar[tuple[Rule, ...]]
     needs: ClassVar[Mapping[str, Need]]
+    caveats: ClassVar[Mapping[str, Caveat]] = {}
     waivers: ClassVar[Mapping[Guarantee, Mapping[tuple[str, ...], Callable[[ClusterState], bool]]]]
 
     def survives(self, settings: ClusterState) -> Survives:
@@ -131,7 +141,7 @@ class Guarantees:
         return False
 
     def renumbers_writes(self, settings: ClusterState) -> bool:
-        """Return True if a write that replicas turn down is sent again with a higher version."""
+        """Return True if a write that a replica has stored can be sent again with a higher version."""
         return False
 
     def reason(self, name: PromiseName, settings: ClusterState) -> str:

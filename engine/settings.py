@@ -140,7 +140,7 @@ class Settings(Struct, frozen=True, kw_only=True):
     suspect_after_us: Annotated[Timeout, setting("repair", "The wait before a fallback.", needs="sloppy")] = 50 * MS
     handoff_every_us: Annotated[Timeout, setting("repair", "How often hints are sent.", needs="sloppy")] = 100 * MS
     hint_window_us: Annotated[
-        Span, setting("repair", "For how long after a replica went down coordinators keep hints for it. 0: no hints.")
+        Span, setting("repair", "How long a replica gets hints, from its outage or its oldest hint. 0: no hints.")
     ] = 3 * HOUR
     moves_data: Annotated[
         bool, setting("repair", "If n changes, new replicas get their data before they answer reads.")

@@ -21,7 +21,7 @@ from engine.snapshot import fork
 from engine.units import Us
 
 # Increase this whenever the same log would produce a different run. Rooms store the version that made them.
-ENGINE_VERSION = 6
+ENGINE_VERSION = 7
 
 SEED_MAX = 2**53 - 1
 

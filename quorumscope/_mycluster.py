@@ -14,7 +14,7 @@ def assess(keyspace: str | None = None, **choices: Any) -> Assessment:
     """Return a cluster's guarantees, the failures that it survives, and what its operations cost.
 
     Args:
-        keyspace: ``CREATE KEYSPACE`` in CQL, or the output of ``DESCRIBE``. Without it, the cluster is the preset's.
+        keyspace: A keyspace and its tables in CQL, as from ``DESCRIBE``. Without it, the cluster is the preset's.
         choices: ``preset`` (essay, dynamo, riak, or by default cassandra), ``write_level`` and ``read_level`` (by
             default QUORUM), ``nodes`` and ``zones`` per data center, ``distance_ms`` between them (one way, by default
             40), and the client's ``datacenter``.

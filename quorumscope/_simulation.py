@@ -7,7 +7,8 @@ from msgspec import structs
 import engine
 from engine import SCENARIOS, Refused, Scenario
 from engine.changes import Change, ClusterState, NodeState, OperationState, PartitionState, RecordState
-from engine.checks import Operation, from_changes
+from engine.checks import Operation
+from engine.checks.recorder import Event, Recorder, from_events
 from engine.commands import Command, Configure
 from engine.inspection import Inspection
 from engine.units import MS, Us
@@ -61,7 +62,8 @@ class Simulation(engine.Simulation):
         super().__init__(scenario, seed)
         self._operations: dict[str, OperationState] = {}
         self._changes: list[Change] = []
-        self._cluster_changes: list[Change] = []
+        self._recorder = Recorder()
+        self._events: list[Event] = []
 
     @property
     def settings(self) -> ClusterState:
@@ -129,14 +131,14 @@ class Simulation(engine.Simulation):
         return cast(Simulation, super().fork())
 
     def _history(self) -> list[Operation]:
-        """Return what the clients saw. When a value expired also depends on when time was skipped."""
-        operations = [Change(self.now_us, state.kind, name, state) for name, state in self.operations.items()]
-        return from_changes(self._cluster_changes + operations)
+        """Return what the clients saw."""
+        self._collect()
+        return from_events(self._events)
 
     def _collect(self) -> None:
         changes = super().take_changes()
         self._changes += changes
-        self._cluster_changes += [one for one in changes if isinstance(one.fields, ClusterState)]
+        self._events += [event for change in changes for event in self._recorder.observe(change)]
         self._operations |= {one.id: one.fields for one in changes if isinstance(one.fields, OperationState)}
 
     def __getstate__(self) -> dict[str, object]:

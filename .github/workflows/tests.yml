@@ -38,6 +38,7 @@ jobs:
       - uses: actions/checkout@v5
       - run: sudo CI=true make test-deploy
       - run: sudo .venv/bin/python -m tests.engine.properties.guarantees 500
+      - run: sudo .venv/bin/python -m tests.engine.properties.verdicts 3000
       - run: sudo .venv/bin/python -m tests.deployment.audit
 
   long:

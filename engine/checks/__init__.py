@@ -4,8 +4,9 @@ A verdict is ok, violated, or unknown. It comes with a reason, as a code and fac
 it.
 """
 
-from engine.checks.history import History, HistoryError, Operation, from_changes, from_json, to_json
+from engine.checks.history import History, HistoryError, Operation, from_json, to_json
 from engine.checks.linearizability.monitor import linearizable
+from engine.checks.recorder import from_changes
 from engine.checks.records import converged, durable, stays_deleted
 from engine.checks.sessions import sessions
 from engine.checks.verdict import Verdict

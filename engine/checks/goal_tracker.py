@@ -15,7 +15,7 @@ from typing import Any, TypeAlias, get_args
 from msgspec import UNSET
 
 from engine.changes import STATES, Change, ClusterState, GoalState, MeasureState, OperationState, RecordState, State
-from engine.checks.history import Tombstones
+from engine.checks.recorder import Recorder
 from engine.checks.staleness import LOWEST, Acknowledged, Rank, rank_of
 from engine.cluster import has_siblings
 from engine.goals import DERIVED, Bounds, EventKind, Goal, Measure, Pattern, Saw, Test, Where
@@ -55,7 +55,9 @@ class Derived:
         # The kinds of entity that ``observe`` needs.
         self.kinds = {kind for kind, is_needed in needed.items() if is_needed}
         self._ordered = True
-        self._tombstones = Tombstones()
+        self._recorder = Recorder()
+        # By key and value: the highest version of a write that has ended, or expired.
+        self._newest: dict[tuple[str, object], Rank] = {}
         self._acknowledged: defaultdict[str, Acknowledged] = defaultdict(Acknowledged)
         self._ranks: dict[str, Rank] = {}
         self._stale: dict[str, int] = {}
@@ -69,6 +71,10 @@ class Derived:
     def observe(self, change: Change) -> Sequence[tuple[str, OperationState]]:
         """Add a change. Return the writes that are now on more or fewer nodes."""
         fields = change.fields
+        for kind, op in self._recorder.observe(change) if self._needs_stale else ():
+            if op.expires or (op.writes and kind in ("ok", "info")):
+                rank = self._ranks.get(str(op.expires), rank_of(op.version))
+                self._newest[op.key, op.value] = max(rank, self._newest.get((op.key, op.value), LOWEST))
         if isinstance(fields, OperationState):
             self._operation(change.id, fields.effect)
         elif change.kind == "record":
@@ -81,8 +87,6 @@ class Derived:
         if writes(state.type):
             if self._needs_copies:
                 self._writes[operation] = state
-            if operation not in self._outcomes:
-                self._tombstones.begin(operation, state)
             self._outcomes[operation] = state.outcome
             if self._needs_stale and state.outcome == "ok" and operation not in self._ranks:
                 rank = self._ranks[operation] = rank_of(state.version)
@@ -91,11 +95,8 @@ class Derived:
             if self._needs_saw and operation not in self._saw:
                 self._saw[operation] = "nothing" if state.write is None else self._outcomes.get(state.write, "unknown")
             if self._needs_stale and self._ordered and operation not in self._stale:
-                self._tombstones.expiries(state)
-                is_purged = state.write is None and state.skipped_us is not UNSET
-                found = self._tombstones.writes[state.key] if is_purged else [state.write or ""]
-                # A write that was sent in several rounds has a version for each.
-                rank = max([rank_of(state.version), *(self._ranks.get(write, LOWEST) for write in found)])
+                # Clients only see values, so a read counts as the newest write of its value.
+                rank = max(rank_of(state.version), self._newest.get((state.key, state.value), LOWEST))
                 self._stale[operation], since_us, _ = self._acknowledged[state.key].newer(rank, state.invoked_us)
                 self._behind_ms[operation] = (state.invoked_us - since_us) / 1000
 

@@ -13,13 +13,20 @@ from msgspec import Struct, structs
 from engine.changes import ClusterState
 from engine.cluster import PROTOCOLS, has_siblings, protocol_of
 from engine.datatypes import PARTS
-from engine.guarantees import Guarantee, Guarantees, Need, PromiseName, Rule, Survives
+from engine.guarantees import Caveat, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
 from engine.settings import majority
 
 _STATED = [*dict.fromkeys(protocol.guarantees for protocol in PROTOCOLS.values() if protocol.guarantees)]
 RULES: tuple[Rule, ...] = tuple(rule for stated in _STATED for rule in stated.rules)
 """The rows of the built-in protocols."""
 NEEDS: dict[str, Need] = {name: need for stated in _STATED for name, need in stated.needs.items()}
+CAVEATS: dict[str, Caveat] = {name: caveat for stated in _STATED for name, caveat in stated.caveats.items()}
+
+
+def caveats(guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...]:
+    """Return the names of the exceptions to a guarantee that can occur in this cluster."""
+    stated = (protocol_of(settings).guarantees or Guarantees).caveats
+    return tuple(name for name, one in stated.items() if guarantee in one.guarantees and one.applies_to(settings))
 
 
 def missing(rule: Rule, settings: ClusterState) -> tuple[str, ...]:
@@ -59,12 +66,14 @@ class Promise(Struct, frozen=True):
         holds: "unproven" means that the table doesn't guarantee it, but no known violation breaks it either.
         reason: A code for why it holds, or the need that is missing.
         count: The number in its sentences: crashes, shared nodes, or copies.
+        caveats: If it holds, the names of its exceptions.
     """
 
     name: PromiseName
     holds: Literal["yes", "no", "unproven"]
     reason: str
     count: int
+    caveats: tuple[str, ...] = ()
 
 
 def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
@@ -83,12 +92,13 @@ def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
 
     def row(name: PromiseName, guarantee: Guarantee, count: int) -> Promise:
         risks = [stated.risk(name, need, settings) for need in stated.lacks(guarantee, settings)]
-        if name == "durable" and count == 1:
+        if name == "durable" and count <= 1:
             risks.append(("one_copy", True))
         if name == "monotonic" and not risks and settings.session == "version":
-            return Promise(name, "yes", "session", count)
+            return Promise(name, "yes", "session", count, caveats(guarantee, settings))
         if not risks:
-            return Promise(name, "yes", "copies" if name == "durable" else stated.reason(name, settings), count)
+            reason = "copies" if name == "durable" else stated.reason(name, settings)
+            return Promise(name, "yes", reason, count, caveats(guarantee, settings))
         risk, is_certain = max(risks, key=lambda risk: risk[1])
         return Promise(name, "no" if is_certain else "unproven", risk, count)
 
@@ -102,15 +112,14 @@ def promises(settings: ClusterState) -> dict[PromiseName, Promise]:
     ]
     if settings.tombstone_gc != "never" and "tombstone_gc" in protocol_of(settings).settings:
         rows.append(_stays_deleted(stated, settings))
-    # With w = 1, a replica that has stored the first try has also made it OK.
-    if stated.renumbers_writes(settings) and settings.w > 1:
+    if stated.renumbers_writes(settings):
         rows.append(Promise("once", "no", "renumbered", 0))
     return {row.name: row for row in rows}
 
 
 def _stays_deleted(stated: Guarantees, settings: ClusterState) -> Promise:
     if not stated.lacks("stays_deleted", settings):
-        return Promise("deleted", "yes", "repaired_first", 0)
+        return Promise("deleted", "yes", "repaired_first", 0, caveats("stays_deleted", settings))
     if settings.tombstone_gc == "repair":
         return Promise("deleted", "unproven", "hints_expire", 0)
     # If a delete needs every replica, it takes a late message or a hint.
@@ -122,9 +131,11 @@ def _merged(stated: Guarantees, settings: ClusterState) -> Promise:
     lacking = stated.lacks("changes_count_once", settings)
     if "crdt" in lacking:
         return Promise("merged", "no", "whole" if PARTS[settings.datatype][settings.merge].is_whole else "clocks", 0)
+    if "on_replica" in lacking:
+        return Promise("merged", "unproven", "one_copy", 0)
     if lacking:
         return Promise("merged", "no" if settings.nodes > 1 else "unproven", "retried", 0)
-    return Promise("merged", "yes", settings.datatype, 0)
+    return Promise("merged", "yes", settings.datatype, 0, caveats("changes_count_once", settings))
 
 
 def winner(settings: ClusterState) -> Promise | None:
@@ -136,9 +147,9 @@ def winner(settings: ClusterState) -> Promise | None:
         return Promise("winner", "no", "no_paxos", 0)
     if settings.versions != "clock":
         return None
-    return (
-        Promise("winner", "no", "local_paxos", 0) if missing(rule, settings) else Promise("winner", "yes", "paxos", 0)
-    )
+    if missing(rule, settings):
+        return Promise("winner", "no", "local_paxos", 0)
+    return Promise("winner", "yes", "paxos", 0, caveats("one_winner", settings))
 
 
 class Fix(Struct, frozen=True):
@@ -175,7 +186,12 @@ def fixes(name: PromiseName, settings: ClusterState) -> list[Fix]:
 # No quorum helps with these promises.
 _REMEDIES: dict[PromiseName, list[dict[str, Any]]] = {
     "deleted": [{"tombstone_gc": "repair"}, {"tombstone_gc": "never"}],
-    "merged": [{"merge": "crdt"}, {"retries": 0}, {"merge": "crdt", "retries": 0}],
+    "merged": [
+        {"merge": "crdt"},
+        {"retries": 0},
+        {"merge": "crdt", "retries": 0},
+        {"merge": "crdt", "write_level": "ONE"},
+    ],
     "winner": [
         {"strategy": rule.strategies[0], "versions": "clock", "serial_level": "SERIAL"}
         for rule in RULES

@@ -1,20 +1,19 @@
 """The history that the checks use: who invoked what, when, and what came back.
 
-It comes from the changes of a run, or from a file: see ``from_json`` and webapp.histories. Only
+It comes from the ``Recorder`` of a run, or from a file: see ``from_json`` and webapp.histories. Only
 times order operations, and times that touch order nothing. Suppose a write ends at 9 and a read begins at 9. Which was
 first? A clock can't say, so the two count as concurrent, and no check calls a read stale because of a tie.
 """
 
 import re
-from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from typing import Literal, Self, TypeAlias
 
 import msgspec
 from msgspec import UNSET, Struct, UnsetType, structs
 
-from engine.changes import Change, ClusterState, Fact, OperationState
-from engine.operations import OPERATION_TYPES, TOMBSTONE, OperationKind, writes
+from engine.changes import Fact
+from engine.operations import OPERATION_TYPES, OperationKind
 from engine.units import Us
 from engine.values import Version
 
@@ -91,23 +90,26 @@ class Note(Struct, frozen=True):
 class Operation(Struct, frozen=True, gc=False):
     """One operation on one key: the closed interval from ``start_us`` to ``end_us``, in microseconds.
 
-    ``value`` is what it wrote, appended, or read. In a run's own history, that's the ID of the write, and
-    ``shown`` is the value for people. None means no value, as before the first write. ``end_us`` is None if the client
-    never got an answer: a write may take effect at any later time, or never, and a read says nothing.
-    ``version`` is what a write chose, or what a read returned. ``siblings`` is how many values a read
-    returned: with more than one, ``value`` is only one of them.
+    ``value`` is what it wrote, appended, or read. None means no value, as before the first write. ``end_us`` is None if
+    the client never got an answer: a write may take effect at any later time, or never, and a read says nothing.
+    ``version`` is what a write chose, or what a read returned. ``siblings`` is how many values a read returned: with
+    more than one, ``value`` is only one of them.
+
+    Two fields never change a verdict. ``shown`` is the value as sentences show it. In a run, ``source`` is the ID of
+    the write that made the value, which makes the check faster.
 
     ``kind`` is one of:
 
     - an operation of the simulator, such as read or write
     - append
-    - cas: compare-and-set, which found the value ``expected``. If a write has ``shown``, it compares that
+    - cas: compare-and-set, which found the value ``expected``
     - put: a write that succeeded because the key was at version ``expected``; the next version is one higher
     - refused: a put that didn't happen, because the key was at another version
     - maybe: a put that happened if the key was at that version; its client doesn't know
 
-    If versions are checked, a read has the version that it returned in ``expected``. A delete that ``expires`` a write
-    only takes effect while the key has that write's value. ``may_purge`` says that nodes may have purged tombstones.
+    If versions are checked, a read has the version that it returned in ``expected``. A delete with a write's ID in
+    ``expires`` is the end of its TTL: it only takes effect while that write is the key's latest. ``may_purge`` says
+    that a node had purged a tombstone of the key by the time the operation ended.
 
     Raises HistoryError if ``kind`` is unknown, ``value`` doesn't fit it, or the times are out of order.
     """
@@ -125,6 +127,7 @@ class Operation(Struct, frozen=True, gc=False):
     expected: WriteId | None = None
     expires: WriteId | None = None
     may_purge: bool = False
+    source: str | None = None
 
     def __post_init__(self) -> None:
         if self.kind not in WRITES:
@@ -159,6 +162,10 @@ class Operation(Struct, frozen=True, gc=False):
     def label(self) -> WriteId:
         """The value as a sentence shows it, or "" if there is none."""
         return quoted(self.value) if self.shown is None else self.shown
+
+    def precedes(self, other: "Operation") -> bool:
+        """Return True if it ended before another one began. Times that touch order nothing."""
+        return self.end_us is not None and self.end_us < other.start_us
 
 
 def quoted(value: WriteId | None) -> WriteId:
@@ -197,120 +204,16 @@ def beginning_with(value: WriteId | None, operations: list[Operation]) -> list[O
     return [*(Operation(INITIAL, INITIAL, "write", key, value, before_us, before_us) for key in keys), *operations]
 
 
-# From the changes of a run
-
-
-def from_changes(changes: Iterable[Change]) -> list[Operation]:
-    """Return the history of a run, in order of invocation. The last state of each operation counts.
-
-    A read that didn't end with OK says nothing, so it's left out. A write that didn't may still take effect, so it
-    never ends.
-    """
-    states, tombstones = dict[str, OperationState](), Tombstones()
-    for change in changes:
-        if isinstance(change.fields, OperationState):
-            states[change.id] = change.fields
-        elif isinstance(change.fields, ClusterState):
-            tombstones.configured(change.at_us, change.fields)
-    return from_states(states, tombstones)
-
-
-def from_states(states: Mapping[str, OperationState], tombstones: "Tombstones | None" = None) -> list[Operation]:
-    """Return the history of a run, given the last state of each operation by its ID.
-
-    Unless ``tombstones`` knows when time was skipped, an expiry may begin too early.
-    """
-    written = {name: state.value for name, state in states.items() if writes(state.type)}
-    history = [operation for name, state in states.items() if (operation := from_state(name, state, written))]
-    if not any(state.ttl_us for state in states.values()):
-        return history
-    tombstones = tombstones or Tombstones()
-    ended = sorted(states.items(), key=lambda item: item[1].responded_us or 0)
-    for name, state in states.items():
-        tombstones.begin(name, state)
-    history += [expiry for _, state in ended for expiry in tombstones.expiries(state)]
-    return sorted(history, key=lambda operation: operation.start_us)
-
-
-class Tombstones:
-    """The writes of a run that may have left their keys empty: deletes, and values whose TTL has run out.
-
-    In a history, an expiry is a delete that begins when the TTL is over, and never ends: each node has its own clock.
-    """
-
-    def __init__(self) -> None:
-        self.writes: defaultdict[str, list[str]] = defaultdict(list)
-        # The values that can't have expired yet, and the earliest time at which they still can.
-        self._living: defaultdict[str, dict[str, tuple[OperationState, Us]]] = defaultdict(dict)
-        # When time was skipped, and how much had been skipped before.
-        self._skips: list[tuple[Us, Us]] = []
-        self._skipped_us: Us | None = None
-
-    def configured(self, at_us: Us, cluster: ClusterState) -> None:
-        """Add a state of the cluster. The first one may be from a snapshot, so it doesn't date a skip."""
-        if self._skipped_us is not None and cluster.skipped_us > self._skipped_us:
-            self._skips.append((at_us, self._skipped_us))
-        self._skipped_us = cluster.skipped_us
-
-    def begin(self, name: str, state: OperationState) -> None:
-        """Add an operation that has begun."""
-        if state.ttl_us:
-            self._living[state.key][name] = state, state.invoked_us
-        elif state.value == TOMBSTONE and writes(state.type):
-            self.writes[state.key].append(name)
-
-    def expiries(self, state: OperationState) -> list[Operation]:
-        """Add an operation that has ended, in order of time. Return the expiries that it's the first to allow."""
-        if state.outcome != "ok" or not (living := self._living.get(state.key)):
-            return []
-        # Skipping time brings an expiry closer, and a state only knows how much was skipped by this moment.
-        now_us = (state.responded_us or 0) if state.type in READS | COMPARES else state.invoked_us
-        expiries: list[Operation] = []
-        for name, (write, earliest_us) in list(living.items()):
-            date_us = write.invoked_us + (write.skipped_us or 0) + (write.ttl_us or 0)
-            due_us = date_us - (state.skipped_us or 0)
-            if now_us < max(due_us, write.invoked_us):
-                living[name] = write, max(earliest_us, now_us + 1)
-                continue
-            del living[name]
-            self.writes[state.key].append(name)
-            before_skips = (min(at_us, date_us - skipped_us) for at_us, skipped_us in self._skips)
-            start_us = max([min(max(due_us, earliest_us), now_us), *before_skips])
-            expiry = Operation(f"{name}:ttl", "TTL", "delete", state.key, None, start_us, None, expires=name)
-            expiries.append(structs.replace(expiry, version=write.version))
-        return expiries
-
-
-def from_state(operation: str, state: OperationState, written: Mapping[str, str | None]) -> Operation | None:
-    """Return the current state of one operation, or None for a read that didn't end with OK.
-
-    ``written`` has the value of each write so far, by its ID.
-    """
-    ok, state = state.outcome == "ok", state.effect
-    if not ok and not writes(state.type):
-        return None
-    write = operation if writes(state.type) else state.write
-    if state.parts or state.type in DATATYPES:
-        # No single write explains a counter or a set.
-        write = state.value
-    elif write and written.get(write, state.value) != state.value:
-        # A protocol can put any value under a write's ID. Then the read hasn't seen that write, or any other.
-        write = f"{write}:{state.value}"
-    has_value = state.value is not None and (state.type in READS or state.type in TAKES_VALUE)
-    return Operation(
-        id=operation,
-        client=state.client,
-        kind=state.type,
-        key=state.key,
-        value=write if has_value else None,
-        start_us=state.invoked_us,
-        end_us=state.responded_us if ok else None,
-        shown=state.value if has_value else None,
-        version=state.version,
-        siblings=max(1, len(state.siblings)),
-        expected=state.expected or None,
-        may_purge=state.skipped_us is not UNSET,
+def stray_expiry(operations: list[Operation]) -> Operation | None:
+    """Return the first operation that has ``expires``, but isn't a delete without an end that follows its write."""
+    expiries = [op for op in operations if op.expires]
+    starts_us: dict[object, Us] = (
+        {(op.key, op.id): op.start_us for op in operations if op.kind in TAKES_VALUE} if expiries else {}
     )
+    for op in expiries:
+        if (op.kind, op.end_us) != ("delete", None) or op.start_us < starts_us.get((op.key, op.expires), TIME_MAX + 1):
+            return op
+    return None
 
 
 # As a line of JSON
@@ -337,8 +240,10 @@ class _Op(Struct, frozen=True, gc=False, forbid_unknown_fields=True):
     type: str | None = None
     key: str | UnsetType = UNSET
     version: int | None = None
-    shown: int | str | None = None
     siblings: int = 1
+    expires: int | None = None
+    # Version 1.0.0 saved the ID of a write as its value, and the value here.
+    shown: str | None = None
 
 
 class _Line(Struct, frozen=True, forbid_unknown_fields=True):
@@ -356,9 +261,9 @@ def from_json(line: bytes | str, initial: WriteId | None = None) -> History:
     [old, new], or ``put`` with a ``version``.
 
     Times are whole numbers from -TIME_MAX to TIME_MAX, in any unit. ``type`` is how an operation ended: ``ok``,
-    ``fail`` if it definitely didn't happen, or ``info`` if no one knows. Optional are ``key``, ``shown`` (the value in
-    sentences), ``siblings`` (how many values a read returned), and the register's ``initial`` value, which the argument
-    replaces.
+    ``fail`` if it definitely didn't happen, or ``info`` if no one knows. Optional are ``key``, ``siblings`` (how many
+    values a read returned), ``expires`` (for a delete that is the end of a TTL: the index of its write in ``ops``), and
+    the register's ``initial`` value, which the argument replaces.
 
     Raises HistoryError, which names the field.
     """
@@ -376,6 +281,8 @@ def from_json(line: bytes | str, initial: WriteId | None = None) -> History:
         except HistoryError as error:
             raise error.within(name) from None
         (failed if op.type == "fail" else operations).append(operation)
+    if expiry := stray_expiry(operations):
+        raise HistoryError("not_an_expiry", f"{expiry.id}.expires")
     initial = decoded.initial if initial is None else initial
     if initial is not None:
         # A read of null found the initial value, unless an operation can leave its key without a value.
@@ -450,8 +357,9 @@ def _operation(name: str, op: _Op) -> Operation:
     if op.siblings < 1 or (op.siblings > 1 and kind not in READS):
         raise HistoryError("out_of_range", "siblings", value=op.siblings, min=1, max=TIME_MAX if kind in READS else 1)
     key = ONLY_KEY if op.key is UNSET else op.key
+    expires = None if op.expires is None else f"ops[{op.expires}]"
     operation = Operation(
-        name, str(op.client), kind, key, value, op.start, op.end, op.shown, siblings=op.siblings, expected=expected
+        name, str(op.client), kind, key, op.shown or value, op.start, op.end, None, None, op.siblings, expected, expires
     )
     return operation if op.type != "info" else structs.replace(operation, end_us=None)
 
@@ -462,12 +370,14 @@ def to_json(name: int | str, operations: Iterable[Operation]) -> bytes:
     It omits the IDs of operations, the versions of runs, and fields with default values.
     """
     line: dict[str, object] = {"id": name}
-    ops: list[dict[str, object]] = []
+    history: list[Operation] = []
     for operation in operations:
         if operation.id == INITIAL:
             line["initial"] = operation.value
         else:
-            ops.append(op_json(operation))
+            history.append(operation)
+    places: dict[WriteId, int] = {op.id: place for place, op in enumerate(history)}
+    ops = [op_json(op) | ({"expires": places[op.expires]} if op.expires else {}) for op in history]
     return msgspec.json.encode(line | {"ops": ops})
 
 
@@ -484,8 +394,6 @@ def op_json(operation: Operation) -> dict[str, object]:
     }
     if operation.expected is not None and not is_cas:
         op["version"] = operation.expected
-    if operation.shown is not None:
-        op["shown"] = operation.shown
     if operation.siblings > 1:
         op["siblings"] = operation.siblings
     return op

@@ -81,7 +81,7 @@ class ReadStaleness(Struct, frozen=True, gc=False):
 
 def _origin(operation: Operation) -> tuple[str, WriteId | Version | None]:
     """Return what identifies the write that an operation made or saw."""
-    return operation.key, operation.version if operation.value is None else operation.value
+    return operation.key, operation.version if operation.value is None else operation.source or operation.value
 
 
 def read_staleness(history: Iterable[Operation], by_version: bool = True) -> tuple[ReadStaleness, ...]:
@@ -111,24 +111,28 @@ def read_staleness(history: Iterable[Operation], by_version: bool = True) -> tup
             ranks[place] = max(rank_of(op.version), ranks.get(place, LOWEST))
     acknowledged: dict[str, Acknowledged] = defaultdict(Acknowledged)
     latest_us: dict[str, Us] = {}
-    deletes = deque(sorted((op for op in operations if op.writes and op.value is None), key=attrgetter("start_us")))
-    # What a read that finds no record counts as, if nodes may have purged it: the newest tombstone so far.
-    deleted: dict[str, Rank] = defaultdict(lambda: LOWEST)
+    begun = deque(sorted((op for op in operations if op.writes), key=attrgetter("start_us")))
+    by_id: dict[WriteId | None, Operation] = {write.id: write for write in begun}
+    # Clients only see values, so a read counts as the newest write of its value so far.
+    newest: dict[tuple[str, WriteId | None], Rank] = defaultdict(lambda: LOWEST)
     measured: list[ReadStaleness] = []
 
     def write_rank(write: Operation) -> Rank:
         return (write.start_us, "") if write.key in timed else rank_of(write.version)
 
+    read_ranks: dict[str, Rank] = {}
+    for read in sorted(reads, key=attrgetter("end_us")):
+        while begun and begun[0].start_us <= (read.end_us or 0):
+            source = begun.popleft()
+            write, value = by_id.get(source.expires, source), (source.key, source.value)
+            newest[value] = max(newest[value], write_rank(write), ranks.get(_origin(write), LOWEST))
+        read_ranks[read.id] = max(newest[read.key, read.value], ranks[_origin(read)])
     for read in reads:
         while writes and (writes[0].end_us or 0) < read.start_us:
             write = writes.popleft()
             latest_us[write.key] = write.end_us or 0
             acknowledged[write.key].add(latest_us[write.key], write_rank(write), write.id)
-        while deletes and deletes[0].start_us <= (read.end_us or 0):
-            delete = deletes.popleft()
-            deleted[delete.key] = max(deleted[delete.key], write_rank(delete))
-        rank = deleted[read.key] if read.may_purge and _origin(read)[1] is None else ranks[_origin(read)]
-        versions, first_us, missed = acknowledged[read.key].newer(rank, read.start_us)
+        versions, first_us, missed = acknowledged[read.key].newer(read_ranks[read.id], read.start_us)
         since_us = read.start_us - latest_us[read.key] if read.key in latest_us else None
         measured.append(ReadStaleness(read.id, read.key, versions, read.start_us - first_us, missed, since_us))
     return tuple(measured)

@@ -26,7 +26,7 @@ class Verdict(Struct, frozen=True):
     @property
     def kind(self) -> str:
         """The code without the suffix that only changes the sentence."""
-        return self.code.removesuffix("_initial").removesuffix("_by_read")
+        return self.code.removesuffix("_initial").removesuffix("_by_read").removesuffix("_again")
 
 
 def initial(code: str, missing: bool) -> str:

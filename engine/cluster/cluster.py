@@ -277,6 +277,7 @@ class Cluster:
     def _skip_time(self, duration_us: int) -> None:
         for node in self.nodes.values():
             node.unreachable = {peer: since_us - duration_us for peer, since_us in node.unreachable.items()}
+            node.last_outages = {}
         self._note("time_skipped", duration_us=duration_us)
         skipped_us = self.settings.skipped_us + duration_us
         self._set(structs.replace(self.settings, skipped_us=skipped_us), self.topology.members)
@@ -285,11 +286,11 @@ class Cluster:
         """Tell each node which others it can't reach."""
         now_us, is_cut = self._schedule.now_us, self.network.links.is_cut
         for name, node in self.nodes.items():
-            node.unreachable = {
-                peer: node.unreachable.get(peer, now_us)
+            node.detect(
+                peer
                 for peer, other in self.nodes.items()
                 if peer != name and (not other.listens or is_cut(name, peer, now_us) or is_cut(peer, name, now_us))
-            }
+            )
 
     def _locate(self) -> None:
         """Tell the network which data center each actor is in."""

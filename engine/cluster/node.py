@@ -1,5 +1,6 @@
 """A node: a process with a disk, which can crash, freeze, join, and leave. Its roles decide what it does."""
 
+from collections.abc import Iterable
 from typing import Any, Literal, TypeVar
 
 from engine.changes import NodeState, RecordState, parts, siblings
@@ -9,7 +10,7 @@ from engine.datatypes import Part
 from engine.kernel.network import Message
 from engine.outcomes import ProtocolError
 from engine.settings import Settings
-from engine.units import Us
+from engine.units import MS, Us
 from engine.values import Record, Siblings
 
 S = TypeVar("S", bound=Storage)
@@ -22,6 +23,7 @@ class Node(Actor[S]):
         place: Counts from 0, in the order in which the nodes joined.
         set_up_us: When the cluster's protocol was set up: at the beginning, or when the strategy changed.
         unreachable: Since when it hasn't been able to reach each of these nodes. See ``downtime_us``.
+        last_outages: For each peer, the end and the beginning of its last outage that this node knew of.
     """
 
     def __init__(self, node: str, place: int, placements: tuple[Placement, ...], settings: Settings) -> None:
@@ -33,6 +35,7 @@ class Node(Actor[S]):
         self.leaving = False
         self.slow = 1
         self.unreachable: dict[str, Us] = {}
+        self.last_outages: dict[str, tuple[Us, Us]] = {}
         self._location: dict[str, Any] = {}
         # What reached a frozen process, in order, and the settings from when it froze.
         self.waiting: list[tuple[str, Message] | Wake] = []
@@ -54,6 +57,20 @@ class Node(Actor[S]):
             return None
         downtime_us = self.out.now_us - self.unreachable[peer] - self.settings.detect_after_us
         return downtime_us if downtime_us >= 0 else None
+
+    def detect(self, unreachable: Iterable[str]) -> None:
+        """Set which peers this node can't reach.
+
+        If a peer is only back for a moment, its outage continues. In Cassandra, it takes a round of gossip and an echo
+        to end one (Gossiper.markAlive). Here, it takes one round of handoff, and at most 100 ms.
+        """
+        now_us, round_us = self.out.now_us, min(self.settings.handoff_every_us, 100 * MS)
+        outages = {
+            peer: since_us for peer, (end_us, since_us) in self.last_outages.items() if now_us < end_us + round_us
+        }
+        outages |= self.unreachable
+        self.last_outages |= {peer: (now_us, outages[peer]) for peer in outages if self.downtime_us(peer) is not None}
+        self.unreachable = {peer: outages.get(peer, now_us) for peer in unreachable}
 
     def store(self, key: str, records: Siblings) -> None:
         """Replace the records of a key on the disk and in the picture. An empty tuple removes the key."""

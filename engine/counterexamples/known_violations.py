@@ -15,12 +15,15 @@ from engine.checks.guarantees import promises, replies
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import first_settings, protocol_of
 from engine.commands import (
+    AddItem,
     Compact,
+    CompareAndSet,
     Crash,
     Delete,
     Drop,
     Heal,
     Hold,
+    Increment,
     Partition,
     Read,
     Release,
@@ -54,16 +57,21 @@ _CARRY_WRITES = ("put_request", "repair_request", "handoff", "gossip_delta", "go
 _STORED = Gap(7 * MS)
 
 
-def known_violation(name: PromiseName, cluster: Scenario) -> PlannedRun | None:
-    """Return a run that breaks a promise, or None. The cluster needs clients A and B, and EVEN latency."""
+def known_violation(name: PromiseName, cluster: Scenario, caveat: str | None = None) -> PlannedRun | None:
+    """Return a run that breaks a promise, or None. If the promise holds, name one of its caveats.
+
+    The cluster needs clients A and B, and EVEN latency.
+    """
     settings = first_settings(cluster)
     protocol = protocol_of(settings)
     seed = effort = 0
     while effort < EFFORT_MAX:
         seed += 1
-        dry_run = PlannedRun(cluster, seed, _OPERATIONS.get(name, [_OLD, _NEW, _READ]))
+        dry_run = PlannedRun(cluster, seed, [] if caveat else _OPERATIONS.get(name, [_OLD, _NEW, _READ]))
         effort += len(dry_run.changes)
-        if name == "deleted":
+        if caveat:
+            plans = _with_caveat(name, caveat, settings, dry_run.simulation.replicas_of("x"))
+        elif name == "deleted":
             plans = _missed_delete(settings, dry_run.simulation.replicas_of("x"))
         elif "read_level" in protocol.settings:
             plans = _with_levels(name, settings, dry_run)
@@ -120,9 +128,9 @@ def breach(name: PromiseName, run: PlannedRun) -> dict[str, Fact] | None:
     stale = next((one.fields for one in watched if one.id == last_id and isinstance(one.fields, StaleReadState)), None)
     if name == "durable":
         stored = [one.fields for one in run.simulation.snapshot() if isinstance(one.fields, RecordState | HintState)]
-        on_disk = {one.write for state in stored for one in (state, *getattr(state, "siblings", ()))}
+        on_disk = {(one.write, one.value) for state in stored for one in (state, *getattr(state, "siblings", ()))}
         write = [state for state in run.operations.values() if writes(state.type)][-1]
-        is_lost = write.write not in on_disk or (stale is not None and stale.reason == "outranked")
+        is_lost = (write.write, write.value) not in on_disk or (stale is not None and stale.reason == "outranked")
         return {"client": write.client, "value": write.value or ""} if write.outcome == "ok" and is_lost else None
     if stale is None:
         return None
@@ -162,9 +170,53 @@ def _recipients(run: PlannedRun, kind: str, operation: str) -> list[str]:
     return [*dict.fromkeys(one.target for one in sent if (one.type, one.operation) == (kind, operation))]
 
 
+def _settled(settings: ClusterState) -> Gap:
+    return Gap(_STORED.us + 4 * settings.far_us * (len(settings.datacenters) > 1))
+
+
+def _grace_period(settings: ClusterState) -> list[PlanStep]:
+    return [_settled(settings), SkipTime(min(settings.gc_grace_us, 365 * DAY) + DAY), Gap(MS)]
+
+
+def _with_caveat(
+    name: PromiseName, caveat: str, settings: ClusterState, replicas: tuple[str, ...]
+) -> Iterator[list[PlanStep]]:
+    settled, days, (first, *others) = _settled(settings), _grace_period(settings), replicas
+    down: list[PlanStep] = [Crash(first), Gap(MS + settings.detect_after_us)]
+    repaired: list[PlanStep] = [Gap(MS), Repair(), Gap(2 * settled.us)]
+    # A majority accepts it, but only one replica stores it.
+    lost = [Intercept(Drop, "commit", node, "op1") for node in others]
+    claim = [
+        *lost,
+        *_keep_behind(others, Drop, "op1"),
+        CompareAndSet("A", "x", "apple", via=first, level="ONE", serial_level="SERIAL"),
+    ]
+    match caveat:
+        case "early_expiry":
+            ahead = [Skew(node, 30 * SECOND) for node in replicas]
+            seen = [_READ] if name == "monotonic" else []
+            yield [structs.replace(_OLD, ttl_us=10 * SECOND), settled, *seen, *ahead, Gap(MS), _READ]
+        case "expired_hints":
+            changes = {"register": _OLD, "counter": Increment("A", "x"), "set": AddItem("A", "x", "apple")}
+            away = replicas if settings.write_to == "all" else replicas[: settings.w]
+            yield [*map(Crash, away), changes[settings.datatype], *days, *map(Restart, away), settled, _READ]
+        case "late_write":
+            purged = [Delete("B", "x"), *days, *repaired, *[Compact()] * (not settings.auto_compaction), Gap(MS)]
+            for node in reversed(replicas):
+                late = _delay("put_request", "op1", [node])
+                yield [*late, _OLD, *repaired, _READ, *purged, *_released(late), settled, *repaired, _READ]
+        case "expired_proposal":
+            yield [*claim, *down, *days, CompareAndSet("B", "x", "pear", via=others[0], level="ONE")]
+        case "unfinished_proposal":
+            serial = Read("B", "x", others[0], level="SERIAL")
+            replaced = [Delete("A", "x")] if name == "deleted" else [_NEW, structs.replace(_READ, level="ALL")]
+            yield [*claim, *replaced, *down, serial, Restart(first), *repaired, _READ]
+        case _:
+            raise KeyError(caveat)
+
+
 def _missed_delete(settings: ClusterState, replicas: tuple[str, ...]) -> Iterator[list[PlanStep]]:
-    settled = Gap(_STORED.us + 4 * settings.far_us * (len(settings.datacenters) > 1))
-    days: list[PlanStep] = [settled, SkipTime(min(settings.gc_grace_us, 365 * DAY) + DAY), Gap(MS)]
+    settled, days = _settled(settings), _grace_period(settings)
     days += [] if settings.auto_compaction else [Compact(), Gap(MS)]
     delete, repaired = Delete("A", "x"), [Repair(), settled, _READ]
     # A level may only be able to spare a node in one data center.

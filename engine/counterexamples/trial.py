@@ -8,9 +8,8 @@ import msgspec
 from msgspec import structs
 
 from engine import commands
-from engine.changes import OperationState
-from engine.checks import Operation, Verdict, converged, durable, linearizable, sessions, stays_deleted
-from engine.checks.history import from_states
+from engine.changes import Change, ClusterState, NoteState, OperationState
+from engine.checks import Operation, Verdict, converged, durable, from_changes, linearizable, sessions, stays_deleted
 from engine.cluster import has_siblings
 from engine.cluster.actor import Role, Wake
 from engine.cluster.cluster import Cluster
@@ -223,8 +222,11 @@ class Trial(Simulation):
 
     def _history(self) -> list[Operation]:
         """Return the operations so far. Call it before ``snapshot``, which clears the journal's lines."""
-        last = {str(name): state for _, name, state in self._journal.lines if isinstance(state, OperationState)}
-        return from_states(last)
+        kinds = OperationState, ClusterState, NoteState
+        lines = self._journal.lines
+        return from_changes(
+            Change(at_us, one.kind, str(name), one) for at_us, name, one in lines if isinstance(one, kinds)
+        )
 
     def _judge(self) -> Verdict:
         guarantee, settings = self._space.guarantee, self._cluster.settings

@@ -90,7 +90,7 @@ def shared(settings: Settings, write: Level, read: Level, places: Collection[str
         places: The data centers in which the coordinators may be. By default, that's all of them.
     """
     datacenters = settings.datacenters
-    if write == "ANY" and settings.hint_window_us and (not datacenters or any(one.gets_hints for one in datacenters)):
+    if write == "ANY":
         return 0
     copies: dict[str | None, int] = {one.name: one.n for one in datacenters} or {None: settings.n}
 
@@ -109,14 +109,14 @@ def overlaps(settings: Settings, write: Level, read: Level, places: Collection[s
 
 
 def homes(settings: Settings) -> Datacenters:
-    """Return the data centers that have clients. The first one has all that aren't listed."""
-    return tuple(one for place, one in enumerate(settings.datacenters) if one.clients or not place)
+    """Return the data centers that have copies or clients. The first one has all clients that aren't listed."""
+    return tuple(one for place, one in enumerate(settings.datacenters) if one.n or one.clients or not place)
 
 
 def spare(settings: Settings, level: Level, places: Datacenters = ()) -> int:
     """Return how many replicas a level can do without in the worst place. Below 0, some client can never meet it.
 
-    The coordinator is in one of ``places``, or by default in any data center that has clients.
+    The coordinator is in one of ``places``, or by default in any of ``homes``.
     """
     copies = {None: settings.n} | {one.name: one.n for one in settings.datacenters}
     return min(

@@ -21,7 +21,7 @@ from engine.values import Siblings
 SESSION_NEEDS = {
     "session": Need(
         "Each client remembers the newest version that it has written or read, and accepts no older one. Its read fails"
-        " if no replica that it reaches has that version. What a compare-and-set finds isn't covered.",
+        " if no replica that it reaches has that version.",
         lambda s: s.session == "version",
     )
 }

@@ -433,11 +433,12 @@ export interface VerdictState {
  *
  * It didn't return `value`, from the newer `write`, which `client` had known since `known_us`. `missed`:
  * that client had got OK for the write. `outranked`: the same, but the older value has the higher version, so nodes
- * prefer it. `inversion`: that client had read the newer value.
+ * prefer it. `inversion`: that client had read the newer value. `expired`: the read found a value that had
+ * expired before its TTL was over.
  */
 export interface StaleReadState {
   readonly kind: "stale_read";
-  readonly reason: "inversion" | "missed" | "outranked";
+  readonly reason: "expired" | "inversion" | "missed" | "outranked";
   readonly write: string;
   readonly value: string;
   readonly client: string;

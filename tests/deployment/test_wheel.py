@@ -1,5 +1,6 @@
 """Build and install a real wheel as a user would, and check what tracked files contain."""
 
+import ast
 import hashlib
 import json
 import os
@@ -169,8 +170,10 @@ def test_npm_packages_have_exact_versions() -> None:
 def _imported(*folders: str) -> set[str]:
     """Return the packages that the code imports, except for the standard library and our own."""
     files = [file for folder in folders for file in (ROOT / folder).rglob("*.py")]
-    imports = re.compile(r"^ *(?:from (\w+)[\w.]* import |import (\w+)[\w.]*(?: as \w+)?$)", re.M)
-    found = {one or other for file in files for one, other in imports.findall(file.read_text())}
+    nodes = [node for file in files for node in ast.walk(ast.parse(file.read_text()))]
+    names = [alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names]
+    names += [node.module for node in nodes if isinstance(node, ast.ImportFrom) and node.module]
+    found = {name.partition(".")[0] for name in names}
     return found - sys.stdlib_module_names - {*PACKAGES, "tests"}
 
 

@@ -3,7 +3,9 @@
 import io
 import random
 from collections import Counter
+from dataclasses import replace
 from itertools import permutations
+from math import inf
 from typing import Any
 
 import pytest
@@ -32,7 +34,8 @@ from engine.guarantees import KEPT_DISKS, Rule
 from engine.protocols.quorum.merge import merge_all
 from engine.scenarios.presets import CASSANDRA, DYNAMO, RIAK
 from engine.units import MS
-from tests.engine.properties.guarantees import has_right_items, has_right_sum
+from tests.judge.disks import has_right_items, has_right_sum
+from tests.judge.observations import observe
 from tests.support.engine import Story, story_of
 from tests.support.random_runs import Run
 from webapp.histories import read_histories
@@ -155,7 +158,11 @@ def test_a_workload_does_not_make_the_state_grow(datatype: str) -> None:
 
 def random_run(seed: int, **settings: Any) -> Run:
     """Return a run with all faults that keep the disks, after the nodes have gossiped."""
-    run = Run(Rule("convergence", STRATEGIES, needs=("gossip",), faults=KEPT_DISKS), seed, fixed=settings)
+    run = Run(
+        Rule("convergence", STRATEGIES, needs=("gossip",), faults=KEPT_DISKS),
+        seed,
+        fixed=settings | {"tombstone_gc": "never"},
+    )
     run.end_faults()
     for _ in range(30):
         if converged(run.sim.snapshot(), run.sim.replicas_of).word == "ok":
@@ -171,13 +178,18 @@ RUNS = [8, pytest.param(600, marks=pytest.mark.long)]
 def test_a_counter_converges_to_its_increments(runs: int) -> None:
     """Each acknowledged increment counts. One can only count more often if it was sent more often."""
     for seed in range(runs):
-        assert has_right_sum(random_run(seed, datatype="counter"), once=False), seed
+        run = random_run(seed, datatype="counter")
+        retries = {one.id: one.fields.attempt - 1 for one in run.changes if one.kind == "operation" and one.fields.via}
+        for name, key in observe(run.changes).items():
+            key.calls += [replace(call, end=inf) for call in key.calls for _ in range(retries.get(call.name, 0))]
+            assert has_right_sum(key, run.stored(name)), seed
 
 
 @pytest.mark.parametrize("runs", RUNS)
 def test_a_set_converges_to_the_adds_that_no_remove_has_seen(runs: int) -> None:
     for seed in range(runs):
-        assert has_right_items(random_run(seed, datatype="set")), seed
+        run = random_run(seed, datatype="set")
+        assert all(has_right_items(key, run.stored(name)) for name, key in observe(run.changes).items()), seed
 
 
 @pytest.mark.parametrize("runs", [3, pytest.param(200, marks=pytest.mark.long)])

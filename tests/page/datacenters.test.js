@@ -101,7 +101,7 @@ test("at ANY, a hint is enough, and no quorum is drawn", async () => {
     [41, write("fig", { level: "ANY" })],
   ];
   const page = await openPage(await runAt(44, commands, START));
-  await page.shows("#caption", "a hint is enough for ANY.");
+  await page.shows("#caption", "No replica acknowledged it, but ANY is OK without one.");
   await page.shows("#caption", "keeps it as a hint for n9.");
   await page.gone(".area");
 });

@@ -32,6 +32,16 @@ test("Show me plays a stale read, then the same faults with a fix that the room 
   assert.match(page.text("#overlap"), /> \d Quorums overlap$/);
 });
 
+test("a check mark names its exception once a value has a TTL, and shows it", async () => {
+  const sandbox = await openPage();
+  await sandbox.shows(`${FRESH} .caveat[data-fine-print=true]`, "clocks disagree");
+  await sandbox.command({ type: "write", client: "A", key: "x", value: "plum", ttl_us: 10_000_000 });
+  await sandbox.press(`${FRESH} .caveat[data-fine-print=false] button`, "Show me");
+  await sandbox.press(".walkthrough-dots :last-child");
+  await sandbox.shows(CAPTION, "long before its TTL is over");
+  await sandbox.shows("#counterexample g[data-client=B]", "The value expired too early.");
+});
+
 test("in the first sandbox, the fix for a write that happens twice asks for versions, even after a write", async () => {
   const sandbox = await openPage();
   await sandbox.command({ type: "configure", w: 4 });

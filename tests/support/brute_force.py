@@ -48,7 +48,7 @@ def _after(op: Operation, state: State) -> State | None:
         case "read":
             return state if op.value == value and op.expected in (None, version) else None
         case "write" | "delete":
-            return written if op.expires in (None, value) else None
+            return written
         case "append":
             return f"{value or ''}{op.value}", version + 1
         case "cas":

@@ -10,7 +10,7 @@ import msgspec
 from msgspec import inspect as shapes
 
 from engine.changes import STATES, Answer, Change, Sibling
-from engine.checks.guarantees import NEEDS, RULES, survives
+from engine.checks.guarantees import CAVEATS, NEEDS, RULES, survives
 from engine.cluster import first_settings
 from engine.commands import Configure
 from engine.datacenters import Datacenter
@@ -20,6 +20,7 @@ from engine.operations import OPERATION_TYPES, OperationType
 from engine.outcomes import OUTCOMES
 from engine.scenario import Scenario
 from engine.values import Version
+from tests.real_databases import report
 from tests.support import ROOT, reference
 from tests.support.reference import table
 from tests.support.site_protocol import ALL_REFUSALS, REQUESTS
@@ -229,7 +230,11 @@ def guarantees() -> str:
         "`make generate` generates this page from `engine/protocols/*/guarantees.py`. Don't edit it.\n",
         "These tables show which guarantees you get with which settings. If the cluster has everything that a row"
         " needs, the guarantee holds in every run, despite any faults that the row lists. If one thing is missing, some"
-        " run violates the guarantee. `python -m tests.engine.properties.guarantees` checks both with random runs.\n",
+        " run violates the guarantee. So does each exception below a table: real databases have them, too. To watch"
+        " one, open *Fine print* on the guarantees card, and click *Show me*."
+        " `python -m tests.engine.properties.guarantees` checks all of this with random runs.\n",
+        "All guarantees assume that no write has its own timestamp, and all but *Stays deleted* that no tombstone is"
+        " purged. For monotonic reads and read your writes, what a compare-and-set finds doesn't count as a read.\n",
         "The members change when you add or remove a node, or change n. A row can only hold if its needs are still met"
         " afterward: with a leader and four nodes, w = 2 is no longer a majority. If you change w or r but not n, no"
         " data moves, so a read can miss an earlier write. Promoting a leader by hand is a failover, too.\n",
@@ -253,6 +258,7 @@ def guarantees() -> str:
             f"## {guarantee.replace('_', ' ').capitalize()}\n",
             f"{meaning}\n",
             table(("strategy", "needs", "holds despite", "holds while members change"), rows),
+            *(f"**Exception:** {one.meaning}\n" for one in CAVEATS.values() if guarantee in one.guarantees),
         ]
     parts += [
         "## Crashes\n",
@@ -296,6 +302,7 @@ FILES = {
     "static/js/protocol.d.ts": types,
     "static/js/model/operation_types.js": operations,
     "docs/ideas/glossary.md": glossary,
+    "docs/ideas/real-databases.md": report.page,
     "docs/reference/protocol.md": docs,
     "docs/reference/guarantees.md": guarantees,
     "docs/reference/python.md": reference.python,

@@ -9,8 +9,8 @@ from collections.abc import Hashable, Iterator
 from msgspec import UNSET, Struct, structs
 
 from engine import Scenario, Simulation
-from engine.checks import Operation, linearizable
-from engine.checks.history import from_states
+from engine.changes import Change
+from engine.checks import Operation, from_changes, linearizable
 from engine.commands import Command, Configure, Deliver
 from engine.counterexamples.space import Program
 
@@ -78,7 +78,9 @@ class _State(Struct):
         return _State(sim, tuple(waiting), actors, started, ended, step)
 
     def history(self) -> list[Operation]:
-        operations = from_states({name: self.sim.get("operation", name) for name in self.started})
+        operations = from_changes(
+            Change(0, "operation", name, self.sim.get("operation", name)) for name in self.started
+        )
         return [structs.replace(op, start_us=self.started[op.id], end_us=self.ended.get(op.id)) for op in operations]
 
     def key(self) -> Hashable:

@@ -62,7 +62,10 @@ CHECKING: dict[str, Callable[[int], str]] = {
     "appends of all lengths": lambda size: _concurrent(
         (("append", "a" * (size // 2000 + 2**power)) for power in range(16)), last=("get", "a" * (size // 2))
     ),
-    "long writes": lambda size: _concurrent(("write", f"{'a' * (size // 25)}{value % 23}") for value in range(24)),
+    # Only values that something asks for make a search large.
+    "long writes": lambda size: _concurrent(
+        (f, f"{'a' * (size // 50)}{value % 23}") for f in ("write", "read") for value in range(24)
+    ),
     "many writes": lambda size: _concurrent(("write", value % 2) for value in range(size // 45)),
     "many reads": lambda size: _concurrent([("write", 1)] * 20, (("read", value) for value in range(size // 50))),
     "many compare-and-sets": lambda size: _concurrent(

@@ -3,6 +3,7 @@
 ``python -m tests.support.programs browser firefox services containers open-edx`` gets what's missing. The browser
 comes from Playwright's installer, into the user's cache. System packages are only installed by root, with apt. A test
 whose program is still missing doesn't run, and the last lines of the report say so (tests/conftest.py).
+The tests of Garage and Swift install these themselves, and fail if they can't.
 """
 
 import argparse
@@ -97,12 +98,42 @@ def open_edx_python() -> Path:
 
 
 def provide_open_edx() -> None:
-    uv, where = (sys.executable, "-m", "uv"), str(OPEN_EDX)
-    if not (OPEN_EDX / "ready").exists():
-        print(f"Installing {_OPEN_EDX_PACKAGE} into {where} ...", flush=True)
-        is_created = _run(*uv, "venv", "--clear", "--python", sys.executable, where)
-        if is_created and _run(*uv, "pip", "install", "--python", where, _OPEN_EDX_PACKAGE, "pyjwt[crypto]"):
-            (OPEN_EDX / "ready").touch()
+    _provide_python(OPEN_EDX, _OPEN_EDX_PACKAGE, "pyjwt[crypto]")
+
+
+def swift_python(version: str) -> str:
+    """Return the Python that has OpenStack Swift. Install it if it's missing, or fail the test."""
+    home = Path(sys.prefix) / f"swift-{version}"
+    if not _provide_python(home, f"swift=={version}"):
+        pytest.fail(f"{MISSING}Swift {version}, and installing it failed. The output says why.", pytrace=False)
+    return str(home / "bin" / "python")
+
+
+def garage(version: str) -> str:
+    """Return Garage's path. Install it if it's missing, or fail the test."""
+    home = Path(sys.prefix) / f"garage-{version}"
+    installed = str(home / "bin" / "garage")
+    if find(installed):
+        return installed
+    if (own := find("garage")) and version in subprocess.check_output([own, "--version"], text=True):
+        return own
+    conda = find("micromamba") or find("mamba") or find("conda")
+    package = ("--override-channels", "--channel", "conda-forge", f"garage={version}")
+    if not (conda and _run(conda, "create", "--yes", "--prefix", str(home), *package)):
+        advice = f"{conda} couldn't install it" if conda else "Installing it needs micromamba, mamba, or conda"
+        pytest.fail(f"{MISSING}Garage {version} in PATH. {advice}.", pytrace=False)
+    return installed
+
+
+def _provide_python(home: Path, *packages: str) -> bool:
+    """Create a virtual environment with these packages, unless it exists. Return whether it's ready."""
+    uv, ready = (sys.executable, "-m", "uv"), home / "ready"
+    if not ready.exists():
+        print(f"Installing {packages[0]} into {home} ...", flush=True)
+        is_created = _run(*uv, "venv", "--clear", "--python", sys.executable, str(home))
+        if is_created and _run(*uv, "pip", "install", "--python", str(home), *packages):
+            ready.touch()
+    return ready.exists()
 
 
 def provide_packages(group: str) -> None:

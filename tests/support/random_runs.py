@@ -14,22 +14,23 @@ from msgspec import structs
 
 from engine import Scenario, Simulation, commands
 from engine.changes import Change, ClusterState, MessageState, NodeState, NoteState, OperationState
-from engine.checks.guarantees import missing
+from engine.checks.guarantees import CAVEATS, caveats, missing
 from engine.cluster import PROTOCOLS, first_settings, protocol_of
 from engine.commands import COMMANDS, Command, Configure
 from engine.datacenters import Datacenters, datacenter_of, lay_out
 from engine.guarantees import Guarantee, Rule
-from engine.operations import OperationKind, writes
+from engine.operations import TOMBSTONE, OperationKind, writes
 from engine.outcomes import Refused
 from engine.protocols.levels import quorums_of
 from engine.settings import FIXED_SETTINGS, majority
-from engine.units import DAY, MS
+from engine.units import DAY, HOUR, MS, SECOND
 from engine.values import Level, ReadLevel, Version, WriteLevel
 from tests.support.catalog import note_facts
 
 NOTES = note_facts()
 KEYS = "xy"
 NODES_MAX = 7
+MINUTE = 60 * SECOND
 # All settings but n, w, and r.
 SETTINGS: dict[str, Sequence[Any]] = {
     "strategy": ("client", "coordinator", "leader"),
@@ -69,7 +70,7 @@ OPT_IN: dict[str, dict[str, Sequence[Any]]] = {
     "crdt": {"merge": ("crdt", "timestamps", "siblings", "lww")},
     "session": {"session": ("none", "sticky", "version"), "follower_reads": (False, True, True)},
 }
-# Only the runs about deletes draw these.
+# The runs about deletes draw these, and half of the others.
 DELETE_SETTINGS: dict[str, Sequence[Any]] = {
     "tombstone_gc": ("never", "timeout", "repair"),
     "gc_grace_us": (0, 10 * MS, 10 * DAY),
@@ -114,6 +115,7 @@ def _with_levels(rule: Rule, drawn: Scenario, rng: random.Random) -> Scenario:
     """Add Cassandra's settings to a cluster, and usually data centers."""
     more = {name: rng.choice(values) for name, values in CASSANDRA_SETTINGS.items()}
     more |= {name: rng.choice(DELETE_SETTINGS[name]) for name in ("timestamps", "ties")}
+    more |= {"versions": "clock"} if rng.random() < 0.4 else {}  # Paxos needs timestamps.
     drawn = structs.replace(drawn, settings=structs.replace(drawn.settings, **more))
     count = rng.choice((2, 3) if rule.is_local else (0, 1, 2, 2, 3))
     copies = [rng.choice((1, 2, 3, 3) if place == 0 else (0, 1, 2, 3, 3)) for place in range(count)]
@@ -135,6 +137,8 @@ def scenario(rule: Rule, rng: random.Random, without: str | None = None) -> Scen
     while True:
         settings = {name: rng.choice(values) for name, values in SETTINGS.items()}
         settings |= {name: rng.choice(values) for need in rule.needs for name, values in OPT_IN.get(need, {}).items()}
+        if rng.random() < 0.5:
+            settings = {name: rng.choice(values) for name, values in DELETE_SETTINGS.items()} | settings
         # Quorums that are only just large enough leave no room for mistakes.
         w = rng.choice((majority(n), rng.randint(1, n)))
         r = rng.choice((n - w + 1, rng.randint(1, n)))
@@ -155,13 +159,18 @@ def scenario(rule: Rule, rng: random.Random, without: str | None = None) -> Scen
 class Run:
     """A random run of a cluster that a rule applies to. Its settings never lose anything that the rule needs.
 
+    A rule without needs promises nothing. Its runs do whatever a learner can do.
+
     Args:
         without: A need that the cluster lacks from the beginning.
-        fault: A fault that happens although the rule doesn't cover it.
+        fault: A fault or a caveat that happens although the rule doesn't cover it.
         skipped: Steps to leave out, to make a run shorter.
         fixed: Settings that aren't drawn, such as ``datatype``.
+        steps_max: The most moves that it makes.
+        values: What clients write. By default, each write has its own value.
 
     Attributes:
+        avoided: The caveats that the run stays clear of.
         log: The accepted commands, each with its time.
         newest: The newest version that has been acknowledged or read, with its write, by key and type of operation.
         was_at_risk: Whether a quorum could have missed one of them at some point, even if none did.
@@ -175,10 +184,14 @@ class Run:
         fault: str | None = None,
         skipped: Iterable[int] = (),
         fixed: dict[str, Any] | None = None,
+        steps_max: int = 50,
+        values: Sequence[str] = (),
     ) -> None:
         self.rng = rng = random.Random(seed)
-        self.rule, self.faults = rule, {*rule.faults, fault}
+        self.rule, self.faults, self.values = rule, {*rule.faults, fault}, values
         self.scenario = scenario(rule, rng, without)
+        while fault in CAVEATS and fault not in caveats(rule.guarantee, first_settings(self.scenario)):
+            self.scenario = scenario(rule, rng)
         self.places = random.Random(f"places {seed}")
         n = self.scenario.settings.n
         can_spread = "datacenters" in PROTOCOLS[self.scenario.settings.strategy].settings and not has_levels(rule)
@@ -186,10 +199,10 @@ class Run:
         if can_spread and n and not (without or fault) and self.places.random() < 0.3:
             first = self.places.randint(1, n)
             self.scenario = with_datacenters(self.scenario, datacenters(self.places, (first, n - first)))
+        if "expired_hints" in caveats(rule.guarantee, first_settings(self.scenario)):
+            fixed = {"gc_grace_us": 10 * DAY}  # Otherwise, they'd expire without any skipped time.
         self.scenario = structs.replace(self.scenario, settings=structs.replace(self.scenario.settings, **fixed or {}))
         self.sim = Simulation(self.scenario, seed)
-        self.deletes = random.Random(f"deletes {seed}")
-        self.delete_share = self.deletes.choice((0, 0.2, 0.5))
         self.variants = random.Random(f"variants {seed}")
         self.changes: list[Change] = []
         self.log: list[tuple[int, Command]] = []
@@ -200,6 +213,7 @@ class Run:
         self.was_at_risk = False
         self.settings: ClusterState
         self.wait(0)
+        self._choose_operations()
         share = rng.choice((0.1, 0.2, 0.5))
         moves = [
             move
@@ -207,24 +221,41 @@ class Run:
             if needed in self.faults | {None} and (rng.random() < share or needed in (fault or "", "skipped_days"))
         ]
         moves += [_leave_data] if fault == "unmoved_data" else []
-        if has_levels(rule):
-            # Without purges, these must do no harm.
-            moves += [move for move in (_maintain, _skip_time) if self.places.random() < share / 2]
+        moves += [_outage, _late_write, _expiry] * (fault in self.caveats)
+        moves += [move for move in (_maintain, _skip_time, _outage, _late_write, _expiry) if rng.random() < share]
+        moves += [_outage] * 2 * (has_levels(rule) and self.settings.versions == "clock" and self.cas_share > 0)
+        moves += [_missed_write] * (1 + len(moves) // 2) * (not rule.needs)
         # A later write hides that an earlier one was lost, so some runs have few.
         usual = rng.choice(((_write, _read), (_write, *[_read] * 7)))
         pauses = rng.choice(((0, 500, MS, 3 * MS), (0, MS, 3 * MS, 10 * MS, 60 * MS)))
-        self.steps = rng.randint(10, 50)
+        self.steps = rng.randint(steps_max // 5, steps_max)
         self.own_share = rng.choice((0, 0, 0.5))
         for step in sorted(set(range(self.steps)).difference(skipped)):
             # Each step has its own random numbers, so leaving one out changes the others as little as possible.
             self.rng = rng = random.Random(seed * 100 + step)
-            self.deletes.seed(f"deletes {seed} {step}")
             self.places.seed(f"places {seed} {step}")
             self.variants.seed(f"variants {seed} {step}")
             for part in rng.choice(moves if moves and rng.random() < 0.5 else usual)(self):
                 self.do(part)
             self.wait(rng.choice(pauses))
         self.rng = random.Random(-seed)
+
+    def _choose_operations(self) -> None:
+        """Choose how often a write is a delete, a compare-and-set, or has a TTL, as far as the rule covers that."""
+        rng, rule = self.variants, self.rule
+        self.caveats = caveats(rule.guarantee, self.settings) if rule.needs else ()
+        self.avoided = {*self.caveats} - self.faults
+        self.delete_share, self.ttl_share = rng.choice((0, 0.2, 0.5)), rng.choice((0, 0, 0.3, 0.7))
+        self.cas_share = rng.choice((0, 0, 0.3, 0.7))
+        # How much time has been skipped in all, and while something was in progress.
+        self.skipped_us = self.late_us = 0
+        if rule.guarantee == "one_winner":
+            self.cas_share, self.ttl_share = 0.5 if "plain_writes" in self.faults else 1, 0
+        if self.avoided & {"racing_conditions", "unfinished_proposal"}:
+            self.cas_share = 0
+        # Only one guarantee covers purges.
+        if rule.needs and rule.guarantee != "stays_deleted" and self.settings.tombstone_gc != "never":
+            self.delete_share = self.ttl_share = 0
 
     def do(self, *steps: Command | int) -> None:
         """Apply commands, unless they're refused. A number is a pause in microseconds."""
@@ -251,14 +282,20 @@ class Run:
                 self.nodes[change.id] = state
             elif isinstance(state, ClusterState):
                 self.settings = state
-            elif isinstance(state, NoteState):
+            elif isinstance(state, NoteState) and self.settings.strategy in self.rule.strategies:
                 assert state.facts.keys() >= NOTES[state.code], state
             elif change.kind == "node":
                 self.nodes.pop(change.id, None)
-            elif isinstance(state, OperationState) and state.outcome == "ok" and state.version:
+            elif (
+                isinstance(state, OperationState)
+                and state.outcome == "ok"
+                and state.version
+                and state.applied is not False
+            ):
                 seen = state.version, state.write
                 self.newest[state.key, state.type] = max(seen, self.newest.get((state.key, state.type), seen))
-        self.was_at_risk |= any(self._can_miss(*which, *seen) for which, seen in self.newest.items())
+        if changes:
+            self.was_at_risk |= any(self._can_miss(*which, *seen) for which, seen in self.newest.items())
 
     def _can_miss(self, key: str, kind: OperationKind, version: Version, write: str | None) -> bool:
         """Return True if enough nodes for a read or an election lack a value that the rule protects.
@@ -298,6 +335,10 @@ class Run:
                 self.do(commands.Release(message))
             self.do(20 * MS, *(commands.Read(self.clients[0], key) for key in KEYS), 10 * MS)
         self.wait(200 * MS)
+
+    def stored(self, key: str) -> str | None:
+        """Return the value that a key's first replica has."""
+        return getattr(self.sim.get("record", f"{self.sim.replicas_of(key)[0]}/{key}"), "value", None)
 
     # What the moves choose from
 
@@ -344,10 +385,11 @@ class Run:
         return self.rng.choice(self.flying(*types) or ["m0"])
 
     def keeps_needs(self, **changed: Any) -> bool:
-        """Return True if other settings lack the same needs, and can do without the same ones."""
+        """Return True if other settings lack the same needs, can do without the same ones, and add no caveat."""
         both = self.settings, structs.replace(self.settings, **changed)
         guarantee = self.rule.guarantee
-        return len({(missing(self.rule, one), lacks(guarantee, one) == (), is_possible(one)) for one in both}) == 1
+        rows = {(missing(self.rule, one), lacks(guarantee, one) == (), is_possible(one)) for one in both}
+        return len(rows) == 1 and {*caveats(guarantee, both[1])} <= {*caveats(guarantee, both[0])}
 
 
 # Moves. Each returns commands and pauses.
@@ -364,7 +406,9 @@ def _operation(run: Run, quorum: int) -> tuple[str, str, str | None, int | None]
 
 def _write(run: Run) -> Steps:
     """Write or delete. So every fault that comes in the middle of a write also comes in the middle of a delete."""
-    if run.rule.guarantee == "one_winner" and not ("plain_writes" in run.faults and run.variants.random() < 0.5):
+    has_conditions = protocol_of(run.settings).has_compare_and_set and run.settings.datatype == "register"
+    has_conditions &= run.settings.versions in (("clock",) if has_levels(run.rule) else ("counter", "ask", "clock"))
+    if has_conditions and run.variants.random() < run.cas_share:
         yield from _compare_and_set(run)
         return
     client, key, via, w = _operation(run, run.settings.w)
@@ -378,19 +422,29 @@ def _write(run: Run) -> Steps:
             counts if run.settings.datatype == "counter" else [*sets, commands.Clear(client, key)]
         )
         return
-    is_delete = run.deletes.random() < run.delete_share
-    value = f"v{len(run.log)}"
-    write = commands.Delete(client, key, via, w) if is_delete else commands.Write(client, key, value, via, w)
-    if "skipped_days" in run.faults and not is_delete:
-        write = structs.replace(write, ttl_us=run.deletes.choice((None, None, None, 5 * MS, DAY)))
+    rng, write = run.variants, commands.Write(client, key, _value(run), via, w)
+    if rng.random() < run.delete_share:
+        write = commands.Delete(client, key, via, w)
+    elif rng.random() < run.ttl_share and "tombstone_gc" in protocol_of(run.settings).settings:
+        write = structs.replace(write, ttl_us=rng.choice((5 * MS, 30 * MS, 20 * SECOND, DAY)))
+    if not run.rule.needs and run.settings.versions == "clock" and rng.random() < 0.1:
+        write = structs.replace(write, timestamp_us=rng.choice((1, SECOND)))
     yield structs.replace(write, level=run.level(run.settings.write_level))
 
 
+def _value(run: Run) -> str:
+    return run.variants.choice(run.values) if run.values else f"v{len(run.log)}"
+
+
 def _compare_and_set(run: Run) -> Steps:
-    """Expect a value that some node has, or none."""
+    """Expect a value that some node has, or none. Commit at any level, unless the rule relies on that of writes."""
     client, key, via, _ = _operation(run, run.settings.w)
     record = run.sim.get("record", f"{run.node()}/{key}")
-    yield commands.CompareAndSet(client, key, f"v{len(run.log)}", record.value if record else None, via)
+    expected = record.value if record and record.value != TOMBSTONE else None
+    is_free = has_levels(run.rule) and run.rule.guarantee in ("one_winner", "stays_deleted", "convergence")
+    is_free |= "unfinished_proposal" in run.faults
+    level = run.variants.choice((None, *["ONE"] * 6, *get_args(WriteLevel))) if is_free else None
+    yield commands.CompareAndSet(client, key, _value(run), expected, via, level=level)
 
 
 def _read(run: Run) -> Steps:
@@ -413,7 +467,7 @@ def _workload(run: Run) -> Steps:
     if run.rule.guarantee == "one_winner":
         return
     is_late = any(run.messages[name].type == "client_request" for name in run.held) or run.rng.random() < 0.1
-    count = 400 if is_late and run.held and len(run.changes) < 3_000 else 5
+    count = 400 if is_late and run.rule.needs and run.held and len(run.changes) < 3_000 else 5
     yield from (commands.Workload(2_000, read_share=0.1), count * MS // 2, commands.Workload(0))
 
 
@@ -474,10 +528,7 @@ def _drop(run: Run) -> Steps:
         yield commands.Drop(run.message())
         return
     run.do(*_write(run))
-    for _ in range(10):
-        if not run.flying("put_request"):
-            run.wait(MS // 2)
-    yield from map(commands.Drop, run.flying("put_request")[1:])
+    yield from map(commands.Drop, _until_stored(run, *KEYS)[1:])
     yield from (2 * MS, *_read(run), 5 * MS)
     if has_levels(run.rule):
         yield from _reads_in_turn(run)
@@ -487,7 +538,10 @@ def _reads_in_turn(run: Run) -> Steps:
     """Let one client read a few times. A coordinator asks few replicas, so it takes several to miss a write."""
     client = run.rng.choice(run.clients)
     for _ in range(3):
-        yield from (commands.Read(client, "x", run.coordinator()), 4 * MS + 2 * run.settings.far_us)
+        yield from (
+            commands.Read(client, "x", run.coordinator()),
+            4 * MS + 2 * run.settings.far_us * bool(run.settings.datacenters),
+        )
 
 
 def _duplicate(run: Run) -> Steps:
@@ -594,10 +648,118 @@ def _maintain(run: Run) -> Steps:
     yield from (run.rng.choice((commands.Repair, commands.Repair, commands.Compact))(node), 5 * MS)
 
 
+def _skew(run: Run) -> Steps:
+    if not (run.ttl_share and "early_expiry" in run.avoided):
+        most_us = run.rng.choice((50 * MS, MINUTE))
+        yield commands.Skew(run.actor(), run.rng.randint(-most_us, most_us))
+
+
+def _expiry(run: Run) -> Steps:
+    """Read a value before and after some clocks, or all, pass the end of its TTL."""
+    if not run.ttl_share:
+        return
+    client = run.rng.choice(run.clients)
+    read = commands.Read(client, "x", run.coordinator())
+    yield from (
+        commands.Write(client, "x", _value(run), run.coordinator(), ttl_us=20 * SECOND),
+        run.rng.choice((MS, 15 * MS)),
+        read,
+        10 * MS,
+    )
+    if "early_expiry" in run.avoided or run.rng.random() < 0.3:
+        yield from _skip(run, MINUTE)
+    else:
+        yield from (commands.Skew(node, MINUTE) for node in list(run.nodes) if run.rng.random() < 0.5)
+    yield from (read, 10 * MS, *_reads_in_turn(run))
+
+
+def _skip(run: Run, duration_us: int) -> Steps:
+    """Skip time, even in the middle of an operation, unless that leads to a caveat. Two clocks differ by 2 minutes."""
+    if "expired_proposal" in run.avoided:
+        kept_us = max(run.settings.gc_grace_us, 30 * MINUTE)
+        duration_us = min(duration_us, kept_us - 3 * MINUTE - run.skipped_us)
+    if "expired_hints" in run.avoided:
+        duration_us = min(duration_us, run.settings.gc_grace_us - 3 * MINUTE - run.skipped_us)
+    if "late_write" in run.avoided and run.late_us + duration_us > HOUR - 3 * MINUTE:
+        yield from (*map(commands.Release, run.held), *map(commands.Thaw, run.nodes), 300 * MS)
+        while run.messages:
+            yield commands.Drop(next(iter(run.messages)))
+    else:
+        run.late_us += duration_us
+    run.skipped_us += duration_us
+    if duration_us:
+        yield commands.SkipTime(duration_us)
+
+
+def _until_stored(run: Run, *keys: str) -> list[str]:
+    """Wait until the requests that store a value of these keys are in flight, and return them."""
+    for _ in range(40):
+        if found := [name for name in run.flying("put_request", "commit") if run.messages[name].key in keys]:
+            return found
+        run.wait(MS // 2)
+    return []
+
+
+def _on(key: str, steps: Steps) -> Steps:
+    """Move operations to another key. If no other move writes it, nothing hides what becomes of it."""
+    for step in steps:
+        yield structs.replace(step, key=key, **{"expected": None} if hasattr(step, "expected") else {})
+
+
+def _replace(run: Run, client: str, key: str) -> Steps:
+    """Read a key, and then delete or write it, if the run has plain writes."""
+    via = run.coordinator()
+    if run.cas_share < 1 and run.settings.datatype == "register":
+        change = (
+            commands.Delete(client, key, via) if run.delete_share else commands.Write(client, key, _value(run), via)
+        )
+        yield from (commands.Read(client, key, via), 10 * MS, change, 15 * MS, commands.Read(client, key, via), 10 * MS)
+
+
+def _outage(run: Run) -> Steps:
+    """Let a write reach only some nodes. Then these, or all replicas, are away for hours or days."""
+    rng, client, key = run.rng, run.rng.choice(run.clients), f"k{len(run.log)}"
+    away = [*run.sim.replicas_of(key)] if rng.random() < 0.2 else []
+    run.do(*map(commands.Crash, away), *_on(key, _write(run)))
+    if not away and (messages := _until_stored(run, key)):
+        kept = run.messages[messages.pop(rng.randrange(len(messages)))]
+        away = [kept.target, *[kept.source] * rng.randint(0, 1)]
+        yield from (*map(commands.Drop, messages), 10 * MS, *_replace(run, client, key))
+    yield from (5 * MS, *map(commands.Crash, away), 15 * MS)
+    yield from _skip(run, rng.choice((MINUTE, 4 * HOUR, 11 * DAY)))
+    following = _compare_and_set if run.cas_share and run.settings.datatype == "register" else _write
+    yield from (*_on(key, rng.choice((following, following, _read))(run)), 30 * MS, *map(commands.Restart, away))
+    yield commands.Read(client, key, run.coordinator())
+
+
+def _late_write(run: Run) -> Steps:
+    """Hold up a write twice on its way, while another overtakes it. No single message is an hour late."""
+    key = f"k{len(run.log)}"
+    run.do(*_on(key, _write(run)))
+    for is_last in (False, True):
+        held = _until_stored(run, key)[-1:] if is_last else run.flying("client_request", "get_request")
+        yield from map(commands.Hold, held)
+        yield from () if is_last else _replace(run, run.rng.choice(run.clients), key)
+        yield from _skip(run, run.rng.choice((25, 40, 55)) * MINUTE)
+        yield from (commands.Repair(), 10 * MS, commands.Compact(), *map(commands.Release, held))
+
+
+def _missed_write(run: Run) -> Steps:
+    """Let a node miss a write, and read from that node. Sometimes, a write in between finds all nodes down."""
+    rng, node, client = run.rng, run.rng.choice(run.sim.replicas_of("x")), run.rng.choice(run.clients)
+    read, others = commands.Read(client, "x"), [one for one in run.nodes if one != node]
+    yield from (commands.Crash(node), *_write(run), 12 * MS, read, 8 * MS, *map(commands.Crash, others))
+    if rng.random() < 0.3:
+        yield from (*_write(run), rng.choice((0, 15 * MS)))
+    yield from (commands.Restart(node), *[commands.Promote(node)] * rng.randint(0, 1))
+    # Each protocol refuses what it doesn't offer.
+    yield from (structs.replace(read, read_from="one", via=node), structs.replace(read, level="ONE", via=node))
+    yield from (structs.replace(read, r=1), 10 * MS, commands.RestartAll())
+
+
 def _skip_time(run: Run) -> Steps:
-    """Let days pass, often after a delete that a replica has missed. No message or operation lasts that long."""
-    may_delete = run.rule.guarantee != "one_winner" or "plain_writes" in run.faults
-    if run.rng.random() < 0.5 and may_delete:
+    """Let hours or days pass, often after a delete that a replica has missed."""
+    if run.rng.random() < 0.5 and run.rule.guarantee == "stays_deleted":
         # If all replicas are down, only hints can make it OK.
         down = run.sim.replicas_of("x") if run.settings.write_level == "ANY" else [run.node()]
         yield from (*_write(run), 15 * MS, *map(commands.Crash, down), commands.Delete(run.clients[0], "x"))
@@ -606,10 +768,8 @@ def _skip_time(run: Run) -> Steps:
             yield from (commands.Mishandle(message, "skip_write") for message in run.flying("put_request"))
         if "lost_disks" in run.faults:
             yield from (10 * MS, *(commands.Wipe(node) for node, state in run.nodes.items() if state.status == "up"))
-    yield from (*map(commands.Release, run.held), *map(commands.Thaw, run.nodes), 300 * MS)
-    while run.messages:
-        yield commands.Drop(next(iter(run.messages)))
-    yield commands.SkipTime(run.rng.choice((1, 5, 10, 11)) * DAY)
+        yield 60 * MS
+    yield from _skip(run, run.rng.choice((2 * HOUR, DAY, 10 * DAY, 11 * DAY)))
     if run.rng.random() < 0.5:
         yield from _maintain(run)
 
@@ -640,7 +800,7 @@ MOVES: dict[type[Command], tuple[str | None, Move]] = {
     commands.Hold: ("delays", lambda run: [commands.Hold(run.message())]),
     commands.Release: ("delays", lambda run: [commands.Release(run.rng.choice(run.held or ["m0"]))]),
     commands.Deliver: ("delays", lambda run: [commands.Deliver(run.rng.choice([run.message(), *run.held]))]),
-    commands.Skew: ("clock_skew", lambda run: [commands.Skew(run.actor(), run.rng.randint(-50 * MS, 50 * MS))]),
+    commands.Skew: ("clock_skew", _skew),
     commands.Partition: ("partitions", _partition),
     commands.Link: ("partitions", _link),
     commands.Drop: ("partitions", _drop),

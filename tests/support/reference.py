@@ -34,7 +34,7 @@ _INTERNAL = {
     "HistoryError": "within at",
     "Increment": "value",
     "InjectedFault": "is_of_message",
-    "Node": "leave crash wipe lose_disk thaw",
+    "Node": "detect leave crash wipe lose_disk thaw",
     "Report": "conclusion recording",
     "SearchSpace": "programs checks_disks rivals scenario actor_faults message_faults",
     "Verdict": "kind",

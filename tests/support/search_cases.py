@@ -25,7 +25,7 @@ NEEDS: dict[str, tuple[dict, dict]] = {
     "reads_overlap": ({}, {"write_level": "ALL", "read_level": "ONE"}),
     "levels_overlap_locally": (_LOCAL, {"write_level": "LOCAL_ONE"}),
     "reads_overlap_locally": (_LOCAL, {"read_level": "LOCAL_ONE"}),
-    "on_replica": ({}, {"write_level": "ANY"}),
+    "on_replica": ({}, {"write_level": "ANY", "hint_window_us": 0}),
     "strict_quorums": ({}, {"sloppy": True}),
     "read_quorum": ({}, {"read_from": "one"}),
     "write_back": ({"read_repair": "blocking"}, {"read_repair": "off"}),

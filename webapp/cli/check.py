@@ -49,10 +49,11 @@ def check(files: tuple[str, ...], initial: str, as_json: bool, exit_code: bool) 
         {"client": 0, "op": "w", "value": 7, "start": 0, "end": 5},
         {"client": 1, "op": "r", "value": null, "start": 6, "end": 9}]}
 
-    In JSON, "op" is r, w, cas (with the value [old, new]), or append. Times are whole numbers in any unit, and
+    In JSON, "op" is r, w, d, cas (with the value [old, new]), or append. Times are whole numbers in any unit, and
     operations whose times touch are concurrent. A read's value null is the initial value, which "initial" can change.
     "end" is null if the client never got an answer. "type" can say how an operation ended: ok, fail (it definitely
-    didn't happen), or info (no one knows). "key" names one of several registers.
+    didn't happen), or info (no one knows). "key" names one of several registers. A delete (d) has the value null. The
+    end of a TTL is a delete without an end, whose "expires" is the position of its write in "ops", counted from 0.
 
     The verdict is ok, violated, or unknown, and says how many operations it covers. It's unknown if there are too many
     possible orders to check them all, or if no operation got an answer. A history gets no verdict if one of its events

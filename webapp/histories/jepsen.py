@@ -25,11 +25,12 @@ from engine.checks.history import (
     WriteId,
     beginning_with,
     clipped,
+    stray_expiry,
 )
-from engine.operations import OPERATION_TYPES, TOMBSTONE
+from engine.operations import OPERATION_TYPES
 from webapp.histories.edn import Keyword, Map, is_number, read_forms, written
 
-# The fields by name. "client", "shown", and "siblings" are our own, for what the others can't say.
+# The fields by name. "client", "siblings", and "expires" are our own, for what the others can't say.
 Event: TypeAlias = Mapping[str, Any]
 
 TYPES = ("invoke", "ok", "fail", "info")
@@ -76,7 +77,7 @@ class _Call(Struct, gc=False):
     key: WriteId | None
     value: WriteId | None
     expected: WriteId | None
-    shown: WriteId | None
+    expires: WriteId | None
     siblings: int = 1
     end: int | None = None
     has_failed: bool = False
@@ -153,7 +154,12 @@ class _Reader:
             self._check_key(line, key)
         client = str(_name(event, "client") if event.get("client") is not None else process)
         value = None if kind in READS else value
-        call = _Call(line, len(self._times) - 1, client, f, key, value, expected, _value(event.get("shown"), ":shown"))
+        expires = (
+            _value(event["expires"], ":expires")
+            if kind not in TAKES_VALUE and kind not in READS and "expires" in event
+            else None
+        )
+        call = _Call(line, len(self._times) - 1, client, f, key, value, expected, expires)
         self._calls.append(call)
         return call
 
@@ -180,7 +186,6 @@ class _Reader:
             if key is not None and "key" not in event:
                 self._late_key_line = self._late_key_line or line
             call.key = key
-        call.shown = _value(event.get("shown"), ":shown")
         if type(siblings := event.get("siblings")) is int:
             call.siblings = max(1, siblings)
         return key in (None, call.key)
@@ -209,11 +214,14 @@ class _Reader:
                 value=empty if call.value is None else call.value,
                 start_us=times[call.start],
                 end_us=None if call.end is None else times[call.end],
-                shown=call.shown,
+                expires=None if call.expires is None else str(call.expires),
                 siblings=call.siblings,
                 expected=empty if call.expected is None and call.f in COMPARES else call.expected,
             )
             (failed if call.has_failed else operations).append(operation)
+        if expiry := stray_expiry(operations):
+            line = next(call.line for call in self._calls if str(call.start) == expiry.id)
+            raise HistoryError("not_an_expiry", ":expires").at(line)
         odd = {"no_completion": [call.line for call in self._pending.values()]} | self._odd
         notes = [*notes, *(Note(code, {"count": len(at), "line": min(at)}) for code, at in odd.items() if at)]
         if self._late_key_line:
@@ -252,7 +260,8 @@ def _arguments(event: Event, kind: Kind) -> tuple[WriteId | None, WriteId | None
         if not isinstance(value, list) or len(value) != 2:
             raise HistoryError("not_old_and_new", ":value")
         expected, value = value
-    return key, _value(value, ":value"), _value(expected, ":value")
+    # Version 1.0.0 saved the ID of a write as its value, and the value as :shown.
+    return key, _value(event.get("shown", value), ":value"), _value(expected, ":value")
 
 
 def _value(value: object, field: str) -> WriteId | None:
@@ -277,23 +286,18 @@ def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
     """
     history = list(operations)
     has_keys = any(operation.key != ONLY_KEY for operation in history)
-    # If the same text was written twice, only the ID says which write a read returned.
-    writes = [(operation.key, operation.shown) for operation in history if operation.kind in TAKES_VALUE]
-    # It's also needed if a read found that a write has expired.
-    is_clear = len(set(writes)) == len(writes) and all(operation.shown != TOMBSTONE for operation in history)
     moments = [(op.start_us, False, place) for place, op in enumerate(history)]
     moments += [(op.end_us, True, place) for place, op in enumerate(history) if op.end_us is not None]
     free = list(range(len(history)))
     processes: dict[int, int] = {}
+    invocations: dict[WriteId, int] = {}
     for index, (at_us, has_ended, place) in enumerate(sorted(moments)):
         operation = history[place]
         if not has_ended:
-            processes[place] = heappop(free)
+            processes[place], invocations[operation.id] = heappop(free), index
         else:
             heappush(free, processes[place])
-        value = operation.shown if is_clear else operation.value
-        if operation.reads and not has_ended:
-            value = None
+        value = None if operation.reads and not has_ended else operation.value
         argument = [operation.expected, value] if operation.compares else value
         event: dict[str, object] = {
             "index": index,
@@ -304,8 +308,8 @@ def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
             "value": [operation.key, argument] if has_keys else argument,
             "client": operation.client,
         }
-        if value is not None and (operation.compares or not is_clear):
-            event["shown"] = operation.shown
+        if operation.expires:
+            event["expires"] = invocations[operation.expires]
         if has_ended and operation.siblings > 1:
             event["siblings"] = operation.siblings
         yield written(event)

@@ -7,10 +7,10 @@ from msgspec import Struct
 from engine.changes import OperationState
 from engine.checks import History, HistoryError, Operation, Verdict
 from engine.checks.history import INITIAL, TIME_MAX, Note, WriteId, beginning_with, quoted
-from engine.checks.linearizability.monitor import by_key, linearizable_by_key, most_important
+from engine.checks.linearizability.monitor import by_key, linearizable_by_key, linearization, most_important
 from engine.checks.linearizability.search import BUDGET
 from engine.operations import OPERATION_TYPES, reads
-from webapp.i18n.catalog import counted, sentence
+from webapp.i18n.catalog import counted, key_name, sentence
 
 # How many other initial values to try for a key with a violation. They share a tenth of its budget.
 GUESSES_MAX = 4
@@ -101,12 +101,11 @@ def _other_initial(operations: list[Operation], budget: int) -> WriteId | None:
     found = dict.fromkeys(
         op.value if op.reads else op.expected
         for op in rest
-        # In a simulation, values are the IDs of writes, and keys begin empty.
+        # In a simulation, keys begin empty.
         if (op.reads or op.compares) and op.start_us <= first_end_us and op.end_us is not None and op.shown is None
     )
     for value in [value for value in found if value not in (None, "")][:GUESSES_MAX]:
-        (verdict,) = linearizable_by_key(beginning_with(value, rest), budget).values()
-        if verdict.word == "ok":
+        if linearization(beginning_with(value, rest), budget) is not None:
             return value
     return None
 
@@ -163,7 +162,7 @@ def row_maker(history: History) -> Callable[[Iterable[Operation]], list[tuple[st
         return f"{sign}{(at - zero) / (1_000_000 if unit == 'ns' else 1000):,.3f}"
 
     return lambda operations: [
-        ("at the start", "", f"{op.key} = {op.label}")
+        ("at the start", "", f"{key_name(op.key)} = {op.label}")
         if op.id == INITIAL
         else (
             f"{time(op.start_us)} – {'?' if op.end_us is None else time(op.end_us)}{' ms' if unit else ''}",
@@ -188,14 +187,15 @@ def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
 
 
 def _request(op: OperationState) -> str:
+    key = key_name(op.key)
     if OPERATION_TYPES[op.type].compares:
         result = f": not applied, saw {op.found or 'nothing'}" if op.applied is False else ""
-        return f"change {op.key} from {op.expected or 'nothing'} to {op.value}{result}"
+        return f"change {key} from {op.expected or 'nothing'} to {op.value}{result}"
     if not (reads(op.type) or OPERATION_TYPES[op.type].takes_value):
-        return f"{op.type} {op.key}"
+        return f"{op.type} {key}"
     if op.value is None and not op.siblings:
-        return f"{op.type} {op.key}{': nothing' if op.outcome == 'ok' else ''}"
-    return f"{op.type} {op.key} = {' or '.join(str(one.value) for one in op.siblings or (op,))}"
+        return f"{op.type} {key}{': nothing' if op.outcome == 'ok' else ''}"
+    return f"{op.type} {key} = {' or '.join(str(one.value) for one in op.siblings or (op,))}"
 
 
 def violation_sentence(verdict: Verdict) -> str:
@@ -207,19 +207,20 @@ def violation_sentence(verdict: Verdict) -> str:
 
 def describe_operation(op: Operation) -> str:
     """Describe what an operation did, such as ``write x = 1``."""
+    key = key_name(op.key)
     if op.siblings > 1:
-        return f"read {op.key}: {op.siblings} values"
+        return f"read {key}: {op.siblings} values"
     if op.reads and op.value in (None, ""):
-        return f"{op.kind} {op.key}: nothing"
+        return f"{op.kind} {key}: nothing"
     if op.compares:
-        return f"change {op.key} from {'nil' if op.expected is None else quoted(op.expected)} to {op.label}"
+        return f"change {key} from {'nil' if op.expected is None else quoted(op.expected)} to {op.label}"
     if op.kind in OPERATION_TYPES:
-        return f"{op.kind} {op.key}{'' if op.value is None else f' = {op.label}'}"
+        return f"{op.kind} {key}{'' if op.value is None else f' = {op.label}'}"
     if op.kind == "append":
-        return f"append {op.label} to {op.key}"
+        return f"append {op.label} to {key}"
     version = "" if op.expected is None else f", if the version is {op.expected}"
     answer = {"put": "", "refused": ": refused", "maybe": ": no clear answer"}[op.kind]
-    return f"write {op.key} = {op.label}{version}{answer}"
+    return f"write {key} = {op.label}{version}{answer}"
 
 
 def aligned(rows: Sequence[Sequence[str]]) -> list[str]:

@@ -80,6 +80,16 @@ def sentence(code: str, facts: Facts | None = None, language: Language = ENGLISH
     return _formed(code, facts, facts.get("count"), language).format_map(facts)
 
 
+def key_name(key: str) -> str:
+    """Name a key next to values, in English."""
+    return _key_text(key, ENGLISH).format(key=key)
+
+
+def _key_text(key: str | int, language: Language) -> str:
+    """A number would look like a value, so 8 is "key 8"."""
+    return language.words["value.key"] if str(key).removeprefix("-").isdecimal() else "{key}"
+
+
 def explain(refused: Refused, *, with_field: bool = True) -> str:
     """Return the English sentence for a refusal, by default after the name of the wrong field."""
     field = f"{refused.field}: " if with_field and refused.field else ""
@@ -115,10 +125,12 @@ def _formed(code: str, facts: Facts, count: str | int | None, language: Language
     """Choose the variant for a fact's value, such as ``code.name=value``, if there is one, and then the plural form."""
     words = all_words(language)
     code = next((variant for name in facts if (variant := f"{code}.{name}={facts[name]}") in words), code)
-    if not isinstance(count, int):
-        return words[code]
     special = words.get(f"{code}.zero") if count == 0 else None
-    return special or words.get(form_code(code, language.category(count))) or words[code]
+    plural = words.get(form_code(code, language.category(count))) if isinstance(count, int) else None
+    text = special or plural or words[code]
+    if "key" in facts and (code.startswith("check.") or "{key} =" in text):
+        return text.replace("{key}", _key_text(facts["key"], language))
+    return text
 
 
 def _show(name: str, value: str | int) -> str:

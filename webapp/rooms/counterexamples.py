@@ -1,20 +1,23 @@
 """The card's "Show me": a run that breaks a promise, and the same faults again with the cheapest fix."""
 
+from itertools import count
 from typing import Any
 
 from msgspec import structs
 
 from engine import Scenario
 from engine.changes import ClusterState
-from engine.checks.guarantees import fixes, promises
+from engine.checks.guarantees import fixes, promises, winner
 from engine.cluster import protocol_of
 from engine.commands import Configure, Read, Write
 from engine.counterexamples import SearchSpace
 from engine.counterexamples.fault_plan import PlannedRun, plan_of
 from engine.counterexamples.known_violations import breach, known_violation
 from engine.counterexamples.space import Program
+from engine.datacenters import datacenter_of
 from engine.guarantees import Guarantee, PromiseName
 from engine.operations import writes
+from engine.outcomes import Refused
 from engine.units import MS
 from webapp.rooms.searching import FindCounterexample
 from webapp.rooms.walkthrough import Sentence, Walkthrough, walkthrough
@@ -53,9 +56,10 @@ def space_of(name: PromiseName, settings: ClusterState) -> SearchSpace:
 
 def break_promise(name: PromiseName, settings: ClusterState, emit: Emit) -> Answer:
     """Try the known violations, then search. The answer is in docs/reference/http.md. Raises Refused("too_long")."""
+    if name == "available":
+        settings = _with_clients_everywhere(settings)
     space = space_of(name, settings)
     promise = promises(settings).get(name)
-    # What stops a cluster may only stop the clients of one data center.
     others = [Read(one.clients[0], "x") for one in settings.datacenters if one.clients and name == "available"]
     cluster = space.scenario((_WRITE, _READ, *others))
     if promise and promise.holds == "no" and name != "merged" and (run := known_violation(name, cluster)):
@@ -71,6 +75,32 @@ def break_promise(name: PromiseName, settings: ClusterState, emit: Emit) -> Answ
         conclusion = Sentence(f"check.{found.verdict.code}", found.verdict.facts)
     broken, fix = walkthrough(scenario, seed, conclusion), _fixed(name, settings, scenario, seed)
     return {"broken": broken, "fix": fix and fix | {"step": _first_difference(broken, fix["run"])}}
+
+
+def show_caveat(name: PromiseName, caveat: str, settings: ClusterState) -> Answer:
+    """Return a run with an exception to a promise that holds, like ``break_promise``. Raises Refused."""
+    promise = winner(settings) if name == "winner" else promises(settings).get(name)
+    if promise is None or caveat not in promise.caveats:
+        raise Refused(
+            "invalid", "caveat", reason="Expected one of the caveats that this promise has with these settings"
+        )
+    run = known_violation(name, space_of(name, settings).scenario((_WRITE, _READ)), caveat)
+    if run is None:
+        return {"broken": None, "runs": 0}
+    return {
+        "broken": walkthrough(run.scenario, run.simulation.seed, Sentence(f"walkthrough.because.{caveat}")),
+        "fix": None,
+    }
+
+
+def _with_clients_everywhere(settings: ClusterState) -> ClusterState:
+    """Give each data center with copies a client. What stops a cluster may only stop the clients of one of them."""
+    names = (name for name in map("C{}".format, count(1)) if not datacenter_of(settings.datacenters, name))
+    places = (
+        structs.replace(one, clients=(next(names),)) if one.n and not one.clients else one
+        for one in settings.datacenters
+    )
+    return structs.replace(settings, datacenters=tuple(places))
 
 
 def _first_difference(broken: Walkthrough, fixed: Walkthrough) -> int:

@@ -178,6 +178,7 @@ class ClusterArguments(Settings, frozen=True, kw_only=True, forbid_unknown_field
 
 class CounterexampleArguments(ClusterArguments, frozen=True, kw_only=True):
     promise: PromiseName
+    caveat: Annotated[str, Meta(max_length=64)] | None = None
 
 
 @endpoints.route("GET", "/guarantees", ClusterArguments)
@@ -190,7 +191,7 @@ def guarantees(_call: ApiCall, query: ClusterArguments) -> dict[str, object]:
 @endpoints.route("GET", "/guarantees/counterexample", CounterexampleArguments)
 def counterexample(_call: ApiCall, query: CounterexampleArguments) -> JobStream:
     """Stream the search for a run that breaks one promise of the card."""
-    job = jobs.BreakPromise(query.promise, _checked(query))
+    job = jobs.BreakPromise(query.promise, _checked(query), query.caveat)
     return JobStream(lambda: job)
 
 

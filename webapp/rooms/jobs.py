@@ -148,11 +148,14 @@ class BreakPromise(Job, frozen=True):
 
     promise: PromiseName
     settings: ClusterState
+    caveat: str | None = None
 
     def run(self, emit: Emit) -> Answer:
         # Without a server, every import delays the first picture.
-        from webapp.rooms.counterexamples import break_promise
+        from webapp.rooms.counterexamples import break_promise, show_caveat
 
+        if self.caveat:
+            return show_caveat(self.promise, self.caveat, self.settings)
         return break_promise(self.promise, self.settings, emit)
 
 

@@ -21,7 +21,8 @@ SCRIPT_MAX = 500
 
 # The older engine versions whose logs can be replayed, with the defaults that changed in the next version. A scenario
 # that omits these settings keeps the old ones. Logs of all other versions are refused (docs/decisions/0028).
-OLDER_DEFAULTS: dict[int, Configure] = {}
+# Version 7 has no new defaults, only the fixes that docs/reference/stability.md lists.
+OLDER_DEFAULTS: dict[int, Configure] = {6: Configure()}
 
 _Words: TypeAlias = Annotated[str, Meta(max_length=2_000)]
 # Names are part of entity IDs, where they are next to characters such as > and /.

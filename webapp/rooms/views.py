@@ -142,7 +142,9 @@ def recording(run_id: str) -> str:
 
 _SCRIPT = "js/rooms/sandbox_page.js"
 # What settings mean, and what can be wrong with a history's file.
-_DETAILS = re.compile(r"setting\.\w+\.(?!is_)|check\.(?:refused|note)\.")
+_DETAILS = re.compile(
+    r"setting\.\w+\.(?!is_)|check\.(?:refused|note|monotonic|read_your|writes_follow)|guarantees\.(?:broken|fixed)\."
+)
 
 
 def _sandbox(**boot: Any) -> str:

@@ -27,7 +27,7 @@ _MESSAGE_FAULTS = ("held", "dropped", "released")
 _TURNING_POINTS = frozenset(
     {"node_down", "node_up", "node_frozen", "node_thawed", "node_slow", "disk_lost", "disk_wiped", "skewed"}
     | {"partitioned", "healed", "link_cut", "link_restored", "leads", "write_lost", "write_again", "hint_delivered"}
-    | {"time_skipped", "repair_done", "repair_fails"}
+    | {"time_skipped", "repair_done", "repair_fails", "hint_expired"}
 )
 
 
@@ -70,7 +70,7 @@ class _Narrator:
     def __init__(self) -> None:
         self.steps: list[WalkthroughStep] = []
         self._begun: list[Sentence] = []
-        self._r, self._read_level = 0, ""
+        self._r, self._read_level, self._write_level = 0, "", ""
         self._outcomes: dict[str, str] = {}
         self._coordinations: dict[str, CoordinationState] = {}
         self._records: dict[tuple[str, str], RecordState] = {}
@@ -91,7 +91,7 @@ class _Narrator:
                 case NoteState() if state.code in _TURNING_POINTS and state in notes:
                     events.append(Sentence(f"note.{state.code}", state.facts))
                 case ClusterState():
-                    self._r, self._read_level = state.r, state.read_level
+                    self._r, self._read_level, self._write_level = state.r, state.read_level, state.write_level
                 case MessageState():
                     self._operation_of[change.id] = state.operation
                 case RecordState():
@@ -109,11 +109,14 @@ class _Narrator:
                     self._outcomes[change.id] = state.outcome
                     if state.outcome == "pending":
                         self._begun.append(_beginning(state))
+                        self._begun += [Sentence("walkthrough.ttl", {"ttl_us": state.ttl_us})] if state.ttl_us else []
                     else:
                         ended = change.id
                         fan_out = self._coordinations.get(change.id, state)
                         if reads(state.type) and state.level and state.level != self._read_level:
                             events.append(Sentence("walkthrough.own_level", {"level": state.level}))
+                        elif writes(state.type) and state.level and state.level != self._write_level:
+                            events.append(Sentence("walkthrough.own_write_level", {"level": state.level}))
                         elif reads(state.type) and not state.level and fan_out.round == 1 and fan_out.needed > self._r:
                             events.append(Sentence("walkthrough.read_more", {"needed": fan_out.needed}))
                         outcome = _outcome(state, fan_out)
@@ -143,7 +146,7 @@ class _Narrator:
                 if fault not in self._mentioned:
                     self._mentioned.add(fault)
                     groups.setdefault((note.code, facts["type"]), []).append(str(facts["target"]))
-            elif note.code in ("purged", "value_returns"):
+            elif note.code in ("expired", "purged", "value_returns"):
                 groups.setdefault((note.code, ""), []).append(str(facts["node"]))
             elif note.code in ("write_fallback", "read_fallback"):
                 groups.setdefault(("fallback", ""), []).append(str(facts["node"]))
@@ -170,7 +173,7 @@ def _outcome(operation: OperationState, fan_out: OperationState | CoordinationSt
     elif fan_out.round > 1 and not getattr(fan_out, "steps", ()):
         code, nodes = "repaired", [answer.node for answer in fan_out.answers if answer.reply_kind == "ack"]
     else:
-        code = "answered" if value else "empty"
+        code = "answered" if value else "tombstone" if operation.version else "empty"
         replies = [answer for answer in fan_out.answers if answer.reply_kind == "value"]
         # Paxos reads again after each rejection.
         nodes = [answer.node for answer in replies if answer.round == replies[-1].round]

@@ -8,11 +8,11 @@ explains it. Otherwise, there's no verdict. Jepsen's checker for counters uses t
 import re
 from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from operator import itemgetter
 
 from engine.changes import Fact
-from engine.checks.history import DATATYPES, Operation
+from engine.checks.history import DATATYPES, READS, Operation
 from engine.checks.linearizability.zones import LINEARIZABLE
 from engine.checks.verdict import Verdict
 from engine.datatypes import items_of
@@ -25,18 +25,52 @@ ITEMS_CHECKED = 50
 
 
 class Bounds:
-    """The check of one key, with the interface of ``Register``. ``verdict`` names the latest violation."""
+    """The check of one key, with the interface of ``LiveRegister``. ``verdict`` names the latest violation."""
 
     def __init__(self) -> None:
         self.verdict = LINEARIZABLE
         self._is_readable = True
+        # Each operation that began or ended, whether it ended, and the verdict before that.
+        self._events: list[tuple[Operation, bool, Verdict]] = []
 
     def begin(self, change: Operation) -> None:
-        """Add the invocation of a change."""
-        raise NotImplementedError
+        """Add the invocation of a change. Times that touch order nothing, so it comes before responses at its time."""
+        tied = self._rewind(lambda operation, has_ended: has_ended and operation.end_us == change.start_us)
+        self._play([(change, False), *tied])
 
     def respond(self, operation: Operation) -> None:
         """Add a change or a read that ended with OK."""
+        self._play([(operation, True)])
+
+    def cancel(self, change: Operation) -> None:
+        """Take back a change that has begun, but definitely has no effect."""
+        later = self._rewind(lambda operation, _: operation.id != change.id)
+        self._rewind(lambda operation, _: operation.id == change.id)
+        self._play(later)
+
+    def _play(self, events: list[tuple[Operation, bool]]) -> None:
+        for operation, has_ended in events:
+            self._events.append((operation, has_ended, self.verdict))
+            if operation.reads:
+                self._read(operation)
+            else:
+                self._count(operation, has_ended, 1)
+
+    def _rewind(self, goes_on: Callable[[Operation, bool], bool]) -> list[tuple[Operation, bool]]:
+        """Undo the latest events while a condition holds, and return them in order."""
+        undone: list[tuple[Operation, bool]] = []
+        while self._events and goes_on(*self._events[-1][:2]):
+            operation, has_ended, self.verdict = self._events.pop()
+            undone.append((operation, has_ended))
+            if operation.writes:
+                self._count(operation, has_ended, -1)
+        return undone[::-1]
+
+    def _count(self, change: Operation, has_ended: bool, sign: int) -> None:
+        """Count the invocation or the response of a change. With the sign -1, undo that."""
+        raise NotImplementedError
+
+    def _read(self, read: Operation) -> None:
         raise NotImplementedError
 
     def _doubt(self, code: str, operation: Operation) -> None:
@@ -65,27 +99,30 @@ class CounterBounds(Bounds):
             self._give_up(operation)
         return int(text) if self._is_readable else 0
 
-    def begin(self, change: Operation) -> None:
-        amount, (up, down) = self._number(change), self._begun
-        self._begun = up + max(amount, 0), down + min(amount, 0)
+    def _count(self, change: Operation, has_ended: bool, sign: int) -> None:
+        amount, known = self._number(change), self._acknowledged
+        if not has_ended:
+            self._begun = self._begun[0] + sign * max(amount, 0), self._begun[1] + sign * min(amount, 0)
+        elif sign < 0:
+            known.pop()
+        else:
+            _, up, down = known[-1] if known else (0, 0, 0)
+            known.append((change.end_us or 0, up + max(amount, 0), down + min(amount, 0)))
 
-    def respond(self, operation: Operation) -> None:
-        number, known = self._number(operation), self._acknowledged
-        count = len(known) if operation.writes else bisect_left(known, operation.start_us, key=itemgetter(0))
-        _, up, down = known[count - 1] if count else (0, 0, 0)
+    def _read(self, read: Operation) -> None:
+        number, count = self._number(read), bisect_left(self._acknowledged, read.start_us, key=itemgetter(0))
+        _, up, down = self._acknowledged[count - 1] if count else (0, 0, 0)
         most, least = self._begun
         low, high = up + least, most + down
-        if operation.writes:
-            known.append((operation.end_us or 0, up + max(number, 0), down + min(number, 0)))
-        elif not self._is_readable:
+        if not self._is_readable:
             return
-        elif not least <= number <= most:
-            self._violate("counted_twice", operation, value=number, sum=most if number > most else least)
+        if not least <= number <= most:
+            self._violate("counted_twice", read, value=number, sum=most if number > most else least)
         elif not low <= number <= high:
             code = "sum_too_low" if number < low else "sum_too_high"
-            self._violate(code, operation, value=number, sum=low if number < low else high)
+            self._violate(code, read, value=number, sum=low if number < low else high)
         elif low < high:
-            self._doubt("within_bounds", operation)
+            self._doubt("within_bounds", read)
 
 
 class _Changes:
@@ -97,7 +134,6 @@ class _Changes:
         self.acknowledged: list[tuple[Us, Operation]] = []
 
     def end(self, change: Operation) -> None:
-        self.open -= 1
         last = self.acknowledged[-1][1] if self.acknowledged else change
         self.acknowledged.append((change.end_us or 0, change if change.start_us >= last.start_us else last))
 
@@ -119,19 +155,21 @@ class SetBounds(Bounds):
         sign = next(row.sign for kind, row in OPERATION_TYPES.items() if kind == change.kind)
         return self._changes[sign, "" if change.value is None else str(change.value)]
 
-    def begin(self, change: Operation) -> None:
-        self._of(change).open += 1
+    def _count(self, change: Operation, has_ended: bool, sign: int) -> None:
+        changes = self._of(change)
+        changes.open += -sign if has_ended else sign
+        if has_ended and sign > 0:
+            changes.end(change)
+        elif has_ended:
+            changes.acknowledged.pop()
 
-    def respond(self, operation: Operation) -> None:
-        if operation.writes:
-            self._of(operation).end(operation)
-            return
-        text = "{}" if operation.value is None else str(operation.value)
+    def _read(self, read: Operation) -> None:
+        text = "{}" if read.value is None else str(read.value)
         if text[:1] + text[-1:] != "{}" or len(self._changes) > 2 * ITEMS_CHECKED:
-            self._give_up(operation)
+            self._give_up(read)
         found = set(items_of(text))
         for item in sorted(found | {item for _, item in self._changes if item}) if self._is_readable else ():
-            self._judge(operation, item, is_found=item in found)
+            self._judge(read, item, is_found=item in found)
 
     def _judge(self, read: Operation, item: str, *, is_found: bool) -> None:
         adds, removals = self._changes["+", item], (self._changes["-", item], self._changes["-", ""])
@@ -156,7 +194,7 @@ BOUNDS: dict[str, type[Bounds]] = {"counter": CounterBounds, "set": SetBounds}
 def within_bounds(history: Iterable[Operation]) -> Verdict | None:
     """Return the verdict on one key, or None if it isn't a counter or a set."""
     operations = list(history)
-    datatypes = {DATATYPES.get(operation.kind) for operation in operations if not operation.reads}
+    datatypes = {DATATYPES.get(kind) for kind in {operation.kind for operation in operations} - READS}
     if datatypes <= {None}:
         return None
     if len(datatypes) > 1:

@@ -8,12 +8,13 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Hashable, Sequence
 from typing import Any, TypeAlias
 
-from engine.checks.history import Operation, WriteId
+from engine.checks.history import COMPARES, READS, Operation, WriteId
 
 State: TypeAlias = Hashable
 # Returns the state after an operation, or None if the operation can't have happened in this state.
 Step: TypeAlias = Callable[[Any], State | None]
 
+_ASKING = READS | COMPARES
 # Stands for all values that no operation asks for.
 _OTHER = -1
 # Copying or comparing this much text takes about as long as a step.
@@ -44,33 +45,61 @@ class Budget:
 
 def model(operations: Sequence[Operation], start: WriteId | None, budget: Budget) -> tuple[list[Step], State]:
     """Return the step of each operation on a key, and the key's initial state. All of it may raise OverBudget."""
-    accepted = _accepted(operations)
-    observed = [op.value for op in operations if op.reads] + [value for some in accepted.values() for value in some]
-    observed += [op.expires for op in operations if op.expires]
+    asked = observed(operations)
     has_appends = any(operation.kind == "append" for operation in operations)
-    values = _Texts(observed, budget) if has_appends else _Values(observed)
-    states = {expected: frozenset(map(values.state, some)) for expected, some in accepted.items()}
-    steps = [_only_in(states[op.expected], values.step(op)) if op.compares else values.step(op) for op in operations]
-    for place, operation in enumerate(operations):
-        if operation.expires:
-            steps[place] = _only_in(frozenset([values.state(operation.expires)]), steps[place])
-    if any(not operation.compares and operation.expected is not None for operation in operations):
-        return list(map(_versioned, operations, steps)), (values.state(start), 0)
-    return steps, values.state(start)
+    values = _Texts(asked, budget) if has_appends else _Values(asked)
+    steps = [
+        _only_in(values.state(op.expected), values.step(op)) if op.compares else values.step(op) for op in operations
+    ]
+    state = values.state(start)
+    if has_versions(operations):
+        steps, state = list(map(_versioned, operations, steps)), (state, 0)
+    if with_ttl := {op.expires for op in operations if op.expires}:
+        steps = [_expiring(op, step, op.id in with_ttl) for op, step in zip(operations, steps, strict=True)]
+        state = state, None
+    return steps, state
 
 
-def _accepted(operations: Sequence[Operation]) -> dict[WriteId | None, list[WriteId | None]]:
-    """Return the values that pass each comparison. In a run, those are the IDs of all writes of the expected text."""
-    shown = {op.value: op.shown for op in operations if op.writes and op.shown is not None}
-    accepted = {op.expected: [] if op.expected in shown else [op.expected] for op in operations if op.compares}
-    for value, text in shown.items():
-        if text in accepted:
-            accepted[text].append(value)
-    return accepted
+def effects(operations: Sequence[Operation]) -> list[int]:
+    """Return a number for each operation. Writes that no operation can tell apart have the same one."""
+    asked, with_ttl = set(observed(operations)), {op.expires for op in operations}
+    has_appends = any(op.kind == "append" for op in operations)
+    numbers: dict[object, int] = {}
+    described = (
+        (
+            op.kind,
+            op.value if has_appends or op.value in asked else (),
+            op.expected,
+            op.id if op.id in with_ttl else op.expires,
+        )
+        for op in operations
+    )
+    return [numbers.setdefault(effect, len(numbers)) for effect in described]
 
 
-def _only_in(states: frozenset[State], step: Step) -> Step:
-    return lambda state: step(state) if state in states else None
+def observed(operations: Sequence[Operation]) -> list[WriteId | None]:
+    """Return the values that operations ask for."""
+    return [op.expected if op.kind in COMPARES else op.value for op in operations if op.kind in _ASKING]
+
+
+def has_versions(operations: Sequence[Operation]) -> bool:
+    return any(op.expected is not None and not op.compares for op in operations)
+
+
+def _only_in(expected: State, step: Step) -> Step:
+    return lambda state: step(state) if state == expected else None
+
+
+def _expiring(operation: Operation, step: Step, has_ttl: bool) -> Step:
+    """Add the ID of the latest write if it has a TTL. Writing the same value again cancels an expiry, too."""
+
+    def expiring(state: tuple[State, str | None]) -> State | None:
+        value, write = state
+        if operation.expires not in (None, write) or (after := step(value)) is None:
+            return None
+        return after, (operation.id if has_ttl else None) if operation.writes else write
+
+    return expiring
 
 
 class _Values:

@@ -9,32 +9,31 @@ from collections.abc import Iterable, Mapping
 from itertools import accumulate
 from operator import attrgetter, itemgetter
 
-from engine.changes import Change, ClusterState, OperationState, VerdictState
-from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation, Tombstones, from_state
+from engine.changes import Change, VerdictState
+from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation
 from engine.checks.linearizability.bounds import BOUNDS, Bounds, within_bounds
-from engine.checks.linearizability.conditions import ConditionalRegister
-from engine.checks.linearizability.search import BUDGET, search, search_order
-from engine.checks.linearizability.zones import LINEARIZABLE, Register, zone_order
+from engine.checks.linearizability.register import LiveRegister, check_register, zones_of
+from engine.checks.linearizability.search import BUDGET, search_order
+from engine.checks.linearizability.zones import LINEARIZABLE, zone_order
+from engine.checks.recorder import Event, Recorder
 from engine.checks.verdict import Verdict, Word
 from engine.operations import OPERATION_TYPES
 from engine.units import Us
 
 
 class Monitor:
-    """A check that has a verdict after each response, in O(log n).
+    """A check that has a verdict after each response, usually in O(log n).
 
     Add invocations and responses in order of time, and invocations first if times are equal. A write can be added when
     it ends, unless a read may return its value before that.
     """
 
     def __init__(self) -> None:
-        self._registers: defaultdict[str, Register | ConditionalRegister | Bounds] = defaultdict(Register)
+        self._registers: defaultdict[str, LiveRegister | Bounds] = defaultdict(LiveRegister)
         # The keys that may have each verdict other than ok, in the order in which they gave a reason for it.
         self._flagged: dict[Word, dict[str, None]] = {"violated": {}, "unknown": {}}
         self._now_us: Us | None = None
-        self._written: dict[str, str | None] = {}
-        self._ended: set[str] = set()
-        self._tombstones = Tombstones()
+        self._recorder = Recorder()
 
     @property
     def verdict(self) -> Verdict:
@@ -55,6 +54,7 @@ class Monitor:
         register = self._register(operation)
         if operation.writes:
             register.begin(operation)
+            self._flag(operation.key)
 
     def observe(self, operation: Operation) -> Verdict:
         """Add an operation that has ended, and return the verdict so far.
@@ -69,43 +69,34 @@ class Monitor:
         if self._now_us is not None and end_us < self._now_us:
             raise HistoryError("time_runs_forward", "end_us", value=end_us, min=self._now_us)
         self._now_us = end_us
-        register = self._register(operation)
-        register.respond(operation)
-        if (word := register.verdict.word) != "ok":
-            self._flagged[word][operation.key] = None
-        if operation.siblings > 1:
-            self._flagged["unknown"][operation.key] = None
+        self._register(operation).respond(operation)
+        self._flag(operation.key)
         return self.verdict
 
     def observe_change(self, change: Change) -> Verdict:
-        """Add any change of a run, and return the verdict so far. Raises HistoryError like ``observe``.
+        """Add any change of a run, and return the verdict so far. Raises HistoryError like ``observe``."""
+        return self._add(self._recorder.observe(change))
 
-        A write begins with the first state of its operation, and ends when its outcome is OK. After any other outcome,
-        it may still take effect, so it never ends.
-        """
-        state = change.fields
-        if isinstance(state, ClusterState):
-            self._tombstones.configured(change.at_us, state)
-        if not isinstance(state, OperationState) or change.id in self._ended:
-            return self.verdict
-        operation = from_state(change.id, state, self._written)
-        if operation is not None and operation.writes and change.id not in self._written:
-            self._written[change.id] = state.value
-            self._tombstones.begin(change.id, state)
-            self.begin(operation)
-        if state.outcome != "pending":
-            self._ended.add(change.id)
-            for expiry in self._tombstones.expiries(state):
-                self.begin(expiry)
-        return self.verdict if operation is None or operation.end_us is None else self.observe(operation)
+    def _add(self, events: Iterable[Event]) -> Verdict:
+        for kind, operation in events:
+            if kind == "invoke":
+                self.begin(operation)
+            elif kind == "ok":
+                self.observe(operation)
+            elif kind == "fail":
+                self._register(operation).cancel(operation)
+                self._flag(operation.key)
+        return self.verdict
 
-    def _register(self, operation: Operation) -> Register | ConditionalRegister | Bounds:
+    def _flag(self, key: str) -> None:
+        if (word := self._registers[key].verdict.word) != "ok":
+            self._flagged[word][key] = None
+
+    def _register(self, operation: Operation) -> LiveRegister | Bounds:
         if operation.kind not in OPERATION_TYPES:
             raise HistoryError("unknown_op", "kind", value=operation.kind, known=", ".join(OPERATION_TYPES))
         register = self._registers[operation.key]
-        if (operation.compares or operation.expires) and isinstance(register, Register):
-            register = self._registers[operation.key] = ConditionalRegister(register)
-        elif operation.kind in DATATYPES and not isinstance(register, Bounds):
+        if operation.kind in DATATYPES and not isinstance(register, Bounds):
             register = self._registers[operation.key] = BOUNDS[DATATYPES[operation.kind]]()
         return register
 
@@ -121,8 +112,8 @@ class LiveVerdict(Monitor):
         watched = [] if self._present else [self._report(changes[0].at_us if changes else 0, LINEARIZABLE)]
         for change in changes:
             watched.append(change)
-            if change.kind in ("operation", "cluster"):
-                verdict = self.observe_change(change)
+            if change.kind in ("operation", "cluster") and (events := self._recorder.observe(change)):
+                verdict = self._add(events)
                 if verdict is not self._reported and verdict != self._reported:
                     watched.append(self._report(change.at_us, verdict))
         return watched
@@ -162,7 +153,7 @@ def most_important(verdicts: Mapping[str, Verdict], history: Iterable[Operation]
 
 def linearizable_by_key(history: Iterable[Operation], budget: int = BUDGET) -> dict[str, Verdict]:
     """Return the verdict on each key, in order of first appearance. A key's search stops after ``budget`` steps."""
-    return {key: _zones(operations) or search(operations, budget) for key, operations in by_key(history).items()}
+    return {key: within_bounds(ops) or check_register(ops, budget) for key, ops in by_key(history).items()}
 
 
 def linearization(history: Iterable[Operation], budget: int = BUDGET) -> list[Operation] | None:
@@ -172,10 +163,13 @@ def linearization(history: Iterable[Operation], budget: int = BUDGET) -> list[Op
     """
     points: list[tuple[Us, Operation]] = []
     for operations in by_key(history).values():
-        verdict = _zones(operations)
-        if verdict not in (None, LINEARIZABLE) or any(op.siblings > 1 or op.kind in DATATYPES for op in operations):
+        zones = zones_of(operations)
+        is_violated = zones and zones.verdict.word == "violated"
+        if any(op.siblings > 1 or op.kind in DATATYPES for op in operations) or (
+            zones and is_violated and zones.is_proven()
+        ):
             return None
-        has_zones = verdict and all(op.kind in TAKES_VALUE for op in operations if op.writes)
+        has_zones = zones and not is_violated and all(op.kind in TAKES_VALUE for op in operations if op.writes)
         order = zone_order(operations) if has_zones else search_order(operations, budget)
         if order is None:
             return None
@@ -190,22 +184,3 @@ def by_key(history: Iterable[Operation]) -> dict[str, list[Operation]]:
     for operation in history:
         keys.setdefault(operation.key, []).append(operation)
     return keys
-
-
-def _zones(history: list[Operation]) -> Verdict | None:
-    """Return the verdict of the fast check, or None if it can't judge this key."""
-    if merged := within_bounds(history):
-        return merged
-    register = Register()
-    try:
-        for operation in history:
-            has_condition = operation.compares or operation.expires or operation.expected is not None
-            if operation.kind not in OPERATION_TYPES or has_condition:
-                return None
-            if operation.writes:
-                register.begin(operation)
-    except HistoryError:
-        return None
-    for operation in sorted((op for op in history if op.end_us is not None), key=attrgetter("end_us")):
-        register.respond(operation)
-    return register.verdict

@@ -22,7 +22,7 @@ import msgspec
 
 from engine.changes import Fact
 from engine.checks.history import INITIAL, TIME_MAX, Operation, WriteId, quoted
-from engine.checks.linearizability.models import Budget, OverBudget, State, Step, model
+from engine.checks.linearizability.models import Budget, OverBudget, State, Step, effects, has_versions, model, observed
 from engine.checks.linearizability.zones import LINEARIZABLE, from_nowhere
 from engine.checks.verdict import Verdict, distinct, initial, undecidable
 from engine.units import Us
@@ -76,7 +76,12 @@ def _relevant(history: Sequence[Operation]) -> tuple[list[Operation], WriteId | 
     """Return the operations that the search has to explain, and the key's initial value."""
     start = next((operation.value for operation in history if operation.id == INITIAL), None)
     informative = (op for op in history if op.writes or op.end_us is not None)
-    return [op for op in informative if op.siblings == 1 and op.id != INITIAL], start
+    operations = [op for op in informative if op.siblings == 1 and op.id != INITIAL]
+    if has_versions(operations) or any(op.kind == "append" for op in operations):
+        return operations, start
+    # A write that may never happen only helps if something asks for its value, or for its expiry.
+    asked, with_ttl = set(observed(operations)), {op.expires for op in operations}
+    return [op for op in operations if op.end_us is not None or op.value in asked or op.id in with_ttl], start
 
 
 @dataclass
@@ -96,10 +101,7 @@ class _Sweep:
         self.budget.bytes_retained = 0
         self._steps, self._start = model(self.operations, self.start, self.budget)
         self._deadlines_us = [TIME_MAX + 1 if op.end_us is None else op.end_us for op in self.operations]
-        # Equal operations have the same number.
-        numbers: dict[object, int] = {}
-        effects = ((op.kind, op.value, op.expected, op.expires) for op in self.operations)
-        self._effects = [numbers.setdefault(effect, len(numbers)) for effect in effects]
+        self._effects = effects(self.operations)
         self._configurations: _Configurations = {(self._start, 0): {0: None}}
         # Pending operations by their place, and all of their bits.
         self._passive: dict[int, tuple[int, Step]] = {}
@@ -170,6 +172,8 @@ class _Sweep:
         earlier: dict[int, tuple[int, int]] = {}
         for place in sorted(self._writes, key=self._deadlines_us.__getitem__):
             operation, bit, effect = self.operations[place], self._writes[place], self._effects[place]
+            if operation.expires:
+                bit = 0  # It can't happen twice anyway, so configurations needn't remember it.
             is_free = operation.end_us is None or operation.id in self.optional
             certain, every = earlier.get(effect, (0, 0))
             writes.append((bit, every if is_free else certain, self._steps[place], is_free, place))
@@ -301,10 +305,15 @@ def _explain(offending: Operation, others: Sequence[Operation], history: Sequenc
     if rivals:
         code = "same_version"
         facts |= {"writer": offending.client, "other": rivals[0].client, "version": offending.expected or 0}
-    elif offending.compares and offending.shown is not None:
-        code = "applied_wrongly"
-        facts |= {"client": offending.client, "value": offending.label, "expected": offending.expected or ""}
-        if len(others) == 1 and others[0].compares and others[0].expected == offending.expected:
+    elif offending.compares:
+        expected = quoted(offending.expected) if offending.shown is None else offending.expected or ""
+        facts |= {"client": offending.client, "value": offending.label, "expected": expected}
+        if (
+            len(others) == 1
+            and others[0].compares
+            and others[0].expected == offending.expected
+            and others[0].client != offending.client
+        ):
             code = "both_applied"
             facts |= {"other": others[0].client, "newer": others[0].label}
     elif offending.reads:
@@ -317,12 +326,14 @@ def _explain(offending: Operation, others: Sequence[Operation], history: Sequenc
             if others[0].kind == "append":
                 facts["writer"] = others[0].client
                 code = initial("missing_append", found_nothing)
+            elif others[0].reads and others[0].value is None and not found_nothing:
+                facts = {name: fact for name, fact in facts.items() if name != "newer"} | {"other": others[0].client}
+                code = "vanished"
         else:
             facts["client"] = offending.client
             code = initial(code, found_nothing)
     else:
-        expected = "nil" if offending.expected is None else quoted(offending.expected)
-        facts |= {"client": offending.client, "value": offending.label, "expected": expected}
+        facts |= {"client": offending.client, "value": offending.label, "expected": quoted(offending.expected)}
     witness = distinct(offending.id, *(op.id for op in others), source.id if source else None)
     return Verdict("violated", code, facts, witness)
 
@@ -337,6 +348,6 @@ def _source(offending: Operation, history: Sequence[Operation]) -> Operation | N
         and op.id != offending.id
         and not op.expires
         and op.start_us <= (offending.end_us or 0)
-        and (found in (op.value, op.shown or op.value) or (op.kind == "append" and str(found).endswith(str(op.value))))
+        and (found == op.value or (op.kind == "append" and str(found).endswith(str(op.value))))
     ]
     return max(writes, key=attrgetter("start_us"), default=None) if offending.reads or offending.compares else None

@@ -1,4 +1,4 @@
-"""Check whether reads and writes are linearizable, in O(n log n). All values written to a key must be distinct.
+"""Check whether reads and writes are linearizable, in O(n log n). Each read must name its write, by ID or by value.
 
 This is the zone test of Gibbons and Korach, "Testing Shared Memories" (SIAM J. Comput. 26(4), 1997, section 4, where
 every read says which write it saw). A *zone* belongs to one value: its write and all reads that returned it. Let
@@ -21,6 +21,7 @@ written, so ``_EmptyReads`` checks the reads that find nothing after a delete ha
 """
 
 from bisect import bisect_left, bisect_right, insort
+from collections import Counter
 from collections.abc import Iterable
 
 from msgspec import Struct, structs
@@ -59,9 +60,11 @@ def _zone(write: Operation | None) -> Zone:
     return Zone(write, write, _NEVER, write.start_us) if write else Zone(None, None, _BEFORE, _BEFORE)
 
 
-def _name(write: Operation) -> WriteId | tuple[str]:
-    """Return the name of a write's zone: its value, or the ID of a delete."""
-    return (write.id,) if write.value is None else write.value
+def _name(operation: Operation) -> WriteId | tuple[str] | None:
+    """Return the name of an operation's zone: the ID of its write, or else its value. A delete has its own."""
+    if operation.value is None:
+        return (operation.id,) if operation.writes else None
+    return operation.source or operation.value
 
 
 class _Order(Struct, gc=False):
@@ -108,6 +111,10 @@ class _EmptyReads:
         else:
             self._last_read = len(self.responses)
         self.responses.append(response)
+
+    def has_read_since(self, at_us: Us) -> bool:
+        last = self.responses[self._last_read] if self._last_read >= 0 else None
+        return isinstance(last, Operation) and (last.end_us or 0) >= at_us
 
     def rewind(self, zone: Zone) -> None:
         """Forget the part of the order that depends on a zone."""
@@ -167,8 +174,8 @@ def _is_delete(zone: Zone) -> bool:
     return zone.write is not None and zone.write.value is None
 
 
-class Register:
-    """The check of one key. ``verdict`` covers everything so far. Once time has passed, a violation is final."""
+class Zones:
+    """The zone test of one key. ``verdict`` covers everything so far. Once time has passed, a violation is final."""
 
     def __init__(self) -> None:
         self.verdict = LINEARIZABLE
@@ -182,8 +189,8 @@ class Register:
         self._backward: list[Zone] = []
         self._backward_firsts: list[Us] = []
         self._backward_lasts: list[Us] = []
-        # While the verdict is lost_write: the offending read, its zone, and that of the write.
-        self._lost: tuple[Operation, Zone, Zone] | None = None
+        # While the verdict is lost_write: the value of that write.
+        self._lost: WriteId | None = None
         self._empty_reads = _EmptyReads()
         # The reads that ended at the moment of the violation, from the offending one on, and the verdict before them.
         self._tied: list[Operation] = []
@@ -216,44 +223,51 @@ class Register:
         elif self.verdict.word == "violated":
             if operation.end_us == self._tied[0].end_us:
                 self._tied.append(operation)
-            if self._lost is not None and (newer := self._lost[2]) is self._zones.get(operation.value):
-                # A read has returned the write that seemed lost, so the offending read was only stale.
-                newer.first_read = operation
-                self.verdict, self._lost = explain(*self._lost), None
+            if self._lost is not None and operation.value == self._lost and operation.siblings == 1:
+                self._found()
         else:
             self._verdict_before = self.verdict
             self._read(operation)
             if self.verdict.word != "violated" and (unexplained := self._empty_reads.unexplained()):
-                self.verdict = _not_deleted(operation, self._zones[operation.value], *unexplained)
+                self.verdict = _not_deleted(operation, self._zones[_name(operation)], *unexplained)
             if self.verdict.word == "violated":
                 self._tied = [operation]
 
-    def has_write(self, value: WriteId) -> bool:
-        """Return True if a write of this value has begun."""
-        return value in self._zones
+    def cancel(self, write: Operation) -> bool:
+        """Take back a write that has begun. If a read may depend on it, keep it, and return False."""
+        zone = self._zones[_name(write)]
+        if zone.first or (write.value is None and self._empty_reads.has_read_since(zone.last_us)):
+            return False
+        del self._zones[_name(write)]
+        if write.value is None:
+            self._empty_reads.deletes_began_us.remove(zone.last_us)
+        return True
 
-    def summary(self, count_max: int) -> list[Operation] | None:
-        """Return fewer operations that allow the same orders of writes, or None if there are still too many.
+    def is_proven(self) -> bool:
+        """Return True if the violation holds whichever write of its value each read returned. This takes O(n)."""
+        read = self._tied[0]
+        writes = [one.write for one in self._zones.values() if one.write and one.write.start_us <= (read.end_us or 0)]
+        counts = Counter[object](write.value for write in writes if write.value is not None)
+        if self.verdict.code in ("value_from_nowhere", "other_type"):
+            return read.value not in counts
+        # Whether a delete is left for an empty read depends on all zones. Any other violation only involves two.
+        is_local = self.verdict.kind not in ("changed_back", "vanished", "unexplained_read")
+        return all(counts[write.value] < 2 for write in writes if not is_local or write.id in self.verdict.witness)
 
-        Of the reads of a value, only the one that ends first and the one that begins last matter.
-        """
-        responses = self._empty_reads.responses
-        if max(len(self._zones), len(responses)) > count_max:
-            return None
-        operations = [one for one in responses if isinstance(one, Operation)]
-        for zone in self._zones.values():
-            operations += [one for one in (zone.first, zone.last) if one and one.reads]
-            operations += [zone.write] if zone.write else []
-        return list(dict.fromkeys(operations))
+    def _found(self) -> None:
+        """A read has returned the value that seemed lost, so the offending read was only stale."""
+        code = self.verdict.code.replace("lost_write", "stale_read")
+        self.verdict, self._lost = structs.replace(self.verdict, code=code), None
 
     def _read(self, operation: Operation) -> None:
-        zone, deletes_began_us = self._zones.get(operation.value), self._empty_reads.deletes_began_us
+        zone, deletes_began_us = self._zones.get(_name(operation)), self._empty_reads.deletes_began_us
+        write = zone and zone.write
         if operation.siblings > 1:
             if self.verdict.word == "ok":
                 self.verdict = undecidable(operation)
         elif operation.value is None and deletes_began_us and deletes_began_us[0] <= (operation.end_us or 0):
             self._empty_reads.add(operation)
-        elif zone is None or (zone.write is not None and zone.write.start_us > (operation.end_us or 0)):
+        elif zone is None or (write and (write.start_us > (operation.end_us or 0) or write.value != operation.value)):
             self.verdict = from_nowhere(operation, (one.write for one in self._zones.values() if one.write))
         else:
             if zone.first_read is None:
@@ -282,8 +296,10 @@ class Register:
         against = self._against_forward(zone, was_forward) if is_forward else self._around_backward(zone)
         if against is not None:
             self.verdict = explain(read, zone, against)
-            if self.verdict.kind == "lost_write":
-                self._lost = read, zone, against
+            if self.verdict.kind == "lost_write" and against.write:
+                self._lost = against.write.value
+                if any(one.first_read and one.first_read.value == self._lost for one in self._zones.values()):
+                    self._found()
             zone.last, zone.last_us = before
         elif not is_forward:
             self._add_backward(zone)
@@ -333,10 +349,10 @@ def zone_order(history: Iterable[Operation]) -> list[Operation]:
     If zone a must come before b, and b needn't come before a, then first_us + last_us is smaller for a. So that sum
     sorts the zones.
     """
-    zones: dict[WriteId | None, list[Operation]] = {}
+    zones: dict[object, list[Operation]] = {}
     for operation in sorted(history, key=lambda op: (op.reads, op.start_us)):
         if operation.writes or operation.end_us is not None:
-            zones.setdefault(operation.value, []).append(operation)
+            zones.setdefault(_name(operation), []).append(operation)
     order = zones.pop(None, [])
     sums_us = {
         value: min(ends_us) + max(op.start_us for op in zone)
@@ -369,7 +385,7 @@ def explain(read: Operation, seen: Zone, newer: Zone) -> Verdict:
         facts["value"] = seen.write.label
     # The writes alone show which value is newer.
     in_order = seen.first_us < write.start_us
-    if in_order and _precedes(write, read):
+    if in_order and write.precedes(read):
         code = "stale_read" if first or _is_delete(newer) else "lost_write"
         return Verdict("violated", initial(code, missing), facts, distinct(read.id, write.id, *_before(write, seen)))
     assert first is not None and last is not None
@@ -378,11 +394,11 @@ def explain(read: Operation, seen: Zone, newer: Zone) -> Verdict:
         facts["other"] = first.client
         witness = distinct(read.id, first.id, write.id, *_before(write, seen))
         return Verdict("violated", initial("new_old_inversion", missing), facts, witness)
-    if first.start_us > seen.first_us and _precedes(first, read):
+    if first.start_us > seen.first_us and first.precedes(read):
         last = first
-    if _precedes(last, read):
+    if last.precedes(read):
         first = last
-    elif _precedes(write, read):
+    elif write.precedes(read):
         facts["other"] = last.client
         return Verdict("violated", "disagreement", facts, distinct(read.id, last.id, write.id, *_before(last, seen)))
     facts |= {"other": first.client, "last": last.client}
@@ -404,7 +420,7 @@ def _not_deleted(read: Operation, seen: Zone, empty_read: Operation, stored: Zon
     facts["value"] = read.label
     witness = distinct(read.id, empty_read.id, *_before(empty_read, seen))
     if seen.first_us < empty_read.start_us and (empty_read.end_us or 0) < read.start_us:
-        return Verdict("violated", "changed_back", facts | {"reader": read.client, "newer": ""}, witness)
+        return Verdict("violated", "vanished", facts | {"reader": read.client, "other": empty_read.client}, witness)
     witness = distinct(*witness, *_before(empty_read, stored))
     return Verdict("violated", "unexplained_read", facts | {"client": read.client}, witness)
 
@@ -417,12 +433,7 @@ def _before(operation: Operation, seen: Zone) -> tuple[str, ...]:
     write = seen.write
     if write is None:
         return ()
-    return (write.id,) if _precedes(write, operation) or seen.first is None else (seen.first.id, write.id)
-
-
-def _precedes(earlier: Operation, later: Operation) -> bool:
-    """Return True if one operation ended before another began. Times that touch order nothing."""
-    return earlier.end_us is not None and earlier.end_us < later.start_us
+    return (write.id,) if write.precedes(operation) or seen.first is None else (seen.first.id, write.id)
 
 
 def from_nowhere(read: Operation, writes: Iterable[Operation]) -> Verdict:

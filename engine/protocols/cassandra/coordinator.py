@@ -126,11 +126,14 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
 
     def on_attempt_timeout(self, timer: AttemptTimeout) -> None:
         operation = self.operations[timer.operation]
-        # At the level ANY, a hint makes the write OK, so it has to come before the outcome.
         if operation.phase == "put":
             self._keep_hints(operation, operation.tally.silent)
         if operation.pending:
             super().on_attempt_timeout(timer)
+
+    def conclude(self, operation: LevelOperation, code: str) -> None:
+        """Conclude an operation. A write at ANY can't fail, even if no node has it or a hint (StorageProxy.mutate)."""
+        super().conclude(operation, "quorum_reached" if operation.level == "ANY" and operation.record else code)
 
     def _keep_hints(self, operation: LevelOperation, nodes: tuple[str, ...]) -> None:
         """Keep hints for replicas that missed a write. A hint counts for no level but ANY, and no read sees it."""

@@ -8,9 +8,11 @@ from collections.abc import Callable
 from itertools import permutations
 from typing import Any
 
+from msgspec import structs
+
 from engine.changes import ClusterState
 from engine.datacenters import Datacenters
-from engine.guarantees import KEPT_DISKS, LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
+from engine.guarantees import KEPT_DISKS, LOST_DISKS, Caveat, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
 from engine.protocols.levels import block_for, homes, overlaps, shared, spare
 from engine.protocols.quorum import guarantees as quorum
 from engine.protocols.sessions import SESSION_NEEDS, session_rules
@@ -27,7 +29,9 @@ NEEDS: dict[str, Need] = {
     **{name: quorum.NEEDS[name] for name in ("write_back", "ask_first", "version_vectors", "one_value", "gossip")},
     **SESSION_NEEDS,
     **{name: quorum.NEEDS[name] for name in ("keeps_tombstones", "purges_after_repair", "crdt", "one_sum")},
-    "on_replica": Need("The level of writes isn't ANY, for which a hint is enough.", lambda s: s.write_level != "ANY"),
+    "on_replica": Need(
+        "The level of writes isn't ANY, which is OK without any copy.", lambda s: s.write_level != "ANY"
+    ),
     "one_majority": Need(
         "All compare-and-sets of a key run Paxos with the same replicas: SERIAL, or LOCAL_SERIAL if only one data"
         " center has copies.",
@@ -35,7 +39,7 @@ NEEDS: dict[str, Need] = {
     ),
     "levels_overlap": Need(
         "The levels of writes and reads share a replica, wherever their coordinators are: QUORUM and QUORUM,"
-        " EACH_QUORUM and LOCAL_QUORUM, or ALL and ONE. A hint isn't a replica, so ANY shares none.",
+        " EACH_QUORUM and LOCAL_QUORUM, or ALL and ONE. ANY needs no replica, so it shares none.",
         lambda s: overlaps(s, s.write_level, s.read_level),
     ),
     "reads_overlap": Need(
@@ -53,6 +57,29 @@ NEEDS: dict[str, Need] = {
     ),
 }
 
+CAVEATS: dict[str, Caveat] = {
+    **{name: quorum.CAVEATS[name] for name in ("early_expiry", "late_write")},
+    "expired_proposal": Caveat(
+        ("one_winner",),
+        "A commit reaches too few replicas, and no one finishes it in time. If tombstones can be purged, accepted"
+        " proposals expire after the grace period, or after 30 minutes if that's longer (scylladb/scylladb#6149).",
+        lambda s: s.tombstone_gc != "never" and s.n > 2,
+    ),
+    "unfinished_proposal": Caveat(
+        ("monotonic_reads", "read_your_writes", "stays_deleted"),
+        "With `cassandra`, a key gets both a compare-and-set and a plain write or delete. If the commit has reached too"
+        " few replicas, Paxos later finishes it with a new timestamp, which beats everything written since.",
+        lambda s: s.versions == "clock" and s.n > 2,
+    ),
+}
+
+
+def _on_replica(rule: Rule) -> Rule:
+    """Add the need that a write is somewhere when it's OK. Counters have that, because they refuse ANY."""
+    is_covered = "on_replica" in rule.needs or rule.datatype == "counter"
+    return rule if is_covered else structs.replace(rule, needs=(*rule.needs, "on_replica"))
+
+
 WITH_LEVELS = ("cassandra",)
 RULES = (
     Rule("linearizability", WITH_LEVELS, needs=("levels_overlap", "reads_overlap", "ask_first", "write_back")),
@@ -61,13 +88,13 @@ RULES = (
     Rule("read_your_writes", WITH_LEVELS, needs=("levels_overlap", "one_value")),
     Rule("read_your_writes", WITH_LEVELS, needs=("levels_overlap_locally", "one_value"), is_local=True),
     Rule("no_lost_writes", WITH_LEVELS, needs=("levels_overlap", "ask_first")),
-    Rule("no_lost_writes", WITH_LEVELS, needs=("version_vectors",)),
+    Rule("no_lost_writes", WITH_LEVELS, needs=("version_vectors", "on_replica")),
     *session_rules(WITH_LEVELS, "one_value"),
-    *quorum.delete_rules(WITH_LEVELS, "on_replica"),
+    *map(_on_replica, quorum.delete_rules(WITH_LEVELS, "on_replica")),
     # What the replicas have promised and accepted doesn't move to new ones (CASSANDRA-17164 changes that).
     Rule("one_winner", WITH_LEVELS, ("one_majority",), tuple(one for one in KEPT_DISKS if one != "member_changes")),
     Rule("convergence", WITH_LEVELS, needs=("gossip",), faults=LOST_DISKS),
-    *quorum.merge_rules(WITH_LEVELS),
+    *map(_on_replica, quorum.merge_rules(WITH_LEVELS)),
 )
 
 
@@ -85,6 +112,12 @@ def _orders_writes(settings: ClusterState) -> bool:
     return settings.versions == "counter" and overlaps(settings, settings.write_level, settings.write_level)
 
 
+def _acks(settings: ClusterState) -> list[int]:
+    """Return how many replicas a write waits for, for each data center in which its coordinator may be."""
+    places = [one.name for one in settings.datacenters if one.n] or [None]
+    return [sum(block_for(settings.write_level, settings.n, settings.datacenters, one).values()) for one in places]
+
+
 def _survives(settings: ClusterState, places: Datacenters) -> Survives:
     """Return how many crashes the clients in all of these data centers survive."""
     # A client only asks the nodes of its own data center to coordinate.
@@ -100,22 +133,22 @@ WAIVERS: dict[Guarantee, dict[tuple[str, ...], Callable[[ClusterState], bool]]] 
     "read_your_writes": _ALWAYS,
     "monotonic_reads": _ALWAYS | {("write_back",): _needs_no_blocking_repair},
     "stays_deleted": {},
-    "no_lost_writes": {("levels_overlap", "ask_first"): _orders_writes},
+    # The card learns about ANY from ``copies``.
+    "no_lost_writes": {("levels_overlap", "ask_first"): _orders_writes, ("on_replica",): lambda _: True},
 }
 
 
 class CassandraGuarantees(Guarantees):
     rules = RULES
     needs = NEEDS
+    caveats = CAVEATS
     waivers = WAIVERS
 
     def replies(self, settings: ClusterState) -> int:
         return settings.r
 
     def copies(self, settings: ClusterState) -> int:
-        n, datacenters = settings.n, settings.datacenters
-        places = [one.name for one in datacenters if one.n] or [None]
-        return min(sum(block_for(settings.write_level, n, datacenters, place).values()) for place in places)
+        return 0 if settings.write_level == "ANY" else min(_acks(settings))
 
     def shared(self, settings: ClusterState) -> int:
         return shared(settings, settings.write_level, settings.read_level)
@@ -124,7 +157,7 @@ class CassandraGuarantees(Guarantees):
         return min(spare(settings, settings.write_level), spare(settings, settings.read_level)) >= 0
 
     def survives(self, settings: ClusterState) -> Survives:
-        """Count crashes in the worst place, once they're detected. ANY counts as ONE, because the hint window ends."""
+        """Count crashes in the worst place, once they're detected. ANY counts as ONE, or its write may be nowhere."""
         return _survives(settings, homes(settings))
 
     def survives_datacenter(self, settings: ClusterState) -> bool:
@@ -137,7 +170,7 @@ class CassandraGuarantees(Guarantees):
         )
 
     def renumbers_writes(self, settings: ClusterState) -> bool:
-        return settings.versions == "counter"
+        return settings.versions == "counter" and max(_acks(settings)) > 1
 
     def reason(self, name: PromiseName, settings: ClusterState) -> str:
         if name == "available":

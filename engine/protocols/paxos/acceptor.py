@@ -9,6 +9,7 @@ from engine.protocols.paxos import messages
 from engine.protocols.paxos.messages import NO_BALLOT, PaxosMessage, Proposal
 from engine.protocols.quorum.rebalancing import Rebalancing
 from engine.protocols.quorum.storage import QuorumStorage
+from engine.protocols.quorum.tombstones import aged
 from engine.values import Version
 
 
@@ -53,7 +54,8 @@ class Acceptor(Role):
 
     @handles(messages.PaxosRead)
     def on_paxos_read(self, source: str, read: messages.PaxosRead) -> None:
-        self.answer(source, read, messages.PaxosValue, records=self.host.storage.records.get(read.key, ()))
+        records = aged(self.host.storage.stored(read.key), self.out.date_us)
+        self.answer(source, read, messages.PaxosValue, records=records)
 
     @handles(messages.Propose)
     def on_propose(self, source: str, propose: messages.Propose) -> None:

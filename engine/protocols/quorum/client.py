@@ -52,8 +52,8 @@ class CausalClient(SessionClient):
 class CoordinatorClient(CausalClient, SessionRPC):
     """A client that lets a random node coordinate each operation.
 
-    It retries an increment of a CRDT through another node, as a driver does if it's told that the statement is
-    idempotent. That node can't know whether the first one has counted it.
+    It retries an increment of a CRDT through another node, as Cassandra's Python driver does after a connection
+    error. That node can't know whether the first one has counted it.
     """
 
     _timestamp_us = 0

@@ -3,7 +3,7 @@
 from typing import Any
 
 from engine.changes import ClusterState
-from engine.guarantees import KEPT_DISKS, LOST_DISKS, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
+from engine.guarantees import KEPT_DISKS, LOST_DISKS, Caveat, Guarantee, Guarantees, Need, PromiseName, Rule, Survives
 from engine.protocols.sessions import SESSION_NEEDS, session_rules
 
 NEEDS: dict[str, Need] = {
@@ -28,7 +28,7 @@ NEEDS: dict[str, Need] = {
     **SESSION_NEEDS,
     "keeps_tombstones": Need("Tombstones are never purged.", lambda s: s.tombstone_gc == "never"),
     "purges_after_repair": Need(
-        "A tombstone is only purged after a repair has reached all replicas. No message may be an hour late.",
+        "A tombstone is only purged after a repair has reached all replicas.",
         lambda s: s.tombstone_gc == "repair",
     ),
     "crdt": Need(
@@ -40,6 +40,33 @@ NEEDS: dict[str, Need] = {
         lambda s: not s.retries or s.strategy == "client",
     ),
     "gossip": Need("The nodes gossip.", lambda s: bool(s.gossip_every_us)),
+}
+
+CAVEATS: dict[str, Caveat] = {
+    "early_expiry": Caveat(
+        ("linearizability", "monotonic_reads", "read_your_writes", "no_lost_writes", "convergence"),
+        "A value has a TTL, and clocks disagree. Each replica goes by its own clock, so the value can expire too early,"
+        " or be gone on one replica while another still returns it.",
+        lambda s: s.datatype == "register",
+    ),
+    "racing_conditions": Caveat(
+        ("linearizability",),
+        "A key gets a compare-and-set without Paxos. That's a read and then a write, and another write fits between."
+        " The card shows this as “Two compare-and-sets can win”.",
+        lambda s: s.versions != "vector",
+    ),
+    "expired_hints": Caveat(
+        ("no_lost_writes", "changes_count_once"),
+        "With sloppy quorums, only fallback nodes have a write, and its replicas stay away for the whole grace period."
+        " If tombstones can be purged, the hints then expire.",
+        lambda s: s.sloppy and s.tombstone_gc != "never" and _fallbacks(s) >= s.w,
+    ),
+    "late_write": Caveat(
+        ("stays_deleted",),
+        "Tombstones are purged after a repair, and an older write reaches a replica more than an hour late in total."
+        " The delays of its messages add up. ScyllaDB's `propagation_delay_in_seconds` is the same limit.",
+        lambda s: s.tombstone_gc == "repair",
+    ),
 }
 
 
@@ -91,12 +118,13 @@ def _orders_writes(settings: ClusterState) -> bool:
     return has_one_clock or settings.w + _consulted(settings) > settings.n
 
 
-def _has_no_fallbacks(settings: ClusterState) -> bool:
-    return (settings.n if settings.write_to == "all" else settings.w) == settings.nodes
+def _fallbacks(settings: ClusterState) -> int:
+    """Return how many nodes a write doesn't ask at first."""
+    return settings.nodes - (settings.n if settings.write_to == "all" else settings.w)
 
 
 # A read that returns siblings has the latest write among them.
-_ALWAYS: dict[tuple[str, ...], Any] = {("one_value",): lambda _: True, ("strict_quorums",): _has_no_fallbacks}
+_ALWAYS: dict[tuple[str, ...], Any] = {("one_value",): lambda _: True, ("strict_quorums",): lambda s: not _fallbacks(s)}
 WAIVERS: dict[Guarantee, dict[tuple[str, ...], Any]] = {
     "read_your_writes": _ALWAYS | {("read_quorum",): lambda s: s.w == s.n},
     "monotonic_reads": _ALWAYS | {("read_quorum",): lambda s: s.r == 1, ("write_back",): lambda s: _replies(s) == s.n},
@@ -108,6 +136,7 @@ WAIVERS: dict[Guarantee, dict[tuple[str, ...], Any]] = {
 class QuorumGuarantees(Guarantees):
     rules = RULES
     needs = NEEDS
+    caveats = CAVEATS
     waivers = WAIVERS
 
     def replies(self, settings: ClusterState) -> int:
@@ -131,11 +160,13 @@ class QuorumGuarantees(Guarantees):
         )
 
     def renumbers_writes(self, settings: ClusterState) -> bool:
-        return settings.versions == "counter"
+        # With w = 1, a replica that has stored the first try has also made it OK.
+        return settings.versions == "counter" and settings.w > 1
 
     def reason(self, name: PromiseName, settings: ClusterState) -> str:
         if name == "available":
-            return self.survives(settings).reason
+            reason, has_fallbacks = self.survives(settings).reason, settings.sloppy and settings.n < settings.nodes
+            return "fallbacks" if reason == "enough_left" and has_fallbacks else reason
         if name == "monotonic":
             return "asks_all" if settings.r == settings.n else "repairs"
         # A read that finds the highest version has done its part. If a later write got a lower one, that write is lost.

@@ -10,6 +10,7 @@ from engine.protocols.quorum.messages import Handoff, HandoffAck
 from engine.protocols.quorum.rebalancing import Rebalancing
 from engine.protocols.quorum.storage import Replica
 from engine.settings import Settings
+from engine.units import Us
 from engine.values import Siblings
 
 
@@ -37,12 +38,13 @@ class Hints(OperationRole):
         hints[target, key] = merge_all(before, records)
         if not any(record in before for record in hints[target, key]):
             self.host.storage.hinted_us[target, key] = self.out.date_us
+        self.host.storage.undelivered_us.setdefault((target, key), self.out.date_us)
         last = hints[target, key][-1]
         self.out.show(f"{holder}/{target}/{key}", HintState(holder, target, key, last.value, last.version, last.write))
         self._plan()
 
     def keep(self, operation: Invocation, records: Siblings, nodes: tuple[str, ...]) -> bool:
-        """Store hints as a write's coordinator, unless their nodes have been down too long (StorageProxy.shouldHint).
+        """Store hints as a write's coordinator, unless their nodes' hint window is over (StorageProxy.shouldHint).
 
         Returns:
             True if it has stored any.
@@ -53,13 +55,18 @@ class Hints(OperationRole):
             home = datacenter_of(settings.datacenters, node)
             if (home and not home.gets_hints) or self.host.storage.hints.get((node, key)) == records:
                 continue
-            if (self.host.downtime_us(node) or 0) > settings.hint_window_us:
+            if self._missing_us(node) > settings.hint_window_us:
                 self.note("no_hint", operation, node=node)
                 continue
             self.store(node, key, records)
             self.note("keeps_hint", operation, node=node)
             has_stored = True
         return has_stored
+
+    def _missing_us(self, node: str) -> Us:
+        """Return how long a node has been down, or a hint for it has waited, whichever is longer (CASSANDRA-14309)."""
+        dates_us = (date_us for (target, _), date_us in self.host.storage.undelivered_us.items() if target == node)
+        return max(self.host.downtime_us(node) or 0, self.out.date_us - min(dates_us, default=self.out.date_us))
 
     def start(self) -> None:
         self._unplan()
@@ -82,7 +89,7 @@ class Hints(OperationRole):
 
     def _remove(self, target: str, key: str) -> Siblings:
         self.out.gone("hint", f"{self.host.id}/{target}/{key}")
-        del self.host.storage.hinted_us[target, key]
+        del self.host.storage.hinted_us[target, key], self.host.storage.undelivered_us[target, key]
         return self.host.storage.hints.pop((target, key))
 
     def _redirect(self) -> None:
@@ -119,8 +126,12 @@ class Hints(OperationRole):
 
     @handles(HandoffAck)
     def on_handoff_ack(self, source: str, ack: HandoffAck) -> None:
-        hint = self.host.storage.hints.get((source, ack.key))
-        if hint is not None and not lacks(ack.records, hint):
-            self._remove(source, ack.key)
-            if not self.host.storage.hints:
+        storage, hint = self.host.storage, (source, ack.key)
+        if hint not in storage.hints:
+            return
+        if lacks(ack.records, storage.hints[hint]):
+            storage.undelivered_us[hint] = storage.hinted_us[hint]
+        else:
+            self._remove(*hint)
+            if not storage.hints:
                 self._unplan()

@@ -42,7 +42,8 @@ class ReplicaStore(Role):
     @handles(messages.GetRequest)
     def on_get_request(self, source: str, get: messages.GetRequest) -> None:
         records, epoch = self.host.storage.stored(get.key), self.host.placements[0].epoch
-        if self.host.storage.hints:
+        # No timer has aged a hint, or a value that arrived at this very moment.
+        if records and (records[-1].expires_us or len(records) > 1):
             records = aged(records, self.out.date_us)
         reply = messages.GetReply(operation=get.operation, key=get.key, records=records, round=get.round, epoch=epoch)
         self.out.send(source, reply)

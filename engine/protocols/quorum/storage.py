@@ -15,6 +15,8 @@ class QuorumStorage(Storage):
         # Hints, by target and key, and the date of each.
         self.hints: dict[tuple[str, str], Siblings] = {}
         self.hinted_us: dict[tuple[str, str], Us] = {}
+        # The date of the oldest write that each hint has to deliver or has replaced.
+        self.undelivered_us: dict[tuple[str, str], Us] = {}
         # The date at which the last complete repair of each key began, and its last tombstones that were purged.
         self.repaired_us: dict[str, Us] = {}
         self.purged: dict[str, Siblings] = {}

@@ -14,7 +14,7 @@
  */
 import { html, nothing } from "lit";
 import { readLink as readChallenge } from "../challenges/links.js";
-import { EXAMPLES } from "../histories/examples.js";
+import { exampleHistories } from "../histories/examples.js";
 import { readLink as readHistory } from "../histories/link.js";
 import { labelOf } from "../lessons/moves.js";
 import { send, withCurrentLanguage } from "../lib/http.js";
@@ -33,7 +33,7 @@ import {
   textField,
 } from "./question_form.js";
 
-const HISTORIES = EXAMPLES.split("#\n").slice(1);
+const histories = () => exampleHistories().split(/#.*\n/).slice(1);
 
 /** @param {Item["kind"]} kind @param {Catalog} catalog @param {Item[]} items the plan so far @returns {Item} */
 export function newItem(kind, { scenarios: [scenario], lessons: [lesson], challenges, activities, exercises }, items) {
@@ -47,7 +47,7 @@ export function newItem(kind, { scenarios: [scenario], lessons: [lesson], challe
     lesson: { title: lesson?.title ?? "", slug: lesson?.slug ?? "", minutes: 15 },
     question: { ask: { type: "ask_question", question: "" } },
     challenge: { title: t(`challenge.${challenge}.title`), slug: challenge },
-    history: { title: t("plan.history_named"), text: HISTORIES[0] },
+    history: { title: t("plan.history_named"), text: histories()[0] },
     exercise: { title, name, minutes: 20 },
     activity: { title: t(`activity.${activity}`), activity, minutes: 10 },
   };
@@ -169,8 +169,8 @@ export class ItemForm {
 
   historyFields() {
     const { text = "" } = this.item;
-    const examples = HISTORIES.map((one, i) => option(one, t("plan.history_example", { number: i + 1 })));
-    const options = HISTORIES.includes(text) ? examples : [option(text, t("plan.own_history")), ...examples];
+    const examples = histories().map((one, i) => option(one, t("plan.history_example", { number: i + 1 })));
+    const options = histories().includes(text) ? examples : [option(text, t("plan.own_history")), ...examples];
     return html`${selectField("text", t("plan.kind.history"), options, text, (one) => this.set({ text: one, initial: "" }))}
       <pre class="plan-history" dir="ltr" tabindex="0">${text}</pre>
       ${this.linkField("link", "plan.history_link", async (fragment) => {

@@ -124,7 +124,7 @@ function reasonOf({ state, outcome, values, counted, have, needed, rounds, round
   if (missed) {
     const facts = { value: valuesText([missed.value]), client: clientName(missed.client) };
     // A write that lost to a higher version isn't "newer" in the picture.
-    return t(`card.${missed.reason === "outranked" ? "outranked" : outcome}`, facts);
+    return t(`card.${["outranked", "expired"].includes(missed.reason) ? missed.reason : outcome}`, facts);
   }
   if (outcome === "unknown") return t("card.unknown", { node: via ?? "" });
   if (outcome === "pending") {

@@ -1,5 +1,10 @@
-/** Histories to start with, from easy to hard. They have no titles, which would give away the verdicts. */
-export const EXAMPLES = `
+import { t } from "../lib/words.js";
+
+/**
+ * Return histories to start with, from easy to hard. No title gives away a verdict. The last one has four operations
+ * that were recorded on Garage 2.2.0, with their real order and overlaps (docs/ideas/real-databases.md).
+ */
+export const exampleHistories = () => `
 #
 A:  |--Wx1--|  |-------Wx2-------|
 B:       |----Rx2----|
@@ -27,4 +32,7 @@ C:    |-Rx2-|  |-Rx3-|  |-Rx1-|
 #
 A:  |----Wx1----|  |-----Ry------|
 B:   |---Wy2---|    |----Rx1----|
+# ${t("recorded.on", { database: "Garage" })}
+A:  |-Wx252-| |------Wx253------|
+B:              |-Rx253-| |--Rx252--|
 `;

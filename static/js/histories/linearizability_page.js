@@ -11,7 +11,7 @@ import { answer, choices, remark, tools } from "./cards.js";
 import { newChart } from "./chart.js";
 import { check } from "./checker.js";
 import { Editor } from "./editor.js";
-import { EXAMPLES } from "./examples.js";
+import { exampleHistories } from "./examples.js";
 import { focusSelected, startInput } from "./input.js";
 import { BYTES_MAX, readFile, readLink, writeLink } from "./link.js";
 import { timelines } from "./timelines.js";
@@ -143,5 +143,5 @@ document.addEventListener("keydown", (event) => {
 });
 window.addEventListener("hashchange", openAddress);
 
-const examples = check(EXAMPLES);
+const examples = check(exampleHistories());
 void openAddress();

@@ -6,7 +6,7 @@
  * @import { Editor } from "./editor.js"
  */
 import { html, nothing, svg } from "lit";
-import { t } from "../lib/words.js";
+import { keyName, t } from "../lib/words.js";
 import { isOperation, writes } from "../model/operations.js";
 import { columnOf } from "./chart.js";
 
@@ -32,7 +32,7 @@ export function timelines(editor) {
     <div class="chart-names" aria-hidden="true">
       ${chart.lanes.map((client) => html`<p><b>${client}</b></p>`)}
       ${isEditable ? html`<p><b class="new">+</b></p>` : nothing}
-      ${copies.map((key) => html`<p class="chart-copy">${t(keys.length > 1 ? "history.copy_of" : "history.copy", { key })}</p>`)}
+      ${copies.map((key) => html`<p class="chart-copy">${t(keys.length > 1 ? "history.copy_of" : "history.copy", { key: keyName(key) })}</p>`)}
     </div>
     <div class="chart-plot">
       ${chart.lanes.map(() => html`<div class="chart-line"></div>`)}
@@ -64,7 +64,7 @@ export function thumbnail({ bars, lanes, columns }) {
 /** Return what a bar says, such as "write 1". @param {Chart} chart @param {Bar} bar */
 export function labelOf(chart, { kind, key, value, expected }) {
   const label = t(`history.kind.${kind}`, { value: valueName(value), expected: valueName(expected) });
-  return keysOf(chart).length > 1 ? `${key}: ${label}` : label;
+  return keysOf(chart).length > 1 ? `${keyName(key)}: ${label}` : label;
 }
 
 /**

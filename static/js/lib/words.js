@@ -32,11 +32,21 @@ export function addWords(words) {
  * @param {number} [count]
  */
 export function t(code, facts = {}, count) {
-  const known = count === undefined ? facts : { count, ...facts };
+  /** @type {Facts} */
+  let known = count === undefined ? facts : { count, ...facts };
   const variants = Object.entries(facts).map(([name, value]) => `${code}.${name}=${value}`);
   const sentence = pluralForm(variants.find((variant) => variant in catalog) ?? code, count ?? facts.count);
+  if ("key" in facts && (code.startsWith("check.") || sentence.includes("{key} =")))
+    known = { ...known, key: keyName(facts.key) };
   return sentence.includes("{") ? sentence.replace(/\{(\w+)\}/g, (_, name) => show(name, known[name])) : sentence;
 }
+
+/**
+ * Name a key next to values. A number would look like one of them, so 8 is "key 8".
+ * @param {string | number} key
+ * @returns {string}
+ */
+export const keyName = (key) => (/^-?\d+$/.test(String(key)) ? t("value.key", { key }) : String(key));
 
 /** Return true if the catalog has a text. A protocol doesn't have to name everything. @param {string} code */
 export const hasText = (code) => code in catalog;

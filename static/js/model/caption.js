@@ -336,7 +336,10 @@ function read(picture, operation, facts) {
       about("caption.why.purged", purgers, known) ||
       (missed.reason === "missed" && about("caption.why.lacked", counted, known)) ||
       t(`caption.why.${missed.reason}`, known);
-    const near = scopeOf(operation) === "local" && missed.reason !== "outranked" && t("caption.level.near_read", facts);
+    const near =
+      scopeOf(operation) === "local" &&
+      ["missed", "inversion"].includes(missed.reason) &&
+      t("caption.level.near_read", facts);
     return [`caption.${outcome}`, [why, repairs || near || (own && !shared.length && t("caption.apart"))]];
   }
   const [value] = values;

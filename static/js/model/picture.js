@@ -80,7 +80,7 @@
  * @property {string} [level] its consistency level
  * @property {string} place the coordinator's data center; "": there are no others
  * @property {boolean} isUnavailable whether the coordinator knew that too few replicas were up, and sent nothing
- * @property {boolean} isHinted whether the coordinator said OK to a write that only a hint has
+ * @property {boolean} isHinted whether the coordinator said OK to a write that no replica has acknowledged
  * @property {boolean} isDecided whether its coordinator knows the outcome, which its client may not yet
  * @property {ClusterState["session"]} session what its client does so that this read doesn't go back
  * @property {boolean} isConfirmed whether it's a read for which the leader asks a majority if it still leads
@@ -411,7 +411,7 @@ function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesTh
         value: newer,
         client: stale.client,
         reason: stale.reason === "missed" && hasLost ? "outranked" : stale.reason,
-        purgers: counted.filter((node) => hadPurged(node, stale.write, state, timeline)),
+        purgers: counted.filter((node) => stale.value === TOMBSTONE && hadPurged(node, stale.write, state, timeline)),
       },
   };
 }

@@ -24,8 +24,7 @@
  * @typedef {[id: string, state: OperationState]} Entry
  *
  * @typedef {"saw" | "missed" | "outranked" | "inversion" | "concurrent" | "newer" | "not_yet_ok" | "other" | "pending"
- *   |
- *   "unanswered"} Relation
+ *   | "expired" | "unanswered"} Relation
  * @typedef {{ write: Entry, read: Entry, relation: Relation }} Pair a write and a read of the same key
  *
  * @typedef {{ place: string, n: number, w: number, r: number }} LocalOverlap a data center, its copies, and how many
@@ -194,7 +193,7 @@ export function chosenPair(found, id) {
 
 /** Return true if the read should have returned the write. @param {Pair} pair */
 export function isMissed({ relation }) {
-  return relation === "missed" || relation === "outranked" || relation === "inversion";
+  return ["missed", "outranked", "inversion", "expired"].includes(relation);
 }
 
 /**

@@ -72,7 +72,7 @@ export function wasDeleted(record, { timeline, scene: { cluster, nodes, at_us } 
   if (record.value === TOMBSTONE || !purges(cluster)) return false;
   return nodes.some(({ id }) => {
     const stored = timeline.versions("record", `${id}/${record.key}`).filter((one) => one.at_us <= at_us);
-    const deleted = stored.findLastIndex(({ fields }) => fields?.value === TOMBSTONE);
+    const deleted = stored.findLastIndex(({ fields }) => fields?.value === TOMBSTONE && fields.write !== record.write);
     // After a purge, a new write can get the same version. A retry is the same write with another version.
     return stored.some(
       ({ fields }, i) =>

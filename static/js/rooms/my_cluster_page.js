@@ -28,7 +28,7 @@ const EXAMPLE = `CREATE KEYSPACE shop WITH replication = {
   'eu_west': 3
 };`;
 /** @type {Record<string, string>} */
-const SIGNS = { yes: "✓", failover: "→", no: "✗" };
+const SIGNS = { yes: "✓", failover: "→", maybe: "?", no: "✗" };
 /** How many characters to show on each side of a mistake. */
 const AROUND = 40;
 

@@ -1,8 +1,8 @@
 """The guarantees card is true for consistency levels and data centers."""
 
 import random
-from itertools import combinations
-from typing import Any
+from itertools import combinations, permutations
+from typing import Any, get_args
 
 import pytest
 from msgspec import structs
@@ -16,6 +16,7 @@ from engine.counterexamples import find
 from engine.datacenters import lay_out
 from engine.scenarios.presets import CASSANDRA
 from engine.units import MS
+from engine.values import ReadLevel, WriteLevel
 from tests.engine.cassandra.outcomes import Ring, rows
 from tests.support.promises import seeds, sentences_of
 from tests.support.random_runs import CASSANDRA_SETTINGS, datacenters
@@ -79,6 +80,23 @@ def test_the_card_says_if_a_crash_only_stops_the_clients_of_a_small_data_center(
     assert card(cluster([3, 2], "EACH_QUORUM", "LOCAL_ONE"))["available"] == "no: writes_stop"
 
 
+def test_the_order_of_the_data_centers_does_not_matter() -> None:
+    for rng in map(random.Random, range(300)):
+        places = [(n, n + rng.randint(0, 2)) for n in rng.choices((1, 2, 3, 5), k=3)]
+        write, read = rng.choice(get_args(WriteLevel)), rng.choice(get_args(ReadLevel))
+        versions = rng.choice(("clock", "ask", "counter", "vector"))
+        first, *others = (
+            promises(cluster([n for n, _ in order], write, read, [nodes for _, nodes in order], versions=versions))
+            for order in permutations(places)
+        )
+        assert all(other == first for other in others), (places, write, read, versions)
+
+
+def test_a_small_data_center_gets_a_client_to_show_its_cross() -> None:
+    answer = break_promise("available", cluster([3, 1, 3], "LOCAL_QUORUM", "LOCAL_QUORUM"), print)
+    assert "C1 can’t get its work done" in sentences_of(answer["broken"])[-1]
+
+
 def test_a_serial_read_waits_for_its_repair_unless_there_is_none() -> None:
     assert card(cluster([3], "QUORUM", "SERIAL", read_repair="async"))["monotonic"] == "yes: repairs"
     assert card(cluster([3], "QUORUM", "SERIAL", read_repair="off"))["monotonic"] == "no: write_back"
@@ -87,7 +105,9 @@ def test_a_serial_read_waits_for_its_repair_unless_there_is_none() -> None:
 def test_a_hint_is_neither_readable_nor_durable() -> None:
     rows = card(cluster([3], "ANY", "ALL", versions="vector"))
     assert (rows["fresh"], rows["durable"]) == ("no: only_hint", "no: one_copy")
-    assert card(cluster([3], "ANY", "ALL", hint_window_us=0))["fresh"].startswith("yes")
+    assert card(cluster([3], "ANY", "ALL", hint_window_us=0))["fresh"] == "no: only_hint"
+    assert card(cluster([3], "ANY", "ALL", datatype="set", merge="crdt")) == {"merged": "unproven: one_copy"}
+    _shows_each_cross(cluster([3], "ANY", "ALL", hint_window_us=0, versions="vector"))
 
 
 @pytest.mark.parametrize(

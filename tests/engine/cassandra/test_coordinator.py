@@ -6,9 +6,24 @@ import pytest
 from msgspec import structs
 
 from engine import Refused
-from engine.commands import AddNode, Configure, Crash, Freeze, Partition, Read, RemoveNode, Restart, Write
+from engine.commands import (
+    AddNode,
+    Command,
+    Configure,
+    Crash,
+    Freeze,
+    Heal,
+    Link,
+    Partition,
+    Read,
+    RemoveNode,
+    Restart,
+    SkipTime,
+    Thaw,
+    Write,
+)
 from engine.datacenters import Datacenter, lay_out
-from engine.units import MS
+from engine.units import HOUR, MS
 from tests.engine.cassandra.outcomes import Ring
 from tests.support.engine import story_of
 
@@ -33,6 +48,65 @@ def test_a_hint_is_enough_for_any_but_no_read_sees_it() -> None:
     assert ring.run(Read("B", "x", via=other, level="ALL")).value is None
     ring.wait(200)
     assert ring.holders("plum") == [replica]
+
+
+OUTAGES = [(Crash("n2"), Restart("n2")), (Freeze("n2"), Thaw("n2")), (Partition((("n1",), ("n2",))), Heal())]
+
+
+@pytest.mark.parametrize("down", [down for down, _ in OUTAGES])
+@pytest.mark.parametrize(
+    ("hours", "settings"),
+    [
+        (4, {}),
+        (0, {"hint_window_us": 0}),
+        (0, {"hint_window_us": 0, "detect_after_us": 60_000 * MS}),
+        (4, {"retries": 2}),
+    ],
+)
+def test_a_write_at_any_can_be_ok_and_nowhere(down: Command, hours: int, settings: dict[str, int]) -> None:
+    ring = Ring([1], [2], **settings)
+    key = next(key for key in "abcdefgh" if ring.sim.replicas_of(key) == ("n2",))
+    ring.do(down, *[SkipTime(HOUR)] * hours)
+    assert ring.run(Write("A", key, "plum", via="n1", level="ANY")).outcome == "ok"
+    assert not [change for change in ring.sim.snapshot() if change.kind in ("record", "hint")]
+
+
+@pytest.mark.parametrize(("down", "up"), OUTAGES)
+@pytest.mark.parametrize(("back_ms", "holders"), [(0, ["n1"]), (200, ["n1", "n2"])])
+def test_only_delivered_hints_renew_the_window(down: Command, up: Command, back_ms: int, holders: list[str]) -> None:
+    ring = Ring([2], write_level="ONE")
+    ring.do(down)
+    # The second hint replaces the first, but the window still counts from the first.
+    for value in ("apple", "pear"):
+        ring.run(Write("A", "x", value, via="n1"))
+        ring.do(SkipTime(2 * HOUR))
+    ring.do(up)
+    ring.wait(back_ms)
+    ring.do(down)
+    ring.run(Write("A", "x", "plum", via="n1"))
+    ring.do(up)
+    ring.wait(200)
+    assert ring.holders("plum") == holders
+
+
+@pytest.mark.parametrize(("down", "up"), OUTAGES)
+@pytest.mark.parametrize(("back_ms", "has_hint"), [(50, False), (200, True)])
+def test_a_return_for_a_moment_does_not_end_an_outage(down: Command, up: Command, back_ms: int, has_hint: bool) -> None:
+    ring = Ring([2], write_level="ONE")
+    ring.do(down, SkipTime(4 * HOUR), up)
+    ring.wait(back_ms)
+    ring.do(down)
+    ring.run(Write("A", "x", "plum", via="n1"))
+    assert bool(ring.state("hint", "n1/n2/x")) == has_hint
+
+
+def test_a_hint_that_gets_lost_keeps_the_window_closed() -> None:
+    ring = Ring([2], write_level="ONE")
+    ring.do(Crash("n2"))
+    ring.run(Write("A", "y", "pear", via="n1"))
+    ring.play(SkipTime(4 * HOUR), Link("n1", "n2", loss=1.0), Restart("n2"), Crash("n2"))
+    ring.run(Write("A", "x", "plum", via="n1"))
+    assert ring.state("hint", "n1/n2/y") and not ring.state("hint", "n1/n2/x")
 
 
 def test_a_replica_that_stays_silent_gets_a_hint_after_the_timeout() -> None:

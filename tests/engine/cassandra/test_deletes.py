@@ -5,8 +5,7 @@ from typing import Any
 
 import pytest
 
-from engine.checks import linearizable
-from engine.checks.history import from_changes
+from engine.checks import from_changes, linearizable
 from engine.commands import (
     Command,
     Compact,

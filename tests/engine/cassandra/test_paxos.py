@@ -10,8 +10,8 @@ from engine import commands
 from engine.changes import Change, MessageState, OperationState, RecordState, VerdictState
 from engine.checks import Operation, from_changes, linearizable
 from engine.checks.guarantees import winner
-from engine.checks.linearizability.conditions import WRITES_MAX
 from engine.checks.linearizability.monitor import LiveVerdict
+from engine.checks.linearizability.register import OPERATIONS_MAX
 from engine.commands import CompareAndSet, Crash, Delete, Drop, Read, Restart, Skew, Write
 from engine.outcomes import OUTCOMES
 from engine.protocols import cassandra
@@ -125,12 +125,12 @@ def test_the_search_finds_two_winners_unless_the_card_rules_them_out(settings: d
 
 def test_the_live_check_gives_up_on_a_long_history() -> None:
     sim = story_of(1).sim
-    for number in range(WRITES_MAX + 1):
+    for number in range(OPERATIONS_MAX + 1):
         sim.apply(Write("A", "x", str(number)))
         sim.run_until(sim.now_us + 5 * MS)
-    sim.apply(CompareAndSet("A", "x", "plum", str(WRITES_MAX)))
+    sim.apply(CompareAndSet("A", "x", "plum", str(OPERATIONS_MAX)))
     sim.run_until(sim.now_us + 5 * MS)
-    assert live_verdict(sim.take_changes()).code == "too_many_writes"
+    assert live_verdict(sim.take_changes()).code == "too_many_operations"
 
 
 def test_what_cannot_compare_is_refused() -> None:

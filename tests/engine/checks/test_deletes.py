@@ -24,7 +24,10 @@ from webapp.i18n.catalog import sentence
         ("w(a) 0-1 by A, r() 2-3 by B, d() 3-4 by A", "A single copy"),
         ("w(a) 0-1 by A, r() 2-3 by B, d() 4-5 by A", "got nothing, but client A had already written a"),
         ("w(a) 0-1 by A, d() 2-3 by A, r(a) 4-5 by B", "read x = a, but client A had already deleted it"),
-        ("w(a) 0-1 by A, d() 2-? by A, r() 4-5 by B, r(a) 6-7 by B", "read x = a, but it had already been deleted"),
+        (
+            "w(a) 0-1 by A, d() 2-? by A, r() 4-5 by B, r(a) 6-7 by B",
+            "B read x and got nothing, although a had been written",
+        ),
         ("d() 0-1 by A, w(a) 2-3 by A, r() 4-5 by B", "got nothing, but a was already there"),
         # A delete without an answer takes effect at most once.
         ("w(a) 0-1 by A, d() 2-? by A, r() 3-4 by B, w(b) 5-6 by B, r() 7-8 by B", "but b was already there"),
@@ -72,7 +75,7 @@ def test_the_fast_check_agrees_with_the_search_and_with_brute_force(count: int) 
         for _, _, add, op in sorted((one for one in events if one[0] is not None), key=lambda one: one[:2]):
             add(monitor, op)
         assert monitor.verdict.word == verdict.word, history
-    assert {"linearizable", "stale_read", "changed_back", "changed_back_initial", "unexplained_read"} <= codes
+    assert {"linearizable", "stale_read", "vanished", "changed_back_initial", "unexplained_read"} <= codes
 
 
 def test_a_long_history_needs_no_search() -> None:

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from engine.changes import Change, ClusterState, OperationState, SessionState, VerdictState
-from engine.checks import Operation, from_changes, linearizable, sessions, stays_deleted
+from engine.changes import SessionState, VerdictState
+from engine.checks import from_changes, linearizable, sessions, stays_deleted
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.sessions import LiveSessions
 from engine.checks.stale_reads import LiveStaleReads
@@ -26,10 +26,10 @@ from engine.commands import (
     Wipe,
     Write,
 )
-from engine.operations import TOMBSTONE
 from engine.outcomes import Refused
 from engine.units import DAY, HOUR, MS
-from tests.support.brute_force import explained
+from tests.judge.linearizability import is_linearizable
+from tests.judge.observations import observe
 from tests.support.engine import Story, story_of
 
 PLUM, READ, LATER = Write("A", "x", "plum"), Read("A", "x"), SkipTime(11 * DAY)
@@ -121,30 +121,12 @@ def test_a_value_does_not_expire_before_the_time_is_skipped() -> None:
     assert (read.outcome, read.value, verdicts(story)) == ("ok", None, {"violated"})
 
 
-def is_explained(changes: list[Change]) -> bool:
-    """Try every order, where a value can expire from the moment at which the date says so."""
-    clusters = [(one.at_us, one.fields.skipped_us) for one in changes if isinstance(one.fields, ClusterState)]
-    states = {one.id: one.fields for one in changes if isinstance(one.fields, OperationState)}
-    history = []
-    for name, state in states.items():
-        end_us, effect = state.responded_us if state.outcome == "ok" else None, state.effect
-        value = None if effect.value == TOMBSTONE else effect.value
-        history.append(
-            Operation(name, "", effect.type, "x", value, state.invoked_us, end_us, expected=effect.expected or None)
-        )
-        if state.ttl_us:
-            date_us = state.invoked_us + (state.skipped_us or 0) + state.ttl_us
-            due_us = min(max(at_us, date_us - skipped_us) for at_us, skipped_us in clusters)
-            history.append(Operation(f"{name}!", "", "delete", "x", None, due_us, None, expires=value))
-    return explained(history)
-
-
 def random_story(seed: int, **settings: Any) -> Story:
-    """Run a few operations with distinct values, often at the same time."""
+    """Run a few operations with a few values, often at the same time."""
     rng = Random(seed)
     story = story_of(3, **settings)
     for step in range(7):
-        client, value, expected = rng.choice("AB"), f"v{step}", rng.choice((None, None, f"v{rng.randint(0, step)}"))
+        client, value, expected = rng.choice("AB"), f"v{step % 3}", rng.choice((None, None, f"v{rng.randint(0, 2)}"))
         ttl = Write(client, "x", value, ttl_us=rng.choice((3 * MS, HOUR)))
         cas, read = CompareAndSet(client, "x", value, expected), Read(client, "x")
         others = (Write(client, "x", value), Delete(client, "x"), LATER, rng.choice(WIPE))
@@ -162,7 +144,7 @@ def test_the_verdict_agrees_with_brute_force(runs: int) -> None:
         strategy, versions = (("client", "clock"), ("client", "counter"), ("cassandra", "clock"))[seed % 3]
         story = random_story(seed, strategy=strategy, versions=versions, tombstone_gc="timeout")
         found = verdicts(story)
-        assert found == {"ok" if is_explained(story.changes) else "violated"}, seed
+        assert found == {"ok" if is_linearizable(observe(story.changes)["x"].calls) else "violated"}, seed
         words |= found
     assert len(words) == 2
 
@@ -194,11 +176,12 @@ def test_sessions_when_counters_start_over(steps: list[Command], violated: set[s
     assert "unknown" not in (words["read_your_writes"], words["monotonic_reads"])
 
 
-def test_a_write_below_a_tombstone_that_may_still_be_there_is_not_ok() -> None:
+@pytest.mark.parametrize(("later", "code"), [([], "writes_follow_reads"), ([LATER], "maybe_purged")])
+def test_a_write_below_a_tombstone_is_only_unknown_after_a_purge(later: list[Command], code: str) -> None:
     story = story_of(3, versions="clock", tombstone_gc="timeout")
-    story.play(Skew("B", 5000 * MS), Delete("B", "x"), READ, PLUM)
+    story.play(Skew("B", 5000 * MS), Delete("B", "x"), READ, *later, PLUM)
     verdict = sessions(from_changes(story.sim.take_changes()))["writes_follow_reads"]
-    assert (verdict.word, verdict.code) == ("unknown", "maybe_purged")
+    assert (verdict.word, verdict.code) == ("unknown" if later else "violated", code)
 
 
 def test_an_old_delete_that_failed_does_not_excuse_a_stale_read() -> None:

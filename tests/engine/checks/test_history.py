@@ -14,6 +14,7 @@ from engine.outcomes import OUTCOMES
 from engine.values import Version
 from tests.support.catalog import facts
 from tests.support.check_codes import NOTES, REASONS, REFUSED
+from webapp.histories import read_histories
 from webapp.i18n.catalog import ENGLISH, sentence
 
 
@@ -50,8 +51,8 @@ EMPTY = change(25, "op2", "read", None, "quorum_reached")
 
 def test_an_acknowledged_write_and_a_read() -> None:
     assert from_changes([BEGUN, ACKED, change(20, "op2", "read", None), SEEN]) == [
-        Operation("op1", "A", "write", "x", "op1", 10, 15, "apple", Version(1, "A")),
-        Operation("op2", "A", "read", "x", "op1", 20, 25, "apple", Version(1, "A")),
+        Operation("op1", "A", "write", "x", "apple", 10, 15, "apple", Version(1, "A"), source="op1"),
+        Operation("op2", "A", "read", "x", "apple", 20, 25, "apple", Version(1, "A"), source="op1"),
     ]
 
 
@@ -60,7 +61,18 @@ def test_the_last_state_counts_and_late_answers_change_nothing() -> None:
     assert from_changes([BEGUN, ACKED, late]) == from_changes([ACKED])
 
 
-@pytest.mark.parametrize("code", [code for code, outcome in OUTCOMES.items() if outcome.word in ("fail", "unknown")])
+FAILURES = [code for code, outcome in OUTCOMES.items() if outcome.word in ("fail", "unknown")]
+
+
+@pytest.mark.parametrize("code", [code for code in FAILURES if OUTCOMES[code].definite])
+def test_a_write_that_was_refused_never_takes_effect(code: str) -> None:
+    failed = change(28, "op1", "write", "apple", code)
+    assert from_changes([BEGUN, failed]) == []
+    monitor = Monitor()
+    assert [monitor.observe_change(one).word for one in (BEGUN, SEEN, failed)] == ["ok", "ok", "violated"]
+
+
+@pytest.mark.parametrize("code", [code for code in FAILURES if not OUTCOMES[code].definite])
 def test_a_write_without_ok_may_take_effect_later(code: str) -> None:
     failed = change(15, "op1", "write", "apple", code)
     (write,) = from_changes([BEGUN, failed])
@@ -155,8 +167,8 @@ def test_a_line_of_json() -> None:
         (OP.replace(b"5", b'"5"'), "ops[0].end must be a whole number."),
         (
             OP.replace(b"}", b', "typ": "fail"}'),
-            "Unknown field: ops[0].typ. Choose from client, op, value, start, end, type, key, version, shown, "
-            "siblings.",
+            "Unknown field: ops[0].typ. Choose from client, op, value, start, end, type, key, version, siblings, "
+            "expires, shown.",
         ),
         (OP.replace(b'"end": 5', b'"end": 9223372036854775808'), "ops[0].end is 9223372036854775808. It must be "),
         (
@@ -212,9 +224,9 @@ def test_a_line_has_the_fields_of_the_checker_and_no_line_break() -> None:
     done = from_changes([BEGUN, ACKED, change(20, "op2", "read", None), SEEN, change(30, "op3", "write", "pear")])
     assert to_json("run 7", done).decode() == (
         '{"id":"run 7","ops":['
-        '{"client":"A","op":"w","value":"op1","start":10,"end":15,"key":"x","shown":"apple"},'
-        '{"client":"A","op":"r","value":"op1","start":20,"end":25,"key":"x","shown":"apple"},'
-        '{"client":"A","op":"w","value":"op3","start":30,"end":null,"key":"x","shown":"pear"}]}'
+        '{"client":"A","op":"w","value":"apple","start":10,"end":15,"key":"x"},'
+        '{"client":"A","op":"r","value":"apple","start":20,"end":25,"key":"x"},'
+        '{"client":"A","op":"w","value":"pear","start":30,"end":null,"key":"x"}]}'
     )
 
 
@@ -234,19 +246,26 @@ def test_the_verdict_is_the_same_after_export_and_import(settings: Configure) ->
     history = from_changes(sim.take_changes())
     back = from_json(to_json(3, history))
     assert back.id == 3
-    plain = [msgspec.structs.replace(one, id=f"ops[{place}]", version=None) for place, one in enumerate(history)]
+    plain = [
+        msgspec.structs.replace(one, id=f"ops[{place}]", version=None, shown=None, source=None)
+        for place, one in enumerate(history)
+    ]
     assert back.operations == plain
     assert {one.end_us is None for one in plain} == {True, False}
     verdict, again = linearizable(history), linearizable(back.operations)
-    assert (verdict.word, verdict.code, verdict.facts) == (again.word, again.code, again.facts)
+    unquoted = {name: fact.strip('"') if isinstance(fact, str) else fact for name, fact in again.facts.items()}
+    assert (verdict.word, verdict.code, verdict.facts) == (again.word, again.code, unquoted)
 
 
-def test_equal_values_from_two_writes_stay_two_writes() -> None:
-    twice = [
-        Operation("op1", "A", "write", "x", "op1", 0, 5, "apple"),
-        Operation("op2", "A", "write", "x", "op2", 6, 9, "apple"),
-    ]
-    assert [one.shown for one in from_json(to_json(1, twice)).operations] == ["apple", "apple"]
+@pytest.mark.parametrize(
+    "text",
+    [
+        b'{"id": 1, "ops": [{"client": "A", "op": "w", "value": "op1", "start": 0, "end": 1, "shown": "apple"}]}',
+        b'{:type :invoke :process 0 :f :write :value "op1" :shown "apple"}',
+    ],
+)
+def test_a_file_with_the_ids_of_writes_is_judged_by_its_values(text: bytes) -> None:
+    assert [op.value for _, history in read_histories([text], "") for op in history.operations] == ["apple"]
 
 
 def line(*ops: str, rest: str = "") -> bytes:
@@ -295,7 +314,7 @@ def test_times_in_nanoseconds_are_exact() -> None:
     )
 
 
-@pytest.mark.parametrize(("extra", "field"), [('"shown": 1.5', "ops[0].shown"), ('"siblings": 0', "ops[0].siblings")])
+@pytest.mark.parametrize(("extra", "field"), [('"expires": 0', "ops[0].expires"), ('"siblings": 0', "ops[0].siblings")])
 def test_optional_fields_are_validated(extra: str, field: str) -> None:
     line = f'{{"id": 1, "ops": [{{"client": "A", "op": "r", "value": null, "start": 1, "end": 2, {extra}}}]}}'
     with pytest.raises(HistoryError) as refused:

@@ -127,6 +127,25 @@ def test_a_read_without_a_value() -> None:
     assert read_staleness(story("w(1) 0-9 by A")) == ()
 
 
+def test_a_value_is_only_fresh_again_once_it_is_written_again() -> None:
+    history = story("w(a) 0-1 by A, w(b) 2-3 by A, r() 4-99 by C on y, r(a) 5-6 by B, w(a) 7-8 by A, r(a) 9-10 by B")
+    assert [read.versions for read in read_staleness(history)] == [0, 1, 0]
+
+
+@pytest.mark.parametrize(
+    ("history", "witness"),
+    [
+        ("w(a)@1 0-1 by A, d()@2 2-? by B, r() 4-5 by A", ""),
+        ("w(a)@1 0-1 by A, d()@2 2-? by B, r() 4-5 by A, r(a)@1A 6-7 by A", "31"),
+        ("w(a)@1 0-1 by B, w(b)@2 2-3 by A, r(a)@3B 4-5 by A", "32"),
+        ("w(a)@1 0-2 by B, w(b)@2 2-3 by A, r(a)@3B 4-5 by A", ""),
+    ],
+    ids=["maybe deleted", "never deleted", "an old write with a new version", "a concurrent one"],
+)
+def test_the_values_have_the_last_word(history: str, witness: str) -> None:
+    assert "".join(sessions(story(history))["read_your_writes"].witness) == witness
+
+
 def test_keys_are_separate() -> None:
     found = read_staleness(story("w(1)@1 0-5 by A on x, r() 6-9 by B on y, w(2)@1 0-5 by A on y"))
     assert [(read.key, read.versions) for read in found] == [("y", 1)]

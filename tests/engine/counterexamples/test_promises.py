@@ -10,7 +10,7 @@ from msgspec import structs
 
 from engine import SCENARIOS, Scenario
 from engine.changes import ClusterState
-from engine.checks.guarantees import RULES, fixes, promises
+from engine.checks.guarantees import CAVEATS, RULES, fixes, promises, winner
 from engine.cluster import first_settings
 from engine.commands import Configure, Read, Write
 from engine.counterexamples import find
@@ -18,12 +18,13 @@ from engine.counterexamples.fault_plan import PlannedRun, plan_of
 from engine.counterexamples.known_violations import breach, faults_in, known_violation
 from engine.counterexamples.space import FAULT_KINDS
 from engine.guarantees import KEPT_DISKS, PromiseName
+from engine.units import DAY
 from tests.engine.properties import guarantees
 from tests.support import random_runs
 from tests.support.promises import seeds, sentences_of
 from tests.support.random_runs import lacks
 from webapp.i18n.catalog import ENGLISH
-from webapp.rooms.counterexamples import break_promise, space_of
+from webapp.rooms.counterexamples import break_promise, show_caveat, space_of
 
 
 def cluster(nodes: int = 3, **settings: Any) -> ClusterState:
@@ -78,6 +79,29 @@ def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int)
             answer = break_promise(name, settings, print)
             assert answer["broken"] and sentences_of(answer["broken"]), promise
             assert settings.nodes < 3 or sentences_of(answer["fix"]["run"])[-1].startswith("Same "), promise
+
+
+@pytest.mark.parametrize("count", [25, pytest.param(1_000, marks=pytest.mark.long)])
+def test_each_caveat_on_the_card_has_a_run_that_shows_it(count: int) -> None:
+    sloppy = {"n": 3, "sloppy": True, "versions": "vector", "tombstone_gc": "timeout"}
+    clusters = [cluster(5, **sloppy), cluster(strategy="cassandra", versions="clock", tombstone_gc="repair")]
+    clusters += [
+        first_settings(random_runs.scenario(RULES[seed % len(RULES)], random.Random(seed))) for seed in range(count)
+    ]
+    shown = set()
+    for settings in clusters:
+        # The known runs need a replica that gets a write in time, and a tombstone that a session can still find.
+        if (settings.n, settings.versions) == (1, "vector") or (
+            settings.session == "version" and settings.gc_grace_us < DAY
+        ):
+            continue
+        for promise in filter(None, (*promises(settings).values(), winner(settings))):
+            for caveat in promise.caveats:
+                run = show_caveat(promise.name, caveat, settings)["broken"]
+                assert run and sentences_of(run) and f"guarantees.caveat.{caveat}" in ENGLISH.words, (promise, settings)
+                shown.add(caveat)
+    # For that one, the card has a row with a cross.
+    assert CAVEATS.keys() - shown == {"racing_conditions"}
 
 
 @pytest.mark.parametrize("seed", seeds(3, 100))

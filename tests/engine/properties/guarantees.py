@@ -1,8 +1,8 @@
-"""Check the table in ``engine/checks/guarantees.py`` with random runs.
+"""Check the table in ``engine/checks/guarantees.py`` with random runs, and with the second judge.
 
 For each rule, clients compete for two keys while nodes, links, and clocks fail in all the ways that the rule covers. No
 run may violate the guarantee, or one of the ``INVARIANTS``. Then each required setting is removed, and each other fault
-is added, and one run has to violate the guarantee.
+or caveat is added, and one run has to violate the guarantee.
 
     python -m tests.engine.properties.guarantees          # 2,000 runs for each rule
     python -m tests.engine.properties.guarantees 10000
@@ -16,22 +16,23 @@ import sys
 import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ProcessPoolExecutor
-from itertools import combinations
+from dataclasses import replace
+from itertools import combinations, cycle
 from pathlib import Path
 
-from engine import operations
-from engine.changes import MessageState, OperationState, RecordState
-from engine.checks import converged, durable, from_changes, linearizable, sessions, stays_deleted
+from msgspec import to_builtins
+
+from engine.changes import MessageState
 from engine.checks.guarantees import NEEDS, RULES
-from engine.checks.verdict import Verdict
+from engine.cluster import PROTOCOLS
 from engine.commands import Compact, Configure, Read, Repair, SkipTime
-from engine.datatypes import items_of
 from engine.guarantees import Guarantee, Rule
-from engine.outcomes import OUTCOMES
-from engine.protocols.quorum.merge import has_seen
+from engine.settings import named
 from engine.units import DAY, MS
-from engine.values import Version
-from tests.support.random_runs import KEYS, Run, has_levels
+from tests.judge import disks, sessions
+from tests.judge.linearizability import is_linearizable
+from tests.judge.observations import Call, observe
+from tests.support.random_runs import Run, has_levels
 
 VIOLATIONS = Path(__file__).with_name("violations.json")
 RUNS = 2_000
@@ -41,115 +42,78 @@ TRIES = 20_000
 # The guarantees, checked after the faults have ended
 
 
-def _linearizability(run: Run) -> Verdict:
-    return linearizable(from_changes(run.changes))
+def _everywhere(holds: Callable[[list[Call]], bool], covers: Callable[[Call], bool]) -> Callable[[Run], bool]:
+    """Judge some calls of each key. If a read returns several values, there isn't one newest, so that's a violation."""
+
+    def check(run: Run) -> bool:
+        keys = [list(filter(covers, key.calls)) for key in observe(run.changes).values()]
+        return all(not any(call.versions[1:] for call in calls) and holds(calls) for calls in keys)
+
+    return check
 
 
-def _one_winner(run: Run) -> Verdict:
-    """Plain reads may be stale, so they're left out."""
-    states = {change.id: change.fields for change in run.changes if isinstance(change.fields, OperationState)}
-    plain = {name for name, state in states.items() if operations.reads(state.type)}
-    return linearizable(operation for operation in from_changes(run.changes) if operation.id not in plain)
+def _is_plain(call: Call) -> bool:
+    """Sessions don't cover what a compare-and-set finds."""
+    return call.writes or not call.compares
 
 
-def _monotonic_reads(run: Run) -> Verdict:
-    return sessions(from_changes(run.changes))["monotonic_reads"]
+def _one_winner(run: Run) -> bool:
+    """Reads may be stale, unless they're serial."""
+    serial = {change.id for change in run.changes if change.kind == "operation" and change.fields.level == "SERIAL"}
+    return _everywhere(is_linearizable, lambda call: call.writes or call.compares or call.name in serial)(run)
 
 
-def _read_your_writes(run: Run) -> Verdict:
-    return sessions(from_changes(run.changes))["read_your_writes"]
-
-
-def _no_lost_writes(run: Run) -> Verdict:
+def _no_lost_writes(run: Run) -> bool:
     """The value at the end has to be from the last write, or from one that overlapped with it."""
     run.do(Configure(gossip_every_us=20 * MS))
     _convergence(run)
-    written = [operation for operation in from_changes(run.changes) if operation.writes]
     if run.settings.versions == "vector" and run.settings.strategy != "leader":
-        snapshot = run.sim.snapshot()
-        verdicts = [durable([w for w in written if w.key == key], snapshot, _has_seen(run, key)) for key in KEYS]
-        return max(verdicts, key=lambda verdict: verdict.word != "ok")
+        return all(disks.keeps_concurrent_writes(key, run.sim.now_us) for key in observe(run.changes).values())
+    names = [*observe(run.changes)]
     for _ in range(20):  # An election may be in progress.
-        before = len(run.changes)
-        run.do(*(Read("A", key) for key in KEYS), 20 * MS + 4 * run.settings.far_us * bool(run.settings.datacenters))
-        reads = [operation for operation in from_changes(run.changes[before:]) if operation.reads]
-        if len(reads) == len(KEYS):
-            return linearizable([*written, *reads])
-    return Verdict("unknown", "no_versions")  # A value that no one can read is lost, too.
-
-
-def _stays_deleted(run: Run) -> Verdict:
-    run.do(SkipTime(11 * DAY), Compact(), Repair(), 50 * MS, Compact(), Repair(), 50 * MS)
-    return stays_deleted(from_changes(run.changes), run.sim.snapshot(), run.sim.replicas_of)
-
-
-def _changes_count_once(run: Run) -> Verdict:
-    run.do(Configure(gossip_every_us=20 * MS))
-    if (verdict := _convergence(run)).word != "ok":
-        return verdict
-    is_right = has_right_sum(run, once=True) if run.settings.datatype == "counter" else has_right_items(run)
-    return verdict if is_right else Verdict("violated", "not_merged")
-
-
-def _merged(run: Run) -> tuple[str | None, list[OperationState]]:
-    """Return the value of x, and its operations."""
-    record = run.sim.get("record", f"{run.sim.replicas_of('x')[0]}/x")
-    last = {change.id: change.fields for change in run.changes if isinstance(change.fields, OperationState)}
-    return record.value if record else None, [state for state in last.values() if state.key == "x"]
-
-
-def has_right_sum(run: Run, *, once: bool) -> bool:
-    """Check that each acknowledged increment counts, and that none counts more than once, or once per attempt."""
-    value, changes = _merged(run)
-    low = high = 0
-    for one in changes:
-        if one.type == "increment":
-            most = one.attempt if one.via and not once else 1
-            ends = int(one.value) * (one.outcome == "ok"), int(one.value) * most
-            low, high = low + min(ends), high + max(ends)
-    return low <= int(value or 0) <= high
-
-
-def has_right_items(run: Run) -> bool:
-    """Check that a set has the adds that no remove can have seen, and none that a remove must have seen."""
-    value, changes = _merged(run)
-
-    def is_right(item: str | None) -> bool:
-        adds = [one for one in changes if one.type == "add_item" and one.value == item]
-        removals = [one for one in changes if one.type in ("remove_item", "clear") and one.value in (item, None)]
-        if item not in items_of(value):
-            last_us = max((one.invoked_us for one in removals), default=-1)
-            return all(add.invoked_us <= last_us for add in adds if add.outcome == "ok")
-        # A client has seen its own acknowledged adds.
-        done = [one for one in removals if one.outcome == "ok"]
-        return any(
-            add.outcome != "ok" or all(one.client != add.client or one.invoked_us <= add.responded_us for one in done)
-            for add in adds
+        start_us = run.sim.now_us
+        run.do(
+            *(Read(client, key) for client, key in zip(cycle("AB"), names)),
+            40 * MS + 4 * run.settings.far_us * bool(run.settings.datacenters),
         )
+        keys = [
+            [
+                replace(call, kind="write") if call.writes else call
+                for call in key.calls
+                if call.writes or call.start == start_us
+            ]
+            for key in observe(run.changes).values()
+        ]
+        if sum(not call.writes for calls in keys for call in calls) == len(names):
+            return all(map(is_linearizable, keys))
+    return False  # A value that no one can read is lost, too.
 
-    return all(map(is_right, {*items_of(value), *(one.value for one in changes if one.type == "add_item")}))
+
+def _stays_deleted(run: Run) -> bool:
+    run.do(SkipTime(11 * DAY), Compact(), Repair(), 50 * MS, Compact(), Repair(), 50 * MS)
+    has_vectors, keys = run.settings.versions == "vector", observe(run.changes)
+    return all(disks.stays_deleted(keys[name], run.sim.replicas_of(name), has_vectors=has_vectors) for name in keys)
 
 
-def _has_seen(run: Run, key: str) -> Callable[[Version, Version], bool]:
-    """Return a function that tells if the writer of one version had seen another. Only the disks know that."""
-    replicas = run.sim._cluster.nodes.values()
-    past = {record.version: record.context for node in replicas for record in node.storage.records.get(key, ())}
-    return lambda held, lost: has_seen(past[held], lost)
+def _changes_count_once(run: Run) -> bool:
+    run.do(Configure(gossip_every_us=20 * MS))
+    is_right = disks.has_right_sum if run.settings.datatype == "counter" else disks.has_right_items
+    return _convergence(run) and all(is_right(key, run.stored(name)) for name, key in observe(run.changes).items())
 
 
-def _convergence(run: Run) -> Verdict:
+def _convergence(run: Run) -> bool:
     for _ in range(100):
-        verdict = converged(run.sim.snapshot(), run.sim.replicas_of)
-        if verdict.word == "ok":
-            break
+        keys = observe(change for change in run.sim.snapshot() if change.kind == "record")
+        if all(disks.have_converged(key, run.sim.replicas_of(name)) for name, key in keys.items()):
+            return True
         run.wait(100 * MS)
-    return verdict
+    return False
 
 
-CHECKS: dict[Guarantee, Callable[[Run], Verdict]] = {
-    "linearizability": _linearizability,
-    "monotonic_reads": _monotonic_reads,
-    "read_your_writes": _read_your_writes,
+CHECKS: dict[Guarantee, Callable[[Run], bool]] = {
+    "linearizability": _everywhere(is_linearizable, lambda _: True),
+    "monotonic_reads": _everywhere(sessions.monotonic_reads, _is_plain),
+    "read_your_writes": _everywhere(sessions.read_your_writes, _is_plain),
     "no_lost_writes": _no_lost_writes,
     "stays_deleted": _stays_deleted,
     "one_winner": _one_winner,
@@ -171,9 +135,8 @@ def _writes_take_effect_once(run: Run) -> bool:
 
 
 def _refused_writes_never_take_effect(run: Run) -> bool:
-    states = {change.id: change.fields for change in run.changes if isinstance(change.fields, OperationState)}
-    refused = {name for name, state in states.items() if state.outcome == "fail" and OUTCOMES[state.code].definite}
-    return not any(change.fields.write in refused for change in run.changes if isinstance(change.fields, RecordState))
+    keys = observe(run.changes).values()
+    return all({*key.authors.values()} <= {call.name for call in key.calls if call.writes} for key in keys)
 
 
 def _logs_match(run: Run) -> bool:
@@ -211,8 +174,7 @@ def broken(run: Run) -> Iterator[str]:
     """End the faults, and yield the name of each invariant that doesn't hold, and of the guarantee if it doesn't."""
     run.end_faults()
     yield from (holds.__name__.lstrip("_") for holds in INVARIANTS if not holds(run))
-    # If a read returns several values, there isn't one newest value, so that's a violation too.
-    if CHECKS[run.rule.guarantee](run).word != "ok":
+    if not CHECKS[run.rule.guarantee](run):
         yield run.rule.guarantee
 
 
@@ -228,8 +190,12 @@ def violates(rule: Rule, seed: int, change: str | None = None) -> bool:
     return rule.guarantee in found if change else bool(found)
 
 
+# The needs with which a caveat can't occur.
+_RULED_OUT = {"late_write": "keeps_tombstones", "expired_hints": "strict_quorums"}
+
+
 def changes(rule: Rule) -> tuple[str, ...]:
-    """Return everything that breaks a guarantee: each missing need, and each fault that isn't covered."""
+    """Return everything that breaks a guarantee: each missing need, each caveat, and each fault not covered."""
     faults = ["lost_disks"]
     if "leader" in rule.strategies:
         faults.append("promotions")
@@ -241,7 +207,11 @@ def changes(rule: Rule) -> tuple[str, ...]:
         faults = ["far_coordinators"]  # Other faults break it just as they break the rule for all places.
     elif has_levels(rule) and any(need.endswith("_overlap") for need in rule.needs):
         faults.insert(0, "unmoved_data")
-    return (*rule.needs, *(fault for fault in faults if fault not in rule.faults))
+    stated = PROTOCOLS[rule.strategies[0]].guarantees.caveats
+    possible = (
+        name for name in stated if rule.guarantee in stated[name].guarantees and _RULED_OUT.get(name) not in rule.needs
+    )
+    return (*rule.needs, *possible, *(fault for fault in faults if fault not in rule.faults))
 
 
 def find(rule: Rule, seeds: Iterable[int], change: str | None = None) -> int | None:
@@ -258,8 +228,8 @@ def shortest(rule: Rule, seed: int) -> str:
         if step not in skipped and name in broken(shorter := Run(rule, seed, skipped=[*skipped, step])):
             run = shorter
             skipped.append(step)
-    lines = [f"{name}, seed {seed}, {run.scenario.nodes} nodes, {run.scenario.settings}"]
-    return "\n".join(lines + [f"{at_us:>9} {command}" for at_us, command in run.log])
+    lines = [f"{name}, seed {seed}, {run.scenario.nodes} nodes, {named(run.scenario.settings)}"]
+    return "\n".join(lines + [f"{at_us:>9} {to_builtins(command)}" for at_us, command in run.log])
 
 
 def name_of(rule: Rule) -> str:

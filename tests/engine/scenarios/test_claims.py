@@ -7,9 +7,8 @@ import pytest
 
 from engine import SCENARIOS
 from engine.changes import OperationState
-from engine.checks import linearizable
+from engine.checks import from_changes, linearizable
 from engine.checks.guarantees import promises
-from engine.checks.history import from_states
 from engine.cluster import first_settings
 from engine.commands import Command, Crash, Read, Write
 from engine.units import MS
@@ -399,7 +398,7 @@ def test_last_seat_with_paxos(run: Run) -> None:
 def last_read(run: Run) -> tuple[str | None, str]:
     """Return what the last operation read, and the code of the verdict. All operations must be OK."""
     assert {operation.outcome for operation in run.operations.values()} == {"ok"}
-    return [*run.operations.values()][-1].value, linearizable(from_states(run.operations)).code
+    return [*run.operations.values()][-1].value, linearizable(from_changes(run.changes)).code
 
 
 def test_cart_siblings(run: Run) -> None:

@@ -239,7 +239,8 @@ const CLAIMS = {
       nodes,
       seen.ids(({ values }) => !values.length),
     ),
-  "caption.have_purged": ({ nodes }, seen) => seen.fit(nodes, ({ text }) => text.includes("purged")),
+  "caption.have_purged": ({ nodes }, seen) =>
+    seen.fit(nodes, ({ text, standing }) => standing === "purged" && /purged|down|frozen|joining|leaving/.test(text)),
   "caption.news.left": ({ nodes }, seen) =>
     seen.fit(nodes, ({ values }) => values.some((one) => !isValue("tombstone", one))),
   "caption.news.expired": ({ nodes }, seen) =>
@@ -390,6 +391,7 @@ const CLAIMS = {
   "caption.why.purged": (facts, seen) => facts.newer.includes("tombstone") && missed(facts, seen),
   "caption.why.missed": missed,
   "caption.why.outranked": missed,
+  "caption.why.expired": (_, seen) => seen.card.reason.includes("expired too early"),
   "caption.why.inversion": (facts, seen) => missed(facts, seen) && seen.card.reason.includes(`${facts.other} had`),
   "caption.gossip.fixed": ({ nodes }, seen) =>
     seen.among(
@@ -447,7 +449,7 @@ const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_deliver
   caption.note.duplicated caption.note.delivered_by_hand caption.note.partitioned note.redirected note.no_leader_known
   caption.note.campaigns caption.note.votes note.promoted note.node_joins note.follower_leaves note.link_cut note.link_faulty
   note.link_restored note.speculates note.keeps_hint note.no_hint caption.no_hint note.nothing_to_purge
-  note.repair_begins note.repair_done note.repair_fails note.hint_expired`;
+  note.repair_begins note.repair_done note.repair_fails note.hint_expired note.expired note.purged note.value_returns`;
 for (const code of NAMES_ONLY.split(/\s+/)) CLAIMS[code] = exist;
 for (const code of "settings setting gossip_runs copies_set timeout_set latency_set skewed time_skipped".split(" "))
   CLAIMS[`note.${code}`] = notDrawn;
@@ -511,7 +513,9 @@ export function checkCaption(box, stage) {
   const seen = new Seen(stage, `${headline} ${detail}`);
   const [wrong, checked] = [[], []];
   const [, key] = detail.match(/Key (\w+):/) ?? [];
-  const isOfNodes = /^Key \w+: (.* behind|The replicas|All replicas)/.test(detail.slice(detail.indexOf("Key ")));
+  const isOfNodes = /^Key \w+: (.* behind|.* ha(s|ve) purged|The replicas|All replicas)/.test(
+    detail.slice(detail.indexOf("Key ")),
+  );
   const hasKey = isOfNodes ? seen.nodes[0].text.includes(`key ${key}`) : seen.card?.verb.endsWith(` ${key}`);
   if (key && !hasKey) wrong.push(`Key ${key}`);
   const sentences = [

@@ -21,12 +21,20 @@ from tests.webapp.histories import recorded_histories
 from webapp.histories import read_histories
 from webapp.histories.jepsen import write_edn
 from webapp.histories.shiviz import HEADER, write_shiviz
+from webapp.histories.verdicts import describe_operation, violation_sentence
 from webapp.rooms import replay
 from webapp.store.log_store import RoomRow
 
 
 def verdict(text: str) -> str:
     return linearizable(read(text).operations).word
+
+
+def test_a_key_that_is_a_number_is_called_a_key() -> None:
+    events = "{:process 1 :type :invoke :f :read :value [8 nil]} {:process 1 :type :ok :f :read :value [8 253]}"
+    operations = read(events).operations
+    assert describe_operation(operations[0]) == "read key 8 = 253"
+    assert violation_sentence(linearizable(operations)).startswith("Client 1 read key 8 = 253, but")
 
 
 # Known verdicts

@@ -162,7 +162,7 @@ def test_a_history_without_answers_is_unknown_everywhere(tmp_path: Path) -> None
 
 
 def test_an_export_keeps_the_name_of_its_only_key() -> None:
-    write = Operation("op1", "A", "write", "cart", "op1", 0, 1, shown='a "pear"')
+    write = Operation("op1", "A", "write", "cart", 'a "pear"', 0, 1)
     (back,) = read("\n".join(write_edn([write]))).operations
     assert (back.key, back.value) == ("cart", 'a "pear"')
 

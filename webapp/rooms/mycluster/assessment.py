@@ -1,9 +1,7 @@
-"""Which failures a cluster survives, and what its operations cost. Both come from runs, not from formulas."""
+"""Which failures a cluster survives, by arithmetic, and what its operations cost, from runs."""
 
 import math
-from bisect import bisect_left
-from collections.abc import Iterator, Sequence
-from itertools import count
+from collections.abc import Iterable, Iterator
 from typing import Literal, TypeAlias, get_args
 
 from msgspec import Struct, structs
@@ -12,10 +10,11 @@ from engine import Scenario, Simulation
 from engine.changes import ClusterState, Fact, OperationState
 from engine.checks.guarantees import Promise, promises
 from engine.cluster import first_settings
-from engine.cluster.placement import Placement, token_of
-from engine.commands import Crash, OperationCommand, Read, Write
-from engine.datacenters import Datacenters, lay_out
+from engine.commands import OperationCommand, Read, Write
+from engine.datacenters import Datacenter, Datacenters
+from engine.protocols.levels import block_for
 from engine.units import MS, SECOND
+from engine.values import Level
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.rooms.mycluster.cluster import MyCluster, has_levels
 from webapp.rooms.walkthrough import Sentence
@@ -24,8 +23,8 @@ SAMPLES_MAX = 1_000
 # The most samples times replicas. That takes a browser a few seconds.
 MESSAGES_MAX = 4_500
 
-Survival: TypeAlias = Literal["yes", "failover", "no"]
-"""From best to worst. "failover": the operation only works for a client in another data center."""
+Survival: TypeAlias = Literal["yes", "failover", "maybe", "no"]
+"""From best to worst. "failover": only for a client in another data center. "maybe": a read may find nothing."""
 
 
 class Failure(Struct, frozen=True):
@@ -35,6 +34,14 @@ class Failure(Struct, frozen=True):
     datacenter: str
     reads: Survival
     writes: Survival
+
+
+class _Outage(Struct, frozen=True):
+    """How many nodes are down in a data center, and the most replicas of one key that can be among them."""
+
+    place: Datacenter
+    nodes: int
+    replicas: int
 
 
 class Latency(Struct, frozen=True):
@@ -63,9 +70,10 @@ class Assessment(Struct, frozen=True):
     Attributes:
         scenario: The cluster, for a ``Simulation``. The client is in its first data center.
         settings: Its settings, including the defaults.
-        promises: The rows of the guarantees card. Each has a ``name``, whether it ``holds``, and the ``reason``.
-        failures: Whether ``reads`` and ``writes`` work (yes, failover, or no) if one ``kind`` of thing is down: a node,
-            a zone, or a ``datacenter``.
+        promises: The rows of the guarantees card. Each has a ``name``, whether it ``holds``, the ``reason``, and
+            the names of its exceptions as ``caveats``.
+        failures: Whether ``reads`` and ``writes`` work (yes, failover, maybe, or no) if one ``kind`` of thing is down:
+            a node, a zone, or a ``datacenter``. With maybe, a read can be OK and find nothing.
         reads: How long a read takes, as ``p50_ms`` and ``p99_ms``. It's None if one of them wasn't OK.
         writes: The same for a write.
         report: What the page and the terminal say: ``summary``, ``failures``, ``costs``, and ``simplified``.
@@ -87,22 +95,27 @@ class Assessment(Struct, frozen=True):
 
         summary = self.report["summary"].text(self.scenario.title)
         card = Section([], [*map(row, self.promises)]).text(sentence("guarantees.heading"))
+        for promise in self.promises:
+            title = sentence(f"guarantees.yes.{promise.name}") if promise.caveats else ""
+            card += "".join(f"\n  {title}. {sentence(f'guarantees.caveat.{name}')}" for name in promise.caveats)
         others = (part.text(sentence(f"mycluster.{name}")) for name, part in self.report.items() if name != "summary")
         return "\n\n".join([summary, card, *others])
 
 
 def assess(cluster: MyCluster) -> Assessment:
-    """Run a cluster with each failure, and without any. Raises Refused if its settings conflict."""
+    """Return what a cluster guarantees, survives, and costs. Raises Refused if its settings conflict."""
     scenario, settings = cluster.scenario, first_settings(cluster.scenario)
-    places = settings.datacenters or lay_out({"": settings.n}, nodes=[settings.nodes], racks=cluster.zones)
-    failures = list(_failures(scenario, places))
+    places = cluster.places
+    failures = list(failures_of(settings, places))
     samples = min(SAMPLES_MAX, MESSAGES_MAX // settings.n)
     simulation = Simulation(scenario, 1)
     writes = _latency(simulation, [Write("A", f"k{number}", "apple") for number in range(samples)])
     reads = _latency(simulation, [Read("A", f"k{number}") for number in range(samples)])
 
     client = [_say("from", name=places[0].name)] if len(places) > 1 else []
-    failover = [_say("failover_how")] if any("failover" in (one.reads, one.writes) for one in failures) else []
+    words = {word for one in failures for word in (one.reads, one.writes)}
+    caveats = [_say(f"{word}_how") for word in ("failover", "maybe") if word in words]
+    caveats += [_say("any_how")] if settings.write_level == "ANY" else []
     survived = [
         [_say(f"down.{one.kind}", name=one.datacenter), _say(f"works.{one.reads}"), _say(f"works.{one.writes}")]
         for one in failures
@@ -111,7 +124,7 @@ def assess(cluster: MyCluster) -> Assessment:
     report = {
         "summary": _summary(cluster, settings, places),
         "failures": Section(
-            [*client, _say("failures_how"), *failover], [[*map(_say, ("down", "reads", "writes"))], *survived]
+            [*client, _say("failures_how"), *caveats], [[*map(_say, ("down", "reads", "writes"))], *survived]
         ),
         "costs": Section(
             [*client, _say("costs_how", count=samples, latency=settings.latency)],
@@ -135,58 +148,57 @@ def _summary(cluster: MyCluster, settings: ClusterState, places: Datacenters) ->
     write, read = f"w = {settings.w}", f"r = {settings.r}"
     if has_levels(settings):
         write, read = settings.write_level, settings.read_level
-    ignores_zones = not settings.datacenters and 1 < cluster.zones < settings.nodes and settings.n > 1
+    ignores_zones = not settings.datacenters and 1 < len(places[0].racks) < settings.nodes and settings.n > 1
     lines = [_say("levels", write_level=write, read_level=read)]
     lines += [_say("place", name=one.name, n=one.n, nodes=len(one.nodes), zones=len(one.racks)) for one in places]
-    lines += [_say(f"note.{note}") for note in (*cluster.notes, *(["zones_ignored"] if ignores_zones else []))]
-    return Section(lines)
+    lines += [_say("note.zones_ignored")] if ignores_zones else []
+    return Section(lines + cluster.notes)
 
 
-def _failures(scenario: Scenario, places: Datacenters) -> Iterator[Failure]:
-    """Yield the worst case of a node, that of a zone, and the loss of each data center."""
-    settings = first_settings(scenario)
-    members = tuple(node for one in places for node in one.nodes)
-    placement = Placement(members, settings.vnodes, *settings.quorums, 0, settings.datacenters)
-    ranges = [frozenset(placement.after(token)) for token in placement.ring.tokens]
-    # Each data center gets a client, to find out whether a failover would help.
-    clients = tuple(f"c{number}" for number in range(len(places)))
-    homes = tuple(structs.replace(one, clients=(c,)) for one, c in zip(settings.datacenters, clients, strict=False))
-    even = structs.replace(scenario.settings, datacenters=homes, latency="EVEN")
-    scenario = structs.replace(scenario, clients=clients, settings=even)
+def failures_of(settings: ClusterState, places: Datacenters) -> Iterator[Failure]:
+    """Yield the worst case of a node, that of a zone, and the loss of each data center, for any key on any ring."""
 
-    def worst(*choices: Sequence[tuple[str, ...]]) -> list[Survival]:
-        """Of each list of groups, crash the one that holds the most replicas of any key, and use that key."""
-        results = []
-        for groups in choices:
-            lost = {group: [len(replicas.intersection(group)) for replicas in ranges] for group in groups}
-            group = max(groups, key=lambda group: max(lost[group]))
-            key = _key_with(max(lost[group]), lost[group], placement.ring.tokens)
-            results.append(_survival(scenario, group, key))
+    def worst(outages: Iterable[_Outage]) -> list[Survival]:
+        survival = _survival_with_levels if has_levels(settings) else _survival_with_quorums
+        results = [survival(settings, outage) for outage in outages]
         return [max(column, key=get_args(Survival).index) for column in zip(*results, strict=True)]
 
-    yield Failure("node", "", *worst(*([(node,) for node in one.nodes] for one in places)))
-    yield Failure("zone", "", *worst(*(one.racks for one in places)))
+    def zone(place: Datacenter) -> _Outage:
+        # NetworkTopologyStrategy puts a copy in each other rack. All further copies can end up in this one.
+        copies = max(1, place.n - len(place.racks) + 1) if settings.datacenters else place.n
+        nodes = max(map(len, place.racks))
+        return _Outage(place, nodes, min(nodes, copies))
+
+    yield Failure("node", "", *worst(_Outage(one, 1, 1) for one in places))
+    yield Failure("zone", "", *worst(map(zone, places)))
     for one in places:
-        yield Failure("datacenter", one.name, *worst([one.nodes]))
+        yield Failure("datacenter", one.name, *worst([_Outage(one, len(one.nodes), one.n)]))
 
 
-def _key_with(wanted: int, numbers: list[int], tokens: list[int]) -> str:
-    """Return a key in a range of the ring that has this number. Each range ends at one of the tokens."""
-    keys = (f"k{number}" for number in count())
-    return next(key for key in keys if numbers[bisect_left(tokens, token_of(key)) % len(tokens)] == wanted)
+def _survival_with_levels(settings: ClusterState, outage: _Outage) -> list[Survival]:
+    """Return whether reads and writes have a coordinator near their client, and the replicas that their level needs."""
+    places = settings.datacenters or (outage.place,)
+    left = {None: settings.n - outage.replicas} | {one.name: one.n for one in places}
+    left[outage.place.name] -= outage.replicas
+
+    def works(level: Level, home: Datacenter) -> bool:
+        needs = {} if level == "ANY" else block_for(level, settings.n, settings.datacenters, home.name)
+        has_coordinator = home.name != outage.place.name or outage.nodes < len(home.nodes)
+        return has_coordinator and all(left[name] >= needed for name, needed in needs.items())
+
+    return [
+        "yes" if works(level, places[0]) else "failover" if any(works(level, one) for one in places) else "no"
+        for level in (settings.read_level, settings.write_level)
+    ]
 
 
-def _survival(scenario: Scenario, down: tuple[str, ...], key: str) -> list[Survival]:
-    """Write a key and crash some nodes. Return whether a read then finds the value, and whether a write is OK."""
-    simulation, clients = Simulation(scenario, 1), scenario.clients
-    _run(simulation, Write(clients[0], key, "apple"))
-    for node in down:
-        simulation.apply(Crash(node))
-    simulation.run_until(simulation.now_us + (scenario.settings.detect_after_us or 0))
-    # A sloppy read can be OK without any replica, but then it finds nothing.
-    reads = (_run(simulation, Read(client, key)).value == "apple" for client in clients)
-    writes = (_run(simulation, Write(client, key, "plum")).outcome == "ok" for client in clients)
-    return ["yes" if next(works) else "failover" if any(works) else "no" for works in (reads, writes)]
+def _survival_with_quorums(settings: ClusterState, outage: _Outage) -> list[Survival]:
+    """Return whether reads and writes get enough answers. Fallback nodes have no value, and may answer first."""
+    replicas = settings.n - outage.replicas
+    answers = min(settings.n, settings.nodes - outage.nodes) if settings.sloppy else replicas
+    needed = max(settings.w, settings.r) if settings.versions == "ask" else settings.w
+    reads = "no" if answers < settings.r or not replicas else "maybe" if answers - replicas >= settings.r else "yes"
+    return [reads, "yes" if answers >= needed else "no"]
 
 
 def _latency(simulation: Simulation, commands: list[OperationCommand]) -> Latency | None:

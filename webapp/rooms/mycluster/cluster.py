@@ -8,19 +8,21 @@ from engine import Scenario
 from engine.changes import ClusterState
 from engine.cluster import first_settings, protocol_of
 from engine.commands import Configure
-from engine.datacenters import DatacenterName, lay_out
+from engine.datacenters import DatacenterName, Datacenters, lay_out
 from engine.outcomes import Refused
 from engine.protocols.levels import block_for
 from engine.scenarios.presets import PRESETS, for_watching
 from engine.settings import NODES_MAX, Count
-from engine.units import MS, SECOND
+from engine.units import DAY, MS, SECOND
 from engine.values import Level, ReadLevel, WriteLevel
 from webapp.rooms.commands import SPEED_DEFAULT
-from webapp.rooms.mycluster.cql import read_keyspace
+from webapp.rooms.mycluster.cql import Keyspace, Table, read_keyspace
 from webapp.rooms.scenarios import RoomStart
+from webapp.rooms.walkthrough import Sentence
 
 ZONES_DEFAULT = 3
 DISTANCE_MAX_MS = 200
+GRACE_MAX_US = 365 * DAY
 # The levels that are just a number of replicas, so that any protocol with w and r has them.
 PLAIN_LEVELS: tuple[Level, ...] = ("ONE", "TWO", "THREE", "QUORUM", "ALL")
 # In the sandbox, a message to another data center takes at most about this many seconds.
@@ -50,16 +52,16 @@ class MyCluster(Struct, frozen=True):
     """A cluster. If it has data centers, client A is in the first one.
 
     Attributes:
-        zones: Without data centers, the nodes are in this many zones, but replicas are chosen without regard to them.
+        places: Its data centers. If it has none, this is one without a name, whose racks don't affect the replicas.
         statements: The CQL that was used.
-        notes: As in ``Keyspace``.
+        notes: What was read, assumed, or left out.
     """
 
     preset: str
     scenario: Scenario
-    zones: int
+    places: Datacenters
     statements: str
-    notes: list[str]
+    notes: list[Sentence]
 
     def sandbox(self) -> RoomStart:
         """Return a room with this cluster, at a speed at which an operation takes seconds."""
@@ -90,15 +92,36 @@ def set_up(choices: Choices, cql: str | None = None) -> MyCluster:
     if sum(nodes) > NODES_MAX:
         raise Refused("cluster_too_large", "nodes", nodes=sum(nodes), max=NODES_MAX)
 
-    n, datacenters = sum(copies.values()), lay_out(copies, nodes=nodes, racks=zones) if home else ()
-    settings = structs.replace(preset.settings, n=None if home else n, datacenters=datacenters or None)
+    n, places = sum(copies.values()), lay_out(copies, nodes=nodes, racks=zones)
+    settings = structs.replace(preset.settings, n=None if home else n, datacenters=places if home else None)
     if len(copies) > 1:
         settings = structs.replace(settings, far_us=choices.distance_ms * MS)
     settings = _with_levels(settings, choices, n, has_levels(usual))
+    if keyspace:
+        settings = _with_table(settings, keyspace.weakest)
     title = f"{preset.title}: {keyspace.name[:48]}" if keyspace and keyspace.name.isprintable() else preset.title
     scenario = Scenario(name="my-cluster", title=title, claim="", nodes=sum(nodes), settings=settings)
-    statements, notes = ("\n".join(keyspace.statements), keyspace.notes) if keyspace else ("", set())
-    return MyCluster(choices.preset, scenario, min(zones, sum(nodes)), statements, sorted(notes))
+    statements, notes = ("\n".join(keyspace.statements), _notes(keyspace)) if keyspace else ("", [])
+    return MyCluster(choices.preset, scenario, places, statements, notes)
+
+
+def _notes(keyspace: Keyspace) -> list[Sentence]:
+    table = keyspace.weakest
+    codes = ["tables" if keyspace.tables else "no_tables", *sorted(keyspace.notes)]
+    codes += ["long_grace"] if table.gc_grace_seconds * SECOND > GRACE_MAX_US else []
+    codes += ["unused"] if keyspace.unused else []
+    unused = ", ".join(sorted(keyspace.unused))
+    return [Sentence(f"mycluster.note.{code}", {"options": str(table), "unused": unused}) for code in codes]
+
+
+def _with_table(settings: Configure, table: Table) -> Configure:
+    mode = table.tombstone_gc
+    return structs.replace(
+        settings,
+        read_repair="off" if table.read_repair == "none" else "blocking",
+        tombstone_gc={"disabled": "never", "immediate": "timeout"}.get(mode, mode),
+        gc_grace_us=0 if mode == "immediate" else min(table.gc_grace_seconds * SECOND, GRACE_MAX_US),
+    )
 
 
 def _with_levels(settings: Configure, choices: Choices, n: int, has_levels: bool) -> Configure:

@@ -1,4 +1,4 @@
-"""Read a keyspace's replication from CQL: ``CREATE KEYSPACE``, ``ALTER KEYSPACE``, or the output of ``DESCRIBE``.
+"""Read a keyspace's replication and its tables' options from CQL: ``CREATE``, ``ALTER``, or the output of ``DESCRIBE``.
 
 The grammar follows Cassandra's Parser.g, with ScyllaDB's ``tablets`` and lists of racks. Unlike them, this accepts
 the keys and the class in any case. Every refusal has the ``line`` and ``column`` of its place, both counted from 1.
@@ -7,12 +7,13 @@ the keys and the class in any case. Every refusal has the ``line`` and ``column`
 import re
 from collections.abc import Iterator
 
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from engine.datacenters import DATACENTERS_MAX
 from engine.outcomes import Refused
 from engine.settings import NODES_MAX
 from webapp.i18n.catalog import sentence
+from webapp.rooms.mycluster.tokens import Token, scan
 
 TEXT_MAX = 100_000
 # UTF-8 has up to four bytes for a character.
@@ -25,16 +26,29 @@ _FACTOR = "replication_factor"
 _SYSTEMS = ("system", "dse", "solr", "cfs", "dsefs", "opscenter", "hivemetastore", "reaper")
 _BOOLEANS = {"true": True, "yes": True, "1": True, "false": False, "no": False, "0": False}
 _STATEMENT = re.compile(r"(?:CREATE|ALTER)\s+KEYSPACE", re.IGNORECASE)
-_TOKEN = re.compile(
-    r"""(?P<skip> [\s\ufeff]+ | (?:--|//)[^\n]* | /\*.*?\*/
-                | (?:\w{1,64}@)?cqlsh(?::\w{1,64})?> | \.\.\.(?=\s) )  # the prompts of a copied session
-      | (?P<string> '(?:[^']|'')*+' | \$\$.*?\$\$ )
-      | (?P<quoted> "(?:[^"]|"")*+" )
-      | (?P<unclosed> ['"] | /\* | \$\$ )
-      | (?P<word> -?\w+(?:[./]\d+)? )
-      | (?P<sign> . )""",
-    re.VERBOSE | re.DOTALL,
-)
+_SUBJECTS = {"KEYSPACE": "keyspace", "SCHEMA": "keyspace", "TABLE": "table", "COLUMNFAMILY": "table"}
+# Both from the weakest to the strongest.
+_READ_REPAIRS = ("none", "blocking")
+_GC_MODES = ("immediate", "timeout", "repair", "disabled")
+_USED_OPTION = re.compile(r"(?:read_repair|gc_grace_seconds|tombstone_gc)\s*=", re.IGNORECASE)
+# These options of a table only affect how one node stores it.
+_LOCAL_OPTIONS = {
+    *("allow_auto_snapshot", "bloom_filter_fp_chance", "caching", "cdc", "clustering", "comment", "compact"),
+    *("compression", "crc_check_chance", "extensions", "id", "incremental_backups", "max_index_interval"),
+    *("memtable", "memtable_flush_period_in_ms", "min_index_interval"),
+}
+
+
+class Table(Struct):
+    """The options of a table that change its guarantees."""
+
+    read_repair: str = "blocking"
+    gc_grace_seconds: int = 864_000
+    tombstone_gc: str = "timeout"
+
+    def __str__(self) -> str:
+        mode = "" if self.tombstone_gc == "timeout" else f" AND tombstone_gc = {{'mode': '{self.tombstone_gc}'}}"
+        return f"read_repair = '{self.read_repair.upper()}' AND gc_grace_seconds = {self.gc_grace_seconds}{mode}"
 
 
 class Keyspace(Struct, kw_only=True):
@@ -43,32 +57,41 @@ class Keyspace(Struct, kw_only=True):
     Attributes:
         copies: The replication factor of each data center. With SimpleStrategy, there's one, and its name is "".
         racks: The length of the longest list of racks, or 0.
-        statements: The statements that were used, without anything else.
+        unused: The options of tables that may matter, but that we don't simulate or don't know.
+        statements: Statements that give the same cluster, without the names and columns of tables.
         notes: Codes for what was assumed or left out. The catalog has them as ``mycluster.note.<code>``.
     """
 
     name: str
     copies: dict[str, int] = {}
     racks: int = 0
+    tables: dict[str, Table] = {}
+    unused: set[str] = set()
     statements: list[str] = []
     notes: set[str] = set()
 
-
-class _Token(Struct, frozen=True):
-    kind: str
-    text: str
-    start: int
-
     @property
-    def value(self) -> str:
-        """The text without its quotes. A word is in lowercase, because its case doesn't matter."""
-        if self.kind not in ("string", "quoted"):
-            return self.text.lower()
-        quote = self.text[0]
-        return self.text[2:-2] if quote == "$" else self.text[1:-1].replace(quote * 2, quote)
+    def weakest(self) -> Table:
+        """A table that only has the guarantees that all tables have."""
+        tables = [*self.tables.values()] or [Table()]
+        purges_first = min(tables, key=lambda one: (_GC_MODES.index(one.tombstone_gc), one.gc_grace_seconds))
+        read_repair = min((one.read_repair for one in tables), key=_READ_REPAIRS.index)
+        return structs.replace(purges_first, read_repair=read_repair)
 
 
-_Map = dict[str, tuple[_Token, list[_Token]]]
+class _Head(Struct, frozen=True):
+    """The tokens of a statement up to its ``name``. If the text doesn't name a table's ``keyspace``, that's None."""
+
+    verb: str
+    subject: str
+    has_if: bool
+    keyspace: str | None
+    name: Token
+    start: int
+    end: int
+
+
+_Map = dict[str, tuple[Token, list[Token]]]
 """Each key's token, and those of its value: one, or a "[" and the items of a list."""
 
 
@@ -77,40 +100,45 @@ def read_keyspace(text: str) -> Keyspace:
     return _Reader(text).read()
 
 
+def _printable(text: str) -> str:
+    return "".join(one if one.isprintable() else "�" for one in text[:60])
+
+
 class _Reader:
     def __init__(self, text: str) -> None:
         self.text = text
         if len(text) > TEXT_MAX:
-            raise self.refusal("too_long", _Token("sign", text[TEXT_MAX], TEXT_MAX), max=TEXT_MAX)
-        self.tokens = list(self.scan())
+            raise self.refusal("too_long", Token("sign", text[TEXT_MAX], TEXT_MAX), max=TEXT_MAX)
+        self.tokens: list[Token] = []
+        end = 0
+        for token in scan(text, range(len(text))):
+            if token.kind == "unclosed":
+                raise self.refusal("unclosed", token)
+            if token.kind == "shell" and _USED_OPTION.search(token.text):
+                raise self.refusal("stray_option", token)
+            self.tokens.append(token)
+            end = token.start + len(token.text)
+        self.tokens.append(Token("end", "", end))
         self.place = 0
 
     @property
-    def next(self) -> _Token:
+    def next(self) -> Token:
         return self.tokens[self.place]
 
-    def scan(self) -> Iterator[_Token]:
-        end = 0
-        for match in _TOKEN.finditer(self.text):
-            token = _Token(match.lastgroup or "", match[0], match.start())
-            if token.kind == "unclosed":
-                raise self.refusal("unclosed", token)
-            if token.kind != "skip":
-                end = match.end()
-                yield token
-        yield _Token("end", "", end)
+    @property
+    def has_ended(self) -> bool:
+        return self.next.text in (";", "")
 
-    def refusal(self, code: str, token: _Token, **facts: str | int) -> Refused:
+    def refusal(self, code: str, token: Token, **facts: str | int) -> Refused:
         line, column = self.text.count("\n", 0, token.start) + 1, token.start - self.text.rfind("\n", 0, token.start)
-        found = "".join(one if one.isprintable() else "�" for one in token.text[:60])
-        facts |= {"found": found, "mistake": code}
+        facts |= {"found": _printable(token.text), "mistake": code}
         reason = sentence(f"mycluster.cql.{code}", facts)
         return Refused("bad_cql", "keyspace", line=line, column=column, reason=reason, **facts)
 
     def unexpected(self, expected: str) -> Refused:
         return self.refusal("ends" if self.next.kind == "end" else "expected", self.next, expected=expected)
 
-    def take(self) -> _Token:
+    def take(self) -> Token:
         self.place += 1
         return self.tokens[self.place - 1]
 
@@ -124,7 +152,7 @@ class _Reader:
         if not self.accept(word):
             raise self.unexpected(f"“{word}”")
 
-    def one_of(self, kinds: tuple[str, ...], example: str) -> _Token:
+    def one_of(self, kinds: tuple[str, ...], example: str) -> Token:
         if self.next.kind not in kinds:
             raise self.unexpected(example)
         return self.take()
@@ -132,57 +160,88 @@ class _Reader:
     # Statements
 
     def read(self) -> Keyspace:
-        """Find the statements about keyspaces, and only read those of one. Others may use what we can't simulate."""
+        """Find the statements, and only read those about one keyspace. Others may use what we can't simulate."""
         heads = list(self.heads())
-        defining = [head for head in heads if self.tokens[head[0]].value != "drop"]
+        defining = [head for head in heads if head.subject == "keyspace" and head.verb != "DROP"]
+        if not defining and (hidden := _STATEMENT.search(self.text)):
+            raise self.refusal("in_quotes", Token("word", hidden[0], hidden.start()))
         if not defining:
-            quoted = next((token for token in self.tokens if _STATEMENT.search(token.text)), None)
-            raise self.refusal("in_quotes", quoted) if quoted else self.refusal("no_keyspace", self.tokens[0])
-        chosen = min((name.value for _, name, _ in defining), key=lambda name: name.lower().split("_")[0] in _SYSTEMS)
-        last_start = max(start for start, name, _ in defining if name.value == chosen)
+            raise self.refusal("no_keyspace", self.tokens[0])
+        chosen = min((head.name.value for head in defining), key=lambda name: name.lower().split("_")[0] in _SYSTEMS)
+        last_start = max(head.start for head in defining if head.keyspace == chosen)
         keyspace, unread = Keyspace(name=chosen), sum(token.text != ";" for token in self.tokens[:-1])
-        for start, name, end in heads:
-            verb, self.place = self.tokens[start], end
-            if name.value != chosen:
+        selected = {name.lower() for name in re.findall(r"""\s(?:-k|--keyspace)[ ='"\\]*+([\w$]+)""", self.text)}
+        for head in heads:
+            self.place = head.end
+            if head.keyspace is None and selected - {chosen.lower()}:
+                raise self.refusal("which_keyspace", head.name)
+            if head.keyspace not in (chosen, None):
                 keyspace.notes.add("other_keyspaces")
-            elif verb.value == "drop":
+            elif head.subject == "table":
+                self.read_table(keyspace, head)
+                unread -= self.place - head.start
+            elif head.verb == "DROP":
                 # It only matters if the keyspace is created again.
-                if start < last_start:
+                if head.start < last_start:
                     keyspace = Keyspace(name=chosen, notes=keyspace.notes & {"other_keyspaces"})
-            elif verb.value == "alter" or not keyspace.statements:
-                self.read_options(keyspace)
-                last = self.tokens[self.place - 1]
-                keyspace.statements.append(self.text[verb.start : last.start + len(last.text)] + ";")
-                unread -= self.place - start
+            elif head.verb == "ALTER" or not keyspace.statements:
+                self.read_keyspace_options(keyspace)
+                verb, *rest = self.tokens[head.start : self.place]
+                keyspace.statements.append(verb.text + "".join(one.space + one.text for one in rest) + ";")
+                unread -= self.place - head.start
                 if not keyspace.copies:
-                    raise self.refusal("no_replication", name)
-            elif self.tokens[end - 2].value != "exists":
-                raise self.refusal("twice", name)
+                    raise self.refusal("no_replication", head.name)
+            elif not head.has_if:
+                raise self.refusal("twice", head.name)
+        weakest = keyspace.weakest
+        keyspace.statements += [f"ALTER TABLE any_table WITH {weakest};"] if weakest != Table() else []
+        keyspace.notes |= {"tables_differ"} if any(one != weakest for one in keyspace.tables.values()) else set()
         keyspace.notes |= {"other_statements"} if unread else set()
         return keyspace
 
-    def heads(self) -> Iterator[tuple[int, _Token, int]]:
-        """Yield where each statement about a keyspace starts, the keyspace's name, and where its options start."""
+    def heads(self) -> Iterator[_Head]:
+        """Yield the head of each statement about a keyspace or a table."""
+        used = None
         while self.next.kind != "end":
-            start, verb = self.place, self.take().text.upper()
-            if verb in ("CREATE", "ALTER", "DROP") and self.accept("KEYSPACE", "SCHEMA"):
-                if self.accept("IF"):
+            start, first = self.place, self.take()
+            verb = first.text.upper()
+            if first.kind == "shell":
+                used = None  # Each command has its own connection.
+            elif verb == "USE" and self.next.kind != "end" and self.tokens[self.place + 1].text == ";":
+                used = self.take().value
+            elif verb in ("CREATE", "ALTER", "DROP") and self.next.text.upper() in _SUBJECTS:
+                subject = _SUBJECTS[self.take().text.upper()]
+                if has_if := self.accept("IF"):
                     for word in ("NOT", "EXISTS") if verb == "CREATE" else ("EXISTS",):
                         self.expect(word)
-                name = self.one_of(() if self.next.text.upper() == "WITH" else ("word", "quoted"), "a name")
-                yield start, name, self.place
+                name = self.read_name()
+                keyspace = name.value if subject == "keyspace" else used
+                if subject == "table" and self.accept("."):
+                    keyspace, name = name.value, self.read_name()
+                yield _Head(verb, subject, has_if, keyspace, name, start, self.place)
 
-    def read_options(self, keyspace: Keyspace) -> None:
+    def read_name(self) -> Token:
+        return self.one_of(() if self.next.text.upper() == "WITH" else ("word", "quoted"), "a name")
+
+    def options(self) -> Iterator[Token]:
+        """Yield the name of each option, up to the end of the statement. The caller reads its value."""
         self.expect("WITH")
         seen: set[str] = set()
         while not seen or self.accept("AND"):
-            option = self.one_of(("word", "quoted"), "“replication”")
-            if option.value not in ("replication", "durable_writes", "tablets"):
-                raise self.refusal("option", option)
+            option = self.one_of(("word", "quoted"), "an option")
             if option.value in seen:
                 raise self.refusal("twice", option)
             seen.add(option.value)
-            self.expect("=")
+            if option.value not in ("clustering", "compact"):
+                self.expect("=")
+            yield option
+        if not self.has_ended:
+            raise self.unexpected("“AND” or “;”")
+
+    def read_keyspace_options(self, keyspace: Keyspace) -> None:
+        for option in self.options():
+            if option.value not in ("replication", "durable_writes", "tablets"):
+                raise self.refusal("option", option)
             if option.value == "replication":
                 self.replicate(keyspace, self.next, self.read_map())
             elif option.value == "tablets":
@@ -194,8 +253,6 @@ class _Reader:
                 keyspace.notes.discard("not_durable")
             else:
                 keyspace.notes.add("not_durable")
-        if self.next.kind != "end" and self.next.text != ";":
-            raise self.unexpected("“AND” or “;”")
 
     def read_map(self) -> _Map:
         self.expect("{")
@@ -216,9 +273,60 @@ class _Reader:
             entries[name] = key, values
         return entries
 
+    # Tables
+
+    def read_table(self, keyspace: Keyspace, head: _Head) -> None:
+        name = head.name.value
+        if head.verb == "DROP":
+            keyspace.tables.pop(name, None)
+        elif head.verb == "CREATE" and name in keyspace.tables:
+            if not head.has_if:
+                raise self.refusal("twice", head.name)
+        else:
+            table = keyspace.tables.setdefault(name, Table())
+            if self.next.text == "(":
+                self.skip()
+            changes_columns = head.verb == "ALTER" and self.accept("ADD", "ALTER", "DROP", "RENAME")
+            if not self.has_ended and not changes_columns:
+                self.read_table_options(table, keyspace.unused)
+
+    def read_table_options(self, table: Table, unused: set[str]) -> None:
+        for option in self.options():
+            value = self.next
+            if option.value == "read_repair":
+                table.read_repair = self.choice(self.one_of(("string", "word"), "a value"), _READ_REPAIRS)
+            elif option.value == "gc_grace_seconds":
+                if not re.fullmatch("[0-9]{1,10}", value.value):
+                    raise self.unexpected("a number of seconds")
+                table.gc_grace_seconds = int(self.take().value)
+            elif option.value == "tombstone_gc":
+                entries = {key: values[0] for key, (_, values) in self.read_map().items()}
+                if "mode" not in entries:
+                    raise self.refusal("missing", value, key="'mode'")
+                table.tombstone_gc = self.choice(entries.pop("mode"), _GC_MODES)
+                unused.update(map(_printable, entries))
+            else:
+                unused.update({_printable(option.value)} - _LOCAL_OPTIONS)
+                while not self.has_ended and self.next.text.upper() not in ("AND", "=", "CREATE", "ALTER"):
+                    self.skip()
+
+    def choice(self, token: Token, choices: tuple[str, ...]) -> str:
+        if token.value.lower() not in choices:
+            raise self.refusal("expected", token, expected=" or ".join(map(repr, choices)))
+        return token.value.lower()
+
+    def skip(self) -> None:
+        """Skip a token. If it opens a parenthesis, skip to where that's closed."""
+        first = self.take()
+        depth = int(first.text == "(")
+        while depth:
+            if self.has_ended or self.next.text.upper() in ("CREATE", "ALTER"):
+                raise self.refusal("unclosed", first)
+            depth += {"(": 1, ")": -1}.get(self.take().text, 0)
+
     # Replication
 
-    def replicate(self, keyspace: Keyspace, brace: _Token, entries: _Map) -> None:
+    def replicate(self, keyspace: Keyspace, brace: Token, entries: _Map) -> None:
         """Replace a keyspace's replication, as ``prepareOptions`` does in both of Cassandra's strategies."""
         if "class" not in entries:
             raise self.refusal("missing", brace, key="'class'")
@@ -258,7 +366,7 @@ class _Reader:
             key, _ = entries.get(list(keyspace.copies)[DATACENTERS_MAX], (brace, []))
             raise self.refusal("datacenters", key, max=DATACENTERS_MAX)
 
-    def count(self, values: list[_Token]) -> int:
+    def count(self, values: list[Token]) -> int:
         """Return a replication factor. A list has one copy for each of its racks."""
         first, *racks = values
         if first.text == "[":

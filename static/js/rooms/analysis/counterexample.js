@@ -5,7 +5,7 @@
  * @import { ClusterState } from "../../protocol.js"
  * @import { Walkthrough } from "./walkthrough.js"
  *
- * @typedef {{ name: string, holds: "yes" | "no" | "unproven", reason: string, count: number }} Row a guarantee
+ * @typedef {{ name: string, holds: "yes" | "no" | "unproven", reason: string, count: number, caveats: string[] }} Row
  * @typedef {{ settings: Partial<ClusterState>, price: Row[], run: Walkthrough, step: number }} Fix
  */
 import { html, nothing } from "lit";
@@ -29,9 +29,12 @@ export class CounterexampleDialog {
     startDialog(this.dialog.id).addEventListener("close", () => this.dialog.open || this.player.stop());
   }
 
-  /** @param {Row} row @param {ClusterState} cluster @param {{ broken: Walkthrough, fix: Fix | null }} found */
-  open({ name, reason }, cluster, { broken, fix }) {
-    this.showHead(t(`guarantees.no.${name}`, { reason }), cluster);
+  /**
+   * @param {Row} row @param {ClusterState} cluster @param {{ broken: Walkthrough, fix: Fix | null }} found
+   * @param {string} caveat the one that it shows, if the promise holds
+   */
+  open({ name, reason }, cluster, { broken, fix }, caveat) {
+    this.showHead(t(`guarantees.no.${name}`, { reason }), cluster, caveat && t(`guarantees.caveat.${caveat}`));
     void this.player.load(broken, fix ? this.offer(cluster, fix) : nothing);
     this.dialog.showModal();
   }
@@ -58,7 +61,7 @@ export class CounterexampleDialog {
       <button class="button primary" type="button" @click=${replay}>${t("guarantees.fix", change)}</button>`;
   }
 
-  /** @param {string} title @param {ClusterState} cluster @param {string} [explanation] what a fix does */
+  /** @param {string} title @param {ClusterState} cluster @param {string} [explanation] of a fix or a caveat */
   showHead(title, cluster, explanation) {
     const sizes = { ...cluster, r: readQuorumOf(cluster) };
     // The title of a fix already has the sizes that it changes.

@@ -131,6 +131,7 @@ function relationName({ relation }) {
     saw: t("why.saw_it"),
     missed: t("why.missed_it"),
     outranked: t("why.missed_it"),
+    expired: t("why.missed_it"),
     inversion: t("why.missed_it"),
     concurrent: t("why.saw_not"),
     newer: t("why.saw_newer"),
@@ -168,6 +169,8 @@ function relationText(view, { write: [, write], read: [, read], relation }, winn
       return t("why.outranked", facts);
     case "inversion":
       return t("why.inversion", facts);
+    case "expired":
+      return t("why.expired");
     case "concurrent":
       return t("why.concurrent", facts);
     case "newer":
@@ -201,7 +204,7 @@ function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, pro
     return t(both.length || relation === "saw" ? "why.led_both" : "why.led_none", facts);
   }
   if (relation === "unanswered") return read.outcome === "fail" ? t("why.no_quorum", facts) : "";
-  if (relation === "pending" && w + r <= n) return "";
+  if (relation === "expired" || (relation === "pending" && w + r <= n)) return "";
   if (relation === "outranked" || relation === "concurrent")
     return t(cluster.versions === "clock" ? "why.by_clock" : "why.by_version");
   if (relation === "saw" && write.outcome === "fail") return t("why.not_undone");

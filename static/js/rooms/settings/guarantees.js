@@ -42,13 +42,14 @@ export class GuaranteesCard {
     this.shown = null;
     /**
      * The latest search. `stop` is null once it has ended.
-     * @type {{ name: string, text: string, stop: AbortController | null } | null}
+     * @type {{ name: string, caveat: string, text: string, stop: AbortController | null } | null}
      */
     this.search = null;
     /** @type {CounterexampleDialog | null} */
     this.counterexample = null;
     this.isWithheld = false;
     this.showsWinner = false;
+    this.hasTtl = false;
     app?.classroom?.on(["class"], () => app.redraw());
   }
 
@@ -56,9 +57,12 @@ export class GuaranteesCard {
   update(cluster) {
     const isWithheld = this.app !== null && wouldSpoil(this.app);
     const query = queryOf(this.settings, cluster);
-    // The row about compare-and-set appears once the run has had one.
-    if (!this.showsWinner && this.app?.view?.scene.operations.some(([, { type }]) => typeOf(type).compares)) {
-      this.showsWinner = true;
+    // Rows and caveats about compare-and-set or TTLs appear once the run has had one.
+    const operations = this.app?.view?.scene.operations ?? [];
+    const showsWinner = this.showsWinner || operations.some(([, { type }]) => typeOf(type).compares);
+    const hasTtl = this.hasTtl || operations.some(([, { ttl_us }]) => ttl_us);
+    if (showsWinner !== this.showsWinner || hasTtl !== this.hasTtl) {
+      Object.assign(this, { showsWinner, hasTtl });
       this.render();
     }
     if (query === this.query && isWithheld === this.isWithheld) return;
@@ -86,28 +90,30 @@ export class GuaranteesCard {
     this.render();
   }
 
-  /** Find a run that breaks a promise, and play it. @param {Row} row @param {ClusterState} cluster */
-  async showMe(row, cluster) {
+  /**
+   * Find a run that breaks a promise, and play it.
+   * @param {Row} row @param {ClusterState} cluster @param {string} caveat which one to show, if the promise holds
+   */
+  async showMe(row, cluster, caveat) {
     this.cancel();
     const stop = new AbortController();
     const report = (/** @type {string} */ text, isOver = false) => {
       if (stop.signal.aborted) return;
-      this.search = { name: row.name, text, stop: isOver ? null : stop };
+      this.search = { name: row.name, caveat, text, stop: isOver ? null : stop };
       this.render();
     };
     report(t("guarantees.searching", {}, 0));
     try {
       const { CounterexampleDialog } = await withWords(import("../analysis/counterexample.js"));
       this.counterexample ??= new CounterexampleDialog(this.app);
+      const query = `promise=${row.name}${caveat && `&caveat=${caveat}`}&${queryOf(this.settings, cluster)}`;
       let last;
-      for await (last of lines(`guarantees/counterexample?promise=${row.name}&${queryOf(this.settings, cluster)}`, {
-        signal: stop.signal,
-      })) {
+      for await (last of lines(`guarantees/counterexample?${query}`, { signal: stop.signal })) {
         if (last.runs) report(t("guarantees.searching", {}, last.runs));
       }
       if (!last.done) return report(last.error?.sentence ?? t("walkthrough.failed"), true);
       report(last.broken ? "" : t("guarantees.not_found", {}, last.runs), true);
-      if (last.broken && !stop.signal.aborted) this.counterexample.open(row, cluster, last);
+      if (last.broken && !stop.signal.aborted) this.counterexample.open(row, cluster, last, caveat);
     } catch (error) {
       // The server's refusals have a sentence, but network errors don't.
       report(error instanceof TypeError ? t("walkthrough.failed") : /** @type {Error} */ (error).message, true);
@@ -151,8 +157,18 @@ export class GuaranteesCard {
   row(row, cluster) {
     const { name, holds, reason, count } = row;
     const search = this.search?.name === name ? this.search : null;
-    const label = t(search?.stop ? "guarantees.cancel" : holds === "no" ? "guarantees.show" : "guarantees.search");
-    const press = () => (search?.stop ? this.cancel() : this.showMe(row, cluster));
+    const button = (caveat = "") => {
+      const isBusy = search?.stop && search.caveat === caveat;
+      const label = t(isBusy ? "guarantees.cancel" : holds === "unproven" ? "guarantees.search" : "guarantees.show");
+      return html`<button class="to" type="button" aria-describedby="promise-${name}${caveat}"
+        @click=${() => (isBusy ? this.cancel() : this.showMe(row, cluster, caveat))}>${label}</button>`;
+    };
+    const caveats = row.caveats.map(
+      (
+        caveat,
+      ) => html`<p class="caveat" data-fine-print=${(caveat === "early_expiry" && !this.hasTtl) || (caveat === "unfinished_proposal" && !this.showsWinner)}>
+        <span class="soft" id="promise-${name}${caveat}">${t(`guarantees.caveat.${caveat}`)}</span> ${button(caveat)}</p>`,
+    );
     // If a write waits for every replica, any one of them is up to date.
     const needsQuorum =
       name === "fresh" ? cluster.w < cluster.n : name === "monotonic" && cluster.n > 1 && reason !== "session";
@@ -165,11 +181,7 @@ export class GuaranteesCard {
       <div aria-live="polite" aria-busy=${Boolean(search?.stop)}>
         <strong id="promise-${name}">${t(`guarantees.${holds}.${name}`, { reason }, count)}</strong>
         <span class="soft">${search?.text || t(`guarantees.why.${reason}`, {}, count)}</span>
-        ${
-          holds === "yes"
-            ? exception
-            : html`<button class="to" type="button" aria-describedby="promise-${name}" @click=${press}>${label}</button>`
-        }
+        ${holds === "yes" ? [exception, caveats] : button()}
       </div>
     </li>`;
   }

@@ -1,17 +1,25 @@
 """What a cluster survives and costs, from Python and from the shell."""
 
 import json
-from itertools import product
-from typing import Any
+import random
+from itertools import permutations, product
+from typing import Any, get_args
 
 import pytest
 from click.testing import CliRunner
+from msgspec import structs
 
 import quorumscope as qs
+from engine.checks.guarantees import promises
+from engine.cluster import first_settings
 from engine.datacenters import lay_out
 from engine.scenarios.presets import PRESETS
+from engine.values import ReadLevel, WriteLevel
+from tests.support.promises import seeds
 from webapp.cli import main
-from webapp.rooms.mycluster.cluster import Choices, set_up
+from webapp.rooms.counterexamples import break_promise
+from webapp.rooms.mycluster.assessment import Survival, failures_of
+from webapp.rooms.mycluster.cluster import PLAIN_LEVELS, Choices, MyCluster, set_up
 
 SIMPLE = "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}"
 
@@ -48,7 +56,8 @@ def long(*values: object) -> object:
         long(None, {"preset": "essay"}, "yy yy nn"),
         # Fallback nodes take the write, and answer a read with nothing.
         long(None, {"preset": "dynamo", "nodes": 9}, "yy ny nn"),
-        long(None, levels("ALL", "ONE", preset="riak"), "yy yy nn"),
+        long(None, levels("ALL", "ONE", preset="riak"), "my my nn"),
+        (None, {"preset": "riak"}, "yy my nn"),
     ],
 )
 def test_failures(cql: str | None, choices: dict[str, Any], expected: str) -> None:
@@ -78,6 +87,106 @@ def test_no_other_node_zone_or_key_is_worse(cql: str, nodes: int, zones: int, le
                 simulation.run()
             outcomes |= {operation.outcome for operation in simulation.operations.values()}
         assert (failure.writes == "yes") == (outcomes == {"ok"})
+
+
+def random_levels(rng: random.Random) -> dict[str, Any]:
+    return levels(rng.choice(get_args(WriteLevel)), rng.choice(get_args(ReadLevel)))
+
+
+def random_cluster(seed: int) -> MyCluster:
+    rng = random.Random(seed)
+    size: dict[str, Any] = {"nodes": rng.randint(3, 6), "zones": rng.randint(1, 4)}
+    if seed % 2:
+        preset = rng.choice(("essay", "dynamo", "riak"))
+        return set_up(Choices(**levels(*rng.choices(PLAIN_LEVELS, k=2), preset=preset, **size)))
+    cql = rng.choice([SIMPLE, keyspace(us=size["nodes"] // 2 + 2), keyspace(us=3, eu=2), keyspace(us=1, eu=3, asia=1)])
+    return set_up(Choices(**random_levels(rng), **size), cql)
+
+
+def observe(cluster: MyCluster, down: tuple[str, ...]) -> list[list[str]]:
+    """Return what really happens to reads and writes, for a key with each set of replicas among these nodes."""
+    clients = tuple("ABC"[: len(cluster.places)])
+    settings = cluster.scenario.settings
+    homes = tuple(
+        structs.replace(one, clients=(c,)) for one, c in zip(settings.datacenters or (), clients, strict=False)
+    )
+    settings = structs.replace(settings, datacenters=homes, latency="EVEN")
+    scenario = structs.replace(cluster.scenario, clients=clients, settings=settings)
+    replicas_of = qs.Simulation(scenario).replicas_of
+
+    def works(command: qs.Read | qs.Write, seed: int) -> bool:
+        simulation = qs.Simulation(scenario, seed)
+        simulation.apply(qs.Write("A", command.key, "apple"))
+        simulation.run_until(qs.SECOND)
+        # Slow replicas let fallback nodes answer first.
+        slow = [qs.Slow(node, 7) for node in replicas_of(command.key) if seed and settings.sloppy and node not in down]
+        for step in (*slow, *map(qs.Crash, down), command):
+            simulation.apply(step)
+        while simulation.in_progress:
+            simulation.step()
+        return (simulation.operations["op2"].outcome, simulation.operations["op2"].value) == ("ok", "apple")
+
+    def word(command: qs.Read | qs.Write) -> str:
+        runs = [works(command, seed) for seed in range(12 if settings.sloppy else 2)]
+        if any(runs):
+            return "yes" if all(runs) else "maybe"
+        return "failover" if any(works(structs.replace(command, client=one), 0) for one in clients[1:]) else "no"
+
+    keys = {frozenset(replicas_of(key)).intersection(down): key for key in map(str, range(500))}
+    return [[word(qs.Read("A", key)), word(qs.Write("A", key, "apple"))] for key in keys.values()]
+
+
+@pytest.mark.parametrize("seed", seeds(4, 200))
+def test_the_arithmetic_agrees_with_runs_of_every_failure(seed: int) -> None:
+    cluster = random_cluster(seed)
+    places = cluster.places
+    singles, racks = [(node,) for one in places for node in one.nodes], [rack for one in places for rack in one.racks]
+    failures = failures_of(first_settings(cluster.scenario), places)
+    for failure, groups in zip(failures, (singles, racks, *([one.nodes] for one in places)), strict=True):
+        seen = zip(*(words for down in groups for words in observe(cluster, down)), strict=True)
+        assert [failure.reads, failure.writes] == [max(words, key=get_args(Survival).index) for words in seen], failure
+
+
+def test_the_order_of_the_data_centers_does_not_matter() -> None:
+    for rng in map(random.Random, range(100)):
+        copies = {name: rng.randint(1, 5) for name in ("us", "eu", "asia")}
+        choices = Choices(**random_levels(rng), nodes=rng.choice((None, 7)), zones=rng.randint(1, 4), datacenter="us")
+        answers = set()
+        for order in permutations(copies.items()):
+            cluster = set_up(choices, keyspace(**dict(order)))
+            settings = first_settings(cluster.scenario)
+            answers.add(frozenset((*promises(settings).values(), *failures_of(settings, cluster.places))))
+        assert len(answers) == 1, (copies, choices)
+
+
+@pytest.mark.parametrize(
+    ("options", "name", "holds", "grace_s"),
+    [
+        ("read_repair = 'NONE'", "monotonic", "no", 864_000),
+        ("gc_grace_seconds = 0", "deleted", "no", 0),
+        ("gc_grace_seconds = 2147483647", "deleted", "no", 365 * 86_400),
+        ("tombstone_gc = {'mode': 'immediate'}", "deleted", "no", 0),
+        ("tombstone_gc = {'mode': 'repair'}", "deleted", "yes", 864_000),
+        ("tombstone_gc = {'mode': 'disabled'}", "deleted", None, 864_000),
+    ],
+)
+def test_the_card_follows_the_table(options: str, name: Any, holds: str | None, grace_s: int) -> None:
+    settings = first_settings(set_up(Choices(), f"{SIMPLE}; ALTER TABLE t WITH {options}").scenario)
+    row = promises(settings).get(name)
+    assert (row and row.holds, settings.gc_grace_us) == (holds, grace_s * qs.SECOND)
+    assert holds != "no" or break_promise(name, settings, print)["broken"]
+
+
+def test_the_report_names_the_options_that_it_ignores() -> None:
+    tables = "ALTER TABLE a WITH read_repiar = 'NONE' AND comment = ''; ALTER TABLE b WITH gc_grace_seconds = 5"
+    report = str(qs.assess(f"{SIMPLE}; {tables}"))
+    for part in (
+        "gc_grace_seconds = 5.",
+        "we use the weakest",
+        "ignores these table options: read_repiar.",
+        "This is arithmetic",
+    ):
+        assert part in report
 
 
 def test_a_far_quorum_costs_a_round_trip_and_a_local_one_does_not() -> None:

@@ -2,19 +2,22 @@
 
 import random
 import time
+from shlex import quote
 
 import pytest
 
 from engine.outcomes import Refused
 from webapp.i18n.catalog import explain
 from webapp.rooms.mycluster.cluster import Choices, set_up
-from webapp.rooms.mycluster.cql import TEXT_MAX, read_keyspace
+from webapp.rooms.mycluster.cql import TEXT_MAX, Table, read_keyspace
 
 CREATE = "CREATE KEYSPACE shop WITH replication = "
 SIMPLE = CREATE + "{'class': 'SimpleStrategy', 'replication_factor': 3}"
 TOPOLOGY = "{'class': 'NetworkTopologyStrategy'"
 TWO = CREATE + TOPOLOGY + ", 'us': 3, 'eu': 2}"
 ALTER = ";\nALTER KEYSPACE shop WITH replication = " + TOPOLOGY
+TABLE = SIMPLE + ";\nCREATE TABLE shop.orders (id int, card text MASKED WITH mask_null(), PRIMARY KEY (id)) WITH "
+NONE, REPAIR = "read_repair = 'NONE'", "tombstone_gc = {'mode': 'repair'}"
 DESCRIBED = """ada@cqlsh:shop> DESCRIBE SCHEMA;
 
 CREATE KEYSPACE system_schema WITH replication = {'class': 'LocalStrategy'}  AND durable_writes = true;
@@ -47,13 +50,29 @@ READABLE: list[tuple[str, dict[str, int], set[str]]] = [
     (TWO + ALTER + ", 'replication_factor': 1, 'us': 5}", {"us": 5, "eu": 2}, set()),
     (SIMPLE + ALTER + "}", {"datacenter1": 3}, {"unnamed"}),
     (SIMPLE + ";" + TWO.replace("shop", "IF NOT EXISTS shop"), {"": 3}, {"other_statements"}),
+    (f"{TABLE}{NONE} AND {REPAIR} AND gc_grace_seconds = 0", {"": 3}, set()),
+    ("ssh db " + quote(f'cqlsh -e "{TABLE}{NONE}"'), {"": 3}, {"other_statements"}),
     (DESCRIBED, {"us": 3}, {"other_keyspaces", "other_statements"}),
 ]
 # » marks the place of the mistake.
 UNREADABLE = [
+    (SIMPLE + ';\ncqlsh -k other -e "DROP TABLE »t"', "which_keyspace"),
     ("»", "no_keyspace"),
     ("»DROP KEYSPACE shop", "no_keyspace"),
-    (f'cqlsh -e »"{SIMPLE}"', "in_quotes"),
+    (f"-- »{SIMPLE}", "in_quotes"),
+    (f"INSERT INTO log (line) VALUES ($$»{SIMPLE}$$)", "in_quotes"),
+    (f'cqlsh -e »"{SIMPLE}', "unclosed"),
+    (f'cqlsh -e "{SIMPLE}"'.replace("3", "»$COPIES"), "expected"),
+    ("ssh db " + quote("cqlsh -e " + quote(SIMPLE.replace("3", "\n»three"))), "expected"),
+    (TABLE + "read_repair = »'ASYNC'", "expected"),
+    (TABLE + "gc_grace_seconds = »-1", "expected"),
+    (TABLE + "tombstone_gc = {'mode': »'soon'}", "expected"),
+    (TABLE + "tombstone_gc = »{}", "missing"),
+    (TABLE + "comment = '' read_repair »= 'NONE'", "expected"),
+    (TABLE + "comment = ''; AND »read_repair = 'NONE'", "stray_option"),
+    (TABLE + "comment = ''; CREATE TABLE »orders (id int)", "twice"),
+    (SIMPLE + "; CREATE TABLE t »(id int WITH read_repair = 'NONE'", "unclosed"),
+    (SIMPLE + "; CREATE TABLE t »LIKE other.t", "expected"),
     ("\n »CREAT KEYSPACE shop", "no_keyspace"),
     ("CREATE KEYSPACE »WITH replication = {}", "expected"),
     ("CREATE KEYSPACE IF »EXISTS shop", "expected"),
@@ -95,6 +114,57 @@ def test_statements_are_read(text: str, copies: dict[str, int], notes: set[str])
     assert again.notes == notes - {"other_keyspaces", "other_statements"}
 
 
+@pytest.mark.parametrize(
+    ("rest", "table"),
+    [
+        ("CLUSTERING ORDER BY (a DESC) AND COMPACT STORAGE AND READ_REPAIR = 'none'", Table("none")),
+        ("comment = 'read_repair = NONE' AND gc_grace_seconds = '0'", Table(gc_grace_seconds=0)),
+        (f"{NONE} AND {REPAIR}; ALTER TABLE orders WITH read_repair = 'BLOCKING'", Table(tombstone_gc="repair")),
+        (f"{NONE}; ALTER TABLE \"Orders\" WITH read_repair = 'BLOCKING'", Table("none")),
+        (f"{NONE}; ALTER TABLE orders ALTER card MASKED WITH mask_default()", Table("none")),
+        (f"{NONE}; CREATE TABLE IF NOT EXISTS orders (id int)", Table("none")),
+        (f"{NONE}; DROP TABLE IF EXISTS orders", Table()),
+        (f"{NONE}; DROP KEYSPACE shop; {SIMPLE}", Table()),
+        (f"{NONE} AND {REPAIR}; CREATE TABLE carts (id int)", Table("none")),
+        (f"cdc = true; ALTER TABLE other.orders WITH {NONE}; USE other; ALTER TABLE orders WITH {NONE}", Table()),
+        (f'cdc = true; USE other;\ncqlsh -k shop -e "ALTER TABLE orders WITH {NONE}"', Table("none")),
+    ],
+)
+def test_the_weakest_options_of_the_tables_count(rest: str, table: Table) -> None:
+    keyspace = read_keyspace(TABLE + rest)
+    link = "\n".join(keyspace.statements)
+    assert keyspace.weakest == read_keyspace(link).weakest == table
+    assert "orders" not in link
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        'kubectl exec -it db-0 -- cqlsh -e "{cql}"',
+        '$ docker exec db cqlsh \\\r\n  --ssl --execute="{cql};" && echo "Create keyspace done"',
+        "cqlsh -u ada -p 'a;b' -e{quoted} 2>&1",
+        'echo "{cql};"|cqlsh --ssl',
+        'printf "USE system;\\n{cql};\\n" | cqlsh',
+        'Use this to\ncreate it:\nkubectl exec db -- cqlsh -e "{cql}"',
+        "cqlsh <<<{quoted}",
+        "#!/bin/sh\n# Ada's\nrm logs/*\nkubectl exec -i db -- cqlsh <<'EOF'\n-- it's ours\n{cql};\nEOF",
+        'kubectl create job j -- sh -c "cqlsh -e \\"{cql}\\""',
+        'command: ["cqlsh", "--execute", "{cql}"]',
+    ],
+)
+def test_statements_are_found_in_shell_commands(command: str) -> None:
+    cql = TABLE + NONE
+    text = command.format(cql=cql, quoted=quote(cql))
+    for pasted in (text, f"ssh db -- {quote(text)}"):
+        assert read_keyspace(pasted).statements == read_keyspace(cql).statements
+
+
+@pytest.mark.parametrize("line", ['echo "To undo, run: DROP TABLE t"', "SELECT * FROM u WHERE q = 'DROP TABLE t';"])
+def test_a_table_is_not_dropped_by_mentioning_it(line: str) -> None:
+    cql = f"{SIMPLE};\nCREATE TABLE t (id int PRIMARY KEY) WITH read_repair = 'NONE';\n"
+    assert read_keyspace(cql + line).weakest.read_repair == "none"
+
+
 @pytest.mark.parametrize(("marked", "code"), UNREADABLE, ids=[code for _, code in UNREADABLE])
 def test_a_mistake_is_refused_at_its_place(marked: str, code: str) -> None:
     before = marked[: marked.index("»")].split("\n")
@@ -126,7 +196,10 @@ def test_damaged_statements_are_read_or_refused(count: int) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("piece", ["a@", "'", "''x", "/*", "$", "a", ". ", "CREATE KEYSPACE a ", SIMPLE + ALTER + "};"])
+@pytest.mark.parametrize(
+    "piece",
+    ["a@", "'", "''x", "/*", "$", "a", ". ", "CREATE KEYSPACE a ", "x /* ", "'DROP TABLE a'", SIMPLE + ALTER + "};"],
+)
 def test_no_text_takes_long(piece: str) -> None:
     began_s = time.process_time()
     with pytest.raises(Refused):

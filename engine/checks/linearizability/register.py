@@ -1,0 +1,139 @@
+"""Check one register: with the zone test if that can decide, and otherwise with the search.
+
+The zone test is fast because it knows which write each read returned. If it finds an order, that order also explains
+the values. But clients can't tell two writes of the same value apart, so its violations only count if they don't depend
+on that. It also ignores conditions, so after a compare-and-set or an expiry, finding an order isn't enough.
+"""
+
+from collections.abc import Sequence
+from operator import attrgetter
+
+from msgspec import structs
+
+from engine.checks.history import TIME_MAX, HistoryError, Operation
+from engine.checks.linearizability.search import search, search_order
+from engine.checks.linearizability.zones import LINEARIZABLE, Zones
+from engine.checks.verdict import Verdict, undecidable
+from engine.operations import OPERATION_TYPES
+from engine.units import Us
+
+# The limits of searching during a run: the operations of a key, and the steps of one search.
+OPERATIONS_MAX = 2_000
+STEPS_MAX = 200_000
+# How many operations at the end of an order a new response is likely to rearrange.
+_RECENT = 16
+
+
+def check_register(history: Sequence[Operation], budget: int) -> Verdict:
+    """Return the verdict on the operations of one key. A search stops after ``budget`` steps."""
+    zones = zones_of(history)
+    if zones and (zones.verdict.word != "violated" or zones.is_proven()):
+        return zones.verdict
+    verdict = search(history, budget)
+    if zones and verdict.word == "violated" and verdict.witness[0] == zones.verdict.witness[0]:
+        # The zone test has the more exact sentence, if it doesn't name two writes of the same value.
+        values = [op.value for op in history if op.writes and op.id in zones.verdict.witness]
+        if values and len(set(values)) == len(values):
+            return zones.verdict
+    return verdict
+
+
+def zones_of(history: Sequence[Operation]) -> Zones | None:
+    """Return the finished zone test of a key, or None if it has conditions, or its writes can't be told apart."""
+    zones = Zones()
+    try:
+        for operation in history:
+            has_condition = operation.compares or operation.expires or operation.expected is not None
+            if operation.kind not in OPERATION_TYPES or has_condition:
+                return None
+            if operation.writes:
+                zones.begin(operation)
+    except HistoryError:
+        return None
+    for operation in sorted((op for op in history if op.end_us is not None), key=attrgetter("end_us")):
+        zones.respond(operation)
+    return zones
+
+
+class LiveRegister:
+    """The check of one key during a run. Add its events in order of time."""
+
+    def __init__(self) -> None:
+        self._zones = Zones()
+        self._needs_search = False
+        self._is_proven: bool | None = None
+        self._searched = LINEARIZABLE
+        self._siblings: Verdict | None = None
+        self._judged_us: Us | None = None
+        # All operations, up to one more than the limit. And those without a settled place in the last order found.
+        self._history: dict[str, Operation] = {}
+        self._unsettled: dict[str, Operation] = {}
+
+    @property
+    def verdict(self) -> Verdict:
+        if self._is_proven:
+            return self._zones.verdict
+        return self._searched if self._searched.word == "violated" else self._siblings or self._searched
+
+    def begin(self, write: Operation) -> None:
+        """Add a write that has begun."""
+        self._zones.begin(write)
+        self._add(write)
+        self._needs_search |= write.compares or bool(write.expires)
+        # Times that touch order nothing, so this write may explain a response that has just arrived.
+        if write.start_us == self._judged_us and self.verdict.word == "violated":
+            self._is_proven, self._searched = None, LINEARIZABLE
+            self._judge(write.key)
+
+    def cancel(self, write: Operation) -> None:
+        """Take back a write that has begun, but definitely has no effect."""
+        self._needs_search |= not self._zones.cancel(write)
+        if len(self._history) <= OPERATIONS_MAX:
+            del self._history[write.id]
+            if not (known := self._unsettled.pop(write.id, None)) or known.end_us is not None:
+                self._unsettled = dict(self._history)
+        if self.verdict.word != "violated":
+            self._judge(write.key)
+
+    def respond(self, operation: Operation) -> None:
+        """Add an operation that has ended with OK."""
+        was_violated = self.verdict.word == "violated"
+        self._zones.respond(operation)
+        if operation.siblings > 1:
+            self._siblings = self._siblings or undecidable(operation)
+            return
+        self._add(operation)
+        if not was_violated:
+            self._judged_us = operation.end_us
+            self._judge(operation.key)
+
+    def _add(self, operation: Operation) -> None:
+        if len(self._history) <= OPERATIONS_MAX:
+            if self._unsettled.get(operation.id) is self._history.get(operation.id):
+                self._unsettled[operation.id] = operation
+            self._history[operation.id] = operation
+
+    def _judge(self, key: str) -> None:
+        if self._is_proven is None and self._zones.verdict.word == "violated":
+            self._is_proven = self._zones.is_proven()
+            self._needs_search |= not self._is_proven
+        if self._is_proven or not self._needs_search or self._searched.word != "ok":
+            return
+        if len(self._history) > OPERATIONS_MAX:
+            self._searched = Verdict("unknown", "too_many_operations", {"key": key, "count": OPERATIONS_MAX})
+        elif not (self._settle(self._unsettled) or self._settle(self._history)):
+            self._searched = check_register([*self._history.values()], STEPS_MAX)
+
+    def _settle(self, operations: dict[str, Operation]) -> bool:
+        """Return True if there's an order. Its beginning then stays as it is, unless a later search gets stuck."""
+        order = search_order([*operations.values()], STEPS_MAX)
+        if order is None:
+            return False
+        settled = {operation.id: operation for operation in order[:-_RECENT]}
+        left: dict[str, Operation] = {name: op for name, op in operations.items() if name not in settled}
+        # Of the settled operations, only the value that they leave matters.
+        last = next((operation for operation in reversed(settled.values()) if operation.writes), None)
+        if last and last.value is not None:
+            left[last.id] = structs.replace(last, kind="write", expected=None, start_us=-TIME_MAX, end_us=-TIME_MAX)
+        self._unsettled = {name: op for name, op in left.items() if (op.expires or name) in left}
+        return True

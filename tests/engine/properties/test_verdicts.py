@@ -1,0 +1,110 @@
+"""The checks agree with the second judge, and ignore what must not matter."""
+
+import gzip
+import json
+import re
+from math import inf
+from pathlib import Path
+from random import Random
+
+import pytest
+from msgspec import UNSET, structs
+
+from engine import checks
+from engine.changes import Change, OperationState
+from engine.checks import recorder
+from engine.checks.linearizability.monitor import LiveVerdict
+from engine.checks.linearizability.zones import Zones
+from engine.checks.sessions import LiveSessions
+from engine.checks.stale_reads import LiveStaleReads
+from engine.cluster import has_siblings
+from engine.operations import TOMBSTONE, writes
+from tests import judge
+from tests.engine.properties.verdicts import compare, small_run
+from tests.judge.linearizability import is_linearizable
+from tests.judge.observations import Call
+from tests.support.data import DATA
+
+
+def test_the_second_judge_imports_nothing_from_the_product() -> None:
+    for file in Path(judge.__file__).parent.glob("*.py"):
+        assert not re.search(r"(from|import) (engine|webapp|quorumscope|tests\.(?!judge))", file.read_text()), file
+
+
+def test_the_second_judge_agrees_with_porcupine() -> None:
+    lines = gzip.decompress((DATA / "register_histories.jsonl.gz").read_bytes()).splitlines()
+    for history in map(json.loads, lines):
+        calls = []
+        for op in history["ops"]:
+            kind, value = {"r": "read", "w": "write"}[op["op"]], None if op["value"] is None else str(op["value"])
+            calls.append(
+                Call(str(len(calls)), "", kind, "x", value, op["start"], inf if op["end"] is None else op["end"])
+            )
+        assert is_linearizable(calls) == history["linearizable"], history["id"]
+
+
+def test_both_judges_agree() -> None:
+    assert [line for seed in range(100) for line in compare(seed)[1]] == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("owner", "name", "bug"),
+    [
+        (Zones, "is_proven", lambda _: True),
+        (recorder, "_has_no_effect", lambda write: write.applied is False),
+        (recorder.Recorder, "_expiries", lambda *_: []),
+    ],
+    ids=["IDs decide", "refused writes take effect", "nothing expires"],
+)
+def test_the_second_judge_finds_a_planted_bug(
+    monkeypatch: pytest.MonkeyPatch, owner: object, name: str, bug: object
+) -> None:
+    monkeypatch.setattr(owner, name, bug)
+    assert any(compare(seed)[1] for seed in range(2_000))
+
+
+def words(changes: list[Change]) -> list[object]:
+    """Return what the checks of clients say about a run, offline and live."""
+    history = checks.from_changes(changes)
+    watched = LiveVerdict().watch(LiveSessions().watch(LiveStaleReads().watch(changes)))
+    live = {(change.kind, change.id): change.fields for change in watched}
+    verdicts = [checks.linearizable(history), live["verdict", "verdict"], *checks.sessions(history).values()]
+    stale = {name for kind, name in live if kind == "stale_read"}
+    missed = sorted(state.guarantee for (kind, _), state in live.items() if kind == "session" and state)
+    return [*(verdict.word for verdict in verdicts), stale, missed]
+
+
+def with_refused_writes(changes: list[Change], rng: Random) -> list[Change]:
+    """Add a copy of each write that begins at any moment, and is refused at any later one."""
+    states = {one.id: one.fields for one in changes if isinstance(one.fields, OperationState)}
+    changes = list(changes)
+    for name, state in ((f"{name}'", state) for name, state in states.items() if writes(state.type)):
+        start, end = sorted(rng.choices(range(1, len(changes)), k=2))
+        start_us, end_us = changes[start].at_us, changes[end].at_us
+        begun = structs.replace(state, outcome="pending", invoked_us=start_us, version=None, write=name, applied=UNSET)
+        refused = structs.replace(begun, outcome="fail", code="unavailable", responded_us=end_us)
+        changes.insert(end, Change(end_us, "operation", name, refused))
+        changes.insert(start, Change(start_us, "operation", name, begun))
+    return changes
+
+
+def renamed(change: Change) -> Change:
+    """Reverse the order of the names of clients and values. Some values then look like the IDs of writes."""
+    if not isinstance(state := change.fields, OperationState):
+        return change
+    values = {field: getattr(state, field) for field in ("value", "expected", "found")}
+    names = {"a": "op3", "b": "op2", "c": "op1", TOMBSTONE: TOMBSTONE}
+    new = {field: names.get(value, value[::-1]) for field, value in values.items() if value}
+    return structs.replace(change, fields=structs.replace(state, client="DCBA"["ABCD".index(state.client)], **new))
+
+
+@pytest.mark.parametrize("runs", [60, pytest.param(3_000, marks=pytest.mark.long)])
+def test_refused_writes_and_names_change_no_verdict(runs: int) -> None:
+    for seed in range(runs):
+        if (run := small_run(seed)).settings.strategy == "chain":
+            continue
+        expected = words(run.changes)
+        assert words(with_refused_writes(run.changes, Random(seed))) == expected, seed
+        if run.settings.datatype == "register" and not has_siblings(run.settings):
+            assert words(list(map(renamed, run.changes))) == expected, seed

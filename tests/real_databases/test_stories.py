@@ -1,0 +1,82 @@
+"""Real databases give the results in stories.py, and so does the engine. Only the first half needs the databases."""
+
+import fcntl
+import time
+from pathlib import Path
+
+import pytest
+
+from engine.protocols.quorum.hints import Hints
+from engine.protocols.quorum.request import QuorumRequest
+from tests.real_databases.cluster import RealCluster, eventually
+from tests.real_databases.garage import Garage
+from tests.real_databases.simulated import SimulatedCluster
+from tests.real_databases.stories import STORIES, VERSIONS, Step, Story, matches
+from tests.real_databases.swift import Swift
+from tests.support import programs
+
+DATABASES = {"garage": (Garage, programs.garage), "swift": (Swift, programs.swift_python)}
+CASES = [(database, story) for database in DATABASES for story in STORIES if database in story.databases]
+each_story = pytest.mark.parametrize(("database", "story"), CASES, ids=[f"{name}: {one.title}" for name, one in CASES])
+
+# Disks still change after the answer. A result must appear within the first time, and hold after the second.
+APPEARS_WITHIN_S, HOLDS_FOR_S = 10, 0.2
+ATTEMPTS = 3
+
+
+@pytest.mark.long
+@programs.needs_linux
+@each_story
+def test_the_real_database(database: str, story: Story, tmp_path_factory: pytest.TempPathFactory) -> None:
+    kind, install = DATABASES[database]
+    # Only one worker installs at a time.
+    with Path(__file__).open() as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        executable = install(VERSIONS[database])
+    for attempt in range(1, ATTEMPTS + 1):
+        with kind(executable, tmp_path_factory.mktemp(database), story.nodes) as cluster:
+            cluster.start()
+            surprise = next(filter(None, (real_surprise(cluster, database, step) for step in story.steps)), None)
+            if not surprise:
+                return
+            if attempt == ATTEMPTS or not cluster.may_have_repaired_itself():
+                pytest.fail(f"{surprise} The logs are in {cluster.folder}.")
+
+
+@each_story
+def test_the_engine(database: str, story: Story) -> None:
+    assert simulated_surprises(database, story) == []
+    assert bool(story.why) == any(map(story.differs, story.databases))
+
+
+@pytest.mark.parametrize(
+    ("role", "method", "witness"),
+    [
+        pytest.param(QuorumRequest, "_repair", "garage", id="reads don't repair"),
+        pytest.param(Hints, "store", "swift", id="hints aren't stored"),
+        pytest.param(Hints, "_plan", "swift", id="hints aren't delivered"),
+        pytest.param(Hints, "_remove", "swift", id="hints aren't removed"),
+    ],
+)
+def test_a_planted_bug_is_found(role: type, method: str, witness: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(role, method, lambda *_: None)
+    assert {database for database, story in CASES if simulated_surprises(database, story)} == {witness}
+
+
+def real_surprise(cluster: RealCluster, database: str, step: Step) -> str | None:
+    answer, expected = cluster.apply(step.command), step.real(database)
+    eventually(lambda: not compare(step, answer, cluster.disks(), expected), APPEARS_WITHIN_S)
+    time.sleep(HOLDS_FOR_S)
+    return compare(step, answer, cluster.disks(), expected)
+
+
+def simulated_surprises(database: str, story: Story) -> list[str]:
+    cluster = SimulatedCluster(database, story.nodes)
+    found = (compare(one, cluster.apply(one.command), cluster.disks(), one.simulated(database)) for one in story.steps)
+    return list(filter(None, found))
+
+
+def compare(step: Step, answer: str | None, disks: list[str], expected: str) -> str | None:
+    """Say how a step's result differs from the expected one, or return None."""
+    result = " ".join([f"{answer}:", *disks] if answer else disks)
+    return None if matches(result, expected) else f"{step.command} gave {result!r} instead of {expected!r}."

@@ -1,0 +1,89 @@
+"""Split pasted text into the tokens of CQL. The statements may be inside shell commands.
+
+Quotes and dashes mean different things in the two languages. So from a statement's verb to its semicolon, the rules
+are those of CQL, and everywhere else those of a shell.
+"""
+
+import re
+import shlex
+from collections.abc import Iterator, Sequence
+
+from msgspec import Struct
+
+_FLAGS = re.VERBOSE | re.DOTALL | re.IGNORECASE
+_SUBJECT = r"\s+(?:KEYSPACE|SCHEMA|TABLE|COLUMNFAMILY)\b"
+_HEAD = re.compile(rf"(?:CREATE|ALTER|DROP){_SUBJECT}", _FLAGS)
+# More than a head, which may be a script's message: echo "Create keyspace failed".
+_STATEMENT = re.compile(rf"(?:CREATE|ALTER){_SUBJECT}[^=(]{{0,300}}[=(] | ['\";]\s*+DROP{_SUBJECT}\s", _FLAGS)
+# A verb isn't enough, because prose has no semicolon to end it: Use HELP for help.
+_BEGINNING = re.compile(
+    r"""(?:CREATE|ALTER|DROP) \s+ (?: /\* | -- | TYPE | INDEX | CUSTOM | FUNCTION | OR\s+REPLACE | MATERIALIZED )
+      | INSERT\s+INTO | (?:SELECT|DELETE)\s[^;\n]{0,100}FROM
+      | UPDATE\s+\S{1,100}\s+(?:SET|USING) | USE\s+"?\w+"?\s*;""",
+    _FLAGS,
+)
+_CQL = re.compile(
+    r"""(?P<skip> [\s\ufeff]+ | (?:--|//)[^\n]* | /\*.*?\*/ | \\[n\r\n]
+                | (?:\w{1,64}@)?cqlsh(?::\w{1,64})?> | \.\.\.(?=\s) )  # the prompts of a copied session
+      | (?P<string> '(?:[^']|'')*+' | \$\$.*?\$\$ )
+      | (?P<quoted> "(?:[^"]|"")*+" )
+      | (?P<unclosed> ['"] | /\* | \$\$ )
+      | (?P<word> -?\w+(?:[./]\d+)? )
+      | (?P<sign> . )""",
+    _FLAGS,
+)
+_SHELL = re.compile(
+    r"""(?P<skip> \s | \\\r?\n | (?<!\S)\#[^\n]* )
+      | (?P<argument> (?=['"]) (?: '[^']*' | "(?:[^"\\]|\\.)*" | \\. | [^\s'"\\;|&<>(),\]] )+ )
+      | (?P<unclosed> ['"] )
+      | (?P<sign> ; )
+      | (?P<shell> \w+(?:\ *=)? | \\?. )""",
+    _FLAGS,
+)
+
+
+class Token(Struct, frozen=True):
+    """A token, where it starts in the pasted text, and the space and comments before it."""
+
+    kind: str
+    text: str
+    start: int
+    space: str = ""
+
+    @property
+    def value(self) -> str:
+        """The text without its quotes. A word is in lowercase, because its case doesn't matter."""
+        if self.kind not in ("string", "quoted"):
+            return self.text.lower()
+        quote = self.text[0]
+        return self.text[2:-2] if quote == "$" else self.text[1:-1].replace(quote * 2, quote)
+
+
+def scan(text: str, places: Sequence[int]) -> Iterator[Token]:
+    """Yield the tokens. Those that aren't CQL have the kind "shell". ``places`` has where each character was pasted."""
+    language, start, end = None, 0, 0
+    while match := (language or _CQL).match(text, start):
+        if language is None and match.lastgroup != "skip" and match[0] != "/*":
+            language = _CQL if _BEGINNING.match(text, start) else _SHELL
+            continue
+        if language is _SHELL and _HEAD.match(text, start):
+            language = _CQL
+            continue
+        kind = match.lastgroup or ""
+        if kind == "argument" and _STATEMENT.search(match[0]):
+            yield from _scan_argument(match[0], places[start : match.end()])
+        elif kind != "skip":
+            yield Token("shell" if kind == "argument" else kind, match[0], places[start], text[end:start])
+            end = match.end()
+        if match[0] == ";" or (language is _SHELL and match[0] == "\n"):
+            language = None
+        start = match.end()
+
+
+def _scan_argument(quoted: str, places: Sequence[int]) -> Iterator[Token]:
+    """Yield the tokens in an argument. It may be another command, as for ssh."""
+    [text] = shlex.split(quoted)
+    # Unquoting only removes characters, so the others can be found in order.
+    pasted = zip(quoted, places, strict=True)
+    yield from scan(text, [next(place for one, place in pasted if one == character) for character in text])
+    yield Token("sign", ";", places[-1])
