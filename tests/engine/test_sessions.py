@@ -111,7 +111,7 @@ def test_a_lower_version_is_right_after_a_later_delete_or_write(history: str, wo
     assert sessions(short_histories.story(history))["read_your_writes"].word == word
 
 
-@pytest.mark.parametrize("runs", [30, pytest.param(2_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("runs", [90, pytest.param(2_000, marks=pytest.mark.long)])
 def test_the_live_check_agrees_with_the_offline_one_for_each_client(runs: int) -> None:
     rules, words = [rule for rule in RULES if "session" in rule.needs], set()
     for seed in range(runs):

@@ -451,6 +451,7 @@ function aboutNote(picture, note, suggests) {
       ({ operation: write }) =>
         write?.outcome === "ok" &&
         !reads(write.state.type) &&
+        write.state.value !== TOMBSTONE &&
         valuesText(write.values) === valuesText(newest) &&
         !write.counted.includes(node.id),
     );
