@@ -12,8 +12,9 @@ import { outcomeName } from "../model/descriptions.js";
 import { reads, typeOf } from "../model/operations.js";
 import { valuesText } from "../model/values.js";
 import { head, sockets } from "./clients.js";
-import { center, clamp, PHASES_HEIGHT, pathOf, routeOfCoordinator, socketStep } from "./geometry.js";
+import { arrowhead, center, clamp, PHASES_HEIGHT, pathOf, routeOfCoordinator, socketStep } from "./geometry.js";
 import { around, grown, ICONS, icon, label, plate, rect } from "./labels.js";
+import { colorOf } from "./values.js";
 
 /** The phases of Paxos. Each has the steps that are shown in its place. */
 const PHASES = [["prepare", "catch_up"], ["read", "repair"], ["propose", "finish"], ["commit"]];
@@ -79,12 +80,16 @@ export function drawConnectors(drawing) {
     const isPast = client && picture.operation && operation !== picture.operation && operation?.outcome !== "pending";
     return svg`<g class=${`connector${isDown ? " down" : ""}${isPast ? " past" : ""}`}><path d=${d} stroke-width=${width + 3}></path><path d=${d} stroke-width=${width}></path></g>`;
   });
-  // A client that waits stays joined to the card that it waits for.
+  // A client stays joined to the card that it waits for, or that has answered it.
   const waits = (picture.isRushing ? [] : picture.clients).map(({ id, operation }) => {
-    const via = operation?.outcome === "pending" && operation.state.via;
+    const via = ["pending", "ok"].includes(String(operation?.outcome)) && operation?.state.via;
     const index = picture.coordinators?.findIndex(({ node, client }) => node === via && (client ?? id) === id);
-    const route = routeOfCoordinator(layout, index ?? -1, id, false);
-    return route ? svg`<path class="waits" d=${pathOf(route)}></path>` : nothing;
+    const isAnswered = operation?.outcome === "ok";
+    const route = routeOfCoordinator(layout, index ?? -1, id, isAnswered);
+    const hasArrived = route && (isAnswered || operation?.by);
+    return route
+      ? svg`<g class="trail" data-color=${colorOf(operation?.values[0])}><path class=${hasArrived ? "wire" : "wire ahead"} d=${pathOf(route)}></path>${hasArrived ? svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>` : nothing}</g>`
+      : nothing;
   });
   return [connectors, waits];
 }

@@ -221,7 +221,7 @@ export async function spacetimePicture(shown) {
   const [{ drawAll }] = await Promise.all([withWords(import("./spacetime/diagram.js")), loadStyles("spacetime")]);
   const { timeline, at_us } = shown;
   const from_us = timeline.flightsBetween(timeline.from_us, at_us).at(-MESSAGES_MAX)?.from_us;
-  const caption = violationCaption(shown.scene) ?? captionOf(pictureOf(shown));
+  const caption = violationCaption(shown) ?? captionOf(pictureOf(shown));
   const box = offscreenBox("spacetime");
   try {
     return standalone(box.appendChild(drawAll(shown, from_us ?? timeline.from_us)), caption);

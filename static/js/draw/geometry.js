@@ -108,7 +108,7 @@ export function layOut(width, height, nodeIds, clientIds, actionCount, plan = {}
   const cardGap = Math.min(plan.card?.gap ?? (width < 560 ? 12 : 36), inner / count / 8);
   const cardWidth = Math.min(480, plan.card?.width ?? Infinity, (inner - cardGap * (count - 1)) / count);
   const card = cardWidth >= 290 ? "wide" : cardWidth >= 100 ? "narrow" : "tiny";
-  const isStacked = card === "narrow" && actionCount > 2 && height >= (tier ? 640 : 520);
+  const isStacked = card === "narrow" && actionCount > 2 && (height >= (tier ? 640 : 520) || cardWidth < 130);
   const buttonsHeight = !actionCount || card === "tiny" ? 0 : isStacked ? 96 : card === "wide" ? 50 : 46;
   const foot = Math.min(margin, 16, height / 40);
   const tierHeight = tier ? TIER[card] + (tier === "paxos" && card !== "tiny" ? PHASES_HEIGHT : 0) : 0;

@@ -12,6 +12,7 @@ import { guard, nothing, repeat, svg } from "lit";
 import { leads } from "../lib/protocols.js";
 import { milliseconds, t } from "../lib/words.js";
 import { roleName } from "../model/descriptions.js";
+import { reads } from "../model/operations.js";
 import { colorOf, valuesText } from "../model/values.js";
 import { center } from "./geometry.js";
 import { chipWidth, ICONS, icon, label, pill, plate, READABLE, rect, valueBox } from "./labels.js";
@@ -56,7 +57,8 @@ export function switchBox(layout, { x, y, width }) {
 export function statusBox(layout, { x, y, width, height }) {
   const { footer } = sizesOf(layout);
   const inner = Math.min(width - 4, 84);
-  return footer >= 24 ? { x: x + (width - inner) / 2, y: y + height - footer, width: inner, height: footer - 2 } : null;
+  const box = { x: x + (width - inner) / 2, y: y + height - footer + 2, width: inner, height: 24 };
+  return inner >= 54 ? box : null;
 }
 
 /** @type {Mark} */
@@ -213,6 +215,10 @@ function statusOf({ id, state, standing, values, status, lag }, { operation, sha
   if (shared.includes(id)) return tag("both", t("node.both"), t("node.both_short"));
   if (standing === "purged") return tag("empty", t("node.purged"), t("node.purged_short"));
   if (leads(state)) return tag("role leader", t("role.leader"));
+  const card = isRushing ? undefined : coordinators?.find(({ node }) => node === id);
+  const coordinating = tag("coordinating", t("node.coordinator"), t("node.coordinator_short"));
+  // Its own copy of a write may still be in flight.
+  if (card?.operation?.decision === "pending" && !reads(card.operation.state.type)) return coordinating;
   if (standing === "behind") {
     const isBlamed = !isRushing && operation?.missed && operation.counted.includes(id);
     const wordings = lag ? [t("node.lag", {}, lag), t("node.lag_short", {}, lag)] : [];
@@ -225,8 +231,7 @@ function statusOf({ id, state, standing, values, status, lag }, { operation, sha
   if (role && standing !== "differs") return tag("role", role);
   if (values.length > 1) return tag("split", t("node.sibling_count", {}, values.length), t("node.siblings"));
   if (standing === "was_deleted") return tag("differs", t("node.was_deleted"), t("node.was_deleted_short"));
-  if (!isRushing && standing !== "differs" && coordinators?.some(({ node }) => node === id))
-    return tag("coordinating", t("node.coordinator"), t("node.coordinator_short"));
+  if (card && standing !== "differs") return coordinating;
   return tag(standing, t(`node.${standing}`), standing === "newest" ? t("node.newest_short") : "");
 }
 

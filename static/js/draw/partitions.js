@@ -14,7 +14,7 @@ import { label } from "./labels.js";
 const TOOTH = 8;
 
 /** @type {Mark} */
-export function drawPartition({ picture: { sides, areas }, layout }) {
+export function drawPartition({ picture: { sides, areas, coordinators }, layout }) {
   const cuts = cutsOf(layout, sides);
   const swing = Math.min(4, layout.gap / 4 + layout.padding / 2);
   const lines = cuts.map(({ x, y, lane }) => {
@@ -23,16 +23,23 @@ export function drawPartition({ picture: { sides, areas }, layout }) {
     return svg`<path class="cut-line" d=${jagged([{ x, y }, ...curve, end], swing)}></path>`;
   });
   const edges = [0, ...cuts.map(({ x }) => x), layout.width];
-  const labels = sides.map(({ nodes: { length: all }, up, canWrite }, i) => {
-    if (canWrite === null || areas.length) return nothing;
+  const leaders = coordinators?.filter(({ client, term }) => !client && term) ?? [];
+  const newest = Math.max(...leaders.map(({ term }) => Number(term)));
+  const labels = sides.map(({ nodes, up, canWrite }, i) => {
+    const leader = leaders.length > 1 && leaders.findLast(({ node }) => nodes.includes(String(node)));
+    if ((canWrite === null && !leader) || areas.length) return nothing;
+    const all = nodes.length;
     const [left, right] = [Number(edges[i]) + 12, Number(edges[i + 1]) - 12];
     const anchor = sides.length > 2 ? "middle" : i === 0 ? "end" : "start";
-    const verdict = canWrite ? "enough" : "too_few";
+    const verdict = leader ? (leader.term === newest ? "new_leader" : "old_leader") : canWrite ? "enough" : "too_few";
     const facts = { nodes: t(up < all ? "side.up" : "side.nodes", { all }, up) };
     return label(
       "side-label",
       [t(`side.${verdict}`, facts), t(`side.${verdict}_short`, facts), ""],
-      { x: anchor === "middle" ? (left + right) / 2 : anchor === "end" ? right : left, y: layout.top - 20 },
+      {
+        x: anchor === "middle" ? (left + right) / 2 : anchor === "end" ? right : left,
+        y: layout.top - (leader ? 27 : 20),
+      },
       { size: 14, weight: 600, width: right - left, anchor },
     );
   });

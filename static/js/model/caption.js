@@ -164,6 +164,8 @@ function aboutOperation(picture, operation, suggests) {
   const ranked = more ? [sentences.find(Boolean), more] : sentences;
   const said = [...ranked.filter(Boolean).slice(0, aside ? 1 : 2), ...(aside ? [aside] : [])];
   const key = said.length && (picture.hasKeys || state.key !== picture.key) && t("caption.key", { key: state.key });
+  const split = operation.outcome === "ok" && !aside && !key && aboutTwoLeaders(picture, operation);
+  if (split) return split;
   const chips = values.length > 2 ? t("caption.siblings", {}, values.length) : listed(values.map(() => CHIP));
   return {
     ...caption(
@@ -182,15 +184,28 @@ function factsOf({ state: { client, type, via }, by, values: [first], have, need
   return { type, what: textOr(`caption.type.${type}`, type), ...who, value, have, needed: needed ?? "", level, place };
 }
 
+/** Return the caption of two leaders that have each said OK to another value. @param {Picture} picture @param {Operation} operation */
+function aboutTwoLeaders(picture, operation) {
+  const writes = picture.coordinators?.flatMap(({ client, operation: one }) => (!client && one) || []) ?? [];
+  const areOk = writes.every(
+    ({ state, values }) => state.outcome === "ok" && !reads(state.type) && values.length === 1,
+  );
+  const values = writes.flatMap((one) => one.values);
+  if (writes.length !== 2 || !areOk || !writes.some(({ id }) => id === operation.id)) return null;
+  if (values[0]?.text === values[1]?.text) return null;
+  return caption(t("caption.both_ok", { value: CHIP, newer: CHIP }), [aboutRivals(picture, operation)], values);
+}
+
 /** Say which value wins, if an operation's competes with one that no number tells apart. @param {Picture} picture @param {Operation} operation */
 function aboutRivals({ tie, coordinators }, { values, by }) {
   const leaders = coordinators?.filter(({ client, isDown }) => !client && !isDown) ?? [];
   const [newest, other] = leaders.toSorted((a, b) => Number(b.term) - Number(a.term));
   if (by && other && Number(newest?.term) > Number(other.term))
-    return t("caption.two_leaders", {
-      nodes: names(leaders.map(({ node }) => String(node))),
-      node: String(newest?.node),
-    });
+    return about(
+      "caption.two_leaders",
+      leaders.flatMap((one) => (one === newest ? [] : String(one.node))),
+      { node: String(newest?.node) },
+    );
   return tie && values.some(({ text }) => [tie.winner.text, tie.loser.text].includes(text)) && aboutTie(tie);
 }
 
@@ -265,11 +280,12 @@ function pending(picture, operation, facts) {
   const rule = operation.level && phase !== "ask" ? `level.${scopeOf(operation)}` : "coordinates";
   const isLed = protocolOf(cluster).has_leader && phase === "store" && asked.length > 1;
   const wait = !showsCount(picture, operation) ? "waits" : !by ? goal : isLed ? "copies.detail" : rule;
+  const isOwn = phase === "store" && !isLed && isAll && by !== null && !operation.level;
   const isWhole = merges(cluster) && !sendsParts(cluster);
   const store = isWhole ? "store_whole" : rounds ? "store_second" : isLed ? "copies" : "store";
   return [
     `caption.${phase === "store" ? store : phase}`,
-    [detour || down, t(`caption.${wait}`, facts, needed ?? 0)],
+    [detour || down || (isOwn && t("caption.own_disk")), t(`caption.${wait}`, facts, needed ?? 0)],
     { targets, count: asked.length - Number(isLed) },
   ];
 }
@@ -287,8 +303,19 @@ function transacts({ toBallot, coordinators }, operation, facts) {
       card.operation.steps?.at(-1) === "back_off",
   )?.operation;
   const lost = rival && ballotOf(rival, toBallot);
-  const aside = lost?.count && `${t("caption.paxos.rejected", lost, lost.count)}.`;
-  return [code, [aside, t(`caption.paxos.${step}.detail`, known)], known];
+  // Once a value is chosen, the rival's loss is old news.
+  const aside = step !== "commit" && lost?.count && `${t("caption.paxos.rejected", lost, lost.count)}.`;
+  const winner =
+    step === "back_off" &&
+    coordinators?.find((card) => card.operation && ballotOf(card.operation, toBallot).ballot === known.rival);
+  return [
+    code,
+    [
+      aside || (winner && t("caption.paxos.rival", { ballot: known.rival, node: String(winner.node) })),
+      t(`caption.paxos.${step}.detail`, known),
+    ],
+    known,
+  ];
 }
 
 /** Return a transaction's ballot, the nodes that have rejected it, and their promises. @param {Operation} operation @param {Picture["toBallot"]} toBallot */
@@ -428,11 +455,14 @@ function read(picture, operation, facts) {
     const known = { ...facts, newer: named(missed.value), other: clientName(missed.client) };
     const purgers = counted.filter((id) => missed.purgers.includes(id));
     const follower = nodes.find(({ id, state }) => id === operation.state.via && state.role === "follower");
+    if (follower?.lag && missed.reason === "missed")
+      return [
+        "caption.lags",
+        [t(`caption.why.${missed.isInFlight ? "in_flight" : "missed"}`, { ...known, node: follower.id })],
+        { node: follower.id, count: follower.lag },
+      ];
     const why =
       about("caption.why.purged", purgers, known) ||
-      (follower?.lag &&
-        missed.reason === "missed" &&
-        t("caption.why.lag", { ...known, node: follower.id }, follower.lag)) ||
       (missed.reason === "missed" && about("caption.why.lacked", counted, known)) ||
       t(`caption.why.${missed.reason}`, known);
     const near =
@@ -461,9 +491,12 @@ function read(picture, operation, facts) {
   const local = localOverlap(cluster, write, operation);
   const total = !isSure ? "luck" : sizes.w + sizes.r > n ? "always" : "always_unnumbered";
   const rule = local ? "always_local" : total;
+  const hub = nodes.find(({ id }) => id === operation.by);
+  const isHubBehind =
+    hub?.standing === "behind" && counted.includes(hub.id) && t("caption.hub_behind", { node: hub.id });
   const sentences = [
-    about("caption.shared", shared),
-    repairs || (!hidesThreshold && t(`caption.${rule}`, local ?? sizes)),
+    about(isHubBehind ? "caption.in_both" : "caption.shared", shared),
+    repairs || isHubBehind || (!hidesThreshold && t(`caption.${rule}`, local ?? sizes)),
   ];
   // One node isn't a quorum.
   if (counted.length === 1) return ["caption.reads", sentences];

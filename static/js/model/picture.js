@@ -8,7 +8,7 @@
  * @import { Value } from "./values.js"
  * @import { Area, ClientCard, Datacenter, Ends, NodeCard, Operation, Picture, Reply, Shown, Side, Trail } from "./picture_types.js"
  */
-import { hasLevels, hasSiblings, merges, protocolOf, uses } from "../lib/protocols.js";
+import { hasLevels, hasSiblings, leads, merges, protocolOf, uses } from "../lib/protocols.js";
 import { clientName } from "../lib/words.js";
 import { ballotsIn, coordinatorsOf, leaderOf, repliesTo, runsPaxos } from "./coordinators.js";
 import { outcomeOf } from "./descriptions.js";
@@ -383,6 +383,9 @@ function describeOperation({ timeline, scene: { at_us, nodes, verdict }, hidesTh
         value: newer,
         client: stale.client,
         reason: stale.reason === "missed" && hasLost ? "outranked" : stale.reason,
+        isInFlight: timeline
+          .inFlight(at_us)
+          .some(([, one]) => one.operation === stale.write && one.target === state.via),
         purgers: counted.filter((node) => stale.value === TOMBSTONE && hadPurged(node, stale.write, state, timeline)),
       },
   };
@@ -487,7 +490,8 @@ function trailsOf(
   /** @param {Omit<Ends, "operation">} ends @param {Value | null} value @param {number | null} lostAt */
   const add = ({ source, target, role }, value = values[0] ?? null, lostAt = null) =>
     trails.set(`${source}>${target}`, { operation: id, source, target, role, value, lostAt });
-  if (isFocus && state.outcome !== "ok")
+  // A leader's OK is only surprising if you see that the other side never got the write.
+  if ((isFocus && state.outcome !== "ok") || nodes.filter((node) => leads(node.state)).length > 1)
     for (const flight of timeline.flightsBetween(state.invoked_us, state.responded_us ?? at_us)) {
       /** @type {MessageState | null} */
       const message = flight.until_us <= at_us ? flight.versions.at(-1)?.fields : null;

@@ -108,8 +108,9 @@
  * @property {["ask" | "compare", "store"] | ["read", "write_back"] | null} rounds their names, if there are two
  * @property {0 | 1} round the index of the current one
  * @property {string[]} holders the nodes that show what it wrote
- * @property {{ value: Value, client: string, reason: string, purgers: string[] } | null} missed the newer value that a
- *   stale read didn't return, the client that had written or read it, and the nodes that replied after purging it
+ * @property {{ value: Value, client: string, reason: string, purgers: string[], isInFlight: boolean } | null} missed
+ *   the newer value that a stale read didn't return, the client that had written or read it, the nodes that replied
+ *   after purging it, and whether it's in flight to the node that the read has asked
  * @property {VerdictState | null} wrong why a read of a counter or a set can't be right, if the verdict is about it
  *
  * @typedef {object} Reply

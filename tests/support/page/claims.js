@@ -323,14 +323,18 @@ const CLAIMS = {
   "caption.leader_down": (facts, seen) => has("down")(facts, seen) && leads(facts, seen),
   "caption.two_leaders": ({ nodes, node }, seen) => {
     const leaders = seen.coordinators.toSorted((a, b) => b.verb.match(/\d+/) - a.verb.match(/\d+/));
-    return (
-      seen.are(
-        nodes,
-        leaders.map(({ id }) => id),
-      ) && leaders[0].id === node
-    );
+    const [newest, ...older] = leaders.map(({ id }) => id);
+    return (!nodes || seen.are(nodes, older)) && newest === node;
   },
-  "caption.why.lag": ({ node, count }, seen) => new RegExp(`\\b${count} (writes? )?behind`).test(seen.node(node).text),
+  "caption.hub_behind": ({ node }, seen) => seen.via === node && seen.node(node).standing === "behind",
+  "caption.why.in_flight": (facts, seen) =>
+    missed(facts, seen) && seen.messages.some((name) => name.includes(facts.node) && name.endsWith(facts.newer)),
+  "caption.paxos.rival": ({ ballot, node }, { coordinators }) =>
+    coordinators.some(({ id, name }) => id === node && name.endsWith(ballot)),
+  "caption.both_ok": ({ value, newer }, { coordinators }) =>
+    coordinators.map(({ values, verdict }) => `${values} ${verdict}`).join() === `${value} OK,${newer} OK`,
+  "caption.lags": ({ node, count, ...facts }, seen) =>
+    reads("stale")(facts, seen) && new RegExp(`\\b${count} (writes? )?behind`).test(seen.node(node).text),
   "caption.too_old": (_, seen) => seen.is("fail", "FAIL"),
   "caption.interrupted": (_, seen) => seen.is("unknown"),
   "caption.tie.writer": isTie,
@@ -389,6 +393,7 @@ const CLAIMS = {
       nodes,
       seen.areas.read.filter((id) => seen.areas.write.includes(id)),
     ),
+  "caption.in_both": (facts, seen) => CLAIMS["caption.shared"](facts, seen),
   "caption.always": ({ w, r, n }, seen) =>
     seen.are(`${w}`, seen.areas.write) &&
     seen.are(`${r}`, seen.areas.read) &&

@@ -2,21 +2,40 @@
  * What the space-time diagram says about a violation.
  *
  * @import { Caption } from "../../model/caption.js"
- * @import { Scene } from "../../model/scene.js"
+ * @import { Shown } from "../../model/picture_types.js"
  * @import { VerdictState } from "../../wire.js"
  */
-import { t, textOr, withClientNames } from "../../lib/words.js";
+import { listed, t, textOr, withClientNames } from "../../lib/words.js";
+import { CHIP, caption } from "../../model/caption.js";
+import { pictureOf, valuesOf } from "../../model/picture.js";
+import { inOrder } from "../../model/quorums.js";
 
 /** Name a violation in a few words. @param {VerdictState} verdict */
 export const violationName = ({ code }) =>
   textOr(`spacetime.violation.${code.replace(/_(initial|by_read)$/, "")}`, t("spacetime.violation"));
 
-/** Return the caption about a violation, as long as it's news; null: the stage's caption says more. @param {Scene} scene @returns {Caption | null} */
-export function violationCaption({ verdict, clients }) {
+/** Return the caption about a violation, as long as it's news; null: the stage's caption says more. @param {Shown} shown @returns {Caption | null} */
+export function violationCaption(shown) {
+  const { verdict, clients } = shown.scene;
   const latest = clients.flatMap((client) => (client.latest ? [client.latest] : []));
   const [, offender] = latest.find(([id]) => id === verdict?.witness[0]) ?? [];
   const isNews = offender && latest.every(([, { invoked_us }]) => invoked_us <= Number(offender.responded_us));
   if (verdict?.word !== "violated" || !isNews) return null;
-  const detail = t(`check.${verdict.code}`, withClientNames(verdict.facts));
+  const facts = withClientNames(verdict.facts);
+  const [second, first] = verdict.witness.map((id) => shown.timeline.at("operation", id, shown.at_us));
+  if (verdict.code === "new_old_inversion" && first?.type === "read" && second && first.client === second.client) {
+    const write = shown.timeline.at("operation", first.write ?? "", second.invoked_us);
+    const values = [first, second].flatMap((one) => valuesOf(one, pictureOf(shown).toValue));
+    const records = shown.timeline.all("record", second.responded_us ?? shown.at_us).map(([, record]) => record);
+    const nodes = listed(records.flatMap((record) => (record.write === first.write ? record.node : [])).sort(inOrder));
+    const why = write?.outcome === "pending" && nodes && t("spacetime.inversion.pending", { ...facts, nodes });
+    if (values.length === 2)
+      return caption(
+        t("spacetime.inversion", { ...facts, newer: CHIP, value: CHIP }),
+        [t("spacetime.inversion.detail", facts), why],
+        values,
+      );
+  }
+  const detail = t(`check.${verdict.code}`, facts);
   return { headline: [violationName(verdict)], detail, staleRead: null };
 }

@@ -50,6 +50,7 @@ export class GuaranteesCard {
     this.isWithheld = false;
     this.showsWinner = false;
     this.hasTtl = false;
+    this.wasPromoted = false;
     app?.classroom?.on(["class"], () => app.redraw());
   }
 
@@ -61,8 +62,10 @@ export class GuaranteesCard {
     const operations = this.app?.view?.scene.operations ?? [];
     const showsWinner = this.showsWinner || operations.some(([, { type }]) => typeOf(type).compares);
     const hasTtl = this.hasTtl || operations.some(([, { ttl_us }]) => ttl_us);
-    if (showsWinner !== this.showsWinner || hasTtl !== this.hasTtl) {
-      Object.assign(this, { showsWinner, hasTtl });
+    const wasPromoted =
+      !cluster.failover_us && Boolean(this.app?.view?.scene.nodes.some(({ state }) => Number(state.term) > 1));
+    if (showsWinner !== this.showsWinner || hasTtl !== this.hasTtl || wasPromoted !== this.wasPromoted) {
+      Object.assign(this, { showsWinner, hasTtl, wasPromoted });
       this.render();
     }
     if (query === this.query && isWithheld === this.isWithheld) return;
@@ -180,12 +183,15 @@ export class GuaranteesCard {
       needsQuorum && (uses(cluster, "read_from") || uses(cluster, "follower_reads"))
         ? html`<span class="soft read-one-note">${t("guarantees.read_one")}</span>`
         : nothing;
-    return html`<li data-guarantee=${name} data-holds=${holds}>
-      ${keyed(holds, html`<span class="guarantee-sign" aria-hidden="true">${SIGNS[holds]}</span>`)}
+    // The fine print leaves out promotions by hand, so this run may break what the settings promise.
+    const isVoid = holds === "yes" && this.wasPromoted && name !== "availability";
+    const sign = isVoid ? "unproven" : holds;
+    return html`<li data-guarantee=${name} data-holds=${sign}>
+      ${keyed(sign, html`<span class="guarantee-sign" aria-hidden="true">${SIGNS[sign]}</span>`)}
       <div aria-live="polite" aria-busy=${Boolean(search?.stop)}>
         <strong id="guarantee-${name}">${t(`guarantees.${holds}.${name}`, { reason }, count)}</strong>
         <span class=${search?.text ? "soft" : "soft reason"}>${search?.text || t(`guarantees.why.${reason}`, {}, count)}</span>
-        ${holds === "yes" ? [exception, caveats] : button()}
+        ${isVoid ? html`<span class="soft">${t("guarantees.promoted")}</span>` : holds === "yes" ? [exception, caveats] : button()}
       </div>
     </li>`;
   }

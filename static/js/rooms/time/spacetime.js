@@ -92,7 +92,7 @@ export class SpaceTime {
   /** @param {View} view */
   draw(view) {
     this.view = view;
-    const caption = view.other || this.app.introduced ? null : violationCaption(view.scene);
+    const caption = view.other || this.app.introduced ? null : violationCaption(view);
     this.caption.hidden = !caption;
     if (caption) drawCaption(this.caption, caption);
     const timelines = view.other ? [view.timeline, view.other.timeline] : [view.timeline];
