@@ -3,7 +3,8 @@
 They come from npm, by the versions and hashes in package-lock.json. Node.js itself comes from PyPI as a build
 dependency (the extra build-site in pyproject.toml).
 
-A wheel also gets the documentation site, and Python for the lab. In a checkout, the Makefile builds those.
+It also bundles our own scripts and style sheets (webapp/bundles.py). A wheel also gets the documentation site, and
+Python for the lab. In a checkout, the Makefile builds those.
 """
 
 import hashlib
@@ -52,6 +53,8 @@ const options = { variationAxes: { wght: { min: 400, max: 700 } }, keepFeatures:
 writeFileSync(file, await subset(readFileSync(file), characters, options));
 """
 
+ESBUILD = "dist/esbuild"
+
 NPM_FILES = (".npmrc", "package.json", "package-lock.json")
 STAMPED_FILES = ("package-lock.json", "hatch_build.py")
 
@@ -61,12 +64,16 @@ class BrowserLibraries(BuildHookInterface):  # type: ignore[type-arg]
         root = Path(self.root)
         if not is_fresh(root):
             vendor(root)
+        bundles = [sys.executable, "-B", "-m", "webapp.bundles"]
+        if version == "editable":
+            subprocess.run(bundles, cwd=root, check=True)
         if self.target_name == "wheel" and version == "standard":
             # Not in pyproject.toml: it would hold for editable installs too, and those use the checkout's own folders.
             build_data["force_include"] |= {"static": "webapp/static", "templates": "webapp/templates"}
             self.work = tempfile.TemporaryDirectory(prefix="quorumscope-wheel-")
             work = Path(self.work.name)
             build_docs(root, work)
+            subprocess.run([*bundles, work / "dist" / "bundles"], cwd=root, check=True)
             lab = [sys.executable, "-B", "-m", "webapp.static_site.runtime", work / "dist" / "lab"]
             subprocess.run(lab, cwd=root, check=True)
             build_data["force_include"][str(work / "dist")] = "webapp/dist"
@@ -89,6 +96,7 @@ def is_fresh(root: Path) -> bool:
     return (
         made.is_file()
         and made.read_text() == stamp(root)
+        and (root / ESBUILD).is_file()
         and all((folder / f"{module}.js").is_file() for module in LIBRARIES)
     )
 
@@ -112,6 +120,8 @@ def vendor(root: Path) -> None:
         (made / "LICENSES.txt").write_text(licences(work / "node_modules"), encoding="utf-8")
         (made / ".stamp").write_text(stamp(root))
 
+        (root / ESBUILD).parent.mkdir(exist_ok=True)
+        shutil.copy(next(work.glob("node_modules/@esbuild/*/**/esbuild*")), root / ESBUILD)
         folder = root / "static" / "vendor"
         shutil.rmtree(folder, ignore_errors=True)
         shutil.copytree(made, folder)

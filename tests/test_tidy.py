@@ -122,11 +122,11 @@ def test_only_the_playhead_reads_the_clock_and_scripts_have_no_randomness() -> N
         assert script.name == "playhead.js" or not re.search(r"Date\.now|performance\.now", text), script
 
 
-def test_only_the_connection_uses_socket_io_and_drawings_do_not_use_the_connection() -> None:
+def test_only_one_module_uses_socket_io_and_drawings_do_not_use_the_connection() -> None:
     for script in SCRIPTS:
         imports = "\n".join(re.findall(r"^import .*|^} from .*", script.read_text(), re.M))
-        assert script.name == "connection.js" or "socket.io-client" not in imports, script
-        assert "draw" not in script.parts or not re.search(r"connection|actions", imports), script
+        assert script.name == "socket.js" or "socket.io-client" not in imports, script
+        assert "draw" not in script.parts or not re.search(r"connection|actions|socket\.js", imports), script
 
 
 def test_scripts_only_import_from_their_own_and_lower_layers() -> None:
@@ -150,7 +150,7 @@ def _layer(script: Path) -> int:
         {"draw"},
         {"app.js", "actions.js", "connection.js"},
         {"histories", "rooms"},
-        {"challenges", "mycluster", "static_site"},
+        {"challenges", "essay", "mycluster", "static_site"},
         {"page.js", "parts.js"},
         {"embed", "lab", "lessons"},
         {"classroom"},
@@ -165,6 +165,27 @@ def test_styles_avoid_what_webkit_ignores() -> None:
     ignored = r"text-decoration: [\w-]+ [^;]+;|(?<!-webkit-user-select: none;)\n +user-select:"
     styles = (ROOT / "static" / "css").glob("*.css")
     assert [(path.name, hit) for path in styles for hit in re.findall(ignored, path.read_text())] == []
+
+
+def test_styles_use_the_tokens_for_space_type_and_breakpoints() -> None:
+    """See tokens.css. Hairlines and sizes that scale are fine. Any other exception needs a comment on its line."""
+    size = re.compile(r" +((row-|column-)?gap|(padding|margin)[a-z-]*|font|font-size|border[a-z-]*-radius): ([^/]*)")
+    hits = []
+    for path in (ROOT / "static" / "css").glob("*.css"):
+        # The pixels of these two are the units of their drawings.
+        units = "rem" if path.stem in ("stage", "spacetime") else "rem|px"
+        for line in path.read_text().splitlines():
+            if "/*" in line:
+                continue
+            if line.startswith("@media"):
+                widths = re.findall(r"[\d.]+[a-z]+", " ".join(re.findall(r"\([^()]*width[^()]*\)", line)))
+                raw = set(widths) - {"34rem", "60rem", "75rem"}
+            elif (found := size.match(line)) and not re.search(r"\d(vw|vh|cq)", line):
+                raw = set(re.findall(rf"[\d.]+(?:{units})", found[4])) - {"0rem", "1px", "2px"}
+            else:
+                continue
+            hits += [f"{path.name}: {line.strip()}"] if raw else []
+    assert not hits, "\n".join(hits)
 
 
 def test_the_site_works_below_a_path() -> None:

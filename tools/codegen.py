@@ -20,13 +20,14 @@ from engine.model.scenario import Scenario
 from engine.model.values import Version
 from tests.real_databases import report
 from tools import ROOT, reference
+from tools.essay import figures
 from tools.reference import table
 from tools.socket_events import REQUESTS
 from webapp.classroom.commands import CLASS_COMMANDS
 from webapp.classroom.projections import CLASS_VIEWS
 from webapp.classroom.requests import Entered
 from webapp.i18n.catalog import ENGLISH
-from webapp.lessons.lesson import built_in
+from webapp.lessons.lesson import SHIPPED, Library, built_in
 from webapp.lessons.prose import TERMS
 from webapp.rooms.commands import ROOM_COMMANDS, Pace
 from webapp.rooms.frames import Accepted, Branch, Branches, Digest, Frame, Joined, Shared
@@ -234,9 +235,17 @@ def glossary() -> str:
     return "\n\n".join(parts) + "\n"
 
 
+def measured() -> str:
+    found = {lesson.slug: lesson.measure() for lesson in Library(SHIPPED) if lesson.measure()}
+    return msgspec.json.format(msgspec.json.encode(found).decode()) + "\n"
+
+
 FILES = {
+    "templates/lessons/measured.json": measured,
     "static/js/wire.d.ts": types,
     "static/js/model/operation_types.js": operations,
+    "static/essay/opening.json": figures.first_file,
+    "static/essay/figures.json": figures.second_file,
     "docs/ideas/glossary.md": glossary,
     "docs/ideas/real-databases.md": report.page,
     "docs/reference/guarantees.md": guarantees,

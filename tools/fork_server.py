@@ -102,7 +102,6 @@ def main() -> None:
     assets, script = import_module("webapp.server.http.static_files").assets, "js/rooms/sandbox_page.js"
     assets.modules(script)
     assets.topics(script)
-    assets.topics(script, at_start=True)
     # Translate each template only once, not in each server.
     templates = tempfile.mkdtemp()
     cache = import_module("jinja2").FileSystemBytecodeCache(templates)

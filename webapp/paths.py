@@ -9,6 +9,9 @@ STATIC = _ROOT / "static"
 TEMPLATES = _ROOT / "templates"
 # The documentation site, once it's built (mkdocs.yml).
 DOCS = _ROOT / "dist" / "docs"
+# Has one folder, with the bundled scripts and style sheets (webapp/bundles.py). Only a checkout has the bundler.
+BUNDLES = _ROOT / "dist" / "bundles"
+ESBUILD = _ROOT / "dist" / "esbuild"
 # Has one folder, with the files that run the lab's Python in a browser (webapp/static_site/runtime.py).
 LAB_RUNTIMES = _ROOT / "dist" / "lab"
 

@@ -17,8 +17,10 @@ jobs:
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v5
-      # All links of the site are relative, so it works below the repository's path.
+      # All links of the site are relative, so it works below the repository's path. Only previews need its address.
       - run: make site
+        env:
+          QUORUMSCOPE_SITE: ${{ vars.QUORUMSCOPE_SITE }}
       - uses: actions/upload-pages-artifact@v4
         with:
           path: dist/site

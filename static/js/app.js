@@ -22,7 +22,7 @@
  * @property {{ name: string, group: string, is_fixed: boolean, needs: string, choices?: string[], min?: number,
  *   max?: number, switch?: boolean }[]} settings as they're declared (engine/model/settings.py)
  * @property {{ min: number, max: number, default: number }} speed
- * @property {Record<string, string>} words
+ * @property {import("./wire.js").Frame} [first_frame] what a new room would begin with
  * @property {LessonPlan} [lesson]
  * @property {string} [class_id]
  * @property {boolean} [audience] whether viewers of a class may connect to any worker

@@ -1,11 +1,11 @@
 /**
- * The connection to the server: requests with their answers, and frames in order. No other file uses Socket.IO.
+ * The connection to the server: requests with their answers, and frames in order.
  *
  * @import { Classroom } from "./model/classroom.js"
  * @import { Reconnect, Branches, Error as Refusal, Frame, Joined, RoomCommand } from "./wire.js"
  */
-import { io } from "socket.io-client";
 import { engine } from "./lib/http.js";
+import { openSocket } from "./lib/socket.js";
 import { urlOf } from "./lib/urls.js";
 
 const ANSWER_MS = 8000;
@@ -24,6 +24,7 @@ export const ELSEWHERE = new Set(["not_your_room", "unknown_room"]);
  * @property {string} scenario otherwise, a new room with this scenario
  * @property {number | null} seed and this random seed
  * @property {string | null} run or a new room with the log of a stored run; "packed": the log is in the page's address
+ * @property {boolean} [waits] don't enter before `want`, or the first request. So a visit alone stores nothing
  * @property {Classroom | null} [classroom] or the room that a class chooses. The page enters the class first
  * @property {{ slug: string, step: string } | null} [study] or a room at the start of a lesson's step, also if the
  *   room no longer exists
@@ -34,6 +35,7 @@ export const ELSEWHERE = new Set(["not_your_room", "unknown_room"]);
  * @property {(branches: Branches) => void} onBranches the room's branch tree has changed
  * @property {(refusal: Refusal) => void} onRefused the server refused to let the page join the room, or refused
  *   something else
+ * @property {() => void} onReady there's a connection, but no room is wanted yet
  * @property {() => void} onLost the connection is lost; it reconnects automatically
  */
 
@@ -46,29 +48,45 @@ export class Connection {
     this.epoch = "";
     this.number = 0;
     this.isResyncing = false;
-    const { pathname } = new URL(urlOf("socket.io/"));
-    // Socket.IO randomizes the delay, so that not all clients reconnect at the same time.
-    /** @type {ReturnType<typeof io>} */
-    this.socket =
-      /** @type {any} */ (engine?.socket()) ??
-      io({
-        path: pathname,
-        query: this.route(),
-        transports: ["websocket", "polling"],
-        reconnectionDelay: 400,
-        reconnectionDelayMax: 1600,
-      });
+    /** Whether to enter a room as soon as there's a connection. */
+    this.isWanted = !where.waits;
+    /** Requests from before the first connection, which follow the one for the room. @type {(() => void)[] | null} */
+    this.early = where.waits ? [] : null;
+    /** @type {ReturnType<typeof openSocket>} */
+    this.socket = /** @type {any} */ (engine?.socket()) ?? openSocket(urlOf("socket.io/"), this.route());
     this.listen();
+  }
+
+  connected() {
+    if (!this.isWanted) return this.listeners.onReady();
+    const { early } = this;
+    this.early = null;
+    void this.enter().then((answer) => {
+      // After a refusal, such as too many new rooms, the visitor's next action tries again.
+      if (answer?.error && this.where.waits && !this.room) Object.assign(this, { isWanted: false, early: [] });
+    });
+    // The server answers in order, so these needn't wait for the room.
+    for (const send of early ?? []) send();
+  }
+
+  /** Enter the room, if the page has been waiting for its visitor to act. */
+  want() {
+    if (this.isWanted) return;
+    this.isWanted = true;
+    if (this.socket.connected) this.connected();
   }
 
   /** Listen to a new socket. */
   listen() {
-    this.socket.on("connect", () => void this.enter());
+    this.socket.on("connect", () => this.connected());
     this.socket.on("disconnect", (reason) => {
       this.listeners.onLost();
       if (reason === "io server disconnect") this.reconnect({ in_ms: CLOSED_MS });
     });
     this.socket.on("connect_error", (/** @type {Error & { data?: Refusal }} */ { data }) => {
+      // Clicks from before a long outage shouldn't all take effect at its end.
+      for (const giveUp of this.early?.splice(0) ?? []) giveUp();
+      this.listeners.onLost();
       // Socket.IO doesn't reconnect automatically if the server refused the connection.
       if (!data || this.socket.active) return;
       this.listeners.onRefused(data);
@@ -163,6 +181,9 @@ export class Connection {
    * @param {Set<string>} [expected] refusals that the user doesn't need to see
    */
   async join(event, request, expected) {
+    // This room replaces the one that the page was waiting to create.
+    if (!this.isWanted && this.socket.connected && event === "open")
+      Object.assign(this, { isWanted: true, early: null });
     const answer = await this.call(event, request, expected);
     if (answer && "room" in answer) {
       this.room = answer.room;
@@ -216,6 +237,11 @@ export class Connection {
    * @returns {Promise<any>} the answer to the event (see wire.d.ts); null: no answer, so the outcome is unknown
    */
   async call(event, request, expected) {
+    if (this.early)
+      await new Promise((resolve) => {
+        this.early?.push(() => resolve(null));
+        this.want();
+      });
     // Otherwise Socket.IO would send it after reconnecting, when it may no longer be wanted.
     if (!this.socket.connected) return null;
     let answer;
@@ -231,7 +257,9 @@ export class Connection {
       this.reconnect({ at: room ?? this.where.classroom?.id });
       return null;
     }
-    if ("error" in answer && !expected?.has(answer.error.code)) this.listeners.onRefused(answer.error);
+    // If the request for the first room was refused, that's the reason to show.
+    const isSequel = answer.error?.code === "not_in_a_room" && this.where.waits;
+    if ("error" in answer && !isSequel && !expected?.has(answer.error.code)) this.listeners.onRefused(answer.error);
     return answer;
   }
 }

@@ -11,8 +11,8 @@ import { App } from "./app.js";
 import { Connection } from "./connection.js";
 import { byId, setText, toast } from "./lib/dom.js";
 import { useToken } from "./lib/http.js";
-import { showLink, startThemes } from "./lib/theme.js";
-import { noteText } from "./lib/words.js";
+import { showLink, startHeader } from "./lib/theme.js";
+import { noteText, t } from "./lib/words.js";
 import { Playhead } from "./model/playhead.js";
 import { Selection } from "./model/selection.js";
 
@@ -25,12 +25,13 @@ import { Selection } from "./model/selection.js";
  */
 export function openPage(boot, where, onRoom) {
   const playhead = new Playhead();
+  const first = where.waits ? boot.first_frame : undefined;
   const connection = new Connection(where, {
     onFrame(frame) {
       playhead.receive(frame);
-      const [first] = frame.is_keyframe ? [] : frame.changes;
+      const [change] = frame.is_keyframe ? [] : frame.changes;
       const { timeline, comparison } = app.run;
-      if (first) playhead.hurryTo(first.at_us, comparison ? [timeline, comparison] : [timeline]);
+      if (change) playhead.hurryTo(change.at_us, comparison ? [timeline, comparison] : [timeline]);
       app.run.receive(frame);
       app.wake();
       if (!isUp) app.redraw();
@@ -55,6 +56,10 @@ export function openPage(boot, where, onRoom) {
       showLink("none");
       setText(byId("caption", HTMLElement), refusal.sentence);
     },
+    onReady() {
+      showLink(first?.pace.running ? "live" : "paused");
+      enable(true);
+    },
     onLost() {
       showLink("lost");
       enable(false);
@@ -71,9 +76,21 @@ export function openPage(boot, where, onRoom) {
     selection: new Selection(),
   });
   app.classroom = classroom ?? null;
+  if (first) {
+    playhead.receive(first);
+    app.run.receive(first);
+    // By then, the page has started its parts.
+    queueMicrotask(() => enable(true));
+    for (const event of ["keydown", "click"])
+      document.querySelector("main")?.addEventListener(event, () => connection.want(), { capture: true });
+  }
+  // After an update of the site, the parts that load on demand have other addresses.
+  addEventListener("unhandledrejection", ({ reason }) => {
+    if (reason instanceof TypeError && /import/i.test(reason.message)) toast(t("link.no_part"));
+  });
   // For exploring in the browser's console.
   Object.assign(window, { quorumscope: app });
-  startThemes();
+  startHeader();
   return app;
 }
 

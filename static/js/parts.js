@@ -8,7 +8,6 @@
  * @property {() => Promise<new (app: App) => Part>} load
  * @property {string} [styles] the name of its style sheet
  */
-import { withWords } from "./lib/boot.js";
 import { startDialog, startPops } from "./lib/dialogs.js";
 import { byId } from "./lib/dom.js";
 import { hasLevels, purges } from "./lib/protocols.js";
@@ -64,27 +63,21 @@ export function parts(app) {
   const travel = new Travel(app);
   startKeys(app, travel);
   onFirstDialog("compare-dialog", "open-compare", (dialog) =>
-    withWords(import("./rooms/analysis/comparison.js")).then(
-      ({ ComparisonDialog }) => new ComparisonDialog(app, dialog),
-    ),
+    import("./rooms/analysis/comparison.js").then(({ ComparisonDialog }) => new ComparisonDialog(app, dialog)),
   );
-  onFirstDialog("share-dialog", "share", () =>
-    withWords(import("./rooms/share.js")).then(({ Share }) => new Share(app)),
-  );
+  onFirstDialog("share-dialog", "share", () => import("./rooms/share.js").then(({ Share }) => new Share(app)));
   onFirst(byId("choose", HTMLElement), "click", () =>
-    withWords(import("./rooms/time/deliveries.js")).then(({ Deliveries }) => app.add(new Deliveries(app))),
+    import("./rooms/time/deliveries.js").then(({ Deliveries }) => app.add(new Deliveries(app))),
   );
   onFirst(byId("more-settings", HTMLElement), "toggle", () =>
-    withWords(import("./rooms/settings/more_settings.js")).then(({ MoreSettings }) => app.add(new MoreSettings(app))),
+    import("./rooms/settings/more_settings.js").then(({ MoreSettings }) => app.add(new MoreSettings(app))),
   );
   onFirst(byId("open-tables", HTMLElement), "click", () =>
-    withWords(import("./rooms/analysis/tables.js")).then(({ Tables }) => app.add(new Tables(app))),
+    import("./rooms/analysis/tables.js").then(({ Tables }) => app.add(new Tables(app))),
   );
-  onFirst(document, "menu", () =>
-    withWords(import("./rooms/inspector/menu.js")).then(({ Menu }) => void new Menu(app)),
-  );
+  onFirst(document, "menu", () => import("./rooms/inspector/menu.js").then(({ Menu }) => void new Menu(app)));
   document.getElementById("make-challenge")?.addEventListener("click", async () => {
-    const { makerLink } = await withWords(import("./challenges/links.js"));
+    const { makerLink } = await import("./challenges/links.js");
     if (app.view) location.assign(makerLink(app.view.scene.cluster));
   });
   const narration = new Narration(app);
@@ -116,7 +109,7 @@ function onFirstView(app, { isNeeded, load, styles }) {
     draw(view) {
       if (isLoading || !isNeeded(view, app)) return;
       isLoading = true;
-      void Promise.all([withWords(load()), styles && loadStyles(styles)]).then(([Loaded]) => app.add(new Loaded(app)));
+      void Promise.all([load(), styles && loadStyles(styles)]).then(([Loaded]) => app.add(new Loaded(app)));
     },
   };
 }

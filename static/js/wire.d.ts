@@ -2033,8 +2033,6 @@ export interface ConfirmDevice {
 
 /**
  * Event `open`: create a room and join it. Without a `seed`, the server picks a random one.
- *
- * The scenario `home` is the cluster on the home page. It always has the same seed.
  */
 export interface OpenRequest {
   readonly scenario?: string;

@@ -14,6 +14,7 @@ from typing import Any
 from msgspec import Struct
 from playwright.sync_api import CDPSession, Page, sync_playwright
 
+from tests.support.browser.pages import live
 from tests.support.browser.waiting import poll_without_eval
 from tests.support.server import Server
 from tools.chromium import launch
@@ -64,9 +65,6 @@ def main() -> None:
             yield page, context.new_cdp_session(page)
             context.close()
 
-        for which in ("the server's first page", "a second visitor"):
-            with opened(server.sandbox) as (page, cdp):
-                first_load(page, cdp, server.sandbox, which)
         with opened(server.sandbox) as (page, cdp):
             open_room(page, server.sandbox)
             click_to_dot(page, sizes.clicks)
@@ -78,20 +76,6 @@ def main() -> None:
             with opened(server.sandbox) as (page, cdp):
                 memory(page, cdp, server.sandbox, max(2, round(args.minutes)), sizes.sample_ms)
         browser.close()
-
-
-def first_load(page: Page, cdp: CDPSession, address: str, which: str) -> None:
-    """Print the bytes and the time until the page is usable."""
-    sizes: list[int] = []
-    cdp.send("Network.enable")
-    cdp.on("Network.loadingFinished", lambda event: sizes.append(int(event["encodedDataLength"])))
-    open_room(page, address)
-    interactive_ms = page.evaluate("performance.now()")
-    page.wait_for_timeout(500)
-    print(
-        f"first load, {which}: {sum(sizes) / 1024:.0f} KB compressed in {len(sizes)} responses (aim 200),"
-        f" interactive after {interactive_ms:.0f} ms (aim 1000)"
-    )
 
 
 def click_to_dot(page: Page, clicks: int) -> None:
@@ -222,8 +206,7 @@ def memory(page: Page, cdp: CDPSession, address: str, samples: int, every_ms: in
 
 def open_room(page: Page, address: str) -> None:
     page.goto(address)
-    page.wait_for_selector("#gossip:not([disabled])", timeout=60_000)
-    page.wait_for_selector("g.node", timeout=60_000)
+    live(page)
     page.wait_for_selector("#stage .stage-actions[data-client=A] [data-do=write]", timeout=60_000)
 
 

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.browser
 COURSE = """async (fresh) => {
   let { timeline, room } = quorumscope.run;
   if (fresh) {
-    const module = performance.getEntriesByType("resource").find(({ name }) => name.endsWith("/model/history.js")).name;
+    const module = new URL("../../../js/model/history.js", document.querySelector("script[src$='_page.js']").src);
     ({ timeline } = await (await import(module)).history(`/r/${room}/history`));
   }
   const { kinds, notes, invoked, turns } = timeline;

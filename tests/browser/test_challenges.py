@@ -20,7 +20,7 @@ def check_page(page: Page) -> None:
 
 
 def test_a_click_on_a_message_delays_it(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}challenges#play=slow_mail", DESKTOP, "light", has_heading)
+    page = open_page(f"{server.address}challenges/slow_mail", DESKTOP, "light", has_heading)
     page.click(".message[data-target=n2]")
     expect(page.locator(".message.held")).to_have_count(1)
     page.get_by_role("button", name="Continue").click()
@@ -29,7 +29,7 @@ def test_a_click_on_a_message_delays_it(server: Server, open_page: Open) -> None
 
 @pytest.mark.long
 def test_a_phone_shows_the_buttons_without_scrolling(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}challenges#play=undead", PHONE, "light", has_heading)
+    page = open_page(f"{server.address}challenges/undead", PHONE, "light", has_heading)
     expect(page.get_by_role("button", name="Continue")).to_be_in_viewport(ratio=1)
     assert page.evaluate("scrollY") == 0
 

@@ -1,13 +1,18 @@
-"""Toasts, and selections in the system's colors."""
+"""What all pages share: the header, toasts, names for screen readers, zoom, and the number of requests."""
 
 import pytest
+from playwright.sync_api import Page, expect
 
+from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open, settled
+from tests.support.classroom import start
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
 SMALL = {"width": 320, "height": 640}
+ZOOMED = {"width": 640, "height": 360}
+LESSON = "lessons/read-by-majority"
 
 
 @pytest.mark.parametrize(
@@ -31,3 +36,68 @@ def test_a_toast_does_not_cover_the_stage_and_selections_are_visible(
         for each in (".view:has(:checked)", ".view:not(:has(:checked))")
     ]
     assert styles[0] != styles[1]
+
+
+def has_stage(page: Page) -> None:
+    page.wait_for_selector("g.node")
+
+
+@pytest.mark.parametrize(
+    ("path", "target"),
+    [("sandbox", "#stage [data-client=A] [data-do=write]"), (LESSON, "#lesson"), ("lab", "main")],
+)
+def test_the_first_tab_stop_skips_the_header(server: Server, open_page: Open, path: str, target: str) -> None:
+    page = open_page(server.address + path, ready=lambda page: page.wait_for_selector("g.node, .cm-editor"))
+    link, fragment = page.get_by_role("link", name="Skip to content"), page.evaluate("location.hash")
+    expect(link).not_to_be_in_viewport()
+    page.keyboard.press("Tab")
+    expect(link).to_be_focused()
+    expect(link).to_be_in_viewport(ratio=1)
+    page.keyboard.press("Enter")
+    expect(page.locator(target)).to_be_focused()
+    assert page.evaluate("location.hash") == fragment
+
+
+@pytest.mark.parametrize(("path", "own"), [("sandbox", "#open-compare, #share"), (LESSON, ".lesson-title")])
+def test_a_phone_shows_the_whole_header_in_one_row(server: Server, open_page: Open, path: str, own: str) -> None:
+    page = open_page(server.address + path, PHONE, ready=has_stage)
+    expect(page.locator(".place")).to_have_text(["Course", "Sandbox", "Lab", "Teach", "More"])
+    expect(page.locator("header")).to_have_css("height", "48px")
+    page.click("#more > summary")
+    for item in page.locator(f".place, {own}").all():
+        expect(item).to_be_in_viewport(ratio=0.99)
+        assert item.evaluate("item => item.offsetWidth") >= 36
+    check_accessible(page, ".bar")
+
+
+def test_clients_and_buttons_have_clear_names(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox)
+    expect(page.locator("g.client[data-client=B]")).to_have_accessible_name(
+        "B Ben Nothing yet Write a value, or read one."
+    )
+    # Voice control needs the visible words in the name.
+    check_accessible(page, "#stage", rules=["label-content-name-mismatch"])
+    page.locator("#set-w").fill("1")
+    for claim in ("Reads can be stale", "Reads can go backward"):
+        expect(page.get_by_role("button", name=f"Show me {claim}", exact=True)).to_be_visible()
+
+
+def test_at_200_percent_a_lesson_shows_its_text_next_to_the_stage(server: Server, open_page: Open) -> None:
+    page = open_page(server.address + LESSON, ZOOMED, ready=has_stage)
+    step = page.locator(".step:not([hidden])")
+    expect(step.locator("p").first).to_be_in_viewport(ratio=1)
+    page.click("#lesson-next")
+    expect(page.locator("#lesson-count")).to_contain_text("2 of")
+    expect(step.locator(".task").first).to_be_in_viewport(ratio=0.99)
+    expect(page.locator("#stage")).to_be_in_viewport(ratio=0.99)
+    page.click("#lesson-do")
+    expect(page.locator("#stage")).to_be_in_viewport(ratio=0.99)
+    assert page.evaluate("document.documentElement.scrollWidth") <= ZOOMED["width"]
+
+
+def test_a_student_needs_at_most_15_requests(server: Server, open_page: Open) -> None:
+    week = start(server)
+    page = open_page(f"{server.address}class/{week.id}#student={week.join('Anna')}", ready=has_stage)
+    settled(page)
+    names = page.evaluate("performance.getEntriesByType('resource').map(({ name }) => name)")
+    assert len([page.url, *names]) <= 15

@@ -76,14 +76,14 @@ def test_a_teacher_can_use_every_page_on_a_phone(server: Server, open_page: Open
     check(page, "replay")
 
     page.goto(f"{server.address}teach")
-    expect(page.locator(".class-card").first).to_be_visible()
+    expect(page.locator(".class-row").first).to_be_visible()
     check(page, "classes", "dark")
     page.get_by_role("button", name="Delete Quorums").click()
     check(page, "deleting a class")
     # Pressing Enter without reading keeps the class.
     page.keyboard.press("Enter")
     expect(page.locator("#delete")).to_be_hidden()
-    expect(page.locator(".class-card")).to_have_count(1)
+    expect(page.locator(".class-row")).to_have_count(1)
 
 
 @pytest.mark.long

@@ -63,7 +63,7 @@ def test_the_code_of_an_example_works_in_another_page(server: Server, open_page:
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("path", "place", "viewport", "scheme"),
-    [("examples", 8, PHONE, "dark"), ("why-your-read-was-old", 2, DESKTOP, "light")],
+    [("examples", 8, PHONE, "dark"), ("examples", 5, DESKTOP, "light")],
 )
 def test_the_pages_and_their_players_fit_and_are_accessible(
     server: Server, open_page: Open, path: str, place: int, viewport: dict, scheme: str

@@ -46,7 +46,7 @@ class Story:
     def __init__(self, evaluate: Callable[[str], Any], press: Callable[[str], None]) -> None:
         self.evaluate = evaluate
         self._press = press
-        self.wait("window.quorumscope?.joined && document.querySelector('.stage-actions button:enabled')")
+        self.wait("document.querySelector('.stage-actions button:enabled')")
         evaluate("document.fonts.ready.then(() => quorumscope.connection.command({type: 'set_speed', speed: 0.03}))")
         self.wait(IS_QUIET)
         self.places = evaluate(PLACES)
@@ -121,7 +121,7 @@ def test_a_write_fails_with_a_leader_and_is_ok_without(server: Server, open_page
         ("#strategy label:has([value=leader])", "#stage .coordinator", "Leader"),
         (write, f"{ada}[data-outcome=ok]", "apple"),
         ("[data-switch=n1]", "#stage .coordinator.down", "Leader"),
-        (write, f"{ada}[data-outcome=fail]:has([data-socket=n1])", "plum"),
+        (write, f"{ada}[data-outcome=fail]:has(+ .sockets [data-socket=n1])", "plum"),
         ("#strategy label:has([value=client])", "#stage:not(:has(.coordinator)) [data-node=n2]", "apple"),
         (write, f"{ada}[data-outcome=ok]", "plum v2"),
     ):

@@ -1,7 +1,7 @@
 """The way to a counterexample, and its layout (tests/page/guarantees.test.js tests what the card says)."""
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import expect
 
 from tests.support.browser.axe import SIZES, check_fits
 from tests.support.browser.pages import Open
@@ -14,9 +14,8 @@ pytestmark = pytest.mark.browser
 @pytest.mark.parametrize(
     ("width", "scheme"), [SIZES[0], *(pytest.param(*size, marks=pytest.mark.long) for size in SIZES[1:])]
 )
-def test_two_clicks_lead_from_home_to_a_stale_read(server: Server, open_page: Open, width: int, scheme: str) -> None:
-    page = open_page(server.address, {"width": width, "height": 800}, scheme, ready=Page.wait_for_load_state)
-    page.get_by_role("link", name="What can go wrong?").click()
+def test_one_click_leads_to_a_stale_read(server: Server, open_page: Open, width: int, scheme: str) -> None:
+    page = open_page(f"{server.address}scenario/smallest-quorums#guarantees", {"width": width, "height": 800}, scheme)
     show_me = page.locator("[data-guarantee=read_your_writes]").get_by_role("button", name="Show me")
     expect(show_me).to_be_in_viewport(ratio=1)
     show_me.click()

@@ -111,7 +111,7 @@ def test_two_students_share_a_computer(server: Server, open_page: Open) -> None:
 
 def open_the_puzzle(page: Page) -> None:
     page.goto(f"{item(page, 0).get_by_role('link').get_attribute('href')}#!puzzle")
-    page.wait_for_function("() => window.quorumscope?.joined")
+    page.wait_for_function("() => window.quorumscope?.connection.want() || window.quorumscope?.joined")
 
 
 @pytest.mark.long

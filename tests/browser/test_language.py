@@ -99,9 +99,9 @@ STATES: dict[str, Act] = {
     "refused": refused,
     "side by side": compare,
     "space-time": view("spacetime"),
-    "present": press("p"),
-    # Last, because it keeps the server busy.
+    # These come last, because one keeps the server busy, and the other hides the panel.
     "staleness": row("measure"),
+    "present": press("p"),
 }
 
 
@@ -147,7 +147,7 @@ def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, v
 @pytest.mark.parametrize("path", ["", "challenges", "glossary", "lessons/sleeping-node"])
 def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open, path: str) -> None:
     page = open_page(in_language(abroad.address + path), ready=lambda page: page.click("#more > summary"))
-    # 961 px is the least that shows all pages.
+    # 961 px is the least that has the wide header.
     for width, height in ((1280, 54), (961, 54), (390, 48), (360, 48)):
         page.set_viewport_size({"width": width, "height": 800})
         expect(page.locator("header")).to_have_css("height", f"{height}px")

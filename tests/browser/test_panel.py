@@ -90,7 +90,7 @@ def test_colors_are_chosen_and_remembered(server: Server, open_page: Open) -> No
     page.locator("#more > summary").focus()
     page.keyboard.press("Enter")
     page.keyboard.press("Tab")
-    expect(page.get_by_role("link", name="Real incidents")).to_be_focused()
+    expect(page.get_by_role("link", name="Challenges")).to_be_focused()
     page.locator("#theme").focus()
     page.keyboard.press("ArrowDown")
     expect(body).to_have_css("background-color", "rgb(255, 255, 255)")

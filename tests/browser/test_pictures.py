@@ -131,12 +131,11 @@ def shown(page: Page) -> None:
 
 
 def surprised(page: Page) -> None:
-    """The home page after two clicks. With reduced motion, the old order doesn't depend on when they come."""
+    """The essay after two clicks."""
     page.emulate_media(reduced_motion="reduce")
-    page.reload()
     for name in ("Crash a node", "Restart n3"):
         page.get_by_role("button", name=name).click()
-    expect(page.locator("#caption")).to_contain_text("Cleo ordered plum, but she gets apple")
+    expect(page.locator(".opening .caption")).to_contain_text("Cleo ordered plum, but gets apple")
 
 
 def refuted(page: Page) -> None:
@@ -173,7 +172,7 @@ PAGES: dict[str, tuple[str, str, State]] = {
     "lessons": ("lessons", "#progress:not([hidden])", nothing),
     "lesson": ("lessons/five-masters", "g.node", shown),
     "show-me": ("scenario/smallest-quorums#guarantees", "[data-guarantee]", refuted),
-    "challenge": ("challenges#play=slow_mail", "g.node", delayed),
+    "challenge": ("challenges/slow_mail", "g.node", delayed),
     "history": ("linearizability", "text=No order works", nothing),
     "quiz": ("lessons/quiz?seed=5", "input[type=radio]", nothing),
     "lab": ("lab/writing-back", ".cm-line", broken),

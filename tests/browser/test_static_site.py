@@ -21,10 +21,10 @@ from tests.support.browser.gestures import Mouse
 from tests.support.browser.hostile import Victim
 from tests.support.browser.incidents import watch_a_deleted_value_return
 from tests.support.browser.learner import Learner
-from tests.support.browser.pages import DESKTOP, Open, address_of, faster, live, watch
+from tests.support.browser.pages import DESKTOP, Open, address_of, faster, live, reveal, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.server import CONSOLE
-from tests.support.static_host import UNTIL_STORED, StaticHost, gzipped
+from tests.support.static_host import StaticHost, gzipped, save_for_offline
 from webapp.lessons.lesson import built_in
 from webapp.rooms.replay import replay
 from webapp.rooms.scenarios import text_of
@@ -154,7 +154,7 @@ def test_a_damaged_snapshot_is_deleted_and_python_starts_without_it(host: Static
     assert page.evaluate(SNAPSHOTS) == []
 
 
-def test_after_one_small_visit_everything_works_offline(folder: Path, open_page: Open) -> None:
+def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path, open_page: Open) -> None:
     with StaticHost(folder, missing=("service-worker.js",)) as host:
         page = open_page(host.sandbox)
         write(page, "apple", "op1")
@@ -162,8 +162,10 @@ def test_after_one_small_visit_everything_works_offline(folder: Path, open_page:
         print(f"Before the first click: {size:,} bytes, gzipped")
         assert size <= FIRST_CLICK_BYTES_MAX
         room, host.missing = address_of(page), ()
-        page.get_by_role("link", name="Lessons").click()
-        page.evaluate(UNTIL_STORED)
+        page.get_by_role("link", name="Course").click()
+        page.wait_for_load_state("networkidle")
+        assert "service-worker.js" not in [file.name for file in host.sent], "no one has asked for it"
+        save_for_offline(page)
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
     page.context.set_offline(True)
 
@@ -198,7 +200,7 @@ def test_after_one_small_visit_everything_works_offline(folder: Path, open_page:
 def test_the_docs_are_stored_once_they_are_opened_and_then_work_offline(folder: Path, open_page: Open) -> None:
     with StaticHost(folder) as host:
         page = open_page(f"{host.address}glossary/", ready=loaded)
-        page.wait_for_function("navigator.serviceWorker.controller", timeout=120_000)
+        save_for_offline(page)
         assert not [file for file in host.sent if file.is_relative_to(folder / "docs")]
         page.click("#more > summary")
         page.get_by_role("link", name="Docs").click()
@@ -258,7 +260,7 @@ def test_a_new_version_does_not_break_an_open_tab(folder: Path, tmp_path: Path, 
     del files[build.INVENTORY]
     with StaticHost(site) as host:
         page = open_page(host.sandbox)
-        page.wait_for_function("navigator.serviceWorker.controller", timeout=120_000)
+        save_for_offline(page)
         devtools = page.context.new_cdp_session(page)
         assert devtools.send("Page.getAppManifest")["errors"] == []
         build.save_site(site, files | build.service_worker(files, (new, python)))
@@ -281,20 +283,15 @@ def test_a_new_version_does_not_break_an_open_tab(folder: Path, tmp_path: Path, 
 
 @pytest.mark.long
 @pytest.mark.parametrize("file", ["pyodide.wasm", "msgspec.wasm", "start.bin"])
-def test_a_recording_plays_until_python_starts_or_fails(host: StaticHost, open_page: Open, file: str) -> None:
+def test_the_picture_does_not_wait_for_python_which_may_fail(host: StaticHost, open_page: Open, file: str) -> None:
     page = open_page(f"{host.address}glossary/", ready=loaded)
     held = []
     page.context.route(f"**/{file}", lambda route: held.append(route))
     page.goto(host.sandbox)
-    expect(page.locator(".preview g.client[data-outcome=ok]").first).to_be_visible()
-    expect(page.locator(".preview")).not_to_contain_text("quorum")
-    expect(page.locator("#gossip")).to_be_disabled()
-    # The page's own picture has nothing to draw yet, so don't wait for it.
-    page.evaluate("delete window.quorumscope")
+    expect(page.locator("g.node")).to_have_count(5)
     check_accessible(page)
     held.pop().abort()
     expect(page.locator("#caption")).to_contain_text("Couldn’t start the cluster.")
-    expect(page.locator(".preview")).to_have_count(0)
 
 
 @pytest.mark.long
@@ -306,8 +303,8 @@ def test_it_works_in_a_frame_on_another_site(host: StaticHost, open_page: Open, 
 
 @pytest.mark.long
 def test_the_worker_knows_the_hash_ring(host: StaticHost, open_page: Open) -> None:
-    page = open_page(f"{host.address}lessons/sloppy-quorums/", ready=loaded)
-    page.check("#views [value=ring]", timeout=60_000)
+    page = open_page(f"{host.address}scenario/three-of-eight/")
+    reveal(page, "#views [value=ring]").check()
     expect(page.locator("#ring .replica")).to_have_count(3, timeout=60_000)
 
 
@@ -385,7 +382,7 @@ def test_nothing_gets_out_of_the_lab_and_it_works_offline(folder: Path, browser:
         page = context.new_page()
         with StaticHost(folder, policy=None) as host:
             page.goto(f"{host.address}lab/one-node/")
-            page.evaluate(UNTIL_STORED)
+            save_for_offline(page)
             Victim(page.evaluate).suffer_everything(host.address)
             assert not [file for file in host.sent if "leak" in file.name]
         context.new_cdp_session(page).send("Network.clearBrowserCache")

@@ -66,7 +66,7 @@ test("a failed write has the count of its card, and says where its value stays",
     "Ada’s write fails: 2 acknowledged, 3 needed",
     /^n1, n2, and n3 are down\. FAIL undoes nothing: plum stays on n4 and n5\.$/,
   );
-  assert.equal(page.all("#stage g.client[data-client=A] .socket[data-status=counted]").length, 2);
+  assert.equal(page.all("#stage g.client[data-client=A] + .sockets .socket[data-status=counted]").length, 2);
 });
 
 test("if an earlier write ends last, the caption stays with the one on the card", async () => {

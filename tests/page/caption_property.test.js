@@ -11,7 +11,7 @@ import { Timeline } from "../../static/js/model/timeline.js";
 import { checkCaption, readStage } from "../support/page/claims.js";
 import { useDocument } from "../support/page/runs.js";
 
-// Scripts that draw need a document, and the libraries from a page's import map, before they load.
+// Scripts that draw need a document, and their libraries, before they load.
 const document = useDocument();
 const { loadFurtherMarks, Stage } = await import("../../static/js/draw/stage.js");
 await loadFurtherMarks();

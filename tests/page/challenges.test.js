@@ -22,7 +22,7 @@ async function attempt(page, ...targets) {
 }
 
 test("a learner fails, learns why, wins, compares, and shares", async () => {
-  const page = await open("challenges#play=two_against_four");
+  const page = await open("challenges/two_against_four");
   await attempt(page, "n1");
   await page.shows(RESULT, "The cluster held Ben got pear from n2.");
   await page.press("button", "Try again");
@@ -35,6 +35,7 @@ test("a learner fails, learns why, wins, compares, and shares", async () => {
   await page.shows(".challenge-solutions", /Your solution 3 faults.*Crash n4 during step 2.*Best solution 2 faults/);
   await page.shows(".walkthrough .caption", "Ada writes apple");
 
+  assert.ok(page.one("#challenge-link").value.startsWith(`${SERVER}challenges/two_against_four#solution=`));
   const friend = await open(page.one("#challenge-link").value);
   await friend.shows(".challenge-solutions", "Shared solution 3 faults");
   assert.equal(friend.localStorage.length, 0);
@@ -42,7 +43,7 @@ test("a learner fails, learns why, wins, compares, and shares", async () => {
 });
 
 test("faults run out, and going back returns them", async () => {
-  const page = await open("challenges#play=two_against_four");
+  const page = await open("challenges/two_against_four");
   for (const node of ["n1", "n2", "n3"]) await page.press(OPTION, node);
   await page.press("button", "Continue");
   await page.shows(".caption", "Next: Ben reads");
@@ -54,7 +55,7 @@ test("faults run out, and going back returns them", async () => {
 });
 
 test("a node's power switch picks a crash, and takes it back", async () => {
-  const page = await open("challenges#play=two_against_four");
+  const page = await open("challenges/two_against_four");
   for (const node of ["n1", "n3"]) await page.press(`[data-switch=${node}]`);
   await page.press("[data-switch=n3][aria-checked=false]");
   await page.press("[data-switch=n2]");
@@ -65,7 +66,7 @@ test("a node's power switch picks a crash, and takes it back", async () => {
 });
 
 test("if only the nodes are cut apart, the line ends before it reaches the clients", async () => {
-  const page = await open("challenges#play=two_captains");
+  const page = await open("challenges/two_captains");
   await page.press("button", "Continue");
   await page.shows(".caption", "Next: Ben writes plum");
   assert.equal(page.all("[data-switch]").length, 0);
@@ -78,15 +79,15 @@ test("if only the nodes are cut apart, the line ends before it reaches the clien
 });
 
 test("a design shows its nodes as they're bought", async () => {
-  const page = await open("challenges#play=one_spare");
+  const page = await open("challenges/one_spare");
   await until(() => page.all("g[data-node]").length === 1);
   await page.press("[name=nodes][value='3']");
   await until(() => page.all("g[data-node]").length === 3);
-  await (await open("challenges#play=succession")).shows("g[data-node=n1]", "leader");
+  await (await open("challenges/succession")).shows("g[data-node=n1]", "leader");
 });
 
 test("a design is attacked until it holds", async () => {
-  const page = await open("challenges#play=front_page");
+  const page = await open("challenges/front_page");
   await page.press("[name=w][value='4']");
   await page.press("button", "Test cluster");
   await page.shows("[data-state=failed]", "A read never misses");
@@ -99,7 +100,7 @@ test("a design is attacked until it holds", async () => {
 });
 
 test("a failed design names the replicas that differ", async () => {
-  const page = await open("challenges#play=night_shift");
+  const page = await open("challenges/night_shift");
   await page.press("button", "Test cluster");
   await page.shows(RESULT, /have no data: n\d\. The newest version is on n\d/);
 });
@@ -133,10 +134,14 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
   await student.shows(RESULT, "Solved at par Ben read apple");
 });
 
+test("a link from version 1.0 opens its challenge", async () => {
+  assert.equal((await open("challenges#play=slow_mail")).text("h1"), "Slow mail");
+});
+
 test("a damaged link leads to the list", async () => {
   for (const fragment of ["play=unknown", "custom=e30", "play=slow_mail&solution=WzFd"]) {
     const page = await open(`challenges#${fragment}`);
     await page.shows(".problem", "Couldn’t open");
-    assert.equal(page.one(".challenge-next a").href, `${SERVER}challenges#play=slow_mail`);
+    assert.equal(page.one(".challenge-next a").href, `${SERVER}challenges/slow_mail`);
   }
 });

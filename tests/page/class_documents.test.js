@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { does, isInClass, newClass } from "../support/page/classes.js";
 import { openPage, SERVER, textOf, until } from "../support/page/page.js";
 
-const isLoaded = (/** @type {import("../support/page/page.js").Page} */ page) => page.all(".class-card").length > 0;
+const isLoaded = (/** @type {import("../support/page/page.js").Page} */ page) => page.all(".class-row").length > 0;
 
 test("a report shows the answers, members, and events, and can be replayed without names (long)", async () => {
   const week = await newClass("Quorums");
@@ -104,12 +104,12 @@ test("the list shows a teacher's classes and rooms, and deletes them permanently
   );
 
   const list = await openPage("teach", { profile: page, isReady: isLoaded });
-  const [mine, gone] = list.all(".class-card");
+  const [mine, gone] = list.all(".class-row");
   assert.match(textOf(mine), new RegExp(`Code ${classView.code}`));
   assert.match(textOf(mine), /1 student, 1 here now/);
   assert.match(textOf(gone), /Gone ?No longer available/);
-  await list.press(".class-card button", "Forget");
-  await until(() => list.all(".class-card").length === 1);
+  await list.press(".class-row button", "Forget");
+  await until(() => list.all(".class-row").length === 1);
 
   // Delete the data of one student. The others reconnect.
   await week.join("Kimberly");
@@ -124,12 +124,12 @@ test("the list shows a teacher's classes and rooms, and deletes them permanently
   await until(() => [page, student].every((one) => isInClass(one)));
 
   const title = classView.title;
-  await list.press(".class-card button", "Delete");
+  await list.press(".class-row button", "Delete");
   assert.match(list.text("#delete-title"), new RegExp(title));
   assert.match(list.text("#delete-list"), /1 student/);
   await list.press("#delete-yes");
   await list.shows("#teach-note", `Deleted “${title}”.`);
-  assert.deepEqual(list.all(".class-card"), []);
+  assert.deepEqual(list.all(".class-row"), []);
   assert.equal(list.localStorage.getItem("quorumscope.classes"), null);
   await until(() => [page, student].every(({ app }) => app.classroom.accessError?.code === "unknown_class"));
 });

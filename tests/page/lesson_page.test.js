@@ -177,7 +177,7 @@ test("saved rooms of other lessons are ignored, and tabs of one lesson keep all 
   const other = await openPage("lessons/one-leader");
   const page = await openPage(LESSON, {
     saved: earlier({ room: other.app.joined.room }),
-    isReady: ({ app }) => app?.joined?.scenario === "lesson-five-masters",
+    isReady: ({ app }) => app?.connection.want() || app?.joined?.scenario === "lesson-five-masters",
   });
   assert.equal(step(page), "write");
   assert.equal(saved(page).room, page.app.joined.room);

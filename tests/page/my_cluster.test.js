@@ -38,6 +38,7 @@ test("another system has fewer levels, and opens as a running sandbox (long)", a
   await page.shows("#counterexample .caption", "That read is stale");
 
   const room = await openPage(page.one("#summary a").href);
+  await room.expand("#more-rows");
   await room.shows("#scenario-name", "Riak");
   await room.command({ type: "write", client: "A", key: "x", value: "plum" });
   await until(() => room.app.timeline.at("operation", "op1", Infinity)?.outcome === "ok");

@@ -228,7 +228,7 @@ test("the arrow keys move between events, and Enter goes there", async () => {
 
 test("the operations that prove a violation are marked", async () => {
   const page = await openDiagram(await runAt(26, [], { scenario: "new-old-inversion" }));
-  await page.shows(".st-caption", /^Ben reads pear v2, and then the older apple v1 A single copy never goes back/);
+  await page.shows(".st-caption", /^Ben reads pear v2, and then the older apple v1 Both reads heard from a majority/);
   const svg = drawAll(shownAt(page.app.timeline, 26_000), 0);
   const marked = [...svg.querySelectorAll(".st-op.witness")].map(({ dataset }) => dataset.op);
   assert.deepEqual(marked, ["op3", "op4"]);

@@ -111,7 +111,9 @@ test("the status of each node, and its part in an operation", async () => {
   page.app.selection.select("operation", "op2");
   const areas = await until(() => page.all("#stage .area").length === 2 && page.all("#stage .area"));
   const counted = (client) =>
-    page.all(`#stage g[data-client=${client}] .socket[data-status=counted]`).map(({ dataset }) => dataset.socket);
+    page
+      .all(`#stage g[data-client=${client}] + .sockets .socket[data-status=counted]`)
+      .map(({ dataset }) => dataset.socket);
   assert.deepEqual(
     areas.map(({ dataset }) => [dataset.kind, dataset.nodes.split(" ")]),
     [
@@ -126,11 +128,11 @@ test("a card shows what its client sees", async () => {
   const down = ["n3", "n4", "n5"].map((node) => [0, { type: "crash", node }]);
   const page = await openStage(50, [...down, [1, WRITE]]);
   assert.deepEqual(page.all("#stage g.client").map(name), [
-    "A Ada tried to write apple v1 FAIL Only 2 acknowledged, and it needed 3. n1 n2 n3 n4 n5",
-    "B Ben Nothing yet Write a value, or read one. n1 n2 n3 n4 n5",
+    "A Ada tried to write apple v1 FAIL Only 2 acknowledged, and it needed 3.",
+    "B Ben Nothing yet Write a value, or read one.",
   ]);
   assert.deepEqual(
-    page.all("#stage g[data-client=A] .socket").map(({ dataset }) => dataset.status),
+    page.all("#stage g[data-client=A] + .sockets .socket").map(({ dataset }) => dataset.status),
     ["counted", "counted", "refused", "refused", "refused"],
   );
   const unknown = await openStage(900, [
@@ -247,7 +249,9 @@ test("sockets show a reply with siblings", async () => {
     [400, { type: "read", client: "A", key: "x" }],
   ]);
   await until(
-    () => split.texts("#stage g[data-client=A] .socket[data-status=counted]").join() === "2 values,2 values,2 values",
+    () =>
+      split.texts("#stage g[data-client=A] + .sockets .socket[data-status=counted]").join() ===
+      "2 values,2 values,2 values",
   );
 });
 

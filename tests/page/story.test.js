@@ -326,7 +326,7 @@ test("with a leader, the page doesn't talk about read quorums (long)", async () 
     [101, FIG],
   ]);
   await page.shows("#log li", "The leader now waits until 2 nodes have a write");
-  assert.match(page.one("#stage [data-node=n1]").getAttribute("aria-label"), / leader /);
+  assert.match(page.one("#stage [data-node=n1]").getAttribute("aria-label"), / leader$/);
   assert.match(
     await whyOf(page, page.scene.operations.find(([, { value }]) => value === "fig")[0]),
     /^The write is OK. It needed 2 nodes, and n1.* n\d acknowledged it/,

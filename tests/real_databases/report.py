@@ -22,8 +22,9 @@ leaders, partitions, clock skew, siblings, or Paxos.
 {results}
 ¹ Except for one disk after the read. While a replica is down, a race decides whether Garage's read repair arrives.
 
-We also recorded a new-old inversion on Garage, while its nodes froze for up to 30 ms at a time. No read missed an
-acknowledged write, but one client read 253 and then 252. It's the last example on *Check a history*.
+We also recorded a new-old inversion on Garage, while its nodes froze for up to 30 ms at a time. One client wrote
+rising numbers, and three read them. In four runs with 7,346 reads, none missed an acknowledged write. But in one run, a
+client read 253 and then 252. It's the last example on *Check a history*.
 
 ## The setup
 

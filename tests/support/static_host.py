@@ -8,18 +8,20 @@ from contextlib import suppress
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
+from playwright.sync_api import Page, expect
+
 from webapp.static_site.build import POLICY
 
 PATH = "/courses/quorumscope/"
 _CHUNK = 16_384
 
-# A script that waits until the browser has stored the whole site. The snapshot comes last.
-UNTIL_STORED = """async () => {
-  const snapshots = await caches.open("quorumscope.snapshot");
-  for (let tries = 1200; !(await snapshots.keys()).length; await new Promise((done) => setTimeout(done, 100))) {
-    if (!tries--) throw new Error("the site wasn't stored");
-  }
-}"""
+
+def save_for_offline(page: Page) -> None:
+    """Ask the browser to store the whole site, and wait until it has."""
+    page.click("#more > summary")
+    page.get_by_role("button", name="Save for offline use").click()
+    expect(page.locator("#offline")).to_contain_text("Saved", timeout=120_000)
+    page.click("#more > summary")
 
 
 @functools.cache

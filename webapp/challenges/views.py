@@ -1,16 +1,28 @@
-"""The page with all challenges. The URL's fragment says which one is open."""
+"""The list of challenges, and a page for each. A teacher's challenge or a solution is in the URL's fragment."""
 
 import msgspec
+from flask import abort
 
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.challenges.endpoints import endpoints
 from webapp.server.feature import Feature
 from webapp.server.http.responses import page
+from webapp.server.site import Site
 
 feature = Feature("challenges", endpoints)
-feature.setup(lambda site: site.topics.add("challenges"))
+
+_SLUGS = [challenge.slug for challenge in BREAK + BUILD]
+
+
+@feature.setup
+def _set_up(site: Site) -> None:
+    site.topics.add("challenges")
+    site.public_pages += ["challenges", *(f"challenges/{slug}" for slug in _SLUGS)]
 
 
 @feature.get("/challenges")
-def challenges() -> str:
-    return page("challenges/challenges", {"challenges": msgspec.to_builtins(BREAK + BUILD)})
+@feature.get("/challenges/<slug>")
+def challenges(slug: str | None = None) -> str:
+    if slug and slug not in _SLUGS:
+        abort(404)
+    return page("challenges/challenges", {"challenges": msgspec.to_builtins(BREAK + BUILD)}, slug=slug)

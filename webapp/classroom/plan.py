@@ -84,7 +84,7 @@ class ChallengeItem(_Item, frozen=True, tag="challenge"):
 
     @property
     def path(self) -> str:
-        return f"challenges#play={self.slug}" if self.custom is None else f"challenges#custom={encoded(self.custom)}"
+        return f"challenges/{self.slug}" if self.custom is None else f"challenges#custom={encoded(self.custom)}"
 
 
 class HistoryItem(_Item, frozen=True, tag="history"):

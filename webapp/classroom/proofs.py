@@ -100,7 +100,8 @@ class JudgeChallenge(Job, frozen=True):
             won = attack(challenge.space, solution).won
         else:
             raise Refused("wrong_proof", "solution")
-        answer, path = msgspec.json.encode(solution).decode(), f"{self.item.path}&solution={plan.encoded(solution)}"
+        path = f"{self.item.path}{'#' if self.item.custom is None else '&'}solution={plan.encoded(solution)}"
+        answer = msgspec.json.encode(solution).decode()
         return {"judgment": Judgment("solved" if won else "wrong", answer, path)}
 
 

@@ -18,6 +18,7 @@ def build_site(folder: Path) -> None:
     """
     # Imported here, so that listing the commands doesn't load the web application.
     from webapp.app import create_app
+    from webapp.bundles import CannotBundle
     from webapp.i18n.translations import BadTranslation
     from webapp.lessons.experiment import BrokenLesson
     from webapp.static_site import CannotBuild, below, build, runtime, write_files
@@ -32,5 +33,5 @@ def build_site(folder: Path) -> None:
             build.check_folder(folder)
             build.save_site(folder, build.build_site(settings, create_app))
             click.echo(f"Built the site. To try it: python3 -m http.server -b 127.0.0.1 -d {shlex.quote(str(folder))}")
-    except (CannotBuild, BrokenLesson, BadTranslation, OSError) as error:
+    except (CannotBuild, CannotBundle, BrokenLesson, BadTranslation, OSError) as error:
         fail(str(error))

@@ -5,6 +5,7 @@ from webapp.server.feature import Feature
 from webapp.server.http.responses import page
 
 feature = Feature("histories", endpoints)
+feature.setup(lambda site: site.public_pages.append("linearizability"))
 
 
 @feature.get("/linearizability")

@@ -11,6 +11,8 @@ from webapp.server.feature import Feature
 from webapp.server.http.responses import page
 
 feature = Feature("incidents")
+_PAGES = ["incidents", *(f"incidents/{name}{run}" for name in INCIDENTS for run in ("", "/fix"))]
+feature.setup(lambda site: site.public_pages.extend(_PAGES))
 
 # As in the glossary, only the menu needs a script.
 _SCRIPT = "lessons/glossary"

@@ -11,6 +11,7 @@ from webapp.server.http.responses import page
 from webapp.server.site import site
 
 feature = Feature("lab")
+feature.setup(lambda site: site.public_pages.extend(["lab", *(f"lab/{name}" for name in exercises())]))
 
 
 @feature.get("/lab")

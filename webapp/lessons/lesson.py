@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cache, cached_property
 from pathlib import Path
-from typing import Annotated, TypeVar
+from typing import Annotated, Any, TypeVar
 
-from msgspec import Meta, Struct, structs
+from msgspec import Meta, Struct, json, structs
 
 from engine import Scenario, Scripted
 from engine.checks.monitored import MonitoredCluster
@@ -41,6 +41,7 @@ from webapp.lessons.experiment import (
 )
 from webapp.lessons.prose import Prose
 from webapp.paths import TEMPLATES
+from webapp.rooms.replay import first_frame
 from webapp.rooms.run import WORK_MAX, Run
 from webapp.rooms.scenarios import RoomStart
 
@@ -63,6 +64,8 @@ SLUG_MAX = 64
 _NAME = re.compile(r"(?P<number>\d\d)-(?P<slug>[a-z][a-z0-9]*(?:-[a-z0-9]+)*)")
 
 SHIPPED = TEMPLATES / "lessons"
+# ``Lesson.measure`` of the built-in lessons. A run can take half a second, and would block the server for that long.
+MEASURED = SHIPPED / "measured.json"
 
 # For the files of a teacher's own lesson, in characters. The text can contain pictures.
 HTML_MAX = 300_000
@@ -269,6 +272,8 @@ class Lesson:
         self.title = self.prose.title
         # The context of the lesson's texts in the translations.
         self.context = f"lesson.{self.slug}"
+        # The result of ``measure``, once it's known. Anyone can send files, so showing them must never run them.
+        self.measured: dict[str, str] | None = {} if files else None
 
     @cached_property
     def scenario(self) -> Scenario:
@@ -306,10 +311,26 @@ class Lesson:
         """Return the result of a measure as text: the expected one or, if the file doesn't say, that of the run."""
         (number,) = (number for step in self.experiment.steps for number in step.numbers if number.id == name)
         expected = number.expected_in_comparison if in_comparison else number.expected
-        if expected is None:
-            run = self.run.comparison if in_comparison and self.run.comparison else self.run
-            expected = run.results[-1].measures[name].value
-        return shown(expected)
+        if expected is not None:
+            return shown(expected)
+        if self.measured is None:
+            self.measured = self.measure()
+        return shown(self.measured.get(name + " comparison" * in_comparison))
+
+    def measure(self) -> dict[str, str]:
+        """Return the results of the run that the file doesn't state, by ``ID`` or ``ID comparison``."""
+        found = {}
+        for number in (number for step in self.experiment.steps for number in step.numbers):
+            sides = ("", number.expected, self.run), (" comparison", number.expected_in_comparison, self.run.comparison)
+            for side, expected, run in sides:
+                if expected is None and run and (measure := run.results[-1].measures.get(number.id)):
+                    found[number.id + side] = shown(measure.value)
+        return found
+
+    @cached_property
+    def first_frame(self) -> dict[str, Any]:
+        """The cluster at the first step, for the page to show before it has a room."""
+        return first_frame(self.opening(self.experiment.steps[0].id, show=False))
 
     def opening(self, step: str, *, show: bool) -> RoomStart:
         """Return a room at the start of a step: all earlier ones have happened, or it's the puzzle's own cluster.
@@ -394,7 +415,10 @@ class Library:
 @cache
 def built_in() -> Library:
     """Return the built-in lessons."""
-    return Library(SHIPPED)
+    lessons, measured = Library(SHIPPED), json.decode(MEASURED.read_bytes())
+    for lesson in lessons:
+        lesson.measured = measured.get(lesson.slug, {})
+    return lessons
 
 
 def lesson_files(folder: Path) -> list[Path]:

@@ -137,12 +137,33 @@ def plain_translation(block: Element, translate: Translate) -> str:
     return plain(_translated(block, translate))
 
 
-def render(lesson: Lesson, translate: Translate, unsure: str, *, feedback: bool = True) -> str:
+def _for_paper(section: Element, lesson: Lesson, choices: dict[str, str], if_chosen: str) -> None:
+    """Add what only static/css/lesson_article.css shows: the scripted run's numbers, and labels for feedback."""
+    for output in section.findall(".//output"):
+        result = lesson.result(output.get("data-number"), in_comparison="data-side" in output.attrib)
+        output.addprevious(etree.Element("span", {"data-scripted": result}))
+    for paragraph in section.iterfind(".//p[@data-feedback]"):
+        if labels := [choices[name] for name in paragraph.get("data-feedback").split() if name in choices]:
+            paragraph.set("data-if-chosen", if_chosen.replace("{choice}", " / ".join(labels)))
+    # Such a step is only about using its figure.
+    if section.find(".//figure[@data-figure='majorities']") is not None:
+        section.set("data-needs-scripts", "")
+
+
+def render(
+    lesson: Lesson, translate: Translate, unsure: str, *, feedback: bool = True, if_chosen: str | None = None
+) -> str:
     """Return a lesson's steps as HTML.
 
     Args:
         unsure: The label of the choice “I don't know”.
         feedback: Whether to include the feedback to answers. It gives away which one is right.
+        if_chosen: The label of feedback on paper, with ``{choice}``. Without it, nothing is added for paper.
     """
-    sections = (_section(lesson, step, translate, unsure, feedback=feedback) for step in lesson.experiment.steps)
+    sections = [_section(lesson, step, translate, unsure, feedback=feedback) for step in lesson.experiment.steps]
+    if if_chosen:
+        fields = (field for section in sections for field in section.iter("input") if field.get("value") != UNSURE)
+        choices = {f"{field.get('name')}:{field.get('value')}": plain(field.getparent()) for field in fields}
+        for section in sections:
+            _for_paper(section, lesson, choices, if_chosen)
     return "\n".join(etree.tostring(one, encoding="unicode", method="html", with_tail=False) for one in sections)

@@ -1,13 +1,12 @@
-"""Pages for learners: the home page, the lessons, the glossary, and the quiz."""
+"""Pages for learners: the lessons, the glossary, and the quiz."""
 
 import secrets
 import time
 from typing import Annotated, Any
 
 import msgspec
-from flask import Response, make_response, redirect, request, url_for
+from flask import Response, make_response, request
 from msgspec import Meta, Struct
-from werkzeug.wrappers import Response as AnyResponse
 
 from engine.model.commands import Workload, Write
 from webapp.i18n.languages import current_language, translating
@@ -19,7 +18,6 @@ from webapp.lessons.prose import TERMS
 from webapp.lessons.quiz import LEVELS, MAKERS, QUESTIONS, SEED_MAX
 from webapp.lessons.rendering import plain_translation, render
 from webapp.rooms.frames import Joined
-from webapp.rooms.scenarios import HOME
 from webapp.rooms.sockets import RoomSockets, Viewer
 from webapp.rooms.views import sandbox_boot
 from webapp.server.feature import Feature
@@ -35,9 +33,13 @@ def _set_up(site: Site) -> None:
     """Load the built-in lessons and the site's own. Raises BrokenLesson."""
     own = site.settings.lessons
     # This library only checks the lessons, and is discarded along with their runs.
-    if problems := [problem for lesson in Library(own) for problem in blocking_problems(lesson)]:
+    checked = Library(own)
+    if problems := [problem for lesson in checked for problem in blocking_problems(lesson)]:
         raise BrokenLesson(*problems)
     lessons = site.add(Library(own, base=built_in()))
+    for lesson in checked:
+        lessons.get(lesson.slug).measured = lesson.measure()
+    site.public_pages += ["lessons", *(f"lessons/{lesson.slug}" for lesson in lessons), "lessons/quiz", "glossary"]
     site.unlinked_pages += [f"embed/lessons/{lesson.slug}" for lesson in lessons]
 
     def open_lesson(viewer: Viewer, request: OpenLesson) -> Joined:
@@ -60,8 +62,8 @@ def lesson(slug: str, embedded: bool = False) -> str:
     lesson = site()[Library].get(slug)
     order = list(site()[Library])
     following = next(map(lesson_summary, order[order.index(lesson) + 1 :]), None) if lesson in order else None
-    data = lesson_boot(lesson)
-    boot = sandbox_boot(scenario=None) | data.pop("boot")
+    data = lesson_boot(lesson, printable=True)
+    boot = sandbox_boot(scenario=None, first_frame=lesson.first_frame) | data.pop("boot")
     return page("lessons/lesson", boot, next=following, course=order, embedded=embedded, **data)
 
 
@@ -80,7 +82,7 @@ def glossary() -> str:
     return page("lessons/glossary", terms=terms, first=first)
 
 
-def lesson_boot(lesson: Lesson, *, feedback: bool = True) -> dict[str, Any]:
+def lesson_boot(lesson: Lesson, *, feedback: bool = True, printable: bool = False) -> dict[str, Any]:
     """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
     data = lesson_summary(lesson)
     steps = [_step(lesson.experiment, place) for place in range(len(lesson.experiment.steps))]
@@ -89,7 +91,9 @@ def lesson_boot(lesson: Lesson, *, feedback: bool = True) -> dict[str, Any]:
         steps = [each | {"proof": step.proof} for each, step in zip(steps, lesson.experiment.steps, strict=True)]
     picture = {"hides_quorums": lesson.experiment.hides_quorums, "prepared_us": begins_us(lesson.experiment, 0)}
     boot = {"lesson": {"slug": lesson.slug, "title": data["title"], "steps": steps, **picture}}
-    text = render(lesson, translating(lesson.context), current_language().words["lesson.unsure"], feedback=feedback)
+    words = current_language().words
+    if_chosen = words["lesson.if_chosen"] if printable else None
+    text = render(lesson, translating(lesson.context), words["lesson.unsure"], feedback=feedback, if_chosen=if_chosen)
     return {"boot": boot, "lesson": data, "prose": text}
 
 
@@ -129,17 +133,6 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
         "writes": [{"client": each.client, "value": each.value} for each in commands if isinstance(each, Write)],
         "workload": next(({"rate": w.rate, "read_share": w.read_share, "keys": w.keys} for w in workloads), None),
     }
-
-
-@feature.get("/")
-def home() -> str | AnyResponse:
-    """Show a live cluster to break, and where to go next. A link that names a scenario opens it in a sandbox."""
-    query = request.args
-    if name := query.get("scenario"):
-        return redirect(url_for("rooms.scenario", name=name, seed=query.get("seed"), lang=query.get("lang")))
-    lessons = [lesson_summary(lesson) for lesson in site()[Library]]
-    boot = {"room": None, "scenario": HOME.scenario.name, "seed": None, "run": None, "lessons": lessons}
-    return page("lessons/home", boot, script="rooms/home")
 
 
 class PageArguments(Struct, frozen=True, forbid_unknown_fields=True):

@@ -13,6 +13,7 @@ from webapp.server.feature import Feature
 from webapp.server.http.responses import page
 
 feature = Feature("mycluster", endpoints)
+feature.setup(lambda site: site.public_pages.append("my-cluster"))
 
 
 @feature.get("/my-cluster")

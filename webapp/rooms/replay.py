@@ -19,8 +19,9 @@ from engine.model.units import Us
 from webapp.i18n.catalog import explain
 from webapp.i18n.text_validation import each_text, mark_hidden
 from webapp.rooms.commands import COMMAND_DECODER
+from webapp.rooms.frames import Frame
 from webapp.rooms.run import LOG_MAX, WORK_MAX, Comparison, Run
-from webapp.rooms.scenarios import TEXT_MAX
+from webapp.rooms.scenarios import TEXT_MAX, RoomStart
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
@@ -58,6 +59,12 @@ def replay(
         yield_control()
     run.drain()
     return run
+
+
+def first_frame(start: RoomStart) -> dict[str, Any]:
+    """Return a room's state at its start as plain data. A page shows it until it has a room, so its clock rests."""
+    run = replay(*start.log())
+    return msgspec.to_builtins(Frame("", "", 0, True, run.now_us, run.now_us, run.seq, run.pace, *run.present()))
 
 
 def replay_stored(

@@ -16,7 +16,7 @@ from webapp.rooms.commands import RoomCommand, RoomId
 from webapp.rooms.frames import Accepted, Branches, Digest, Frame, Joined, Shared
 from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import LINK_MAX, PACKED_MAX
-from webapp.rooms.scenarios import HOME, RoomStart
+from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
 from webapp.server.requests import SocketRequest, register_status
 
@@ -30,10 +30,7 @@ register_status(503, "memory_full")
 
 
 class Open(SocketRequest, frozen=True):
-    """Event `open`: create a room and join it. Without a `seed`, the server picks a random one.
-
-    The scenario `home` is the cluster on the home page. It always has the same seed.
-    """
+    """Event `open`: create a room and join it. Without a `seed`, the server picks a random one."""
 
     scenario: Annotated[str, Meta(max_length=64)] = "five-masters"
     seed: Annotated[int, Meta(ge=0, le=2**53 - 1)] | None = None
@@ -215,8 +212,6 @@ class RoomRequests(ABC, Generic[V]):
         """Answer a request that the viewer is allowed to make. Raises Refused."""
         realm, shard, room = viewer.realm, viewer.shard, viewer.room
         match request:
-            case Open(HOME.scenario.name):
-                return self.begin(viewer, HOME)
             case Open(scenario, seed):
                 return self.watch(viewer, self.rooms.open(scenario, seed, realm, shard), is_new=True)
             case Join():

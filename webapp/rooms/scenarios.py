@@ -132,18 +132,3 @@ class RoomStart(Struct, frozen=True, kw_only=True):
             commands.append(Pause())
         entries = [Entry(seq, 0, "lesson", msgspec.json.encode(one).decode()) for seq, one in enumerate(commands, 1)]
         return RoomRow(self.scenario.name, ENGINE_VERSION, text_of(self.scenario), self.seed, self.clock_us), entries
-
-
-# The cluster on the home page. static/js/rooms/home_story.js tells its story.
-HOME = RoomStart(
-    scenario=Scenario(
-        name="home",
-        title="The bakery",
-        claim="A read from one node can miss a write that was OK.",
-        nodes=3,
-        clients=("Ada", "Ben"),
-        settings=Configure(versions="counter", w=2, r=1, read_from="one", latency="EVEN"),
-    ),
-    # Ben's first reads go to n3, n2, and n1, so he soon finds whichever node the visitor crashed.
-    seed=33,
-)

@@ -1,8 +1,7 @@
 """Pages with a cluster: sandboxes, rooms, recordings, and the player for other pages."""
 
-import re
 import time
-from functools import partial
+from functools import cache, partial
 from typing import Annotated, Any, cast, get_args
 
 import msgspec
@@ -24,13 +23,13 @@ from webapp.rooms.commands import SPEED_DEFAULT, SPEED_MAX, SPEED_MIN
 from webapp.rooms.embed import EmbedOptions, parse_options
 from webapp.rooms.endpoints import endpoints
 from webapp.rooms.registry import Rooms, RoomTicker
+from webapp.rooms.replay import first_frame
 from webapp.rooms.requests import ROOM_REQUESTS
 from webapp.rooms.room import Quotas
-from webapp.rooms.scenarios import built_in
+from webapp.rooms.scenarios import RoomStart, built_in
 from webapp.rooms.sockets import Broadcaster, RoomSockets
 from webapp.server.feature import Feature
-from webapp.server.http.responses import SERVERLESS, json, page, words_of
-from webapp.server.http.static_files import assets
+from webapp.server.http.responses import page
 from webapp.server.limits.resources import resident_bytes
 from webapp.server.limits.retention import RetentionRule
 from webapp.server.limits.scheduling import visitor_address
@@ -66,6 +65,7 @@ def _set_up(site: Site) -> None:
     site.boot["speed"] = {"min": SPEED_MIN, "max": SPEED_MAX, "default": SPEED_DEFAULT}
     site.topics |= {"check", "guarantees", "note", "walkthrough"}
     scenarios = [f"{page}/{name}" for page in ("scenario", "embed/scenario") for name in SCENARIOS]
+    site.public_pages += ["sandbox", "examples"]
     site.unlinked_pages += ["run", "embed", *scenarios]
 
 
@@ -93,8 +93,13 @@ class NewRoom(Struct, frozen=True, forbid_unknown_fields=True):
 
 @feature.get("/sandbox")
 def sandbox() -> str:
-    """Show a private sandbox. Its room is created when the page connects, and the URL then changes to the room's."""
-    return _sandbox()
+    """Show a private sandbox. Its room is created when the visitor acts, and the URL then changes to the room's."""
+    return _sandbox(first_frame=_first_frame())
+
+
+@cache
+def _first_frame() -> Any:
+    return first_frame(RoomStart(scenario=next(iter(SCENARIOS.values())), seed=0))
 
 
 @feature.get("/r/<room_id>")
@@ -126,36 +131,8 @@ def recording(run_id: str) -> str:
     return _sandbox(run=run_id)
 
 
-_SCRIPT = "js/rooms/sandbox_page.js"
-# What only dialogs, folded rows, and violations need.
-_DETAILS = re.compile(
-    r"setting\.\w+\.(?!is_)|check\.(?!linearizable)|guarantees\.(?:broken|fixed)\.|share\.(?!cop)|move\.(?!\w+_key$)"
-    r"|inspector\.|keys\.|branches\.(?!off|count)"
-    r"|operation\.(?:got|answer|copies|unsent|asks|applied|not_applied|\w+\.about)"
-)
-
-
 def _sandbox(**boot: Any) -> str:
-    """Render the sandbox. It's most people's first visit, so the texts of its dialogs come when one is opened."""
-    data = sandbox_boot(**boot)
-    if SERVERLESS not in request.environ:
-        data["more_words"] = "sandbox/words"
-        data["scenarios"] = [
-            one | {"claim": "", "text": ""} if one["name"] != data["scenario"] else one for one in data["scenarios"]
-        ]
-    topics = assets.topics(_SCRIPT, at_start=True) | {"guarantees"}
-    return page(
-        "rooms/sandbox", data, is_needed=lambda code: code.partition(".")[0] in topics and not _DETAILS.match(code)
-    )
-
-
-@feature.get("/sandbox/words")
-def sandbox_words() -> AnyResponse:
-    """Return all texts of the sandbox by their codes, and each scenario's as ``claim.NAME`` and ``text.NAME``."""
-    summaries = [scenario_summary(one) for one in SCENARIOS.values()]
-    return json(
-        words_of(_SCRIPT) | {f"{part}.{one['name']}": one[part] for one in summaries for part in ("claim", "text")}
-    )
+    return page("rooms/sandbox", sandbox_boot(**boot))
 
 
 def sandbox_boot(**boot: Any) -> dict[str, Any]:
@@ -225,11 +202,6 @@ def element() -> Response:
 @feature.get("/examples")
 def examples() -> str:
     return page("rooms/examples", script="embed/examples")
-
-
-@feature.get("/why-your-read-was-old")
-def essay() -> str:
-    return page("rooms/essay", script="lessons/glossary")
 
 
 def _options() -> EmbedOptions:

@@ -52,6 +52,8 @@ class Site(Parts):
         closing: What ``close`` does, in reverse order.
         boot: The data that the scripts of every page get.
         topics: The first parts of the text codes that the server sends. Pages always get these texts.
+        texts: The pages' texts by their topics and language, once they're encoded.
+        public_pages: The paths that search engines may list, without the first slash. All other pages are ``noindex``.
         unlinked_pages: The paths that a static site needs although no page links to them, without the first slash.
     """
 
@@ -93,6 +95,8 @@ class Site(Parts):
         self.closing = ExitStack()
         self.boot: dict[str, Any] = {}
         self.topics: set[str] = set()
+        self.texts: dict[tuple[frozenset[str], str], tuple[str, bytes]] = {}
+        self.public_pages: list[str] = []
         self.unlinked_pages: list[str] = []
 
     def monitored(self, store: T) -> T:

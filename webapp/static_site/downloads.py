@@ -1,4 +1,4 @@
-"""Download Pyodide and esbuild with npm, and msgspec with pip, from the registries that the user has set up."""
+"""Download Pyodide with npm, and msgspec with pip, from the registries that the user has set up."""
 
 import hashlib
 import os
@@ -16,9 +16,6 @@ PYODIDE_VERSION = "314.0.8"
 PYODIDE = ("Pyodide", f"pyodide@{PYODIDE_VERSION}", "9a52704e0ae5b07aaacb8e4fed9f1658e8024694a078695ea45ac79dee4cefcb")
 MSGSPEC = ("msgspec==0.22.0", "--python-version=3.14", "--platform=pyemscripten_2026_0_wasm32")
 MSGSPEC_SHA256 = "a66b1766311e42371e509c996c3933b161c7ae0eabdf361af5316dec197e1022"
-
-# This build of esbuild is the same file on every platform.
-ESBUILD = ("esbuild", "esbuild-wasm@0.28.2", "61594de12ce998652be2aa0ab72dda54bfa49407fb37ee3464468a2aac306baa")
 
 
 def npm_package(name: str, package: str, sha256: str) -> Files:

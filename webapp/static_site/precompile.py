@@ -19,8 +19,8 @@ def use_a_room() -> None:
     from webapp.static_site.browser.host import BrowserHost
 
     host = BrowserHost(lambda name: Path("source", name).read_bytes(), lambda *_: None)
-    room = json.loads(host.on_request(1, "en", "open", '{"scenario": "home"}'))["room"]
-    host.on_request(1, "en", "command", '{"command": {"type": "write", "client": "Ada", "key": "x", "value": "plum"}}')
+    room = json.loads(host.on_request(1, "en", "open", '{"scenario": "five-nodes"}'))["room"]
+    host.on_request(1, "en", "command", '{"command": {"type": "write", "client": "A", "key": "x", "value": "plum"}}')
     host.tick()
     host.on_request(1, "en", "share", "{}")
     host.restore(json.loads(host.unsaved())[0]["json"])

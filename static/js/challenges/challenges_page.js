@@ -32,4 +32,6 @@ async function open() {
 }
 
 addEventListener("hashchange", open);
+// After “Back”, the browser may show the list as it was, without the new score.
+addEventListener("pageshow", ({ persisted }) => persisted && open());
 void open();

@@ -1,10 +1,11 @@
 /**
- * Links to challenges. Everything is in the fragment, so the server stores nothing:
+ * Links to challenges. What people make is in the fragment, so the server stores nothing:
  *
- *     #play=SLUG         a built-in challenge
- *     #custom=DATA       a teacher's challenge
- *     …&solution=DATA    either one, with someone's faults or settings
- *     #make=DATA         the form that makes a challenge from this cluster
+ *     challenges/SLUG           a built-in challenge. Links from version 1.0 have `challenges#play=SLUG`
+ *     challenges#custom=DATA    a teacher's challenge
+ *     challenges#make=DATA      the form that makes a challenge from this cluster
+ *
+ * With `solution=DATA` in its fragment, a challenge shows someone's faults or settings.
  *
  * DATA is JSON in Base64, so that a link doesn't give its solution away at a glance.
  *
@@ -12,16 +13,17 @@
  */
 import { fromBase64, toBase64 } from "../lib/base64.js";
 import { withCurrentLanguage } from "../lib/http.js";
+import { currentPath } from "../lib/urls.js";
 
 /** The most faults that a teacher's challenge can need. */
 export const FAULTS_MAX = 6;
 
-export const listLink = () => withCurrentLanguage("challenges#");
+export const listLink = () => withCurrentLanguage("challenges");
 
 /** @param {Challenge} challenge @param {Solution} [solution] */
 export function challengeLink(challenge, solution) {
-  const which = challenge.slug ? `play=${challenge.slug}` : `custom=${encode(challenge)}`;
-  return withCurrentLanguage(`challenges#${which}${solution ? `&solution=${encode(solution)}` : ""}`);
+  const path = challenge.slug ? `challenges/${challenge.slug}` : `challenges#custom=${encode(challenge)}`;
+  return withCurrentLanguage(solution ? `${path}${challenge.slug ? "#" : "&"}solution=${encode(solution)}` : path);
 }
 
 /** @param {object} cluster its settings, and `nodes` */
@@ -35,7 +37,8 @@ export function makerLink(cluster) {
  * @returns {{ challenge?: Challenge, solution?: Solution, cluster?: Record<string, any> }}
  */
 export function readLink(builtIn, fragment = location.hash.slice(1)) {
-  const { play, custom, solution, make } = Object.fromEntries(new URLSearchParams(fragment));
+  const slugInPath = currentPath().match(/^challenges\/(.+)/)?.[1];
+  const { play = slugInPath, custom, solution, make } = Object.fromEntries(new URLSearchParams(fragment));
   if (make) return { cluster: decode(make) };
   if (!play && !custom) return {};
   const challenge = custom ? { ...decode(custom), kind: "break", slug: "" } : builtIn.find(({ slug }) => slug === play);

@@ -41,7 +41,7 @@ export function challengeList(all, problem = "") {
 function row(challenge, place) {
   const [score, par] = [scoreOf(challenge), parOf(challenge)];
   const isSolved = score < Infinity;
-  return html`<li class="lesson" data-challenge=${challenge.slug}>
+  return html`<li class="lesson-row" data-challenge=${challenge.slug}>
     ${
       isSolved
         ? html`<span class="challenge-number is-solved" role="img" aria-label=${t("challenges.solved")}>✓</span>`

@@ -2,7 +2,7 @@
 
 import { readBoot } from "../lib/boot.js";
 import { startPops } from "../lib/dialogs.js";
-import { startThemes } from "../lib/theme.js";
+import { startHeader } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 import { Stages } from "../rooms/views.js";
 import { mountActivity } from "./activities/mount.js";
@@ -19,6 +19,6 @@ if (opened) {
   app.start([new Stages(app), ...startBoard(app, classroom)]);
   startScreen();
 } else {
-  startThemes();
+  startHeader();
   showOut(t("board.no_token"));
 }

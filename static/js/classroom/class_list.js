@@ -88,7 +88,7 @@ export class ClassList {
     const addable = isOwner && this.account.isSignedIn && !inAccount;
     const save = (/** @type {{ currentTarget: HTMLButtonElement }} */ { currentTarget }) =>
       saveFile(currentTarget, `classes/${id}/export`, token, fileName(title, "class.json"));
-    return html`<li class="class-card" data-class=${id}>
+    return html`<li class="class-row" data-class=${id}>
       ${head(html`<a href=${withCurrentLanguage(`teach/${id}`)}>${title}</a>`, ended ? "ended" : "open")}
       <p class="class-facts">${factsOf(listed, isOwner && inAccount).map((text) => html`<span>${text}</span>`)}</p>
       <p class="row">
@@ -110,7 +110,7 @@ export class ClassList {
       forgetToken(id, token);
       void this.load();
     };
-    return html`<li class="class-card" data-class=${id}>
+    return html`<li class="class-row" data-class=${id}>
       ${head(title || id, "gone")}
       <p class="class-facts">${error.sentence}</p>
       <p class="row">${button("teach.forget", t("teach.forget_class", { title }), forget)}</p>

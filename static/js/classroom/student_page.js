@@ -1,7 +1,7 @@
 /** A student's page in a class. */
 
 import { readBoot } from "../lib/boot.js";
-import { startThemes } from "../lib/theme.js";
+import { startHeader } from "../lib/theme.js";
 import { parts } from "../parts.js";
 import { Stages } from "../rooms/views.js";
 import { mountActivity } from "./activities/mount.js";
@@ -27,6 +27,6 @@ if (opened) {
   const answer = new OwnAnswer(classroom);
   app.start([...pageParts, new PollAnswering(app, classroom, answer), ...startAttendingLesson(app, classroom, answer)]);
 } else {
-  startThemes();
+  startHeader();
   showNoAccess(boot.class_id ?? "");
 }

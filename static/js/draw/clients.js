@@ -62,7 +62,7 @@ export function whyBox(layout, { x, y, width }) {
 
 /** @type {Mark} */
 export function drawClients(drawing) {
-  const { picture, layout, selection, isSmall } = drawing;
+  const { picture, layout, selection, isPicture } = drawing;
   return repeat(
     picture.clients,
     ({ id }) => id,
@@ -85,12 +85,13 @@ export function drawClients(drawing) {
         const place = /** @type {Place} */ (layout.places.get(id));
         const result = words.blank || valuesText(operation?.values ?? []);
         const name = [words.letter, words.name, words.verb, words.skew, result, words.verdict, words.reason];
+        // The sockets are outside the button, because its name has to include all of its text.
         return svg`<g class=${`client${isSelected ? " selected" : ""}${picture.isRushing ? " rushing" : ""}`} data-client=${id}
-          data-outcome=${operation?.outcome ?? "none"} role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : 0}
-          aria-pressed=${isSmall ? nothing : isSelected} .facts=${name}>
+          data-outcome=${operation?.outcome ?? "none"} role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : 0}
+          aria-pressed=${isPicture ? nothing : isSelected} .facts=${name}>
           ${plate(place, 17, 4)}
-          ${layout.card === "tiny" ? tinyCard(client, words, place) : fullCard(client, words, place, drawing)}
-          <g aria-hidden="true">${guard([layout, answered], () => (layout.tier ? onlySocket(answered, place, layout) : sockets(answered?.received, place, drawing)))}</g></g>`;
+          ${layout.card === "tiny" ? tinyCard(client, words, place) : fullCard(client, words, place, drawing)}</g>
+          <g class="sockets" aria-hidden="true">${guard([layout, answered], () => (layout.tier ? onlySocket(answered, place, layout) : sockets(answered?.received, place, drawing)))}</g>`;
       });
     },
   );

@@ -50,7 +50,7 @@ export function placeCoordinators({ width, cards, card: size }, { y, height }, {
   const shares = groups.map((group) => group.length || (groups.length === 2 ? 1 : 0.25));
   const unit = width / shares.reduce((sum, share) => sum + share, 0);
   const edges = shares.map((_, i) => unit * shares.slice(0, i).reduce((sum, share) => sum + share, 0));
-  const widest = clamp(width * 0.64, 200, 430);
+  const widest = clamp(width * 0.64, size === "wide" ? 330 : 200, 430);
   const placed = leaders.map((leader, index) => {
     const side = groups.findIndex((group) => group.includes(leader));
     const middle = side < 0 ? width / 2 : Number(edges[side]) + unit * (Number(groups[side]?.indexOf(leader)) + 0.5);

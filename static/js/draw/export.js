@@ -6,7 +6,6 @@
  * @import { Selection } from "../model/selection.js"
  * @import { Timeline } from "../model/timeline.js"
  */
-import { withWords } from "../lib/boot.js";
 import { download } from "../lib/dom.js";
 import { loadStyles } from "../lib/styles.js";
 import { captionOf, headlineText } from "../model/caption.js";
@@ -218,7 +217,7 @@ export class OffscreenStage {
 
 /** Return the last part of a run as a space-time diagram, with its caption. @param {Shown} shown @returns {Promise<Picture>} */
 export async function spacetimePicture(shown) {
-  const [{ drawAll }] = await Promise.all([withWords(import("./spacetime/diagram.js")), loadStyles("spacetime")]);
+  const [{ drawAll }] = await Promise.all([import("./spacetime/diagram.js"), loadStyles("spacetime")]);
   const { timeline, at_us } = shown;
   const from_us = timeline.flightsBetween(timeline.from_us, at_us).at(-MESSAGES_MAX)?.from_us;
   const caption = violationCaption(shown) ?? captionOf(pictureOf(shown));

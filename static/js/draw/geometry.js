@@ -108,7 +108,7 @@ export function layOut(width, height, nodeIds, clientIds, actionCount, plan = {}
   const cardGap = Math.min(plan.card?.gap ?? (width < 560 ? 12 : 36), inner / count / 8);
   const cardWidth = Math.min(480, plan.card?.width ?? Infinity, (inner - cardGap * (count - 1)) / count);
   const card = cardWidth >= 290 ? "wide" : cardWidth >= 100 ? "narrow" : "tiny";
-  const isStacked = card === "narrow" && actionCount > 2 && (height >= (tier ? 640 : 520) || cardWidth < 130);
+  const isStacked = card === "narrow" && actionCount > 2 && height >= (tier && cardWidth >= 130 ? 640 : 520);
   const buttonsHeight = !actionCount || card === "tiny" ? 0 : isStacked ? 96 : card === "wide" ? 50 : 46;
   const foot = Math.min(margin, 16, height / 40);
   const tierHeight = tier ? TIER[card] + (tier === "paxos" && card !== "tiny" ? PHASES_HEIGHT : 0) : 0;
@@ -118,10 +118,10 @@ export function layOut(width, height, nodeIds, clientIds, actionCount, plan = {}
   const spare =
     height - ceiling - foot - headHeight - buttonsHeight - ABOVE_CARDS - (tier ? 2.2 * (tierHeight + shortLane) : 0);
   const reasonHeight = card === "wide" && spare >= 22 ? 22 : card === "narrow" && spare >= 32 ? 32 : 0;
-  const cardHeight = headHeight + reasonHeight + buttonsHeight + (card === "wide" ? 14 : 8);
+  const cardHeight = clientIds.length && headHeight + reasonHeight + buttonsHeight + (card === "wide" ? 14 : 8);
   const cardTop = height - foot - cardHeight;
   const above = cardTop - shortLane - tierHeight - ceiling;
-  const [arcShare, nodeShare] = tier === "paxos" ? [0.14, 0.47] : [tier ? 0.19 : 0.24, 0.37];
+  const [arcShare, nodeShare] = tier === "paxos" ? [0.14, 0.47] : cardHeight ? [tier ? 0.19 : 0.24, 0.37] : [0.5, 0.46];
   const top = ceiling + Math.round(clamp(above * (plan.arcShare ?? arcShare), 46, 130));
   const nodeHeight = Math.round(clamp(above * (plan.nodeShare ?? nodeShare), 68, 200));
   const pitch = Math.min(300, inner / nodeIds.length);

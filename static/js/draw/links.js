@@ -21,7 +21,7 @@ const IDLE = { nodes: 7, lines: 32 };
 const APART = 8;
 
 /** @type {Mark} */
-export function drawIdleLinks({ picture: { nodes, clients, areas, sides, trails, datacenters }, layout }) {
+export function drawIdleLinks({ picture: { nodes, clients, areas, sides, trails, datacenters, hasNoArcs }, layout }) {
   const isQuiet = !layout.tier && !datacenters.length && !areas.length && !sides.length && !trails.length;
   return guard([layout, isQuiet], () => {
     const wires = (/** @type {{ id: string }[]} */ sources) =>
@@ -30,7 +30,7 @@ export function drawIdleLinks({ picture: { nodes, clients, areas, sides, trails,
         .filter(({ band, from, to }) => band === "lane" || from.x < to.x)
         .map((route) => pathOf(route))
         .join("");
-    return svg`<path class="in-arcs" d=${isQuiet && nodes.length <= IDLE.nodes ? wires(nodes) : ""}></path>
+    return svg`<path class="in-arcs" d=${isQuiet && !hasNoArcs && nodes.length <= IDLE.nodes ? wires(nodes) : ""}></path>
       <path class="in-lane" d=${isQuiet && nodes.length * clients.length <= IDLE.lines ? wires(clients) : ""}></path>`;
   });
 }
@@ -53,7 +53,7 @@ export function linksOf({ scene, picture: { sides }, layout, selection: { thing 
 
 /** @type {Mark} */
 export function drawLinks(drawing) {
-  const { picture, layout, selection, isSmall } = drawing;
+  const { picture, layout, selection, isPicture } = drawing;
   const links = linksOf(drawing);
   /** The labels so far. One that would cover another is left out. @type {Box[]} */
   const taken = [];
@@ -73,8 +73,8 @@ export function drawLinks(drawing) {
     const box = around(at, tag.width, 17);
     const hasTag = state && !taken.some((other) => overlaps(box, other)) && taken.push(box);
     return svg`<g class=${`link-mark ${state ? (state.cut ? "cut" : "lossy") : "whole"}${isSelected ? " selected" : ""}`}
-      data-link=${id} role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : state ? 0 : -1}
-      aria-label=${t("stage.link", withClientNames({ source, target, what }))} aria-pressed=${isSmall ? nothing : isSelected}>
+      data-link=${id} role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : state ? 0 : -1}
+      aria-label=${t("stage.link", withClientNames({ source, target, what }))} aria-pressed=${isPicture ? nothing : isSelected}>
       <path class="hit" d=${pathOf(route)}></path><path class="wire" d=${pathOf(route)}></path>
       ${state ? svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>` : nothing}
       ${hasTag ? svg`<g class=${`in-${route.band}`}>${tag.draw(at)}</g>` : nothing}</g>`;

@@ -186,7 +186,7 @@ export class Messages {
 
   /** Draw dots one by one, with their words if these cover no other dot. @param {Dot[]} dots @param {Drawing} drawing */
   place(dots, drawing) {
-    const { layout, picture, selection, isSmall } = drawing;
+    const { layout, picture, selection, isSmall, isPicture } = drawing;
     const { bead } = SIZES[layout.detail];
     const hasPaths = this.dots.size <= PATHS_MAX && !picture.isRushing;
     const hasWords = hasPaths && !isSmall;
@@ -204,7 +204,7 @@ export class Messages {
       around(dot.at, looks[i] === "hidden" ? 0 : bead, looks[i] === "hidden" ? 0 : bead),
     );
     const labels = dots.map((dot, i) => {
-      const drawn = dot.drawn ?? this.enter(dot, isSmall);
+      const drawn = dot.drawn ?? this.enter(dot, isPicture);
       if (!hasWords || looks[i] !== "bead") return null;
       drawn.words ??= wordsOf(dot, layout);
       return { ...around(dot.at, drawn.words.width, drawn.words.height), home: dot.at, ...roomOf(dot, layout) };
@@ -249,8 +249,8 @@ export class Messages {
     }
   }
 
-  /** Give a message its own element. @param {Dot} dot @param {boolean} isSmall */
-  enter(dot, isSmall) {
+  /** Give a message its own element. @param {Dot} dot @param {boolean} isPicture */
+  enter(dot, isPicture) {
     const { type, source, target } = dot.state;
     const element = mark("g", {
       "data-message": dot.id,
@@ -258,7 +258,7 @@ export class Messages {
       "data-source": source,
       "data-target": target,
     });
-    if (!isSmall) set(element, { role: "button", tabindex: -1 });
+    if (!isPicture) set(element, { role: "button", tabindex: -1 });
     this.layer.append(element);
     dot.drawn = { element, path: null, look: "", place: "", box: around(ORIGIN, 0, 0) };
     return dot.drawn;
@@ -279,7 +279,7 @@ export class Messages {
    * Update everything but the position, if it has changed.
    * @param {Dot} dot @param {Drawn} drawn @param {string} look @param {boolean} isSelected @param {Drawing} drawing
    */
-  describe(dot, drawn, look, isSelected, { layout, isSmall }) {
+  describe(dot, drawn, look, isSelected, { layout, isPicture }) {
     const { type, source, target, sent_us, due_us, fate, role } = dot.state;
     const signature = `${look} ${fate} ${due_us} ${isSelected}`;
     if (signature === drawn.look) return;
@@ -306,7 +306,7 @@ export class Messages {
       "data-sent-us": sent_us,
       "data-due-us": due_us,
     });
-    if (isSmall) return;
+    if (isPicture) return;
     const facts = { message: dot.id, type: type.replaceAll("_", " "), source, target };
     // The name contains the message's words, so that voice control finds it.
     const words = dot.value ? valuesText([dot.value]) : dot.text;
@@ -373,7 +373,7 @@ export class Messages {
 
   /** Put one dot into the tab order. @param {string} [id] default: the first one */
   makeStop(id) {
-    if (this.drawing?.isSmall) return;
+    if (this.drawing?.isPicture) return;
     this.stop?.drawn?.element.setAttribute("tabindex", "-1");
     this.stop = this.dots.get(id ?? "") ?? this.dots.values().next().value ?? null;
     this.stop?.drawn?.element.setAttribute("tabindex", "0");

@@ -62,7 +62,7 @@ export function statusBox(layout, { x, y, width, height }) {
 }
 
 /** @type {Mark} */
-export function drawNodes({ picture, layout, selection, isSmall, hasSwitches, canPromote }) {
+export function drawNodes({ picture, layout, selection, isPicture, hasSwitches, canPromote }) {
   return repeat(
     picture.nodes,
     ({ id }) => id,
@@ -79,7 +79,7 @@ export function drawNodes({ picture, layout, selection, isSmall, hasSwitches, ca
         const words = [...tags, status].map(({ wordings }) => wordings[0]);
         return svg`<g class=${`node ${status.name}${hasCard ? " has-card" : ""}${isSelected ? " selected" : ""}`} data-node=${node.id}
           data-status=${node.state.status} data-standing=${node.standing} data-version=${node.counter}
-          role=${isSmall ? nothing : "button"} tabindex=${isSmall ? nothing : 0} aria-pressed=${isSmall ? nothing : isSelected}
+          role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : 0} aria-pressed=${isPicture ? nothing : isSelected}
           .facts=${[node.id, ...stored, ...hints, ...words]} aria-description=${description(node)}>
           ${plate(place, 15, Math.min(4, layout.gap / 2))}${rect("stripes", place, 15)}
           ${contents(node, place, layout, tags, hasButton && statusBox(layout, place) ? null : status, hasSwitches)}</g>`;

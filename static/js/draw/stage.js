@@ -8,7 +8,6 @@
  * @import { Layout } from "./geometry.js"
  * @import { Action, Drawing, Handlers, Mark } from "./stage_types.js"
  */
-import { withWords } from "../lib/boot.js";
 import { createElement } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { pictureOf } from "../model/picture.js";
@@ -35,9 +34,7 @@ let further;
 
 /** Load what draws coordinators and data centers. Until then, a stage only shows their nodes and clients. */
 export async function loadFurtherMarks() {
-  const [coordinators, datacenters] = await withWords(
-    Promise.all([import("./coordinators.js"), import("./datacenters.js")]),
-  );
+  const [coordinators, datacenters] = await Promise.all([import("./coordinators.js"), import("./datacenters.js")]);
   further = { ...coordinators, ...datacenters };
 }
 
@@ -65,12 +62,14 @@ export class Stage {
   /**
    * @param {HTMLElement} box
    * @param {Handlers | null} handlers null: there's no input
-   * @param {{ isSmall?: boolean }} [options] isSmall: a thumbnail
+   * @param {{ isSmall?: boolean, isPicture?: boolean }} [options] isSmall: a thumbnail; isPicture: only its buttons
+   *   take input, and the page describes the rest
    */
-  constructor(box, handlers, { isSmall = false } = {}) {
+  constructor(box, handlers, { isSmall = false, isPicture = false } = {}) {
     this.box = box;
     this.handlers = handlers ?? {};
     this.isSmall = isSmall;
+    this.isPicture = isSmall || isPicture;
     /** Size in pixels of the page. One unit of the drawing is `times` pixels. */
     this.size = { width: 0, height: 0 };
     this.times = 1;
@@ -84,13 +83,16 @@ export class Stage {
     this.areCardsDue = false;
     this.reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
     this.controls = createElement("div", "stage-controls");
-    this.svg = mark("svg", isSmall ? { class: "small", "aria-hidden": "true" } : { role: "group" });
+    this.svg = mark(
+      "svg",
+      this.isPicture ? { class: isSmall ? "small" : "", "aria-hidden": "true" } : { role: "group" },
+    );
     addStripes(this.svg);
     this.layers = new Map(Object.keys(MARKS).map((name) => [name, this.svg.appendChild(mark("g", { class: name }))]));
     const layer = (/** @type {string} */ name) => /** @type {SVGGElement} */ (this.layers.get(name));
     this.messages = new Messages(layer("paths"), layer("moving"));
     box.append(this.controls, this.svg);
-    if (handlers && !isSmall) new StageInput(this, handlers);
+    if (handlers && !this.isPicture) new StageInput(this, handlers);
     new ResizeObserver(([entry]) => {
       const { width, height } = /** @type {ResizeObserverEntry} */ (entry).contentRect;
       if (width === this.size.width && height === this.size.height) return;
@@ -136,6 +138,7 @@ export class Stage {
       cutterOf: handlers.cutterOf ?? (() => null),
       canExplain: handlers.onWhy !== undefined,
       isSmall: this.isSmall,
+      isPicture: this.isPicture,
     };
     this.drawing = drawing;
     // With hundreds of messages, nodes and cards take turns, so that no frame has to draw both.
@@ -155,7 +158,7 @@ export class Stage {
     const [draw, layer] = [MARKS[name], this.layers.get(name)];
     if (!draw || !layer) return;
     show(draw(drawing), layer);
-    if (!this.isSmall) for (const card of layer.children) nameByText(card);
+    if (!this.isPicture) for (const card of layer.children) nameByText(card);
   }
 
   /** @param {Drawing} drawing */

@@ -15,6 +15,7 @@
  * @property {(datacenter: string) => (() => void) | null} cutterOf
  * @property {boolean} canExplain whether a stale read has a “Why?” button
  * @property {boolean} isSmall a thumbnail
+ * @property {boolean} isPicture whether its marks take no input
  *
  * @typedef {Shown & Extras} Drawing all that a mark may depend on
  * @typedef {(drawing: Drawing) => unknown} Mark returns the SVG template of its layer

@@ -156,6 +156,7 @@ export class Card {
     else dot.removeAttribute("aria-current");
     if (i <= reached) dot.setAttribute("href", `#${dot.dataset.dot}`);
     else dot.removeAttribute("href");
+    dot.ariaDisabled = i <= reached ? null : "true";
     // Don't reveal the titles of later steps.
     dot.title = t(i <= reached ? "lesson.dot" : "lesson.dot_ahead", { place: i + 1, title });
     setText(/** @type {Element} */ (dot.firstElementChild), dot.title);

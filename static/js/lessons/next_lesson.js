@@ -4,7 +4,7 @@ import { t } from "../lib/words.js";
 
 /**
  * Return a link to the unfinished lesson that the learner worked on last, or else to the first one that's left, or else
- * to the quiz. `isNew`: they haven't started any lesson.
+ * to the quiz.
  * @param {Progress} progress
  * @param {{ slug: string, number: number, title: string, minutes: number }[]} lessons
  */
@@ -15,10 +15,9 @@ export function nextLesson(progress, lessons) {
     .at(-1);
   const isNew = !begun && left.length === lessons.length;
   const next = begun ?? left[0];
-  if (!next) return { isNew, url: urlOf("lessons/quiz"), label: t("contents.all_done"), about: "" };
+  if (!next) return { url: urlOf("lessons/quiz"), label: t("contents.all_done"), about: "" };
   const { slug, number, title, minutes } = next;
   return {
-    isNew,
     url: urlOf(`lessons/${slug}`),
     label: t(isNew ? "contents.start" : "contents.continue", { number }),
     about: t("contents.go_title", { title, count: minutes }),

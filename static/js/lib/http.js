@@ -18,8 +18,8 @@ export function useToken(accessToken) {
   token = accessToken;
 }
 
-/** If set, it answers instead of the server. @type {Engine | null} */
-export let engine = null;
+/** Without a server, it answers instead (static_site/serverless.js). @type {Engine | null} */
+export let engine = /** @type {any} */ (globalThis).quorumscopeEngine ?? null;
 
 /** @param {typeof engine} local */
 export function useEngine(local) {

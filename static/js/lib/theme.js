@@ -1,4 +1,4 @@
-/** What every page has in its header: menus, the color theme, and the connection status. */
+/** What every page has in its header: the skip link, menus, the color theme, and the connection status. */
 import { readBoot } from "./boot.js";
 import { startPops } from "./dialogs.js";
 import { byId } from "./dom.js";
@@ -11,7 +11,7 @@ const THEMES = ["light", "dark", "contrast"];
 /** Start a page that has no room. Return the data that the server sent with it. @returns {any} */
 export function startReadingPage() {
   const boot = readBoot();
-  startThemes();
+  startHeader();
   startPops();
   return boot;
 }
@@ -24,8 +24,30 @@ export function showLink(state) {
   link.textContent = t(`link.${state}`);
 }
 
+export function startHeader() {
+  startThemes();
+  document.getElementById("skip")?.addEventListener("click", skip);
+}
+
+/**
+ * Move the focus past the header. The address must not change, because many pages keep their state in its fragment.
+ * @param {Event} event
+ */
+function skip(event) {
+  event.preventDefault();
+  // In a class, an activity or a message can take the target's place.
+  const targets = document.querySelectorAll(`main, ${byId("skip", HTMLAnchorElement).hash}`);
+  const target = /** @type {HTMLElement[]} */ ([...targets]).findLast((one) => one.checkVisibility());
+  if (!target) return;
+  target.tabIndex = -1;
+  // Otherwise, each click on its text would focus it.
+  target.addEventListener("blur", () => target.removeAttribute("tabindex"), { once: true });
+  target.focus({ preventScroll: true });
+  /** @type {HTMLElement | null} */ (target.querySelector(".sandbox .stage-actions button"))?.focus();
+}
+
 /** Follow the system's theme until the user chooses one. */
-export function startThemes() {
+function startThemes() {
   const root = document.documentElement;
   const field = byId("theme", HTMLSelectElement);
   const chosen = readStored(NAME);

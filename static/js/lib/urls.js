@@ -3,11 +3,13 @@
  * files by their path from there, without a slash at the start: "join", `r/${room}`.
  */
 
-/** A site without a server replaces these. */
-export const addresses = {
+const ON_A_SERVER = {
   url: (/** @type {string} */ path) => `${location.origin}${root()}${path}`,
   current: () => location.pathname.slice(root().length),
 };
+
+/** A site without a server has its own (static_site/serverless.js). @type {typeof ON_A_SERVER} */
+export const addresses = /** @type {any} */ (globalThis).quorumscopeAddresses ?? ON_A_SERVER;
 
 /** Return a full URL. @param {string} path */
 export function urlOf(path) {

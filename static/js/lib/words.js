@@ -4,7 +4,12 @@ let catalog = {};
 /** The first parts of the codes. A page only gets those that it needs. @type {Set<string | undefined>} */
 let topics = new Set();
 let plurals = new Intl.PluralRules("en");
-let lists = new Intl.ListFormat("en");
+/** Creating an `Intl.ListFormat` delays the first picture by 50 ms, so English does without. */
+const ENGLISH_LISTS = {
+  format: (/** @type {string[]} */ names) =>
+    names.length < 3 ? names.join(" and ") : `${names.slice(0, -1).join(", ")}, and ${names.at(-1)}`,
+};
+let lists = ENGLISH_LISTS;
 const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 
 /** @param {Record<string, string>} words @param {string} [language] default: the page's language */
@@ -12,13 +17,7 @@ export function useWords(words, language = document.documentElement.lang) {
   catalog = words;
   topics = new Set(Object.keys(words).map((code) => code.split(".")[0]));
   plurals = new Intl.PluralRules(language);
-  lists = new Intl.ListFormat(language);
-}
-
-/** Add texts to the catalog. @param {Record<string, string>} words */
-export function addWords(words) {
-  catalog = { ...catalog, ...words };
-  for (const code of Object.keys(words)) topics.add(code.split(".")[0]);
+  lists = language === "en" ? ENGLISH_LISTS : new Intl.ListFormat(language);
 }
 
 /** @typedef {Record<string, string | number>} Facts */

@@ -3,14 +3,13 @@
  * `r/?id=ID`. The host ignores parameters and cookies, so the page reads them.
  */
 import { readStored, writeStored } from "../lib/storage.js";
-import { addresses } from "../lib/urls.js";
 
 const LANGUAGE = "quorumscope.language";
 const WITH_ID = /^(r|run|embed)\/([\w-]+)$/;
 /** As in webapp/lessons/quiz.py. */
 const QUIZ_SEED_MAX = 10 ** 9;
 
-/** @param {URL} home the home page in this language @returns {typeof addresses} */
+/** @param {URL} home the home page in this language @returns {typeof import("../lib/urls.js").addresses} */
 export function folderAddresses(home) {
   const pathOf = (/** @type {URL | Location} */ { pathname }) =>
     pathname.slice(home.pathname.length).replace(/\/?(index\.html)?$/, "");
@@ -29,9 +28,9 @@ export function folderAddresses(home) {
   };
 }
 
-/** Add the address's parameters to a page's data, and return it. Invalid ones are ignored. @param {any} boot */
-export function readQuery(boot) {
-  const [, page, id] = addresses.current().match(WITH_ID) ?? [];
+/** Add the address's parameters to a page's data, and return it. Invalid ones are ignored. @param {any} boot @param {string} path the page's */
+export function readQuery(boot, path) {
+  const [, page, id] = path.match(WITH_ID) ?? [];
   if (id) Object.assign(boot, page === "run" ? { run: id } : { room: id, run: null });
   boot.seed = integer("seed", Number.MAX_SAFE_INTEGER) ?? boot.seed;
   if (boot.quiz) {

@@ -199,7 +199,6 @@ class PythonWorker {
 
   /** @param {Call} first @param {(event: Report) => void} [onEvent] */
   constructor(first, onEvent) {
-    // This path also works from a bundle in pages/.
     this.worker = new Worker(new URL("../local/worker.js", import.meta.url), { type: "module" });
     this.worker.onerror = ({ message }) => this.end(message);
     this.worker.onmessage = (/** @type {MessageEvent<Report>} */ { data }) => {

@@ -16,7 +16,7 @@ const PREFIX = `quorumscope ${scope} `;
 const CACHE = PREFIX + version;
 /** The caches and tabs that existed when this version took over. */
 const HANDOVER = `${scope}handover`;
-const VERSIONED = /^(static|python)\/[0-9a-f]{12}\//;
+const VERSIONED = /^(static|python|words)\/[0-9a-f]{12}\//;
 /** Most learners never open the docs, so these are only stored once someone does. */
 const docs = paths.filter((path) => path.startsWith("docs/"));
 /** Leave some connections for the page. */

@@ -161,7 +161,8 @@ export class Run {
     this.since = [];
     this.earlier = null;
     this.reaching = false;
-    this.waiting = frame.now_us > 0 || frame.seq > 0;
+    // A page's first frame has no room to ask.
+    this.waiting = frame.room !== "" && (frame.now_us > 0 || frame.seq > 0);
     this.starts_us = frame.now_us;
     this.generation += 1;
     if (this.waiting) void this.loadPast(frame, this.generation);

@@ -1,9 +1,8 @@
 /** The sandbox page. */
-import { readBoot, withWords } from "../lib/boot.js";
+import { readBoot } from "../lib/boot.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { AFTER_SIGN_IN, addRecentRoom, readStored } from "../lib/storage.js";
 import { currentPath } from "../lib/urls.js";
-import { t } from "../lib/words.js";
 import { date_ms } from "../model/playhead.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
@@ -16,7 +15,9 @@ const query = new URLSearchParams(location.search);
 // A new room can start with another protocol. The server prints such an address for each one that it loads.
 const strategy = boot.room || boot.run ? null : query.get("strategy");
 
-const app = openPage(boot, boot, ({ joined }, { room, title }) => {
+const waits = Boolean(boot.first_frame) && !boot.room && !boot.run && !strategy;
+
+const app = openPage(boot, { ...boot, waits }, ({ joined }, { room, title }) => {
   if (joined === null && strategy) void app.actions.configure({ strategy });
   // A room from a link is paused, unless the link is to a cluster in which nothing has happened yet.
   if (joined === null && query.has("start")) void app.connection.command({ type: "run" });
@@ -36,9 +37,8 @@ addEventListener("popstate", () => {
 });
 
 app.start([...parts(app), new Scenarios(app)]);
-if (query.has("replay"))
-  void withWords(import("./time/recording.js")).then(({ Recording }) => app.add(new Recording(app)));
-const classEntry = () => withWords(import("../classroom/class_entry.js"));
+if (query.has("replay")) void import("./time/recording.js").then(({ Recording }) => app.add(new Recording(app)));
+const classEntry = () => import("../classroom/class_entry.js");
 document
   .getElementById("class-start")
   ?.addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));
@@ -47,4 +47,3 @@ document.getElementById("class-join")?.addEventListener("submit", (event) => {
   event.preventDefault();
   void classEntry().then(({ joinClass }) => joinClass());
 });
-document.title = t("app.name");

@@ -37,14 +37,16 @@ export class Share {
 
   /** Called when the dialog opens. */
   async open() {
-    const { connection, joined, playhead } = this.app;
-    const room = joined?.room ?? "";
-    field("share-room").value = urlOf(`r/${room}`);
+    const { connection, playhead } = this.app;
+    field("share-room").value = connection.room ? urlOf(`r/${connection.room}`) : "";
     this.at_us = Math.floor(playhead.now());
     this.shared = null;
     this.show();
     // The picture is slightly behind the live state. Share everything that has happened.
     const shared = await connection.call("share", playhead.isLive ? {} : { at_us: this.at_us });
+    // If this was the visitor's first click, the room has only been created now.
+    const { room } = connection;
+    if (room) field("share-room").value = urlOf(`r/${room}`);
     if (!shared || "error" in shared) return setText(byId("share-run-hint", HTMLElement), t("share.unavailable"));
     this.shared = /** @type {Shared} */ (shared);
     this.at_us = this.shared.at_us;

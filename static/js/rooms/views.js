@@ -9,7 +9,6 @@
 
 import { SCENE_MS } from "../app.js";
 import { Stage } from "../draw/stage.js";
-import { withWords } from "../lib/boot.js";
 import { byId, createElement, setText } from "../lib/dom.js";
 import { leads, usesRing } from "../lib/protocols.js";
 import { loadStyles } from "../lib/styles.js";
@@ -66,7 +65,7 @@ export class Views {
   /** @param {string} id */
   async load(id) {
     this.loaded.add(id);
-    const [Loaded] = await Promise.all([withWords(FURTHER_VIEWS[id]?.()), loadStyles(id)]);
+    const [Loaded] = await Promise.all([FURTHER_VIEWS[id]?.(), loadStyles(id)]);
     const [box, part] = [byId(id, HTMLElement), Loaded && new Loaded(this.app)];
     this.app.add({
       draw: (view) => box.hidden || part?.draw?.(view),
@@ -90,7 +89,7 @@ export function togglePower({ actions, view }, node) {
 
 /** Cut off a data center, or reconnect it. @param {App} app @param {string} name */
 async function toggleCut({ actions, view }, name) {
-  const { datacenterCut } = await withWords(import("./inspector/thing_actions.js"));
+  const { datacenterCut } = await import("./inspector/thing_actions.js");
   if (view) await actions.send(datacenterCut(name, view));
 }
 

@@ -1,7 +1,7 @@
 /** Runs before each page of a site without a server, and does what the server would (webapp/static_site). */
-import { byId, download, toast } from "../lib/dom.js";
-import { fetchFrom, useEngine } from "../lib/http.js";
-import { addresses } from "../lib/urls.js";
+import { readBoot } from "../lib/boot.js";
+import { byId, download, setText, toast } from "../lib/dom.js";
+import { showLink } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 import { folderAddresses, readQuery, switchesLanguage } from "../local/addresses.js";
 import { LocalEngine } from "../local/engine.js";
@@ -9,39 +9,26 @@ import { LocalEngine } from "../local/engine.js";
 /** After Python has started, leave the processor to the page for this long. */
 const FIRST_CLICK_MS = 2000;
 
-start(/** @type {any} */ (window).quorumscopeSite);
+start();
 
-/**
- * @param {{ languages: string[], words: Record<string, string> }} site the codes of all languages, and this one's texts
- */
-function start({ languages, words }) {
-  const { site = "", top = "", python = "" } = document.documentElement.dataset;
+function start() {
+  const { site = "", top = "", python = "", languages = "" } = document.documentElement.dataset;
   const [home, root] = [new URL(site, location.href), new URL(top, location.href)];
-  Object.assign(addresses, folderAddresses(home));
+  const addresses = folderAddresses(home);
   // The sandbox changes the page's address. Relative links would then lead elsewhere.
   for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (
-    document.querySelectorAll(":is(a, [rel=icon], [rel=manifest])[href^='.']")
+    document.querySelectorAll(":is(a, [rel=icon], [rel=manifest], [as=font])[href^='.']")
   ))
     link.setAttribute("href", link.href);
-  const script = byId("boot", HTMLScriptElement);
-  const boot = readQuery({ ...JSON.parse(script.text), words });
-  script.text = JSON.stringify(boot);
+  byId("boot", HTMLScriptElement).text = JSON.stringify(readQuery(readBoot(), addresses.current()));
 
-  // No link leads back to the room on the home page.
-  const engine = parentEngine() ?? new LocalEngine(python, { persist: addresses.current() !== "" });
-  useEngine(engine);
-  Object.assign(window, { quorumscopeEngine: engine });
-  if (switchesLanguage(languages, home, root)) return;
-  document.addEventListener("click", (event) => saveDownload(event, home));
+  const engine = parentEngine() ?? new LocalEngine(python, { persist: true });
+  Object.assign(window, { quorumscopeEngine: engine, quorumscopeAddresses: addresses });
+  if (switchesLanguage(languages.split(" "), home, root)) return;
+  document.addEventListener("click", (event) => saveDownload(event, engine, home));
   engine.addEventListener("unsaved", () => document.getElementById("toasts") && toast(t("local.unsaved")));
-  if (document.getElementById("link")) {
-    engine.start();
-    const preview = import("./preview.js");
-    // By then, the page's own script has run.
-    addEventListener("DOMContentLoaded", () => void preview.then(({ showPreview }) => showPreview(boot, engine)));
-  }
-  // Visitors of another site's page haven't asked for all of this one.
-  if (parent === window) addEventListener("load", () => void cacheForOffline(engine, root));
+  offerOffline(engine, root);
+  if (document.getElementById("link")) void startPython(engine);
 }
 
 /** Return the engine of the page around this frame, such as the quiz. @returns {LocalEngine | undefined} */
@@ -49,12 +36,29 @@ function parentEngine() {
   return /** @type {any} */ (frameElement?.ownerDocument.defaultView)?.quorumscopeEngine;
 }
 
-/** Let the engine answer a link to one of a room's files. @param {MouseEvent} event @param {URL} home */
-function saveDownload(event, home) {
+/** Start Python for a page with a room. @param {LocalEngine} engine */
+async function startPython(engine) {
+  try {
+    await engine.start().ready;
+  } catch {
+    // The page's socket reports the same failure first, but can't say why.
+    await new Promise((resolve) => setTimeout(resolve));
+    showLink("none");
+    setText(byId("caption", HTMLElement), t("local.failed"));
+    return;
+  }
+  // A site that's saved for offline use needs a new snapshot after an update.
+  if (navigator.serviceWorker?.controller)
+    setTimeout(() => void engine.prepareSnapshot().catch(() => {}), FIRST_CLICK_MS);
+}
+
+/** Let the engine answer a link to one of a room's files. @param {MouseEvent} event @param {LocalEngine} engine @param {URL} home */
+function saveDownload(event, engine, home) {
   const link = /** @type {HTMLAnchorElement | null} */ (/** @type {Element} */ (event.target).closest("a[download]"));
   if (!link?.href.startsWith(`${home}r/`)) return;
   event.preventDefault();
-  fetchFrom(link.href.slice(home.href.length))
+  engine
+    .fetch(link.href.slice(home.href.length))
     .then(async (answer) =>
       answer.ok
         ? download(await answer.blob(), link.pathname.split(/\//).slice(-2).join("."))
@@ -63,15 +67,32 @@ function saveDownload(event, home) {
     .catch(() => toast(t("share.failed")));
 }
 
-/** Download the rest of the site, once the page has what it needs. @param {LocalEngine} engine @param {URL} root */
-async function cacheForOffline(engine, root) {
-  try {
-    if (engine.rooms)
-      await engine.rooms.ready.then(() => new Promise((resolve) => setTimeout(resolve, FIRST_CLICK_MS)));
-    await navigator.serviceWorker.register(new URL("service-worker.js", root));
-    await navigator.serviceWorker.ready;
-    await engine.prepareSnapshot();
-  } catch {
-    // Browsers only allow this with HTTPS or on localhost. The site still works online.
-  }
+/** Store the whole site when the visitor asks. The browser then keeps it up to date. @param {LocalEngine} engine @param {URL} root */
+function offerOffline(engine, root) {
+  const button = document.getElementById("offline");
+  // Browsers only allow this with HTTPS or on localhost.
+  if (!button || !navigator.serviceWorker) return;
+  const say = (/** @type {"storing" | "stored" | "failed"} */ state) => {
+    setText(button, t(`local.offline.${state}`));
+    button.ariaDisabled = String(state !== "failed");
+  };
+  button.hidden = false;
+  if (navigator.serviceWorker.controller) say("stored");
+  button.addEventListener("click", async (event) => {
+    // The menu stays open, because this button shows the progress.
+    event.stopPropagation();
+    if (button.ariaDisabled === "true") return;
+    say("storing");
+    try {
+      const { installing } = await navigator.serviceWorker.register(new URL("service-worker.js", root));
+      await new Promise((resolve, reject) => {
+        installing?.addEventListener("statechange", () => installing.state === "redundant" && reject());
+        void navigator.serviceWorker.ready.then(resolve);
+      });
+      await engine.prepareSnapshot();
+      say("stored");
+    } catch {
+      say("failed");
+    }
+  });
 }

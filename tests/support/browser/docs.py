@@ -14,5 +14,5 @@ def search_and_play(page: Page, address: str) -> None:
     page.locator("quorum-scope").first.scroll_into_view_if_needed()
     expect(page.frame_locator("quorum-scope iframe").first.locator("g.node")).to_have_count(4, timeout=60_000)
     page.locator("header .md-logo").click()
-    expect(page.get_by_role("heading", level=1)).to_contain_text("Break a database")
+    expect(page.get_by_role("heading", level=1)).to_contain_text("Leaderless replication")
     assert [url for url in requested if not url.startswith((address, "blob:", "data:"))] == []

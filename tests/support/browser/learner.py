@@ -73,7 +73,9 @@ def ready(page: Page) -> None:
     """Wait until a lesson's page shows its room."""
     page.wait_for_selector("#stage g.node")
     # The first frame is drawn shortly before the answer arrives.
-    page.wait_for_function("() => document.documentElement.dataset.connection === 'up' && window.quorumscope.joined")
+    page.wait_for_function("() => document.documentElement.dataset.connection === 'up'")
+    # A new room is only created once the learner acts.
+    page.wait_for_function("() => quorumscope.connection.want() || quorumscope.joined")
 
 
 def painted(page: Page) -> None:

@@ -44,6 +44,8 @@ def live(page: Page) -> None:
     """Wait until the page shows the room and has joined it. The first frame comes before the answer."""
     page.wait_for_selector("#gossip:not([disabled])")
     page.wait_for_selector("g.node")
+    # A new room is only created once the visitor acts.
+    page.evaluate("quorumscope.connection.want()")
     page.wait_for_function("() => window.quorumscope.joined !== null")
 
 

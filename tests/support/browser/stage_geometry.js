@@ -5,9 +5,9 @@
 export async function flawsOf({ changes, moments }) {
   const entry = document.querySelector("script[type=module][src*='/js/']").src;
   const [{ Timeline }, { sceneAt }, { useProtocols }] = await Promise.all(
-    ["model/timeline", "model/scene", "lib/protocols"].map((name) => import(new URL(`../${name}.js`, entry))),
+    ["model/timeline", "model/scene", "lib/protocols"].map((name) => import(new URL(`../../../js/${name}.js`, entry))),
   );
-  // If the page runs from a bundle, these modules are separate copies, and don't know the protocols yet.
+  // The page runs from a bundle, so these modules are separate copies, which don't know the protocols yet.
   useProtocols(JSON.parse(document.getElementById("boot").text).protocols);
   const app = window.quorumscope;
   const { first: stage } = app.parts.find((part) => part.first);

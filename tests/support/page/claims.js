@@ -58,7 +58,12 @@ export function readStage(svg) {
     values: all(card, ".value[data-value]")
       .filter((box) => !box.closest(".item"))
       .map(valueIn),
-    sockets: Object.fromEntries(all(card, ".socket").map(({ dataset }) => [dataset.socket, dataset.status])),
+    sockets: Object.fromEntries(
+      all(card.dataset.client ? card.nextElementSibling : card, ".socket").map(({ dataset }) => [
+        dataset.socket,
+        dataset.status,
+      ]),
+    ),
   });
   const areas = Object.fromEntries(all(svg, ".area").map(({ dataset }) => [dataset.kind, dataset.nodes.split(" ")]));
   const sides = all(svg, ".side-label").map(textOf);

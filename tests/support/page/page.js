@@ -74,6 +74,8 @@ export async function openPage(path = "sandbox", { profile, saved = {}, isReady 
 
 /** Whether the page has joined a room and shows it. @param {Page} page */
 export function showsRoom(page) {
+  // A new room is only created once the visitor acts.
+  page.app?.connection?.want();
   return page.app?.joined && page.all("g.node").length > 0;
 }
 

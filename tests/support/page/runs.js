@@ -55,7 +55,7 @@ export function timelineOf(scenario, ...options) {
 
 /** Let modules draw and use words. Nothing has a size. */
 export function useDocument() {
-  // A page has an import map for its libraries. So modules that draw can only be imported after this.
+  // Only the bundler knows where the libraries are. So modules that draw can only be imported after this.
   registerHooks({
     resolve: (name, context, next) =>
       next(name === "lit" ? new URL("../../../static/vendor/lit.js", import.meta.url).href : name, context),

@@ -65,7 +65,8 @@ def test_the_text_of_a_lesson_can_be_loaded_separately(server: Server) -> None:
     assert prose.status == 200
     assert "<html" not in prose.text
     assert 'data-step="guess"' in prose.text
-    assert prose.text in fetch(server, "/lessons/one-random-node").text
+    for_paper = r'<span data-scripted="[^"]*"></span>| data-if-chosen="[^"]*"'
+    assert prose.text in re.sub(for_paper, "", fetch(server, "/lessons/one-random-node").text)
     assert fetch(server, "/lessons/no-such/prose").status == 404
 
 

@@ -104,7 +104,7 @@ def test_the_gradebook_has_what_the_students_did(server: Server) -> None:
     ]
     wrong = course.ask("GET", "gradebook.json")["homework"][0]["items"][ATTACK]["common_error"]
     assert (wrong["tried"], wrong["wrong"], wrong["same"]) == (3, 2, 2)
-    assert wrong["path"] == "challenges#play=slow_mail&solution=W10%3D"
+    assert wrong["path"] == "challenges/slow_mail#solution=W10%3D"
     with ZipFile(io.BytesIO(course.download("homework/h1/code.zip"))) as files:
         checked = {name: report_on(files.read(name).decode()).word for name in files.namelist()}
     assert checked == {"hand-ins/5-one-node/Ada-1-1-m1.py": "ok", "hand-ins/5-one-node/Ben-m2.py": "violated"}

@@ -216,7 +216,7 @@ def get(server: Server, path: str, **headers: str) -> tuple[str, str]:
 def test_a_page_has_the_requested_language_and_the_browser_remembers_it(server: Server) -> None:
     page, cookie = get(server, f"/?lang={TAG}")
     assert f'<html lang="{TAG}" dir="ltr"' in page
-    assert f"<title>{pseudo('Quorumscope')}</title>" in page
+    assert f" · {pseudo('Quorumscope')}</title>" in page
     assert cookie.startswith(f"lang={TAG};")
     assert "Max-Age=31536000" in cookie
     assert "SameSite=Lax" in cookie

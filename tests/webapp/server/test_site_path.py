@@ -25,7 +25,7 @@ def test_everything_on_a_page_is_below_the_path(below_path: Server) -> None:
     assert "Path=/quorumscope;" in home.headers["set-cookie"]
     links = re.findall(r'(?:href|src)="([^"#?][^"]*)"', home.text)
     assert links
-    assert not [link for link in links if not link.startswith("/quorumscope/")]
+    assert not [link for link in links if not link.startswith(("/quorumscope/", own))]
     (icon,) = {link for link in links if link.endswith("icon.svg")}
     assert "immutable" in fetch(below_path, icon).headers["cache-control"]
     assert f"<title>{own}join/KDM4TR</title>" in fetch(below_path, "/quorumscope/join/kdm4tr/qr.svg").text

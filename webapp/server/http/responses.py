@@ -1,19 +1,21 @@
 """HTTP responses: pages, JSON, streams of JSON lines, and errors."""
 
+import hashlib
 import zlib
-from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
+from collections.abc import Generator, Iterable, Iterator, Mapping
 from itertools import chain
 from typing import Any
 
 import msgspec
-from flask import Response, render_template, request
+from flask import Response, render_template, request, url_for
 from werkzeug.exceptions import HTTPException
 
 from engine.model.outcomes import Refused
 from webapp import __version__
-from webapp.i18n.catalog import Language, all_words, sentence
+from webapp.i18n.catalog import ENGLISH, LANG, Language, all_words, sentence
 from webapp.i18n.languages import current_language
 from webapp.server.endpoints import NDJSON, error_body, translated
+from webapp.server.http.security import address
 from webapp.server.http.static_files import assets
 from webapp.server.jobs import first
 from webapp.server.jobs.plugins import described_protocols
@@ -21,47 +23,55 @@ from webapp.server.requests import http_status
 from webapp.server.site import site
 
 # While ``webapp.static_site`` renders a page, the WSGI environment has what the templates need under this name.
-# Pages add their scripts to its set ``scripts``, so that they get bundled.
 SERVERLESS = "quorumscope.serverless"
 
 
-def page(
-    name: str,
-    boot: Mapping[str, Any] = {},
-    *,
-    script: str | None = None,
-    is_needed: Callable[[str], bool] = bool,
-    **values: Any,
-) -> str:
-    """Render templates/NAME.html with these values. Browsers load its script and all of its ``modules`` in parallel.
+def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, **values: Any) -> str:
+    """Render templates/NAME.html with these values. Browsers load its script and its texts in parallel.
 
     Args:
         boot: The initial data for the script.
         script: The script is static/js/SCRIPT_page.js. By default, it has the page's name.
-        is_needed: Whether the script needs the text with a code from the start. By default, it gets all of its texts.
     """
-    template, entry = f"{name}.html", f"js/{script or name}_page.js"
-    words, serverless = all_words(current_language()), request.environ.get(SERVERLESS)
-    boot = {
-        **boot,
-        **site().boot,
-        # Without a server, all pages share one script that has the words.
-        "words": {} if serverless else {code: text for code, text in words_of(entry).items() if is_needed(code)},
-        "protocols": described_protocols(),
-        "version": __version__,
-    }
-    if serverless:
-        serverless["scripts"].add(entry)
-    modules = assets.modules(entry)
+    script, language, serverless = script or name, current_language(), request.environ.get(SERVERLESS)
+    boot = {**boot, **site().boot, "protocols": described_protocols(), "version": __version__}
+    version, _ = texts_of(script, language)
     return render_template(
-        template, boot=boot, words=words, version=__version__, modules=modules, serverless=serverless, **values
+        f"{name}.html",
+        boot=boot,
+        words=all_words(language),
+        version=__version__,
+        modules=assets.modules(f"js/{script}_page.js"),
+        texts_url=url_for("server.texts", version=version, language=language.code, script=script),
+        serverless=serverless,
+        is_public=request.path[1:] in site().public_pages,
+        public_url=public_url,
+        picture_url=_picture_url,
+        **values,
     )
 
 
-def words_of(entry: str) -> dict[str, str]:
-    """Return the texts that a script may ever need, in the language of the request."""
-    topics = assets.topics(entry) | site().topics
-    return {code: text for code, text in all_words(current_language()).items() if code.partition(".")[0] in topics}
+def public_url(path: str, language: Language = ENGLISH) -> str | None:
+    """Return the full URL of a path below the site's own. Return None if a static site doesn't know its address."""
+    if serverless := request.environ.get(SERVERLESS):
+        return serverless["public_url"](path, language)
+    top = address("server.robots").removesuffix("robots.txt")
+    return top + path + ("" if language.code == ENGLISH.code else f"?{LANG}={language.code}")
+
+
+def _picture_url(name: str) -> str | None:
+    """Return the URL of a picture in static/, or None if there's none, as for a site's own lessons."""
+    return url_for("static", filename=name) if name in assets.files() else None
+
+
+def texts_of(script: str, language: Language) -> tuple[str, bytes]:
+    """Return a hash of all texts that a page's script may ever need, and a script that has them."""
+    topics = assets.topics(f"js/{script}_page.js") | site().topics | {"local"}
+    if (known := (topics, language.code)) not in site().texts:
+        words = {code: text for code, text in all_words(language).items() if code.partition(".")[0] in topics}
+        content = b"window.quorumscopeWords = %b;\n" % msgspec.json.encode(words)
+        site().texts[known] = hashlib.sha256(content).hexdigest()[:12], content
+    return site().texts[known]
 
 
 def failed_page(error: HTTPException) -> tuple[str, int]:

@@ -69,7 +69,7 @@ def guard_pages(app: Flask, settings: ServerSettings) -> None:
     }
     app.before_request(check_origin)
     app.add_template_global(is_embeddable)
-    app.add_template_global(allow_inline, "allow_inline")
+    app.add_template_global(allow_inline)
 
     @app.after_request
     def add_headers(response: Response) -> Response:

@@ -1,33 +1,33 @@
 """Serve static files. Their URLs change with the content, so browsers can cache them forever.
 
-A page needs more than 80 of them, and a whole class may open it within a minute. So ``StaticCache`` answers most
-requests from memory, before any other code handles them.
+A whole class may open a page within a minute. So ``StaticCache`` answers most requests from memory, before any other
+code handles them.
 """
 
-import hashlib
 import mimetypes
 import os
+import posixpath
 import re
 import time
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
-from flask import Flask, Response, send_from_directory, url_for
+from flask import Flask, Response, abort, send_file
 from flask_compress import Compress
 
-from webapp.paths import STATIC
+from webapp.bundles import CannotBundle, bundles_of
+from webapp.paths import BUNDLES, STATIC
 
-# Matches the imports of a module. Those in comments don't match, because they don't start a line.
-_IMPORT = re.compile(r"""^(?:import(?:[\s\w*{},$]+from)?|export[\s\w*{},$]+from)\s*["']([^"']+)["']""", re.M)
-# Also matches modules that are loaded on demand, but not types: ``import("./app.js").Boot``.
-_ANY_IMPORT = re.compile(rf"""{_IMPORT.pattern}|\bimport\("([^"]+)"\)(?!\.[A-Z])""", re.M)
 # Matches the first part of a text's code: "share.copy", or `note.${code}`.
 _TOPIC = re.compile(r"""["`](\w+)\.""")
-# Matches a comment that starts a line, or JSDoc inside a line. A test makes sure that no string looks like one.
-_COMMENT = re.compile(rb"^ *(?://[^\n]*|/\*.*?\*/)|/\*\* .*?\*/ ?", re.M | re.S)
+# Matches what a bundle imports at its start, and also what it loads on demand.
+_IMPORT = re.compile(r'\b(?:from|import)"(\.[^"]+)"')
+_ANY_IMPORT = re.compile(r'\b(?:from|import\(?)"(\.[^"]+)"')
 
 PREFIX = "/static/"
+# Bundles have the paths of their sources, below this one.
+BUNDLED = "bundles/"
 
 FOREVER = f"public, max-age={365 * 24 * 3600}, immutable"
 
@@ -45,79 +45,67 @@ _PARTIAL = ("HTTP_RANGE", "HTTP_IF_RANGE", "QUERY_STRING")
 
 
 class Assets:
-    """The files of a folder. Results are cached until a file changes."""
+    """The files of a folder, and their bundles. Results are cached until a file changes."""
 
-    def __init__(self, folder: Path, refresh_every_s: float = REFRESH_EVERY_S) -> None:
+    def __init__(self, folder: Path, bundles: Path = BUNDLES, refresh_every_s: float = REFRESH_EVERY_S) -> None:
         self._folder = folder
+        self._bundles = bundles
         self._refresh_every_s = refresh_every_s
         self._refreshed_s = -refresh_every_s
-        self._files: dict[str, tuple[int, int]] = {}
+        self._stamps: dict[str, tuple[int, int]] = {}
+        self._files: dict[str, Path] = {}
+        self._failure: tuple[dict[str, tuple[int, int]], str] | None = None
         self._version = ""
-        self._modules: dict[str, list[str]] = {}
-        self._topics: dict[tuple[str, bool], set[str]] = {}
+        self._modules: dict[tuple[str, re.Pattern[str]], list[str]] = {}
+        self._topics: dict[str, frozenset[str]] = {}
 
     def version(self) -> str:
-        """Return a hash of all files."""
+        """Return a hash of all files. Like all methods, it raises CannotBundle."""
         self._refresh()
         return self._version
 
-    def modules(self, entry: str) -> list[str]:
-        """Return the paths of a module and everything it imports, directly or indirectly."""
+    def files(self) -> dict[str, Path]:
+        """Return all files by the path that they're served at."""
         self._refresh()
-        if entry not in self._modules:
-            self._modules[entry] = self._imported(entry, _IMPORT)
-        return self._modules[entry]
+        return self._files
 
-    def topics(self, entry: str, *, at_start: bool = False) -> set[str]:
-        """Return the first parts of the text codes that a module names, or any module that it may ever load.
+    def modules(self, entry: str, imports: re.Pattern[str] = _IMPORT) -> list[str]:
+        """Return the paths of a script's bundle, and of the files that it needs from the start."""
+        files = self.files()
+        if (entry, imports) not in self._modules:
+            found = [BUNDLED + entry]
+            # The list grows while imports are found.
+            for name in found:
+                targets = imports.findall(files[name].read_text(encoding="utf-8"))
+                paths = (posixpath.normpath(f"{name}/../{target}") for target in targets)
+                found += [path for path in dict.fromkeys(paths) if path not in found]
+            self._modules[entry, imports] = found
+        return self._modules[entry, imports]
 
-        With ``at_start``, leave out the modules that are loaded on demand.
-        """
-        self._refresh()
-        if (entry, at_start) not in self._topics:
-            names = self._imported(entry, _IMPORT if at_start else _ANY_IMPORT)
-            texts = [(self._folder / name).read_text(encoding="utf-8") for name in names]
-            self._topics[entry, at_start] = {topic for text in texts for topic in _TOPIC.findall(text)}
-        return self._topics[entry, at_start]
-
-    def libraries(self) -> dict[str, str]:
-        """Return the installed libraries in ``vendor`` by their import names."""
-        self._refresh()
-        files = (name for name in self._files if name.startswith("vendor/") and name.endswith(".js"))
-        return {name.removeprefix("vendor/").removesuffix(".js"): name for name in files}
-
-    def has(self, name: str) -> bool:
-        """Return True if the folder contains a file with exactly this path."""
-        self._refresh()
-        return name in self._files
+    def topics(self, entry: str) -> frozenset[str]:
+        """Return the first parts of the text codes that a script names, or any code that it may ever load."""
+        names = self.modules(entry, _ANY_IMPORT)
+        if entry not in self._topics:
+            texts = (self._files[name].read_text(encoding="utf-8") for name in names)
+            self._topics[entry] = frozenset(topic for text in texts for topic in _TOPIC.findall(text))
+        return self._topics[entry]
 
     def _refresh(self) -> None:
-        now_s = time.monotonic()
-        if now_s - self._refreshed_s < self._refresh_every_s:
+        if time.monotonic() - self._refreshed_s < self._refresh_every_s:
             return
-        self._refreshed_s = now_s
-        files = dict(_stamps(str(self._folder), ""))
-        if files != self._files:
-            content = hashlib.sha256()
-            for name in files:
-                content.update(name.encode() + b"\0" + (self._folder / name).read_bytes() + b"\0")
-            self._files, self._version, self._modules, self._topics = files, content.hexdigest()[:12], {}, {}
-
-    def _imported(self, entry: str, imports: re.Pattern[str]) -> list[str]:
-        found: list[str] = []
-        left, libraries = [entry], self.libraries()
-        while left:
-            name = left.pop(0)
-            file = self._folder / name
-            if name in found or not file.is_file():
-                continue
-            found.append(name)
-            for target in map("".join, imports.findall(file.read_text(encoding="utf-8"))):
-                if target.startswith("."):
-                    left.append(os.path.normpath(Path(name).parent / target))
-                elif target in libraries:
-                    left.append(libraries[target])
-        return found
+        stamps = dict(_stamps(str(self._folder), ""))
+        if self._failure and stamps == self._failure[0]:
+            raise CannotBundle(self._failure[1])
+        if stamps != self._stamps or not (self._bundles / self._version).is_dir():
+            try:
+                bundles = bundles_of(self._folder, self._bundles)
+            except CannotBundle as error:
+                self._failure = stamps, str(error)
+                raise
+            self._files = {name: self._folder / name for name in stamps}
+            self._files |= {BUNDLED + name: bundles / name for name, _ in _stamps(str(bundles), "")}
+            self._stamps, self._version, self._modules, self._topics = stamps, bundles.name, {}, {}
+        self._refreshed_s = time.monotonic()
 
 
 def _stamps(folder: str, prefix: str) -> Iterator[tuple[str, tuple[int, int]]]:
@@ -134,11 +122,6 @@ def _stamps(folder: str, prefix: str) -> Iterator[tuple[str, tuple[int, int]]]:
 assets = Assets(STATIC)
 
 
-def without_comments(source: bytes) -> bytes:
-    """Return a script or a style sheet without most comments. Lines keep their numbers, for error messages."""
-    return _COMMENT.sub(lambda comment: b"\n" * comment[0].count(b"\n"), source)
-
-
 def serve_assets(app: Flask) -> None:
     """Serve the files as the endpoint ``static``, and compress responses where it helps."""
     # Python only knows this type if the system does.
@@ -146,24 +129,24 @@ def serve_assets(app: Flask) -> None:
 
     @app.get(f"{PREFIX}<version>/<path:filename>")
     def static(version: str, filename: str) -> Response:
-        response = send_from_directory(STATIC, filename, conditional=False)
+        response = send_file(assets.files().get(filename) or abort(404), conditional=False)
         # Read the whole file, so that it can be compressed and cached.
         response.direct_passthrough = False
         response.make_sequence()
-        # Comments would be a third of what a first visit loads. The libraries' comments are their licenses.
-        if filename.startswith(("js/", "css/")):
-            response.set_data(without_comments(response.get_data()))
         response.headers["Cache-Control"] = FOREVER if version == assets.version() else "no-cache"
         return response
+
+    @app.errorhandler(CannotBundle)
+    def show_error(error: CannotBundle) -> Response:
+        """Show a contributor what's wrong with a file. The usual error page would need the bundles."""
+        return Response(str(error), 500, mimetype="text/plain")
 
     @app.url_defaults
     def add_version(endpoint: str, values: dict[str, object]) -> None:
         if endpoint == "static":
             values.setdefault("version", assets.version())
-
-    @app.context_processor
-    def add_libraries() -> dict[str, dict[str, str]]:
-        return {"libraries": {name: url_for("static", filename=file) for name, file in assets.libraries().items()}}
+            if (bundled := f"{BUNDLED}{values.get('filename')}") in assets.files():
+                values["filename"] = bundled
 
     app.config.update(COMPRESS_MIMETYPES=_COMPRESSED, COMPRESS_ALGORITHM=["br", "gzip"], COMPRESS_BR_LEVEL=5)
     Compress(app)
@@ -198,6 +181,5 @@ class StaticCache:
         version, _, name = path.removeprefix(PREFIX).partition("/")
         if version != self._version:
             self._version, self._cached = version, {}
-        # Cache only the normal form of a path, because there are countless ways to write it.
-        if self._assets.has(name) and (encodings in self._cached or len(self._cached) < ENCODINGS_MAX):
+        if name in self._assets.files() and (encodings in self._cached or len(self._cached) < ENCODINGS_MAX):
             self._cached.setdefault(encodings, {})[path] = answer

@@ -1,17 +1,18 @@
-"""The server's own URLs: for proxies, monitoring, and the operator, and the files that run Python in a browser."""
+"""The server's own URLs: for proxies, monitoring, operators, and search engines, and the pages' texts and Python."""
 
 import gc
 import resource
+from urllib.parse import urlsplit
 
-from flask import Blueprint, Response, abort, request, send_from_directory
+from flask import Blueprint, Response, abort, render_template, request, send_from_directory
 from greenlet import greenlet
 from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 
 from webapp import __version__
 from webapp.paths import lab_runtime
-from webapp.server import DOCTOR
+from webapp.server import DOCTOR, SOCKETS
 from webapp.server.http import responses
-from webapp.server.http.static_files import FOREVER
+from webapp.server.http.static_files import BUNDLED, FOREVER, assets
 from webapp.server.logs import changed_settings
 from webapp.server.monitoring import PREFIX, VALID_S, Diagnosis
 from webapp.server.site import bearer_token, site
@@ -63,6 +64,33 @@ def doctor() -> Response:
     open_files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     host, settings = request.headers.get("Host", ""), changed_settings(site().settings)
     return responses.json(Diagnosis(__version__, host, addresses, open_files, settings))
+
+
+@blueprint.get("/sitemap.xml")
+def sitemap() -> Response:
+    """List the public pages in all languages."""
+    languages = site().app.extensions["languages"]
+    urls = [responses.public_url(path, language) for language in languages for path in site().public_pages]
+    return Response(render_template("server/sitemap.xml", urls=urls), mimetype="application/xml")
+
+
+@blueprint.get("/robots.txt")
+def robots() -> Response:
+    """Keep crawlers from opening rooms. All pages stay allowed, or crawlers would never see their ``noindex``."""
+    sitemap = responses.public_url("sitemap.xml") or ""
+    sockets = urlsplit(sitemap).path.removesuffix("/sitemap.xml") + SOCKETS
+    return Response(f"User-agent: *\nDisallow: {sockets}\nSitemap: {sitemap}\n", mimetype="text/plain")
+
+
+@blueprint.get("/words/<version>/<language>/<path:script>.js")
+def texts(version: str, language: str, script: str) -> Response:
+    """Send the texts of a page's script. Their URL changes with them, so browsers can cache them forever."""
+    known = next((one for one in site().app.extensions["languages"] if one.code == language), None)
+    if known is None or f"{BUNDLED}js/{script}_page.js" not in assets.files():
+        abort(404)
+    current, content = responses.texts_of(script, known)
+    caching = FOREVER if version == current else "no-cache"
+    return Response(content, mimetype="text/javascript", headers={"Cache-Control": caching})
 
 
 @blueprint.get("/python")

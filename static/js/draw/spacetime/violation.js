@@ -7,6 +7,7 @@
  */
 import { listed, t, textOr, withClientNames } from "../../lib/words.js";
 import { CHIP, caption } from "../../model/caption.js";
+import { reads } from "../../model/operations.js";
 import { pictureOf, valuesOf } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
 
@@ -23,16 +24,17 @@ export function violationCaption(shown) {
   if (verdict?.word !== "violated" || !isNews) return null;
   const facts = withClientNames(verdict.facts);
   const [second, first] = verdict.witness.map((id) => shown.timeline.at("operation", id, shown.at_us));
-  if (verdict.code === "new_old_inversion" && first?.type === "read" && second && first.client === second.client) {
+  if (verdict.code === "new_old_inversion" && first && reads(first.type) && second && first.client === second.client) {
     const write = shown.timeline.at("operation", first.write ?? "", second.invoked_us);
     const values = [first, second].flatMap((one) => valuesOf(one, pictureOf(shown).toValue));
     const records = shown.timeline.all("record", second.responded_us ?? shown.at_us).map(([, record]) => record);
     const nodes = listed(records.flatMap((record) => (record.write === first.write ? record.node : [])).sort(inOrder));
     const why = write?.outcome === "pending" && nodes && t("spacetime.inversion.pending", { ...facts, nodes });
+    const isMajority = [first, second].every(({ via, needed }) => !via && 2 * needed > shown.scene.cluster.n);
     if (values.length === 2)
       return caption(
         t("spacetime.inversion", { ...facts, newer: CHIP, value: CHIP }),
-        [t("spacetime.inversion.detail", facts), why],
+        [t(`spacetime.inversion.${isMajority ? "majority" : "detail"}`), why],
         values,
       );
   }

@@ -6,10 +6,9 @@
  * @import { VerdictState } from "../../wire.js"
  */
 import { html, nothing, render } from "lit";
-import { withWords } from "../../lib/boot.js";
 import { byId, setText } from "../../lib/dom.js";
 import { showRow } from "../../lib/rows.js";
-import { hasText, milliseconds, t, withClientNames } from "../../lib/words.js";
+import { milliseconds, t, withClientNames } from "../../lib/words.js";
 import { what } from "../../model/descriptions.js";
 import { talliesOf } from "../../model/statistics.js";
 
@@ -58,8 +57,6 @@ export class Verdict {
       html`<span class="sign" aria-hidden="true">${SIGNS[word]}</span> <span class="text">${title}</span>`,
       this.chip,
     );
-    // Most runs never need the reasons, so they come later.
-    if (!hasText(`check.${code}`)) return void withWords().then(() => hasText(`check.${code}`) && this.app.redraw());
     const sentence = isDespiteStale(word, { timeline, at_us })
       ? t("verdict.either_order")
       : t(`check.${code}`, withClientNames(facts));

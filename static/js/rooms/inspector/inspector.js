@@ -9,7 +9,6 @@
  */
 
 import { selectedSide } from "../../app.js";
-import { withWords } from "../../lib/boot.js";
 import { byId, hasModifier, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
@@ -79,10 +78,7 @@ export class Inspector {
 
   async load() {
     if (this.things) return;
-    const [{ THINGS }, { Why }] = await Promise.all([
-      withWords(import("./inspector_things.js")),
-      withWords(import("./why.js")),
-    ]);
+    const [{ THINGS }, { Why }] = await Promise.all([import("./inspector_things.js"), import("./why.js")]);
     this.things = THINGS;
     this.why ??= new Why(this.app);
     this.app.redraw();

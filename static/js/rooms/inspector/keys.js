@@ -8,7 +8,6 @@
  * @import { Thing } from "../../model/selection.js"
  * @import { Travel } from "../time/time.js"
  */
-import { withWords } from "../../lib/boot.js";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId, hasModifier } from "../../lib/dom.js";
 import { showRow } from "../../lib/rows.js";
@@ -89,7 +88,7 @@ export function startKeys(app, travel) {
   startDialog(
     "keys-dialog",
     "open-keys",
-    () => void withWords(import("./keys_help.js")).then(({ showKeys }) => showKeys(PAGE_KEYS, THING_KEYS)),
+    () => void import("./keys_help.js").then(({ showKeys }) => showKeys(PAGE_KEYS, THING_KEYS)),
   );
   const field = byId("single-keys", HTMLInputElement);
   field.checked = root.dataset.keys === "on";
@@ -114,7 +113,7 @@ function pressOn(app, thing, key) {
     return true;
   }
   if (!(key in THING_KEYS[thing.kind])) return false;
-  void withWords(import("./thing_actions.js")).then(({ performKey }) => performKey(app, thing, key));
+  void import("./thing_actions.js").then(({ performKey }) => performKey(app, thing, key));
   return true;
 }
 

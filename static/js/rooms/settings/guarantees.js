@@ -9,11 +9,9 @@
  */
 
 import { html, keyed, nothing } from "lit";
-import { withWords } from "../../lib/boot.js";
 import { byId } from "../../lib/dom.js";
 import { fetchAnswer } from "../../lib/http.js";
 import { hasLeaderQuorum, ownerOf, uses } from "../../lib/protocols.js";
-import { loadStyles } from "../../lib/styles.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
@@ -32,7 +30,6 @@ export class GuaranteesCard {
     this.settings = settings;
     this.isLinked = isLinked;
     this.root = byId("guarantees", HTMLElement);
-    this.styled = loadStyles("guarantees");
     /** The latest settings, as URL parameters. */
     this.query = "";
     /**
@@ -79,7 +76,7 @@ export class GuaranteesCard {
   /** @param {ClusterState} cluster */
   async load(cluster) {
     const { query } = this;
-    const [answer] = await Promise.all([fetchAnswer(`guarantees?${query}`, {}), this.styled]);
+    const answer = await fetchAnswer(`guarantees?${query}`, {});
     if (query !== this.query) return;
     this.shown = { ...answer, cluster };
     this.render();
@@ -107,7 +104,7 @@ export class GuaranteesCard {
     };
     report(t("guarantees.searching", {}, 0));
     try {
-      const { CounterexampleDialog } = await withWords(import("../analysis/counterexample.js"));
+      const { CounterexampleDialog } = await import("../analysis/counterexample.js");
       this.counterexample ??= new CounterexampleDialog(this.app);
       const query = `guarantee=${row.guarantee}${caveat && `&caveat=${caveat}`}&${queryOf(this.settings, cluster)}`;
       let last;
@@ -165,7 +162,9 @@ export class GuaranteesCard {
     const button = (caveat = "") => {
       const isBusy = search?.stop && search.caveat === caveat;
       const label = t(isBusy ? "guarantees.cancel" : holds === "unproven" ? "guarantees.search" : "guarantees.show");
-      return html`<button class="to" type="button" aria-describedby="guarantee-${name}${caveat}"
+      // Several rows have this button, so its name includes what it shows.
+      const id = `guarantee-${name}${caveat}`;
+      return html`<button class="to" id="${id}-button" type="button" aria-labelledby="${id}-button ${id}"
         @click=${() => (isBusy ? this.cancel() : this.showMe(row, cluster, caveat))}>${label}</button>`;
     };
     const caveats = row.caveats.map(

@@ -4,25 +4,21 @@
  * @import { App, Boot, Part } from "../../app.js"
  */
 import { html } from "lit";
-import { withWords } from "../../lib/boot.js";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId, setText } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { t, textOr } from "../../lib/words.js";
+import { t } from "../../lib/words.js";
 
 /** @implements {Part} */
 export class Scenarios {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    /** Whether it has asked for the texts of other scenarios. */
-    this.wantsWords = false;
     this.list = byId("scenario-list", HTMLElement);
     this.find = byId("scenario-find", HTMLInputElement);
     this.dialog = startDialog("scenarios", "scenario", () => {
       this.find.value = "";
       this.fill();
-      void withWords().then(() => this.fill());
       // On a touch screen, the focus would only open the keyboard.
       if (matchMedia("(pointer: fine)").matches) this.find.focus();
     });
@@ -32,9 +28,9 @@ export class Scenarios {
 
   fill() {
     const query = this.find.value.trim().toLowerCase();
-    const found = this.app.boot.scenarios
-      .map(completed)
-      .filter(({ name, title, claim }) => `${name} ${title} ${claim}`.toLowerCase().includes(query));
+    const found = this.app.boot.scenarios.filter(({ name, title, claim }) =>
+      `${name} ${title} ${claim}`.toLowerCase().includes(query),
+    );
     show(
       found.length ? found.map((scenario) => this.item(scenario)) : html`<li class="soft">${t("scenario.none")}</li>`,
       this.list,
@@ -70,20 +66,12 @@ export class Scenarios {
 
   draw() {
     const { boot, joined } = this.app;
-    const scenario = boot.scenarios.find(({ name }) => name === joined?.scenario);
+    const scenario = boot.scenarios.find(
+      ({ name }) => name === (joined?.scenario ?? (boot.first_frame && boot.scenario)),
+    );
     byId("about", HTMLElement).hidden = !scenario || scenario === boot.scenarios[0];
-    const { title, claim, text } = scenario ? completed(scenario) : { title: joined?.title ?? "", claim: "", text: "" };
-    if (scenario && !text && !this.wantsWords) {
-      this.wantsWords = true;
-      void withWords().then(() => this.app.redraw());
-    }
+    const { title, claim, text } = scenario ?? { title: joined?.title ?? "", claim: "", text: "" };
     const texts = { "scenario-name": title, "about-title": title, "about-claim": claim, "about-text": text };
     for (const [id, shown] of Object.entries(texts)) setText(byId(id, HTMLElement), shown);
   }
-}
-
-/** Add the texts that come later. @param {Boot["scenarios"][number]} scenario */
-function completed(scenario) {
-  const { name, claim, text } = scenario;
-  return { ...scenario, claim: claim || textOr(`claim.${name}`, ""), text: text || textOr(`text.${name}`, "") };
 }

@@ -3,7 +3,6 @@
  *
  * @import { App, Part, View } from "../../app.js"
  */
-import { withWords } from "../../lib/boot.js";
 import { byId, setText } from "../../lib/dom.js";
 import { uses } from "../../lib/protocols.js";
 import { t, textOr } from "../../lib/words.js";
@@ -27,7 +26,7 @@ export class StrategySwitch {
     const changes = { strategy, ...(cluster && !uses({ strategy }, "n") && { n: cluster.nodes }) };
     const answer = await this.requested.send(changes);
     if (answer?.error?.code !== "not_portable") return;
-    const { startOver } = await withWords(import("./more_settings.js"));
+    const { startOver } = await import("./more_settings.js");
     await this.requested.send(changes, startOver(app, changes));
   }
 

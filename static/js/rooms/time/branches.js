@@ -4,7 +4,6 @@
  * @import { App, Part } from "../../app.js"
  * @import { Branch } from "../../wire.js"
  */
-import { withWords } from "../../lib/boot.js";
 import { startDialog } from "../../lib/dialogs.js";
 import { byId, setText } from "../../lib/dom.js";
 import { milliseconds, t } from "../../lib/words.js";
@@ -32,7 +31,7 @@ export class Branches {
 
   async open() {
     setText(byId("branch-off", HTMLElement), t("branches.off", { ms: milliseconds(this.app.playhead.now()) }));
-    const { BranchTree } = await withWords(import("./branch_tree.js"));
+    const { BranchTree } = await import("./branch_tree.js");
     this.tree ??= new BranchTree(this.app, this.dialog);
     this.tree.show(this.branches);
     await this.refresh();

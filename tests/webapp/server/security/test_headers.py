@@ -32,7 +32,6 @@ PAGES = (
     "my-cluster",
     "incidents",
     "incidents/hint-window/fix",
-    "why-your-read-was-old",
     "lessons/quiz?seed=1",
     "teach",
     "join/kdm4tr",
@@ -81,7 +80,8 @@ def check_page(page: html.HtmlElement) -> None:
     for element in page.iter():
         names = [name for name in element.attrib if name == "style" or name.startswith("on")]
         assert not names, html.tostring(element)[:200]
-        for name in ("href", "src", "action"):
+        # Browsers don't load a canonical link.
+        for name in ("href", "src", "action") if element.get("rel") != "canonical" else ():
             assert not re.match(r"\s*(javascript|data|//|http:)", element.get(name, "")), html.tostring(element)[:200]
 
 

@@ -1,0 +1,67 @@
+/** The essay. Its first figure comes with the page, and the others follow in one file. */
+import { byId, createElement, setText } from "../lib/dom.js";
+import { startReadingPage } from "../lib/theme.js";
+import { t } from "../lib/words.js";
+import { Figure } from "./figure.js";
+import { startRealHistory } from "./real_history.js";
+
+/** @type {{ opening: import("./clips.js").Recording }} */
+const boot = startReadingPage();
+const rootOf = (/** @type {string} */ name) =>
+  /** @type {HTMLElement} */ (document.querySelector(`[data-figure=${name}]`));
+
+new Figure(rootOf("opening"), boot.opening).addStage();
+requestAnimationFrame(() =>
+  setTimeout(() => {
+    startContents();
+    startRealHistory(rootOf("real"));
+    void startFigures();
+  }),
+);
+
+async function startFigures() {
+  try {
+    const recordings = await (await fetch(String(byId("main", HTMLElement).dataset.figures))).json();
+    for (const [name, recording] of Object.entries(recordings)) {
+      const figure = new Figure(rootOf(name), recording);
+      const whenNear = new IntersectionObserver(
+        (entries) => !figure.stage && entries.some(({ isIntersecting }) => isIntersecting) && figure.addStage(),
+        { rootMargin: "50%" },
+      );
+      whenNear.observe(figure.root);
+      // One section in each frame lets clicks on the first figure through.
+      figure.root.closest("section")?.classList.add("loaded");
+      await new Promise(requestAnimationFrame);
+    }
+  } catch (error) {
+    for (const root of document.querySelectorAll("[data-figure]:not(.live)"))
+      root.prepend(createElement("p", "caption", t("essay.offline")));
+    throw error;
+  } finally {
+    for (const section of document.querySelectorAll("section")) section.classList.add("loaded");
+  }
+}
+
+/** The contents are a rail in the margin, or else a bar that opens. Both show where the reader is. */
+function startContents() {
+  const details = byId("essay-contents", HTMLDetailsElement);
+  const links = [...details.querySelectorAll("a")];
+  const [title, place] = /** @type {[HTMLElement, HTMLElement]} */ ([...details.querySelectorAll("summary > *")]);
+  const usual = title.textContent;
+  const wide = matchMedia("(width > 75rem)");
+  const fold = () => {
+    details.open = wide.matches;
+  };
+  const mark = () => {
+    const now = links.findLastIndex(
+      ({ hash }) => byId(hash.slice(1), HTMLElement).getBoundingClientRect().top < innerHeight * 0.4,
+    );
+    for (const [i, link] of links.entries()) link.ariaCurrent = i === now ? "location" : null;
+    setText(title, links[now]?.textContent ?? usual);
+    setText(place, now < 0 ? "" : t("essay.place", { number: now + 1, count: links.length }));
+  };
+  wide.addEventListener("change", fold);
+  for (const link of links) link.addEventListener("click", fold);
+  addEventListener("scroll", mark, { passive: true });
+  fold();
+}

@@ -1,0 +1,284 @@
+/**
+ * A figure of the essay: a caption, the stage, and controls. Each click plays a recorded clip, which also has the
+ * caption and the next controls.
+ *
+ * @import { Operation, Picture, Reply } from "../model/picture_types.js"
+ * @import { Value } from "../model/values.js"
+ * @import { Button, Clip, ClipFacts, Recording } from "./clips.js"
+ */
+import { html, nothing } from "lit";
+import { Stage } from "../draw/stage.js";
+import { valueChip, valueShape } from "../draw/values.js";
+import { createElement } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { show } from "../lib/templates.js";
+import { listed, t } from "../lib/words.js";
+import { CHIP } from "../model/caption.js";
+import { outcomeName } from "../model/descriptions.js";
+import { pictureOf } from "../model/picture.js";
+import { sceneAt } from "../model/scene.js";
+import { Selection } from "../model/selection.js";
+import { VALUES, valuesText } from "../model/values.js";
+import { drawCaption } from "../rooms/analysis/caption.js";
+import { Clips, endOf, momentOf } from "./clips.js";
+
+/** How many of Ben's reads fit on a phone. */
+const READS_MAX = 3;
+
+export class Figure {
+  /** @param {HTMLElement} root @param {Recording} recording */
+  constructor(root, recording) {
+    this.root = root;
+    this.recording = recording;
+    this.clips = new Clips(recording);
+    /** @type {Clip} */
+    this.clip = recording.clips[0];
+    this.timeline = this.clips.timelineOf(this.clip);
+    /** Where the clip is; null: at its end. @type {ReturnType<typeof momentOf>} */
+    this.moment = null;
+    /** The moves so far. @type {string[]} */
+    this.moves = [];
+    /** The moves that were offered before this clip. Others would give its ending away. @type {string[]} */
+    this.known = [];
+    /** @type {{ value: Value, isWrong: boolean }[]} */
+    this.reads = [];
+    /** Drawing takes a while, so it waits until the figure is near the screen. @type {Stage | null} */
+    this.stage = null;
+    /** What the stage shows. @type {import("../model/picture_types.js").Shown | null} */
+    this.shown = null;
+    /** Draws the next frame of this clip. @type {FrameRequestCallback | null} */
+    this.animation = null;
+    this.caption = Object.assign(createElement("p", "caption"), { ariaLive: "polite" });
+    this.box = createElement("div", "stage");
+    this.summary = createElement("p", "unseen");
+    this.controls = createElement("div", "figure-controls");
+    this.link = createElement("a", "figure-link", t("essay.continue"));
+    this.sliders = [...root.querySelectorAll("input")];
+    root.prepend(this.caption, this.box, this.summary);
+    root.append(this.controls, this.link);
+    root.addEventListener("input", () => this.slide());
+    root.classList.add("live");
+    this.restart();
+  }
+
+  /** The clip whose moves and buttons apply now. */
+  get menu() {
+    return this.recording.is_menu ? this.recording.clips[0] : this.clip;
+  }
+
+  addStage() {
+    this.stage ??= new Stage(
+      this.box,
+      {
+        switchOf: (node) => (this.offers(node) ? () => this.play(node) : null),
+        onResize: () => this.draw(),
+      },
+      { isPicture: true },
+    );
+    this.shown = null;
+    this.draw();
+  }
+
+  /** @param {string} move */
+  offers(move) {
+    return move in this.menu.next && (!this.moment || this.known.includes(move));
+  }
+
+  restart() {
+    this.moves = [];
+    this.reads = [];
+    this.load(this.recording.clips[0]);
+    this.finish();
+  }
+
+  slide() {
+    // Neither quorum can be larger than the cluster.
+    for (const slider of this.sliders) {
+      slider.value = String(Math.min(slider.valueAsNumber, Number(this.sliders[0]?.value)));
+      slider.closest("label")?.querySelector("b > span")?.replaceChildren(slider.value);
+    }
+    this.play(this.sliders.map(({ value }) => value).join(" "));
+  }
+
+  /** @param {string} move */
+  play(move) {
+    // A click never has to wait for the last one.
+    if (this.moment) this.finish();
+    const { next } = this.menu;
+    const turns = next[move] ?? [];
+    const clip = this.clips.all[turns[this.moves.filter((one) => one === move).length % turns.length] ?? -1];
+    if (!clip) return;
+    this.moves.push(move);
+    this.known = Object.keys(next);
+    this.load(clip);
+    /** @type {number | undefined} */
+    let began_ms;
+    const frame = (/** @type {number | undefined} */ now_ms) => {
+      if (this.animation !== frame) return;
+      began_ms ??= now_ms;
+      this.moment = this.stage?.reducedMotion.matches ? null : momentOf(clip, (now_ms ?? 0) - (began_ms ?? 0));
+      if (!this.moment) return this.finish();
+      this.draw();
+      requestAnimationFrame(frame);
+    };
+    this.animation = frame;
+    frame(undefined);
+  }
+
+  /** @param {Clip} clip */
+  load(clip) {
+    this.clip = clip;
+    this.timeline = this.clips.timelineOf(clip);
+    void this.clips.packed(clip).then((log) => {
+      if (clip === this.clip) this.link.href = withCurrentLanguage(`run?start#${log}`);
+    });
+  }
+
+  finish() {
+    this.animation = this.moment = null;
+    const { clients, nodes } = pictureOf(this.shownAt(endOf(this.clip).until_us));
+    const isHidden = this.recording.hides_versions && !this.moves.length;
+    const told = [
+      ...nodes.map(
+        ({ id, state, values }) =>
+          `${id}: ${valuesText(values)}, ${t(`node.${state.status === "up" ? "empty" : state.status}`)}.`,
+      ),
+      ...clients.flatMap(({ name, operation: one }) =>
+        one ? `${name}: ${valuesText(one.values)}, ${outcomeName(one.outcome, one.state)}.` : [],
+      ),
+    ];
+    this.summary.textContent = isHidden ? "" : told.join(" ");
+    this.shown = null;
+    this.draw();
+  }
+
+  /** @param {number} at_us @param {string} [operation] the one to mark */
+  shownAt(at_us, operation) {
+    const { timeline, recording } = this;
+    const scene = /** @type {import("../model/scene.js").Scene} */ (sceneAt(timeline, at_us, "x"));
+    const selection = new Selection();
+    if (operation) selection.change({ kind: "operation", id: operation, isOffered: true });
+    const describe = (/** @type {Picture} */ picture) => this.describe(picture);
+    return {
+      scene,
+      timeline,
+      at_us,
+      isMoving: this.moment !== null,
+      selection,
+      hidesQuorums: !recording.has_quorums,
+      describe,
+    };
+  }
+
+  /** Leave out what the text hasn't come to yet. @param {Picture} picture @returns {Picture} */
+  describe(picture) {
+    const { clients, hides_late, hides_versions } = this.recording;
+    const inTime = (/** @type {Reply[]} */ all) => all.filter(({ status }) => !hides_late || status !== "late");
+    /** @template {{ operation: Operation | null }} T @param {T} card */
+    const withoutLate = ({ ...card }) =>
+      Object.assign(
+        card,
+        card.operation && {
+          operation: {
+            ...card.operation,
+            replies: inTime(card.operation.replies),
+            received: inTime(card.operation.received),
+          },
+        },
+      );
+    const unversioned = (/** @type {Picture["nodes"][number]} */ node) => ({
+      ...node,
+      values: node.values.map((value) => ({
+        ...value,
+        version: "",
+        ...(node.state.status === "down" && { text: "?", style: /** @type {const} */ ("none") }),
+      })),
+      standing: /** @type {const} */ ("empty"),
+    });
+    return {
+      ...picture,
+      nodes: hides_versions && !this.moves.length ? picture.nodes.map(unversioned) : picture.nodes,
+      clients: picture.clients.filter(({ id }) => clients.includes(id)).map(withoutLate),
+      coordinators:
+        picture.coordinators?.filter(({ client }) => !client || clients.includes(client)).map(withoutLate) ?? null,
+      hasNoArcs: !this.root.dataset.arcs,
+    };
+  }
+
+  draw() {
+    const { step, at_us } = this.moment ?? { step: endOf(this.clip), at_us: endOf(this.clip).until_us };
+    const { timeline, shown: before } = this;
+    const isSame = before?.timeline === timeline && timeline.changesBy(before.at_us) === timeline.changesBy(at_us);
+    this.shown = isSame ? { ...before, at_us } : this.shownAt(at_us, step.operation);
+    this.stage?.move(this.shown);
+    const read = pictureOf(this.shown).clients.at(-1)?.operation;
+    if (this.recording.lists_reads && read?.values[0] && read.id === step.operation)
+      this.reads[this.moves.length - 1] = { value: read.values[0], isWrong: read.missed !== null };
+    if (!isSame || this.caption.dataset.say !== step.say) {
+      this.caption.dataset.say = step.say;
+      drawCaption(this.caption, captionFor(step.say, step.facts));
+      this.drawControls();
+    }
+  }
+
+  drawControls() {
+    const hadFocus = this.controls.contains(document.activeElement) || this.box.contains(document.activeElement);
+    const { buttons } = this.menu;
+    const isWaiting = this.moment !== null && !buttons.every(({ move }) => this.known.includes(move));
+    const { is_menu, lists_reads } = this.recording;
+    const reads = this.reads
+      .slice(-READS_MAX)
+      .map(({ value, isWrong }) => html`<li class=${isWrong ? "wrong" : ""}>${valueChip(value)}</li>`);
+    show(
+      html`${lists_reads ? html`<div class="figure-reads">${t("essay.reads")} ${reads.length ? html`<ol>${reads}</ol>` : t("essay.no_reads")}</div>` : nothing}
+        <div class="figure-buttons">${(isWaiting ? [null] : buttons).map((one) => this.button(one))}</div>
+        <button class="button quiet figure-again" type="button" ?hidden=${!this.moves.length || (is_menu && !lists_reads)}
+          @click=${() => this.restart()}>${t("essay.again")}</button>`,
+      this.controls,
+    );
+    this.root.dataset.clip = String(this.clips.all.indexOf(this.clip));
+    this.root.ariaBusy = String(this.moment !== null);
+    // A button or a switch that has done its job is gone, and the keyboard continues from the next one.
+    const focused = /** @type {HTMLElement} */ (document.activeElement);
+    if (hadFocus && (focused.hidden || !this.root.contains(focused)))
+      /** @type {HTMLElement | null} */ (this.controls.querySelector("button:not([hidden])"))?.focus({
+        preventScroll: true,
+      });
+  }
+
+  /** @param {Button | null} button null: one that keeps the focus while the clip plays */
+  button(button) {
+    const { move = "", label = "", facts = {}, is_primary = false } = button ?? {};
+    const [before, after] = button
+      ? t(`essay.button.${label}`, { ...textsOf(facts), value: CHIP }).split(CHIP)
+      : [t("essay.watch")];
+    const value = after !== undefined && toValue(String(facts.value));
+    const press = () => {
+      if (move.startsWith("#")) location.assign(move);
+      else if (move) this.play(move);
+    };
+    const isChoice = this.recording.is_menu && !this.recording.lists_reads;
+    return html`<button class="button ${is_primary ? "primary" : ""}" type="button" data-move=${move || nothing}
+      aria-disabled=${button ? nothing : "true"} aria-pressed=${isChoice ? move === this.moves.at(-1) : nothing}
+      @click=${press}>${before}${value ? html`<span class="next-value">${valueShape(value.style)}${value.text}</span>` : nothing}${after}</button>`;
+  }
+}
+
+/** @param {string} words "plum", or "plum v2" @returns {Value} */
+function toValue(words) {
+  const [text = "", version = ""] = words.split(" ");
+  return { text, version, style: VALUES.indexOf(text) };
+}
+
+/** @param {ClipFacts} facts */
+function textsOf(facts) {
+  return Object.fromEntries(Object.entries(facts).map(([name, one]) => [name, Array.isArray(one) ? listed(one) : one]));
+}
+
+/** Return the caption with this code. @param {string} code @param {ClipFacts} [facts] */
+export function captionFor(code, facts = {}) {
+  const texts = textsOf(facts);
+  const chips = { value: `${CHIP}${facts.value}${CHIP}`, other: `${CHIP}${facts.other}${CHIP}` };
+  const parts = t(`essay.${code}`, { ...texts, ...chips }).split(CHIP);
+  return { headline: parts.map((text, i) => (i % 2 ? toValue(text) : text)), detail: t(`essay.${code}.detail`, texts) };
+}

@@ -1,0 +1,29 @@
+/** The figure with a real store's history. The reader drags the instant at which its write takes effect. */
+import { createElement } from "../lib/dom.js";
+import { t } from "../lib/words.js";
+import { drawCaption } from "../rooms/analysis/caption.js";
+import { captionFor } from "./figure.js";
+
+/** @param {HTMLElement} root */
+export function startRealHistory(root) {
+  const caption = Object.assign(createElement("p", "caption"), { ariaLive: "polite" });
+  const slider = /** @type {HTMLInputElement} */ (root.querySelector("input"));
+  const [first, second] = /** @type {[HTMLElement, HTMLElement]} */ ([...root.querySelectorAll(".history-read")]);
+  const tried = new Set();
+  /** @param {Event} [event] */
+  const draw = (event) => {
+    const at = slider.valueAsNumber;
+    const fits = [at <= Number(first.dataset.ends), at >= Number(second.dataset.begins)];
+    const where = fits[0] ? "early" : fits[1] ? "late" : "between";
+    root.style.setProperty("--at", slider.value);
+    [first.dataset.fits, second.dataset.fits] = fits.map(String);
+    tried.add(where);
+    const { headline, detail } = captionFor(`real.${event ? where : "start"}`);
+    const hint = t(tried.has("late") ? "essay.real.never" : "essay.real.later");
+    drawCaption(caption, { headline, detail: event ? `${detail} ${hint}` : detail });
+  };
+  root.prepend(caption);
+  root.classList.add("live");
+  slider.addEventListener("input", draw);
+  draw();
+}

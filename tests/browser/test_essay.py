@@ -1,0 +1,142 @@
+"""The essay, as a new visitor reads it. ``pytest -s`` shows how long the first surprise takes."""
+
+import json
+import time
+from pathlib import Path
+from typing import Any
+
+import pytest
+from playwright.sync_api import Browser, Page, expect
+
+from engine.model.changes import NodeState, RecordState
+from tests.support import ROOT
+from tests.support.browser.axe import check_accessible
+from tests.support.browser.firefox import firefox
+from tests.support.browser.pages import DESKTOP, PHONE, Open, in_scheme, live
+from tests.support.server import Server
+from tools.essay.figures import figures
+from webapp.rooms.replay import replay_strictly, unpack
+
+pytestmark = pytest.mark.browser
+
+SECONDS_MAX = 60
+# A slow reader: 150 words a minute.
+WORDS_PER_S = 2.5
+REQUESTS_MAX = 15
+BYTES_MAX = 300_000
+
+WALK = (ROOT / "tests/support/browser/essay_walk.js").read_text().replace("export ", "")
+SCREENS = pytest.mark.parametrize("viewport", [DESKTOP, PHONE], ids=["desktop", "phone"])
+
+
+def is_loaded(page: Page) -> None:
+    page.wait_for_selector("#promise.loaded")
+
+
+@pytest.mark.parametrize(
+    ("viewport", "target"),
+    [
+        pytest.param(PHONE, "[data-move]", id="phone"),
+        # Ben asks n2 last, so this takes longest.
+        pytest.param(DESKTOP, "[data-switch=n2]", id="desktop", marks=pytest.mark.long),
+    ],
+)
+def test_the_first_surprise_takes_two_clicks_and_under_a_minute(
+    server: Server, open_page: Open, viewport: dict, target: str
+) -> None:
+    started_s = time.monotonic()
+    page = open_page(server.address, viewport, ready=lambda page: page.on("websocket", pytest.fail))
+    figure = page.locator("[data-figure=opening]")
+    texts = page.locator("h1").all_inner_texts()
+    for label in ("Crash a node", "Restart"):
+        expect(figure.locator("[data-move]")).to_contain_text(label)
+        texts += figure.locator(".caption, [data-move]").all_inner_texts()
+        expect(figure.locator(target)).to_be_in_viewport(ratio=1)
+        figure.locator(target).click()
+    expect(figure.locator(".caption")).to_contain_text("Cleo ordered plum, but gets apple")
+    playing_s, reading_s = time.monotonic() - started_s, len(" ".join(texts).split()) / WORDS_PER_S
+    print(f"First surprise: {playing_s:.1f} s, plus {reading_s:.1f} s for a slow reader")
+    assert playing_s + reading_s <= SECONDS_MAX
+    expect(figure.locator(".caption")).to_be_in_viewport(ratio=1)
+    assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
+    is_loaded(page)
+    loaded = page.evaluate("performance.getEntries().flatMap((one) => one.encodedBodySize ?? [])")
+    assert len(loaded) <= REQUESTS_MAX and not page.workers
+    assert sum(loaded) <= BYTES_MAX or not isinstance(server, Server), "only a server compresses here"
+    check_accessible(page)
+
+
+def check_walk(seen: list[dict[str, Any]]) -> None:
+    """Check that each clip was on screen, and that the log in its link leads to the nodes that it shows."""
+    recorded = [(name, one) for name, figure in figures().items() for one in figure.clips()]
+    # One clip only prepares the coordinator's cluster for others.
+    assert len(seen) == len(recorded) - 1
+    for one in seen:
+        assert one["fits"] and "{" not in one["caption"] and "essay." not in one["caption"], one
+        states = [change.fields for change in replay_strictly(*unpack(one["link"].partition("#")[2])).present()[0]]
+        records = sorted((state for state in states if isinstance(state, RecordState)), key=lambda state: state.node)
+        nodes = sorted((state for state in states if isinstance(state, NodeState)), key=lambda state: state.place)
+        pairs = zip(nodes, records, strict=True)
+        expected = [f"{node.status} {record.value} v{record.version.counter}" for node, record in pairs]
+        if (one["figure"], one["clip"]) == ("versions", 0):
+            expected[:2] = ["down ? v3"] * 2
+        assert one["nodes"] == expected, one
+
+
+@pytest.mark.parametrize(
+    "viewport", [pytest.param(DESKTOP, marks=pytest.mark.long), pytest.param(PHONE, marks=pytest.mark.slow)]
+)
+def test_clicks_reach_every_clip_and_its_link_has_the_same_run(server: Server, open_page: Open, viewport: dict) -> None:
+    check_walk(open_page(server.address, viewport, ready=is_loaded).evaluate(f"({WALK})()"))
+
+
+@pytest.mark.long
+@SCREENS
+def test_clicks_reach_every_clip_in_firefox(server: Server, tmp_path: Path, viewport: dict) -> None:
+    with firefox(tmp_path) as tab:
+        tab.open(server.address, viewport)
+        check_walk(json.loads(tab.evaluate(f"({WALK})().then(JSON.stringify)")))
+        assert tab.errors == []
+
+
+def test_the_keyboard_plays_a_figure_and_the_sandbox_continues_it(server: Server, open_page: Open) -> None:
+    page = open_page(server.address, ready=is_loaded)
+    page.emulate_media(reduced_motion="reduce")
+    figure = page.locator("[data-figure=failed]")
+    figure.get_by_role("button", name="Write plum").focus()
+    for label in ("Ben reads apple", "Start over"):
+        page.keyboard.press("Enter")
+        expect(page.locator(":focus")).to_have_text(label)
+    expect(figure).to_contain_text("n2: plum v2, up. n3: apple v1, up.")
+    in_scheme(page, "dark")
+    check_accessible(page)
+    figure.get_by_role("link", name="Continue in the sandbox").click()
+    live(page)
+    expect(page.locator("g.node .value")).to_contain_text(["plum", "plum", "apple", "apple", "apple"])
+    page.click("[data-client=A] [data-do=write]")
+    expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
+
+
+@pytest.mark.slow
+def test_no_instant_fits_the_real_history_and_the_checker_agrees(server: Server, open_page: Open) -> None:
+    page = open_page(server.address, ready=is_loaded)
+    figure = page.locator("[data-figure=real]")
+    figure.get_by_role("slider").press("Home")
+    for _ in range(35):
+        assert "false" in figure.locator(".history-read").evaluate_all("all => all.map((one) => one.dataset.fits)")
+        page.keyboard.press("ArrowRight")
+    expect(figure.locator(".caption")).to_contain_text("No instant fits both.")
+    figure.get_by_role("link", name="Ask our checker").click()
+    expect(page.locator("main")).to_contain_text("One copy couldn’t answer like this.")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_scripts", [False, True])
+def test_paper_and_browsers_without_scripts_get_stills(server: Server, browser: Browser, has_scripts: bool) -> None:
+    with browser.new_context(java_script_enabled=has_scripts) as context:
+        page = context.new_page()
+        page.goto(server.address)
+        page.emulate_media(media="print" if has_scripts else "screen")
+        expect(page.locator(".still:visible")).to_have_count(12)
+        expect(page.locator("figcaption:visible")).to_have_count(13)
+        expect(page.locator("main :is(button, input, .stage):visible")).to_have_count(0)

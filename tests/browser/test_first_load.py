@@ -1,0 +1,96 @@
+"""What a page does before it has a room. tests/bench/first_click.py measures how long that takes."""
+
+import re
+import sqlite3
+from contextlib import closing
+
+import pytest
+from playwright.sync_api import Browser, Page, WebSocketRoute, expect
+
+from tests.support.browser.pages import Open, address_of
+from tests.support.clients import Client
+from tests.support.server import Server, StartServer
+
+pytestmark = pytest.mark.browser
+
+REQUESTS_MAX = 15
+# As with a proxy that doesn't know WebSockets, the answer is an error page.
+REFUSE_WEBSOCKETS = """WebSocket = class extends WebSocket {
+  constructor(url) { super(url.replace("socket.io", "nothing")); }
+}"""
+
+
+def is_connected(page: Page) -> None:
+    page.wait_for_selector("g.node")
+    page.wait_for_selector("#link:is([data-state=live], [data-state=paused])", state="attached")
+    page.wait_for_load_state("networkidle")
+
+
+def rooms_of(server: Server) -> int:
+    with closing(sqlite3.connect(server.data_dir / "rooms.sqlite3")) as database:
+        return database.execute("SELECT count(*) FROM rooms").fetchone()[0]
+
+
+def test_the_picture_does_not_wait_for_the_socket_and_early_clicks_count(server: Server, open_page: Open) -> None:
+    page, held = open_page("about:blank", ready=bool), list[WebSocketRoute]()
+    sent: list[str | bytes] = []
+
+    def hold(route: WebSocketRoute) -> None:
+        held.append(route)
+        route.on_message(lambda message: sent.append(message))
+
+    page.route_web_socket("**/socket.io/**", hold)
+    page.goto(server.sandbox)
+    page.click("[data-switch=n5]")
+    page.click("[data-client=A] [data-do=write]")
+    assert page.evaluate("quorumscope.joined") is None
+    (route,) = held
+    connection = route.connect_to_server()
+    route.on_message(lambda message: connection.send(message))
+    for message in sent:
+        connection.send(message)
+    expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
+    expect(page.locator("g.node[data-status=down]")).to_contain_text("n5")
+    assert "/r/" in address_of(page)
+
+
+def test_without_websockets_the_page_polls(server: Server, browser: Browser) -> None:
+    # This page isn't watched, because the browser reports the WebSocket that fails.
+    with browser.new_context() as context:
+        page = context.new_page()
+        page.add_init_script(REFUSE_WEBSOCKETS)
+        page.goto(server.sandbox)
+        page.click("[data-client=A] [data-do=write]")
+        expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
+        assert page.evaluate("quorumscope.connection.socket.io.engine.transport.name") == "polling"
+
+
+def test_share_works_as_the_first_click(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox, ready=lambda page: page.click("#share"))
+    expect(page.locator("#share-room")).to_have_value(re.compile(r"/r/[\w-]+$"))
+    assert page.input_value("#share-room") == address_of(page)
+
+
+@pytest.mark.slow
+def test_a_refused_room_is_explained_and_the_next_click_tries_again(own_server: StartServer, open_page: Open) -> None:
+    server = own_server(QUORUMSCOPE_NEW_ROOMS="1/5 seconds")
+    page = open_page(server.sandbox, ready=is_connected)
+    with Client(server) as other:
+        other.open()
+    page.click("[data-switch=n5]")
+    expect(page.locator("#toasts")).to_contain_text("Try again")
+    while not page.evaluate("quorumscope.joined"):
+        page.wait_for_timeout(1000)
+        page.click("[data-client=A] [data-do=write]")
+    expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
+
+
+def test_a_visit_takes_few_requests_and_stores_nothing(own_server: StartServer, open_page: Open) -> None:
+    server = own_server()
+    for path in ("sandbox", "lessons/data-centers", "lessons/read-by-majority"):
+        page = open_page(server.address + path, ready=is_connected)
+        assert page.evaluate("performance.getEntriesByType('resource').length") + 1 <= REQUESTS_MAX
+        assert rooms_of(server) == 0, path
+    page.click("#lesson-next")
+    page.wait_for_function("quorumscope.joined")
+    assert rooms_of(server) == 1

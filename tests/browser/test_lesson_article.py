@@ -1,0 +1,36 @@
+"""On paper and without scripts, a lesson is an article."""
+
+import pytest
+from playwright.sync_api import Browser, BrowserContext, Page, expect
+
+from tests.support.browser.pages import Open
+from tests.support.server import Server
+
+pytestmark = pytest.mark.browser
+
+LESSON = "lessons/read-by-majority"
+
+
+def check_article(page: Page) -> None:
+    expect(page.locator("h1:visible")).to_have_text("Reading from a majority")
+    expect(page.locator(".article-head img")).to_have_js_property("naturalWidth", 1200)
+    # Only the step that is about dragging a figure is missing.
+    expect(page.locator(".step:visible")).to_have_count(10)
+    expect(page.locator(".feedback:visible")).to_have_count(3)
+    expect(page.locator("[data-scripted]:visible")).to_have_count(4)
+    expect(page.locator("main :is(.button, input, output, figure, .hint, .near, .won):visible")).to_have_count(0)
+
+
+def test_a_lesson_prints_all_its_steps_but_shows_only_one(server: Server, open_page: Open) -> None:
+    page = open_page(server.address + LESSON, ready=lambda page: expect(page.locator("#step-claim")).to_be_visible())
+    expect(page.locator(":is(.step, .article-head):visible")).to_have_count(1)
+    assert not page.evaluate("performance.getEntriesByType('resource').some(({ name }) => name.endsWith('.png'))")
+    page.emulate_media(media="print")
+    check_article(page)
+
+
+def test_a_lesson_can_be_read_without_scripts(server: Server, browser: Browser, contexts: list[BrowserContext]) -> None:
+    contexts.append(browser.new_context(java_script_enabled=False))
+    page = contexts[-1].new_page()
+    page.goto(server.address + LESSON)
+    check_article(page)

@@ -1,0 +1,66 @@
+/**
+ * Click through the essay until every clip of every figure has played. Runs in the page.
+ * @returns {Promise<{ figure: string, clip: number, link: string, nodes: string[], caption: string, fits: boolean }[]>}
+ */
+export async function walk() {
+  const file = await (await fetch(document.getElementById("main").dataset.figures)).json();
+  const recordings = { ...file, opening: JSON.parse(document.getElementById("boot").text).opening };
+  const until = async (condition) => {
+    while (!condition()) await new Promise((resolve) => setTimeout(resolve, 4));
+  };
+  // This is a day later for each frame, so every clip ends with its second one.
+  let now_ms = 0;
+  window.requestAnimationFrame = (draw) => {
+    now_ms += 86_400_000;
+    setTimeout(draw, 0, now_ms);
+  };
+  const seen = [];
+  for (const [figure, { clips }] of Object.entries(recordings)) {
+    const root = document.querySelector(`[data-figure=${figure}]`);
+    root.scrollIntoView({ behavior: "instant" });
+    await until(() => root.querySelector("g.node") && root.querySelector(".figure-link").href);
+    const link = root.querySelector(".figure-link");
+    const press = async (move) => {
+      const sliders = [...root.querySelectorAll("input")];
+      link.removeAttribute("href");
+      if (sliders.length) {
+        for (const [i, value] of move.split(" ").entries()) sliders[i].value = value;
+        sliders[0].dispatchEvent(new Event("input", { bubbles: true }));
+      } else root.querySelector(move ? `[data-move="${move}"], [data-switch="${move}"]` : ".figure-again").click();
+      await until(() => root.ariaBusy === "false" && link.href);
+    };
+    /** The moves that lead to each clip. */
+    const paths = new Map([[0, []]]);
+    for (const [from, path] of paths)
+      for (const [move, turns] of Object.entries(clips[from].next))
+        for (const [turn, clip] of turns.entries())
+          if (!paths.has(clip)) paths.set(clip, [...path, ...Array(turn + 1).fill(move)]);
+    let done = [];
+    for (const [clip, path] of paths) {
+      if (done.some((move, i) => move !== path[i])) {
+        if (!root.querySelector(".figure-again").hidden) await press("");
+        done = [];
+      }
+      for (const move of path.slice(done.length)) await press(move);
+      done = path;
+      if (root.dataset.clip !== String(clip)) throw new Error(`${figure}: ${path} played clip ${root.dataset.clip}`);
+      const edge = root.getBoundingClientRect();
+      const boxes = [...root.querySelectorAll(".caption-text, button:not([hidden]), a, input")].map((one) =>
+        one.getBoundingClientRect(),
+      );
+      seen.push({
+        figure,
+        clip,
+        link: link.href,
+        nodes: [...root.querySelectorAll("g.node")].map(
+          (node) => `${node.dataset.status} ${node.querySelector(".value").dataset.value} v${node.dataset.version}`,
+        ),
+        caption: root.querySelector(".caption").textContent,
+        fits:
+          boxes.every(({ left, right, bottom }) => left >= edge.left && right <= edge.right && bottom <= edge.bottom) &&
+          boxes[0].height <= root.querySelector(".caption").clientHeight,
+      });
+    }
+  }
+  return seen;
+}

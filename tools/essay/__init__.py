@@ -1,0 +1,1 @@
+"""Record the figures of the essay with the engine. ``make generate`` runs this."""

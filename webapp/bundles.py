@@ -1,0 +1,104 @@
+"""Bundle the scripts and style sheets with esbuild, so that a page needs only a few requests.
+
+A wheel comes with its bundles. In a checkout, the server makes them again whenever a file has changed, with the
+esbuild that hatch_build.py has left there.
+"""
+
+import hashlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from webapp.paths import BUNDLES, ESBUILD, STATIC
+
+# Scripts that run on their own, besides those of the pages.
+_OTHERS = ("js/local/worker.js", "js/static_site/serverless.js")
+# Half of these pages' code is for dialogs, which a first visit doesn't open. All other pages are one file each.
+_SPLIT = ("js/rooms/sandbox_page.js", "js/lessons/lesson_page.js")
+
+_OPTIONS = (
+    *("--bundle", "--minify", "--charset=utf8", "--format=esm", "--log-level=error", "--outbase=."),
+    *("--outdir=bundles", "--sourcemap", "--sources-content=false"),
+    # All scripts are two folders deep, so that a path from ``import.meta.url`` is the same in each.
+    *("--chunk-names=js/chunks/[name]-[hash]", "--asset-names=[dir]/[name]", "--loader:.woff2=copy"),
+    *(f"--alias:{name}=./vendor/{name}.js" for name in ("codemirror", "gifenc", "lit", "socket.io-client")),
+)
+
+# Imports in comments don't match, because they don't start a line.
+_IMPORT = re.compile(r'^import(?:[\s\w*{},$]+from)?\s*"(\.[^"]+)"', re.M)
+# Types don't match: ``import("./app.js").Boot``.
+_ON_DEMAND = re.compile(r'\bimport\("(\.[^"]+)"\)(?!\.[A-Z])')
+
+
+class CannotBundle(Exception):
+    """A script or a style sheet has an error, or esbuild is missing. The message says which."""
+
+
+def bundles_of(static: Path, folder: Path = BUNDLES) -> Path:
+    """Return the folder with the bundles of these files. Its name is their version. Raises CannotBundle."""
+    # A wheel has no bundler, so it keeps its bundles, whatever happens to its other files.
+    if not ESBUILD.is_file():
+        for shipped in folder.glob("[!.]*"):
+            return shipped
+        raise CannotBundle(f"There are no bundles in {folder}, and no esbuild to make them. Install Quorumscope again.")
+    content = hashlib.sha256(Path(__file__).read_bytes())
+    for file in sorted(file for file in static.rglob("[!.]*") if file.is_file()):
+        content.update(file.relative_to(static).as_posix().encode() + b"\0" + file.read_bytes() + b"\0")
+    target = folder / content.hexdigest()[:12]
+    if target.is_dir():
+        return target
+    folder.mkdir(parents=True, exist_ok=True)
+    # Other servers may be doing the same, so the folder appears all at once.
+    with tempfile.TemporaryDirectory(dir=folder, prefix=".") as work:
+        _bundle(static, Path(work))
+        try:
+            Path(work, "bundles").rename(target)
+        except OSError:
+            if not target.is_dir():
+                raise
+    for older in folder.glob("[!.]*"):
+        if older != target:
+            shutil.rmtree(older, ignore_errors=True)
+    return target
+
+
+def _bundle(static: Path, work: Path) -> None:
+    def run(*arguments: str) -> None:
+        ran = subprocess.run([ESBUILD, *_OPTIONS, *arguments], cwd=work, capture_output=True, text=True, check=False)
+        if ran.returncode:
+            raise CannotBundle(ran.stderr)
+
+    shutil.copytree(static, work, ignore=shutil.ignore_patterns("*.json", "*.png"), dirs_exist_ok=True)
+    pages = {file.relative_to(work).as_posix() for file in work.glob("js/*/*_page.js")}
+    run(*sorted(pages - {*_SPLIT}), *_OTHERS, "css/*.css")
+    for page in _SPLIT:
+        _import_page_everywhere(work / page)
+        run("--splitting", page)
+        shutil.copytree(static / "js", work / "js", dirs_exist_ok=True)
+
+
+def _import_page_everywhere(page: Path) -> None:
+    """Make each module that a page loads on demand import all that the page does.
+
+    esbuild makes a file for each combination of scripts that share some code. After this, all code that the page
+    starts with has the same combination, so it's one file instead of dozens.
+    """
+
+    def targets(file: Path, imports: re.Pattern[str]) -> list[Path]:
+        return [(file.parent / target).resolve() for target in imports.findall(file.read_text(encoding="utf-8"))]
+
+    reached, on_demand = [page], set[Path]()
+    # The list grows while imports are found.
+    for file in reached:
+        on_demand.update(targets(file, _ON_DEMAND))
+        reached += {*targets(file, _IMPORT), *on_demand} - {*reached}
+    imports = "".join(f'import "{file.as_posix()}";' for file in targets(page, _IMPORT))
+    for file in on_demand:
+        file.write_text(file.read_text(encoding="utf-8") + imports, encoding="utf-8")
+
+
+if __name__ == "__main__":
+    bundles_of(STATIC, *map(Path, sys.argv[1:]))

@@ -1,0 +1,1 @@
+"""The essay, which is the home page."""

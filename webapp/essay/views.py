@@ -1,0 +1,26 @@
+"""The home page. Its figures play recordings (tools/essay), so a reader needs no room."""
+
+import msgspec
+from flask import redirect, request, url_for
+from werkzeug.wrappers import Response
+
+from webapp.paths import STATIC
+from webapp.server.feature import Feature
+from webapp.server.http.responses import page
+
+feature = Feature("essay")
+feature.setup(lambda site: site.public_pages.insert(0, ""))
+
+
+@feature.get("/")
+def home() -> str | Response:
+    """Show the essay. A link that names a scenario opens it in a sandbox."""
+    query = request.args
+    if name := query.get("scenario"):
+        return redirect(url_for("rooms.scenario", name=name, seed=query.get("seed"), lang=query.get("lang")))
+    return page("essay/essay", {"opening": msgspec.json.decode((STATIC / "essay" / "opening.json").read_bytes())})
+
+
+@feature.get("/why-your-read-was-old")
+def earlier_essay() -> Response:
+    return redirect(url_for("essay.home"), 301)
