@@ -272,6 +272,8 @@ function pending(picture, operation, facts) {
   }
   if (operation.steps) return transacts(picture, operation, facts, false);
   const asked = idsOf(nodes, ({ id }) => operation.asked.includes(id));
+  // A coordinator may know that all replicas are down, or those that it has asked may have left.
+  if (!asked.length) return ["caption.handles", [t("caption.waits", facts)]];
   const absent = nodes.filter(({ id }) => asked.includes(id) && !counted.includes(id) && !holders.includes(id));
   const down = about(`caption.${phase === "store" && !hidesThreshold ? "will_miss" : "down"}`, idsOf(absent, isDown));
   const isAll = asked.length === nodes.length && asked.length > 2;

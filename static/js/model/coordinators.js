@@ -91,14 +91,11 @@ export function repliesTo(timeline, id, { via, invoked_us, responded_us }, at_us
   }));
 }
 
-/** Return true if the key has had a transaction. @param {Scene} scene */
-export function runsPaxos({ cluster, operations, key }) {
+/** Return true if the cluster has had a transaction. @param {Scene} scene */
+export function runsPaxos({ cluster, operations }) {
   const isSerial = (/** @type {OperationState} */ { type, level }) =>
     typeOf(type).compares || level?.endsWith("SERIAL");
-  return (
-    uses(cluster, "serial_level") &&
-    operations.some(([id, one]) => one.key === key && isSerial(one) && isCurrent(id, cluster))
-  );
+  return uses(cluster, "serial_level") && operations.some(([id, one]) => isSerial(one) && isCurrent(id, cluster));
 }
 
 /**

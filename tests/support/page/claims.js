@@ -139,6 +139,7 @@ class Seen {
 
   /** Whether the card shows these values. */
   shows(text) {
+    if (same([text], this.card.values)) return true;
     // A write gets its version from its coordinator.
     const { values } = this.is("pending") && this.hub?.values.length && /\d$/.test(text) ? this.hub : this.card;
     if (/^\d+ siblings$/.test(text)) return values.length === parseInt(text, 10);
@@ -291,6 +292,7 @@ const CLAIMS = {
     CLAIMS["caption.asks_via"](facts, seen) && (!facts.value || seen.shows(facts.value)),
   "caption.via.detail": pending,
   "caption.waits": pending,
+  "caption.handles": ({ hub }, seen) => seen.is("pending") && [seen.via, seen.card.name].includes(hub),
   "caption.coordinates": needs,
   "caption.level.one_place": (facts, seen) => needs(facts, seen) && seen.places.length < 2,
   "caption.level.anywhere": (facts, seen) => needs(facts, seen) && !/LOCAL|EACH/.test(facts.level),
@@ -441,7 +443,8 @@ const CLAIMS = {
   "caption.not_applied_empty": (_, seen) =>
     isNotApplied(seen) && seen.card.values.every((one) => one.startsWith("tombstone")),
   "caption.not_applied.detail": (_, seen) => isNotApplied(seen),
-  "caption.paxos.cost": ({ count }, seen) => seen.is("ok") && Number(count) >= (seen.card.verdict === "OK" ? 4 : 3),
+  "caption.paxos.cost": ({ count }, seen) =>
+    ["ok", "stale", "inversion"].some((one) => seen.is(one)) && Number(count) >= (seen.card.verdict === "OK" ? 4 : 3),
   "caption.stale": reads("stale"),
   "caption.inversion": reads("inversion"),
   "caption.why.lacked": (facts, seen) => counted(facts, seen) && missed(facts, seen),
