@@ -1,4 +1,4 @@
-"""The web application: a server with these features, and this policy for who may do what."""
+"""The web application: the server, its features, and its access policy."""
 
 from flask import Flask
 

@@ -81,7 +81,7 @@ def _bundle(static: Path, work: Path) -> None:
 
 
 def _import_page_everywhere(page: Path) -> None:
-    """Make each module that a page loads on demand import all that the page does.
+    """Make each module that a page loads on demand import the same modules as the page.
 
     esbuild makes a file for each combination of scripts that share some code. After this, all code that the page
     starts with has the same combination, so it's one file instead of dozens.

@@ -258,8 +258,9 @@ export class Connection {
       return null;
     }
     // If the request for the first room was refused, that's the reason to show.
-    const isSequel = answer.error?.code === "not_in_a_room" && this.where.waits;
-    if ("error" in answer && !isSequel && !expected?.has(answer.error.code)) this.listeners.onRefused(answer.error);
+    const isFollowOnError = answer.error?.code === "not_in_a_room" && this.where.waits;
+    if ("error" in answer && !isFollowOnError && !expected?.has(answer.error.code))
+      this.listeners.onRefused(answer.error);
     return answer;
   }
 }

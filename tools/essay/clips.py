@@ -202,7 +202,7 @@ class Clip:
         return self.switch(*nodes).write(value, len(self.nodes)).settle().switch(*nodes)
 
     def still(self, code: str, *, is_marked: bool = False, **facts: Any) -> Self:
-        """Keep only the present of a first clip. If it ``is_marked``, the stage marks the last operation."""
+        """Keep only the last state of a first clip. If it ``is_marked``, the stage marks the last operation."""
         self.settle()
         self.changes = sorted(self.run.present()[0], key=lambda change: change.at_us)
         self.operation = self.operation if is_marked else ""

@@ -229,9 +229,9 @@ def render_pages(site: Site, language: Language, runtime: str, address: str | No
         if page.status_code != 200:
             raise CannotBuild(f"a page links to /{path}, which answers {page.status}")
         files[f"{folder}index.html"] = _URL.sub(relative, page.text).encode()
-    # Like a room's page, that of a run is a sandbox that search engines don't list.
     # A host of static files can't redirect.
     files[f"{home}why-your-read-was-old/index.html"] = b'<!doctype html><meta http-equiv="refresh" content="0; ../">'
+    # Like a room's page, that of a run is a sandbox that search engines don't list.
     return files | {f"{home}r/index.html": files[f"{home}run/index.html"]}
 
 

@@ -68,7 +68,7 @@ export class Theater {
     this.at_us = 0;
     /** Time moves until here. */
     this.stop_us = 0;
-    /** Counts the animations. Only the latest one goes on. */
+    /** Counts the animations. Only the latest one keeps running. */
     this.animation = 0;
     /** @type {Shown | null} */
     this.shown = null;

@@ -1,4 +1,4 @@
-/** A page's socket. Connecting takes three round trips, so the page's head begins (templates/rooms/parts/socket.js). */
+/** The socket of a page. Connecting takes three round trips, so templates/rooms/parts/socket.js starts it early. */
 import { io, XHR as Polling, WebSocket as Transport } from "socket.io-client";
 
 /** It takes over the WebSocket that the head has opened, if there is one. */

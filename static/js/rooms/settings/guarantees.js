@@ -23,7 +23,7 @@ export class GuaranteesCard {
   /**
    * @param {App | null} app null on a page without a room
    * @param {boolean} isLinked whether to scroll to the card once it has its rows
-   * @param {{ name: string }[]} settings all that a cluster has
+   * @param {{ name: string }[]} settings all settings of a cluster
    */
   constructor(app, isLinked, settings) {
     this.app = app;
