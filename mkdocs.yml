@@ -36,7 +36,6 @@ nav:
   - Guides:
       - Teach:
           - guides/class.md
-          - guides/homework.md
           - guides/lti.md
           - guides/lessons.md
           - guides/embedding.md

@@ -97,7 +97,7 @@ def test_internals_of_python_socketio() -> None:
 
 
 def test_internals_of_pylti1p3next() -> None:
-    """For webapp/homework/lti/platforms.py, which overrides two private methods to reuse an access token."""
+    """For webapp/assignments/lti/platforms.py, which overrides two private methods to reuse an access token."""
     from pylti1p3.service_connector import ServiceConnector
 
     assert parameters(ServiceConnector._get_cached_access_token) == ["self", "scope_key"]

@@ -155,7 +155,7 @@ def _layer(script: Path) -> int:
         {"embed", "lab", "lessons"},
         {"course"},
         {"classroom"},
-        {"accounts", "homework"},
+        {"accounts", "assignments"},
     )
     if script.name.endswith("_page.js"):
         return len(layers)

@@ -86,6 +86,8 @@ def _type(shape: shapes.Type) -> str:
             return f"{_bracketed(_type(shape.item_type))}[]"
         case shapes.VarTupleType():
             return f"readonly {_bracketed(_type(shape.item_type))}[]"
+        case shapes.TupleType():
+            return f"readonly [{', '.join(map(_type, shape.item_types))}]"
         case shapes.DictType():
             return f"Record<string, {_type(shape.value_type)}>"
         case shapes.StructType():

@@ -3,13 +3,13 @@
 from flask import Flask
 
 from webapp.accounts.views import feature as accounts
+from webapp.assignments.views import feature as assignments
 from webapp.challenges.views import feature as challenges
 from webapp.classroom.policy import ClassPolicy
 from webapp.classroom.views import feature as classroom
 from webapp.course.views import feature as course
 from webapp.essay.views import feature as essay
 from webapp.histories.views import feature as histories
-from webapp.homework.views import feature as homework
 from webapp.incidents.views import feature as incidents
 from webapp.lab.views import feature as lab
 from webapp.lessons.views import feature as lessons
@@ -35,7 +35,7 @@ FEATURES = (
     search,
     accounts,
     classroom,
-    homework,
+    assignments,
 )
 
 
@@ -51,7 +51,7 @@ def create_app(settings: ServerSettings, async_mode: str) -> tuple[Flask, Site]:
     app = Application(FEATURES, ClassPolicy, Viewer, settings, async_mode)
     if settings.lti:
         # Its libraries are optional.
-        from webapp.homework.lti.views import set_up
+        from webapp.assignments.lti.views import set_up
 
         set_up(app.site, settings.lti)
     return app, app.site

@@ -26,14 +26,7 @@
  * @property {LessonPlan} [lesson]
  * @property {string} [class_id]
  * @property {boolean} [audience] whether viewers of a class may connect to any worker
- * @property {Record<"title" | "name" | "question" | "choice" | "choices" | "answer" | "comment" | "groups", number>}
- *   [limits]
- *   the longest texts in a class, and the most choices and groups
- * @property {LessonSummary[]} [lessons] lessons that a class can take
- *
- * @typedef {{ slug: string, number: number, title: string, claim: string, topics: string, minutes: number,
- *   steps: number, first: string }} LessonSummary
- *   `first`: the ID of its first step
+ * @property {Record<string, number>} [limits] the longest texts in a class
  *
  * @typedef {object} LessonPlan the page's lesson, without its prose
  * @property {string} slug

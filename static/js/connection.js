@@ -14,7 +14,7 @@ const CLOSED_MS = 1000;
 /** Refusals that mean that a room can never be joined. */
 const GONE = new Set(["unknown_room", "other_engine", "log_outdated", "unknown_scenario", "is_recording", "invalid"]);
 /** Refusals that mean that an access token is no longer valid. */
-const SHUT = new Set(["invalid", "bad_token", "unknown_class", "revoked", "removed"]);
+const SHUT = new Set(["invalid", "bad_token", "unknown_class", "revoked", "removed", "class_outdated"]);
 /** Refusals that mean that the class may have moved to another room. Its next update says where. */
 export const ELSEWHERE = new Set(["not_your_room", "unknown_room"]);
 
@@ -99,14 +99,7 @@ export class Connection {
     const { classroom } = this.where;
     if (classroom) {
       classroom.connection = this;
-      for (const what of /** @type {const} */ ([
-        "class",
-        "own_view",
-        "teacher_view",
-        "roster",
-        "agenda",
-        "access_ended",
-      ]))
+      for (const what of /** @type {const} */ (["class", "own_view", "teacher_view", "roster", "access_ended"]))
         this.socket.on(what, (/** @type {any} */ value) => classroom.receive(what, value));
     }
     this.socket.on("error", (/** @type {Refusal} */ refusal) => this.listeners.onRefused(refusal));
@@ -144,7 +137,6 @@ export class Connection {
   async enterClass(classroom) {
     const { room } = this;
     const answer = await this.call("enter", { token: classroom.token }, SHUT);
-    if (answer?.accepted) classroom.receive("entered", answer);
     if (SHUT.has(answer?.error?.code)) classroom.receive("access_ended", answer.error);
     // An update of the class may have led to another room before this answer.
     else if (answer && !answer.error && this.room && this.room === room)

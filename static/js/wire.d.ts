@@ -623,112 +623,136 @@ export interface Branch {
 /**
  * Event `class`: what everyone in the class sees. Each event replaces the one before.
  *
+ * - `code`: The join code, or empty while the door is closed.
+ * - `is_taught`: Whether the class is live, and a teacher is connected.
  * - `stage`: The room of the class cluster.
- * - `origin`: The room of the class cluster when the mode was chosen. Copies and groups started from it.
+ * - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
  * - `members` and `here`: The number of students, and how many of them are connected.
+ * - `scores`: How many students have solved the puzzle or challenge with each score, the best first.
+ * - `run`: Which run the class cluster replays, as in the command `show_run`.
  */
 export interface ClassView {
   readonly id: string;
   readonly title: string;
   readonly code: string;
-  readonly mode: "solo" | "together" | "watch";
-  readonly control: "clients" | "nodes";
-  readonly groups: number;
+  readonly door: "ask" | "closed" | "open";
+  readonly has_platform: boolean;
+  readonly has_assignments: boolean;
+  readonly is_live: boolean;
+  readonly is_taught: boolean;
   readonly stage: string;
-  readonly origin: string | null;
-  readonly board: "code" | "note" | "stage";
+  readonly chapter: string | null;
   readonly item: ItemView | null;
-  readonly slug: string | null;
   readonly step: string | null;
-  readonly locked: boolean;
-  readonly waiting_room: boolean;
-  readonly paused: boolean;
-  readonly ended: boolean;
+  readonly mode: "solo" | "together" | "watch";
   readonly members: number;
   readonly here: number;
   readonly poll: PollView | null;
+  readonly scores: readonly [number, number][];
   readonly activity: ActivityView | null;
-  readonly has_homework: boolean;
+  readonly run: number | null;
+  readonly solution: ShownSolution | null;
 }
 
 /**
- * The current question. For the other fields, see the command `ask_question`.
+ * The current item of the chapter, counted from 0. Get its picture or its challenge with HTTP.
  *
- * - `slug` and `step`: The lesson that the question is from, if any. Its text is in the lesson, and `choices` has
- *   their IDs.
- * - `vote` and `answers`: The latest vote (1 or 2), and its number of answers.
- * - `ends_ms`: When the timer runs out, in ms since 1970.
- * - `tally`: Null until the results are shown. Its `right` and the `explanation` follow when the answer is shown.
+ * `started` changes whenever an item begins, even the same one.
+ */
+export interface ItemView {
+  readonly started: number;
+  readonly place: number;
+  readonly kind: string;
+  readonly key: string;
+  readonly name: string;
+  readonly has_picture: boolean;
+}
+
+/**
+ * The current question: one with a `card`, the prediction in a lesson's `step`, or only a teacher's `text`.
+ *
+ * - `choices`: Their IDs. The card or the lesson has their labels.
+ * - `votes`: How many students have voted in the latest vote.
+ * - `tally`: Null until the vote has ended. Its `right` and the reason `why` follow in the phase `answered`.
  */
 export interface PollView {
-  readonly id: string;
-  readonly question: string;
-  readonly kind: "choice" | "node" | "number" | "text";
-  readonly choices: readonly string[];
-  readonly slug: string | null;
+  readonly number: number;
+  readonly phase: "answered" | "closed" | "running" | "voting" | "voting_again";
+  readonly text: string;
   readonly step: string | null;
-  readonly phase: "closed" | "discuss" | "open" | "results" | "revealed";
-  readonly second_vote: boolean;
-  readonly predicts: boolean;
-  readonly action: WriteCommand | ReadCommand | DeleteCommand | CompareAndSetCommand | IncrementCommand | AddItemCommand | RemoveItemCommand | ClearCommand | null;
-  readonly vote: number;
-  readonly answers: number;
-  readonly ends_ms: number | null;
-  readonly tally: PollTally | null;
-  readonly explanation: string;
-}
-
-/**
- * How many students gave each answer.
- *
- * - `choices`: The question's choices, or the most common of the answers that students typed.
- * - `counts`: The final answers. A student who misses the second vote keeps their first answer.
- * - `first_counts`: The answers in the first vote, or null if there was no second one.
- * - `total` and `first_total`: The number of these answers, including those that are not in `choices`.
- * - `right`: The position of the right answer in `choices`, if there is one.
- * - `hidden`: The number of students whose answers the teacher has hidden. They still count in the totals.
- */
-export interface PollTally {
+  readonly card: QuestionCard | null;
   readonly choices: readonly string[];
-  readonly counts: number[];
-  readonly total: number;
-  readonly first_counts: number[] | null;
-  readonly first_total: number;
-  readonly right: number | null;
-  readonly hidden: number;
+  readonly votes: number;
+  readonly tally: Tally | null;
+  readonly why: Sentence | null;
 }
 
 /**
- * Event `own_view`: what people in a class see about themselves. Staff and viewers have no `member`.
+ * How many students made each choice in the end, and in the first of two votes. `right` is a choice's position.
+ */
+export interface Tally {
+  readonly counts: number[];
+  readonly first_counts: number[] | null;
+  readonly right: number | null;
+}
+
+/**
+ * A question for the page, without its answer.
  *
- * - `mode`: The mode that applies to this student. It is `watch` if the teacher has brought them back.
- * - `room`: Where the student works. If it is null, ask for a place with `request_place`.
- * - `answer`: The student's answer in the latest vote on the current question.
- * - `first_answer`: Their answer in its first vote.
+ * Attributes:
+ *     changes: A snapshot of the paused cluster, which is at `at_us`.
+ *     quorums: n, and w and r if the cluster uses them.
+ *     rules: A sentence for each of the other settings that the scenario names.
+ *     past: The events before the pause.
+ *     then: The events after it.
+ *     choices: The label of each choice.
+ */
+export interface QuestionCard {
+  readonly at_us: number;
+  readonly changes: Change[];
+  readonly quorums: Record<string, number>;
+  readonly rules: readonly Sentence[];
+  readonly past: readonly StoryEvent[];
+  readonly then: readonly StoryEvent[];
+  readonly asks: Sentence;
+  readonly choices: readonly [string, Sentence][];
+}
+
+/**
+ * Something that happens in a question's story. `at_us` is None if it describes a longer period.
+ */
+export interface StoryEvent {
+  readonly at_us: number | null;
+  readonly sentence: Sentence;
+}
+
+/**
+ * A code of the word catalog, with its facts. `nodes` fills in {nodes}, as a list in the reader's language.
+ */
+export interface Sentence {
+  readonly code: string;
+  readonly facts: Record<string, string | number>;
+  readonly nodes: readonly string[];
+}
+
+/**
+ * Event `own_view`: what people in a class see about themselves. Teachers and viewers have no `member`.
+ *
+ * - `mode`: What the student can do with a cluster of the class. In a challenge, that is `watch`.
+ * - `room`: Where the student is. If it is null, ask for a place with `request_place`.
+ * - `choice` and `first_choice`: Their choice in the latest vote on the current question, and in its first.
  */
 export interface OwnView {
-  readonly role: "anonymous" | "assistant" | "owner" | "student" | "viewer";
-  readonly member: string | null;
-  readonly name: string;
+  readonly role: "student" | "teacher" | "viewer";
   readonly mode: "solo" | "together" | "watch";
   readonly room: string | null;
-  readonly group: number | null;
+  readonly member: string | null;
+  readonly name: string;
   readonly client: string | null;
   readonly hand: boolean;
-  readonly brought_back: boolean;
-  readonly answer: number | string | null;
-  readonly first_answer: number | string | null;
-  readonly comment: Comment | null;
-  readonly activity: GroupView | null;
-  readonly progress: LessonProgress | null;
-}
-
-/**
- * A message from the teacher. Later messages have a higher `number`.
- */
-export interface Comment {
-  readonly number: number;
-  readonly text: string;
+  readonly choice: number | null;
+  readonly first_choice: number | null;
+  readonly node: NodeView | null;
 }
 
 /**
@@ -740,102 +764,74 @@ export interface TeacherView {
 }
 
 /**
- * Event `roster`: the list of students, in the order in which they joined. Only staff get it.
+ * Event `roster`: the students, with raised hands first. Only teachers get it.
  *
- * - `tally`: The answers to the current question so far, and its right answer.
- * - `needs`: The students who need attention, the most urgent first.
- * - `waiting`: The people in the waiting room, in the order in which they came.
+ * - `tally`: The votes on the current question so far, and its right answer.
+ * - `best`: The name of the first student who found a solution with the best score.
+ * - `waiting`: The people at the door, in the order in which they came.
  */
 export interface Roster {
   readonly rows: RosterRow[];
-  readonly tally: PollTally | null;
-  readonly needs: StudentNeed[];
+  readonly tally: Tally | null;
+  readonly best: string | null;
   readonly waiting: PendingJoin[];
 }
 
 /**
- * A student in the list for staff.
- *
- * - `joined_ms`: When the student joined, in ms since 1970.
- * - `hand`: The lowest one has been up the longest.
- * - `room`: Where the student works.
- * - `finished` and `watched`: As the student reported them with `report_progress`.
+ * A student who is connected, or has taken part in the current item. `copy` is their own room.
  */
 export interface RosterRow {
   readonly id: string;
   readonly name: string;
-  readonly joined_ms: number;
   readonly here: boolean;
-  readonly hand: number | null;
-  readonly room: string | null;
-  readonly group: number | null;
-  readonly client: string | null;
+  readonly hand: boolean;
   readonly copy: string | null;
-  readonly brought_back: boolean;
-  readonly answered: boolean;
-  readonly slug: string | null;
-  readonly place: number;
-  readonly reached: number;
-  readonly steps: number;
-  readonly finished: boolean;
-  readonly watched: boolean;
+  readonly client: string | null;
+  readonly voted: boolean;
+  readonly score: number | null;
 }
 
 /**
- * The current activity.
+ * Someone who waits at the door.
  *
- * - `step`: Counts from 0. `phase` says what it is, and `next` says what follows it.
+ * - `number`: Their screen shows it, too, so you can tell who is asking.
+ * - `member`: The student who they say they are, or null for a newcomer.
+ */
+export interface PendingJoin {
+  readonly number: number;
+  readonly name: string;
+  readonly member: string | null;
+}
+
+/**
+ * Be the node, for everyone.
+ *
+ * - `step`: 0 is the introduction. Then come the `messages`, and the results.
  * - `groups`: How each group is doing, starting with group 1.
- * - `open_groups`: The groups that students can still choose or leave.
- * - `replay`: The group whose run is being replayed, or 0 for the reference run.
- * - `is_waiting`: Whether the next step would cut students off before they have had their turn.
- * - `seconds_left`: The time until the algorithm answers, if it is waiting for students.
+ * - `is_waiting`: Whether nodes are still deciding.
  */
 export interface ActivityView {
-  readonly kind: "be_the_node" | "break_it" | "design_it";
-  readonly variant: "bank" | "game" | "majorities" | "quick" | "relaxed" | "shop" | "small_quorums";
   readonly step: number;
-  readonly phase: "intro" | "message" | "play" | "replay" | "results";
-  readonly next: "end" | "intro" | "message" | "play" | "replay" | "results";
-  readonly groups: readonly ("fail" | "ok" | "overwritten" | "pending" | "stale" | "unknown")[];
-  readonly open_groups: readonly number[];
-  readonly replay: number | null;
-  readonly is_waiting: boolean;
-  readonly seconds_left: number | null;
-  readonly summary: BeTheNodeSummary | BreakItSummary | DesignItSummary;
-}
-
-/**
- * A student's group at a `step` of the activity. `names` has the student at each position, or null.
- */
-export interface GroupView {
-  readonly step: number;
-  readonly group: number;
-  readonly names: readonly (string | null)[];
-  readonly play: BeTheNodeGroup | BreakItGroup | DesignItGroup;
-}
-
-/**
- * Be the node, for everyone. Students have `seconds` for each of the `messages`.
- */
-export interface BeTheNodeSummary {
-  readonly kind: "be_the_node";
   readonly message: IncomingMessage | null;
   readonly messages: number;
-  readonly seconds: number;
+  readonly groups: readonly ("fail" | "ok" | "overwritten" | "pending" | "stale" | "unknown")[];
+  readonly is_waiting: boolean;
 }
 
 /**
- * Be the node, for the student who is `node`.
+ * Be the node at a `step`, for the student who is `node`.
  *
+ * - `names`: The student who is each node of the `group`, or null.
  * - `record` and `had`: What the node stores now, and what it stored when the message arrived.
  * - `choices`: The possible answers. There are none if the node has no message to handle.
  * - `reply`: The student's answer, or null if there is none or the algorithm answered.
  * - `nodes`: What each node did with the message, as far as the others can tell.
  * - `agreed`: How many of the node's `decided` answers were the same as the algorithm's.
  */
-export interface BeTheNodeGroup {
-  readonly kind: "be_the_node";
+export interface NodeView {
+  readonly step: number;
+  readonly group: number;
+  readonly names: readonly (string | null)[];
   readonly node: string;
   readonly record: Versioned;
   readonly had: Versioned;
@@ -861,87 +857,7 @@ export interface IncomingMessage {
 }
 
 /**
- * Break it, for everyone: the cluster, the limit of `faults`, and the groups that broke it, the winner first.
- *
- * `slow` has the nodes that are slow in every group. It is empty until the activity is over.
- */
-export interface BreakItSummary {
-  readonly kind: "break_it";
-  readonly n: number;
-  readonly w: number;
-  readonly r: number;
-  readonly faults: number;
-  readonly finishers: readonly number[];
-  readonly slow: readonly string[];
-}
-
-/**
- * Break it, for a group: each node's record and active `faults`, and the latest `operation`.
- */
-export interface BreakItGroup {
-  readonly kind: "break_it";
-  readonly turn: number;
-  readonly faults_left: number;
-  readonly records: Record<string, Versioned>;
-  readonly faults: Record<string, readonly ("crash" | "cut_reader" | "cut_writer" | "read" | "start_over" | "write")[]>;
-  readonly operation: OperationResult | null;
-  readonly next_value: string;
-}
-
-/**
- * Design it, for everyone: the customer's `limits` for a number of `operations`, and the results, best first.
- */
-export interface DesignItSummary {
-  readonly kind: "design_it";
-  readonly limits: DesignScore;
-  readonly operations: number;
-  readonly results: readonly DesignResult[] | null;
-}
-
-/**
- * Design it, for a group: its current settings.
- */
-export interface DesignItGroup {
-  readonly kind: "design_it";
-  readonly design: Design;
-}
-
-/**
- * A design, the groups that chose it, and the fields of its score that have `missed` the customer's limits.
- */
-export interface DesignResult {
-  readonly design: Design;
-  readonly groups: readonly number[];
-  readonly score: DesignScore;
-  readonly missed: readonly string[];
-}
-
-/**
- * The settings that a group chooses in Design it.
- */
-export interface Design {
-  readonly w: number;
-  readonly r: number;
-  readonly read_repair: "async" | "blocking" | "off";
-}
-
-/**
- * How a design did, or the most that a customer accepts. Less is better.
- *
- * - `lost`: Writes that were OK, and later on no disk, without a newer write in their place.
- * - `stale`: Stale reads.
- * - `failed`: Operations that were not OK.
- * - `wait_us`: The mean duration of the operations that were OK.
- */
-export interface DesignScore {
-  readonly lost: number | null;
-  readonly stale: number | null;
-  readonly failed: number | null;
-  readonly wait_us: number | null;
-}
-
-/**
- * An operation in an activity. `nodes` made up its quorum, in order. A `stale` read has `missed` a newer value.
+ * An operation in Be the node. `nodes` made up its quorum, in order. A `stale` read has `missed` a newer value.
  */
 export interface OperationResult {
   readonly type: "add_item" | "cas" | "clear" | "delete" | "increment" | "read" | "remove_item" | "write";
@@ -961,77 +877,11 @@ export interface Versioned {
 }
 
 /**
- * A student's latest `report_progress` in the class's lesson. Another device continues from there.
+ * A challenge's solution in words: the `story` of its faults and their effect, and the settings of a `design`.
  */
-export interface LessonProgress {
-  readonly place: number;
-  readonly reached: number;
-  readonly finished: boolean;
-  readonly watched: boolean;
-}
-
-/**
- * Why a student needs attention.
- *
- * - `amount`: For `hand`, how many minutes it has been up. For `stuck`, the minutes since the student last reached a
- *   new step. For `behind`, the number of steps behind the median of the class. For `offline`, 0.
- * - `cause`: Why a student is stuck or behind, or null in a solo lesson. For `questions`, `amount` counts wrong or
- *   skipped ones in a row. For `activity`, it counts the minutes since their group's last move.
- */
-export interface StudentNeed {
-  readonly member: string;
-  readonly kind: "behind" | "hand" | "offline" | "stuck";
-  readonly amount: number;
-  readonly cause: "activity" | "questions" | null;
-}
-
-/**
- * Someone in the waiting room.
- *
- * - `number`: Their screen shows it, too, so you can tell who is asking.
- * - `member`: The student who they say they are, or null for a newcomer.
- */
-export interface PendingJoin {
-  readonly number: number;
-  readonly name: string;
-  readonly member: string | null;
-}
-
-/**
- * The current item of the plan, counted from 0.
- *
- * - `title`: Empty for a question, because it could give the answer away.
- * - `room`: The class cluster that the `caption` is about.
- * - `began_ms` and `since_ms`: When the first item and this one began, in ms since 1970.
- * - `path`: The page of a challenge, a history, or an exercise of the lab, or else empty.
- * - `picture_alt`: What its picture shows, or empty if it has none. Get the picture with HTTP.
- */
-export interface ItemView {
-  readonly place: number;
-  readonly title: string;
-  readonly caption: string;
-  readonly room: string;
-  readonly began_ms: number;
-  readonly since_ms: number;
-  readonly path: string;
-  readonly picture_alt: string;
-}
-
-/**
- * Event `agenda`: the plan of the class, if it has one. Only staff get it.
- */
-export interface Agenda {
-  readonly items: AgendaItem[];
-}
-
-/**
- * An item of the plan. `kind` is as in the plan's file.
- */
-export interface AgendaItem {
-  readonly kind: string;
-  readonly title: string;
-  readonly notes: string;
-  readonly minutes: number;
+export interface ShownSolution {
+  readonly story: readonly Sentence[];
+  readonly design: Record<string, boolean | number | string>;
 }
 
 /**
@@ -1097,14 +947,11 @@ export interface Digest {
 }
 
 /**
- * The answer to `enter`. Then come the events `class`, `own_view`, `teacher_view`, and, for staff, `roster`.
- *
- * `now_ms` is the server's time in ms since 1970, so that timers do not depend on the clock of a phone.
+ * The answer to `enter`. Then come the events `class`, `own_view`, `teacher_view`, and, for teachers, `roster`.
  */
 export interface Entered {
   readonly class_id: string;
-  readonly role: "anonymous" | "assistant" | "owner" | "student" | "viewer";
-  readonly now_ms: number;
+  readonly role: "student" | "teacher" | "viewer";
   readonly accepted: boolean;
 }
 
@@ -1625,25 +1472,126 @@ export interface RenameClass {
 }
 
 /**
- * Choose what students do.
+ * Revoke the links for teachers and projectors, including yours. The answer has the new token for teachers.
+ */
+export interface ReplaceLink {
+  readonly type: "replace_link";
+}
+
+/**
+ * Let new students in (`open`), make them wait for you (`ask`), or keep them out (`closed`).
+ */
+export interface SetDoor {
+  readonly type: "set_door";
+  readonly door: "ask" | "closed" | "open";
+}
+
+/**
+ * Let in the people at the door who have these `numbers`. If `admit` is false, decline their requests.
+ */
+export interface Admit {
+  readonly type: "admit";
+  readonly numbers: readonly number[];
+  readonly admit?: boolean;
+}
+
+/**
+ * Change a student's name and ID. Both must be unique. The ID may be empty.
+ */
+export interface EditMember {
+  readonly type: "edit_member";
+  readonly member: string;
+  readonly name: string;
+  readonly student_id: string;
+}
+
+/**
+ * Remove students. Their links stop working. An open door changes to `ask`, so that they cannot just come back.
+ */
+export interface RemoveMembers {
+  readonly type: "remove_members";
+  readonly members: readonly string[];
+}
+
+/**
+ * Make one student of two. The one named by `into` stays, and gets the other's results, link, and missing ID.
+ */
+export interface MergeMembers {
+  readonly type: "merge_members";
+  readonly member: string;
+  readonly into: string;
+}
+
+/**
+ * Delete one of your own chapters, with its assignment.
+ */
+export interface DeleteChapter {
+  readonly type: "delete_chapter";
+  readonly chapter: string;
+}
+
+/**
+ * Assign a chapter, or change its assignment.
  *
- * - `mode`: `watch` (watch), `together` (work together), or `solo` (work solo).
- * - `groups`: The number of clusters to work on together. With 1, everyone uses the class cluster.
- * - `control`: What students control when they work together: only their own `clients`, or also the `nodes`.
- * - `fresh`: Whether solo students get new copies. If not, they continue with the ones they have.
+ * - `due_ms`: The deadline in ms since 1970. Null withdraws the assignment, but its hand-ins stay stored.
+ * - `extras`: The keys of the challenges and lab exercises to add to a chapter of the course.
+ */
+export interface Assign {
+  readonly type: "assign";
+  readonly chapter: string;
+  readonly due_ms: number | null;
+  readonly extras?: readonly string[];
+}
+
+/**
+ * Go live with a `chapter`, or else with a copy of the sandbox in a `room`.
+ */
+export interface StartLive {
+  readonly type: "start_live";
+  readonly chapter?: string | null;
+  readonly room?: string | null;
+}
+
+/**
+ * End the live class. Each chapter remembers where it stopped.
+ */
+export interface EndLive {
+  readonly type: "end_live";
+}
+
+/**
+ * Start an item of a chapter, counted from 0. A lesson can begin at a later `step`.
  *
- * New clusters are copies of the class cluster's current state.
+ * After a detour, the chapter still continues where it stopped before. With `after`, nothing happens unless that is
+ * still the `started` of the current item. So two teachers who press together move on once.
+ */
+export interface GoToItem {
+  readonly type: "go_to_item";
+  readonly chapter: string;
+  readonly place: number;
+  readonly step?: string | null;
+  readonly is_detour?: boolean;
+  readonly after?: number | null;
+}
+
+/**
+ * Go to a step of the current lesson. A prediction becomes a question, and students try a puzzle.
+ */
+export interface GoToStep {
+  readonly type: "go_to_step";
+  readonly step: string;
+}
+
+/**
+ * Let students `watch`, try on their own copies (`solo`), or work `together` as clients of the class cluster.
  */
 export interface SetMode {
   readonly type: "set_mode";
   readonly mode: "solo" | "together" | "watch";
-  readonly groups?: number;
-  readonly control?: "clients" | "nodes";
-  readonly fresh?: boolean;
 }
 
 /**
- * Make a room of the class the class cluster.
+ * Let everyone watch another room of the class, such as a student's copy.
  */
 export interface SetStage {
   readonly type: "set_stage";
@@ -1658,6 +1606,7 @@ export interface SetStage {
  * - `kind` and `id`: The selected item.
  * - `key`: The selected key of the database.
  * - `view`: The visible part of the page.
+ * - `shows_code`: Whether the join code fills the projector.
  */
 export interface ShareView {
   readonly type: "share_view";
@@ -1667,158 +1616,45 @@ export interface ShareView {
   readonly id?: string | null;
   readonly key?: string;
   readonly view?: "spacetime" | "stage";
+  readonly shows_code?: boolean;
 }
 
 /**
- * Choose what the projector shows: the join code, the class cluster, or the current note of the plan.
- */
-export interface SetBoard {
-  readonly type: "set_board";
-  readonly board: "code" | "note" | "stage";
-}
-
-/**
- * Ask all students a question.
+ * Pause the class cluster, and ask how this `operation` will end. A copy runs ahead to find the right answer.
  *
- * - `kind`: Students pick one of the `choices` or a `node` of the class cluster, or type a `number` or a `text`.
- * - `right` and `explanation`: The right answer, as in `answer_question`, and why. `show_answer` reveals them.
- * - `second_vote`: Whether a discussion and a second vote are planned.
- * - `seconds`: The timer for each vote. A discussion gets twice as long.
- * - `predicts`: Whether the run shows the answer. Then all clusters wait, and running one closes the question.
- * - `action`: What `run_prediction` sends to the cluster.
+ * Without one, ask a `text` with the choices A to D. It has no right answer.
  */
 export interface AskQuestion {
   readonly type: "ask_question";
-  readonly question: string;
-  readonly choices?: readonly string[];
-  readonly kind?: "choice" | "node" | "number" | "text";
-  readonly right?: number | string | null;
-  readonly explanation?: string;
-  readonly second_vote?: boolean;
-  readonly seconds?: number | null;
-  readonly predicts?: boolean;
-  readonly action?: WriteCommand | ReadCommand | DeleteCommand | CompareAndSetCommand | IncrementCommand | AddItemCommand | RemoveItemCommand | ClearCommand | null;
+  readonly operation?: ReadCommand | WriteCommand | IncrementCommand | AddItemCommand | null;
+  readonly text?: string;
 }
 
 /**
- * Keep a typed answer out of the results, and whatever else its authors type. Null shows all answers again.
- */
-export interface HideAnswer {
-  readonly type: "hide_answer";
-  readonly choice?: number | string | null;
-}
-
-/**
- * End the first vote, and let students talk to their neighbors.
- */
-export interface StartDiscussion {
-  readonly type: "start_discussion";
-}
-
-/**
- * Start the second vote. This is refused once the class has seen the results or the run.
- */
-export interface StartSecondVote {
-  readonly type: "start_second_vote";
-}
-
-/**
- * Stop accepting answers, and show everyone the results, but not the right answer.
- */
-export interface ShowVotes {
-  readonly type: "show_votes";
-}
-
-/**
- * Stop accepting answers. If the question has paused the class cluster, it continues.
- */
-export interface CloseQuestion {
-  readonly type: "close_question";
-}
-
-/**
- * Show everyone the results and the right answer. `right` replaces the prepared one, except in a lesson.
- */
-export interface ShowAnswer {
-  readonly type: "show_answer";
-  readonly right?: number | string | null;
-}
-
-/**
- * Hide the question.
- */
-export interface HideQuestion {
-  readonly type: "hide_question";
-}
-
-/**
- * Take the class to a step of a lesson. Without a slug, leave the lesson.
- */
-export interface GoToStep {
-  readonly type: "go_to_step";
-  readonly slug?: string | null;
-  readonly step?: string | null;
-}
-
-/**
- * Keep new students out, or let them in again.
- */
-export interface LockClass {
-  readonly type: "lock_class";
-  readonly on: boolean;
-}
-
-/**
- * Pause students, so that they cannot change anything, or let them resume.
- */
-export interface PauseStudents {
-  readonly type: "pause_students";
-  readonly on: boolean;
-}
-
-/**
- * Remove a student. Their access token stops working, and the waiting room is turned on.
- */
-export interface RemoveMember {
-  readonly type: "remove_member";
-  readonly member: string;
-}
-
-/**
- * Give the class a new join code. The old one stops working.
+ * Take the question to a later `phase`. Nothing happens if it is already there, or has another `number`.
  *
- * `first` also removes this student and everyone who joined later. Others notice nothing.
+ * After `voting` come `voting_again`, `running` (everyone sees the votes), `answered`, and `closed`. You can skip any.
  */
-export interface ReplaceCode {
-  readonly type: "replace_code";
-  readonly first?: string | null;
+export interface AdvanceQuestion {
+  readonly type: "advance_question";
+  readonly phase: "answered" | "closed" | "running" | "voting" | "voting_again";
+  readonly number?: number | null;
 }
 
 /**
- * Rename a student.
+ * Go on from this `step` of Be the node. If nodes are still deciding, the algorithm answers for them instead.
  */
-export interface RenameMember {
-  readonly type: "rename_member";
-  readonly member: string;
-  readonly name: string;
+export interface AdvanceActivity {
+  readonly type: "advance_activity";
+  readonly step: number;
 }
 
 /**
- * Bring a student who works solo back to the class cluster, or let them return to their copy.
+ * Replay a challenge's best solution. In Be the node, replay the run of a `group`, or that of the algorithm (0).
  */
-export interface BringBackMember {
-  readonly type: "bring_back_member";
-  readonly member: string;
-  readonly on?: boolean;
-}
-
-/**
- * Send a message to one student, or to all of them.
- */
-export interface SendComment {
-  readonly type: "send_comment";
-  readonly text: string;
-  readonly member?: string | null;
+export interface ShowRun {
+  readonly type: "show_run";
+  readonly group?: number;
 }
 
 /**
@@ -1830,48 +1666,27 @@ export interface LowerHand {
 }
 
 /**
- * Get an access token to share in a link. It is in the answer.
+ * Set your student ID. After that, only a teacher can change it.
  */
-export interface Invite {
-  readonly type: "invite";
-  readonly link: "assistant" | "owner" | "viewer";
+export interface SetStudentId {
+  readonly type: "set_student_id";
+  readonly student_id: string;
 }
 
 /**
- * Revoke all access links of this kind. The answer has the new token.
- */
-export interface Revoke {
-  readonly type: "revoke";
-  readonly link: "assistant" | "owner" | "viewer";
-}
-
-/**
- * End the class.
- */
-export interface EndClass {
-  readonly type: "end_class";
-}
-
-/**
- * Get a place to work: a copy of the cluster, or a client in a shared one.
+ * Get a place to try: a copy of the class cluster, or a client in it.
  */
 export interface RequestPlace {
   readonly type: "request_place";
 }
 
 /**
- * Answer the question. Your latest answer in each `vote` counts.
- *
- * Once a vote or its timer has ended, answers cannot change. A missing one is accepted until the class sees the
- * results or the run.
- *
- * `choice` is the position of a choice or node, counted from 0, or the answer as text.
+ * Choose an answer, counted from 0, to the question with this `number`. You can change it until the vote ends.
  */
-export interface AnswerQuestion {
-  readonly type: "answer_question";
-  readonly poll: string;
-  readonly choice: number | string;
-  readonly vote?: number;
+export interface Vote {
+  readonly type: "vote";
+  readonly number: number;
+  readonly choice: number;
 }
 
 /**
@@ -1883,154 +1698,12 @@ export interface RaiseHand {
 }
 
 /**
- * Change your name.
- */
-export interface ChangeName {
-  readonly type: "change_name";
-  readonly name: string;
-}
-
-/**
- * Report your progress in a lesson that the class has begun. The server does not verify it.
- *
- * - `place`: The current step, counted from 0.
- * - `reached`: The furthest step so far.
- * - `finished`: Whether you have completed the last step yourself.
- * - `watched`: Whether you saw the puzzle's solution before you finished.
- *
- * Neither can be taken back.
- */
-export interface ReportProgress {
-  readonly type: "report_progress";
-  readonly slug: string;
-  readonly place: number;
-  readonly reached: number;
-  readonly finished?: boolean;
-  readonly watched?: boolean;
-}
-
-/**
- * Start an activity in place of the current activity or question. The first `variant` of each is the default.
- *
- * - `be_the_node`: `quick` or `relaxed`.
- * - `break_it`: `small_quorums` or `majorities`.
- * - `design_it`: `bank`, `shop`, or `game`.
- */
-export interface StartActivity {
-  readonly type: "start_activity";
-  readonly kind: "be_the_node" | "break_it" | "design_it";
-  readonly variant?: "bank" | "game" | "majorities" | "quick" | "relaxed" | "shop" | "small_quorums" | null;
-}
-
-/**
- * Go to the next step of the activity. After the last one, end it.
- *
- * With a `step`, nothing happens unless the activity is still there. So two teachers who press together advance once.
- */
-export interface AdvanceActivity {
-  readonly type: "advance_activity";
-  readonly step?: number | null;
-}
-
-/**
- * Replay a group's run as the class cluster, once there are results.
- *
- * Group 0 is the reference run: the algorithm's answers, or a solution. Without a group, show the results again.
- */
-export interface ChooseReplay {
-  readonly type: "choose_replay";
-  readonly group?: number | null;
-}
-
-/**
- * End the activity, if there is one, and bring back the class cluster from before its replays.
- */
-export interface EndActivity {
-  readonly type: "end_activity";
-}
-
-/**
- * Move to another group in Break it or Design it.
- *
- * Both groups must be open. A group closes with its first move, or a minute after the start.
- */
-export interface JoinGroup {
-  readonly type: "join_group";
-  readonly group: number;
-}
-
-/**
  * Handle the message of this `step` in Be the node. Sending the same answer again changes nothing.
  */
 export interface AnswerMessage {
   readonly type: "answer_message";
   readonly step: number;
   readonly reply: "correct" | "hide_record" | "overwrite" | "silent" | "skip_write";
-}
-
-/**
- * Make your group's next move in Break it. A fault needs a `node`, and the same move again repairs it.
- *
- * `turn` is from your view of the group. If a teammate has moved since, the move is refused.
- */
-export interface Attack {
-  readonly type: "attack";
-  readonly turn: number;
-  readonly move: "crash" | "cut_reader" | "cut_writer" | "read" | "start_over" | "write";
-  readonly node?: string | null;
-}
-
-/**
- * Change some of your group's settings in Design it.
- */
-export interface ChooseDesign {
-  readonly type: "choose_design";
-  readonly w?: number | null;
-  readonly r?: number | null;
-  readonly read_repair?: "async" | "blocking" | "off" | null;
-}
-
-/**
- * Close the question, send its `action` to the class cluster, and run it. Repeating this changes nothing.
- */
-export interface RunPrediction {
-  readonly type: "run_prediction";
-}
-
-/**
- * Take the class to an item of its plan, counted from 0. Students go back to watching.
- *
- * If the class is already there, nothing happens, unless `again` asks to start the item over.
- */
-export interface GoToItem {
-  readonly type: "go_to_item";
-  readonly place: number;
-  readonly again?: boolean;
-}
-
-/**
- * Make new students wait until you admit them, or let them join directly.
- */
-export interface SetWaitingRoom {
-  readonly type: "set_waiting_room";
-  readonly on: boolean;
-}
-
-/**
- * Let in the people in the waiting room who have these `numbers`. If `admit` is false, decline their requests.
- */
-export interface Admit {
-  readonly type: "admit";
-  readonly numbers: readonly number[];
-  readonly admit?: boolean;
-}
-
-/**
- * Let in your other device, which is waiting under your name and shows this `number`.
- */
-export interface ConfirmDevice {
-  readonly type: "confirm_device";
-  readonly number: number;
 }
 
 /**
@@ -2205,45 +1878,28 @@ export type RoomCommand =
 
 export type ClassCommand =
   RenameClass |
+  ReplaceLink |
+  SetDoor |
+  Admit |
+  EditMember |
+  RemoveMembers |
+  MergeMembers |
+  DeleteChapter |
+  Assign |
+  StartLive |
+  EndLive |
+  GoToItem |
+  GoToStep |
   SetMode |
   SetStage |
   ShareView |
-  SetBoard |
   AskQuestion |
-  HideAnswer |
-  StartDiscussion |
-  StartSecondVote |
-  ShowVotes |
-  CloseQuestion |
-  ShowAnswer |
-  HideQuestion |
-  GoToStep |
-  LockClass |
-  PauseStudents |
-  RemoveMember |
-  ReplaceCode |
-  RenameMember |
-  BringBackMember |
-  SendComment |
-  LowerHand |
-  Invite |
-  Revoke |
-  EndClass |
-  RequestPlace |
-  AnswerQuestion |
-  RaiseHand |
-  ChangeName |
-  ReportProgress |
-  StartActivity |
+  AdvanceQuestion |
   AdvanceActivity |
-  ChooseReplay |
-  EndActivity |
-  JoinGroup |
-  AnswerMessage |
-  Attack |
-  ChooseDesign |
-  RunPrediction |
-  GoToItem |
-  SetWaitingRoom |
-  Admit |
-  ConfirmDevice;
+  ShowRun |
+  LowerHand |
+  SetStudentId |
+  RequestPlace |
+  Vote |
+  RaiseHand |
+  AnswerMessage;

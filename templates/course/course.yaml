@@ -1,9 +1,11 @@
 # The course. Every list reads this file. The chapters' texts are `chapter.<name>.*` in static/words/en/course.json.
 #
 # A lesson's challenges, incidents, and lab exercises are optional. `questions` names three functions in
-# webapp/course/question_kinds.py.
+# webapp/course/question_kinds.py. Only a live class has the `sandbox` and `be_the_node`.
 chapters:
   - name: replication
+    sandbox: five-nodes
+    be_the_node: true
     lessons:
       - {slug: one-leader, incidents: [manual-failover], exercises: [one-node]}
       - {slug: five-masters, exercises: [write-to-all]}
@@ -15,6 +17,7 @@ chapters:
       "Dynamo: Amazon’s Highly Available Key-value Store": DeCandia et al., 2007
 
   - name: quorums
+    sandbox: five-nodes
     lessons:
       - {slug: one-random-node}
       - {slug: tune-w-r-n, challenges: [front_page], exercises: [majorities, versions]}
@@ -26,6 +29,7 @@ chapters:
       "Probabilistically Bounded Staleness for Practical Partial Quorums": Bailis et al., 2012
 
   - name: failures
+    sandbox: coordinator
     lessons:
       - {slug: fail-is-not-undone, incidents: [failed-write]}
       - {slug: who-fans-out, incidents: [counted-twice]}
@@ -35,6 +39,7 @@ chapters:
       "Unreliable Failure Detectors for Reliable Distributed Systems": Chandra and Toueg, 1996
 
   - name: conflicts
+    sandbox: riak
     lessons:
       - {slug: two-writers, challenges: [double_vision], incidents: [lost-items], exercises: [two-writers]}
       - {slug: deletes, challenges: [undead], incidents: [deleted-row-returns]}
@@ -45,6 +50,7 @@ chapters:
       "A Comprehensive Study of Convergent and Commutative Replicated Data Types": Shapiro et al., 2011
 
   - name: consistency
+    sandbox: five-nodes
     lessons:
       - slug: new-old-inversion
         challenges: [perfect_crime]
@@ -59,6 +65,7 @@ chapters:
       "Paxos Made Simple": Lamport, 2001
 
   - name: scale
+    sandbox: ring
     lessons:
       - {slug: consistent-hashing, incidents: [more-copies]}
       - {slug: sloppy-quorums, challenges: [never_say_no]}
@@ -76,7 +83,6 @@ moved:
   lessons/quiz: course
   incidents: course?q=incidents
 
-  # A plan with one of these challenges gets the lesson instead.
   challenges/two_against_four: lessons/read-by-majority
   challenges/one_spare: lessons/tune-w-r-n
   challenges/fire_drill: lessons/how-many-may-fail

@@ -99,6 +99,7 @@ class Load:
         self.server = server
         self.crowd = crowd
         self.one: Class = new_class(server)
+        self.one.go_live()
         self.viewers: list[Line] = []
         self.keys: list[str] = []
         self.alone: list[Line] = []

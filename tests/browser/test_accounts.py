@@ -92,7 +92,7 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     page.keyboard.press("Enter")
     page.wait_for_url(re.compile(r"/teach/[\w-]+$"))
     class_id = page.url.rpartition("/")[2]
-    live(page)
+    expect(page.locator("h1")).to_have_text("Monday")
 
     # On another device, the teacher signs in from the sandbox, and returns to it.
     other = device(browser, contexts, viewport=PHONE)
@@ -100,51 +100,45 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     live(other)
     other.wait_for_url("**/r/*")
     room = address_of(other)
-    other.click("#more-rows > summary")
-    other.click("#class-entry summary")
-    other.click("#class-start")
+    other.keyboard.press("q")
+    other.get_by_role("button", name="Teach live").click()
     other.wait_for_url("**/account?then=*")
     fill(other, name="ada", password=PASSWORD)
     other.wait_for_url(room)
-    expect(other.locator("#class-start")).to_be_focused()
+    expect(other.locator("#class-dialog option:checked").first).to_have_text("Monday")
     other.goto(f"{site.address}teach")
-    card = other.locator(f"[data-class='{class_id}']")
-    expect(card.locator("h2")).to_have_text("Monday")
-    expect(card).to_contain_text("In your account")
-    card.get_by_role("link", name="Open Monday").click()
-    live(other)
+    expect(other.locator("#teach-classes")).to_contain_text("In your account")
+    other.get_by_role("link", name="Monday").click()
+    expect(other.locator("h1")).to_have_text("Monday")
     other.goto(f"{site.address}account")
     other.get_by_role("button", name="Sign out", exact=True).click()
     expect(other.locator("h1")).to_have_text("Sign in")
     # The next user of this computer finds nothing.
     assert tokens(other) == []
     other.goto(f"{site.address}teach")
-    expect(other.locator("#teach-note")).to_contain_text("No classes yet")
-    expect(other.locator("#teach-start")).to_have_text("Sign in to start a class")
+    expect(other.locator("#teach-create")).to_have_text("Sign in to create a class")
     other.locator("#teach-name").fill("Tuesday")
     other.keyboard.press("Enter")
     other.wait_for_url("**/account?then=*")
     fill(other, name="Ada", password=PASSWORD)
     other.wait_for_url("**/teach")
     expect(other.locator("#teach-name")).to_have_value("Tuesday")
-    expect(other.locator("#teach-start")).to_be_focused()
 
     # After you sign out everywhere, the first device forgets its tokens, but the class still exists.
     other.goto(f"{site.address}account")
     other.get_by_role("button", name="Sign out everywhere").click()
     expect(other.locator("h1")).to_have_text("Sign in")
     page.goto(f"{site.address}teach")
-    expect(page.locator("#teach-note")).to_contain_text("No classes yet")
-    assert tokens(page) == []
+    page.wait_for_function("id => !localStorage['quorumscope.classes']?.includes(id)", arg=class_id)
     sign_in(page, site, "Ada")
-    expect(page.locator(f"[data-class='{class_id}'] h2")).to_have_text("Monday")
+    expect(page.locator("#teach-classes h2")).to_have_text("Monday")
     # If you delete the account, this browser keeps the tokens.
     page.goto(f"{site.address}account")
     page.locator("#delete-password").fill(PASSWORD)
     page.get_by_role("button", name="Delete account").click()
     expect(page.locator("h1")).to_have_text("Sign in")
     page.goto(f"{site.address}teach")
-    expect(page.locator(f"[data-class='{class_id}'] h2")).to_have_text("Monday")
+    expect(page.locator("#teach-classes h2")).to_have_text("Monday")
 
 
 def test_the_pages_fit_and_are_accessible(

@@ -71,7 +71,7 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict,
     page.wait_for_function("() => quorumscope.view.scene.cluster.r === 1")
     page.locator("#more > summary").press("Enter")
     page.get_by_role("button", name="Make a challenge").press("Enter")
-    page.get_by_label("Title").fill("Homework")
+    page.get_by_label("Title").fill("Small quorums")
     page.keyboard.press("Enter")
     expect(page.get_by_label("Link to the challenge")).to_be_visible()
     check_page(page)

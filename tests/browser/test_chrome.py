@@ -5,7 +5,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import DESKTOP, PHONE, Open, settled
-from tests.support.classroom import start
+from tests.support.classroom import new_class
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -96,8 +96,9 @@ def test_at_200_percent_a_lesson_shows_its_text_next_to_the_stage(server: Server
 
 
 def test_a_student_needs_at_most_15_requests(server: Server, open_page: Open) -> None:
-    week = start(server)
-    page = open_page(f"{server.address}class/{week.id}#student={week.join('Anna')}", ready=has_stage)
+    week = new_class(server)
+    week.go_live()
+    page = open_page(f"{server.address}class/{week.id}/live#student={week.join('Anna')}", ready=has_stage)
     settled(page)
     names = page.evaluate("performance.getEntriesByType('resource').map(({ name }) => name)")
     assert len([page.url, *names]) <= 15

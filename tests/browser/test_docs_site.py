@@ -23,13 +23,13 @@ def test_the_first_result_answers_a_question_in_the_readers_words(server: Server
     page.get_by_role("button", name="Search").click()
     for words, title in (
         ("What are tombstones?", "tombstone"),
-        ("how do I submit homework", "Join a class, or hand in homework"),
+        ("how do I submit homework", "Join a class, or hand in an assignment"),
         ("extending deadlines", "Extend a deadline"),
         ("forgot password", "If a teacher forgot their password"),
         ("stale read rate", "Count stale reads"),
         ("quorum exception", "If a write or read misses its quorum"),
-        ("share scenario with class", "Share a scenario with your class"),
-        ("poll", "Ask a question, or run a poll"),
+        ("share sandbox with class", "Share a sandbox with your class"),
+        ("poll", "Ask the class, or run a poll"),
         ("quorum", "Quorums: why"),
         ("projector unplugged", "Class: the projector"),
         ("http api", "HTTP API"),

@@ -87,6 +87,7 @@ def test_a_refused_room_is_explained_and_the_next_click_tries_again(own_server: 
 
 def test_a_visit_takes_few_requests_and_stores_nothing(own_server: StartServer, open_page: Open) -> None:
     server = own_server()
+    open_page(server.address, ready=lambda page: page.wait_for_load_state("networkidle"))
     for path in ("sandbox", "lessons/data-centers", "lessons/read-by-majority"):
         page = open_page(server.address + path, ready=is_connected)
         assert page.evaluate("performance.getEntriesByType('resource').length") + 1 <= REQUESTS_MAX

@@ -5,16 +5,19 @@ from collections.abc import Iterator
 from pathlib import Path
 from urllib.parse import quote
 
+import msgspec
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 
 from engine.model.goals import Goal
 from engine.model.scenario import Scenario
+from tests.support.assignments import now_ms
 from tests.support.browser import runs
 from tests.support.browser.pages import DESKTOP, live, reveal, watch
 from tests.support.browser.sandbox import act, branch, room
-from tests.support.classroom import Person, new_class
+from tests.support.classroom import chapter_of, new_class
 from tests.support.server import Server
+from webapp.challenges.catalog import BREAK
 from webapp.rooms.scenarios import text_of
 
 pytestmark = pytest.mark.browser
@@ -27,6 +30,10 @@ ADDRESS = "javascript:hit()//'onclick='hit()"
 TEMPLATE = "{{7*7}} ${7*7} <%= 7*7 %> {reason.__class__}"
 DATA = "</script><script class=planted>hit()</script><!--"
 EVERY = (IMAGE, SCRIPT, VECTOR, ADDRESS, TEMPLATE, DATA)
+
+PIXEL = (
+    "data:image/png;base64,iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNgAAAAAgABSK+kcQAAAABJRU5ErkJggg=="
+)
 
 # Characters that are invisible or reverse the text around them.
 UNSEEN = ("\u202e", "a\u2066b", "a\u200bb", "\u0000a")
@@ -74,8 +81,9 @@ def shows(page: Page, *texts: str) -> None:
     """Check that each text is visible exactly as typed."""
     page.wait_for_function(
         """(texts) => {
+          const own = (one) => [...one.childNodes].map((node) => (node instanceof Text ? node.data : "")).join("");
           const read = [...document.querySelectorAll("body *:not(script)")].flatMap((one) => [
-            one.childElementCount ? "" : one.textContent, one.value, one.getAttribute("aria-label"), one.title,
+            own(one), one.value, one.getAttribute("aria-label"), one.title, one.alt,
           ]);
           return texts.every((text) => read.some((shown) => typeof shown === "string" && shown.includes(text)));
         }""",
@@ -117,53 +125,90 @@ def test_in_a_sandbox(server: Server, page: Page) -> None:
     untouched(page)
 
 
-@pytest.mark.long
+@pytest.mark.slow
 def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None:
-    """The class's title, questions, choices, messages, and names, on every page of a class."""
+    """Titles, questions, notes, a picture's description, names, and IDs, on every page of a class."""
     week = new_class(server, SCRIPT)
-    with Person(server, week.token) as owner, Person(server, week.join("Zoë O'Neil")) as student:
-        # None of these is a valid name.
-        page.goto(f"{server.address}join/{week.code}")
-        for name in (*(one[:24] for one in EVERY), *UNSEEN):
-            page.fill("#join-name", name)
-            page.click("#join-go")
-            expect(page.locator("#join-name-problem")).not_to_be_empty()
-            untouched(page)
-        page.fill("#join-name", "Anna")
+    teacher, projector = context.new_page(), context.new_page()
+    for each in (teacher, projector):
+        watch(each)
+    # None of these is a valid name.
+    page.goto(f"{server.address}join/{week.code}")
+    for name in (*(one[:24] for one in EVERY), *UNSEEN):
+        page.fill("#join-name", name)
         page.click("#join-go")
-        page.wait_for_url("**/class/*")
-        for text in UNSEEN:
-            assert owner.refused("rename_class", title=text) in ("hidden_text", "empty_text")
-            assert owner.refused("send_comment", text=text) in ("hidden_text", "empty_text")
-        owner.does("ask_question", question=IMAGE, choices=[SCRIPT, VECTOR, ADDRESS, TEMPLATE, DATA])
-        owner.until(lambda: owner.view["poll"] is not None)
-        poll = owner.view["poll"]["id"]
-        student.does("answer_question", poll=poll, choice=2)
-        owner.does("send_comment", text=f"{DATA} {IMAGE}")
-        shows(page, SCRIPT, VECTOR, ADDRESS, TEMPLATE, IMAGE, DATA)
-        teacher, board, report = (context.new_page() for _ in range(3))
-        for each in (teacher, board, report):
-            watch(each)
-        viewer = owner.does("invite", link="viewer")["token"]
-        board.goto(f"{server.address}class/{week.id}/board#viewer={viewer}")
-        teacher.goto(f"{server.address}teach/{week.id}#owner={week.token}")
-        shows(teacher, SCRIPT, IMAGE, VECTOR)
-        # The page saves its token, which the report needs, when it gets its role.
-        teacher.wait_for_function("quorumscope.classroom.ownView")
-        owner.does("show_answer", right=2)
-        owner.does("set_board", board="stage")
-        shows(board, IMAGE, VECTOR)
-        report.goto(f"{server.address}teach/{week.id}/report")
-        shows(report, SCRIPT, IMAGE, VECTOR, "Zoë O'Neil")
-        report.goto(f"{server.address}teach")
-        shows(report, SCRIPT)
-        untouched(page, teacher, board, report)
+        expect(page.locator("#join-name-problem")).not_to_be_empty()
+    untouched(page)
+    page.fill("#join-name", "Zoë O'Neil")
+    page.click("#join-go")
+    expect(page.locator("#me")).to_have_text("Zoë O'Neil")
+
+    picture = {"url": PIXEL, "alt": DATA}
+    read = {"type": "read", "client": "B", "key": "x"}
+    packed = runs.packed((0.0, runs.Write("A", "x", VECTOR)), until_ms=50)
+    custom = msgspec.to_builtins(BREAK[0]) | {"slug": "", "kind": "break", "title": DATA, "story": IMAGE}
+    items = [
+        {
+            "kind": "question",
+            "title": IMAGE,
+            "notes": TEMPLATE,
+            "picture": picture,
+            "packed": packed,
+            "operation": read,
+        },
+        {"kind": "challenge", "custom": custom},
+        {"kind": "sandbox", "title": ADDRESS, "packed": packed},
+    ]
+    assert week.ask("POST", "chapters", chapter_of(*items) | {"title": VECTOR}) == {"id": "c1"}
+    week.do("assign", chapter="c1", due_ms=now_ms() + 3_600_000)
+    week.do("go_to_item", chapter="c1", place=0)
+    teacher.goto(f"{server.address}teach/{week.id}/live#teacher={week.token}")
+    projector.goto(f"{server.address}class/{week.id}/projector#viewer={week.projector}")
+    screens = page, teacher, projector
+
+    def all_show(*texts: str) -> None:
+        for screen in screens:
+            shows(screen, *texts)
+        untouched(*screens)
+
+    all_show(SCRIPT, IMAGE, DATA, VECTOR)
+    shows(teacher, TEMPLATE)
+    page.locator("#poll .choice").first.click()
+    expect(teacher.locator("#live-count")).to_have_text("1 of 1 answered")
+    week.do("go_to_item", chapter="c1", place=1)
+    for screen in screens:
+        expect(screen.locator("#cover")).to_contain_text(DATA)
+    untouched(*screens)
+    week.do("go_to_item", chapter="c1", place=2)
+    week.do("ask_question", text=f"{TEMPLATE} {IMAGE}")
+    all_show(f"{TEMPLATE} {IMAGE}")
+
+    page.click("#me")
+    page.get_by_label("Student ID").fill(IMAGE)
+    page.keyboard.press("Enter")
+    shows(page, SCRIPT, VECTOR, DATA)
+    expect(page.locator("h2:has(.soft)")).to_have_text(f"Zoë O'Neil {IMAGE}")
+    untouched(page)
+    page.locator(".assignment-items a").first.click()
+    shows(page, IMAGE, DATA, VECTOR)
+    for path, texts in (
+        ("teach", [SCRIPT]),
+        (f"teach/{week.id}/chapter#chapter=c1", [VECTOR, IMAGE, DATA, ADDRESS]),
+        (f"teach/{week.id}", [SCRIPT, VECTOR]),
+    ):
+        teacher.goto(f"{server.address}{path}")
+        shows(teacher, *texts)
+        untouched(teacher)
+    teacher.click(".student")
+    expect(teacher.get_by_label("Student ID")).to_have_value(IMAGE)
 
 
 @pytest.mark.long
 def test_in_an_address(server: Server, page: Page) -> None:
     """Anything in a link, before and after the #."""
     week = new_class(server)
+    page.goto(f"{server.address}teach/{week.id}#teacher={week.token}")
+    page.wait_for_selector(".class-grid")
     for text in (IMAGE, SCRIPT):
         quoted = quote(text, safe="")
         for path in (
@@ -185,10 +230,12 @@ def test_in_an_address(server: Server, page: Page) -> None:
         f"lessons/one-leader#{quoted}",
         f"course/scale/questions#{quoted}",
         f"class/{week.id}#student={quoted}",
-        f"teach/{week.id}#owner={quoted}",
-        f"class/{week.id}/board#viewer={quoted}",
+        f"teach/{week.id}#teacher={quoted}",
+        f"teach/{week.id}/chapter#chapter={quoted}&add={quoted}",
+        f"class/{week.id}/questions/replication#{quoted}",
+        f"challenges/slow_mail?assignment={quoted}",
+        f"class/{week.id}/projector#viewer={quoted}",
         f"teach#{quoted}",
-        f"class-run/{quoted}",
     ):
         page.goto("about:blank")
         page.goto(f"{server.address}{path}")
@@ -214,7 +261,10 @@ def test_in_a_progress_file(server: Server, page: Page, tmp_path: Path) -> None:
             untouched(page)
     storage_keys = ("progress", "classes", "rooms", "account", "after_sign_in", "word", "class")
     hostile = {
-        f"quorumscope.{name}": json.dumps([[IMAGE, {"title": IMAGE, "owner": SCRIPT}], SCRIPT]) for name in storage_keys
+        f"quorumscope.{name}": json.dumps(
+            [[IMAGE, {"title": IMAGE, "tokens": {"teacher": SCRIPT, "student": SCRIPT}}], SCRIPT]
+        )
+        for name in storage_keys
     }
     page.evaluate("(items) => Object.assign(localStorage, items)", hostile)
     for path in ("", "course", "course/scale/questions", "teach", "join", "lessons/one-leader"):

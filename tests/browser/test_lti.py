@@ -12,10 +12,11 @@ from urllib.parse import urlencode
 import pytest
 import requests
 from jwcrypto.jwk import JWK
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Page, expect
 
-from tests.support.classroom import Person
-from tests.support.homework import ASKED, ATTACK, BEST_ATTACK, Course, now_ms
+from tests.support.assignments import ATTACK, BEST_ATTACK, CHAPTER, Assigned, now_ms
+from tests.support.browser.lecture_hall import dialog, open_grid, press, solve_slow_mail
+from tests.support.browser.pages import Open
 from tests.support.server import ANSWER_WITHIN_S, Server
 from tools.programs import open_edx_python
 
@@ -59,7 +60,7 @@ class Launch:
     def token(self) -> str:
         answer = self.send()
         assert answer.status_code == 303, answer.text
-        return answer.headers["Location"].split("/homework#student=")[1]
+        return answer.headers["Location"].split("#student=")[1]
 
     def refusal(self) -> str:
         answer = self.send()
@@ -68,11 +69,12 @@ class Launch:
 
 
 class School:
-    """A course here, and one on the platform."""
+    """A class here, and a course on the platform."""
 
-    def __init__(self, server: Server, platform: str, **terms: object) -> None:
-        self.server, self.platform, self.course = server, platform, Course(server, **terms)
-        self.link = f"{server.address}lti/launch?homework={self.course.known.id}.h1"
+    def __init__(self, server: Server, platform: str) -> None:
+        self.server, self.platform, self.week = server, platform, Assigned(server)
+        self.known = self.week.known
+        self.link = f"{server.address}lti/launch?chapter={self.known.id}.{CHAPTER}"
         self.status(site=server.address, scores=[], is_down=False, turned_away=0)
 
     def status(self, **changes: object) -> Any:
@@ -87,8 +89,15 @@ class School:
 
     def connect(self, token: str | None = None, **click: str) -> requests.Response:
         cookie = self.launch("teacher", role="instructor", **click).send().headers["Set-Cookie"].partition(";")[0]
-        headers = {"Cookie": cookie, "Authorization": f"Bearer {token or self.course.known.token}"}
-        return requests.post(f"{self.server.address}classes/{self.course.known.id}/lti", headers=headers)
+        headers = {"Cookie": cookie, "Authorization": f"Bearer {token or self.known.token}"}
+        return requests.post(f"{self.server.address}classes/{self.known.id}/lti", headers=headers)
+
+    def ids(self) -> dict[str, str]:
+        return {one["name"]: one["student_id"] for one in self.known.ask("GET", "results")["students"]}
+
+    def set_id(self, token: str, student_id: str) -> bool:
+        command = {"type": "set_student_id", "student_id": student_id}
+        return "error" not in self.known.ask("POST", "commands", {"command": command}, token)
 
     def points(self, user: str) -> list[float]:
         return [score["scoreGiven"] for score in self.status()["scores"] if score["userId"] == user]
@@ -123,39 +132,83 @@ def tool(platform: str, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Se
     assert "Traceback" not in server.errors
 
 
-def test_a_teacher_connects_and_a_student_signs_in_from_a_frame(tool: Server, platform: str, browser: Browser) -> None:
-    school = School(tool, platform)
+def open_from_frame(page: Page, url: str, ready: str) -> Page:
+    """Click the frame's button twice. The platform accepts its login only once, but both tabs get to the same page."""
+    page.goto(url)
 
-    def open_from_frame(page: Page, url: str) -> Page:
-        page.goto(url)
+    def click() -> Page:
         with page.context.expect_page() as opened:
-            page.frame_locator("iframe").get_by_role("link", name="Open homework in a new tab").click()
+            page.frame_locator("iframe").get_by_role("link", name="Open the assignment in a new tab").click()
+        opened.value.wait_for_selector(ready)
         return opened.value
 
-    with browser.new_context() as teacher, browser.new_context() as student:
-        page, known = teacher.new_page(), school.course.known
-        page.goto(f"{tool.address}teach/{known.id}#owner={known.token}")
-        until(lambda: known.token in page.evaluate("JSON.stringify(localStorage)"))
-        page.goto(f"{tool.address}teach/{known.id}/gradebook")
-        link = page.get_by_label("Link for Moodle or Canvas").input_value()
-        page = open_from_frame(page, school.page("teacher", role="instructor", link=link))
-        page.get_by_role("button", name="Connect course").click()
-        expect(page.get_by_text("Connected to the course “Databases”")).to_be_visible()
+    with click() as first:
+        address = first.evaluate("location.href")
+    second = click()
+    expect(second).to_have_url(address)
+    return second
 
-        page = open_from_frame(student.new_page(), school.page("u1", name="Ada Lovelace", link=link))
-        page.get_by_role("radio", name="No", exact=True).check()
-        assert page.url == f"{tool.address}class/{known.id}/homework"
-        page.get_by_role("form").get_by_role("button", name="Hand in").click()
-        until(lambda: school.points("u1") == [1])
-    assert school.status()["scores"][0]["scoreMaximum"] == 5
-    assert list(school.course.results()) == ["Ada Lovelace"]
+
+def test_a_teacher_connects_and_a_student_signs_in_from_a_frame(tool: Server, platform: str, open_page: Open) -> None:
+    school = School(tool, platform)
+    teacher = open_grid(open_page, school.known)
+    teacher.get_by_role("button", name="Due").click()
+    name, _, parameter = teacher.get_by_label("Custom parameter for Moodle").input_value().partition("=")
+    assert name == "chapter"
+    activity = {"link": tool.address, "custom": parameter}
+    teacher = open_from_frame(teacher, school.page("teacher", role="instructor", **activity), ".class-grid")
+    expect(dialog(teacher)).to_contain_text("“Databases”")
+    press(teacher, "Connect to Moodle")
+    expect(teacher.locator(".door")).to_contain_text("Students come from Moodle")
+
+    course_page = school.page("u1", name="Ada Lovelace", id="S-1815", **activity)
+    page = open_from_frame(open_page("about:blank", ready=bool), course_page, "#own-link")
+    expect(page).to_have_url(f"{tool.address}class/{school.known.id}")
+    expect(page.get_by_role("heading", name="Ada Lovelace S-1815")).to_be_visible()
+    expect(page.get_by_label("Student ID")).to_have_count(0)
+    page.get_by_role("link", name="Start: Slow mail").click()
+    solve_slow_mail(page)
+    until(lambda: school.points("u1") == [1])
+    assert school.status()["scores"][0]["scoreMaximum"] == 4
+    assert list(school.week.results()) == ["Ada Lovelace"]
+
+
+def test_the_platform_decides_a_students_id(tool: Server, platform: str) -> None:
+    school = School(tool, platform)
+    impostor = school.known.join("Mallory")
+    assert school.set_id(impostor, "S-1815")
+    school.connect()
+    ada, ben = school.launch("u1", name="Ada", id="S-1815").token(), school.launch("u2", name="Ben").token()
+    assert not school.set_id(ada, "S-1")
+    assert not school.set_id(ben, "S-1815")
+    assert not school.set_id(impostor, "S-1815")
+    assert school.ids() == {"Ada": "S-1815", "Ben": "", "Mallory": ""}
+
+
+def test_a_teacher_merges_a_student_who_came_both_ways(tool: Server, platform: str, open_page: Open) -> None:
+    school = School(tool, platform)
+    by_link = school.known.join("Ada")
+    school.week.hand_in(by_link, ATTACK, BEST_ATTACK)
+    school.connect()
+    from_platform = school.launch("u1", name="Ada Lovelace", id="S-1815").token()
+    page = open_grid(open_page, school.known)
+    press(page, "Ada 1")
+    press(page, "Merge two students…")
+    page.get_by_label("Ada is the same person as").select_option(index=1)
+    press(page, "Merge two students")
+    expect(page.locator(".student")).to_have_text(["Ada Lovelace 1"])
+    until(lambda: school.points("u1") == [1])
+    for token in (by_link, from_platform, school.launch("u1", id="S-1815").token()):
+        sheet = school.known.ask("GET", "assignments", token=token)
+        assert (sheet["student_id"], list(sheet["assignments"][0]["results"])) == ("S-1815", [ATTACK])
 
 
 def test_only_the_class_s_teacher_connects_a_course(tool: Server, platform: str) -> None:
     school = School(tool, platform)
     assert "connected this course yet" in school.launch("u1").refusal()
-    assert school.connect(school.course.known.join("Mallory"), course="Mine").status_code == 403
-    assert school.connect().json()["connected"] == "Databases"
+    assert school.connect(school.known.join("Mallory"), course="Mine").status_code == 403
+    school.connect()
+    assert school.known.ask("GET")["platform"] == "Databases"
     for other in ({"course": "Mine"}, {"course": "Mine", "role": "instructor"}, {"deployment": "2"}):
         assert "another course" in school.launch("u1", **other).refusal()
 
@@ -165,24 +218,19 @@ def test_forged_and_unwanted_launches_are_refused(tool: Server, platform: str) -
     school.connect()
     assert UNVERIFIED in school.launch("u1", forged="yes").refusal()
     assert UNVERIFIED in school.launch("u1", deployment="3").refusal()
-    assert "name any homework" in school.launch("u1", link=tool.address).refusal()
+    assert "name a chapter" in school.launch("u1", link=tool.address).refusal()
     stolen, own = school.launch("u1"), school.launch("u2")
     stolen.cookie = own.cookie
     assert UNVERIFIED in stolen.refusal()
     stolen.fields["state"] = own.fields["state"]
     assert UNVERIFIED in stolen.refusal()
-    assert school.course.results() == {}
+    assert school.week.results() == {}
 
     school.launch("u1").token()
     school.launch("u2").token()
-    with Person(tool, school.course.known.token) as teacher:
-        teacher.does("remove_member", member="m1")
-        assert "removed" in school.launch("u1").refusal()
-        teacher.does("lock_class", on=True)
-        assert "locked" in school.launch("u3").refusal()
-        school.launch("u2").token()
-        teacher.does("end_class")
-        assert "ended" in school.launch("u2").refusal()
+    school.known.do("remove_members", members=["m1"])
+    assert "removed" in school.launch("u1").refusal()
+    school.launch("u2").token()
 
 
 def test_each_user_is_one_student_until_their_data_is_erased(tool: Server, platform: str) -> None:
@@ -193,43 +241,42 @@ def test_each_user_is_one_student_until_their_data_is_erased(tool: Server, platf
     assert school.launch("user-4711", link=tool.address, custom=school.link.partition("=")[2]).token() == token
     for user, name in (("u2", "Lovelace, Ada <b>"), ("u3", "\u202e!"), ("u4", "x" * 99), ("u5", "x" * 99)):
         school.launch(user, name=name).token()
-    students = {one["name"]: one["student_id"] for one in school.course.ask("GET", "gradebook.json")["students"]}
-    assert students == {"Lovelace Ada b": "S-1815"} | dict.fromkeys(
+    assert school.ids() == {"Lovelace Ada b": "S-1815"} | dict.fromkeys(
         ("Lovelace Ada b 2", "Student", "x" * 24, "x" * 22 + " 2"), ""
     )
 
     def is_stored() -> bool:
         return any(b"user-4711" in file.read_bytes() for file in tool.data_dir.glob("*.sqlite3*"))
 
-    assert b"user-4711" in school.course.download("members/m1")
+    assert b"user-4711" in school.known.call("GET", "members/m1").content
     assert is_stored()
-    school.course.download("members/m1", "DELETE")
+    school.known.call("DELETE", "members/m1")
     assert not is_stored()
     assert UNVERIFIED in first.refusal()
 
 
 def test_grades_wait_for_the_platform_and_follow_the_deadline(tool: Server, platform: str) -> None:
-    school = School(tool, platform, hides_solutions=True)
+    school = School(tool, platform)
     school.connect()
     launch = school.launch("u1")
     tokens = school.launch("has-left").token(), launch.token()
     assert UNVERIFIED in launch.refusal()
+    school.launch("skips").token()
     school.status(is_down=True)
     before_ms = now_ms() - 1
     for token in tokens:
-        school.course.hand_in(token, ATTACK, BEST_ATTACK)
-        school.course.hand_in(token, ASKED, {"type": "answer", "answer": "No"})
+        school.week.hand_in(token, ATTACK, BEST_ATTACK)
     until(lambda: school.status()["turned_away"])
     tool.kill()
     school.status(turned_away=0)
     tool.start()
     until(lambda: school.status()["turned_away"])
     school.status(is_down=False)
-    # The right answer is still hidden.
     until(lambda: school.points("u1") == [1])
     assert UNVERIFIED in launch.refusal()
 
-    school.course.ask("POST", "homework/h1", {"due_ms": now_ms() + 1_500, "hides_solutions": True})
-    until(lambda: school.points("u1") == [1, 2])
-    school.course.ask("POST", "homework/h1", {"due_ms": before_ms})
-    until(lambda: school.points("u1") == [1, 2, 0])
+    assert school.points("skips") == []
+    school.week.set_deadline(now_ms() + 1_500)
+    until(lambda: school.points("skips") == [0])
+    school.week.set_deadline(before_ms)
+    until(lambda: school.points("u1") == [1, 0])

@@ -180,13 +180,10 @@ PAGES: dict[str, tuple[str, str, State]] = {
 
 # Pages of a class, as its members see them.
 CLASSES: dict[str, class_scenes.Scene] = {
+    "class-grid": class_scenes.grid,
     "class-teacher": class_scenes.teacher,
-    "class-student": class_scenes.student,
-    "class-copies": class_scenes.copies,
-    "class-code": class_scenes.code,
     "class-projector": class_scenes.projector,
-    "class-second-vote": class_scenes.second_vote,
-    "class-be-the-node": class_scenes.be_the_node,
+    "class-student": class_scenes.student,
 }
 
 ALL = (*STATES, *PAGES, *CLASSES)
@@ -197,7 +194,6 @@ APPROVED = dict.fromkeys(ALL, "desktop") | {
     "course": "phone",
     "lesson": "desktop-dark",
     "lab-shared": "phone",
-    "class-teacher": "desktop-dark",
     "class-student": "phone",
     "trouble": "desktop-dark",
     "partition": "tablet",
@@ -205,7 +201,16 @@ APPROVED = dict.fromkeys(ALL, "desktop") | {
 }
 
 # `make test` compares each kind of page once. `make test-long` compares everything.
-SAMPLE = {"space-and-time", "why", "course", "lesson", "class-teacher", "class-student", "class-projector"}
+SAMPLE = {
+    "space-and-time",
+    "why",
+    "course",
+    "lesson",
+    "class-grid",
+    "class-teacher",
+    "class-student",
+    "class-projector",
+}
 
 
 @pytest.fixture

@@ -6,8 +6,8 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.browser.learner import ready
+from tests.support.browser.lecture_hall import offers, press
 from tests.support.browser.pages import Open, live
-from tests.support.classroom import new_class
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -31,9 +31,24 @@ def test_a_sandbox_a_lesson_and_a_class_below_a_path(below_path: Server, open_pa
     ready(page)
     expect(page).to_have_url(re.compile(f"{own}lessons/one-leader"))
 
-    page.goto(f"{below_path.address}join/{new_class(below_path).code}")
-    page.fill("#join-name", "Anna")
-    page.keyboard.press("Enter")
-    expect(page.locator("#attend-title")).to_have_text("You’re watching your teacher")
-    expect(page).to_have_url(re.compile(f"{own}class/"))
+    page.goto(f"{below_path.address}teach")
+    press(page, "Create class")
+    code = page.inner_text("#join-code")
+    page.get_by_role("button", name="Assign for a week").first.click()
+    page.get_by_role("button", name="Teach live").first.click()
+    offers(page, "Start:")
+    with page.expect_popup() as opened:
+        page.click("#projector")
+    expect(opened.value.locator(".code-address")).to_have_text(f"{below_path.address.removeprefix('http://')}join")
+    page.click("#live-next")
+    expect(opened.value.locator("#projector-step")).not_to_be_empty()
+
+    page = page.context.new_page()
+    page.goto(f"{below_path.address}join/{code}")
+    page.locator("#join-name:focus").press_sequentially("Anna\n")
+    expect(page).to_have_url(re.compile(f"{own}class/.*/live/one-leader"))
+    expect(page.locator("#live-panel")).to_have_text("You’re watching your teacher")
+    page.click("#me")
+    page.locator(".assignment-items a").last.click()
+    expect(page.locator(".choice").first).to_be_visible()
     assert not errors

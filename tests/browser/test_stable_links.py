@@ -7,7 +7,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.browser.pages import Open
 from tests.support.server import Server
-from tests.support.stability import CLASS, OTHER_VERSION, lines, restore_site
+from tests.support.stability import OTHER_VERSION, lines, restore_site
 
 pytestmark = [pytest.mark.browser, pytest.mark.long]
 
@@ -20,12 +20,11 @@ def test_a_link_shows_what_it_contains_unless_that_is_a_run(server: Server, open
     open_page(server.address + link, ready=lambda page: expect(page.locator("body")).to_contain_text(text))
 
 
-def test_a_room_and_a_class_keep_the_reason_on_screen(tmp_path: Path, open_page: Open) -> None:
+def test_a_room_keeps_the_reason_on_screen(tmp_path: Path, open_page: Open) -> None:
     def says_why(page: Page) -> None:
         expect(page.locator("#caption")).to_contain_text(OTHER_VERSION)
         expect(page.locator("#caption")).to_be_visible()
 
-    token = restore_site(tmp_path)
+    restore_site(tmp_path)
     with Server(tmp_path) as server:
-        for link in ("r/sample", f"teach/{CLASS}#owner={token}"):
-            open_page(server.address + link, ready=says_why)
+        open_page(f"{server.address}r/sample", ready=says_why)

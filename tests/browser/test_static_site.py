@@ -211,8 +211,8 @@ def test_the_docs_are_stored_once_they_are_opened_and_then_work_offline(folder: 
     search_and_play(page, host.address)
     page.wait_for_load_state()
     page.keyboard.type("/export grades")
-    page.get_by_role("link", name="The gradebook: see and export grades").click()
-    expect(page).to_have_url(re.compile(f"^{host.address}docs/guides/homework/#"))
+    page.get_by_role("link", name="Read the results, and export grades").click()
+    expect(page).to_have_url(re.compile(f"^{host.address}docs/guides/class/#"))
 
 
 @pytest.mark.long

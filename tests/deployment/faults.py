@@ -39,14 +39,14 @@ class Drill:
 
     def _class_begins(self) -> None:
         made = self.site.ask("POST", "classes", {"title": "Quorums"})
-        class_id, code, owner = made["class_id"], made["code"], made["token"]
+        class_id, code, teacher = made["class_id"], made["code"], made["token"]
         found = self.site.ask("POST", "classes/find", {"code": code})
         assert found == {"class_id": class_id}
         member = self.site.ask("POST", f"classes/{class_id}/members", {"code": code, "name": "Anna"})["token"]
-        listed = self.site.ask("GET", f"classes/{class_id}/export", Authorization=f"Bearer {owner}")["rooms"]
+        listed = self.site.ask("GET", f"classes/{class_id}/export", Authorization=f"Bearer {teacher}")["rooms"]
         (stage,) = (room["id"] for room in listed)
         assert stage[0] == class_id[0]
-        self.come(stage, token=owner, class_id=class_id, commands=writes("teacher"))
+        self.come(stage, token=teacher, class_id=class_id, commands=writes("teacher"))
         self.come(stage, token=member, class_id=class_id)
 
     def come(self, room: str, **how: Any) -> Visitor:

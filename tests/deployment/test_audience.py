@@ -99,6 +99,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     made = new_class(site.a)
     class_id = made.id
     assert class_id[0] == "a"
+    made.go_live()
     teacher = Person(site.a, class_id, made.token)
     stage = teacher.latest["class"]["stage"]
 
@@ -109,7 +110,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
         return teacher.line.ask("class", {"command": fields})
 
     assert teacher.line.ask("join", {"room": stage})["accepted"]
-    token = in_class({"type": "invite", "link": "viewer"})["token"]
+    token = made.projector
     viewers = [Person(site.b, "", token) for _ in range(3)]
     people = [teacher, *viewers]
 
@@ -129,8 +130,10 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     for value in ("x", "y", "z"):
         assert command({"type": "write", "client": "A", "key": "k", "value": value})["accepted"]
     assert in_class({"type": "share_view", "key": "k"})["accepted"]
-    assert in_class({"type": "lock_class", "on": True})["accepted"]
-    until(people, lambda: all(one.latest["class"]["locked"] and "teacher_view" in one.latest for one in people))
+    assert in_class({"type": "rename_class", "title": "Monday"})["accepted"]
+    until(
+        people, lambda: all(one.latest["class"]["title"] == "Monday" and "teacher_view" in one.latest for one in people)
+    )
     until(people, all_stand_with_the_teacher)
     assert sum(one.gaps for one in viewers) == 0
     refused = viewers[0].line.ask("command", {"command": {"type": "write", "client": "A", "key": "k", "value": "w"}})
@@ -148,17 +151,20 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     # After a short failure of Redis, they get a keyframe with what they missed.
     before = [len(one.frames) for one in viewers]
     site.redis.restart()
-    assert in_class({"type": "lock_class", "on": False})["accepted"]
-    until(people, lambda: all(not one.latest["class"]["locked"] for one in viewers))
+    assert in_class({"type": "rename_class", "title": "Tuesday"})["accepted"]
+    until(people, lambda: all(one.latest["class"]["title"] == "Tuesday" for one in viewers))
     until(people, lambda: all(len(one.frames) > n for one, n in zip(viewers, before, strict=True)))
     until(people, all_stand_with_the_teacher)
     assert not any("reconnect" in one.latest for one in viewers)
 
     # Worker b owns nothing.
     mine = dict(owners)[class_id]
-    assert {owner for _, owner in site.owners()} == {mine}
+    assert {owner for _, owner in site.owners() if owner} == {mine}
 
-    assert in_class({"type": "revoke", "link": "viewer"})["accepted"]
+    # This ends the teacher's own connection to the class, too.
+    new_token = made.do("replace_link")["token"]
+    assert teacher.line.ask("enter", {"token": new_token})["accepted"]
+    assert teacher.line.ask("join", {"room": other})["accepted"]
     until(people, lambda: all("access_ended" in one.latest for one in viewers))
     assert {one.latest["access_ended"]["code"] for one in viewers} == {"revoked"}
     ended = [len(one.frames) for one in viewers]
@@ -174,7 +180,7 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
 def test_if_the_worker_of_the_class_is_down_its_viewers_move(site: RelayedSite) -> None:
     made = new_class(site.a)
     teacher = Person(site.a, made.id, made.token)
-    token = teacher.line.ask("class", {"command": {"type": "invite", "link": "viewer"}})["token"]
+    token = made.projector
     viewer = Person(site.b, "", token)
     until([viewer], lambda: viewer.frames)
     site.a.kill()

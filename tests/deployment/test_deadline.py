@@ -1,4 +1,4 @@
-"""A whole course hands in together, from one address, next to a live class. The server is killed halfway through."""
+"""A whole class hands in together, from one address, next to a live class. The server is killed halfway through."""
 
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.assignments import ATTACK, BEST_ATTACK, LESSON, Assigned, log_proof, puzzle
 from tests.support.classroom import Person, new_class
-from tests.support.homework import ATTACK, BEST_ATTACK, LESSON, Course, log_proof, puzzle
 from tests.support.server import Server
 
 STUDENTS = 300
-# As in static/js/homework/hand_in.js.
+# As in static/js/assignments/hand_in.js.
 RETRY_S = 2
 # On a busy machine. A class that had to wait for the replays would take much longer.
 ANSWER_WITHIN_S = 2
@@ -24,17 +24,18 @@ ANSWER_WITHIN_S = 2
 def test_every_hand_in_with_a_receipt_is_there(tmp_path: Path, within_s: int) -> None:
     proofs = {LESSON: log_proof(*puzzle()), ATTACK: BEST_ATTACK}
     with Server(tmp_path) as server:
-        course, live = Course(server), new_class(server)
-        tokens, listener = [course.known.join(f"Student {number}") for number in range(STUDENTS)], live.join("Ada")
-        receipts: dict[str, tuple[int, str]] = {}
+        assigned, live = Assigned(server), new_class(server)
+        live.go_live()
+        tokens, listener = [assigned.known.join(f"Student {number}") for number in range(STUDENTS)], live.join("Ada")
+        receipts: dict[str, tuple[str, str]] = {}
 
         def hand_in(number: int) -> None:
             time.sleep(max(0, start_s + within_s * number / STUDENTS - time.monotonic()))
-            place = list(proofs)[number % 2]
+            key = list(proofs)[number % 2]
             while time.monotonic() < start_s + 120:
                 with suppress(OSError, HTTPException):
-                    if receipt := course.hand_in(tokens[number], place, proofs[place]).get("receipt"):
-                        receipts[f"Student {number}"] = place, receipt
+                    if receipt := assigned.hand_in(tokens[number], key, proofs[key]).get("receipt"):
+                        receipts[f"Student {number}"] = key, receipt
                         return
                 time.sleep(RETRY_S)
 
@@ -58,8 +59,8 @@ def test_every_hand_in_with_a_receipt_is_there(tmp_path: Path, within_s: int) ->
             after_s = attend_until(STUDENTS)
         print(f"Done in {time.monotonic() - start_s:.1f} s. The class waited up to {max(before_s, after_s):.2f} s.")
 
-        results = course.results()
+        results = assigned.results()
         assert len(receipts) == STUDENTS
-        assert {name: (place, results[name][place]["receipt"]) for name, (place, _) in receipts.items()} == receipts
-        assert sum(result["points"] for own in results.values() for result in own) == STUDENTS
+        assert {name: (key, results[name][key]["receipt"]) for name, (key, _) in receipts.items()} == receipts
+        assert sum(result["points"] for own in results.values() for result in own.values()) == STUDENTS
         assert max(before_s, after_s) < ANSWER_WITHIN_S

@@ -60,11 +60,9 @@ test("however fast the teacher looks around, the class gets ten updates per seco
   await until(() => reported.at(-1).at_us === null);
 });
 
-test("the class follows into another scenario, and after a lost connection", async () => {
+test("the class follows into another item, and after a lost connection", async () => {
   const before = app.classroom.classView.stage;
-  await page.expand("#more-rows");
-  await page.press("#scenario");
-  page.all("[data-scenario]:not([aria-current=true])")[0].click();
+  await does(page, "go_to_item", { chapter: "replication", place: 5 });
   await until(() => app.classroom.classView.stage !== before && app.classroom.classView.stage === app.run.room);
   await until(() => reported.at(-1).room === app.run.room && reported.at(-1).id === null);
   app.selection.select("node", "n2");
@@ -76,8 +74,8 @@ test("the class follows into another scenario, and after a lost connection", asy
 
 test("outside the class cluster, the teacher's view stays private", async () => {
   await does(page, "set_mode", { mode: "solo" });
-  await (await week.member("Anna")).does("request_place");
-  const copy = await until(() => app.classroom.rows[0]?.copy);
+  await week.student("Anna");
+  const copy = await until(() => app.classroom.roster?.rows[0]?.copy);
   await app.connection.go(copy);
   await until(() => app.run.room === copy);
   reported.length = 0;
@@ -86,26 +84,6 @@ test("outside the class cluster, the teacher's view stays private", async () => 
   assert.deepEqual(reported, []);
   await app.connection.go(app.classroom.classView.stage);
   await until(() => reported.at(-1)?.room === app.run.room);
-  await does(page, "end_class");
-  await until(() => app.classroom.classView.ended);
-  reported.length = 0;
-  app.selection.select("node", "n1");
-  await draw(10);
-  assert.deepEqual(reported, []);
-});
-
-test("an assistant who joins doesn't change what the class sees", async () => {
-  const other = await newClass();
-  const owner = await other.teacher();
-  owner.app.playhead.seek(0);
-  await until(() => owner.app.classroom.teacherView?.view.at_us === 0);
-  const { token } = await does(owner, "invite", { link: "assistant" });
-  const assistant = await other.open(`teach/${other.id}#assistant=${token}`);
-  await until(() => assistant.app.classroom.teacherView);
-  for (let i = 0; i < 5; i++) await new Promise((done) => assistant.window.requestAnimationFrame(done));
-  assert.equal(owner.app.classroom.teacherView.view.at_us, 0);
-  assistant.app.selection.select("node", "n2");
-  await until(() => owner.app.classroom.teacherView.view.id === "n2");
 });
 
 test("a page enters its room only once", async () => {
@@ -121,14 +99,12 @@ test("a page enters its room only once", async () => {
     };
   };
   const other = await newClass();
-  const owner = await other.teacher();
-  await does(owner, "set_board", { board: "stage" });
-  const { token } = await does(owner, "invite", { link: "viewer" });
+  const projector = await other.projector();
   const student = await other.join("Anna");
   for (const path of [
-    `teach/${other.id}#owner=${other.token}`,
-    `class/${other.id}#student=${student}`,
-    `class/${other.id}/board#viewer=${token}`,
+    `teach/${other.id}/live#teacher=${other.token}`,
+    `class/${other.id}/live#student=${student}`,
+    `class/${other.id}/projector#viewer=${projector}`,
   ]) {
     sent = [];
     const opened = await other.open(path);

@@ -1,7 +1,7 @@
 /** The guarantees card, and its counterexamples. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { newClass } from "../support/page/classes.js";
+import { does, newClass } from "../support/page/classes.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 
 const scenario = JSON.stringify({ name: "small", title: "Small", claim: "", nodes: 3, settings: { w: 1, r: 1 } });
@@ -88,15 +88,13 @@ test("a lesson withholds the card during its puzzle", async () => {
 });
 
 test("a class withholds the card until the answers are revealed", async () => {
-  const week = await newClass();
-  const { classroom } = (await week.teacher()).app;
-  await classroom.do({ type: "set_mode", mode: "solo" });
-  const anna = await week.student("Anna");
-  await anna.shows(FRESH, "Reads see");
-  await classroom.do({ type: "ask_question", question: "Can a read be stale?", choices: ["Yes", "No"] });
-  await anna.shows("#guarantees", "hidden for now");
-  await classroom.do({ type: "show_answer" });
-  await anna.shows(FRESH, "Reads see");
+  const teacher = await (await newClass()).teacher();
+  await teacher.press("#all-settings");
+  await teacher.shows(FRESH, "Reads see");
+  await does(teacher, "ask_question", { text: "Can a read be stale?" });
+  await teacher.shows("#guarantees", "hidden for now");
+  await does(teacher, "advance_question", { phase: "answered" });
+  await teacher.shows(FRESH, "Reads see");
 });
 
 test("local quorums are fresh only within one data center, and the fix changes the levels", async () => {

@@ -30,11 +30,8 @@ SITE_LESSON = HERE / "site_lesson.test.js"
 PROTOCOLS = HERE / "protocols.test.js"
 CAPTIONS = HERE / "caption_property.test.js"
 OTHERS = {*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS}
-# These open a page for each person in a class, or play whole lessons, stories, and challenges.
-SLOW = {
-    *HERE.glob("class_*.test.js"),
-    *(HERE / f"{name}.test.js" for name in ("challenges", "coach", "lesson_page", "story")),
-}
+# These play whole lessons, stories, and challenges, or open a page for each person in a class.
+SLOW = {HERE / f"{name}.test.js" for name in ("challenges", "class_view", "coach", "lesson_page", "story")}
 
 
 def grouped(scripts: set[Path], *marks: pytest.MarkDecorator) -> list[object]:

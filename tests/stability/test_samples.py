@@ -19,7 +19,7 @@ import quorumscope.lab
 from engine import SCENARIOS
 from engine.model.changes import OperationState
 from tests.support import ROOT
-from tests.support.classroom import call, post, start
+from tests.support.classroom import call, new_class, post
 from tests.support.clients import Client
 from tests.support.server import Server
 from tests.support.stability import CLASS, CODE, OTHER_VERSION, SAMPLES, lines, restore_site
@@ -84,7 +84,8 @@ def test_a_log_file_is_refused() -> None:
 
 def dump(folder: Path) -> list[str]:
     with closing(sqlite3.connect(folder / "rooms.sqlite3")) as database:
-        return list(database.iterdump())
+        # The server adds a secret that 1.0.0 didn't have.
+        return [row for row in database.iterdump() if "VALUES('questions'," not in row]
 
 
 @pytest.mark.server
@@ -99,33 +100,43 @@ def test_a_room_a_link_and_a_class_are_refused_and_the_database_is_unchanged(tmp
             client.ask("unpack", {"packed": link}),
             client.ask("enter", {"token": token}),
             post(server, f"classes/{CLASS}/members", {"code": CODE, "name": "Ben"}),
-            json.loads(call(server, "POST", f"classes/{CLASS}/replay", token=token).content),
+            json.loads(call(server, "GET", f"classes/{CLASS}", token=token).content),
+            json.loads(call(server, "POST", "classes/mine", {"tokens": [token]}).content)[0],
         ):
             assert OTHER_VERSION in answer["error"]["sentence"]
-        assert client.ask("class", {"command": {"type": "end_class"}})["error"]["code"] == "not_in_class"
-        for page in ("report.json", "gradebook.json", "gradebook.csv", "export"):
-            answer = call(server, "GET", f"classes/{CLASS}/{page}", token=token)
-            assert (answer.status, "Anna" in answer.text) == (200, True), page
     assert (dump(tmp_path), server.complaints) == (before, "")
 
 
-def test_a_student_can_still_get_their_data_and_the_class_can_be_deleted(tmp_path: Path) -> None:
+def test_the_site_operator_can_list_and_delete_a_class_but_not_read_it(tmp_path: Path) -> None:
     restore_site(tmp_path)
     runner = CliRunner(env={"QUORUMSCOPE_DATA": str(tmp_path)})
-    student = json.loads(runner.invoke(main, ["classes", "export-student", CLASS, "Anna"]).stdout)
-    assert [entry["event"]["type"] for entry in student["log"]] == ["member_joined", "question_answered"]
+    assert CLASS in runner.invoke(main, ["classes", "list"]).stdout
+    for command in (["show", CLASS], ["export-student", CLASS, "Anna"], ["delete-student", CLASS, "Anna", "--yes"]):
+        done = runner.invoke(main, ["classes", *command])
+        assert (done.exit_code, OTHER_VERSION in done.output) == (1, True), done.output
+    assert "Anna" in "".join(dump(tmp_path))
     assert runner.invoke(main, ["classes", "delete", CLASS, "--yes"]).exit_code == 0
     assert "Anna" not in "".join(dump(tmp_path))
+
+
+@pytest.mark.server
+def test_a_restored_backup_has_everything_and_takes_a_new_class(tmp_path: Path) -> None:
+    restore_site(tmp_path)
+    backup, again = str(tmp_path / "backup.gz"), tmp_path / "again"
+    for command, folder in (("backup", tmp_path), ("restore", again)):
+        done = CliRunner().invoke(main, [command, backup], env={"QUORUMSCOPE_DATA": str(folder)})
+        assert done.exit_code == 0, done.output
+    rows = [{row for row in dump(folder) if row.startswith("INSERT")} for folder in (tmp_path, again)]
+    assert rows[0] == rows[1]
+    with Server(again) as server:
+        known = new_class(server)
+        assert known.join("Anna")
+        assert (
+            known.ask("POST", "chapters", json.loads((SAMPLES / "plan.json").read_bytes()))["error"]["code"]
+            == "invalid"
+        )
 
 
 def test_a_lesson_still_passes_its_check() -> None:
     done = CliRunner().invoke(main, ["lessons", "check", str(SAMPLES / "90-majority.html")])
     assert done.exit_code == 0, done.output
-
-
-@pytest.mark.long
-def test_a_plan_still_starts_a_class_without_its_cluster_from_a_sandbox(tmp_path: Path) -> None:
-    plan = json.loads((SAMPLES / "plan.json").read_bytes())
-    with Server(tmp_path) as server:
-        assert OTHER_VERSION in post(server, "classes", {"title": "Week 3", "plan": plan})["error"]["sentence"]
-        start(server, plan=plan | {"items": [item for item in plan["items"] if item["kind"] != "cluster"]})

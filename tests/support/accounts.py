@@ -75,7 +75,7 @@ class Person:
         return body
 
     def classes(self) -> dict[str, str]:
-        """The account's classes: IDs and owner tokens."""
+        """The account's classes: their IDs, and their teachers' access tokens."""
         answer = self.ask("/account/classes")
         assert answer.status_code == 200, answer.text
         return {one["id"]: one["token"] for one in answer.json["classes"]}

@@ -16,7 +16,7 @@ from tests.support.server import ANSWER_WITHIN_S, Server
 
 
 class Class(Struct):
-    """A class with its code and its owner's access token."""
+    """A class with its code and its teachers' access token."""
 
     server: Server
     id: str
@@ -28,6 +28,36 @@ class Class(Struct):
         answer = call(self.server, "POST", f"classes/{self.id}/members", {"code": self.code, "name": name})
         assert answer.status == 200, answer.text
         return str(json.loads(answer.content)["token"])
+
+    def call(self, method: str, path: str = "", body: object = None, token: str | None = None) -> Answer:
+        """Send a request to a path below the class's own. By default, the teacher sends it."""
+        sender = self.token if token is None else token
+        return call(self.server, method, f"classes/{self.id}/{path}".rstrip("/"), body, sender)
+
+    def ask(self, method: str, path: str = "", body: object = None, token: str | None = None) -> Any:
+        """Return the JSON of the answer to ``call``."""
+        return json.loads(self.call(method, path, body, token).content)
+
+    def do(self, kind: str, /, **fields: Any) -> dict[str, Any]:
+        """Send a teacher's command by HTTP, which the class must accept."""
+        answer = self.ask("POST", "commands", {"command": {"type": kind, **fields}})
+        assert answer["accepted"], answer
+        return answer
+
+    def add_chapter(self, *items: dict[str, Any]) -> str:
+        """Add a teacher's own chapter, and return its ID."""
+        answer = self.ask("POST", "chapters", chapter_of(*items))
+        assert "id" in answer, answer
+        return str(answer["id"])
+
+    def go_live(self) -> None:
+        """Go live with the sandbox Five nodes, as in chapter 1."""
+        self.do("go_to_item", chapter="replication", place=5)
+
+    @property
+    def projector(self) -> str:
+        """The access token of a viewer."""
+        return str(self.ask("GET")["projector"])
 
 
 def new_class(server: Server, title: str = "Quorums") -> Class:
@@ -132,11 +162,5 @@ def post(server: Server, path: str, body: Any) -> dict[str, Any]:
     return json.loads(call(server, "POST", path, body).content)
 
 
-def plan_of(*items: dict[str, Any]) -> dict[str, Any]:
-    return {"quorumscope_plan": 1, "title": "Week 3", "items": items}
-
-
-def start(server: Server, **fields: Any) -> Class:
-    made = post(server, "classes", {"title": "Week 3", **fields})
-    assert "error" not in made, made
-    return Class(server, made["class_id"], made["code"], made["token"])
+def chapter_of(*items: dict[str, Any]) -> dict[str, Any]:
+    return {"quorumscope_chapter": 1, "title": "Week 3", "items": items}

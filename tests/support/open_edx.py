@@ -10,6 +10,7 @@ import html
 import json
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from importlib import import_module
+from types import SimpleNamespace
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
@@ -57,7 +58,11 @@ class Handler(BaseHTTPRequestHandler):
             login = consumer(query).prepare_preflight_url(LaunchData(query["user"], query["role"], "config", "link"))
             self.answer(f'<iframe width="600" height="400" src="{html.escape(login)}"></iframe>')
         elif url.path == "/authorize":
-            self.authorize(query, clicks[query["login_hint"]])
+            # Like Moodle, accept each click only once.
+            if click := clicks.pop(query["login_hint"], None):
+                self.authorize(query, click)
+            else:
+                self.answer("Invalid request", 400)
         else:
             self.answer(consumer({}).get_public_keyset() if url.path == "/jwks" else status)
 
@@ -67,8 +72,11 @@ class Handler(BaseHTTPRequestHandler):
         edx.set_resource_link_claim("link")
         edx.set_context_claim(click["course"], context_title=click["course"])
         edx.enable_ags(items, f"{items}/1")
-        edx.set_custom_parameters({"homework": click["custom"]} if "custom" in click else {})
+        edx.set_custom_parameters({"chapter": click["custom"]} if "custom" in click else {})
         edx.set_extra_claim({"https://purl.imsglobal.org/spec/lti/claim/lis": {"person_sourcedid": click.get("id")}})
+        if "expired" in click:
+            sign = edx.key_handler.encode_and_sign
+            edx.key_handler = SimpleNamespace(encode_and_sign=lambda message, expiration: sign(message, -expiration))
         fields = "".join(
             f'<input name="{key}" value="{one}">' for key, one in edx.generate_launch_request(query).items()
         )

@@ -10,10 +10,10 @@ from msgspec import Struct
 
 from webapp import __version__
 from webapp.app import FEATURES
+from webapp.assignments.views import CsvArguments, HandIn
 from webapp.classroom import views
-from webapp.classroom.events import HomeworkTerms
-from webapp.classroom.plan import ClassPlan
-from webapp.homework import views as homework
+from webapp.classroom.chapters import Chapter
+from webapp.classroom.requests import InClass
 from webapp.lessons.lesson import LessonFiles
 from webapp.rooms.embed import EmbedRequest
 from webapp.rooms.searching import FindCounterexample
@@ -64,35 +64,37 @@ def _described(route: Route) -> Endpoint:
     return Endpoint(route.method.lower(), route.path, answer, route.arguments, body if route.method == "POST" else None)
 
 
+def _in_class(method: Method, path: str, body: type[Struct] | None = None) -> Endpoint:
+    return Endpoint(method, f"/classes/<class_id>{path}", _JSON, body=body, with_key=True)
+
+
 ENDPOINTS: tuple[Endpoint, ...] = (
     *(_described(route) for feature in FEATURES for route in feature.routes),
     Endpoint("get", "/join/<code>/qr.svg", "image/svg+xml"),
-    Endpoint("post", "/classes", _JSON, body=views.StartClass),
-    Endpoint("post", "/plan/check", _JSON, body=ClassPlan),
-    Endpoint("post", "/plan/lesson", _JSON, body=LessonFiles),
-    Endpoint("post", "/plan/cluster", _JSON, body=views.ClusterSource),
+    Endpoint("post", "/classes", _JSON, body=views.CreateClass),
     Endpoint("post", "/classes/find", _JSON, body=views.FindClass),
-    Endpoint("post", "/classes/<class_id>/members", _JSON, body=views.JoinClass),
     Endpoint("post", "/classes/mine", _JSON, body=views.StoredTokens),
-    Endpoint("get", "/classes/<class_id>/report.json", _JSON, with_key=True),
-    Endpoint("get", "/classes/<class_id>/report.csv", "text/csv", views.CsvArguments, with_key=True),
-    Endpoint("get", "/classes/<class_id>/export", _JSON, with_key=True),
-    Endpoint("get", "/classes/<class_id>/members/<member>", _JSON, with_key=True),
-    Endpoint("delete", "/classes/<class_id>/members/<member>", _JSON, with_key=True),
-    Endpoint("get", "/classes/<class_id>/members/<member>/token", _JSON, with_key=True),
-    Endpoint("post", "/classes/<class_id>/student-id", _JSON, body=homework.StudentId, with_key=True),
-    Endpoint("get", "/classes/<class_id>/homework", _JSON, with_key=True),
-    Endpoint("post", "/classes/<class_id>/homework", _JSON, body=homework.NewHomework, with_key=True),
-    Endpoint("post", "/classes/<class_id>/homework/<name>", _JSON, body=HomeworkTerms, with_key=True),
-    Endpoint("delete", "/classes/<class_id>/homework/<name>", _JSON, with_key=True),
-    Endpoint("post", "/classes/<class_id>/homework/<name>/<place>", _JSON, body=homework.HandIn, with_key=True),
-    Endpoint("get", "/classes/<class_id>/homework/<name>/<place>/picture", _JSON, with_key=True),
-    Endpoint("get", "/classes/<class_id>/plan/<place>/picture", _JSON, with_key=True),
-    Endpoint("get", "/classes/<class_id>/homework/<name>/code.zip", "application/zip", with_key=True),
-    Endpoint("get", "/classes/<class_id>/gradebook.json", _JSON, with_key=True),
-    Endpoint("get", "/classes/<class_id>/gradebook.csv", "text/csv", views.CsvArguments, with_key=True),
-    Endpoint("post", "/classes/<class_id>/replay", _JSON, with_key=True),
-    Endpoint("delete", "/classes/<class_id>", _JSON, with_key=True),
+    Endpoint("post", "/classes/<class_id>/members", _JSON, body=views.JoinClass),
+    _in_class("get", ""),
+    _in_class("post", "/commands", InClass),
+    _in_class("get", "/item"),
+    _in_class("post", "/chapters", Chapter),
+    _in_class("get", "/chapters/<chapter_id>"),
+    _in_class("post", "/chapters/<chapter_id>", Chapter),
+    _in_class("post", "/lesson", LessonFiles),
+    _in_class("post", "/sandbox", views.Sandbox),
+    _in_class("get", "/assignments"),
+    _in_class("get", "/assignments/<chapter>/<key>"),
+    _in_class("post", "/assignments/<chapter>/<key>", HandIn),
+    _in_class("post", "/solutions/<key>", HandIn),
+    _in_class("get", "/results"),
+    Endpoint("get", "/classes/<class_id>/results.csv", "text/csv", CsvArguments, with_key=True),
+    Endpoint("get", "/classes/<class_id>/code.zip", "application/zip", with_key=True),
+    _in_class("get", "/export"),
+    _in_class("get", "/members/<member>"),
+    _in_class("get", "/members/<member>/results"),
+    _in_class("delete", "/members/<member>"),
+    _in_class("delete", ""),
 )
 
 # Invalid, forbidden, not found, conflict, too many requests, and unavailable.

@@ -4,8 +4,9 @@ import sqlite3
 from contextlib import closing
 from pathlib import Path
 
+from itsdangerous import URLSafeSerializer
+
 from tests.support import ROOT
-from webapp.classroom.access import Access, Tokens
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
@@ -22,8 +23,8 @@ def lines(file: str) -> list[str]:
 
 
 def restore_site(folder: Path) -> str:
-    """Create the sample's database in a data folder. Return the access token of its class's owner."""
+    """Create the sample's database in a data folder. Return the access token that 1.0.0 gave its class's teacher."""
     with closing(sqlite3.connect(folder / "rooms.sqlite3")) as database:
         database.executescript((SAMPLES / "site.sql").read_text())
     with closing(SqlLogStore(open_file(folder / "rooms.sqlite3"))) as store:
-        return Tokens(SqlClassStore(store).secret("class tokens")).sign(Access(CLASS, "owner"))
+        return str(URLSafeSerializer(SqlClassStore(store).secret("class tokens"), salt="class").dumps([CLASS, "o", 0]))

@@ -23,7 +23,7 @@ def entry(seq: int, command: str = "gossip", actor: str = "t") -> Entry:
 
 
 def class_entry(seq: int, wall_ms: int = 5) -> ClassEntry:
-    return ClassEntry(seq, wall_ms, "owner", "stage", 0, '{"type":"hand_changed"}')
+    return ClassEntry(seq, wall_ms, "teacher", "stage", 0, '{"type":"data_erased"}')
 
 
 SAMPLES = ROOT / "tests" / "webapp" / "store" / "samples"

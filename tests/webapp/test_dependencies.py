@@ -77,7 +77,7 @@ def test_the_call_stack_of_a_write(tmp_path: Path, in_class: bool) -> None:
     app, site = create_app(ServerSettings(data_dir=tmp_path), "threading")
     line = site.socketio.test_client(app)
     if in_class:
-        assert line.emit("enter", {"token": site[Classes].create("Quorums", "five-masters")[1]}, callback=True)["role"]
+        assert line.emit("enter", {"token": site[Classes].create("Quorums")[1]}, callback=True)["role"]
     assert line.emit("open", {}, callback=True)["accepted"]
     touched: set[str] = set()
     stack: list[tuple[str, str]] = []

@@ -1,26 +1,25 @@
 """Access to a class: its tokens, and what their holders can do in the current situation.
 
-Tokens are signed, so no one else can create valid ones. Each names its class. A student's token also names the student,
-and a link's token has the kind of link and its generation. Revoking links starts a new generation.
+Tokens are signed, so no one else can create valid ones. Each names its class. A student's token also names the student.
+The others have a generation, and replacing the teachers' link starts a new one.
 """
 
 from itsdangerous import BadData, URLSafeSerializer
-from msgspec import Struct
+from msgspec import Struct, structs
 
 from engine.model.outcomes import Refused
-from webapp.classroom.events import LinkRole
-from webapp.classroom.permissions import YES, Situation, Where, why_not
+from webapp.classroom.permissions import YES, Hold, Situation, Where, why_not
 from webapp.classroom.projections import Role
-from webapp.classroom.state import ClassState, Member
+from webapp.classroom.state import ClassState
 from webapp.rooms.registry import Rooms
 
 TOKEN_MAX = 200
 
-_LINKS: dict[str, LinkRole] = {"o": "owner", "a": "assistant", "v": "viewer"}
+_LINKS: dict[str, Role] = {"t": "teacher", "v": "viewer"}
 
 
 class Access(Struct, frozen=True):
-    """Someone's access to a class. Staff and viewers have no ``member``."""
+    """Someone's access to a class. Teachers and viewers, such as the projector, have no ``member``."""
 
     class_id: str
     role: Role
@@ -28,9 +27,14 @@ class Access(Struct, frozen=True):
     generation: int = 0
 
     @property
+    def actor(self) -> str:
+        """Their name in a log."""
+        return self.member or self.role
+
+    @property
     def holder(self) -> str:
         """An ID for counting the requests of this access."""
-        return f"{self.class_id}/{actor(self)}"
+        return f"{self.class_id}/{self.actor}"
 
 
 class Tokens:
@@ -44,13 +48,15 @@ class Tokens:
         return str(self._serializer.dumps([access.class_id, *kind]))
 
     def read(self, token: str) -> Access:
-        """Return the access that a token stands for, even if it's been revoked. Raises Refused("bad_token")."""
+        """Return the access that a token stands for, even if it's been revoked. Raises Refused."""
         try:
             match self._serializer.loads(token):
                 case [str(class_id), "m", str(member)]:
                     return Access(class_id, "student", member)
                 case [str(class_id), str(letter), int(generation)] if letter in _LINKS:
                     return Access(class_id, _LINKS[letter], None, generation)
+                case [str(), "o" | "a", int()]:
+                    raise Refused("class_outdated")  # An owner or an assistant in version 1.0.
         except (BadData, UnicodeError):
             pass
         raise Refused("bad_token", "token")
@@ -63,23 +69,21 @@ class Tokens:
             return ""
 
 
+def current(access: Access, state: ClassState) -> Access:
+    """Return a token's access now: a student may have been merged into another. Raises Refused like ``check``."""
+    access = structs.replace(access, member=access.member and state.merged(access.member))
+    check(access, state)
+    return access
+
+
 def check(access: Access, state: ClassState) -> None:
     """Raise Refused if the access has been revoked or the student removed."""
     if access.member is not None:
         member = state.members.get(access.member)
         if member is None or member.removed:
-            raise Refused("removed", "token")
-    elif access.generation != state.generations[access.role]:  # type: ignore[index]
+            raise Refused("merged" if member and member.into else "removed", "token")
+    elif access.generation != state.generation:
         raise Refused("revoked", "token")
-
-
-def is_staff(access: Access) -> bool:
-    return access.role in ("owner", "assistant")
-
-
-def actor(access: Access) -> str:
-    """Return the name for someone in a log."""
-    return access.member or access.role
 
 
 def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: str | None, client: str | None) -> None:
@@ -90,28 +94,26 @@ def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: st
         client: The client whose operation is requested.
     """
     check(access, state)
-    member = state.members[access.member] if access.member is not None else None
-    now = Situation(
-        mode=state.mode_of(member) if member else state.mode,
-        control=state.control,
-        where=_where(state, rooms, member, room),
-        is_mine=client is not None and member is not None and client == member.client,
-        paused=state.paused,
-        ended=state.ended,
-        is_predicting=state.is_predicting,
-    )
+    live, hold = state.live, _hold(state)
+    is_mine = client is not None and client == live.clients.get(access.actor)
+    now = Situation(live.cluster_mode, _where(state, rooms, access, room), is_mine, hold, live.is_on)
     if (reason := why_not(access.role, action, now)) != YES:
         raise Refused(reason)
 
 
-def _where(state: ClassState, rooms: Rooms, member: Member | None, room: str | None) -> Where:
-    if room is not None and member is not None and room == state.room_of(member):
-        return "own"
+def _hold(state: ClassState) -> Hold:
+    poll = state.live.poll
+    if poll is None or poll.asked.until_us is None or poll.is_answered:
+        return "none"
+    return "voting" if poll.is_voting else "running"
+
+
+def _where(state: ClassState, rooms: Rooms, access: Access, room: str | None) -> Where:
+    copy = state.live.copies.get(access.actor) if state.live.cluster_mode == "solo" else None
     if room is None or room == state.stage:
         return "stage"
     # Branches of a student's own copy belong to the student, too.
-    copy = member.copy if member is not None and state.mode_of(member) == "solo" else None
-    return "own" if copy is not None and are_branches(rooms, room, copy) else "other"
+    return "own" if copy is not None and (room == copy or are_branches(rooms, room, copy)) else "other"
 
 
 def are_branches(rooms: Rooms, one: str, other: str) -> bool:

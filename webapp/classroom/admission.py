@@ -1,16 +1,16 @@
-"""Let students into a class: join codes, names, and the waiting room.
+"""Let students through the door of a class: join codes, names, and waiting for the teacher.
 
-Newcomers wait while the waiting room is on, and so do students on another device. Their requests are only in memory. A
-browser repeats its request while it waits, so a restart loses no one.
+Requests that wait are only in memory. A browser repeats its request while it waits, so a restart loses no one.
 """
 
 import secrets
+from collections import Counter
 from collections.abc import Collection
 
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
-from webapp.classroom.commands import NAME_MAX, WAITING_MAX
+from webapp.classroom.commands import MEMBERS_MAX, NAME_MAX, WAITING_MAX
 from webapp.classroom.events import Event, MemberJoined
 from webapp.classroom.state import ClassState, Member
 from webapp.i18n.text_validation import name
@@ -20,7 +20,8 @@ from webapp.i18n.text_validation import name
 CODE_LETTERS = "CDFGHJKMNPQRTVWXY34679"
 CODE_LENGTH = 6
 
-MEMBERS_MAX = 1_000
+# An open door only lets in this many students, so that a stranger can't fill the class. The others have to wait.
+OPEN_MAX = 900
 
 # A request expires if it isn't repeated for this long. Browsers in the background repeat it about once a minute.
 EXPIRES_AFTER_S = 120.0
@@ -32,7 +33,7 @@ _NUMBERS = frozenset(range(100, 1000))
 
 
 class PendingJoin(Struct, frozen=True):
-    """Someone in the waiting room.
+    """Someone who waits at the door.
 
     - `number`: Their screen shows it, too, so you can tell who is asking.
     - `member`: The student who they say they are, or null for a newcomer.
@@ -54,6 +55,7 @@ class MustWait(Exception):
 
 class _Entry(Struct):
     request: PendingJoin
+    network: str
     asked_s: float = 0.0
     is_admitted: bool | None = None
 
@@ -69,12 +71,12 @@ class WaitingRoom:
         """The requests that have no answer yet, the oldest first."""
         return [entry.request for entry in self._entries.values() if entry.is_admitted is None]
 
-    def ask(self, ticket: str, name: str, member: str | None, now_s: float) -> None:
+    def ask(self, ticket: str, name: str, member: str | None, network: str, now_s: float) -> None:
         """Make or repeat a request, and return only if it was admitted. A ticket works once, and only for its name.
 
         Raises:
             MustWait: There's no answer yet.
-            Refused: not_admitted or waiting_room_full.
+            Refused: not_admitted.
         """
         entry = self._entries.get(ticket)
         if entry is None or (entry.request.name, entry.request.member) != (name, member):
@@ -82,7 +84,7 @@ class WaitingRoom:
             self._make_room(member)
             number = secrets.choice(list(_NUMBERS - {other.request.number for other in self._entries.values()}))
             ticket = secrets.token_urlsafe(16)
-            entry = self._entries[ticket] = _Entry(PendingJoin(number, name, member))
+            entry = self._entries[ticket] = _Entry(PendingJoin(number, name, member), network)
         entry.asked_s = now_s
         if entry.is_admitted is None:
             raise MustWait(ticket, entry.request.number)
@@ -96,22 +98,15 @@ class WaitingRoom:
         if len(rivals) >= DEVICES_MAX:
             self.leave(rivals[0])
         if len(entries) >= WAITING_MAX:
-            declined = next((key for key, entry in entries if entry.is_admitted is False), None)
-            if declined is None:
-                raise Refused("waiting_room_full")
-            self.leave(declined)
+            # The network with the most requests loses its oldest one. So a flood keeps no one else from the door.
+            counts = Counter(entry.network for entry in self._entries.values())
+            self.leave(max(entries, key=lambda one: (not one[1].is_admitted, counts[one[1].network]))[0])
 
     def answer(self, numbers: Collection[int], admit: bool) -> None:
         """Admit or decline requests. Ignore those that have expired."""
         for entry in self._entries.values():
             if entry.request.number in numbers:
                 entry.is_admitted = admit
-
-    def confirm(self, number: int, member: str | None) -> None:
-        """Admit a student's own other device. Raises Refused("unknown_number")."""
-        if not any((request.number, request.member) == (number, member) for request in self.requests):
-            raise Refused("unknown_number", "number")
-        self.answer([number], True)
 
     def leave(self, ticket: str) -> None:
         self._entries.pop(ticket, None)
@@ -129,35 +124,45 @@ def as_typed(text: str) -> str:
     return "".join(character for character in text.upper() if character.isalnum())
 
 
-def join(
-    state: ClassState, waiting: WaitingRoom, typed: str, returning: bool, ticket: str, now_s: float
-) -> tuple[str, list[Event]]:
+class JoinRequest(Struct, frozen=True):
+    """A request to join a class.
+
+    Attributes:
+        returning: Whether they say that they've joined under this name before. The teacher has to confirm that.
+        ticket: From the last ``MustWait``, or "".
+        is_flood: Whether so many have joined from their ``network`` that an open door no longer lets them in.
+    """
+
+    name: str
+    returning: bool = False
+    ticket: str = ""
+    network: str = ""
+    is_flood: bool = False
+
+
+def join(state: ClassState, waiting: WaitingRoom, request: JoinRequest, now_s: float) -> tuple[str, list[Event]]:
     """Let a student in. Return their ID, and the events to record.
 
-    Args:
-        returning: Whether the student says that they've joined under this name before. Someone has to confirm that.
-        ticket: From the last ``MustWait``, or "".
-
     Raises:
-        MustWait: The student is in the waiting room.
-        Refused: The class has ended or is locked or full, the name isn't allowed, or the teacher has declined.
+        MustWait: The student has to wait for the teacher.
+        Refused: The door is closed, the name isn't allowed, the teacher has declined, or the class is full.
     """
-    if state.ended:
-        raise Refused("class_ended")
-    if returning and (member := state.named(name(typed, NAME_MAX))) is not None:
-        waiting.ask(ticket, member.name, member.id, now_s)
+    cleaned = name(request.name, NAME_MAX)
+    if request.returning and (member := state.named(cleaned)) is not None:
+        waiting.ask(request.ticket, member.name, member.id, request.network, now_s)
         return member.id, []
-    joined = newcomer(state, typed)
-    if state.waiting_room:
-        waiting.ask(ticket, joined.name, None, now_s)
-    waiting.leave(ticket)
+    if state.door == "closed":
+        raise Refused("door_closed")
+    free_name(state, cleaned)
+    if state.door == "ask" or request.is_flood or len(state.students) >= OPEN_MAX:
+        waiting.ask(request.ticket, cleaned, None, request.network, now_s)
+    waiting.leave(request.ticket)
+    joined = newcomer(state, cleaned)
     return joined.member, [joined]
 
 
 def newcomer(state: ClassState, typed: str) -> MemberJoined:
     """Return the event that adds a student. Raises Refused."""
-    if state.locked:
-        raise Refused("class_locked")
     if len(state.students) >= MEMBERS_MAX:
         raise Refused("class_full", max=MEMBERS_MAX)
     return MemberJoined(f"m{len(state.members) + 1}", free_name(state, typed))

@@ -1,40 +1,27 @@
-"""Commands to a class. For who may send which, see ``permissions``."""
+"""Commands to a class, by socket or by HTTP. For who may send which, see ``permissions``."""
 
 from typing import Annotated, Literal, TypeAlias, get_args
 
 from msgspec import Meta, Struct
 
-from engine.model.commands import OperationCommand
-from engine.model.settings import ReadRepair
 from engine.model.units import Us
-from engine.model.values import NodeId
-from webapp.classroom.events import Board, Control, Kind, LinkRole, Mode, Move, QuestionKind, Reply, Variant, snake_case
+from webapp.classroom.chapters import ITEMS_MAX
+from webapp.classroom.events import Door, Mode, Phase, Reply, snake_case
+from webapp.lessons.question import NextOperation
 from webapp.rooms.commands import RoomId
 
 TITLE_MAX = 60
 NAME_MAX = 24
 STUDENT_ID_MAX = 40
-QUESTION_MAX = 160
-CHOICE_MAX = 80
-CHOICES_MAX = 6
-ANSWER_MAX = 40
-ITEMS_MAX = 50
-COMMENT_MAX = 280
+QUESTION_MAX = 280
 
-# Each group has its own cluster.
-GROUPS_MAX = 12
-
-# How many people fit into the waiting room.
+MEMBERS_MAX = 1_000
 WAITING_MAX = 300
 
-RequestNumber: TypeAlias = Annotated[int, Meta(ge=0, le=999)]
 MemberId: TypeAlias = Annotated[str, Meta(max_length=16, pattern=r"^m[0-9]+\Z")]
-Slug: TypeAlias = Annotated[str, Meta(max_length=64, pattern=r"^[a-z][a-z0-9-]*\Z")]
-Place: TypeAlias = Annotated[int, Meta(ge=0, le=100)]
+Key: TypeAlias = Annotated[str, Meta(min_length=1, max_length=80)]
 _Number: TypeAlias = Annotated[int, Meta(ge=0, le=1_000_000)]
-_Quorum: TypeAlias = Annotated[int, Meta(ge=1, le=5)]
-_ChoiceText: TypeAlias = Annotated[str, Meta(max_length=4 * CHOICE_MAX)]
-Choice: TypeAlias = Annotated[int, Meta(ge=0, le=2**53 - 1)] | _ChoiceText
+_StudentId: TypeAlias = Annotated[str, Meta(max_length=4 * STUDENT_ID_MAX)]
 
 
 class _Command(Struct, frozen=True, tag_field="type", tag=snake_case, forbid_unknown_fields=True, omit_defaults=True):
@@ -50,25 +37,104 @@ class RenameClass(_Command, frozen=True):
     title: Annotated[str, Meta(max_length=4 * TITLE_MAX)]
 
 
-class SetMode(_Command, frozen=True):
-    """Choose what students do.
+class ReplaceLink(_Command, frozen=True):
+    """Revoke the links for teachers and projectors, including yours. The answer has the new token for teachers."""
 
-    - `mode`: `watch` (watch), `together` (work together), or `solo` (work solo).
-    - `groups`: The number of clusters to work on together. With 1, everyone uses the class cluster.
-    - `control`: What students control when they work together: only their own `clients`, or also the `nodes`.
-    - `fresh`: Whether solo students get new copies. If not, they continue with the ones they have.
 
-    New clusters are copies of the class cluster's current state.
+class SetDoor(_Command, frozen=True):
+    """Let new students in (`open`), make them wait for you (`ask`), or keep them out (`closed`)."""
+
+    door: Door
+
+
+class Admit(_Command, frozen=True):
+    """Let in the people at the door who have these `numbers`. If `admit` is false, decline their requests."""
+
+    numbers: Annotated[tuple[_Number, ...], Meta(max_length=WAITING_MAX)]
+    admit: bool = True
+
+
+class EditMember(_Command, frozen=True):
+    """Change a student's name and ID. Both must be unique. The ID may be empty."""
+
+    member: MemberId
+    name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
+    student_id: _StudentId
+
+
+class RemoveMembers(_Command, frozen=True):
+    """Remove students. Their links stop working. An open door changes to `ask`, so that they cannot just come back."""
+
+    members: Annotated[tuple[MemberId, ...], Meta(max_length=MEMBERS_MAX)]
+
+
+class MergeMembers(_Command, frozen=True):
+    """Make one student of two. The one named by `into` stays, and gets the other's results, link, and missing ID."""
+
+    member: MemberId
+    into: MemberId
+
+
+class DeleteChapter(_Command, frozen=True):
+    """Delete one of your own chapters, with its assignment."""
+
+    chapter: Key
+
+
+class Assign(_Command, frozen=True):
+    """Assign a chapter, or change its assignment.
+
+    - `due_ms`: The deadline in ms since 1970. Null withdraws the assignment, but its hand-ins stay stored.
+    - `extras`: The keys of the challenges and lab exercises to add to a chapter of the course.
     """
 
+    chapter: Key
+    due_ms: Annotated[int, Meta(ge=0, le=2**42)] | None
+    extras: Annotated[tuple[Key, ...], Meta(max_length=ITEMS_MAX)] = ()
+
+
+# For teachers, live
+
+
+class StartLive(_Command, frozen=True):
+    """Go live with a `chapter`, or else with a copy of the sandbox in a `room`."""
+
+    chapter: Key | None = None
+    room: RoomId | None = None
+
+
+class EndLive(_Command, frozen=True):
+    """End the live class. Each chapter remembers where it stopped."""
+
+
+class GoToItem(_Command, frozen=True):
+    """Start an item of a chapter, counted from 0. A lesson can begin at a later `step`.
+
+    After a detour, the chapter still continues where it stopped before. With `after`, nothing happens unless that is
+    still the `started` of the current item. So two teachers who press together move on once.
+    """
+
+    chapter: Key
+    place: Annotated[int, Meta(ge=0, lt=ITEMS_MAX)]
+    step: Key | None = None
+    is_detour: bool = False
+    after: _Number | None = None
+
+
+class GoToStep(_Command, frozen=True):
+    """Go to a step of the current lesson. A prediction becomes a question, and students try a puzzle."""
+
+    step: Key
+
+
+class SetMode(_Command, frozen=True):
+    """Let students `watch`, try on their own copies (`solo`), or work `together` as clients of the class cluster."""
+
     mode: Mode
-    groups: Annotated[int, Meta(ge=1, le=GROUPS_MAX)] = 1
-    control: Control = "clients"
-    fresh: bool = True
 
 
 class SetStage(_Command, frozen=True):
-    """Make a room of the class the class cluster."""
+    """Let everyone watch another room of the class, such as a student's copy."""
 
     room: RoomId
 
@@ -81,6 +147,7 @@ class ShareView(_Command, frozen=True):
     - `kind` and `id`: The selected item.
     - `key`: The selected key of the database.
     - `view`: The visible part of the page.
+    - `shows_code`: Whether the join code fills the projector.
     """
 
     at_us: Annotated[Us, Meta(ge=0, le=2**53 - 1)] | None = None
@@ -89,151 +156,39 @@ class ShareView(_Command, frozen=True):
     id: Annotated[str, Meta(max_length=64)] | None = None
     key: Annotated[str, Meta(min_length=1, max_length=32)] = "x"
     view: Literal["stage", "spacetime"] = "stage"
-
-
-class SetBoard(_Command, frozen=True):
-    """Choose what the projector shows: the join code, the class cluster, or the current note of the plan."""
-
-    board: Board
+    shows_code: bool = False
 
 
 class AskQuestion(_Command, frozen=True):
-    """Ask all students a question.
+    """Pause the class cluster, and ask how this `operation` will end. A copy runs ahead to find the right answer.
 
-    - `kind`: Students pick one of the `choices` or a `node` of the class cluster, or type a `number` or a `text`.
-    - `right` and `explanation`: The right answer, as in `answer_question`, and why. `show_answer` reveals them.
-    - `second_vote`: Whether a discussion and a second vote are planned.
-    - `seconds`: The timer for each vote. A discussion gets twice as long.
-    - `predicts`: Whether the run shows the answer. Then all clusters wait, and running one closes the question.
-    - `action`: What `run_prediction` sends to the cluster.
+    Without one, ask a `text` with the choices A to D. It has no right answer.
     """
 
-    question: Annotated[str, Meta(max_length=4 * QUESTION_MAX)]
-    choices: Annotated[tuple[_ChoiceText, ...], Meta(max_length=CHOICES_MAX)] = ()
-    kind: QuestionKind = "choice"
-    right: Choice | None = None
-    explanation: Annotated[str, Meta(max_length=4 * COMMENT_MAX)] = ""
-    second_vote: bool = False
-    seconds: Annotated[int, Meta(ge=1, le=600)] | None = None
-    predicts: bool = True
-    action: OperationCommand | None = None
+    operation: NextOperation | None = None
+    text: Annotated[str, Meta(max_length=4 * QUESTION_MAX)] = ""
 
 
-class StartDiscussion(_Command, frozen=True):
-    """End the first vote, and let students talk to their neighbors."""
+class AdvanceQuestion(_Command, frozen=True):
+    """Take the question to a later `phase`. Nothing happens if it is already there, or has another `number`.
 
-
-class StartSecondVote(_Command, frozen=True):
-    """Start the second vote. This is refused once the class has seen the results or the run."""
-
-
-class ShowVotes(_Command, frozen=True):
-    """Stop accepting answers, and show everyone the results, but not the right answer."""
-
-
-class CloseQuestion(_Command, frozen=True):
-    """Stop accepting answers. If the question has paused the class cluster, it continues."""
-
-
-class RunPrediction(_Command, frozen=True):
-    """Close the question, send its `action` to the class cluster, and run it. Repeating this changes nothing."""
-
-
-class ShowAnswer(_Command, frozen=True):
-    """Show everyone the results and the right answer. `right` replaces the prepared one, except in a lesson."""
-
-    right: Choice | None = None
-
-
-class HideAnswer(_Command, frozen=True):
-    """Keep a typed answer out of the results, and whatever else its authors type. Null shows all answers again."""
-
-    choice: Choice | None = None
-
-
-PollCommand: TypeAlias = HideAnswer | StartDiscussion | StartSecondVote | ShowVotes | CloseQuestion | ShowAnswer
-
-
-class HideQuestion(_Command, frozen=True):
-    """Hide the question."""
-
-
-class GoToItem(_Command, frozen=True):
-    """Take the class to an item of its plan, counted from 0. Students go back to watching.
-
-    If the class is already there, nothing happens, unless ``again`` asks to start the item over.
+    After `voting` come `voting_again`, `running` (everyone sees the votes), `answered`, and `closed`. You can skip any.
     """
 
-    place: Annotated[int, Meta(ge=0, lt=ITEMS_MAX)]
-    again: bool = False
+    phase: Phase
+    number: _Number | None = None
 
 
-class GoToStep(_Command, frozen=True):
-    """Take the class to a step of a lesson. Without a slug, leave the lesson."""
+class AdvanceActivity(_Command, frozen=True):
+    """Go on from this `step` of Be the node. If nodes are still deciding, the algorithm answers for them instead."""
 
-    slug: Slug | None = None
-    step: Annotated[str, Meta(min_length=1, max_length=40)] | None = None
-
-
-class LockClass(_Command, frozen=True):
-    """Keep new students out, or let them in again."""
-
-    on: bool
+    step: _Number
 
 
-class SetWaitingRoom(_Command, frozen=True):
-    """Make new students wait until you admit them, or let them join directly."""
+class ShowRun(_Command, frozen=True):
+    """Replay a challenge's best solution. In Be the node, replay the run of a `group`, or that of the algorithm (0)."""
 
-    on: bool
-
-
-class Admit(_Command, frozen=True):
-    """Let in the people in the waiting room who have these `numbers`. If `admit` is false, decline their requests."""
-
-    numbers: Annotated[tuple[RequestNumber, ...], Meta(max_length=WAITING_MAX)]
-    admit: bool = True
-
-
-class PauseStudents(_Command, frozen=True):
-    """Pause students, so that they cannot change anything, or let them resume."""
-
-    on: bool
-
-
-class RemoveMember(_Command, frozen=True):
-    """Remove a student. Their access token stops working, and the waiting room is turned on."""
-
-    member: MemberId
-
-
-class ReplaceCode(_Command, frozen=True):
-    """Give the class a new join code. The old one stops working.
-
-    `first` also removes this student and everyone who joined later. Others notice nothing.
-    """
-
-    first: MemberId | None = None
-
-
-class RenameMember(_Command, frozen=True):
-    """Rename a student."""
-
-    member: MemberId
-    name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
-
-
-class BringBackMember(_Command, frozen=True):
-    """Bring a student who works solo back to the class cluster, or let them return to their copy."""
-
-    member: MemberId
-    on: bool = True
-
-
-class SendComment(_Command, frozen=True):
-    """Send a message to one student, or to all of them."""
-
-    text: Annotated[str, Meta(max_length=4 * COMMENT_MAX)]
-    member: MemberId | None = None
+    group: _Number = 0
 
 
 class LowerHand(_Command, frozen=True):
@@ -242,126 +197,30 @@ class LowerHand(_Command, frozen=True):
     member: MemberId
 
 
-class Invite(_Command, frozen=True):
-    """Get an access token to share in a link. It is in the answer."""
-
-    link: LinkRole
-
-
-class Revoke(_Command, frozen=True):
-    """Revoke all access links of this kind. The answer has the new token."""
-
-    link: LinkRole
-
-
-class EndClass(_Command, frozen=True):
-    """End the class."""
-
-
 # For students
 
 
+class SetStudentId(_Command, frozen=True):
+    """Set your student ID. After that, only a teacher can change it."""
+
+    student_id: _StudentId
+
+
 class RequestPlace(_Command, frozen=True):
-    """Get a place to work: a copy of the cluster, or a client in a shared one."""
+    """Get a place to try: a copy of the class cluster, or a client in it."""
 
 
-class AnswerQuestion(_Command, frozen=True):
-    """Answer the question. Your latest answer in each `vote` counts.
+class Vote(_Command, frozen=True):
+    """Choose an answer, counted from 0, to the question with this `number`. You can change it until the vote ends."""
 
-    Once a vote or its timer has ended, answers cannot change. A missing one is accepted until the class sees the
-    results or the run.
-
-    `choice` is the position of a choice or node, counted from 0, or the answer as text.
-    """
-
-    poll: Annotated[str, Meta(min_length=1, max_length=120)]
-    choice: Choice
-    vote: Annotated[int, Meta(ge=1, le=2)] = 1
+    number: _Number
+    choice: _Number
 
 
 class RaiseHand(_Command, frozen=True):
     """Raise or lower your hand."""
 
     up: bool
-
-
-class ChangeName(_Command, frozen=True):
-    """Change your name."""
-
-    name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
-
-
-class ConfirmDevice(_Command, frozen=True):
-    """Let in your other device, which is waiting under your name and shows this `number`."""
-
-    number: RequestNumber
-
-
-class ReportProgress(_Command, frozen=True):
-    """Report your progress in a lesson that the class has begun. The server does not verify it.
-
-    - `place`: The current step, counted from 0.
-    - `reached`: The furthest step so far.
-    - `finished`: Whether you have completed the last step yourself.
-    - `watched`: Whether you saw the puzzle's solution before you finished.
-
-    Neither can be taken back.
-    """
-
-    slug: Slug
-    place: Place
-    reached: Place
-    finished: bool = False
-    watched: bool = False
-
-
-# For teachers, in an activity
-
-
-class StartActivity(_Command, frozen=True):
-    """Start an activity in place of the current activity or question. The first `variant` of each is the default.
-
-    - `be_the_node`: `quick` or `relaxed`.
-    - `break_it`: `small_quorums` or `majorities`.
-    - `design_it`: `bank`, `shop`, or `game`.
-    """
-
-    kind: Kind
-    variant: Variant | None = None
-
-
-class AdvanceActivity(_Command, frozen=True):
-    """Go to the next step of the activity. After the last one, end it.
-
-    With a `step`, nothing happens unless the activity is still there. So two teachers who press together advance once.
-    """
-
-    step: _Number | None = None
-
-
-class ChooseReplay(_Command, frozen=True):
-    """Replay a group's run as the class cluster, once there are results.
-
-    Group 0 is the reference run: the algorithm's answers, or a solution. Without a group, show the results again.
-    """
-
-    group: _Number | None = None
-
-
-class EndActivity(_Command, frozen=True):
-    """End the activity, if there is one, and bring back the class cluster from before its replays."""
-
-
-# For students, in an activity
-
-
-class JoinGroup(_Command, frozen=True):
-    """Move to another group in Break it or Design it.
-
-    Both groups must be open. A group closes with its first move, or a minute after the start.
-    """
-
-    group: _Number
 
 
 class AnswerMessage(_Command, frozen=True):
@@ -371,43 +230,15 @@ class AnswerMessage(_Command, frozen=True):
     reply: Reply
 
 
-class Attack(_Command, frozen=True):
-    """Make your group's next move in Break it. A fault needs a `node`, and the same move again repairs it.
-
-    `turn` is from your view of the group. If a teammate has moved since, the move is refused.
-    """
-
-    turn: _Number
-    move: Move
-    node: NodeId | None = None
-
-
-class ChooseDesign(_Command, frozen=True):
-    """Change some of your group's settings in Design it."""
-
-    w: _Quorum | None = None
-    r: _Quorum | None = None
-    read_repair: ReadRepair | None = None
-
-
-PlayerCommand: TypeAlias = JoinGroup | AnswerMessage | Attack | ChooseDesign
-ActivityCommand: TypeAlias = StartActivity | AdvanceActivity | ChooseReplay | EndActivity | PlayerCommand
-
 ClassCommand: TypeAlias = (
-    RenameClass | SetMode | SetStage | ShareView | SetBoard | AskQuestion | PollCommand | HideQuestion
-    | GoToStep | LockClass | PauseStudents | RemoveMember | ReplaceCode | RenameMember | BringBackMember | SendComment
-    | LowerHand | Invite | Revoke | EndClass | RequestPlace | AnswerQuestion | RaiseHand | ChangeName | ReportProgress
-    | ActivityCommand | RunPrediction | GoToItem | SetWaitingRoom | Admit | ConfirmDevice
+    RenameClass | ReplaceLink | SetDoor | Admit | EditMember | RemoveMembers | MergeMembers | DeleteChapter | Assign
+    | StartLive | EndLive | GoToItem | GoToStep | SetMode | SetStage | ShareView | AskQuestion | AdvanceQuestion
+    | AdvanceActivity | ShowRun | LowerHand | SetStudentId | RequestPlace | Vote | RaiseHand | AnswerMessage
 )  # fmt: skip
 
 CLASS_COMMANDS: tuple[type[_Command], ...] = get_args(ClassCommand)
 
 
-def rooms_needed(command: ClassCommand) -> int:
-    """Return how many new rooms a command counts as, for the site's limits."""
-    match command:
-        case SetMode(mode, groups) if mode != "watch":
-            return groups
-        case GoToItem() | StartActivity() | ChooseReplay(int()):
-            return 1
-    return 0
+def creates_room(command: ClassCommand) -> bool:
+    """Return True if a command counts as a new room, for the site's limits. All students' copies count as one."""
+    return isinstance(command, StartLive | GoToItem | ShowRun) or command == SetMode("solo")

@@ -1,15 +1,115 @@
-"""The replay of a plan's clusters, as a job."""
+"""The jobs that replay what a teacher has prepared, or what a student hands in."""
 
-from engine.model.commands import OperationCommand
-from webapp.classroom.prepared_cluster import PreparedCluster, describe
+import io
+from typing import Annotated, TypeAlias
+
+from msgspec import Meta, Struct, convert, json, structs
+
+from engine import Scripted
+from engine.counterexamples import InjectedFault, SearchSpace
+from engine.model.commands import Command
+from engine.model.outcomes import Refused
+from webapp.challenges.catalog import BREAK, BUILD
+from webapp.challenges.rules import BreakChallenge, BuildChallenge, attack, judge_design
+from webapp.classroom.chapters import ChallengeItem, QuestionItem
+from webapp.classroom.events import ShownSolution
+from webapp.course.question_kinds import draw
+from webapp.lessons.puzzle import Puzzle
+from webapp.lessons.question import ask_next
+from webapp.rooms.replay import replay_strictly, unpack
+from webapp.rooms.scenarios import scenario_of
+from webapp.rooms.searching import SEARCH_FAULTS_MAX
 from webapp.server.jobs import Answer, Emit, Job
+from webapp.store.log_file import LogFileError, read_log
+
+CHALLENGES = {one.slug: one for one in (*BREAK, *BUILD)}
+
+_Faults: TypeAlias = Annotated[tuple[InjectedFault, ...], Meta(max_length=SEARCH_FAULTS_MAX)]
+Solution: TypeAlias = _Faults | Annotated[dict[str, bool | int | str], Meta(max_length=20)]
+"""The faults or the settings for a challenge."""
 
 
-class DescribeCluster(Job, frozen=True):
-    """Replay a cluster of a plan, check the ``action`` of its question, and return a ``description``."""
+class JudgePuzzle(Job, frozen=True):
+    """Return whether a room's log has ``won`` a lesson's puzzle. Its ``score`` is the number of actions."""
 
-    cluster: PreparedCluster
-    action: OperationCommand | None
+    puzzle: Puzzle
+    log: str
 
     def run(self, emit: Emit) -> Answer:
-        return {"description": describe(self.cluster, self.action)}
+        try:
+            attempt = self.puzzle.judge(*read_log(io.BytesIO(self.log.encode()), "log"))
+        except LogFileError as error:
+            raise Refused("bad_log", "log", line=error.line, reason=error.reason) from None
+        return {"won": attempt.is_solved, "score": attempt.actions}
+
+
+class JudgeChallenge(Job, frozen=True):
+    """Return whether a solution has ``won``, and its ``score``. None is the challenge's own best solution.
+
+    ``with_run`` adds the ``scenario`` and the ``seed`` that repeat its run, which has shown everything at ``until_us``.
+    It also describes the solution as ``shown``.
+    """
+
+    item: ChallengeItem
+    solution: Solution | None
+    with_run: bool = False
+
+    def run(self, emit: Emit) -> Answer:
+        challenge = challenge_of(self.item)
+        solution = challenge.best if self.solution is None else self.solution
+        if isinstance(challenge, BreakChallenge) and isinstance(solution, tuple):
+            result = attack(challenge.space, solution)
+        elif isinstance(challenge, BuildChallenge) and not isinstance(solution, tuple):
+            result = judge_design(challenge, solution)
+        else:
+            raise Refused("wrong_proof", "solution")
+        answer: Answer = {"won": result.won, "score": result.score}
+        if not self.with_run:
+            return answer
+        row, entries = unpack(result.walkthrough.packed or "")
+        script = tuple(Scripted(entry.at_us, json.decode(entry.command, type=Command)) for entry in entries)
+        scenario = structs.replace(scenario_of(row.scenario), script=script)
+        until_us = max(step.until_us for step in result.walkthrough.steps[:-1])
+        told = (sentence for step in result.walkthrough.steps for sentence in step.sentences)
+        faults = [one for one in told if one.code.startswith(("note.", "walkthrough.held", "walkthrough.dropped"))]
+        shown = ShownSolution((*faults, result.feedback), {} if isinstance(solution, tuple) else dict(solution))
+        return answer | {"scenario": scenario, "seed": row.seed, "until_us": until_us, "shown": shown}
+
+
+class PoseQuestion(Job, frozen=True):
+    """Return a question's ``card`` and its ``answer``, and the ``work`` of replaying its sandbox, in changes."""
+
+    item: QuestionItem
+    seed: int = 0
+
+    def run(self, emit: Emit) -> Answer:
+        if self.item.operation is None:
+            drawn = draw(self.item.name, self.seed)
+            return {"card": drawn.card, "answer": drawn.answer, "work": 0}
+        run = replay_strictly(*unpack(self.item.packed))
+        card, answer = ask_next(run.first, self.item.operation)
+        return {"card": card, "answer": answer, "work": run.work}
+
+
+class ReplaySandbox(Job, frozen=True):
+    """Return the ``work`` of replaying a packed log, in changes."""
+
+    packed: str
+
+    def run(self, emit: Emit) -> Answer:
+        return {"work": replay_strictly(*unpack(self.packed)).work}
+
+
+class _Custom(Struct):
+    space: SearchSpace
+    best: _Faults
+
+
+def challenge_of(item: ChallengeItem) -> BreakChallenge | BuildChallenge:
+    """Raises Refused, or msgspec.ValidationError for a teacher's own challenge."""
+    if item.custom is not None:
+        custom = convert(item.custom, _Custom)
+        return BreakChallenge("", custom.space, custom.best)
+    if item.name not in CHALLENGES:
+        raise Refused("invalid", "name", reason=f"Expected one of {', '.join(CHALLENGES)}")
+    return CHALLENGES[item.name]

@@ -1,24 +1,21 @@
-"""A teacher's own lessons. Their files are in the items of a plan, and so in the log of its class.
+"""A teacher's own lessons. Their files are in the items of a chapter, and so in the log of its class.
 
 Anyone can send such files. The server's own process only parses them after ``CheckLesson`` has found no problem.
 """
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from functools import lru_cache
 from hashlib import sha256
 from pathlib import Path
 
 from msgspec import json, structs
 
-from webapp.classroom.plan import LessonItem, PlanItem
 from webapp.lessons.checking import check
 from webapp.lessons.experiment import BrokenLesson, Problem
 from webapp.lessons.lesson import Lesson, LessonFiles
 from webapp.server.jobs import Answer, Emit, Job
 
-# In one plan. Each takes a job to check.
-OWN_LESSONS_MAX = 5
 # In bytes of JSON. YAML's aliases can make an experiment much larger than its file.
 EXPERIMENT_MAX = 100_000
 ELEMENTS_MAX = 2_000
@@ -27,15 +24,8 @@ PROBLEMS_MAX = 100
 _SLUG = re.compile(r"own-((?:[2-7][0-9a-f])+)-[0-9a-f]{16}")
 
 
-def in_class(items: Iterable[PlanItem], class_id: str) -> list[PlanItem]:
-    """Give each lesson with files a slug that names its class and its content, so that any worker can find it."""
-    return [
-        structs.replace(item, slug=_slug(class_id, item.files)) if isinstance(item, LessonItem) and item.files else item
-        for item in items
-    ]
-
-
-def _slug(class_id: str, files: LessonFiles) -> str:
+def slug_in(class_id: str, files: LessonFiles) -> str:
+    """Return a slug that names a lesson's class and its content, so that any worker can find it."""
     return f"own-{class_id.encode().hex()}-{sha256(json.encode(files)).hexdigest()[:16]}"
 
 
@@ -43,11 +33,6 @@ def class_of(slug: str) -> str | None:
     """Return the ID of the class that a slug names, if it names one."""
     named = _SLUG.fullmatch(slug)
     return bytes.fromhex(named[1]).decode() if named else None
-
-
-def files_in(items: Iterable[PlanItem]) -> dict[str, LessonFiles]:
-    """Return the files of lessons by their slug."""
-    return {item.slug: item.files for item in items if isinstance(item, LessonItem) and item.files}
 
 
 @lru_cache(maxsize=50)
@@ -65,13 +50,12 @@ class CheckLesson(Job, frozen=True):
         summary = None
         try:
             # As long as a real slug, because it counts toward the size of a scenario.
-            lesson = Lesson(Path(f"00-{_slug('x' * 12, self.files)}"), self.files)
+            lesson = Lesson(Path(f"00-{slug_in('x' * 12, self.files)}"), self.files)
             problems = [*_excesses(lesson)] or check(lesson)
         except BrokenLesson as broken:
             problems = [*broken.problems]
         if all(problem.is_warning for problem in problems):
-            has_puzzle = lesson.experiment.has_puzzle
-            summary = {"title": lesson.title, "minutes": lesson.prose.minutes, "has_puzzle": has_puzzle}
+            summary = {"title": lesson.title, "has_puzzle": lesson.experiment.has_puzzle}
         listed = sorted(problems, key=lambda problem: problem.is_warning)[:PROBLEMS_MAX]
         named = [structs.replace(one, file=Path(one.file).suffix, reason=one.reason[:1000]) for one in listed]
         return {"problems": named, "lesson": summary}
@@ -88,4 +72,6 @@ def _excesses(lesson: Lesson) -> Iterator[Problem]:
     for mark in prose.root.iter("q-run"):
         number = numbers.get(mark.get("of"))
         if number is None or (number.expected_in_comparison if mark.get("side") else number.expected) is None:
-            yield prose.problem(mark, "in a plan, <q-run> needs a number with its expected value: `is` or `comparison`")
+            yield prose.problem(
+                mark, "in a chapter, <q-run> needs a number with its expected value: `is` or `comparison`"
+            )

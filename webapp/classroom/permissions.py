@@ -10,135 +10,110 @@ from typing import Literal, TypeAlias
 from msgspec import Struct
 
 from engine.model.operations import OPERATION_TYPES
-from webapp.classroom.events import Control, Mode
+from webapp.classroom.events import Mode
 from webapp.classroom.projections import Role
 
 Where: TypeAlias = Literal["stage", "own", "other"]
+Hold: TypeAlias = Literal["none", "voting", "running"]
 
 
 class Situation(Struct, frozen=True):
     """The situation in which someone requests an action.
 
     Attributes:
-        mode: The student mode that applies to this person.
-        where: Whether the action is for the class cluster, this person's own room, or another room of the class.
-        is_mine: Whether the operation is for this person's own client.
+        mode: What students do with the clusters of the class.
+        where: Whether the action is for the class cluster, this student's own copy, or another room of the class.
+        is_mine: Whether the operation is for this student's own client.
+        hold: Whether the class cluster waits for a vote, or is running to show the answer.
     """
 
     mode: Mode = "watch"
-    control: Control = "clients"
     where: Where = "stage"
     is_mine: bool = False
-    paused: bool = False
-    ended: bool = False
-    is_predicting: bool = False
+    hold: Hold = "none"
+    is_live: bool = True
 
 
 YES = ""
 
 
-def _operate(now: Situation) -> str:
-    """Check an operation of a client."""
-    if now.mode == "together":
-        return _paused(now) or _in_own_room(now) or (YES if now.is_mine else "not_your_client")
-    return _break(now)
-
-
-def _break(now: Situation) -> str:
-    """Check a fault: what affects nodes and the network."""
-    if now.mode == "together" and now.control == "clients":
-        return _paused(now) or "clients_only"
-    return _paused(now) or ("watch_only" if now.mode == "watch" else _in_own_room(now))
-
-
-def _arrange(now: Situation) -> str:
-    """Check an action that changes the cluster for everyone in it, or creates another one."""
-    return _paused(now) or (_in_own_room(now) if now.mode == "solo" else "teachers_only")
-
-
-def _in_own_room(now: Situation) -> str:
+def _try(now: Situation) -> str:
+    """Check a student's change to a cluster."""
+    if now.mode != "solo":
+        return "watch_only" if now.mode == "watch" else "clients_only"
     return YES if now.where == "own" else "not_your_room"
 
 
-def _paused(now: Situation) -> str:
-    is_held = now.is_predicting and now.mode != "watch"
-    return _until_the_end(now) or ("students_paused" if now.paused else "predict_first" if is_held else YES)
+def _operate(now: Situation) -> str:
+    if now.mode == "together" and now.where == "stage":
+        return YES if now.is_mine else "not_your_client"
+    return _try(now)
+
+
+def _change(now: Situation) -> str:
+    """Check a teacher's change to a cluster. After one, the run could differ from a question's right answer."""
+    return "predict_first" if now.where == "stage" and now.hold != "none" else YES
+
+
+def _pace(now: Situation) -> str:
+    return "predict_first" if now.where == "stage" and now.hold == "voting" else YES
 
 
 def _enter(now: Situation) -> str:
-    return YES if now.where in ("stage", "own") else "not_your_room"
+    return "not_your_room" if now.where == "other" else YES
 
 
 def _export_log(now: Situation) -> str:
     """Check a request for a room's log. In a copy outside the class, anyone could try what the class is predicting."""
-    return _enter(now) or ("predict_first" if now.is_predicting else YES)
+    return _enter(now) or _pace(now)
 
 
-def _on_stage(now: Situation) -> str:
-    return YES if now.where == "stage" else "not_your_room"
-
-
-def _until_the_end(now: Situation) -> str:
-    return "class_ended" if now.ended else YES
+def _live(now: Situation) -> str:
+    return YES if now.is_live else "not_live"
 
 
 Rule: TypeAlias = str | Callable[[Situation], str]
 Rules: TypeAlias = dict[Role, Rule]
 
 
-def _rules(owner: Rule, assistant: Rule, student: Rule, viewer: Rule = "viewers_cannot_act") -> Rules:
-    return {"owner": owner, "assistant": assistant, "student": student, "viewer": viewer, "anonymous": "not_in_class"}
+def _each(
+    prefix: str, names: str, teacher: Rule, student: Rule, viewer: Rule = "viewers_cannot_act"
+) -> dict[str, Rules]:
+    return {prefix + name: {"teacher": teacher, "student": student, "viewer": viewer} for name in names.split()}
 
 
-def _each(prefix: str, names: str, rules: Rules) -> dict[str, Rules]:
-    return {prefix + name: rules for name in names.split()}
+def _for_teachers(prefix: str, names: str, rule: Rule = YES) -> dict[str, Rules]:
+    return _each(prefix, names, rule, "teachers_only")
 
 
-_OWNER = _rules(YES, "owner_only", "teachers_only")
-_TEACHING = _rules(_until_the_end, _until_the_end, "teachers_only")
-_MEMBER = _rules("students_only", "students_only", _until_the_end)
-_PLAYING = _rules("students_only", "students_only", _paused)
-
-# Actions in a room
-_FAULTS = _rules(YES, YES, _break)
-_ARRANGING = _rules(YES, YES, _arrange)
-_CREATING = _rules(YES, YES, lambda now: _paused(now) or (YES if now.mode == "solo" else "watch_only"))
-_PERMISSIONS = {"operate": _rules(YES, YES, _operate), "break": _FAULTS, "arrange": _ARRANGING}
+_OPERATIONS = " ".join(kind for kind, row in OPERATION_TYPES.items() if row.permission == "operate")
 
 TABLE: dict[str, Rules] = {
     # Rooms
-    **_each("", "join peek history resync branches digest", _rules(YES, YES, _enter, _on_stage)),
-    "share": _rules(YES, YES, _export_log),
-    "download": _rules(YES, YES, _export_log, lambda now: _on_stage(now) or _export_log(now)),
-    **_each("", "open lesson copy unpack", _CREATING),
-    **_each("", "fork rename", _ARRANGING),
-    **{f"command.{kind}": _PERMISSIONS[row.permission] for kind, row in OPERATION_TYPES.items()},
-    **_each("command.", "crash restart restart_all wipe freeze thaw slow skew promote gossip", _FAULTS),
-    **_each("command.", "repair compact skip_time", _FAULTS),
-    **_each("command.", "partition link heal hold release drop duplicate deliver mishandle", _FAULTS),
-    **_each("command.", "add_client add_node remove_node workload configure compare", _ARRANGING),
-    **_each("command.", "run pause step set_speed", _ARRANGING),
+    **_each("", "join peek history resync branches digest item", YES, _enter, _enter),
+    **_each("", "share", YES, _export_log),
+    **_each("", "download", YES, _export_log, _export_log),
+    **_each("", "open lesson copy unpack", YES, lambda now: YES if now.mode == "solo" else "watch_only"),
+    **_each("", "fork rename", _change, _try),
+    **_each("command.", " ".join(OPERATION_TYPES), _change, _try),
+    **_each("command.", _OPERATIONS, _change, _operate),
+    **_each("command.", "crash restart restart_all wipe freeze thaw slow skew promote gossip", _change, _try),
+    **_each("command.", "partition link heal hold release drop duplicate deliver mishandle", _change, _try),
+    **_each("command.", "repair compact skip_time add_client add_node remove_node workload configure", _change, _try),
+    **_each("command.", "run pause step set_speed compare", _pace, _try),
     # The class
-    **_each("class.", "rename_class set_mode set_stage share_view set_board go_to_step lock_class", _TEACHING),
-    **_each("class.", "go_to_item ask_question start_discussion start_second_vote hide_answer show_votes", _TEACHING),
-    **_each("class.", "run_prediction close_question show_answer hide_question", _TEACHING),
-    **_each("class.", "remove_member rename_member bring_back_member send_comment lower_hand", _TEACHING),
-    **_each("class.", "replace_code pause_students set_waiting_room admit", _TEACHING),
-    **_each("class.", "invite revoke end_class", _OWNER),
-    **_each("class.", "request_place answer_question raise_hand change_name report_progress confirm_device", _MEMBER),
-    **_each("class.", "start_activity advance_activity choose_replay end_activity", _TEACHING),
-    **_each("class.", "join_group answer_message attack choose_design", _PLAYING),
-    # Homework
-    "assign": _TEACHING,
-    "homework": _rules("students_only", "students_only", YES),
-    "hand_in": _MEMBER,
-    # Records of the class
-    **_each("", "report replay", _rules(YES, YES, "teachers_only")),
-    **_each("", "export delete", _OWNER),
+    **_for_teachers("class.", "rename_class replace_link set_door admit edit_member remove_members merge_members"),
+    **_for_teachers("class.", "delete_chapter assign start_live end_live go_to_item share_view lower_hand"),
+    **_for_teachers("class.", "go_to_step set_mode set_stage ask_question advance_question", _live),
+    **_for_teachers("class.", "advance_activity show_run", _live),
+    **_each("class.", "set_student_id request_place vote raise_hand answer_message", "students_only", YES),
+    # Requests by HTTP
+    **_for_teachers("", "manage"),
+    **_each("", "hand_in", "students_only", YES),
 }
 
 
 def why_not(role: Role, action: str, now: Situation) -> str:
-    """Return the code of the refusal, or YES if the action is allowed. Pure."""
+    """Return the code of the refusal, or YES if the action is allowed."""
     rule = TABLE[action][role]
     return rule(now) if callable(rule) else rule

@@ -4,17 +4,17 @@ After that, the student has a number instead of a name. Results that the class h
 """
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 import msgspec
 from msgspec import structs
 
+from engine.model.commands import Read
+from engine.model.operations import OPERATION_TYPES
 from engine.model.outcomes import Refused
 from webapp.classroom import commands, events
-from webapp.classroom.events import ActivityEvent, Event
-from webapp.classroom.replay_timeline import VALUE_MAX, NameFilter, change_value
-from webapp.classroom.report import ClassLog, read_log
+from webapp.classroom.events import Event, read_event
 from webapp.classroom.state import fold
 from webapp.i18n.text_validation import each_text
 from webapp.store.log_store import NOBODY, ClassEntry, Entry
@@ -22,47 +22,65 @@ from webapp.store.log_store import NOBODY, ClassEntry, Entry
 if TYPE_CHECKING:
     from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
-# The version of the export format (docs/guides/class.md).
-EXPORT_VERSION = 1
+# The version of the export format (docs/reference/files.md).
+EXPORT_VERSION = 2
 
-_NUMBER = re.compile(r"[-+.,\d]+(e[-+]\d+)?")
+VALUE_MAX = 64
 
-# The fields that contain what people typed, at any depth of an event. Some must still fit into a command afterward.
+# The fields that contain what people typed, at any depth of an event. A value must still fit into a command afterward.
 _TYPED: dict[str, int | None] = {
-    **dict.fromkeys(("title", "text", "caption", "notes", "alt")),
-    **dict.fromkeys(("choices", "choice", "right"), commands.CHOICE_MAX),
-    "question": commands.QUESTION_MAX,
-    "explanation": commands.COMMENT_MAX,
+    **dict.fromkeys(("text", "notes", "alt", "choices", "values")),
+    "title": commands.QUESTION_MAX,
     "value": VALUE_MAX,
 }
-# A history and a custom challenge in a plan. With another word in them, they'd mean something else, or be unreadable.
-_EXACT = ("items.text", "items.right", "items.custom.space", "items.custom.best")
+# With another word in them, these parts of a chapter would have other results.
+_EXACT = ("content.items.custom.space", "content.items.custom.best", "content.items.operation")
+
+ClassLog: TypeAlias = Sequence[tuple[ClassEntry, Event]]
+
+
+def read_log(entries: Iterable[ClassEntry]) -> ClassLog:
+    """Raises Refused("class_outdated")."""
+    return [(entry, read_event(entry.event)) for entry in entries]
+
+
+def anonymous_name(member: str) -> str:
+    """Return the name that replaces an erased student's."""
+    return f"student-{member.removeprefix('m')}"
 
 
 class StudentData:
-    """The data of one student in the log of a class. Raises Refused("unknown_member")."""
+    """The data of one student in the log of a class, also from before a merge. Raises Refused("unknown_member")."""
 
     def __init__(self, log: ClassLog, member: str) -> None:
-        self.member = member
-        self._own = [(entry, event) for entry, event in log if entry.actor == member or _is_about(event, member)]
-        named = [each for each in self._own if isinstance(each[1], events.MemberJoined | events.MemberRenamed)]
-        if not named:
+        state = fold(event for _, event in log)
+        if member not in state.members:
             raise Refused("unknown_member", "member")
-        self.names = NameFilter(named)
-        self._number = f"student-{member.removeprefix('m')}"
-        self._polls = fold(event for _, event in log).polls
-        self.is_removed = any(isinstance(event, events.MemberRemoved) for _, event in self._own)
+        self.member = state.merged(member)
+        self.is_removed = state.members[self.member].removed
+        self._ids = {one for one in state.members if state.merged(one) == self.member}
+        self._own = [(entry, event) for entry, event in log if entry.actor in self._ids or self._is_about(event)]
+        self._number = anonymous_name(self.member)
+        names = {event.name for _, event in self._own if isinstance(event, events.MemberJoined | events.MemberEdited)}
+        # Also case-folded, because regular expressions treat Weiß and WEISS as different names. The longest come
+        # first, because they may start with a shorter one.
+        spellings = sorted(names | {name.casefold() for name in names}, key=len, reverse=True)
+        self._named = re.compile(rf"(?<!\w)(?:{'|'.join(map(re.escape, spellings))})(?!\w)", re.IGNORECASE)
+        # The values that were erased from rooms.
+        self._written: set[str] = set()
+        placed = {event.room for _, event in self._own if isinstance(event, events.MemberPlaced)}
         # The class may still need a copy that the teacher has shown to everyone.
-        shared = {entry.room for entry, _ in log}
-        for _, event in log:
-            if isinstance(event, events.ModeChanged):
-                shared |= {event.room, *event.rooms}
-        placed = {event.room for _, event in self._own if isinstance(event, events.MemberPlaced) and not event.client}
-        self.copies = placed - shared
+        self.copies = placed - {entry.room for entry, _ in log}
+
+    def _is_about(self, event: Event) -> bool:
+        return getattr(event, "member", None) in self._ids
+
+    def without_name(self, typed: str) -> str:
+        return self._named.sub(self._number, typed)
 
     def export(self, class_id: str, logs: Iterable[tuple[str, list[Entry]]]) -> dict[str, Any]:
         """Return the student's events, and their commands from the logs of the class's rooms."""
-        own = ((room, [log_line(entry) for entry in log if entry.actor == self.member]) for room, log in logs)
+        own = ((room, [log_line(entry) for entry in log if entry.actor in self._ids]) for room, log in logs)
         return {
             "quorumscope_student": EXPORT_VERSION,
             "class": class_id,
@@ -76,33 +94,46 @@ class StudentData:
         return [structs.replace(entry, event=_json(self._erased(event))) for entry, event in read_log(entries)]
 
     def _erased(self, event: Event) -> Event:
-        if isinstance(event, events.MemberRemoved | ActivityEvent):
+        if isinstance(event, events.MemberRemoved | events.Voted | events.GroupJoined):
             return event
-        if isinstance(event, events.QuestionAnswered):
-            if event.member == self.member and self._polls[event.poll].is_personal(event.choice):
-                return structs.replace(event, choice=self._number)
-        elif _is_about(event, self.member):
-            has_joined = isinstance(event, events.MemberJoined)
-            return events.MemberJoined(self.member, self._number) if has_joined else events.DataErased()
-        # A classmate's answer to a question. The others have a path, or are code.
-        if isinstance(event, events.HandedIn) and event.outcome in ("answered", "solved", "wrong") and not event.path:
-            return structs.replace(event, answer=self._erased_from_field(event.answer, "choice"))
-        if isinstance(event, events.MemberJoined | events.MemberRenamed) or getattr(event, "slug", None) is not None:
+        if self._is_about(event):
+            is_join = isinstance(event, events.MemberJoined)
+            return structs.replace(event, name=self._number) if is_join else events.DataErased()
+        if isinstance(event, events.QuestionAsked) and event.step is not None:
             return event
-        return msgspec.convert(each_text(msgspec.to_builtins(event), self._erased_from_field), Event)
+        is_read = isinstance(event, events.QuestionAsked) and isinstance(event.operation, Read)
+        erase = self._erased_from_choice if is_read else self._erased_from_field
+        return msgspec.convert(each_text(msgspec.to_builtins(event), erase), Event)
+
+    def _erased_from_choice(self, text: str, path: str) -> str:
+        """The choices of a question about a read are values that people have written."""
+        if path.rpartition(".")[2] in ("choices", "value", "values"):
+            for value in sorted((one for one in self._written if one in text), key=len, reverse=True):
+                text = re.sub(rf"(?<!\w){re.escape(value)}(?!\w)", self._number, text)
+        return self._erased_from_field(text, path)
 
     def _erased_from_field(self, text: str, path: str) -> str:
         field = path.rpartition(".")[2]
-        # A name can be a number, but answers that are numbers must stay numbers.
-        if field not in _TYPED or path.startswith(_EXACT) or (field in ("choice", "right") and _NUMBER.fullmatch(text)):
-            return text
-        return self.names.replace(text)[: _TYPED[field]]
+        return text if field not in _TYPED or path.startswith(_EXACT) else self.without_name(text)[: _TYPED[field]]
 
     def erased_from_room(self, entry: Entry) -> Entry:
         """Return the entry of a room's log without the student's data. The run continues in the same way."""
-        if entry.actor == self.member:
-            return structs.replace(change_value(entry, lambda _: self._number), actor=NOBODY)
-        return change_value(entry, self.names.replace)
+        if entry.actor in self._ids:
+            return structs.replace(_change_value(entry, self._erased_value), actor=NOBODY)
+        return _change_value(entry, self.without_name)
+
+    def _erased_value(self, value: str) -> str:
+        self._written.add(value)
+        return self._number
+
+
+def _change_value(entry: Entry, change: Callable[[str], str]) -> Entry:
+    """Change the value that an entry of a room's log writes, if any."""
+    command = msgspec.json.decode(entry.command)
+    kind = OPERATION_TYPES.get(command.get("type"))
+    if kind is None or not kind.takes_value or (value := change(command["value"])) == command["value"]:
+        return entry
+    return structs.replace(entry, command=_json(command | {"value": value[:VALUE_MAX]}))
 
 
 def erase_student(store: "SqlClassStore", logs: "SqlLogStore", class_id: str, member: str) -> Iterator[None]:
@@ -116,8 +147,8 @@ def erase_student(store: "SqlClassStore", logs: "SqlLogStore", class_id: str, me
 
     def removed(entries: Sequence[ClassEntry]) -> list[ClassEntry]:
         last = entries[-1]
-        event = _json(events.MemberRemoved(member))
-        return [*entries, structs.replace(last, seq=last.seq + 1, actor="owner", event=event)]
+        event = _json(events.MemberRemoved(data.member))
+        return [*entries, structs.replace(last, seq=last.seq + 1, actor="teacher", event=event)]
 
     data = StudentData(read_log(store.class_entries(class_id)), member)
     # First keep the student from adding more.
@@ -127,14 +158,10 @@ def erase_student(store: "SqlClassStore", logs: "SqlLogStore", class_id: str, me
         if row.id in data.copies:
             logs.delete_rooms([row.id])
         else:
-            logs.rewrite(row.id, data.erased_from_room, data.names.replace)
+            logs.rewrite(row.id, data.erased_from_room, data.without_name)
         yield
     # The names are needed until here.
     store.rewrite_class(class_id, data.erased_from_class)
-
-
-def _is_about(event: Event, member: str) -> bool:
-    return getattr(event, "member", None) == member
 
 
 def _json(value: Any) -> str:

@@ -37,10 +37,7 @@ class ClassPolicy:
         if access.member is None and (sender := visitor.get()):
             # The teacher and the projector take turns with the students as a whole, and don't wait behind each of them.
             visitor.set(structs.replace(sender, group=f"{sender.group} {access.role}"))
-        answer = handle(viewer, request)
-        if isinstance(request, SendCommand):
-            self._site[Classes].lecture.notice(sockets.access.get(viewer.sid), viewer.room or "", request.command)
-        return answer
+        return handle(viewer, request)
 
     def _check(self, access: Access, room: str | None, event: str, request: Struct) -> None:
         allow = self._site[Classes].allow

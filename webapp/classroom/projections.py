@@ -1,166 +1,143 @@
-"""What people in a class see: the class, themselves, and, for staff, the list of students. Pure.
+"""What people in a live class see: the class, themselves, and, for teachers, the list of students. Pure."""
 
-Of an activity, everyone sees a summary without names, and each student sees their group.
-"""
-
-from typing import Any, Literal, TypeAlias, TypeVar
+from collections import Counter
+from collections.abc import Collection, Sequence
+from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
-from webapp.classroom.activities.activity import Activity, Next, OperationResult, Phase, Versioned
-from webapp.classroom.activities.be_the_node import BeTheNodeGroup, BeTheNodeSummary, IncomingMessage
-from webapp.classroom.activities.break_it import BreakItGroup, BreakItSummary
-from webapp.classroom.activities.design_it import DesignItGroup, DesignItSummary, DesignResult
+from engine.model.sentence import Sentence
 from webapp.classroom.admission import PendingJoin
+from webapp.classroom.be_the_node import NODES, ActivityView, IncomingMessage, NodeView, OperationResult, Versioned
+from webapp.classroom.chapters import QuestionItem
 from webapp.classroom.commands import ShareView
-from webapp.classroom.events import Board, Control, Design, DesignScore, Kind, Mode, Response, Status, Variant
-from webapp.classroom.needs import StudentNeed
-from webapp.classroom.plan import Agenda, AgendaItem, ItemView
-from webapp.classroom.polls import Poll, PollTally, PollView
-from webapp.classroom.state import ClassState, Comment
+from webapp.classroom.events import Door, Mode, Phase, ShownSolution
+from webapp.classroom.state import ClassState, Poll
+from webapp.lessons.question import QuestionCard, StoryEvent
 
-Role: TypeAlias = Literal["owner", "assistant", "student", "viewer", "anonymous"]
-_View = TypeVar("_View", bound=Struct)
+Role: TypeAlias = Literal["teacher", "student", "viewer"]
 
 
-class ActivityView(Struct, frozen=True):
-    """The current activity.
+class Tally(Struct, frozen=True):
+    """How many students made each choice in the end, and in the first of two votes. `right` is a choice's position."""
 
-    - `step`: Counts from 0. `phase` says what it is, and `next` says what follows it.
-    - `groups`: How each group is doing, starting with group 1.
-    - `open_groups`: The groups that students can still choose or leave.
-    - `replay`: The group whose run is being replayed, or 0 for the reference run.
-    - `is_waiting`: Whether the next step would cut students off before they have had their turn.
-    - `seconds_left`: The time until the algorithm answers, if it is waiting for students.
+    counts: list[int]
+    first_counts: list[int] | None
+    right: int | None
+
+
+class PollView(Struct, frozen=True):
+    """The current question: one with a `card`, the prediction in a lesson's `step`, or only a teacher's `text`.
+
+    - `choices`: Their IDs. The card or the lesson has their labels.
+    - `votes`: How many students have voted in the latest vote.
+    - `tally`: Null until the vote has ended. Its `right` and the reason `why` follow in the phase `answered`.
     """
 
-    kind: Kind
-    variant: Variant
-    step: int
+    number: int
     phase: Phase
-    next: Next
-    groups: tuple[Status, ...]
-    open_groups: tuple[int, ...]
-    replay: int | None
-    is_waiting: bool
-    seconds_left: int | None
-    summary: BeTheNodeSummary | BreakItSummary | DesignItSummary
+    text: str
+    step: str | None
+    card: QuestionCard | None
+    choices: tuple[str, ...]
+    votes: int
+    tally: Tally | None
+    why: Sentence | None
 
 
-class GroupView(Struct, frozen=True):
-    """A student's group at a `step` of the activity. `names` has the student at each position, or null."""
+class ItemView(Struct, frozen=True):
+    """The current item of the chapter, counted from 0. Get its picture or its challenge with HTTP.
 
-    step: int
-    group: int
-    names: tuple[str | None, ...]
-    play: BeTheNodeGroup | BreakItGroup | DesignItGroup
+    `started` changes whenever an item begins, even the same one.
+    """
+
+    started: int
+    place: int
+    kind: str
+    key: str
+    name: str
+    has_picture: bool
 
 
 class ClassView(Struct, frozen=True):
     """Event `class`: what everyone in the class sees. Each event replaces the one before.
 
+    - `code`: The join code, or empty while the door is closed.
+    - `is_taught`: Whether the class is live, and a teacher is connected.
     - `stage`: The room of the class cluster.
-    - `origin`: The room of the class cluster when the mode was chosen. Copies and groups started from it.
+    - `item`: Null until the `chapter` has begun. If that is null, too, there is only a sandbox.
     - `members` and `here`: The number of students, and how many of them are connected.
+    - `scores`: How many students have solved the puzzle or challenge with each score, the best first.
+    - `run`: Which run the class cluster replays, as in the command `show_run`.
     """
 
     id: str
     title: str
     code: str
-    mode: Mode
-    control: Control
-    groups: int
+    door: Door
+    has_platform: bool
+    has_assignments: bool
+    is_live: bool
+    is_taught: bool
     stage: str
-    origin: str | None
-    board: Board
+    chapter: str | None
     item: ItemView | None
-    slug: str | None
     step: str | None
-    locked: bool
-    waiting_room: bool
-    paused: bool
-    ended: bool
+    mode: Mode
     members: int
     here: int
     poll: PollView | None
+    scores: list[tuple[int, int]]
     activity: ActivityView | None
-    has_homework: bool
-
-
-class LessonProgress(Struct, frozen=True):
-    """A student's latest `report_progress` in the class's lesson. Another device continues from there."""
-
-    place: int
-    reached: int
-    finished: bool
-    watched: bool
+    run: int | None
+    solution: ShownSolution | None
 
 
 class OwnView(Struct, frozen=True):
-    """Event `own_view`: what people in a class see about themselves. Staff and viewers have no `member`.
+    """Event `own_view`: what people in a class see about themselves. Teachers and viewers have no `member`.
 
-    - `mode`: The mode that applies to this student. It is `watch` if the teacher has brought them back.
-    - `room`: Where the student works. If it is null, ask for a place with `request_place`.
-    - `answer`: The student's answer in the latest vote on the current question.
-    - `first_answer`: Their answer in its first vote.
+    - `mode`: What the student can do with a cluster of the class. In a challenge, that is `watch`.
+    - `room`: Where the student is. If it is null, ask for a place with `request_place`.
+    - `choice` and `first_choice`: Their choice in the latest vote on the current question, and in its first.
     """
 
     role: Role
-    member: str | None
-    name: str
     mode: Mode
     room: str | None
-    group: int | None
-    client: str | None
-    hand: bool
-    brought_back: bool
-    answer: Response | None
-    first_answer: Response | None
-    comment: Comment | None
-    activity: GroupView | None = None
-    progress: LessonProgress | None = None
+    member: str | None = None
+    name: str = ""
+    client: str | None = None
+    hand: bool = False
+    choice: int | None = None
+    first_choice: int | None = None
+    node: NodeView | None = None
 
 
 class RosterRow(Struct, frozen=True):
-    """A student in the list for staff.
-
-    - `joined_ms`: When the student joined, in ms since 1970.
-    - `hand`: The lowest one has been up the longest.
-    - `room`: Where the student works.
-    - `finished` and `watched`: As the student reported them with `report_progress`.
-    """
+    """A student who is connected, or has taken part in the current item. `copy` is their own room."""
 
     id: str
     name: str
-    joined_ms: int
     here: bool
-    hand: int | None
-    room: str | None
-    group: int | None
-    client: str | None
+    hand: bool
     copy: str | None
-    brought_back: bool
-    answered: bool
-    slug: str | None = None
-    place: int = 0
-    reached: int = 0
-    steps: int = 0
-    finished: bool = False
-    watched: bool = False
+    client: str | None
+    voted: bool
+    score: int | None
 
 
 class Roster(Struct, frozen=True):
-    """Event `roster`: the list of students, in the order in which they joined. Only staff get it.
+    """Event `roster`: the students, with raised hands first. Only teachers get it.
 
-    - `tally`: The answers to the current question so far, and its right answer.
-    - `needs`: The students who need attention, the most urgent first.
-    - `waiting`: The people in the waiting room, in the order in which they came.
+    - `tally`: The votes on the current question so far, and its right answer.
+    - `best`: The name of the first student who found a solution with the best score.
+    - `waiting`: The people at the door, in the order in which they came.
     """
 
     rows: list[RosterRow]
-    tally: PollTally | None
-    needs: list[StudentNeed] = []
-    waiting: list[PendingJoin] = []
+    tally: Tally | None
+    best: str | None
+    waiting: list[PendingJoin]
 
 
 class TeacherView(Struct, frozen=True):
@@ -171,93 +148,88 @@ class TeacherView(Struct, frozen=True):
 
 
 CLASS_VIEWS: tuple[type[Struct], ...] = (
-    ClassView, PollView, PollTally, OwnView, Comment, TeacherView, Roster, RosterRow, ActivityView, GroupView,
-    BeTheNodeSummary, BeTheNodeGroup, IncomingMessage, BreakItSummary, BreakItGroup, DesignItSummary, DesignItGroup,
-    DesignResult, Design, DesignScore, OperationResult, Versioned, LessonProgress, StudentNeed, PendingJoin, ItemView,
-    Agenda, AgendaItem,
+    ClassView, ItemView, PollView, Tally, QuestionCard, StoryEvent, Sentence, OwnView, TeacherView, Roster, RosterRow,
+    PendingJoin, ActivityView, NodeView, IncomingMessage, OperationResult, Versioned, ShownSolution,
 )  # fmt: skip
 
 
-def _project(view: type[_View], *sources: object, **given: Any) -> _View:
-    """Create a view. Each field that isn't ``given`` comes from the source with an attribute of the same name."""
-    names = [name for name in view.__struct_fields__ if name not in given]
-    return view(**given, **{name: getattr(one, name) for one in sources for name in names if hasattr(one, name)})
-
-
-def class_view(state: ClassState, class_id: str, code: str, here: int, seconds_left: int | None = None) -> ClassView:
-    return _project(
-        ClassView,
-        state,
+def class_view(state: ClassState, class_id: str, code: str, here: int, has_teacher: bool) -> ClassView:
+    live, item = state.live, state.live.item
+    has_picture = isinstance(item, QuestionItem) and item.picture is not None
+    return ClassView(
         id=class_id,
-        # Another class can have the code of a class that has ended.
-        code="" if state.ended else code,
-        groups=len(state.group_rooms) or 1,
-        origin=state.origin.room if state.origin else None,
+        title=state.title,
+        code="" if state.door == "closed" else code,
+        door=state.door,
+        has_platform=state.platform is not None,
+        has_assignments=bool(state.assignments),
+        is_live=live.is_on,
+        is_taught=live.is_on and has_teacher,
+        stage=state.stage,
+        chapter=live.chapter,
+        item=ItemView(live.started, live.place, item.kind, item.key, item.name, has_picture) if item else None,
+        step=live.step,
+        mode=live.mode,
         members=len(state.students),
         here=here,
-        has_homework=bool(state.homework),
-        poll=_poll_view(state.poll) if state.poll else None,
-        activity=_activity_view(state.activity, seconds_left) if state.activity else None,
+        poll=_poll_view(live.poll) if live.poll else None,
+        scores=sorted(Counter(one.score for one in live.solutions.values()).items()),
+        activity=live.activity.view() if live.activity else None,
+        run=live.run,
+        solution=live.solution,
     )
 
 
 def _poll_view(poll: Poll) -> PollView:
-    """Return what the whole class may see."""
-    tally, vote = poll.tally() if poll.is_shown else None, len(poll.votes)
-    # The explanation is about the prepared answer, and the run may have shown another one.
-    why = poll.asked.explanation if poll.phase == "revealed" and poll.asked.right in (None, poll.right) else ""
-    return _project(PollView, poll, poll.asked, vote=vote, answers=len(poll.votes[-1]), tally=tally, explanation=why)
+    asked, is_answered = poll.asked, poll.phase == "answered"
+    tally = None if poll.is_voting else _tally(poll, asked.right if is_answered else None)
+    why, votes = asked.why if is_answered else None, len(poll.votes[-1])
+    return PollView(poll.number, poll.phase, asked.text, asked.step, asked.card, asked.choices, votes, tally, why)
 
 
-def _activity_view(activity: Activity, seconds_left: int | None) -> ActivityView:
-    return _project(
-        ActivityView,
-        activity,
-        groups=tuple(map(activity.status, activity.groups)),
-        open_groups=activity.open_groups if activity.phase == "play" else (),
-        is_waiting=not activity.is_over and activity.is_waiting(),
-        seconds_left=seconds_left,
-        summary=activity.summary(),
-    )
+def _tally(poll: Poll, right: int | None) -> Tally:
+    def counts(vote: dict[str, int]) -> list[int]:
+        found = Counter(vote.values())
+        return [found[choice] for choice in range(len(poll.asked.choices))]
+
+    return Tally(counts(poll.choices), counts(poll.votes[0]) if len(poll.votes) > 1 else None, right)
 
 
-def _group_view(state: ClassState, member: str) -> GroupView | None:
-    """Return what a student sees of their group, or None if they have none."""
-    if (activity := state.activity) is None or (player := activity.players.get(member)) is None:
-        return None
-    names = {place: state.members[each].name for place, each in activity.team(player.group).items()}
-    in_order = tuple(names.get(place) for place in range(max(names, default=0) + 1))
-    return _project(GroupView, activity, player, names=in_order, play=activity.play(player))
-
-
-def own_view(state: ClassState, role: Role, member_id: str | None) -> OwnView:
-    if member_id is None:
-        return OwnView(role, None, "", state.mode, state.stage, None, None, False, False, None, None, None)
-    member = state.members[member_id]
-    lesson = member.lessons.get(state.slug or "")
-    # This runs for every connection, and ``_project`` would be too slow.
+def own_view(state: ClassState, role: Role, member: str | None, hands: Collection[str]) -> OwnView:
+    live = state.live
+    if member is None:
+        return OwnView(role, live.cluster_mode, state.stage)
+    node = None
+    if live.activity and (player := live.activity.players.get(member)):
+        team = live.activity.groups[player.group]
+        names = tuple(state.members[team[one]].name if one in team else None for one in NODES)
+        node = live.activity.node_view(player, names)
     return OwnView(
         role=role,
-        member=member.id,
-        name=member.name,
-        mode=state.mode_of(member),
+        mode=live.cluster_mode,
         room=state.room_of(member),
-        group=member.group,
-        client=member.client,
-        hand=member.hand is not None,
-        brought_back=member.brought_back,
-        progress=LessonProgress(lesson.place, lesson.reached, lesson.finished, lesson.watched) if lesson else None,
-        answer=state.poll.votes[-1].get(member_id) if state.poll else None,
-        first_answer=state.poll.votes[0].get(member_id) if state.poll else None,
-        comment=member.comment,
-        activity=_group_view(state, member_id),
+        member=member,
+        name=state.members[member].name,
+        client=live.clients.get(member),
+        hand=member in hands,
+        choice=live.poll.votes[-1].get(member) if live.poll else None,
+        first_choice=live.poll.votes[0].get(member) if live.poll else None,
+        node=node,
     )
 
 
-def roster(state: ClassState, here: set[str]) -> Roster:
-    answers = state.poll.votes[-1] if state.poll else {}
-    rows = [
-        _project(RosterRow, one, one.lesson, here=one.id in here, room=state.room_of(one), answered=one.id in answers)
-        for one in state.students
-    ]
-    return Roster(rows, state.poll.tally(prepared=True) if state.poll else None)
+def roster(state: ClassState, here: set[str], hands: Sequence[str], waiting: list[PendingJoin]) -> Roster:
+    live = state.live
+    votes = live.poll.votes[-1] if live.poll else {}
+    scores = {member: one.score for member, one in live.solutions.items()}
+    listed = here | {*hands, *votes, *scores, *live.copies}
+    turns = {member: turn for turn, member in enumerate(hands)}
+    ordered = sorted(state.students, key=lambda one: turns.get(one.id, len(turns)))
+
+    def row(member: str, name: str) -> RosterRow:
+        place = live.copies.get(member), live.clients.get(member)
+        return RosterRow(member, name, member in here, member in turns, *place, member in votes, scores.get(member))
+
+    rows = [row(one.id, one.name) for one in ordered if one.id in listed]
+    best = state.members[min(scores, key=scores.__getitem__)].name if scores else None
+    return Roster(rows, _tally(live.poll, live.poll.asked.right) if live.poll else None, best, waiting)

@@ -12,40 +12,42 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 import msgspec
-from msgspec import Struct, structs
+from msgspec import Struct
 
-from engine import ENGINE_VERSION
+from engine import ENGINE_VERSION, SCENARIOS
 from engine.model.outcomes import Refused
 from webapp.classroom import admission, commands, events
-from webapp.classroom.access import Access, Tokens, allow, check
+from webapp.classroom.access import Access, Tokens, allow, check, current
+from webapp.classroom.chapters import BUILT_IN, Chapter, LessonItem
 from webapp.classroom.classroom import Classroom
 from webapp.classroom.commands import TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event
-from webapp.classroom.handlers import Experiments
-from webapp.classroom.lecture import Lecture
-from webapp.classroom.own_lessons import class_of, files_in, in_class, parsed
-from webapp.classroom.plan import ClassPlan
+from webapp.classroom.live import Teaching
+from webapp.classroom.own_lessons import class_of, parsed
 from webapp.classroom.state import ClassState
 from webapp.i18n.text_validation import line
 from webapp.lessons.lesson import Lesson
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
 from webapp.rooms.registry import Rooms, new_id
-from webapp.rooms.scenarios import RoomStart
-from webapp.rooms.sharing import Sharing
+from webapp.server.jobs import Answer, Job
 from webapp.server.listeners import Listeners
 from webapp.store.log_store import ClassEntry, ClassRow, CodeTaken, SeqTaken
 
 if TYPE_CHECKING:
     from webapp.store.sql_store import SqlClassStore
 
-# In events. Even a busy class of hundreds doesn't reach this in a day.
+# In events. A term of 300 students has about half as many. Hand-ins have their own limits, and are never refused here.
 LOG_MAX = 200_000
 
-# Reserved for staff, so that they can still remove students and end the class if students have filled the log.
-LOG_OF_STAFF = 10_000
+# Reserved for teachers, so that they can still remove students who have filled the log.
+LOG_OF_TEACHERS = 10_000
 
-# Keeps one student from filling the log for everyone. A lesson takes a few dozen events.
+# Keeps one student from filling the log for everyone. A lecture takes a few dozen events.
 EVENTS_OF_MEMBER_MAX = 2_000
+
+OWN_CHAPTERS_MAX = 30
+# Each save stores the whole chapter again.
+TEACHER_MEGABYTES_MAX = 30
 
 _log = logging.getLogger(__name__)
 
@@ -55,6 +57,8 @@ class Classes:
     """All classes. They share the rooms' lock and clock.
 
     Args:
+        lesson: Returns a lesson by its slug.
+        run_job: Runs a job in a child process.
         wall_ms: Returns the time of day in ms since 1970.
         unload_after_s: How long a class stays in memory after the last person has left.
 
@@ -67,8 +71,8 @@ class Classes:
 
     store: "SqlClassStore"
     rooms: Rooms
-    experiments: Experiments
-    opening: Callable[[str, str, bool], RoomStart]
+    lesson: Callable[[str], Lesson]
+    run_job: Callable[[Job], Answer]
     wall_ms: Callable[[], int]
     unload_after_s: float = UNLOAD_AFTER_S
 
@@ -79,19 +83,14 @@ class Classes:
         self.on_access_ended: Listeners[[str, Access, Refused]] = Listeners()
         self.tokens = Tokens(self.store.secret("class tokens"))
         self.loaded = Owned[Classroom](self.store, self.rooms.lock)
-        self.lecture = Lecture(
-            self.rooms, lambda class_id: self._own(class_id).state, self.record, self.experiments, self.opening
+        self.teaching = Teaching(
+            self.rooms, lambda class_id: self._own(class_id).state, self.record, self.lesson, self.run_job
         )
 
     # Create and find
 
-    def create(
-        self, title: str, scenario: str, shard: str = "", source: str | None = None, plan: ClassPlan | None = None
-    ) -> tuple[ClassRow, str]:
-        """Create a class. Returns it with its owner's access token. Raises Refused.
-
-        Its cluster is a copy of the room ``source``, or else the ``scenario``. The ``plan`` must have been checked.
-        """
+    def create(self, title: str, shard: str = "") -> tuple[ClassRow, str]:
+        """Create a class. Returns it with the access token for its teachers. Raises Refused."""
         title = line(title, "title", TITLE_MAX)
         class_id = new_id(shard)
         while True:
@@ -100,47 +99,35 @@ class Classes:
                 store.create_class(row)
                 break
         try:
-            room = self._copy(source, class_id) if source else self.rooms.open(scenario, None, class_id)
-            planned = [events.PlanLoaded(msgspec.to_builtins(in_class(plan.items, class_id)))] if plan else []
-            self.record(class_id, "owner", [events.ClassOpened(title, room), *planned])
+            room = self.rooms.open(next(iter(SCENARIOS)), None, class_id)
+            self.record(class_id, "teacher", [events.ClassNamed(title), events.StageChanged(room)])
         except Refused:
             with suppress(Refused):
                 self.delete(class_id)
             raise
-        return row, self.tokens.sign(Access(class_id, "owner"))
+        return row, self.tokens.sign(Access(class_id, "teacher"))
 
-    def _copy(self, room: str, class_id: str) -> str:
-        """Copy a sandbox into a class, with the same pace, and return the copy's ID. Raises Refused."""
-        row, sharing = self.rooms.row(room), Sharing(self.rooms)
-        if row.realm is not None:
-            raise Refused("not_in_class", "room")
-        return sharing.open_checkpoint(sharing.checkpoint(room, row.clock_us, None, class_id))
-
-    def join(self, code: str, name: str, returning: bool = False, ticket: str = "") -> tuple[str, str]:
-        """Join a class by its code. Returns the class's ID and the student's access token. See ``admission.join``."""
-        class_id = self.by_code(code)
+    def join(self, class_id: str, request: admission.JoinRequest) -> str:
+        """Return a student's access token. Raises what ``admission.join`` raises."""
         with self.rooms.lock:
-            classroom, now_s = self._own(class_id), self.rooms.clock()
-            member, caused = admission.join(classroom.state, classroom.waiting, name, returning, ticket, now_s)
+            classroom = self.use(class_id)
+            member, caused = admission.join(classroom.state, classroom.waiting, request, self.rooms.clock())
             self.record(class_id, member, caused)
-            return class_id, self.tokens.sign(Access(class_id, "student", member))
+            return self.tokens.sign(Access(class_id, "student", member))
 
     def by_code(self, code: str) -> str:
-        """Return the ID of the class with this join code. Raises Refused: unknown_code, old_code, or class_ended."""
+        """Return the ID of the class with this join code. Raises Refused("unknown_code")."""
         typed = admission.as_typed(code)
-        if len(typed) == admission.CODE_LENGTH:
-            with self.storage() as store:
-                if (row := store.class_by_code(typed)) is not None:
-                    return row.id
-                if (row := store.class_by_replaced_code(typed)) is not None:
-                    raise Refused("old_code" if row.code is not None else "class_ended", "code")
-        raise Refused("unknown_code", "code")
+        with self.storage() as store:
+            row = store.class_by_code(typed) if len(typed) == admission.CODE_LENGTH else None
+        if row is None:
+            raise Refused("unknown_code", "code")
+        return row.id
 
     def access(self, token: str) -> Access:
         """Return the access that a token gives. Raises Refused: bad_token, unknown_class, revoked, or removed."""
         access = self.tokens.read(token)
-        check(access, self.state(access.class_id))
-        return access
+        return current(access, self.state(access.class_id))
 
     # Load and unload
 
@@ -159,23 +146,24 @@ class Classes:
         return row
 
     def read(self, class_id: str) -> Classroom:
-        """Return the class in order to read it. Its owner stays the same. Raises Refused("unknown_class")."""
+        """Return the class in order to read it. Its owner stays the same. Raises Refused."""
         with self.storage() as store:
             if (found := self.loaded.get(class_id)) is not None:
                 return found
             row, entries = self.row(class_id), store.class_entries(class_id)
-            return Classroom(row, entries, self.emit, self.rooms.clock(), self.wall_ms)
+            return Classroom(row, entries, self.emit, self.rooms.clock())
 
     def state(self, class_id: str) -> ClassState:
         return self.read(class_id).state
 
     def own_lesson(self, slug: str) -> Lesson | None:
-        """Return a lesson that a teacher has added to a class's plan or homework. Raises Refused("unknown_class")."""
+        """Return a lesson that a teacher has added to a chapter. Raises Refused("unknown_class")."""
         if (class_id := class_of(slug)) is None:
             return None
         state = self.state(class_id)
-        files = files_in([*state.plan, *(item for one in state.homework.values() for item in one.items)]).get(slug)
-        return parsed(slug, files) if files else None
+        items = [state.live.item, *(item for chapter in state.chapters.values() for item in chapter.items)]
+        lessons = (item for item in items if isinstance(item, LessonItem) and item.name == slug)
+        return next((parsed(slug, item.files) for item in lessons if item.files), None)
 
     def _own(self, class_id: str) -> Classroom:
         """Return the class in order to change it, and become its owner if necessary. Raises Refused."""
@@ -191,9 +179,11 @@ class Classes:
         with self.storage() as store:
             return any(row.engine_version != ENGINE_VERSION for row, _, _ in store.class_rooms(class_id))
 
-    def use(self, class_id: str) -> None:
-        """Keep a class in memory for a while, although no one is connected. Raises Refused."""
-        self._own(class_id).idle_since_s = self.rooms.clock()
+    def use(self, class_id: str) -> Classroom:
+        """Return the class, and keep it in memory for a while, although no one is connected. Raises Refused."""
+        classroom = self._own(class_id)
+        classroom.idle_since_s = self.rooms.clock()
+        return classroom
 
     def tick(self) -> None:
         """Send updates to all classes. Unload those that no one is in, or that another process has taken over."""
@@ -202,7 +192,7 @@ class Classes:
             for class_id, classroom in list(self.loaded.items()):
                 try:
                     with suppress(Refused):  # Try again next time.
-                        due = classroom.activity_events(wall_s, partial(self.rooms.begin, realm=class_id))
+                        due = [*classroom.due(wall_s, self.wall_ms()), *self.teaching.due(classroom.state)]
                         self.record(class_id, "class", due)
                     if moved := classroom.tick(wall_s):
                         self.on_moved(moved)
@@ -225,17 +215,18 @@ class Classes:
     def delete(self, class_id: str) -> None:
         """Permanently delete the class and everything in it. Raises Refused."""
         with self.storage() as store:
-            here, rooms = self.read(class_id).here, store.class_rooms(class_id)
+            self.row(class_id)
+            here, rooms = self.loaded[class_id].here if class_id in self.loaded else {}, store.class_rooms(class_id)
             store.delete_class(class_id)
             for sid, access in list(here.items()):
                 self.on_access_ended(sid, access, Refused("unknown_class", "class"))
             self.rooms.owned.forget(row.id for row, _, _ in rooms)
             self.loaded.forget([class_id])
-            self.lecture.forget_copies()
+            self.teaching.forget_copies()
 
     def reload(self, class_id: str) -> None:
         """Read the class and its rooms again, because their logs were rewritten. Everyone reconnects."""
-        self.lecture.forget_copies()
+        self.teaching.forget_copies()
         with self.rooms.lock:
             self._reconnect(self.loaded.forget([class_id]))
         self.rooms.unload_lost()
@@ -258,30 +249,38 @@ class Classes:
         allow(self.state(access.class_id), self.rooms, access, action, room, client)
 
     def do(self, access: Access, command: ClassCommand) -> str | None:
-        """Carry out a command that ``allow`` has accepted.
-
-        Returns:
-            The access token if one was requested.
-
-        Raises:
-            Refused: The command isn't possible.
-        """
-        class_id = access.class_id
+        """Carry out a command that ``allow`` has accepted. Return the new access token, if any. Raises Refused."""
+        classroom = self._own(access.class_id)
         match command:
             case commands.Admit(numbers, admit):
-                self._own(class_id).waiting.answer(numbers, admit)
-            case commands.ConfirmDevice(number):
-                self._own(class_id).waiting.confirm(number, access.member)
+                classroom.waiting.answer(numbers, admit)
+            case commands.RaiseHand(up):
+                classroom.set_hand(access.actor, up)
+            case commands.LowerHand(member):
+                classroom.set_hand(member, False)
             case commands.ShareView():
-                self._own(class_id).share_view(command)
-            case commands.Invite(link) | commands.Revoke(link):
-                if isinstance(command, commands.Revoke):
-                    self.record(class_id, access.role, [events.LinksRevoked(link)])
-                generation = self._own(class_id).state.generations[link]
-                return self.tokens.sign(Access(class_id, link, None, generation))
+                classroom.share_view(command)
             case _:
-                self.lecture.do(access, command, self.wall_ms())
+                self.teaching.do(access, command)
+        if isinstance(command, commands.ReplaceLink):
+            return self.tokens.sign(Access(access.class_id, "teacher", None, access.generation + 1))
         return None
+
+    def save_chapter(self, access: Access, chapter_id: str | None, checked: Chapter) -> str:
+        """Replace one of a teacher's own chapters, or add one (None). Return its ID. Raises Refused."""
+        with self.rooms.lock:
+            self.allow(access, "manage")
+            classroom = self._own(access.class_id)
+            own = classroom.state.chapters.keys() - BUILT_IN
+            if chapter_id is not None and chapter_id not in own:
+                raise Refused("unknown_chapter", "chapter")
+            if chapter_id is None and len(own) >= OWN_CHAPTERS_MAX:
+                raise Refused("too_many_chapters", max=OWN_CHAPTERS_MAX)
+            if classroom.teacher_bytes > TEACHER_MEGABYTES_MAX * 1_000_000:
+                raise Refused("chapters_full", max=TEACHER_MEGABYTES_MAX)
+            chapter_id = chapter_id or f"c{classroom.state.saves + 1}"
+            self.record(access.class_id, access.actor, [events.ChapterSaved(chapter_id, checked)])
+        return chapter_id
 
     def record(self, class_id: str, who: str, new: Sequence[Event]) -> None:
         """Store events, then apply them. If this raises Refused, nothing has changed."""
@@ -290,34 +289,36 @@ class Classes:
         with self.storage() as store:
             classroom = self._own(class_id)
             state = classroom.state
-            if classroom.size + len(new) > (LOG_MAX if who in ("owner", "assistant") else LOG_MAX - LOG_OF_STAFF):
-                raise Refused("log_full", max=LOG_MAX)
-            if who in state.members and classroom.event_counts[who] + len(new) > EVENTS_OF_MEMBER_MAX:
-                raise Refused("member_full", max=EVENTS_OF_MEMBER_MAX)
+            _check_size(classroom, who, new)
             # Log the new class cluster with the event that sets it.
-            sets_stage = events.ClassOpened | events.StageChanged
-            stage = next((event.room for event in new if isinstance(event, sets_stage)), state.stage)
+            stage = next((event.room for event in new if isinstance(event, events.StageChanged)), state.stage)
             wall_ms, at_us = self.wall_ms(), self.rooms.row(stage).clock_us
             entries = [
                 ClassEntry(seq, wall_ms, who, stage, at_us, msgspec.json.encode(event).decode())
                 for seq, event in enumerate(new, start=state.seq + 1)
             ]
-            kinds, new_code = {type(event) for event in new}, None
-            if events.CodeReplaced in kinds:
-                while store.class_by_code(new_code := admission.new_code()) is not None:
-                    pass  # Another class has this one.
             try:
-                store.append_to_class(class_id, entries, free_code=events.ClassEnded in kinds, new_code=new_code)
+                store.append_to_class(class_id, entries)
             except SeqTaken:
                 self._reconnect(self.loaded.forget([class_id]))
                 raise Refused("moved") from None
-            if new_code is not None:
-                classroom.row = structs.replace(classroom.row, code=new_code)
-            classroom.apply(who, new, wall_ms)
-            if kinds & {events.MemberRemoved, events.CodeReplaced, events.LinksRevoked}:
+            classroom.apply(entries, new)
+            if any(isinstance(event, events.MemberRemoved | events.LinkReplaced) for event in new):
                 # Disconnect everyone whose access token is no longer valid.
                 for sid, access in list(classroom.here.items()):
                     try:
-                        check(access, classroom.state)
+                        check(access, state)
                     except Refused as refused:
                         self.on_access_ended(sid, access, refused)
+
+
+def _check_size(classroom: Classroom, who: str, new: Sequence[Event]) -> None:
+    """Raise Refused if the log has no room. Other students can't keep one from joining or handing in."""
+    if isinstance(new[0], events.HandedIn | events.MemberJoined | events.GradeSent):
+        return
+    if who in classroom.state.members and classroom.event_counts[who] + len(new) > EVENTS_OF_MEMBER_MAX:
+        raise Refused("member_full", max=EVENTS_OF_MEMBER_MAX)
+    most = LOG_MAX if who == "teacher" else LOG_MAX - LOG_OF_TEACHERS
+    # Removing students makes room.
+    if classroom.size + len(new) > most and not isinstance(new[0], events.Launched | events.MemberRemoved):
+        raise Refused("log_full", max=LOG_MAX)

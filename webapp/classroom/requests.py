@@ -1,9 +1,7 @@
 """The socket events and the error codes of classes."""
 
-import time
 from typing import Annotated
 
-import msgspec
 from msgspec import Meta, Struct
 
 from webapp.classroom.access import TOKEN_MAX
@@ -11,12 +9,11 @@ from webapp.classroom.commands import ClassCommand
 from webapp.classroom.projections import Role
 from webapp.server.requests import SocketRequest, register_status
 
-register_status(403, "class_locked", "class_full", "class_ended", "not_admitted", "waiting_room_full")
-register_status(403, "bad_token", "revoked", "removed", "not_in_class", "not_your_room")
-register_status(403, "teachers_only", "owner_only", "students_only", "viewers_cannot_act")
-register_status(404, "unknown_code", "unknown_class")
-register_status(409, "class_outdated", "name_taken", "teammate_moved")
-register_status(410, "old_code")
+register_status(403, "door_closed", "class_full", "not_admitted", "id_is_fixed")
+register_status(403, "bad_token", "revoked", "removed", "merged", "not_in_class", "not_your_room")
+register_status(403, "teachers_only", "students_only", "viewers_cannot_act")
+register_status(404, "unknown_code", "unknown_class", "unknown_chapter")
+register_status(409, "class_outdated", "name_taken", "id_taken")
 register_status(429, "too_many_guesses")
 
 
@@ -33,14 +30,10 @@ class InClass(SocketRequest, frozen=True):
 
 
 class Entered(Struct, frozen=True):
-    """The answer to `enter`. Then come the events `class`, `own_view`, `teacher_view`, and, for staff, `roster`.
-
-    `now_ms` is the server's time in ms since 1970, so that timers do not depend on the clock of a phone.
-    """
+    """The answer to `enter`. Then come the events `class`, `own_view`, `teacher_view`, and, for teachers, `roster`."""
 
     class_id: str
     role: Role
-    now_ms: int = msgspec.field(default_factory=lambda: time.time_ns() // 1_000_000)
     accepted: bool = True
 
 

@@ -4,9 +4,9 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from engine.model.outcomes import Refused
-from webapp.classroom.access import Access, actor, is_staff
-from webapp.classroom.classroom import everyone, staff
-from webapp.classroom.commands import Revoke, rooms_needed
+from webapp.classroom.access import Access
+from webapp.classroom.classroom import everyone, teachers
+from webapp.classroom.commands import creates_room
 from webapp.classroom.registry import Classes
 from webapp.classroom.requests import Enter, Entered, InClass
 from webapp.rooms.sockets import RoomSockets, Viewer
@@ -54,14 +54,14 @@ class ClassSockets:
             relay = self.relay if self.relay and self.relay.receiver.should_relay(viewer, access) else None
             if relay is None:
                 viewer.check_shard(access.class_id)
-                self._classes.access(request.token)
+                access = self._classes.access(request.token)
                 # This can be refused, so do it before the connection changes.
                 self._classes.use(access.class_id)
             if viewer.sid not in self._room_sockets.viewers:
                 raise Refused("not_in_a_room")
             self._leave(viewer)
             self.access[viewer.sid] = access
-            viewer.actor, viewer.realm, viewer.holder = actor(access), access.class_id, access.holder
+            viewer.actor, viewer.realm, viewer.holder = access.actor, access.class_id, access.holder
             if relay is not None:
                 relay.receiver.enter(viewer, access)
             else:
@@ -75,25 +75,13 @@ class ClassSockets:
         access, command = self.access.get(viewer.sid), request.command
         if access is None:
             raise Refused("not_in_class")
-        for _ in range(rooms_needed(command)):
+        if creates_room(command):
             self._site.limits.count_created(viewer.address)
-        if not isinstance(command, Revoke) or command.link != access.role:
-            return Done(self._classes.do(access, command))
-        # Staff who replace their own link stay connected. They get the new token before the old ones stop working.
-        self._classes.depart(access, viewer.sid)
-        try:
-            token = self._classes.do(access, command)
-            access = self._classes.access(token or "")
-        finally:
-            with self._rooms.lock:
-                if viewer.sid in self.access:
-                    self.access[viewer.sid] = access
-                    self._classes.arrive(access, viewer.sid)
-        return Done(token)
+        return Done(self._classes.do(access, command))
 
     def _on_move(self, viewer: Viewer, room: str, is_new: bool) -> None:
         if access := self.access.get(viewer.sid):
-            self._classes.lecture.moved(access, viewer.room, room, is_new=is_new)
+            self._classes.teaching.moved(access, viewer.room, room, is_new=is_new)
 
     def _leave(self, viewer: Viewer) -> None:
         with self._rooms.lock:
@@ -137,4 +125,4 @@ class ClassSockets:
 
 def _audiences(access: Access) -> list[str]:
     """Return the Socket.IO rooms whose events someone gets."""
-    return [everyone(access.class_id), *([staff(access.class_id)] if is_staff(access) else [])]
+    return [everyone(access.class_id), *([teachers(access.class_id)] if access.role == "teacher" else [])]

@@ -1,58 +1,122 @@
-"""Compute a class's state from its log. Pure: no clock, no randomness, no store."""
+"""Compute a class's state from its log. Pure: no clock, no randomness, no store. ``_ms`` is in ms since 1970."""
 
 from collections.abc import Iterable
-from itertools import dropwhile
 
-from msgspec import Struct, convert, structs
+from msgspec import Struct, field
 
+from engine.model.outcomes import Refused
 from webapp.classroom import events
-from webapp.classroom.activities.activity import Activity
-from webapp.classroom.activities.be_the_node import BeTheNode
-from webapp.classroom.activities.break_it import BreakIt
-from webapp.classroom.activities.design_it import DesignIt
-from webapp.classroom.events import Board, Control, Event, Kind, LinkRole, Mode, ModeChanged, ProgressReported
-from webapp.classroom.homework_results import Homework
-from webapp.classroom.plan import ItemView, LinkedItem, PlanItem, QuestionItem, picture_of
-from webapp.classroom.polls import Poll
+from webapp.classroom.be_the_node import BeTheNode
+from webapp.classroom.chapters import (
+    BUILT_IN,
+    BeTheNodeItem,
+    ChallengeItem,
+    Chapter,
+    Item,
+    QuestionItem,
+    is_optional,
+)
+from webapp.classroom.events import Door, Event, HandedIn, MemberPlaced, Mode, ModeChanged, Phase, QuestionAsked
 from webapp.i18n.text_validation import lookalike_key
 
-ACTIVITIES: dict[Kind, type[Activity]] = {each.kind: each for each in (BeTheNode, BreakIt, DesignIt)}
-
-
-class Comment(Struct, frozen=True):
-    """A message from the teacher. Later messages have a higher `number`."""
-
-    number: int
-    text: str
+# A student who comes back within this time is still at the same lecture.
+LECTURE_MS = 4 * 3_600_000
 
 
 class Member(Struct):
     """A student.
 
     Attributes:
-        hand: The number of the event that raised the hand.
-        copy: The student's own copy. It remains when the mode changes.
-        lessons: The progress in each lesson.
-        lesson: The progress that was reported last.
-        advanced_ms: When the student last made progress, in ms since 1970.
+        into: The student that this one was merged into.
+        client: Their latest client in Work together.
+        attended: When they came to a live class.
+        hand_ins: By the chapter and the item's key, the earliest first.
     """
 
     id: str
     name: str
+    joined_ms: int
     student_id: str = ""
-    joined_ms: int = 0
-    advanced_ms: int = 0
-    hand: int | None = None
-    hand_ms: int = 0
-    room: str | None = None
-    group: int | None = None
-    client: str | None = None
-    copy: str | None = None
-    brought_back: bool = False
     removed: bool = False
-    lessons: dict[str, ProgressReported] = {}
-    lesson: ProgressReported | None = None
-    comment: Comment | None = None
+    into: str | None = None
+    client: str | None = None
+    attended: list[int] = []
+    hand_ins: dict[tuple[str, str], list[HandedIn]] = {}
+
+
+class Poll(Struct):
+    """A question that was asked live, during an ``item``. It has the choices by student, for each of its votes."""
+
+    number: int
+    asked: QuestionAsked
+    asked_ms: int
+    item: Item | None
+    phase: Phase = "voting"
+    votes: list[dict[str, int]] = field(default_factory=lambda: [{}])
+    is_answered: bool = False
+
+    @property
+    def choices(self) -> dict[str, int]:
+        """Each student's final choice. A student who misses the second vote keeps their first."""
+        return self.votes[0] | self.votes[-1]
+
+    @property
+    def is_voting(self) -> bool:
+        return self.phase in ("voting", "voting_again")
+
+
+class Live(Struct):
+    """What the class is doing live. Each item begins with a new one.
+
+    Attributes:
+        started: The number of the event that began it.
+        item: None until the chapter has begun, or if there's only a sandbox.
+        origin: The room and the moment that students' copies start from.
+        copies: The students' own rooms. They stay while the students watch.
+        clients: The students' clients in Work together.
+        solutions: Each student's best one, in the order in which they were found.
+        run: Which run the class cluster replays, as in the command ``ShowRun``.
+    """
+
+    is_on: bool = False
+    chapter: str | None = None
+    started: int = 0
+    place: int = 0
+    item: Item | None = None
+    step: str | None = None
+    mode: Mode = "watch"
+    origin: tuple[str, ModeChanged] | None = None
+    copies: dict[str, str] = {}
+    clients: dict[str, str] = {}
+    poll: Poll | None = None
+    solutions: dict[str, events.Solved] = {}
+    activity: BeTheNode | None = None
+    run: int | None = None
+    solution: events.ShownSolution | None = None
+
+    @property
+    def cluster_mode(self) -> Mode:
+        """What students do with clusters of the class. A challenge has its own board."""
+        return "watch" if isinstance(self.item, ChallengeItem) else self.mode
+
+
+class Progress(Struct, frozen=True):
+    """Where and when the class stopped in a chapter."""
+
+    place: int
+    step: str | None
+    at_ms: int
+
+
+class Assignment(Struct, frozen=True):
+    due_ms: int
+    extras: tuple[str, ...]
+    changed_ms: int
+
+    @property
+    def over_ms(self) -> int:
+        """When students first see it as over. A deadline can be moved into the past."""
+        return max(self.due_ms, self.changed_ms)
 
 
 class ClassState:
@@ -60,235 +124,205 @@ class ClassState:
 
     def __init__(self) -> None:
         self.seq = 0
-        # The number of the event that started the current assignment of places. The next such event invalidates them.
-        self.assignment_seq = 0
         self.title = ""
-        self.stage = ""
-        self.mode: Mode = "watch"
-        self.control: Control = "clients"
-        self.group_rooms: tuple[str, ...] = ()
-        # Copies and groups start from the state that the class cluster had then.
-        self.origin: ModeChanged | None = None
-        self.board: Board = "code"
-        self.slug: str | None = None
-        self.step: str | None = None
-        self.lessons_begun: set[str] = set()
-        self.locked = False
-        self.waiting_room = False
-        self.paused = False
-        self.ended = False
+        self.door: Door = "open"
+        # Access tokens of earlier generations are revoked.
+        self.generation = 0
         self.members: dict[str, Member] = {}
-        self.plan: tuple[PlanItem, ...] = ()
-        self.item: ItemView | None = None
-        self.homework: dict[str, Homework] = {}
-        # Including homework that was withdrawn.
-        self.homework_count = 0
+        self.chapters: dict[str, Chapter] = dict(BUILT_IN)
+        self.saves = 0
+        self.stage = ""
+        self.live = Live()
+        self.progress: dict[str, Progress] = {}
+        self.polls: list[Poll] = []
+        self.assignments: dict[str, Assignment] = {}
+        # By the chapter and the item's key: when a deadline showed the answer, if it has been moved since.
+        self.shown_ms: dict[tuple[str, str], int] = {}
         self.platform: events.PlatformConnected | None = None
-        self.platform_users: dict[str, str] = {}
+        # The platform's users, each with their student.
+        self.users: dict[str, str] = {}
         self.nonces: set[str] = set()
-        # Both are by student and homework.
-        self.links: dict[tuple[str, str], events.StudentLinked] = {}
-        self.grades_sent: dict[tuple[str, str], float] = {}
-        self.polls: dict[str, Poll] = {}
-        # Those that were asked since the plan's current item began.
-        self.item_polls: list[Poll] = []
-        self.poll: Poll | None = None
-        self.comments = 0
-        self.activity: Activity | None = None
-        # When each group of the activity last moved.
-        self.moved_ms: dict[int, int] = {}
-        # Time doesn't count while students can't work.
-        self.resumed_ms = 0
-        self.generations: dict[LinkRole, int] = {"owner": 0, "assistant": 0, "viewer": 0}
+        self.line_items: dict[str, str] = {}
+        self.grades_sent: dict[tuple[str, str], tuple[int, int]] = {}
 
     @property
     def students(self) -> list[Member]:
         """The students who haven't been removed, in the order in which they joined."""
         return [member for member in self.members.values() if not member.removed]
 
-    @property
-    def is_predicting(self) -> bool:
-        """Whether the clusters wait, because running them would answer the current question."""
-        return self.poll is not None and self.poll.asked.predicts and self.poll.is_waiting
+    def student(self, member_id: str | None, field: str = "member") -> Member:
+        """Raises Refused("unknown_member")."""
+        member = self.members.get(member_id or "")
+        if member is None or member.removed:
+            raise Refused("unknown_member", field)
+        return member
 
-    @property
-    def rooms_in_use(self) -> set[str]:
-        """The class cluster, and the rooms where students work."""
-        return {self.stage, *self.group_rooms, *filter(None, map(self.room_of, self.students))}
-
-    def mode_of(self, member: Member) -> Mode:
-        """Return the mode that applies to a student."""
-        return "watch" if member.brought_back and self.mode == "solo" else self.mode
-
-    def room_of(self, member: Member) -> str | None:
-        """Return the room where a student works, or None if they still need a place."""
-        return {"watch": self.stage, "together": member.room, "solo": member.copy}[self.mode_of(member)]
+    def merged(self, member_id: str) -> str:
+        """Return the ID that a student has after all merges."""
+        while (member := self.members.get(member_id)) and member.into:
+            member_id = member.into
+        return member_id
 
     def named(self, name: str) -> Member | None:
         """Return the student with this name, or with one that looks the same."""
         looks = lookalike_key(name)
         return next((member for member in self.students if lookalike_key(member.name) == looks), None)
 
+    def with_id(self, student_id: str) -> Member | None:
+        """Return the student with this ID, or with one that looks the same."""
+        looks = lookalike_key(student_id)
+        return next((one for one in self.students if one.student_id and lookalike_key(one.student_id) == looks), None)
+
+    def may_set_id(self, member: Member) -> bool:
+        """Return True if a student has no ID yet, and doesn't come from a platform."""
+        return not member.student_id and member.id not in self.users.values()
+
+    def chapter(self, chapter_id: str) -> Chapter:
+        """Raises Refused("unknown_chapter")."""
+        if chapter_id not in self.chapters:
+            raise Refused("unknown_chapter", "chapter")
+        return self.chapters[chapter_id]
+
+    def assigned(self, chapter_id: str) -> dict[str, Item]:
+        """Return the items of a chapter's assignment by their keys. Without an assignment, there are none."""
+        if (assignment := self.assignments.get(chapter_id)) is None:
+            return {}
+        items = (item for item in self.chapters[chapter_id].items if item.path or item.is_graded)
+        return {item.key: item for item in items if not is_optional(chapter_id, item) or item.key in assignment.extras}
+
+    def room_of(self, member_id: str) -> str | None:
+        """Return the room where a student is, or None if they still need a place."""
+        if self.live.cluster_mode == "solo":
+            return self.live.copies.get(member_id)
+        return self.stage if self.live.cluster_mode == "watch" or member_id in self.live.clients else None
+
     def apply(self, event: Event, wall_ms: int = 0) -> None:
-        """Apply an event that was logged at ``wall_ms``, in ms since 1970."""
+        """Apply an event that was logged at ``wall_ms``."""
         self.seq += 1
-        if isinstance(event, ModeChanged | events.StudentsPaused | events.StepChanged | events.ActivityEnded):
-            self.resumed_ms = wall_ms
         match event:
-            # The class
-            case events.ClassOpened(title, room):
-                self.title, self.stage = title, room
-            case events.ClassRenamed(title):
+            case events.ClassNamed(title):
                 self.title = title
-            case ModeChanged(mode, control=control, rooms=rooms, fresh=fresh):
-                self.origin, self.mode, self.control, self.group_rooms = event, mode, control, rooms
-                self.board = "stage"
-                self._clear_places()
-                for member in self.members.values():
-                    member.group, member.client, member.brought_back = None, None, False
-                    if mode == "solo" and fresh:
-                        member.copy = None
-            case events.StageChanged(room):
-                self.stage = room
-                if self.mode == "together" and not self.group_rooms:
-                    # Students work in the class cluster itself.
-                    self._clear_places()
-            case events.GroupsMoved(rooms):
-                self.group_rooms = rooms
-                self._clear_places()
-            case events.BoardChanged(board):
-                self.board = board
-            case events.StepChanged(slug, step):
-                self.slug, self.step = slug, step
-                if slug is not None:
-                    self.lessons_begun.add(slug)
-                    self.board = "stage"
-            case events.ClassLocked(on):
-                self.locked = on
-            case events.WaitingRoomChanged(on):
-                self.waiting_room = on
-            case events.StudentsPaused(on):
-                self.paused = on
-            case events.LinksRevoked(link):
-                self.generations[link] += 1
-            case events.ClassEnded():
-                self.ended, self.locked, self.mode = True, True, "watch"
-                self.activity = None
-                for member in self.members.values():
-                    member.hand = None
-                    member.brought_back = False
-
-            # Activities
-            case events.ActivityStarted(kind, variant):
-                self.activity = ACTIVITIES[kind](variant)
-            case events.ActivityEnded():
-                self.activity = None
-            case _ if isinstance(event, events.ActivityEvent) and self.activity:
-                self.activity.apply(event)
-                if isinstance(event, events.AttackMade | events.GroupJoined):
-                    self.moved_ms[event.group] = wall_ms
-
-            # Students
-            case events.MemberJoined(member_id, name):
-                self.members[member_id] = Member(member_id, name, joined_ms=wall_ms, advanced_ms=wall_ms)
-            case events.MemberRenamed(member_id, name):
-                self.members[member_id].name = name
-            case events.MemberRemoved(member_id):
-                self._remove([self.members[member_id]])
-            case events.CodeReplaced(first) if first is not None:
-                self._remove(dropwhile(lambda member: member.id != first, self.members.values()))
-            case events.MemberPlaced(member_id, room, group, client):
-                member = self.members[member_id]
-                if self.mode == "solo":
-                    member.copy = room
+            case events.DoorSet(door):
+                self.door = door
+            case events.LinkReplaced():
+                self.generation += 1
+            case events.ChapterSaved(chapter_id, content):
+                self.saves += 1
+                self._note_shown(chapter_id, wall_ms)
+                if content is not None:
+                    self.chapters[chapter_id] = content
                 else:
-                    member.room, member.group, member.client = room, group, client
-            case events.MemberBroughtBack(member_id, on):
-                self.members[member_id].brought_back = on
-                self.members[member_id].advanced_ms = wall_ms
-            case events.HandChanged(member_id, up):
-                member = self.members[member_id]
-                # Raising a raised hand doesn't lose the place in line.
-                member.hand = (member.hand or self.seq) if up else None
-                member.hand_ms = wall_ms
-            case events.ProgressReported(member_id, slug, reached=reached):
-                member = self.members[member_id]
-                if member.lesson is None or (member.lesson.slug, member.lesson.reached) != (slug, reached):
-                    member.advanced_ms = wall_ms
-                member.lesson = member.lessons[slug] = event
-            case events.CommentSent(text, to):
-                comment = Comment(self.comments, text)
-                self.comments += 1
-                for member in self.students if to is None else [self.members[to]]:
-                    member.comment = comment
+                    self.assignments.pop(chapter_id, None)
+                    del self.chapters[chapter_id]
+            case events.MemberJoined(member_id, name):
+                self.members[member_id] = Member(member_id, name, wall_ms)
+            case events.MemberEdited(member_id, name, student_id):
+                self.members[member_id].name, self.members[member_id].student_id = name, student_id
+            case events.MemberRemoved(member_id, into):
+                self._remove(self.members[member_id], into)
 
-            # The plan
-            case events.PlanLoaded(items):
-                self.plan = convert(items, tuple[PlanItem, ...])
-            case events.ItemStarted(place):
-                for poll in self.item_polls if self.item and self.item.place == place else ():
-                    poll.is_abandoned = not poll.is_shown
-                self.item_polls = []
-                item, began_ms = self.plan[place], self.item.began_ms if self.item else wall_ms
-                title = "" if isinstance(item, QuestionItem) else item.title
-                path = item.path if isinstance(item, LinkedItem) else ""
-                alt = picture.alt if (picture := picture_of(item)) else ""
-                self.item = ItemView(place, title, item.caption, self.stage, began_ms, wall_ms, path, alt)
-
-            # Homework
-            case events.HomeworkSet(name):
-                self.homework[name] = Homework(event)
-                self.homework_count += 1
-            case events.HomeworkChanged(name, terms) if terms:
-                self.homework[name].terms = terms
-            case events.HomeworkChanged(name):
-                del self.homework[name]
-            case events.HandedIn(homework=name):
-                self.homework[name].add(event)
-            case events.StudentIdSet(member_id, student_id):
-                self.members[member_id].student_id = student_id
-
-            # LTI
+            case events.Assigned():
+                self._assign(event, wall_ms)
+            case HandedIn(member_id, chapter_id, key):
+                self.members[member_id].hand_ins.setdefault((chapter_id, key), []).append(event)
             case events.PlatformConnected():
                 self.platform = event
-            case events.NonceUsed(nonce):
+            case events.Launched(nonce, chapter_id, line_item):
                 self.nonces.add(nonce)
-            case events.StudentLinked(member_id, user, name):
-                self.platform_users[user], self.links[member_id, name] = member_id, event
-                self.grades_sent.pop((member_id, name), None)
-            case events.GradeSent(member_id, name, points):
-                self.grades_sent[member_id, name] = points
+                if line_item is not None:
+                    self.line_items[chapter_id] = line_item
+            case events.MemberLinked(member_id, user):
+                self.users[user] = member_id
+            case events.GradeSent(_, user, line_item, points, points_max):
+                self.grades_sent[user, line_item] = points, points_max
+            case _:
+                self._apply_live(event, wall_ms)
 
-            # Questions
-            case events.QuestionAsked(poll_id):
-                self.poll = self.polls[poll_id] = Poll(event, wall_ms)
-                if self.item_polls and self.item and not self.item.title:
-                    # The picture belongs to the question in the plan.
-                    self.item = structs.replace(self.item, picture_alt="")
-                self.item_polls.append(self.poll)
-                if event.predicts:
-                    self.board = "stage"
-            case events.PollEvent(poll=poll_id):
-                self.polls[poll_id].apply(event, wall_ms)
-                if isinstance(event, events.QuestionHidden):
-                    self.poll = None
-                elif isinstance(event, events.AnswerShown) and self.item and not self.item.title:
-                    # A question's caption describes the cluster before its run.
-                    self.item = structs.replace(self.item, caption="")
+    def _apply_live(self, event: Event, wall_ms: int) -> None:
+        live = self.live
+        match event:
+            case events.LiveChanged(is_on, chapter_id):
+                self.live = Live(is_on, chapter_id, self.seq)
+            case events.Attended(member_id):
+                self.members[member_id].attended.append(wall_ms)
+            case events.ItemStarted(chapter_id, place, key, is_detour):
+                item = self.chapters[chapter_id].find(key, place)
+                activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
+                self.live = Live(True, chapter_id, self.seq, place, item, activity=activity)
+                if not is_detour:
+                    self.progress[chapter_id] = Progress(place, None, wall_ms)
+            case events.StepChanged(step):
+                live.step, live.origin, live.solutions = step, None, {}
+                self.progress[live.chapter or ""] = Progress(live.place, step, wall_ms)
+            case events.StageChanged(room, run, solution):
+                self.stage, live.run, live.solution, live.clients = room, run, solution, {}
+                if live.poll and live.poll.asked.until_us is not None:
+                    live.poll = None
+            case ModeChanged(mode, seq=seq):
+                live.mode, live.clients = mode, {}
+                # Students go on with their copies, unless the teacher has changed the cluster since.
+                if mode == "solo" and not (live.origin and (live.origin[0], live.origin[1].seq) == (self.stage, seq)):
+                    live.origin, live.copies = (self.stage, event), {}
+            case MemberPlaced(member_id, room, None):
+                live.copies[member_id] = room
+            case MemberPlaced(member_id, _, str(client)):
+                live.clients[member_id] = self.members[member_id].client = client
+            case QuestionAsked():
+                live.poll = Poll(len(self.polls) + 1, event, wall_ms, live.item)
+                self.polls.append(live.poll)
+            case events.QuestionAdvanced(phase) if live.poll:
+                live.poll.phase = phase
+                live.poll.is_answered |= phase == "answered"
+                if phase == "voting_again":
+                    live.poll.votes.append({})
+                elif phase == "closed":
+                    live.poll = None
+            case events.Voted(member_id, choice) if live.poll:
+                live.poll.votes[-1][member_id] = choice
+            case events.Solved(member_id):
+                live.solutions.pop(member_id, None)
+                live.solutions[member_id] = event
+            case events.ActivityAdvanced() | events.GroupJoined() | events.MessageAnswered() if live.activity:
+                live.activity.apply(event)
 
-    def _remove(self, members: Iterable[Member]) -> None:
-        for member in members:
-            member.removed, member.hand = True, None
-            for poll in self.polls.values():
-                poll.forget(member.id)
-            if self.activity:
-                self.activity.removed.add(member.id)
+    def _assign(self, event: events.Assigned, wall_ms: int) -> None:
+        self._note_shown(event.chapter, wall_ms)
+        self.assignments.pop(event.chapter, None)
+        if event.due_ms is not None:
+            self.assignments[event.chapter] = Assignment(event.due_ms, event.extras, wall_ms)
 
-    def _clear_places(self) -> None:
-        """Make students ask for a place in their new cluster. They'll get the same group and, if it's free, client."""
-        self.assignment_seq = self.seq
-        for member in self.members.values():
-            member.room = None
+    def _note_shown(self, chapter_id: str, wall_ms: int) -> None:
+        """Remember which answers a deadline has shown, before the chapter or its assignment changes."""
+        if (before := self.assignments.get(chapter_id)) and before.over_ms < wall_ms:
+            for item in self.chapters[chapter_id].items:
+                # Only students who have answered get to see the right answer.
+                which = chapter_id, item.key
+                if has_one_answer(item) and any(which in member.hand_ins for member in self.members.values()):
+                    self.shown_ms.setdefault(which, before.over_ms)
+
+    def _remove(self, member: Member, into: str | None) -> None:
+        member.removed, member.into = True, into
+        self.live.solutions.pop(member.id, None)
+        self.live.clients.pop(member.id, None)
+        # Results that everyone has seen don't change.
+        for vote in self.live.poll.votes if self.live.poll and self.live.poll.is_voting else ():
+            vote.pop(member.id, None)
+        if self.live.activity:
+            self.live.activity.remove(member.id)
+        if into is None:
+            return
+        other = self.members[into]
+        other.student_id = other.student_id or member.student_id
+        new = [one for one in member.attended if all(abs(one - known) > LECTURE_MS for known in other.attended)]
+        other.attended = sorted(other.attended + new)
+        for item, hand_ins in member.hand_ins.items():
+            other.hand_ins[item] = sorted(other.hand_ins.get(item, []) + hand_ins, key=lambda one: one.at_ms)
+        self.users = {user: into if one == member.id else one for user, one in self.users.items()}
+
+
+def has_one_answer(item: Item) -> bool:
+    """Return True for a question that's the same for all students. The course's questions have numbers for each."""
+    return isinstance(item, QuestionItem) and item.operation is not None
 
 
 def fold(log: Iterable[Event]) -> ClassState:

@@ -1,14 +1,13 @@
-"""The pages of classes and plans, and their HTTP requests.
+"""The pages of a class, and their HTTP requests.
 
-Requests about a class's records need an access token for it (``Authorization: Bearer``).
+Pages don't check access, because only scripts have the access token. Requests need it (``Authorization: Bearer``).
 """
 
-import json
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from functools import cache
+from functools import partial
 from io import BytesIO
 from typing import Annotated, Any
 
@@ -21,37 +20,32 @@ from engine import SCENARIOS
 from engine.model.outcomes import Refused
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import accounts, require_account, with_account
-from webapp.classroom import commands, report
-from webapp.classroom.access import TOKEN_MAX, Access, is_staff
-from webapp.classroom.admission import MustWait, as_typed
-from webapp.classroom.commands import ITEMS_MAX, NAME_MAX, TITLE_MAX
-from webapp.classroom.jobs import DescribeCluster
-from webapp.classroom.own_lessons import CheckLesson, files_in, parsed
-from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line
-from webapp.classroom.plan import HISTORY_MAX, NOTES_MAX, TEXT_MAX, ClassPlan, picture_of
-from webapp.classroom.policy import request_access
-from webapp.classroom.preparation import checked, current
-from webapp.classroom.prepared_cluster import PACKED_MAX, PreparedCluster
-from webapp.classroom.proofs import CHALLENGES
+from webapp.classroom import chapters, commands
+from webapp.classroom.access import TOKEN_MAX, Access, current
+from webapp.classroom.admission import JoinRequest, MustWait, as_typed
+from webapp.classroom.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, Chapter, Item
+from webapp.classroom.checking import NOTES_MAX, checked
+from webapp.classroom.commands import NAME_MAX, TITLE_MAX
+from webapp.classroom.events import ChapterSaved, MemberJoined, snake_case
+from webapp.classroom.jobs import CHALLENGES, challenge_of
+from webapp.classroom.own_lessons import CheckLesson
+from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line, read_log
 from webapp.classroom.registry import Classes
-from webapp.classroom.replay_timeline import KeyMoment, NameFilter, Outline, outline
-from webapp.classroom.report import DecimalMark, QuestionTexts, Report, question_texts, read_log
-from webapp.classroom.requests import CLASS_REQUESTS
+from webapp.classroom.requests import CLASS_REQUESTS, InClass
 from webapp.classroom.sockets import ClassSockets
-from webapp.classroom.state import ACTIVITIES
-from webapp.i18n.languages import current_language, translating
+from webapp.classroom.state import ClassState
+from webapp.course.question_kinds import KINDS
+from webapp.i18n.languages import current_language
 from webapp.i18n.text_validation import PICTURE_MAX
 from webapp.lab.exercises import exercises
-from webapp.lessons.experiment import UNSURE
-from webapp.lessons.lesson import HTML_MAX, SHIPPED, YAML_MAX, Lesson, LessonFiles, Library
-from webapp.lessons.rendering import plain_translation
+from webapp.lessons.lesson import HTML_MAX, SHIPPED, YAML_MAX, LessonFiles, Library
+from webapp.lessons.outline import NUMBERS
 from webapp.lessons.views import lesson_boot, lesson_summary
-from webapp.paths import TEMPLATES
-from webapp.rooms.registry import Rooms, new_id
+from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import RoomStart, built_in
-from webapp.rooms.sharing import Sharing, detached
-from webapp.rooms.views import sandbox_boot
+from webapp.rooms.scenarios import scenario_of
+from webapp.rooms.sharing import detached
+from webapp.rooms.views import sandbox_boot, scenario_summary
 from webapp.server.endpoints import Cost, costs
 from webapp.server.feature import Feature
 from webapp.server.http import responses
@@ -60,9 +54,9 @@ from webapp.server.http.security import address
 from webapp.server.jobs import Answer, Job
 from webapp.server.limits.rates import Counters, RateLimit, network
 from webapp.server.limits.retention import DAY_MS, RetentionRule, wall_ms
-from webapp.server.limits.scheduling import visitor, visitor_address
-from webapp.server.requests import http_status, rejected
-from webapp.server.site import Site, arguments, bearer_token, body, site
+from webapp.server.limits.scheduling import visitor
+from webapp.server.requests import Done, http_status, rejected
+from webapp.server.site import Site, bearer_token, body, site
 from webapp.settings import ServerSettings
 from webapp.store.log_store import RoomRow
 from webapp.store.sql_store import SqlClassStore
@@ -78,22 +72,20 @@ PROMPT_REFUSALS = 30
 REFUSAL_MAX_S = 8.0
 JOIN_PAUSE_S = 0.002
 
-# The longest texts, and the most choices and groups, for the forms.
+# An open door lets in this many students from one network in a day. That's a large lecture hall, but half of a class.
+JOINS_PER_NETWORK = 500
+
+# How long a class stays if it has neither students nor chapters of its own.
+KEEP_EMPTY_DAYS = 30
+
+# The longest texts, for the forms.
 LIMITS = {
     "title": TITLE_MAX,
     "name": NAME_MAX,
+    "student_id": commands.STUDENT_ID_MAX,
     "question": commands.QUESTION_MAX,
-    "choice": commands.CHOICE_MAX,
-    "choices": commands.CHOICES_MAX,
-    "answer": commands.ANSWER_MAX,
-    "comment": commands.COMMENT_MAX,
-    "groups": commands.GROUPS_MAX,
-}
-PLAN_LIMITS = {
-    "history": HISTORY_MAX,
     "notes": NOTES_MAX,
     "items": ITEMS_MAX,
-    "text": TEXT_MAX,
     "picture": PICTURE_MAX,
     "html": HTML_MAX,
     "yaml": YAML_MAX,
@@ -102,13 +94,8 @@ PLAN_LIMITS = {
 TOKENS_MAX = 100
 
 
-class StartClass(Struct, frozen=True, forbid_unknown_fields=True):
-    """A request to start a class, with a ``scenario`` or a copy of a ``room``."""
-
+class CreateClass(Struct, frozen=True, forbid_unknown_fields=True):
     title: Annotated[str, Meta(max_length=4 * TITLE_MAX)]
-    scenario: Annotated[str, Meta(max_length=64)] = next(iter(SCENARIOS))
-    room: commands.RoomId | None = None
-    plan: ClassPlan | None = None
 
 
 class FindClass(Struct, frozen=True, forbid_unknown_fields=True):
@@ -118,7 +105,7 @@ class FindClass(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class JoinClass(FindClass, frozen=True):
-    """A request to join a class. See ``admission.join``."""
+    """A request to join a class. See ``JoinRequest``."""
 
     name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
     returning: bool = False
@@ -128,13 +115,17 @@ class JoinClass(FindClass, frozen=True):
 class JoinLimits:
     """The limits for joining a class.
 
-    Only wrong codes count. Otherwise, one student who keeps sending a code that the teacher has replaced could use up
-    the limits of the whole classroom.
+    Only wrong codes count. Otherwise, one student who keeps sending a name that's taken could use up the limits of the
+    whole classroom.
+
+    Attributes:
+        joins: Counts the students of each class by their network.
     """
 
     def __init__(self, wrong_codes: str, counters: Counters) -> None:
         self._wrong_codes = RateLimit("too_many_guesses", wrong_codes, counters)
         self._refusals = Counters(counters.clock)
+        self.joins = counters
         self._lock = threading.Lock()
 
     @contextmanager
@@ -156,17 +147,28 @@ class JoinLimits:
             raise
 
 
+class StoredTokens(Struct, frozen=True, forbid_unknown_fields=True):
+    """The access tokens that a browser has stored."""
+
+    tokens: Annotated[list[Annotated[str, Meta(max_length=TOKEN_MAX)]], Meta(max_length=TOKENS_MAX)]
+
+
+class Sandbox(Struct, frozen=True, forbid_unknown_fields=True):
+    """A sandbox at a moment, by default now."""
+
+    room: commands.RoomId
+    at_us: Annotated[int, Meta(ge=0, le=2**53 - 1)] | None = None
+
+
 @feature.setup
 def _set_up(site: Site) -> None:
-    settings, rooms, lessons = site.settings, site[Rooms], site[Library]
+    settings, lessons = site.settings, site[Library]
 
-    def opening(slug: str, step: str, show: bool) -> RoomStart:
-        # A class's new room counts toward the teacher's limit.
-        site.limits.count_created(visitor_address())
-        return lessons.opening(slug, step, show)
+    def run_job(job: Job) -> Answer:
+        return site.pool.result(lambda: job, visitor.get(), is_short=not isinstance(job, CheckLesson))
 
-    store, unload_after_s = site.monitored(SqlClassStore(site.store)), settings.unload_after_s
-    classes = Classes(store, rooms, lambda slug: lessons.get(slug).experiment, opening, wall_ms, unload_after_s)
+    store = site.monitored(SqlClassStore(site.store))
+    classes = Classes(store, site[Rooms], lessons.get, run_job, wall_ms, settings.unload_after_s)
     site.add(classes)
     lessons.finders.append(classes.own_lesson)
     site.add(ClassSockets(site, classes))
@@ -174,11 +176,11 @@ def _set_up(site: Site) -> None:
     site.ticks.append(classes.tick)
     site.closing.callback(classes.close)
     site.metrics.gauge("classes_loaded", "Classes in memory.", lambda: len(classes.loaded))
-    site.retention.rules.append(retention_rule(settings, classes))
+    site.retention.rules += retention_rules(settings, classes)
 
 
-def retention_rule(settings: ServerSettings, classes: Classes) -> RetentionRule:
-    """Return the rule for deleting classes."""
+def retention_rules(settings: ServerSettings, classes: Classes) -> list[RetentionRule]:
+    """Return the rules for deleting classes."""
 
     def delete(class_ids: list[str]) -> int:
         unused = [class_id for class_id in class_ids if class_id not in classes.loaded]
@@ -187,7 +189,12 @@ def retention_rule(settings: ServerSettings, classes: Classes) -> RetentionRule:
         return len(unused)
 
     days, lock = settings.keep_classes_days, classes.rooms.lock
-    return RetentionRule("classes", days, classes.store.unused_classes, delete, 1, lock)
+    contents = [snake_case(event.__name__) for event in (MemberJoined, ChapterSaved)]
+    empty = partial(classes.store.unused_classes, without=contents)
+    return [
+        RetentionRule("classes", days, classes.store.unused_classes, delete, 1, lock),
+        RetentionRule("empty_classes", min(days, KEEP_EMPTY_DAYS), empty, delete, 1, lock),
+    ]
 
 
 @feature.after_request
@@ -206,34 +213,97 @@ def waiting(wait: MustWait) -> tuple[Response, int]:
     return responses.json({"ticket": wait.ticket, "number": wait.number}), 202
 
 
-# Pages. They don't check access, because only the page's script has the access token.
+def allowed(class_id: str, action: str) -> Access:
+    """Return the request's access if it allows this for the class. Raises Refused."""
+    classes = site()[Classes]
+    if not bearer_token():
+        raise Refused("not_in_class")
+    access = classes.tokens.read(bearer_token())
+    if access.class_id != class_id:
+        raise Refused("bad_token", "token")
+    # A class whose rooms are from another engine can't continue, but it can be read, exported, and deleted.
+    if class_id in classes.loaded or not classes.has_other_engine(class_id):
+        classes.row(class_id)
+        classes.use(class_id)
+    access = current(access, classes.state(class_id))
+    classes.allow(access, action)
+    return access
+
+
+def class_page(name: str, class_id: str, boot: Mapping[str, Any] = {}, **values: Any) -> str:
+    """Render a page of a class. Raises Refused("unknown_class")."""
+    site()[Classes].row(class_id)
+    return page(name, {**boot, "class_id": class_id, "limits": LIMITS}, class_id=class_id, **values)
+
+
+def chapter_title(chapter_id: str, chapter: Chapter) -> str:
+    return chapter.title or current_language().words[f"chapter.{chapter_id}.topic"]
+
+
+def item_title(item: Item) -> str:
+    """Return an item's own title, or else the site's in the language of the request."""
+    language = current_language()
+    match item:
+        case _ if item.title:
+            return item.title
+        case chapters.LessonItem(name=slug) if any(lesson.slug == slug for lesson in site()[Library]):
+            return f"{NUMBERS.get(slug, '')} {lesson_summary(site()[Library].get(slug))['title']}".strip()
+        case chapters.SandboxItem(name=name, packed="") if name in SCENARIOS:
+            return scenario_summary(SCENARIOS[name])["title"]
+        case chapters.ExerciseItem(name=name) if name in exercises():
+            return language.text("exercise.title", exercises()[name].title)
+        case chapters.ChallengeItem(custom=dict() as custom) if isinstance(custom.get("title"), str):
+            return custom["title"] or language.words["item.challenge"]
+        case chapters.ChallengeItem(name=name) if name in CHALLENGES:
+            return language.words[f"challenge.{name}.title"]
+        case chapters.QuestionItem(name=name) if name in KINDS:
+            return language.words[f"question.kind.{name}"]
+    return language.words[f"item.{item.kind}"]
+
+
+# Pages
 
 
 @feature.get("/teach")
 def mine() -> str:
-    """List the plans, classes, and sandboxes that this browser knows."""
-    example = json.loads((TEMPLATES / "classroom" / "example.plan.json").read_bytes())
-    return page("classroom/teach", with_account({"title_max": TITLE_MAX, "example": example}))
+    """List the classes that this browser knows."""
+    return page("classroom/teach", with_account({"limits": LIMITS}))
 
 
-@feature.get("/teach/<class_id>")
-@feature.get("/teach/<class_id>/lesson/<slug>")
+@feature.get("/teach/<class_id>/live")
+@feature.get("/teach/<class_id>/live/<slug>")
 def teach(class_id: str, slug: str | None = None) -> str:
-    """Show the teacher's page, with or without a lesson."""
-    return _class("classroom/teacher", class_id, slug)
+    """Show the teacher's live screen, with or without a lesson."""
+    return _live_page("classroom/teacher", class_id, slug)
 
 
-@feature.get("/class/<class_id>")
-@feature.get("/class/<class_id>/lesson/<slug>")
+@feature.get("/class/<class_id>/live")
+@feature.get("/class/<class_id>/live/<slug>")
 def attend(class_id: str, slug: str | None = None) -> str:
-    """Show the student's page, with or without a lesson."""
-    return _class("classroom/student", class_id, slug)
+    """Show a student's live screen, with or without a lesson."""
+    return _live_page("classroom/student", class_id, slug)
 
 
-@feature.get("/class/<class_id>/board")
-def board(class_id: str) -> str:
-    """Show the page for the projector."""
-    return _class("classroom/board", class_id, None)
+@feature.get("/class/<class_id>/projector")
+def projector(class_id: str) -> str:
+    return _live_page("classroom/projector", class_id, None)
+
+
+def _live_page(name: str, class_id: str, slug: str | None) -> str:
+    boot = sandbox_boot(scenario=None) | {"audience": site()[ClassSockets].relay is not None}
+    data: dict[str, Any] = {} if slug is None else lesson_boot(site()[Library].get(slug))
+    return class_page(name, class_id, boot | data.pop("boot", {}), **data)
+
+
+@feature.get("/teach/<class_id>/chapter")
+def editor(class_id: str) -> str:
+    """Show the editor of a teacher's own chapter, with everything that the site has to add to it."""
+    items = [item for chapter in BUILT_IN.values() for item in chapter.items]
+    items += [chapters.LessonItem(name=lesson.slug) for lesson in site()[Library]]
+    items += [chapters.SandboxItem(name=one["name"]) for one in sandbox_boot()["scenarios"] if one["is_start"]]
+    catalog = [{"item": msgspec.to_builtins(item), "title": item_title(item)} for item in dict.fromkeys(items)]
+    skeleton = {kind: (SHIPPED / f"skeleton.{kind}").read_text("utf-8") for kind in ("html", "yaml")}
+    return class_page("classroom/editor", class_id, {"catalog": catalog, "skeleton": skeleton})
 
 
 @feature.get("/join")
@@ -254,21 +324,19 @@ def qr(code: str) -> Response:
     return Response(drawn.getvalue(), mimetype="image/svg+xml")
 
 
-# Requests
+# The teacher's classes
 
 
 @feature.post("/classes")
 @costs(Cost.CREATES)
 def create() -> Response:
-    """Start a class. Returns its ID, join code, and owner's access token.
+    """Create a class. Returns its ID, its join code, and the access token for its teachers.
 
     If the site has accounts, the class belongs to the one that is signed in, and the answer names it.
     """
-    form, classes = body(StartClass), site()[Classes]
-    built_in(form.scenario)
-    plan = form.plan and checked_plan(form.plan)
+    title, classes = body(CreateClass).title, site()[Classes]
     account = require_account() if Accounts in site() else None
-    row, token = classes.create(form.title, form.scenario, site().settings.worker, form.room, plan)
+    row, token = classes.create(title, site().settings.worker)
     data = {"class_id": row.id, "code": row.code, "token": token}
     if account is None:
         return responses.json(data)
@@ -278,6 +346,113 @@ def create() -> Response:
         classes.delete(row.id)
         raise
     return responses.json(data | {"account": account.id})
+
+
+@feature.post("/classes/mine")
+@costs(Cost.LONG)
+def listed() -> Response:
+    """Return the class for each of a browser's access tokens, in the same order."""
+    return responses.json([_listed(token) for token in body(StoredTokens).tokens])
+
+
+def _listed(token: str) -> dict[str, Any]:
+    """Describe the class that a token gives access to, or say why the token doesn't work."""
+    classes = site()[Classes]
+    try:
+        access = classes.access(token)
+        classes.allow(access, "manage")
+        state = classes.state(access.class_id)
+    except Refused as error:
+        return {"error": rejected(error, current_language()).error}
+    return {"id": access.class_id, "title": state.title, "members": len(state.students)}
+
+
+@feature.get("/classes/<class_id>")
+def summary(class_id: str) -> Response:
+    """Return a class for its teachers: its door, and its chapters with their assignments."""
+    access, classes, days = allowed(class_id, "manage"), site()[Classes], site().settings.keep_classes_days
+    classroom = classes.read(class_id)
+    state = classroom.state
+    is_empty = not (state.members or state.saves)
+    return responses.json(
+        {
+            "title": state.title,
+            "seq": state.seq,
+            "now_ms": classes.wall_ms(),
+            "has_live_sandbox": state.live.is_on and state.live.chapter is None,
+            "code": classroom.row.code,
+            "door": state.door,
+            "waiting": classroom.waiting.requests,
+            "platform": state.platform and state.platform.title,
+            "projector": classes.tokens.sign(structs.replace(access, role="viewer")),
+            "kept_days": min(days, KEEP_EMPTY_DAYS) if is_empty else days,
+            "chapters": [_chapter_summary(state, chapter_id) for chapter_id in list(state.chapters)],
+        }
+    )
+
+
+def _chapter_summary(state: ClassState, chapter_id: str) -> dict[str, Any]:
+    chapter, assignment, assigned = (
+        state.chapters[chapter_id],
+        state.assignments.get(chapter_id),
+        state.assigned(chapter_id),
+    )
+    items = [
+        {
+            "key": item.key,
+            "kind": item.kind,
+            "title": item_title(item),
+            "notes": item.notes,
+            "is_optional": chapters.is_optional(chapter_id, item),
+            "is_assigned": assigned.get(item.key) is item,
+            "is_graded": item.is_graded,
+        }
+        for item in chapter.items
+    ]
+    return {
+        "id": chapter_id,
+        "title": chapter_title(chapter_id, chapter),
+        "number": [*BUILT_IN].index(chapter_id) + 1 if chapter_id in BUILT_IN else None,
+        "items": items,
+        "is_live": state.live.chapter == chapter_id,
+        "progress": state.progress.get(chapter_id),
+        "due_ms": assignment and assignment.due_ms,
+    }
+
+
+@feature.post("/classes/<class_id>/commands")
+def command(class_id: str) -> Response:
+    """Send a command to the class, as with the socket event ``class``."""
+    sent = body(InClass).command
+    access = allowed(class_id, f"class.{sent.__struct_config__.tag}")
+    if commands.creates_room(sent):
+        site().limits.count_created(request.remote_addr or "")
+    return responses.json(Done(site()[Classes].do(access, sent)))
+
+
+@feature.get("/classes/<class_id>/item")
+@costs(Cost.LARGE)
+def live_item(class_id: str) -> Response:
+    """Return the live item's title and page, and its picture or its challenge. Later items stay secret."""
+    allowed(class_id, "item")
+    if (item := site()[Classes].state(class_id).live.item) is None:
+        raise Refused("unknown_item")
+    challenge = isinstance(item, chapters.ChallengeItem) and (item.custom or {}) | msgspec.to_builtins(
+        challenge_of(item)
+    )
+    picture = item.picture if isinstance(item, chapters.QuestionItem) else None
+    return responses.json(
+        {
+            "key": item.key,
+            "title": item_title(item),
+            "path": item.path,
+            "picture": picture,
+            "challenge": challenge or None,
+        }
+    )
+
+
+# Students
 
 
 @feature.post("/classes/find")
@@ -292,227 +467,63 @@ def find() -> Response:
 @costs(Cost.OWN_LIMIT)
 def add_member(class_id: str) -> Response:
     """Join the class. Returns the student's access token."""
-    with site()[JoinLimits].attempt(request.remote_addr or ""):
-        form = body(JoinClass)
-        if site()[Classes].by_code(form.code) != class_id:
+    limits, classes, source = site()[JoinLimits], site()[Classes], network(request.remote_addr or "")
+    with limits.attempt(request.remote_addr or ""):
+        form, counter = body(JoinClass), f"joins/{class_id}/{source}"
+        if classes.by_code(form.code) != class_id:
             raise Refused("unknown_code", "code")
-        class_id, token = site()[Classes].join(form.code, form.name, form.returning, form.ticket)
+        is_flood = limits.joins.get(counter) >= JOINS_PER_NETWORK
+        token = classes.join(class_id, JoinRequest(form.name, form.returning, form.ticket, source, is_flood))
+        limits.joins.incr(counter, DAY_MS // 1000)
     return responses.json({"class_id": class_id, "token": token})
 
 
-@feature.get("/classes/<class_id>/plan/<place>/picture")
+# A teacher's own chapters
+
+
+@feature.get("/classes/<class_id>/chapters/<chapter_id>")
 @costs(Cost.LARGE)
-def item_picture(class_id: str, place: str) -> Response:
-    """Return the picture of the current item. Those of later items could give their questions away."""
-    state = _allowed(class_id, "join").state(class_id)
-    if not (state.item and str(state.item.place) == place and (found := picture_of(state.plan[int(place)]))):
-        raise Refused("unknown_item", "place")
-    return responses.json(found)
+def chapter_file(class_id: str, chapter_id: str) -> Response:
+    """Return a chapter as in its file."""
+    allowed(class_id, "manage")
+    chapter = site()[Classes].state(class_id).chapter(chapter_id)
+    return responses.json(structs.replace(chapter, title=chapter_title(chapter_id, chapter)))
 
 
-def checked_plan(plan: ClassPlan) -> ClassPlan:
-    return checked(plan, lambda slug: site()[Library].get(slug).experiment, run_job, site()[Rooms].yield_control)
-
-
-def run_job(job: Job) -> Answer:
-    """Run a job. Hand-ins never wait for the check of a lesson, which can be slow. Raises Refused."""
-    return site().pool.result(lambda: job, visitor.get(), is_short=not isinstance(job, CheckLesson))
-
-
-def _lessons(class_id: str) -> list[Lesson]:
-    """Return the teacher's own lessons in the plan of a class, and then the site's. Raises Refused("unknown_class")."""
-    own = files_in(site()[Classes].state(class_id).plan)
-    return [*(parsed(slug, files) for slug, files in own.items()), *site()[Library]]
-
-
-def _class(name: str, class_id: str, slug: str | None) -> str:
-    """Render a page of a class. Raises Refused: unknown_class or unknown_lesson."""
-    site()[Classes].row(class_id)
-    lesson = None if slug is None else site()[Library].get(slug)
-    listed = site()[Library] if name == "classroom/student" else _lessons(class_id)
-    boot = sandbox_boot(scenario=None) | {
-        "class_id": class_id,
-        "audience": site()[ClassSockets].relay is not None,
-        "limits": LIMITS,
-        "lessons": [lesson_summary(one) | {"first": one.experiment.steps[0].id} for one in listed],
-    }
-    # Students get the feedback to a prediction when the class has moved on.
-    data: dict[str, Any] = {} if lesson is None else lesson_boot(lesson, feedback=name != "classroom/student")
-    return page(name, boot | data.pop("boot", {}), class_id=class_id, **data)
-
-
-class ClusterSource(PreparedCluster, frozen=True):
-    """A cluster for a plan. It can also be the current state of a ``room``."""
-
-    room: commands.RoomId | None = None
-
-
-@feature.get("/plan")
-def editor() -> str:
-    boot = {
-        "scenarios": sandbox_boot()["scenarios"],
-        "lessons": [lesson_summary(lesson) for lesson in site()[Library]],
-        "activities": {name: list(kind.variants) for name, kind in ACTIVITIES.items()},
-        "now_ms": wall_ms(),
-        "skeleton": {kind: (SHIPPED / f"skeleton.{kind}").read_text("utf-8") for kind in ("html", "yaml")},
-        "challenges": list(CHALLENGES),
-        "exercises": [(name, exercise.title) for name, exercise in exercises().items()],
-        "limits": LIMITS | PLAN_LIMITS,
-    }
-    return page("classroom/plan", with_account(boot))
-
-
-@feature.post("/plan/check")
-def check() -> Response:
-    """Return the plan, or say what's wrong with it."""
-    given = body(ClassPlan)
-    checked_plan(given)
-    return responses.json(structs.replace(given, items=tuple(map(current, given.items))))
-
-
-@feature.post("/plan/lesson")
+@feature.post("/classes/<class_id>/chapters")
+@feature.post("/classes/<class_id>/chapters/<chapter_id>")
 @costs(Cost.CREATES)
-def check_lesson() -> Response:
+def save_chapter(class_id: str, chapter_id: str | None = None) -> Response:
+    """Check a chapter, and add it to the class or replace one. Returns its ID."""
+    access, classes = allowed(class_id, "manage"), site()[Classes]
+    chapter = checked(body(Chapter), class_id, site()[Library].get, classes.run_job)
+    return responses.json({"id": classes.save_chapter(access, chapter_id, chapter)})
+
+
+@feature.post("/classes/<class_id>/lesson")
+@costs(Cost.CREATES)
+def check_lesson(class_id: str) -> Response:
     """Check a teacher's own lesson, without storing it."""
-    answer = run_job(CheckLesson(body(LessonFiles)))
+    allowed(class_id, "manage")
+    answer = site()[Classes].run_job(CheckLesson(body(LessonFiles)))
     return responses.json({"problems": answer["problems"], "lesson": answer["lesson"]})
 
 
-@feature.post("/plan/cluster")
+@feature.post("/classes/<class_id>/sandbox")
 @costs(Cost.CREATES)
-def describe_cluster() -> Response:
-    """Replay a cluster. Return it in the form for a plan, with what a question can be about."""
-    source, rooms = body(ClusterSource), site()[Rooms]
-    packed = source.packed
-    if source.room is not None:
-        with rooms.quotas.turn():
-            row, entries = rooms.log(source.room)
-            if row.realm is not None:
-                site().policy.check_log(row, "download", bearer_token())
-            # The ID of a room lets anyone change it, and plans are shared.
-            packed = pack(msgspec.structs.replace(detached(row), id="plan", realm=None), entries)
-        if packed is None or len(packed) > PACKED_MAX:
-            raise Refused("large_cluster", "room")
-    cluster = PreparedCluster(source.scenario, packed, source.before)
-    return responses.json({"cluster": cluster} | run_job(DescribeCluster(cluster, None))["description"])
-
-
-class StoredTokens(Struct, frozen=True, forbid_unknown_fields=True):
-    """The access tokens that a browser has stored."""
-
-    tokens: Annotated[list[Annotated[str, Meta(max_length=TOKEN_MAX)]], Meta(max_length=TOKENS_MAX)]
-
-
-class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
-    decimal: DecimalMark = "point"
-
-
-# Reports and replays that a teacher shares
-
-
-@feature.get("/teach/<class_id>/report")
-def report_page(class_id: str) -> str:
-    titles = {lesson.slug: lesson_summary(lesson)["title"] for lesson in _lessons(class_id)}
-    return page("classroom/report", {"class_id": class_id, "lessons": titles})
-
-
-@feature.get("/class-run/<run_id>")
-def replay_page(run_id: str) -> str:
-    """Show a replay that a teacher has shared: the class's key moments, and recordings of its cluster."""
-    with site()[Classes].storage() as store:
-        found = store.class_replay(run_id)
-    if found is None:
-        raise Refused("unknown_class")
-    moments = msgspec.json.decode(found, type=Outline).moments
-    with_texts = [msgspec.to_builtins(moment) | _texts_of(moment) for moment in moments]
-    return page("classroom/replay", sandbox_boot(run=moments[0].room) | {"moments": with_texts})
-
-
-def _texts_of(moment: KeyMoment) -> dict[str, Any]:
-    """Return a moment's texts in the language of the page."""
-    if moment.poll is not None:
-        question, choices = question_texts(moment.poll, _lesson_texts)
-        return {"poll": msgspec.to_builtins(moment.poll) | {"question": question, "choices": choices}}
-    if moment.slug is not None:
-        texts = _lesson_texts(moment.slug, moment.step)
-        return {"title": texts.title, "heading": texts.question}
-    return {}
-
-
-# The teacher's list
-
-
-@feature.post("/classes/mine")
-@costs(Cost.LONG)
-def summaries() -> Response:
-    """Return the class for each of a browser's access tokens, in the same order."""
-    return responses.json([_summary(token) for token in body(StoredTokens).tokens])
-
-
-def _summary(token: str) -> dict[str, Any]:
-    """Describe the class that a token gives access to, or say why the token doesn't work."""
-    try:
-        allowed = site()[Classes].access(token)
-        if not is_staff(allowed):
-            raise Refused("teachers_only")
-        classroom = site()[Classes].read(allowed.class_id)
-        with site()[Classes].storage() as store:
-            extent = store.class_extent(allowed.class_id)
-    except Refused as error:
-        return {"error": rejected(error, current_language()).error}
-    state, kept_days = classroom.state, site().settings.keep_classes_days
-    return {
-        "id": allowed.class_id,
-        "role": allowed.role,
-        "title": state.title,
-        "code": None if state.ended else classroom.row.code,
-        "ended": state.ended,
-        "here": len(classroom.members_here),
-        "members": len(state.students),
-        "homework": len(state.homework),
-        "opened_ms": extent.first_ms,
-        "kept_until_ms": extent.used_ms + kept_days * DAY_MS if kept_days else None,
-        "rooms": extent.rooms,
-        "runs": extent.runs,
-    }
-
-
-# The report
-
-
-@feature.get("/classes/<class_id>/report.json")
-@costs(Cost.LONG | Cost.LARGE)
-def report_json(class_id: str) -> Response:
-    return _file(responses.json(_report(class_id)), class_id, "report.json")
-
-
-@feature.get("/classes/<class_id>/report.csv")
-@costs(Cost.LONG | Cost.LARGE)
-def report_table(class_id: str) -> Response:
-    table = report.report_csv(_report(class_id), arguments(CsvArguments).decimal)
-    return _file(Response(table, mimetype="text/csv"), class_id, "report.csv")
-
-
-def _report(class_id: str) -> Report:
-    with _allowed(class_id, "report").storage() as store:
-        entries, counts = store.class_entries(class_id), store.command_counts(class_id)
-    return report.report(site()[Classes].row(class_id), read_log(entries), counts, cache(_lesson_texts))
-
-
-def _lesson_texts(slug: str, step: str | None) -> QuestionTexts:
-    """Return a lesson's texts in the language of the request. If the lesson no longer exists, use its slug."""
-    try:
-        lesson = site()[Library].get(slug)
-    except Refused:
-        return QuestionTexts(slug, step or "", {})
-    title, section = lesson_summary(lesson)["title"], lesson.prose.sections.get(step or "")
-    if section is None:
-        return QuestionTexts(title, step or "", {})
-    translate = translating(lesson.context)
-    question = next((plain_translation(heading, translate) for heading in section.iter("h2")), step or "")
-    items = (item for item in section.iter("li") if item.get("data-choice"))
-    choices = {item.get("data-choice"): plain_translation(item, translate) for item in items}
-    return QuestionTexts(title, question, choices | {UNSURE: current_language().words["lesson.unsure"]})
+def pack_sandbox(class_id: str) -> Response:
+    """Return the title of a sandbox, and its ``packed`` log for a chapter."""
+    allowed(class_id, "manage")
+    rooms = site()[Rooms]
+    with rooms.quotas.turn():
+        row, entries = rooms.log(*structs.astuple(body(Sandbox)))
+        if row.realm not in (None, class_id):
+            raise Refused("other_class", "room")
+        # The ID of a room lets anyone change it, and chapters are shared.
+        packed = pack(structs.replace(detached(row), id="chapter", realm=None), entries)
+    if packed is None or len(packed) > PACKED_MAX:
+        raise Refused("large_cluster", "room")
+    return responses.json({"packed": packed, "title": scenario_summary(scenario_of(row.scenario))["title"]})
 
 
 # Export and delete
@@ -522,12 +533,11 @@ def _lesson_texts(slug: str, step: str | None) -> QuestionTexts:
 @costs(Cost.LONG | Cost.LARGE)
 def export(class_id: str) -> Response:
     """Export the class as one JSON object, which is streamed room by room."""
-    with _allowed(class_id, "export").storage() as store:
+    with _managed(class_id).storage() as store:
         head = {
             "quorumscope_class": EXPORT_VERSION,
             "class": site()[Classes].row(class_id),
             "log": [log_line(entry) for entry in store.class_entries(class_id)],
-            "replays": [{"id": run_id, "outline": msgspec.Raw(text)} for run_id, text in store.class_replays(class_id)],
         }
         exported = _exported(head, site()[Rooms], store.class_rooms(class_id))
     return _file(Response(exported, mimetype="application/json"), class_id, "class.json")
@@ -546,7 +556,7 @@ def _exported(head: dict[str, Any], logs: Rooms, rows: list[tuple[RoomRow, str, 
 @feature.delete("/classes/<class_id>")
 def delete(class_id: str) -> Response:
     """Permanently delete the class and everything in it."""
-    _allowed(class_id, "delete").delete(class_id)
+    _managed(class_id).delete(class_id)
     return responses.json({"deleted": class_id})
 
 
@@ -557,7 +567,7 @@ def delete(class_id: str) -> Response:
 @costs(Cost.LONG | Cost.LARGE)
 def export_student(class_id: str, member: str) -> Response:
     """Export everything that the class stores about a student."""
-    with _allowed(class_id, "export").storage() as store:
+    with _managed(class_id).storage() as store:
         data = StudentData(read_log(store.class_entries(class_id)), member)
         rooms = [row.id for row, _, _ in store.class_rooms(class_id)]
     exported = data.export(class_id, ((room, site()[Rooms].log(room)[1]) for room in rooms))
@@ -567,7 +577,7 @@ def export_student(class_id: str, member: str) -> Response:
 @feature.delete("/classes/<class_id>/members/<member>")
 def delete_student(class_id: str, member: str) -> Response:
     """Remove a student, and permanently delete their data. Results that the class has seen don't change."""
-    classes, rooms = _allowed(class_id, "delete"), site()[Rooms]
+    classes, rooms = _managed(class_id), site()[Rooms]
     steps = erase_student(classes.store, site().monitored(site().store), class_id, member)
     is_done = False
     while not is_done:
@@ -578,37 +588,8 @@ def delete_student(class_id: str, member: str) -> Response:
     return responses.json({"deleted": member})
 
 
-# Replays
-
-
-@feature.post("/classes/<class_id>/replay")
-@costs(Cost.CREATES)
-def replay(class_id: str) -> Response:
-    """Share a replay of the class cluster, without names."""
-    with _allowed(class_id, "replay").storage() as store:
-        log = read_log(store.class_entries(class_id))
-    moments, names, sharing = outline(log).moments, NameFilter(log), Sharing(site()[Rooms])
-    recordings = {room_id: new_id(class_id) for room_id in dict.fromkeys(moment.room for moment in moments)}
-    for room_id, recording in recordings.items():
-        row, entries = site()[Rooms].log(room_id)
-        row = structs.replace(detached(row), realm=class_id)
-        sharing.store_recording(recording, row, [names.entry(entry) for entry in entries])
-        site()[Rooms].yield_control()
-    public = Outline(1, [structs.replace(moment, room=recordings[moment.room]) for moment in moments])
-    run_id = new_id(class_id)
-    with site()[Classes].storage() as store:
-        # The class may have been deleted while the replay was made.
-        site()[Classes].row(class_id)
-        store.store_replay(run_id, class_id, msgspec.json.encode(public).decode())
-    return responses.json({"id": run_id})
-
-
-def _allowed(class_id: str, action: str) -> Classes:
-    """Return the classes if the request's access token allows this for the class. Raises Refused."""
-    allowed = request_access(site()[Classes], bearer_token())
-    if allowed.class_id != class_id:
-        raise Refused("bad_token", "token")
-    site()[Classes].allow(allowed, action)
+def _managed(class_id: str) -> Classes:
+    allowed(class_id, "manage")
     return site()[Classes]
 
 
@@ -621,10 +602,10 @@ def _file(response: Response, class_id: str, kind: str) -> Response:
 
 @feature.get("/account/classes")
 def account_classes() -> Response:
-    """Return the account and an owner's token for each of its classes, newest first."""
+    """Return the account and a teacher's token for each of its classes, newest first."""
     known, row, tokens = accounts(), require_account(), site()[Classes].tokens
     classes = [
-        {"id": class_id, "token": tokens.sign(Access(class_id, "owner", None, generation))}
+        {"id": class_id, "token": tokens.sign(Access(class_id, "teacher", None, generation))}
         for class_id, generation in known.store.classes_of(row.id)
     ]
     return responses.json({"account": {"id": row.id, "name": row.name}, "classes": classes})
@@ -632,11 +613,8 @@ def account_classes() -> Response:
 
 @feature.post("/classes/<class_id>/account")
 def add_to_account(class_id: str) -> Response:
-    """Add a class to the account. The request needs the owner's access token."""
-    known, row, access = accounts(), require_account(), request_access(site()[Classes], bearer_token())
-    if access.class_id != class_id:
-        raise Refused("bad_token", "token")
-    if access.role != "owner":
-        raise Refused("owner_only")
+    """Add a class to the account. The request needs a teacher's access token."""
+    known, row = accounts(), require_account()
+    allowed(class_id, "manage")
     known.store.add_class(row.id, class_id)
     return responses.json({"id": class_id})

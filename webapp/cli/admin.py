@@ -16,10 +16,9 @@ import click
 import msgspec
 from sqlalchemy import select
 
+from engine.model.outcomes import Refused
 from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, create_link_token
-from webapp.classroom.events import read_event
-from webapp.classroom.personal_data import StudentData, erase_student
-from webapp.classroom.report import ClassLog, read_log
+from webapp.classroom.personal_data import ClassLog, StudentData, erase_student, read_log
 from webapp.classroom.state import fold
 from webapp.cli.console import fail, settings_or_fail
 from webapp.i18n.catalog import counted, sentence
@@ -210,9 +209,9 @@ def show_class(class_id: str, as_json: bool) -> None:
     """Show a class's details, without its members' names."""
     with open_stores() as stores:
         facts = _class_facts(stores.classes, _class_row(stores.classes, class_id))
-        entries = stores.classes.class_entries(class_id)
-    state = fold([read_event(entry.event) for entry in entries])
-    facts |= {"title": state.title, "members": len(state.members), "polls": len(state.polls), "events": len(entries)}
+        log = _class_log(stores.classes, class_id)
+    state = fold(event for _, event in log)
+    facts |= {"title": state.title, "members": len(state.members), "polls": len(state.polls), "events": len(log)}
     print_facts(facts, as_json)
 
 
@@ -237,7 +236,7 @@ def delete_classes(ids: tuple[str, ...], yes: bool) -> None:
 def export_student(class_id: str, student: str) -> None:
     """Print everything that a class stores about a student, as JSON. STUDENT is a name, or an ID such as m3."""
     with open_stores() as stores:
-        log = read_log(stores.classes.class_entries(_class_row(stores.classes, class_id).id))
+        log = _class_log(stores.classes, class_id)
         data = StudentData(log, _member(log, student))
         rooms = [row.id for row, _, _ in stores.classes.class_rooms(class_id)]
         click.echo(msgspec.json.encode(data.export(class_id, ((room, stores.rooms.entries(room)) for room in rooms))))
@@ -253,7 +252,7 @@ def delete_student(class_id: str, student: str, yes: bool) -> None:
     Results that the class has seen don't change.
     """
     with open_stores() as stores:
-        member = _member(read_log(stores.classes.class_entries(_class_row(stores.classes, class_id).id)), student)
+        member = _member(_class_log(stores.classes, class_id), student)
         if not yes:
             click.confirm(f"Permanently delete the data of {student} ({member})?", abort=True)
         for _ in erase_student(stores.classes, stores.rooms, class_id, member):
@@ -270,6 +269,13 @@ def _member(log: ClassLog, student: str) -> str:
 
 def _class_row(store: SqlClassStore, class_id: str) -> ClassRow:
     return store.class_row(class_id) or fail(f"there is no class {class_id}", code=1)
+
+
+def _class_log(store: SqlClassStore, class_id: str) -> ClassLog:
+    try:
+        return read_log(store.class_entries(_class_row(store, class_id).id))
+    except Refused:
+        fail(f"the class {class_id} is from another version of Quorumscope, so you can only delete all of it", code=1)
 
 
 def _class_facts(store: SqlClassStore, row: ClassRow) -> Facts:

@@ -87,6 +87,8 @@ def _findings() -> Iterator[Finding]:
     yield from check_server(settings, secret)
     if settings.site:
         yield from check_site(settings, settings.site, secret)
+    if settings.lti:
+        yield from check_platforms(settings.lti)
 
 
 def check_settings(settings: ServerSettings) -> Iterator[Finding]:
@@ -193,6 +195,46 @@ def check_redis(url: str) -> Finding:
     except RedisError as error:
         return problem(f"Redis doesn't respond: {str(error).rstrip('.')}. Start it, or correct REDIS_URL.")
     return ok("Redis responds.")
+
+
+def check_platforms(path: Path) -> Iterator[Finding]:
+    """Fetch the keys of each learning platform, as for a launch, and an access token, as for a grade."""
+    # Only a site with LTI has its libraries.
+    from webapp.assignments.lti.platforms import Platforms
+
+    try:
+        platforms = Platforms(path)
+    except SettingError as error:
+        yield problem(str(error))
+        return
+    for platform in platforms.all:
+        name = f"{platform.issuer} (client {platform.client_id})"
+        try:
+            platforms.fetch_keys(platform)
+        except Exception as error:
+            yield problem(
+                f"Can't get the keys of {name}, so no one can sign in from there ({_platform_reason(error)}). Check"
+                f" key_set_url in {path}."
+            )
+            continue
+        try:
+            platforms.grade_service(platform)
+        except Exception as error:
+            yield problem(
+                f"{name} gives no access token, so it gets no grades ({_platform_reason(error)}). Check client_id and"
+                f" auth_token_url in {path}. The platform must accept grades, and reach this site's /lti/jwks."
+            )
+        else:
+            yield ok(f"{name} sends its keys, and an access token for grades.")
+
+
+def _platform_reason(error: Exception) -> str:
+    """Name an error without its text, which can quote the platform's answer."""
+    if (answer := getattr(error, "response", None)) is not None:
+        return f"status {answer.status_code}"
+    # An answer that isn't JSON is both.
+    is_network = isinstance(error, OSError) and not isinstance(error, ValueError)
+    return type(error).__name__ if is_network else "unexpected answer"
 
 
 # Requests: to the server directly, and through the site's proxies

@@ -21,7 +21,7 @@ from urllib.parse import urlencode
 import click
 import msgspec
 
-from webapp.classroom.report import safe
+from webapp.assignments.results import safe_cell
 from webapp.cli.console import fail
 from webapp.i18n.catalog import sentence
 from webapp.lab.exercises import Exercise, exercise_named, exercises
@@ -152,7 +152,7 @@ def _print_rows(path: Path, name: str | None, seconds: int) -> int:
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         for file, row in zip(files, pool.map(partial(_row_from_process, name, seconds), files), strict=True):
             row["file"] = str(file.relative_to(path) if path.is_dir() else file)
-            writer.writerow({column: safe(text) for column, text in row.items()})
+            writer.writerow({column: safe_cell(text) for column, text in row.items()})
             sys.stdout.flush()
             words.add(row["result"])
     return next((_EXIT_CODES[word] for word in ("violated", "unknown") if word in words), 0)

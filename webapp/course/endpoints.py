@@ -3,11 +3,10 @@
 from typing import Annotated
 
 from msgspec import Meta
-from msgspec.structs import replace
 
 from engine.model.outcomes import Refused
 from webapp.course.question_kinds import KINDS, Drawn, draw
-from webapp.lessons.question import Answer, Event, QuestionCard, answer_of, card_of
+from webapp.lessons.question import Answer, QuestionCard
 from webapp.rooms.registry import Rooms
 from webapp.server.endpoints import ApiCall, Arguments, Cost, Endpoints, costs
 
@@ -31,14 +30,11 @@ def _drawn(call: ApiCall, query: QuestionArguments) -> Drawn:
 @costs(Cost.LONG)
 def question(call: ApiCall, query: QuestionArguments) -> QuestionCard:
     """Return a question without its answer."""
-    drawn = _drawn(call, query)
-    card = card_of(drawn.question)
-    return replace(card, then=(Event(None, drawn.summary),)) if drawn.summary else card
+    return _drawn(call, query).card
 
 
 @endpoints.route("GET", "/question/answer", QuestionArguments)
 @costs(Cost.LONG)
 def answer(call: ApiCall, query: QuestionArguments) -> Answer:
     """Return a question's answer, and the run that shows it."""
-    drawn = _drawn(call, query)
-    return answer_of(drawn.question, drawn.why)
+    return _drawn(call, query).answer

@@ -22,7 +22,17 @@ from engine.model.sentence import Sentence
 from engine.model.settings import ReadRepair, named
 from engine.model.units import DAY, MS
 from webapp.i18n.catalog import rounded
-from webapp.lessons.question import KEY, FinishedRun, Question, ask
+from webapp.lessons.question import (
+    KEY,
+    Answer,
+    FinishedRun,
+    Question,
+    QuestionCard,
+    StoryEvent,
+    answer_of,
+    ask,
+    card_of,
+)
 from webapp.rooms.scenarios import RoomStart
 
 FRUIT = ("apple", "cherry", "fig", "grape", "lemon", "mango", "peach", "pear", "plum")
@@ -35,6 +45,15 @@ class Drawn(Struct, frozen=True):
     question: Question
     why: Sentence
     summary: Sentence | None = None
+
+    @property
+    def card(self) -> QuestionCard:
+        card = card_of(self.question)
+        return replace(card, then=(StoryEvent(None, self.summary),)) if self.summary else card
+
+    @property
+    def answer(self) -> Answer:
+        return answer_of(self.question, self.why)
 
 
 class Draft(random.Random):

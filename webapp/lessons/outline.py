@@ -20,12 +20,17 @@ class Entry(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Chapter(Struct, frozen=True, forbid_unknown_fields=True):
-    """A chapter. ``name`` is in its address, ``questions`` has their kinds, and ``reading`` has authors by title."""
+    """A chapter. ``name`` is in its address, ``questions`` has their kinds, and ``reading`` has authors by title.
+
+    Taught live, it also has the starting point ``sandbox``, and maybe the activity Be the node.
+    """
 
     name: str
     lessons: tuple[Entry, ...]
     questions: tuple[str, ...]
     reading: dict[str, str]
+    sandbox: str
+    be_the_node: bool = False
 
 
 class Outline(Struct, frozen=True, forbid_unknown_fields=True):

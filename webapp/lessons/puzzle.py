@@ -1,8 +1,6 @@
 """Judge an attempt at a lesson's puzzle from its log alone. Pure."""
 
-from typing import Literal
-
-from msgspec import Struct, structs
+from msgspec import Struct
 
 from engine.model.changes import ClusterState, GoalState
 from engine.model.commands import COMMANDS, Command, Configure, combined
@@ -18,11 +16,10 @@ from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 
 class Attempt(Struct, frozen=True):
-    """What a log achieves. ``actions`` are the entries that count, and ``row`` ends where the result is certain."""
+    """What a log achieves, and with how many actions."""
 
-    outcome: Literal["solved", "wrong", "watched"]
-    row: RoomRow
-    actions: list[Entry]
+    is_solved: bool
+    actions: int
 
 
 class Puzzle(Struct, frozen=True):
@@ -30,7 +27,7 @@ class Puzzle(Struct, frozen=True):
 
     Attributes:
         start: Its room, at the moment when the learner can begin.
-        solution: The scenario of the room that plays our solution.
+        solution: The scenario of the room that plays our solution. Watching it solves nothing.
         patience_us: How long the run continues after the last action.
     """
 
@@ -50,7 +47,7 @@ class Puzzle(Struct, frozen=True):
         """
         scenario = scenario_of(row.scenario, row.engine_version)
         if scenario == scenario_of(self.solution):
-            return Attempt("watched", self.start, [])
+            return Attempt(False, 0)
         if (scenario, row.seed) != (scenario_of(self.start.scenario), self.start.seed):
             raise Refused("other_cluster", "log")
         run, actions = Run(self.start), list[Entry]()
@@ -67,7 +64,7 @@ class Puzzle(Struct, frozen=True):
                 raise Refused("forbidden_action", "log", max=self.actions)
             actions.append(run.apply(NOBODY, command))
         is_solved = self._is_solved_by(run, max(run.now_us, self.start.clock_us) + self.patience_us)
-        return Attempt("solved" if is_solved else "wrong", structs.replace(self.start, clock_us=run.now_us), actions)
+        return Attempt(is_solved, len(actions))
 
     def _allows(self, command: object) -> bool:
         if not isinstance(command, Configure):

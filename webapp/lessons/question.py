@@ -1,7 +1,7 @@
 """A question: a paused cluster, what happens next, and choices. The run supplies the right answer.
 
-It's made from a ``RoomStart``, such as a random cluster at the end of a chapter, or a step of a lesson. Each of its
-commands and settings needs a sentence in static/words/en/question.json.
+The course makes one from a ``RoomStart``. Each of its commands and settings needs a sentence in
+static/words/en/question.json. A teacher makes one from any cluster and its next operation.
 """
 
 import math
@@ -14,11 +14,13 @@ from msgspec.structs import replace
 
 from engine.checks.monitored import MonitoredCluster
 from engine.cluster import first_settings, protocol_of
+from engine.kernel.copying import fork
 from engine.model import commands
-from engine.model.changes import Change, RecordState, operations_in
+from engine.model.changes import Change, ClusterState, NodeState, OperationState, RecordState, operations_in
 from engine.model.commands import Command
 from engine.model.datatypes import items_of, set_text
 from engine.model.operations import TOMBSTONE, reads, writes
+from engine.model.outcomes import Refused
 from engine.model.scenario import Scripted
 from engine.model.sentence import Sentence
 from engine.model.settings import majority, named
@@ -31,6 +33,13 @@ from webapp.rooms.scenarios import RoomStart
 KEY = "x"
 
 Asks: TypeAlias = Literal["read", "outcome", "took", "stored", "copies", "stale", "applied", "tolerated"]
+
+NextOperation: TypeAlias = commands.Read | commands.Write | commands.Increment | commands.AddItem
+
+# How many values a question about a read offers.
+VALUES_MAX = 4
+# How long a copy runs ahead to find an answer, in changes.
+AHEAD_WORK_MAX = 20_000
 
 # The replay ends this long after the answer is clear.
 _MARGIN_US = MS // 5
@@ -64,8 +73,7 @@ class FinishedRun:
         return [node for node, values in self.stored(at_ms).items() if value in values]
 
 
-def _read(run: FinishedRun, _: str) -> str:
-    last = run.last
+def _read(last: OperationState) -> str:
     values = [one.value for one in last.siblings] or [last.value or TOMBSTONE]
     return "fail" if last.outcome != "ok" else "nothing" if values == [TOMBSTONE] else _as_result(values)
 
@@ -82,7 +90,7 @@ def _tolerated(run: FinishedRun, _: str) -> int:
 
 
 RESULTS: dict[Asks, Callable[[FinishedRun, str], str | int]] = {
-    "read": _read,
+    "read": lambda run, _: _read(run.last),
     "outcome": lambda run, _: run.last.outcome,
     "took": lambda run, _: rounded(((run.last.responded_us or run.start.scenario.ends_us) - run.last.invoked_us) / MS),
     "stored": lambda run, node: _as_result(run.stored().get(node, ())),
@@ -113,7 +121,7 @@ def ask(run: FinishedRun, asks: Asks, subject: str = "", choices: Iterable[str |
     return Question(run, asks, subject, tuple(offered if right in offered else [*offered, right]), right)
 
 
-class Event(Struct, frozen=True):
+class StoryEvent(Struct, frozen=True):
     """Something that happens in a question's story. ``at_us`` is None if it describes a longer period."""
 
     at_us: Us | None
@@ -136,8 +144,8 @@ class QuestionCard(Struct, frozen=True, kw_only=True):
     changes: list[Change]
     quorums: dict[str, int]
     rules: tuple[Sentence, ...]
-    past: tuple[Event, ...]
-    then: tuple[Event, ...]
+    past: tuple[StoryEvent, ...]
+    then: tuple[StoryEvent, ...]
     asks: Sentence
     choices: list[tuple[str, Sentence]]
 
@@ -146,7 +154,7 @@ class Answer(Struct, frozen=True):
     """The ``right`` choice, why it is, and the run, which shows that at ``until_us``."""
 
     right: str
-    why: Sentence
+    why: Sentence | None
     changes: list[Change]
     until_us: Us
 
@@ -190,17 +198,83 @@ def answer_of(question: Question, why: Sentence) -> Answer:
     return Answer(question.right, why, run.changes, max(decided_us, end_us) + _MARGIN_US)
 
 
+def ask_next(
+    paused: MonitoredCluster, operation: NextOperation, yield_control: Callable[[], None] = lambda: None
+) -> tuple[QuestionCard, Answer]:
+    """Ask how an operation would end if it started now. A copy of the cluster runs it.
+
+    Raises:
+        Refused: The cluster doesn't accept the operation, or there's no_outcome soon enough.
+    """
+    cluster = fork(paused)
+    simulation, present, until_work = cluster.simulation, cluster.present(), cluster.work + AHEAD_WORK_MAX
+    at_us = simulation.now_us
+    simulation.apply(operation)
+    changes = cluster.drain()
+    name, last = next((name, one) for name, one in operations_in(changes).items() if one.client == operation.client)
+    while last.outcome == "pending":
+        if (next_us := simulation.next_event_us) is None or cluster.work > until_work:
+            raise Refused("no_outcome", "operation")
+        for _ in cluster.advance(next_us):
+            yield_control()
+        changes += (new := cluster.drain())
+        last = operations_in(new).get(name, last)
+
+    asks: Asks = "read" if reads(last.type) else "outcome"
+    right = _read(last) if asks == "read" else last.outcome
+    (settings,) = (one.fields for one in present if isinstance(one.fields, ClusterState))
+    choices = _readable(present, settings, operation.key, right) if asks == "read" else ["ok", "fail", "unknown"]
+    used = protocol_of(settings).settings
+    facts = {name: value for name, value in named(operation).items() if name in ("client", "value", "amount")}
+    card = QuestionCard(
+        at_us=at_us,
+        changes=present,
+        quorums={"n": settings.n} | {name: getattr(settings, name) for name in "wr" if name in used},
+        rules=(),
+        past=(),
+        then=(),
+        asks=Sentence(f"question.asks.next.{last.type}", facts),
+        choices=[(choice, _label(asks, choice)) for choice in choices],
+    )
+    run = sorted([*present, *changes], key=lambda change: change.at_us)
+    return card, Answer(right, None, run, simulation.now_us + _MARGIN_US)
+
+
+def _readable(present: list[Change], settings: ClusterState, key: str, right: str) -> list[str]:
+    """Return what a read could plausibly return, in an order that doesn't give the ``right`` result away."""
+    states = [change.fields for change in present]
+    records = [one for one in states if isinstance(one, RecordState) and one.key == key]
+    pending = [one for one in states if isinstance(one, OperationState) and one.outcome == "pending" and one.key == key]
+    values = [one.value for record in records for one in record.siblings or (record,)]
+    if settings.datatype == "register":
+        values += [one.value for one in pending if writes(one.type) and one.value]
+    # A merged result mustn't only be offered if it's right.
+    distinct = sorted({*values} - {TOMBSTONE})
+    if settings.datatype == "set" and distinct:
+        values.insert(0, set_text({item for value in distinct for item in items_of(value)}))
+    elif settings.datatype == "register" and settings.versions == "vector" and distinct:
+        values.insert(0, _as_result(distinct))
+    if {"fail", "nothing"} & {*values}:
+        # These choices would stand for two results.
+        raise Refused("no_outcome", "operation")
+    if len(records) < sum(isinstance(one, NodeState) for one in states) or TOMBSTONE in values:
+        values.append("nothing")
+    offered = [value for value in dict.fromkeys([right, *values]) if value not in ("fail", TOMBSTONE)][:VALUES_MAX]
+    return [*sorted(offered, key=lambda value: (value == "nothing", value)), "fail"]
+
+
 def _label(asks: Asks, choice: str) -> Sentence:
     if choice.startswith("{"):
         items = items_of(choice)
         return Sentence("question.choice.values", {"values": ", ".join(sorted(items)), "count": len(items)})
-    return Sentence(f"question.choice.{asks}", {"count": int(choice)} if choice.isdecimal() else {"value": choice})
+    is_count = choice.isdecimal() and asks not in ("read", "stored")
+    return Sentence(f"question.choice.{asks}", {"count": int(choice)} if is_count else {"value": choice})
 
 
-def _events(script: Iterable[Scripted]) -> tuple[Event, ...]:
+def _events(script: Iterable[Scripted]) -> tuple[StoryEvent, ...]:
     """Describe commands. If the same thing happens to several nodes at one time, that's one event."""
     groups = groupby(script, lambda one: (one.at_us, _without_node(one.command)))
-    return tuple(Event(at_us, _sentence([one.command for one in group])) for (at_us, _), group in groups)
+    return tuple(StoryEvent(at_us, _sentence([one.command for one in group])) for (at_us, _), group in groups)
 
 
 def _without_node(command: Command) -> Command:
@@ -213,18 +287,18 @@ def _without_node(command: Command) -> Command:
 def _sentence(group: list[Command]) -> Sentence:
     """Describe commands that are the same except for their nodes."""
     first = group[0]
-    code, facts = str(first.__struct_config__.tag), named(first)
+    event, facts = str(first.__struct_config__.tag), named(first)
     match first:
         case commands.Link(cut=cut):
-            code = "lost" if cut else "far"
+            event = "lost" if cut else "far"
             facts = {end: ", ".join(sorted({getattr(link, end) for link in group})) for end in ("source", "target")}
         case commands.Partition(groups=(one, other)):
             facts = {"one": ", ".join(one), "other": ", ".join(other)}
         case commands.Skew(actor=actor, skew_us=skew_us):
-            code, facts = "ahead" if skew_us > 0 else "behind", {"actor": actor, "ms": rounded(abs(skew_us) / MS)}
+            event, facts = "ahead" if skew_us > 0 else "behind", {"actor": actor, "ms": rounded(abs(skew_us) / MS)}
         case commands.Crash(disk="lost"):
-            code = "disk_lost"
+            event = "disk_lost"
         case _ if isinstance(first, commands.OperationCommand) and first.via:
-            code += "_via"
+            event += "_via"
     nodes = [getattr(command, "node", None) or "" for command in group]
-    return Sentence(f"question.event.{code}", facts | {"nodes": ", ".join(nodes), "count": len(nodes)})
+    return Sentence(f"question.event.{event}", facts | {"nodes": ", ".join(nodes), "count": len(nodes)})

@@ -14,7 +14,7 @@ from webapp.lessons.prose import BLOCKS, CONDITIONAL, Element, plain, source
 Translate: TypeAlias = Callable[[str], str]
 
 
-def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str, *, feedback: bool) -> Element:
+def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str) -> Element:
     section = copy.deepcopy(lesson.prose.sections[step.id])
     for block in [*section.iter(*BLOCKS)]:
         # The block's attributes stay.
@@ -43,9 +43,6 @@ def _section(lesson: Lesson, step: LessonStep, translate: Translate, unsure: str
     for kind in CONDITIONAL:
         for paragraph in section.iterfind(f".//p[@data-{kind}]"):
             paragraph.attrib.update({"class": kind, "hidden": ""})
-    for paragraph in section.findall(".//p[@data-feedback]") if not feedback else ():
-        paragraph[:] = []
-        paragraph.text = None
     for item in section.findall(".//li[@data-task]"):
         _task(item)
     if choices := section.findall(".//li[@data-choice]"):
@@ -150,17 +147,14 @@ def _for_paper(section: Element, lesson: Lesson, choices: dict[str, str], if_cho
         section.set("data-needs-scripts", "")
 
 
-def render(
-    lesson: Lesson, translate: Translate, unsure: str, *, feedback: bool = True, if_chosen: str | None = None
-) -> str:
+def render(lesson: Lesson, translate: Translate, unsure: str, *, if_chosen: str | None = None) -> str:
     """Return a lesson's steps as HTML.
 
     Args:
         unsure: The label of the choice “I don't know”.
-        feedback: Whether to include the feedback to answers. It gives away which one is right.
         if_chosen: The label of feedback on paper, with ``{choice}``. Without it, nothing is added for paper.
     """
-    sections = [_section(lesson, step, translate, unsure, feedback=feedback) for step in lesson.experiment.steps]
+    sections = [_section(lesson, step, translate, unsure) for step in lesson.experiment.steps]
     if if_chosen:
         fields = (field for section in sections for field in section.iter("input") if field.get("value") != UNSURE)
         choices = {f"{field.get('name')}:{field.get('value')}": plain(field.getparent()) for field in fields}

@@ -69,18 +69,15 @@ def glossary() -> str:
     return page("lessons/glossary", answers=ANSWERS, numbers=NUMBERS, terms=terms, first=first)
 
 
-def lesson_boot(lesson: Lesson, *, feedback: bool = True, printable: bool = False) -> dict[str, Any]:
+def lesson_boot(lesson: Lesson, *, printable: bool = False) -> dict[str, Any]:
     """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
     data = lesson_summary(lesson)
     steps = [_step(lesson.experiment, place) for place in range(len(lesson.experiment.steps))]
-    if feedback:
-        # The name of this goal can give a prediction away.
-        steps = [each | {"proof": step.proof} for each, step in zip(steps, lesson.experiment.steps, strict=True)]
     picture = {"hides_quorums": lesson.experiment.hides_quorums, "prepared_us": begins_us(lesson.experiment, 0)}
     boot = {"lesson": {"slug": lesson.slug, "title": data["title"], "steps": steps, **picture}}
     words = current_language().words
     if_chosen = words["lesson.if_chosen"] if printable else None
-    text = render(lesson, translating(lesson.context), words["lesson.unsure"], feedback=feedback, if_chosen=if_chosen)
+    text = render(lesson, translating(lesson.context), words["lesson.unsure"], if_chosen=if_chosen)
     return {"boot": boot, "lesson": data, "prose": text}
 
 
@@ -101,7 +98,7 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
     """Return a step for the page. See LessonStep in static/js/app.js."""
     step = experiment.steps[place]
     is_puzzle = step.kind == "puzzle"
-    same = ("id", "kind", "controls", "choices", "view", "cluster", "select", "stops", "actions")
+    same = ("id", "kind", "controls", "choices", "view", "cluster", "select", "stops", "actions", "proof")
     tasks = [goal.id for goal in step.tasks]
     commands = [cue.command for cue in step.script]
     workloads = [one for one in commands if isinstance(one, Workload) and one.rate]

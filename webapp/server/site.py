@@ -12,7 +12,7 @@ from msgspec import Struct
 
 from engine.model.outcomes import Refused
 from webapp.server.endpoints import Parts, parse_json, parse_query
-from webapp.server.jobs.pool import Pool
+from webapp.server.jobs.pool import RESERVED_WAITING_MAX, Pool
 from webapp.server.limits.rates import Limits
 from webapp.server.limits.resources import StorageLimits
 from webapp.server.limits.retention import Retention
@@ -53,6 +53,7 @@ class Site(Parts):
         boot: The data that the scripts of every page get.
         topics: The first parts of the text codes that the server sends. Pages always get these texts.
         texts: The pages' texts by their topics and language, once they're encoded.
+        reserved_pool: For short jobs with a deadline. Never let a request without an access token use it.
         public_pages: The paths that search engines may list, without the first slash. All other pages are ``noindex``.
         unlinked_pages: The paths that a static site needs although no page links to them, without the first slash.
         moved: The paths that no longer have a page, and where they redirect to, both without the first slash.
@@ -83,11 +84,15 @@ class Site(Parts):
         self.time_slice = TimeSlice(self.socketio.sleep, time.monotonic)
         self.long_work = LongWork(self.time_slice)
         self.pool = Pool()
+        self.reserved_pool = Pool(children=1, waiting_max=RESERVED_WAITING_MAX)
         self.health = Health(self._check_store, time.monotonic)
         self.doctor = doctor_signer(self.secret(SECRET))
         self.retention = Retention(self.socketio.sleep)
         storage = StorageLimits(self.store.database, self.limits.count_stored, settings.disk_reserve_mb * 1_000_000)
-        self.metrics.gauge("jobs_waiting", "Requests waiting for a child process.", lambda: self.pool.waiting)
+        pools = self.pool, self.reserved_pool
+        self.metrics.gauge(
+            "jobs_waiting", "Requests waiting for a child process.", lambda: sum(p.waiting for p in pools)
+        )
         self.metrics.gauge("disk_free_bytes", "Free space on the disk of the SQLite database.", storage.free_bytes)
         self._late = self.metrics.histogram("tick_late_seconds", "How late the rooms' clock ticks.", _LATE_S)
 
@@ -117,6 +122,7 @@ class Site(Parts):
     def close(self) -> None:
         """End the child processes, and let the features save what they have in memory."""
         self.pool.close()
+        self.reserved_pool.close()
         self.closing.close()
 
     def _tick_forever(self) -> None:

@@ -8,6 +8,7 @@ from sqlalchemy.exc import IntegrityError
 
 from engine.model.outcomes import Refused
 from webapp.store.database import Database
+from webapp.store.sql_store import is_of_type
 from webapp.store.tables import account_classes, accounts, class_log, classes, invitations
 
 
@@ -29,9 +30,6 @@ class AccountRow(Struct, frozen=True):
 
 
 _ACCOUNT = select(*(accounts.c[field] for field in AccountRow.__struct_fields__))
-
-# The beginning of these events in the log of a class (webapp/classroom/events.py).
-_OWNERS_LINK_REPLACED = '{"type":"links_revoked","link":"owner"%'
 
 
 class AccountStore:
@@ -129,8 +127,8 @@ class AccountStore:
                     raise Refused("class_has_account") from None
 
     def classes_of(self, account_id: str) -> list[tuple[str, int]]:
-        """Return the account's classes, the newest first, and how many times each owner's link was replaced."""
-        replaced = func.count().filter(class_log.c.event.like(_OWNERS_LINK_REPLACED))
+        """Return the account's classes, the newest first, and how often each one's link was replaced."""
+        replaced = func.count().filter(is_of_type("link_replaced"))
         return self._database.fetch_all(
             select(classes.c.id, replaced)
             .join(account_classes, account_classes.c["class"] == classes.c.id)

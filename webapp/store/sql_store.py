@@ -8,11 +8,11 @@ from datetime import UTC, datetime
 from typing import Any, TypeAlias, TypeVar
 
 from msgspec import Struct, convert, structs, to_builtins
-from sqlalchemy import Connection, bindparam, case, cast, delete, func, insert, inspect, select, update
+from sqlalchemy import Connection, bindparam, case, delete, func, insert, inspect, or_, select, update
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.schema import Column, MetaData, Table
 from sqlalchemy.sql import ColumnElement, Select
-from sqlalchemy.types import JSON, BigInteger, Text
+from sqlalchemy.types import BigInteger
 
 from engine.model.units import Us
 from webapp.store import tables
@@ -245,10 +245,6 @@ class SqlClassStore(SqlOwnership):
     def class_by_code(self, code: str) -> ClassRow | None:
         return self._class(classes.c.code == code)
 
-    def class_by_replaced_code(self, code: str) -> ClassRow | None:
-        """Return the class that had this join code before it got another one."""
-        return self._class(classes.c.id.in_(select(replaced_codes.c["class"]).where(replaced_codes.c.code == code)))
-
     def _class(self, which: ColumnElement[bool]) -> ClassRow | None:
         found = self.database.fetch_all(_CLASS.where(which))
         return ClassRow(*found[0]) if found else None
@@ -259,33 +255,20 @@ class SqlClassStore(SqlOwnership):
 
     def classes_with(self, event_type: str) -> list[str]:
         """Return the classes whose log has an event of this type. This reads all logs."""
-        is_of_type = class_log.c.event.startswith(f'{{"type":"{event_type}"', autoescape=True)
-        return self.database.fetch_column(select(class_log.c["class"]).where(is_of_type).distinct())
+        return self.database.fetch_column(select(class_log.c["class"]).where(is_of_type(event_type)).distinct())
 
     def class_entries(self, class_id: str) -> list[ClassEntry]:
         found = self.database.fetch_all(_CLASS_LOG.where(class_log.c["class"] == class_id))
         return [ClassEntry(*row) for row in found]
 
-    def append_to_class(
-        self, class_id: str, entries: Sequence[ClassEntry], *, free_code: bool = False, new_code: str | None = None
-    ) -> None:
-        """Append entries, all or nothing. Raises SeqTaken like ``append``.
-
-        With ``free_code``, another class can have the code from now on. ``new_code`` replaces the code.
-        """
+    def append_to_class(self, class_id: str, entries: Sequence[ClassEntry]) -> None:
+        """Append entries, all or nothing. Raises SeqTaken like ``append``."""
         last = select(func.coalesce(func.max(class_log.c.seq), 0)).where(class_log.c["class"] == class_id)
         with self.database.transaction() as connection:
             owner = connection.execute(_lock(class_id)).scalar()
             if owner != self.owner or entries[0].seq != connection.execute(last).scalar_one() + 1:
                 raise SeqTaken(f"seq {entries[0].seq} of class {class_id} is not the next one, or it is another's")
             connection.execute(insert(class_log), [{"class": class_id} | structs.asdict(entry) for entry in entries])
-            if new_code is not None:
-                old = select(classes.c.code).where(classes.c.id == class_id)
-                # By chance, another class may have had the same code.
-                connection.execute(delete(replaced_codes).where(replaced_codes.c.code.in_(old)))
-                connection.execute(insert(replaced_codes).from_select(["code", "class"], old.add_columns(classes.c.id)))
-            if new_code is not None or free_code:
-                connection.execute(update(classes).where(classes.c.id == class_id).values(code=new_code))
 
     def rewrite_class(self, class_id: str, change: Callable[[list[ClassEntry]], list[ClassEntry]]) -> None:
         """Change the log of a class, for example to erase data. No process owns the class afterwards."""
@@ -312,38 +295,14 @@ class SqlClassStore(SqlOwnership):
         class_ms = self.database.fetch_value(select(classes.c.used_ms).where(classes.c.id == class_id)) or 0
         return Extent(first_ms, last_ms, max(last_ms, room_ms, class_ms), rooms_, runs)
 
-    def command_counts(self, class_id: str) -> list[tuple[str, str, int]]:
-        """Count the commands in the rooms of a class, by actor and type of command."""
-        # A copy's log begins with the original's log. Count commands that are the same in both only once.
-        commands = (
-            select(rooms.c.scenario, rooms.c.seed, log.c.seq, log.c.at_us, log.c.actor, log.c.command)
-            .join_from(log, rooms, rooms.c.id == log.c.room)
-            .where(rooms.c.class_id == class_id, rooms.c.is_recording == 0)
-            .distinct()
-            .subquery()
-        )
-        command: ColumnElement[Any] = cast(commands.c.command, JSON().with_variant(Text(), "sqlite"))
-        typed = select(commands.c.actor, command["type"].as_string().label("type")).subquery()
-        order = typed.c.actor, typed.c.type
-        return self.database.fetch_all(select(*order, func.count()).group_by(*order).order_by(*order))
+    def unused_classes(self, before_ms: int, without: Iterable[str] = ()) -> list[str]:
+        """Return the classes that haven't been used since then and that no process has loaded.
 
-    def store_replay(self, run_id: str, class_id: str, outline: str) -> None:
-        fields = {"id": run_id, "class": class_id, "outline": outline, "created_ns": self.clock_ns()}
-        self.database.execute(insert(class_replays).values(fields))
-
-    def class_replay(self, run_id: str) -> str | None:
-        """Return the outline of a class recording, or None."""
-        return self.database.fetch_value(select(class_replays.c.outline).where(class_replays.c.id == run_id))
-
-    def class_replays(self, class_id: str) -> list[tuple[str, str]]:
-        """Return the IDs and outlines of a class's recordings."""
-        runs = select(class_replays.c.id, class_replays.c.outline).where(class_replays.c["class"] == class_id)
-        return self.database.fetch_all(runs.order_by(class_replays.c.created_ns, class_replays.c.id))
-
-    def unused_classes(self, before_ms: int) -> list[str]:
-        """Return the classes that haven't been used since then and that no process has loaded."""
-        now_ms = self.now_ms()
-        events = select(class_log.c.seq).where(class_log.c["class"] == classes.c.id, class_log.c.wall_ms >= before_ms)
+        Args:
+            without: Only classes whose log has no event of these types.
+        """
+        now_ms, keeps = self.now_ms(), or_(class_log.c.wall_ms >= before_ms, *map(is_of_type, without))
+        events = select(class_log.c.seq).where(class_log.c["class"] == classes.c.id, keeps)
         used_rooms = select(rooms.c.id).where(rooms.c.class_id == classes.c.id, _in_use(before_ms, now_ms))
         unused = select(classes.c.id).where(
             classes.c.used_ms < before_ms, ~_has_owner(classes, now_ms), ~events.exists(), ~used_rooms.exists()
@@ -361,6 +320,11 @@ class SqlClassStore(SqlOwnership):
                 connection.execute(delete(table).where(table.c["class"] == class_id))
             connection.execute(delete(classes).where(classes.c.id == class_id))
         self.database.erase_deleted()
+
+
+def is_of_type(event_type: str) -> ColumnElement[bool]:
+    """Select the entries of class logs that have this type of event."""
+    return class_log.c.event.startswith(f'{{"type":"{event_type}"', autoescape=True)
 
 
 def _lock(class_id: str) -> Select[Any]:

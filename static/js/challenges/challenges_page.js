@@ -1,7 +1,7 @@
 /** The challenges page: a challenge or the teacher's form, as the link says. The course has the list. */
 
 import { html } from "lit";
-import { openAssignment } from "../homework/hand_in.js";
+import { openAssignment } from "../assignments/hand_in.js";
 import { byId, createElement } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { show } from "../lib/templates.js";

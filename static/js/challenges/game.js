@@ -82,7 +82,6 @@ export class Game {
   }
 
   async showBest() {
-    void assignment?.handIn({ type: "watched" });
     const solution = this.challenge.best;
     /** @type {Attempt} */
     const best = { whose: "best", solution, result: await judge(this.challenge, solution) };
@@ -159,7 +158,7 @@ export class Game {
     </div>`;
     return html`<div class="card">
       <div class="challenge-solutions">${this.compared.map(side)}</div>
-      ${this.compared.at(-1)?.whose === "best" || assignment?.hidesSolutions ? nothing : this.button("challenges.compare", () => this.showBest())}
+      ${this.compared.at(-1)?.whose === "best" || assignment ? nothing : this.button("challenges.compare", () => this.showBest())}
       ${assignment ? nothing : linkField(t("challenges.share"), challengeLink(this.challenge, first.solution))}
     </div>`;
   }
@@ -180,7 +179,7 @@ export class Game {
           : html`<p class="soft">${t("challenges.no_attempts")}</p>`
       }
       ${hint ? html`<details class="more"><summary>${t("challenges.hint")}</summary><p>${hint}</p></details>` : nothing}
-      ${attempts.length > 1 && !this.compared.length && !assignment?.hidesSolutions ? this.button("challenges.reveal", () => this.showBest()) : nothing}
+      ${attempts.length > 1 && !this.compared.length && !assignment ? this.button("challenges.reveal", () => this.showBest()) : nothing}
     </div>`;
   }
 

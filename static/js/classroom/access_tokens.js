@@ -5,31 +5,37 @@
  * A signed-in account brings the tokens of its classes. Signing out removes them, so the next person at this computer
  * can't use them.
  *
- * @typedef {"owner" | "assistant" | "student" | "viewer"} Role
+ * @typedef {"teacher" | "student" | "viewer"} Role
  * @typedef {{ title: string, tokens: Partial<Record<Role, string>> }} KnownClass
- * @typedef {{ role: Role, token: string }} Held
  *
  * @typedef {{ id: string, name: string }} Account
  * @typedef {{ account: Account, classes: { id: string, token: string }[] }} AccountTokens
  */
+import { toast } from "../lib/dom.js";
 import { fetchAnswer, send, withCurrentLanguage } from "../lib/http.js";
 import { AFTER_SIGN_IN, readList, readStored, writeStored } from "../lib/storage.js";
+import { ClassRequests } from "./requests.js";
 
 const CLASSES = "quorumscope.classes";
 /** Stores which classes this browser got from which account. */
 const FROM_ACCOUNT = "quorumscope.account";
-const ROLES = /** @type {const} */ (["owner", "assistant", "student", "viewer"]);
+const ROLES = /** @type {const} */ (["teacher", "student", "viewer"]);
 
 /** Return all classes, the newest first. @returns {Map<string, KnownClass>} */
 export function knownClasses() {
   return new Map(readList(CLASSES).filter((entry) => typeof entry?.[0] === "string" && entry[1]?.tokens));
 }
 
-/** @param {string} id @param {readonly Role[]} roles return the first one that exists @returns {Held | null} */
-export function tokenFor(id, roles) {
-  const tokens = knownClasses().get(id)?.tokens ?? {};
-  const held = roles.map((role) => ({ role, token: tokens[role] })).find(({ token }) => typeof token === "string");
-  return /** @type {Held | undefined} */ (held) ?? null;
+/** Return the classes that this browser can teach, the newest first. */
+export function taughtClasses() {
+  return [...knownClasses()].flatMap(([id, { title, tokens }]) =>
+    tokens.teacher ? { id, title, token: tokens.teacher } : [],
+  );
+}
+
+/** @param {string} id @param {Role} role @returns {string | null} */
+export function tokenFor(id, role) {
+  return knownClasses().get(id)?.tokens[role] ?? null;
 }
 
 /** @param {string} id @param {Role} role @param {string} token @param {string} [title] */
@@ -50,15 +56,23 @@ export function forgetToken(id, token) {
   write(all);
 }
 
+/** Return the access token from the address (#teacher=…). Anyone can make such a link, so it may not be valid. @param {Role} role */
+export function tokenInAddress(role) {
+  return new URLSearchParams(location.hash.slice(1)).get(role) || null;
+}
+
 /**
- * Return the access token from the address (#owner=…). Anyone can make such a link, so it may not be valid.
- * @param {readonly Role[]} roles
- * @returns {Held | null}
+ * Store the access token from the address, but only if it works. Otherwise it could replace a valid one.
+ * @param {string} id @param {Role} role @param {string} path a request that only this role may make
  */
-export function tokenInAddress(roles) {
-  const [[named = "", token = ""] = []] = new URLSearchParams(location.hash.slice(1));
-  const role = roles.find((one) => one === named);
-  return role && token ? { role, token } : null;
+export async function openWithLink(id, role, path) {
+  const token = tokenInAddress(role);
+  if (!token) return;
+  const { title, error } = await new ClassRequests(id, token).ask(path);
+  // Without an answer, a reload tries again.
+  if (error !== null) history.replaceState(null, "", location.pathname + location.search);
+  if (error) toast(error.sentence);
+  else if (title) storeToken(id, role, token, title);
 }
 
 /** @param {Map<string, KnownClass>} all */
@@ -67,31 +81,29 @@ function write(all) {
 }
 
 /**
- * Create a class and open it. If the user has to sign in, do that first, then return to this page.
- * @param {{ title: string, room?: string, plan?: object }} request
- * @param {(id: string) => void} [onCreated] what to do instead of opening it
- * @returns {Promise<{ sentence?: string } | null>} why it failed, or null
+ * Create a class. If the user has to sign in, do that first, then return to this page.
+ * @param {string} title
+ * @returns {Promise<{ id: string, token: string } | { error: { sentence: string } | null } | null>} null: signing in
  */
-export async function createClass(request, onCreated = (id) => location.assign(withCurrentLanguage(`teach/${id}`))) {
-  const answer = await send("classes", request);
+export async function createClass(title) {
+  const answer = await send("classes", { title });
   if (answer.error?.code === "sign_in_first") {
-    writeStored(AFTER_SIGN_IN, request.title, true);
+    writeStored(AFTER_SIGN_IN, title, true);
     location.assign(withCurrentLanguage(`account?then=${encodeURIComponent(location.pathname + location.search)}`));
     return null;
   }
-  if ("error" in answer) return answer.error ?? {};
+  if ("error" in answer) return answer;
   const { class_id, token, account } = answer;
-  storeToken(class_id, "owner", token, request.title);
+  storeToken(class_id, "teacher", token, title);
   if (account) {
     const before = fromAccount();
     const others = before.account === account ? before.classes : [];
     writeStored(FROM_ACCOUNT, JSON.stringify({ account, classes: [class_id, ...others] }));
   }
-  onCreated(class_id);
-  return null;
+  return { id: class_id, token };
 }
 
-/** Return the title of the class that the user wanted to start before signing in, and forget it. */
+/** Return the title of the class that the user wanted to create before signing in, and forget it. */
 export function popPendingTitle() {
   const title = readStored(AFTER_SIGN_IN, true);
   writeStored(AFTER_SIGN_IN, null, true);
@@ -123,10 +135,25 @@ export class AccountClasses {
   }
 }
 
-/** Remove the account's access tokens when the user signs out. */
-export async function removeAccountTokens() {
+/** Store the access tokens of the signed-in account, if there is one. */
+export async function loadAccountTokens() {
   const answer = await fetchTokens();
   if ("account" in answer) storeTokens(answer);
+}
+
+/** Fetch the titles that are missing. An account brings its classes without them. */
+export async function updateTitles() {
+  const untitled = taughtClasses().filter(({ title }) => !title);
+  const titles = await Promise.all(untitled.map(({ id, token }) => new ClassRequests(id, token).ask()));
+  const all = knownClasses();
+  for (const [place, { id }] of untitled.entries())
+    Object.assign(all.get(id) ?? {}, { title: titles[place].title ?? "" });
+  write(all);
+}
+
+/** Remove the account's access tokens when the user signs out. */
+export async function removeAccountTokens() {
+  await loadAccountTokens();
   forgetTokens();
 }
 
@@ -140,7 +167,7 @@ export async function storeAccountTokens() {
   storeTokens(answer);
   writeStored(FROM_ACCOUNT, null);
   return answer.classes.every(
-    (/** @type {{ id: string, token: string }} */ { id, token }) => tokenFor(id, ["owner"])?.token === token,
+    (/** @type {{ id: string, token: string }} */ { id, token }) => tokenFor(id, "teacher") === token,
   );
 }
 
@@ -154,21 +181,21 @@ function storeTokens({ account, classes }) {
   const before = fromAccount();
   const ids = classes.map(({ id }) => id);
   // Remove classes of the previous account, and deleted ones.
-  for (const id of before.classes) if (before.account !== account.id || !ids.includes(id)) forgetOwner(id);
+  for (const id of before.classes) if (before.account !== account.id || !ids.includes(id)) forgetTeacher(id);
   // The class stored last is the first in the list.
   for (const { id, token } of [...classes].reverse())
-    if (tokenFor(id, ["owner"])?.token !== token) storeToken(id, "owner", token);
+    if (tokenFor(id, "teacher") !== token) storeToken(id, "teacher", token);
   writeStored(FROM_ACCOUNT, JSON.stringify({ account: account.id, classes: ids }));
 }
 
 function forgetTokens() {
-  for (const id of fromAccount().classes) forgetOwner(id);
+  for (const id of fromAccount().classes) forgetTeacher(id);
   writeStored(FROM_ACCOUNT, null);
 }
 
 /** @param {string} id */
-function forgetOwner(id) {
-  const token = knownClasses().get(id)?.tokens.owner;
+function forgetTeacher(id) {
+  const token = knownClasses().get(id)?.tokens.teacher;
   if (token) forgetToken(id, token);
 }
 

@@ -1,54 +1,66 @@
 /**
- * What all class pages start with: the access token, the class, and an app that shows the class's room.
+ * What all live screens start with: the access token, the class, and an app that shows the class's room.
  *
  * @import { App, Boot } from "../app.js"
- * @import { Held, Role } from "./access_tokens.js"
+ * @import { Role } from "./access_tokens.js"
  *
  * @typedef {{ label: string, go: (() => unknown) | null }} Move a button of the teacher's; go null: wait
  */
 import { withCurrentLanguage } from "../lib/http.js";
 import { Classroom } from "../model/classroom.js";
 import { openPage } from "../page.js";
-import { knownClasses, storeToken, tokenFor, tokenInAddress } from "./access_tokens.js";
+import { storeToken, tokenFor, tokenInAddress } from "./access_tokens.js";
+import { ClassRequests } from "./requests.js";
+
+/** Delay before an item that didn't arrive is requested again. */
+const RETRY_MS = 2000;
 
 /**
  * @param {Boot} boot
- * @param {readonly Role[]} roles the roles that this page accepts, the best first
- * @returns {{ app: App, classroom: Classroom } | null} null: this browser has no access token for the class
+ * @param {Role} role
+ * @returns {{ app: App, classroom: Classroom, requests: ClassRequests } | null} null: this browser has no access token
  */
-export function openClass(boot, roles) {
+export function openClass(boot, role) {
   // The address of an open page got another access token.
-  addEventListener("hashchange", () => tokenInAddress(roles) && location.reload());
+  addEventListener("hashchange", () => tokenInAddress(role) && location.reload());
   const id = boot.class_id ?? "";
-  const brought = tokenInAddress(roles);
-  const held = brought ?? tokenFor(id, roles);
-  if (held === null) return null;
-  const classroom = new Classroom(id, held.token, boot.audience === true && held.role === "viewer");
-  rememberClass(classroom, held, brought !== null);
-  const app = openPage(boot, { ...boot, room: null, classroom }, () => {});
-  classroom.clock = app.playhead.clock;
-  return { app, classroom };
+  let brought = tokenInAddress(role);
+  const token = brought ?? tokenFor(id, role);
+  if (token === null) return null;
+  const classroom = new Classroom(id, token, boot.audience === true && role === "viewer");
+  // Store a token from the address only after it has opened this class. Otherwise it could replace a valid one.
+  classroom.on(["class", "own_view"], () => {
+    const { classView, ownView } = classroom;
+    if (!brought || classView?.id !== id || ownView?.role !== role) return;
+    storeToken(id, role, token, classView.title);
+    history.replaceState(null, "", location.pathname + location.search);
+    brought = null;
+  });
+  classroom.on(["class"], () => (document.body.dataset.item = classroom.classView?.item?.kind ?? "sandbox"));
+  const requests = new ClassRequests(id, token);
+  followItem(classroom, requests);
+  return { app: openPage(boot, { ...boot, room: null, classroom }, () => {}), classroom, requests };
 }
 
-/**
- * Store the class's name. Store an access token from the address only after it has opened this class. Otherwise it
- * could replace a valid one.
- * @param {Classroom} classroom
- * @param {Held} held
- * @param {boolean} isNew
- */
-function rememberClass(classroom, { role, token }, isNew) {
-  const { id } = classroom;
-  classroom.on(["class", "own_view", "access_ended"], (what) => {
-    const { classView, ownView } = classroom;
-    if (what !== "access_ended" && !(classView && ownView)) return;
-    if (isNew) history.replaceState(null, "", location.pathname + location.search);
-    const known = knownClasses().get(id);
-    // Don't store a token again that the user has removed since.
-    const isNews = isNew || (known?.tokens[role] === token && known.title !== classView?.title);
-    if (what !== "access_ended" && isNews && classView?.id === id && ownView?.role === role)
-      storeToken(id, role, token, classView.title);
-    isNew = false;
+/** Load the details of each item that has any. @param {Classroom} classroom @param {ClassRequests} requests */
+function followItem(classroom, requests) {
+  let started = 0;
+  const load = async () => {
+    const item = classroom.classView?.item;
+    // Hundreds of students would ask at the same moment.
+    const isNeeded =
+      classroom.ownView?.role === "viewer" || item?.has_picture || /challenge|exercise/.test(item?.kind ?? "");
+    if (!item || !isNeeded || classroom.item?.key === item.key) return;
+    const answer = await requests.ask("item");
+    if (answer.key === classroom.classView?.item?.key) classroom.receive("item", answer);
+    else if (!classroom.accessError) setTimeout(load, RETRY_MS);
+  };
+  classroom.on(["class", "own_view"], () => {
+    const now = classroom.classView?.item?.started ?? 0;
+    if (now === started || !classroom.ownView) return;
+    started = now;
+    classroom.item = null;
+    void load();
   });
 }
 
@@ -62,33 +74,14 @@ function rememberClass(classroom, { role, token }, isNew) {
 export function turnToLessons(kind, app, classroom) {
   let isTurning = false;
   classroom.on(["class", "own_view"], () => {
-    const { id, classView, ownView } = classroom;
-    // The access token from the address is stored once the server has confirmed it.
+    const { id, lesson, ownView } = classroom;
     if (isTurning || !ownView || !isInOtherLesson(app, classroom)) return;
     isTurning = true;
-    location.replace(withCurrentLanguage(classView?.slug ? `${kind}/${id}/lesson/${classView.slug}` : `${kind}/${id}`));
+    location.replace(withCurrentLanguage(lesson ? `${kind}/${id}/live/${lesson}` : `${kind}/${id}/live`));
   });
 }
 
 /** Return true if the class is in another lesson than this page. @param {App} app @param {Classroom} classroom */
-export function isInOtherLesson({ boot }, { classView }) {
-  return classView !== null && classView.slug !== (boot.lesson?.slug ?? null);
+export function isInOtherLesson({ boot }, { classView, lesson }) {
+  return classView !== null && lesson !== (boot.lesson?.slug ?? null);
 }
-
-/** Return true for the owner of a class that hasn't ended. @param {Classroom} classroom */
-export function ownsOpenClass({ ownView, classView }) {
-  return ownView?.role === "owner" && classView?.ended === false;
-}
-
-/** Errors in typed text. They appear only next to their field. */
-export const TYPED = new Set([
-  "empty_text",
-  "long_text",
-  "hidden_text",
-  "name_characters",
-  "name_taken",
-  "unknown_number",
-  "same_choices",
-  "few_choices",
-  "not_a_number",
-]);

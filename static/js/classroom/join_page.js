@@ -2,18 +2,18 @@
 import { html, render } from "lit";
 import { byId, onClick, onSubmit, setText } from "../lib/dom.js";
 import { send, withCurrentLanguage } from "../lib/http.js";
-import { JOINED_AS, REMOVED, readStored, writeStored } from "../lib/storage.js";
+import { readStored, writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
 import { knownClasses, storeToken, tokenFor } from "./access_tokens.js";
 
 /** How many of the classes that this browser is already in to list, the newest first. */
 const KNOWN_SHOWN = 3;
-/** How often to ask again in the waiting room. */
+/** How often to ask again at the door. */
 const ASK_EVERY_MS = 2000;
 /** Refusals that a student who has joined before can get past. */
-const FOR_NEWCOMERS = new Set(["name_taken", "class_locked", "class_full"]);
-/** Stores the request in the waiting room, so that a reload keeps its number. */
+const FOR_NEWCOMERS = new Set(["name_taken", "door_closed", "class_full"]);
+/** Stores the request at the door, so that a reload keeps its number. */
 const WAITING = "quorumscope.waiting";
 
 /** @typedef {{ code: string, name: string, returning: boolean, ticket?: string }} JoinRequest */
@@ -24,9 +24,7 @@ const form = byId("join", HTMLFormElement);
 const code = byId("join-code", HTMLInputElement);
 const name = byId("join-name", HTMLInputElement);
 const again = byId("join-again", HTMLButtonElement);
-const isForHomework = location.hash === "#homework";
 let isAsking = false;
-if (isForHomework) setText(byId("join-name-hint"), t("join.name_for_homework"));
 
 onSubmit(form, () => join(false));
 again.addEventListener("click", () => void join(true));
@@ -44,7 +42,6 @@ addEventListener("pageshow", (event) => {
   if (event.persisted) isAsking = false;
 });
 offerKnown();
-showRemoval();
 (code.value ? name : code).focus();
 void resume();
 
@@ -56,7 +53,7 @@ async function resume() {
   const found =
     code.value && (waiting || hasJoined) ? (await send("classes/find", { code: code.value })).class_id : waiting?.[0];
   if (!found || isAsking) return;
-  if (tokenFor(found, ["student"])) enter(found);
+  if (tokenFor(found, "student")) enter(found);
   else if (waiting && waiting[0] === found) {
     isAsking = true;
     ({ code: code.value, name: name.value } = waiting[1]);
@@ -76,12 +73,12 @@ async function join(returning) {
   setText(byId("join-problem"), "");
   const found = await send("classes/find", { code: code.value });
   if ("error" in found) refuse(found.error);
-  else if (tokenFor(found.class_id, ["student"])) enter(found.class_id);
+  else if (tokenFor(found.class_id, "student")) enter(found.class_id);
   else await ask(found.class_id, { code: code.value, name: name.value, returning });
 }
 
 /**
- * Ask to join, and repeat the request while the student is in the waiting room.
+ * Ask to join, and repeat the request while the student waits at the door.
  * @param {string} id
  * @param {JoinRequest} request
  */
@@ -89,7 +86,6 @@ async function ask(id, request) {
   const { token, error, number, ticket = request.ticket } = await send(`classes/${id}/members`, request);
   if (token) {
     storeToken(id, "student", token);
-    writeStored(JOINED_AS, request.name, true);
     enter(id);
   } else if (error || !ticket) refuse(error);
   else {
@@ -103,7 +99,7 @@ async function ask(id, request) {
 /** Replace this page, or the Back button would lead into the class again. @param {string} id */
 function enter(id) {
   writeStored(WAITING, null, true);
-  location.replace(withCurrentLanguage(isForHomework ? `class/${id}/homework` : `class/${id}`));
+  location.replace(withCurrentLanguage(`class/${id}/live#joined`));
 }
 
 /** @param {number} number @param {JoinRequest} request */
@@ -112,7 +108,6 @@ function showWaiting(number, request) {
   setText(byId("join-how"), t(request.returning ? "join.confirm" : "join.wait", { name: request.name }));
   if (form.hidden) return;
   form.hidden = true;
-  setText(byId("join-removed"), "");
   const box = byId("join-waiting");
   box.hidden = false;
   box.focus();
@@ -127,12 +122,8 @@ function refuse(error) {
     form.hidden = false;
     name.focus();
   }
-  // Outside of class, no one is there to let them in.
-  again.hidden = isForHomework || !FOR_NEWCOMERS.has(error?.code ?? "");
-  const sentence =
-    error?.code === "name_taken"
-      ? t(isForHomework ? "join.use_own_link" : "join.name_taken")
-      : (error?.sentence ?? t("join.no_answer"));
+  again.hidden = !FOR_NEWCOMERS.has(error?.code ?? "");
+  const sentence = error?.code === "name_taken" ? t("join.name_taken") : (error?.sentence ?? t("join.no_answer"));
   if (error?.field === "code") judge(code, sentence);
   else if (error?.field === "name") judge(name, sentence);
   else setText(byId("join-problem"), sentence);
@@ -154,19 +145,10 @@ function judge(field, problem) {
   return false;
 }
 
-/** Tell students who were removed from a class what happened. */
-function showRemoval() {
-  const why = readStored(REMOVED, true);
-  if (!why) return;
-  writeStored(REMOVED, null, true);
-  setText(byId("join-removed"), `${why} ${t("join.removed")}`);
-  name.value ||= readStored(JOINED_AS, true) ?? "";
-}
-
 function offerKnown() {
   const known = [...knownClasses()].filter(([, { tokens }]) => tokens.student).slice(0, KNOWN_SHOWN);
   byId("join-known").hidden = !known.length;
   const item = (/** @type {[string, { title: string }]} */ [id, { title }]) =>
-    html`<li><a href=${withCurrentLanguage(`class/${id}`)}>${t("join.back_to", { title: title || id })}</a></li>`;
+    html`<li><a href=${withCurrentLanguage(`class/${id}/live#joined`)}>${t("join.back_to", { title: title || id })}</a></li>`;
   render(known.map(item), byId("join-known-list"));
 }

@@ -1,7 +1,6 @@
-/** The fields for a picture in a plan. @import { Picture } from "./plans.js" */
+/** The fields for a picture in a chapter. @import { Picture } from "./requests.js" */
 import { html, nothing } from "lit";
 import { t } from "../lib/words.js";
-import { textField } from "./question_form.js";
 
 /** The lengths to try for a picture's longer side, in pixels. */
 const SIDES = [1280, 960, 720, 540, 400];
@@ -16,17 +15,18 @@ export function pictureFields(picture, limits, onChange) {
     const [file] = target.files ?? [];
     const url = file && (await scaledDown(file, limits.picture ?? 0).catch(() => null));
     target.value = "";
-    target.setCustomValidity(url ? "" : t("plan.bad_picture"));
+    target.setCustomValidity(url ? "" : t("editor.bad_picture"));
     if (url) onChange({ url, alt: "" });
     else target.reportValidity();
   };
-  return html`<label class="form-field">${t("plan.picture")}<input name="picture" type="file" accept="image/*"
+  return html`<label class="form-field">${t("editor.picture")}<input name="picture" type="file" accept="image/*"
       @change=${choose}></label>
     ${
       picture
-        ? html`<div class="row"><img class="plan-picture" src=${picture.url} alt=${picture.alt}>
-            <button class="button" type="button" @click=${() => onChange(null)}>${t("plan.remove_picture")}</button></div>
-          ${textField("alt", t("plan.alt"), picture.alt, limits.comment, (alt) => onChange({ ...picture, alt }))}`
+        ? html`<div class="row"><img class="question-picture" src=${picture.url} alt=${picture.alt}>
+            <button class="button" type="button" @click=${() => onChange(null)}>${t("editor.remove_picture")}</button></div>
+          <label class="form-field">${t("editor.alt")}<input name="alt" maxlength=${limits.question} .value=${picture.alt}
+            @input=${(/** @type {{ target: HTMLInputElement }} */ { target }) => onChange({ ...picture, alt: target.value })}></label>`
         : nothing
     }`;
 }

@@ -1,5 +1,5 @@
 /**
- * The words on the projector: what the class is looking at, and the question, the lesson's step, or the plan's note.
+ * The words on the projector: the join code, and next to the stage the lesson's step, the question, or the results.
  *
  * @import { App, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
@@ -7,128 +7,128 @@
  */
 import { html, nothing, render } from "lit";
 import { showNumbers } from "../lessons/experiment.js";
+import { isMet } from "../lessons/facts.js";
 import { byId, setText } from "../lib/dom.js";
+import { fetchFrom } from "../lib/http.js";
+import { shortUrl } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { fetchProse } from "./lesson_prose.js";
-import { formatted, itemPicture, noteBody } from "./material.js";
-import { answered, clusterFacts, pollResults, pollTexts, textOf } from "./poll_results.js";
-import { headingOf, markPicture, startTimer } from "./poll_steps.js";
+import { forgetToken } from "./access_tokens.js";
+import { replayTitle } from "./be_the_node.js";
+import { cover, isBeforeStart, scoreBars, solvedCount } from "./cover.js";
+import { isVoting, pollTexts, reason, setting, votes } from "./poll.js";
+import { showOut } from "./projector.js";
 
 /** No one can scroll a projector, so a long text gets smaller letters. These are shares of the usual size. */
 const FITTING = [1, 0.9, 0.8, 0.7, 0.6, 0.5, 0.4];
 
 /** @implements {Part} */
-export class BoardText {
+export class ProjectorText {
   /** @param {App} app @param {Classroom} classroom */
   constructor(app, classroom) {
     this.app = app;
     this.classroom = classroom;
-    this.question = byId("board-poll");
-    this.step = byId("board-step");
+    this.side = byId("projector-side");
+    this.step = byId("projector-step");
     /** The prose of lessons by slug; null: still loading. @type {Map<string, Document | null>} */
     this.fetched = new Map();
     /** The section of the prose that's on screen. @type {Element | null} */
     this.section = null;
-    for (const panel of [this.question, this.step, byId("board-note")])
-      new ResizeObserver(() => fit(panel)).observe(panel);
-    startTimer(classroom);
-    classroom.on(["class"], () => this.show());
+    new ResizeObserver(() => this.fit()).observe(this.side);
+    classroom.on(["class", "item", "teacher_view"], () => this.show());
+    classroom.on(["access_ended"], () => {
+      forgetToken(classroom.id, classroom.token);
+      showOut(classroom.accessError?.sentence ?? "");
+    });
   }
 
   show() {
-    const { classView } = this.classroom;
-    if (!classView) return;
-    byId("board-note").hidden = classView.board !== "note";
-    setText(byId("board-note-title"), classView.item?.title || classView.title);
-    render(noteBody(this.classroom), byId("board-note-text"));
-    fit(byId("board-note"));
-    this.draw();
-    if (classView.poll) this.ask(classView.poll, classView.here);
-  }
-
-  draw() {
-    const { app } = this;
-    const { classView } = this.classroom;
-    if (!classView) return;
-    const { poll } = classView;
-    const lesson = app.boot.lessons?.find(({ slug }) => slug === classView.slug);
-    const found =
-      this.prose(classView.slug)?.querySelector(`[data-step="${CSS.escape(classView.step ?? "")}"]`) ?? null;
-    // A step must not tell a result before the run does.
-    const section =
-      app.run.timeline.at("goal", found?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null ? null : found;
-    const hidesThreshold = found?.hasAttribute("data-hides-threshold") ?? false;
-    if (hidesThreshold !== app.hidesThreshold) app.redraw();
-    app.hidesThreshold = hidesThreshold;
-    setText(byId("board-lesson"), lesson?.title ?? "");
-    // The steps that answer a lesson's question take its place.
-    this.question.hidden =
-      !poll || (poll.slug !== null && poll.phase === "closed" && poll.step !== classView.step && section !== null);
-    this.step.hidden = !section || !this.question.hidden || classView.board !== "stage" || classView.activity !== null;
-    if (section && section !== this.section) {
-      this.section = section;
-      this.step.replaceChildren(...section.cloneNode(true).childNodes);
-      // The controls are on the students' pages.
-      for (const control of this.step.querySelectorAll("input, button")) control.replaceWith(control.textContent ?? "");
-      fit(this.step);
-    }
-    showNumbers(this.step, app.run);
-    const isMet = (/** @type {string | null} */ goal) =>
-      app.run.timeline.at("goal", goal ?? "", Infinity)?.done_us != null;
-    for (const task of this.step.querySelectorAll("[data-task]"))
-      task.classList.toggle("met", isMet(task.getAttribute("data-task")));
-    const solution = this.step.querySelector(".won");
-    const isSolved = section?.getAttribute("data-goals")?.split(" ").every(isMet) ?? false;
-    if (solution?.hasAttribute("hidden") === isSolved) {
-      solution.toggleAttribute("hidden");
-      fit(this.step);
-    }
-    const story =
-      poll?.slug && poll.step === classView.step
-        ? [...(section?.querySelectorAll("p:not([hidden])") ?? [])].map(textOf).join(" ")
-        : "";
-    const right = poll && pollTexts(poll, this.prose(poll.slug)).choices[poll.tally?.right ?? -1];
-    const context = byId("board-context");
-    context.toggleAttribute("data-answer", Boolean(right));
-    render(right ? poll.explanation || right : story || formatted(this.about(classView, lesson?.claim)), context);
-    setText(byId("board-facts"), clusterFacts(app));
-    markPicture(poll);
-  }
-
-  /**
-   * Say why the class is looking at this cluster.
-   * @param {ClassView} classView
-   * @param {string} [lesson] what its lesson is about
-   */
-  about({ item, stage, poll, activity }, lesson) {
-    const { joined, boot } = this.app;
-    const planned = item?.room === stage ? item : null;
-    if (activity) return "";
-    if (planned?.caption || lesson) return planned?.caption || (lesson ?? "");
-    // A scenario's claim would give the answer away.
-    if (poll) return poll.predicts && !["closed", "revealed"].includes(poll.phase) ? t("board.waits") : "";
-    return (
-      planned?.title || (boot.scenarios.find(({ name }) => name === joined?.scenario)?.claim ?? joined?.title ?? "")
+    const { classroom } = this;
+    const { classView: view, item } = classroom;
+    if (!view || classroom.accessError) return;
+    const showsCode = classroom.teacherView?.view.shows_code === true || isBeforeStart(view);
+    const covering = cover(classroom, showsCode);
+    render(covering ?? nothing, byId("cover"));
+    byId("cover").hidden = !covering;
+    byId("projector-stage").hidden = Boolean(covering);
+    setText(byId("class-title"), view.title);
+    // A question's title could give its answer away.
+    setText(byId("projector-item"), view.item?.kind === "question" ? "" : (item?.title ?? ""));
+    setText(byId("projector-mode"), showsCode ? "" : this.mode(view));
+    render(
+      view.code && !showsCode ? html`${shortUrl("join")} <strong>${view.code}</strong>` : nothing,
+      byId("projector-code"),
     );
+    const results = view.poll ? this.poll(view.poll, view.here) : this.results(view);
+    render(results ?? nothing, byId("projector-results"));
+    this.side.hidden = showsCode || !(results || classroom.lesson);
+    this.draw();
+    this.fit();
+  }
+
+  /** Say what the students are doing. @param {ClassView} view */
+  mode(view) {
+    if (view.poll?.card && isVoting(view.poll)) return t("projector.paused");
+    if (view.mode === "watch") return "";
+    const solved = solvedCount(view);
+    return view.item?.kind === "lesson" && solved
+      ? t("live.solved", { solved, all: Math.max(view.here, solved) })
+      : t(`projector.mode.${view.mode}`);
   }
 
   /** @param {PollView} poll @param {number} here */
-  ask(poll, here) {
-    setText(byId("board-poll-title"), headingOf(poll));
-    const texts = { ...pollTexts(poll, this.prose(poll.slug)), picture: itemPicture(this.classroom, "question") };
-    const body = html`${pollResults({ ...poll, ...poll.tally }, texts, "")}
-      ${poll.phase === "open" && poll.kind !== "choice" ? html`<p>${t(`board.answer.${poll.kind}`)}</p>` : nothing}
-      ${
-        poll.phase === "discuss"
-          ? html`<p class="poll-talk"><strong>${t("polls.talk")}</strong> ${t("polls.talk.all")}</p>`
-          : html`<p class="poll-count">${answered(poll, here)}</p>`
-      }`;
-    render(body, byId("board-poll-picture"));
-    fit(this.question);
+  poll(poll, here) {
+    const { question, choices } = pollTexts(poll, this.prose());
+    if (poll.tally) return html`<h2>${question}</h2>${votes(choices, poll.tally)}${reason(poll)}`;
+    return html`${poll.card ? setting(poll, this.classroom) : nothing}${poll.step === null ? html`<h2>${question}</h2>` : nothing}
+      <ol class="votes">${choices.map((label) => html`<li><span>${label}</span></li>`)}</ol>
+      <p class="poll-note">${t(`projector.${poll.phase}`)} ${t("poll.answered", { votes: poll.votes, all: Math.max(here, poll.votes) })}</p>`;
   }
 
-  /** Return a lesson's prose, if it's loaded. The projector's page comes without it. @param {string | null} slug */
-  prose(slug) {
+  /** @param {ClassView} view */
+  results({ activity, run }) {
+    if (run === null) return null;
+    return activity
+      ? html`<h2>${replayTitle(run)}</h2><p>${t("activity.replay")}</p>`
+      : html`<h2>${t("live.best_solution")}</h2>${scoreBars(this.classroom)}`;
+  }
+
+  /** Keep the lesson's step in line with the run. */
+  draw() {
+    const { app, step } = this;
+    const { timeline } = app.run;
+    const found =
+      this.prose()?.querySelector(`[data-step="${CSS.escape(this.classroom.classView?.step ?? "")}"]`) ?? null;
+    // A step must not tell a result before the run does.
+    const isAside = this.classroom.classView?.poll?.step === null;
+    const section =
+      isAside || timeline.at("goal", found?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null
+        ? null
+        : found;
+    const hidesThreshold = found?.hasAttribute("data-hides-threshold") ?? false;
+    if (hidesThreshold !== app.hidesThreshold) app.redraw();
+    app.hidesThreshold = hidesThreshold;
+    const solution = () => step.querySelector(".won");
+    const isSolved =
+      section
+        ?.getAttribute("data-goals")
+        ?.split(" ")
+        .every((goal) => isMet(timeline, goal)) ?? false;
+    if (section !== this.section || solution()?.hasAttribute("hidden") === isSolved) {
+      this.section = section;
+      step.replaceChildren(...(section?.cloneNode(true).childNodes ?? []));
+      // The controls are on the students' pages.
+      for (const control of step.querySelectorAll("input, button")) control.replaceWith(control.textContent ?? "");
+      solution()?.toggleAttribute("hidden", !isSolved);
+      this.fit();
+    }
+    showNumbers(step, app.run);
+    for (const task of step.querySelectorAll("[data-task]"))
+      task.classList.toggle("met", isMet(timeline, task.getAttribute("data-task") ?? ""));
+  }
+
+  /** Return the current lesson's prose, if it's loaded. The page doesn't reload for it, so it stays in full screen. */
+  prose() {
+    const slug = this.classroom.lesson;
     if (slug !== null && !this.fetched.has(slug)) void this.fetch(slug);
     return this.fetched.get(slug ?? "") ?? null;
   }
@@ -137,19 +137,20 @@ export class BoardText {
   async fetch(slug) {
     this.fetched.set(slug, null);
     try {
-      this.fetched.set(slug, await fetchProse(slug));
+      const answer = await fetchFrom(`lessons/${slug}/prose`);
+      this.fetched.set(slug, new DOMParser().parseFromString(await answer.text(), "text/html"));
       this.show();
     } catch {
       // Try again with the next update of the class.
       this.fetched.delete(slug);
     }
   }
-}
 
-/** @param {HTMLElement} panel */
-function fit(panel) {
-  for (const size of FITTING) {
-    panel.style.setProperty("--fits", String(size));
-    if (panel.scrollHeight <= panel.clientHeight) return;
+  fit() {
+    const { side } = this;
+    for (const size of FITTING) {
+      side.style.setProperty("--fits", String(size));
+      if (side.scrollHeight <= side.clientHeight) return;
+    }
   }
 }

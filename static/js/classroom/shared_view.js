@@ -13,6 +13,38 @@ const PLAYING_EVERY_MS = 2000;
 /** While the past plays, correct the page's moment only if it's off by more than this, in ms of wall-clock time. */
 const OFF_MS = 400;
 
+const viewOf = (/** @type {ShareView | null} */ shared) => shared?.view ?? "stage";
+
+/** The event `view` requests a view (rooms/views.js). @param {ShareView} shared */
+function requestView(shared) {
+  document.dispatchEvent(new CustomEvent("view", { detail: viewOf(shared) }));
+}
+
+/**
+ * Go to a teacher's moment, selection, and key.
+ * @param {App} app
+ * @param {ShareView} shared
+ * @param {ShareView | null} before what the page went to last time, if it's still there
+ */
+function look(app, shared, before) {
+  const { playhead, selection } = app;
+  const { at_us = null, speed = 0, kind = null, id = null } = shared;
+  const { past } = playhead;
+  const isInStep = past?.playing === true && past.speed === speed;
+  if (at_us === null) playhead.goLive();
+  else if (!isInStep || Math.abs(playhead.now() - at_us) >= OFF_MS * 1000 * speed) {
+    playhead.seek(at_us);
+    if (speed > 0) playhead.play(speed);
+  }
+  if (!before || shared.kind !== before.kind || shared.id !== before.id) {
+    if (kind === null || id === null) selection.clear();
+    // It's only offered, so the page doesn't scroll to it.
+    else if (!selection.is(kind, id)) selection.change({ kind, id, isOffered: true });
+  }
+  app.key = shared.key ?? "x";
+  app.redraw();
+}
+
 /**
  * The teacher controls the class cluster.
  * @implements {Part}
@@ -24,6 +56,8 @@ export class TeacherView {
     this.classroom = classroom;
     this.world = /** @type {HTMLElement | null} */ (document.querySelector(".world"));
     this.stage = "";
+    this.showsCode = false;
+    this.hasCopies = false;
     /** The report sent last, and the visit to the room that it was sent in. Each new visit needs a new report. */
     this.reported = "";
     /** @type {Joined | null} */
@@ -32,13 +66,16 @@ export class TeacherView {
     classroom.on(["class"], () => this.follow());
   }
 
-  /** Follow the class cluster to another room, unless the teacher is looking at a different one. */
+  /** Follow the class cluster to another room, and return to it when students stop trying. */
   follow() {
     const stage = this.classroom.classView?.stage ?? "";
     const before = this.stage;
     this.stage = stage;
     const { connection } = this.app;
-    if (connection.room === null || (connection.room === before && connection.room !== stage)) void this.backToStage();
+    const [hadCopies, hasCopies] = [this.hasCopies, this.classroom.classView?.mode === "solo"];
+    this.hasCopies = hasCopies;
+    if (connection.room === null || (connection.room !== stage && (before !== stage || (hadCopies && !hasCopies))))
+      void this.backToStage();
   }
 
   async backToStage() {
@@ -55,20 +92,16 @@ export class TeacherView {
   move() {
     const { app, classroom } = this;
     const since_ms = app.playhead.wall_ms() - this.reported_ms;
-    if (!this.isOnStage || since_ms < REPORT_EVERY_MS || classroom.accessError || classroom.classView?.ended !== false)
-      return;
+    if (!this.isOnStage || since_ms < REPORT_EVERY_MS || classroom.accessError) return;
+    const known = classroom.teacherView;
+    if (!this.reported && known?.room === this.stage) {
+      // A second teacher, or a page that was reloaded, starts where the class is.
+      look(app, known.view, null);
+      requestView(known.view);
+    }
     const shared = this.currentView();
     const report = JSON.stringify(shared);
     const isDue = Boolean(shared.speed) && since_ms >= PLAYING_EVERY_MS;
-    // An assistant who joins doesn't change what the students see.
-    if (
-      classroom.ownView?.role === "assistant" &&
-      classroom.teacherView?.room === this.stage &&
-      app.joined !== this.reported_in
-    ) {
-      this.reported = report;
-      this.reported_in = app.joined;
-    }
     if (report === this.reported && app.joined === this.reported_in && !isDue) return;
     this.reported = report;
     this.reported_in = app.joined;
@@ -90,6 +123,7 @@ export class TeacherView {
       id: thing?.id ?? null,
       key,
       view,
+      shows_code: this.showsCode,
     };
   }
 }
@@ -97,8 +131,6 @@ export class TeacherView {
 /**
  * A page that follows the teacher, as long as it's in the teacher's room. Students who explore on their own aren't
  * interrupted until they return, or the class changes its room or mode.
- *
- * The event `view` requests a view (rooms/views.js).
  * @implements {Part}
  */
 export class Following {
@@ -205,38 +237,9 @@ export class Following {
         ? teacherView.view
         : { type: /** @type {const} */ ("share_view") };
     this.isApplying = true;
-    this.goTo(shared);
-    if (shared.kind !== before?.kind || shared.id !== before?.id || isFresh) this.select(shared);
-    app.key = shared.key ?? "x";
-    const view = shared.view ?? "stage";
-    if (teacherView && (isFresh || view !== (before?.view ?? "stage")))
-      document.dispatchEvent(new CustomEvent("view", { detail: view }));
+    look(app, shared, before);
+    this.past = app.playhead.past;
+    if (teacherView && (isFresh || viewOf(shared) !== viewOf(before))) requestView(shared);
     this.isApplying = false;
-    app.redraw();
-  }
-
-  /** @param {ShareView} shared */
-  goTo({ at_us = null, speed = 0 }) {
-    const { playhead } = this.app;
-    if (at_us === null) playhead.goLive();
-    else if (!this.isPlayingAt(at_us, speed)) {
-      playhead.seek(at_us);
-      if (speed > 0) playhead.play(speed);
-    }
-    this.past = playhead.past;
-  }
-
-  /** @param {number} at_us @param {number} speed */
-  isPlayingAt(at_us, speed) {
-    const { playhead } = this.app;
-    const { past } = playhead;
-    return past?.playing === true && past.speed === speed && Math.abs(playhead.now() - at_us) < OFF_MS * 1000 * speed;
-  }
-
-  /** Select without scrolling, because the student didn't ask for it. @param {ShareView} shared */
-  select({ kind = null, id = null }) {
-    const { selection } = this.app;
-    if (kind === null || id === null) selection.clear();
-    else if (!selection.is(kind, id)) selection.change({ kind, id, isOffered: true });
   }
 }

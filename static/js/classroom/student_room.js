@@ -3,17 +3,14 @@
  *
  * The server enforces the rules (webapp/classroom/permissions.py). The page follows them to offer only what works.
  *
- * @import { App, Part, Permission } from "../app.js"
+ * @import { App, Permission } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
- * @import { ClassView, OwnView } from "../wire.js"
+ * @import { OwnView } from "../wire.js"
  */
-import { byId } from "../lib/dom.js";
-import { t } from "../lib/words.js";
-import { hold } from "../page.js";
-import { isInOtherLesson, turnToLessons } from "./classroom.js";
+import { isInOtherLesson } from "./classroom.js";
 
-/** Refusals that need no retry: the class has moved on and the next update says where, or it has ended. */
-const ELSEWHERE = new Set(["not_your_room", "class_ended"]);
+/** Refusals that need no retry: the class has moved on and the next update says where. */
+const ELSEWHERE = new Set(["not_your_room"]);
 
 /** First delay before a retry. It doubles each time. */
 const RETRY_MS = 1000;
@@ -32,10 +29,9 @@ const TO_LOOK = [
   "lab",
 ];
 const TO_OPERATE = ["clients", "read-one", "how"];
-const TO_BREAK = ["nodes", "gossip", "deliveries"];
 
 /**
- * Take the page to the room and lesson of the class. Each step finishes before the next one starts, even if the class
+ * Take the page to the room of the class. Each step finishes before the next one starts, even if the class
  * has changed again.
  */
 export class AssignedRoom {
@@ -46,7 +42,6 @@ export class AssignedRoom {
     this.isGoing = false;
     this.retry_ms = RETRY_MS;
     this.timer = 0;
-    turnToLessons("class", app, classroom);
     classroom.on(["own_view"], () => void this.go());
   }
 
@@ -100,34 +95,25 @@ export class AssignedRoom {
 /**
  * Return the controls that a student may use now (`data-control`); null: all. A lesson also hides the controls that its
  * steps haven't introduced yet. Pure.
- * @param {ClassView | null} classView
  * @param {OwnView | null} ownView
  * @returns {Set<string> | null}
  */
-export function controlsFor(classView, ownView) {
-  const permissions = permissionsFor(classView, ownView);
+export function controlsFor(ownView) {
+  const permissions = permissionsFor(ownView);
   if (permissions.has("arrange")) return null;
-  return new Set([
-    ...TO_LOOK,
-    ...(permissions.has("operate") ? TO_OPERATE : []),
-    ...(permissions.has("break") ? TO_BREAK : []),
-  ]);
+  return new Set([...TO_LOOK, ...(permissions.has("operate") ? TO_OPERATE : [])]);
 }
 
 /**
  * Return what a student may do to the cluster now. Without a copy or client, that's nothing yet. Pure.
- * @param {ClassView | null} classView
  * @param {OwnView | null} ownView
  * @returns {Set<Permission>}
  */
-function permissionsFor(classView, ownView) {
-  if (!classView || !ownView || ownView.room === null || classView.ended || ownView.mode === "watch") return new Set();
-  if (ownView.mode === "solo") return new Set(["operate", "break", "arrange"]);
-  if (ownView.client === null) return new Set();
-  return new Set(classView.control === "nodes" ? ["operate", "break"] : ["operate"]);
+function permissionsFor(ownView) {
+  if (!ownView || ownView.room === null || ownView.mode === "watch") return new Set();
+  return new Set(ownView.mode === "solo" ? ["operate", "break", "arrange"] : ["operate"]);
 }
 
-/** @implements {Part} */
 export class Permissions {
   /** @param {App} app @param {Classroom} classroom */
   constructor(app, classroom) {
@@ -135,32 +121,25 @@ export class Permissions {
     this.classroom = classroom;
     this.elements = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-control]")]);
     this.applied = "";
-    classroom.on(["class", "own_view"], () => this.show());
+    classroom.on(["own_view"], () => this.show());
     this.show();
   }
 
   show() {
     const { app, classroom } = this;
-    const { classView, ownView } = classroom;
-    const permissions = permissionsFor(classView, ownView);
-    const isHeld = classView?.paused === true && !classView.ended && permissions.size > 0;
-    const own = ownView?.mode === "together" ? ownView.client : null;
-    const applied = JSON.stringify([...permissions, isHeld, own]);
+    const { ownView } = classroom;
+    const permissions = permissionsFor(ownView);
+    const own = ownView?.client ?? null;
+    const applied = JSON.stringify([...permissions, own]);
     if (applied === this.applied) return;
     this.applied = applied;
     app.permissions = permissions;
     app.own = own;
-    app.held = isHeld ? t("refused.students_paused") : null;
     app.actions.forks = permissions.has("arrange");
-    const named = [...permissions].join(" ");
-    const isOther = document.body.dataset.permissions !== named;
-    document.body.dataset.permissions = named;
-    hold(isHeld);
+    document.body.dataset.permissions = [...permissions].join(" ");
     app.redraw();
     if (app.boot.lesson) return;
-    this.showControls(controlsFor(classView, ownView));
-    // Students who can't act have nothing else in their panel.
-    if (isOther) byId("history", HTMLDetailsElement).open = !permissions.has("operate");
+    this.showControls(controlsFor(ownView));
   }
 
   /** @param {Set<string> | null} controls */
@@ -170,10 +149,5 @@ export class Permissions {
       const names = (element.dataset.control ?? "").split(" ");
       element.toggleAttribute("data-in", controls === null || names.some((name) => controls.has(name)));
     }
-  }
-
-  /** Pause new elements as well. */
-  draw() {
-    if (this.app.held !== null) hold(true);
   }
 }

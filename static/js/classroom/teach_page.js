@@ -1,36 +1,57 @@
-/** The teacher's plans, classes, and rooms that this browser knows. */
+/** The classes that this browser has a teacher's access token for, and a new one. */
 
+import { html, nothing } from "lit";
 import { byId, onSubmit, setText, whileDisabled } from "../lib/dom.js";
+import { send, withCurrentLanguage } from "../lib/http.js";
+import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { t } from "../lib/words.js";
-import { AccountClasses, createClass, popPendingTitle } from "./access_tokens.js";
-import { ClassList } from "./class_list.js";
-import { PlanList } from "./plans.js";
+import { AccountClasses, createClass, forgetToken, popPendingTitle, taughtClasses } from "./access_tokens.js";
+import { button } from "./forms.js";
+import { ClassRequests, reasonOf } from "./requests.js";
 
-const boot = startReadingPage();
+/** How many access tokens fit in one request. */
+const TOKENS_MAX = 100;
 
-const account = new AccountClasses(boot.accounts);
-const list = new ClassList(account);
-const plans = new PlanList(boot.example, boot.title_max);
+const account = new AccountClasses(startReadingPage().accounts);
 const name = byId("teach-name", HTMLInputElement);
-const start = byId("teach-start", HTMLButtonElement);
-const pendingTitle = popPendingTitle();
-if (pendingTitle) {
-  name.value = pendingTitle;
-  start.focus();
-}
+const create = byId("teach-create", HTMLButtonElement);
+const problem = byId("teach-problem");
+name.value = popPendingTitle() ?? "";
 
 onSubmit(byId("teach-new"), async () => {
   // A double click creates only one class.
-  if (start.disabled) return;
-  const refusal = await whileDisabled(start, createClass({ title: name.value.trim() || t("teach.named") }));
-  if (refusal) setText(byId("teach-problem"), refusal.sentence ?? t("teach.no_answer"));
+  if (create.disabled) return;
+  const created = await whileDisabled(create, createClass(name.value.trim() || t("teach.named")));
+  if (created && "error" in created) setText(problem, reasonOf(created));
+  else if (created) location.assign(withCurrentLanguage(`teach/${created.id}`));
 });
 
-// Update the list when the teacher returns from a class, or when another tab has created one.
-for (const event of ["pageshow", "storage"]) {
-  addEventListener(event, () => {
-    void account.load().then(() => list.load());
-    plans.draw();
-  });
+async function load() {
+  await account.load();
+  const known = taughtClasses().slice(0, TOKENS_MAX);
+  const listed = known.length ? await send("classes/mine", { tokens: known.map(({ token }) => token) }) : [];
+  if (!Array.isArray(listed)) return setText(problem, reasonOf(listed));
+  const row = (/** @type {(typeof known)[number]} */ { id, title, token }, /** @type {number} */ place) => {
+    const found = listed[place];
+    const forget = () => {
+      forgetToken(id, token);
+      void load();
+    };
+    if (found.error)
+      return html`<li class="card"><div><h2>${title || id}</h2><p class="soft">${found.error.sentence}</p></div>
+        ${button(t("teach.forget"), forget)}</li>`;
+    const add = async () => {
+      const answer = await new ClassRequests(id, token).ask("account", "POST");
+      setText(problem, "error" in answer ? reasonOf(answer) : "");
+      await load();
+    };
+    return html`<li class="card"><div><h2><a href=${withCurrentLanguage(`teach/${id}`)}>${found.title}</a></h2>
+      <p class="soft">${t("class.students", {}, found.members)}${account.ids.has(id) ? ` · ${t("account.holds")}` : ""}</p></div>
+      ${account.isSignedIn && !account.ids.has(id) ? button(t("account.take_in"), add) : nothing}</li>`;
+  };
+  show(known.map(row), byId("teach-classes"));
 }
+
+// Update the list when the teacher returns from a class, or when another tab has created one.
+for (const event of ["pageshow", "storage"]) addEventListener(event, load);

@@ -11,7 +11,6 @@
  * @property {string[]} problems what's wrong with the text
  * @property {string} error why the text wasn't checked, or ""
  */
-import { assignment } from "../lib/assignment.js";
 import { toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { typeOf } from "../model/operations.js";
@@ -190,11 +189,7 @@ export class Editor {
   }
 
   /** @param {"ok" | "violated"} word */
-  async guess(word) {
-    if (assignment) {
-      await assignment.handIn({ type: "answer", answer: word });
-      if (assignment.hidesSolutions) return assignment.leave();
-    }
+  guess(word) {
     const { chart, verdict } = this;
     this.guesses.set(chart.id, { chart, isRight: verdict?.word === word });
     this.onChange();

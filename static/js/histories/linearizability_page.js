@@ -1,8 +1,6 @@
 /** The page "Is this history linearizable?": draw or paste a history, and see the checker's verdict. */
 
 import { html } from "lit";
-import { openAssignment } from "../homework/hand_in.js";
-import { assignment } from "../lib/assignment.js";
 import { byId, onClick, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
@@ -22,7 +20,6 @@ const PAUSE_MS = 300;
 const PROBLEMS_MAX = 5;
 
 startReadingPage();
-await openAssignment();
 
 const editor = new Editor(draw);
 const plot = byId("timelines");
@@ -78,7 +75,6 @@ async function openAddress() {
 
 /** @param {string} text */
 function openText(text, after_ms = 0) {
-  if (assignment) return;
   // Typing edits this history. Anything else is another one, which has its own initial value.
   const initial = after_ms ? editor.initial : "";
   if (new Blob([text]).size <= BYTES_MAX) return void editor.load(text, { initial, after_ms });

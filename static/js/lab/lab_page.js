@@ -5,7 +5,7 @@
  */
 
 import { html } from "lit";
-import { openAssignment } from "../homework/hand_in.js";
+import { openAssignment } from "../assignments/hand_in.js";
 import { assignment } from "../lib/assignment.js";
 import { closePops, startDialog } from "../lib/dialogs.js";
 import { byId, copy, download, onClick, setText, toast } from "../lib/dom.js";
@@ -62,9 +62,8 @@ function startMenu(bench) {
   byId("code-menu").addEventListener("click", closePops);
   onClick("start-over", () => bench.replace(exercise.start));
   startDialog("solution-dialog", "solution");
-  byId("solution").hidden = Boolean(assignment?.hidesSolutions);
+  byId("solution").hidden = Boolean(assignment);
   onClick("use-solution", () => {
-    void assignment?.handIn({ type: "watched" });
     bench.replace(exercise.solution);
   });
   startDialog("earlier-dialog", "earlier", () => {

@@ -120,7 +120,7 @@ export class Workbench {
       byId(this.#hasPassed() ? "passed" : "checks").scrollIntoView({ block: "nearest" });
   }
 
-  /** Hand in code, if the exercise is homework. */
+  /** Hand in code, if the exercise is assigned. */
   handIn(source = this.editor.code) {
     void assignment?.handIn({ type: "code", source, passes: source === this.saved.passed });
   }

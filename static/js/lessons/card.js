@@ -82,7 +82,7 @@ export class Card {
     return true;
   }
 
-  /** Whether to hide the step until its result is there. A group's cluster may never get there. */
+  /** Whether to hide the step until its result is there. A student's copy that the teacher visits may never get there. */
   get isWaiting() {
     return (
       this.course.isWaiting && (this.mayBegin || this.app.connection.room === this.app.classroom?.classView?.stage)
@@ -190,8 +190,6 @@ class Help {
       // Ignore the second click of a double click.
       button.addEventListener("click", async ({ detail }) => {
         if (detail > 1) return;
-        // Right away, because the learner can start over before the solution ends.
-        if (show) void assignment?.handIn({ type: "watched" });
         await coach.dispatch({ type: "restarted", show });
         // Scroll last: starting over hides the feedback on a mistake, which moves the tasks.
         sections[course.place]?.querySelector(".task")?.scrollIntoView({ block: "nearest" });
@@ -202,7 +200,7 @@ class Help {
   show() {
     const { step, place, known } = this.course;
     this.row.hidden = step.tasks.length === 0 || this.course.isWaiting;
-    this.solution.hidden = step.kind !== "puzzle" || Boolean(assignment?.hidesSolutions);
+    this.solution.hidden = step.kind !== "puzzle" || Boolean(assignment);
     for (const [i, hints] of this.hints.entries()) {
       const shown = known.hints[this.course.steps[i]?.id ?? ""] ?? 0;
       for (const [number, hint] of hints.entries()) hint.hidden = number >= shown;
@@ -246,7 +244,6 @@ class Choices {
         field.checked = field.value === answer;
         // A prediction can't change after the learner has seen the result.
         field.disabled = step.kind === "predict" && course.isLocked(i);
-        /** @type {HTMLElement} */ (field.closest(".choice")).dataset.judged = course.judge(step, field.value);
       }
       for (const feedback of /** @type {NodeListOf<HTMLElement>} */ (section.querySelectorAll("[data-feedback]"))) {
         const answers = (feedback.dataset.feedback ?? "").split(/\s+/).map((one) => one.split(":"));

@@ -92,10 +92,8 @@ function watch(next, facts) {
     if (facts.isOver && leads) begin(next);
     else pace(next, facts, "run");
   } else if (step.stopped) {
-    // Students who work together can't start the clock.
-    if (facts.task && facts.isTogether) pace(next, facts, "run");
     // The learner has pressed Next just before time stopped.
-    else if (facts.isSpread && clock === "stopping") pace(next, facts, "pause");
+    if (facts.isSpread && clock === "stopping") pace(next, facts, "pause");
   } else if (clock !== "running" && activityOf(state) !== "holding") {
     // Time has stopped so late that the result had already come.
     pace(next, facts, "run");

@@ -104,7 +104,7 @@ export class CoachView {
     const { running } = app.playhead.pace;
     turns.move();
     const ofRun = [timeline, timeline.size, comparison?.size, running, turns.isOver, turns.isSpread];
-    const now = [...ofRun, course.place, app.classroom?.classView?.mode, app.joined, app.held];
+    const now = [...ofRun, course.place, app.classroom?.classView?.mode, app.joined];
     const isSame = now.every((one, i) => one === this.seen[i]);
     if (isSame || this.state.phase.name === "beginning" || room !== app.joined?.room) return;
     this.seen = now;
@@ -186,13 +186,13 @@ export class CoachView {
   }
 
   draw() {
-    const { app, course, facts, state } = this;
+    const { course, facts, state } = this;
     const { step, nearMiss } = facts;
     const isShowing = activityOf(state) === "showing";
-    const mayAct = facts.leads && app.held === null && !("id" in state.phase);
+    const mayAct = facts.leads && !("id" in state.phase);
     const used = course.isWatching ? [] : isShowing ? step.solution : state.sent.map(({ command }) => command);
-    if (step.kind === "puzzle" && state.phase.name !== "beginning") void this.puzzle.credit(isShowing);
-    // Until the last action is in the room's log, homework would be handed in without it.
+    if (step.kind === "puzzle" && state.phase.name !== "beginning") this.puzzle.credit(isShowing);
+    // Until the last action is in the room's log, an assignment would be handed in without it.
     const isBusy = !this.turns.isSettled || (facts.hasWorkload ? !nearMiss : facts.isActive);
     if (step.kind === "puzzle") this.puzzle.show(used, this.turns.queued, mayAct, isBusy);
     else this.puzzle.ending.show(false, false);
@@ -209,7 +209,7 @@ export class CoachView {
     const { button } = this;
     const { step, task, movesLeft, leads } = facts;
     const offer = this.offer(facts);
-    const isOpen = leads && this.app.held === null && !this.course.isDone && step.tasks.length > 0;
+    const isOpen = leads && !this.course.isDone && step.tasks.length > 0;
     const isOffered = isOpen && (step.kind !== "puzzle" || this.state.sent.length >= step.actions);
     if (!isOffered && document.activeElement === button)
       byId(step.kind === "puzzle" ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });

@@ -73,16 +73,6 @@ export class Course {
     return place < this.reached && this.answer(this.steps[place]?.id ?? "") !== null;
   }
 
-  /**
-   * Return the feedback that a choice can get now. Only a class has any, after the teacher has shown the results.
-   * @param {LessonStep} _step
-   * @param {string} _choice
-   * @returns {"right" | "wrong" | ""}
-   */
-  judge(_step, _choice) {
-    return "";
-  }
-
   /** Return the number of a step; null: it isn't reached yet, or doesn't exist. @param {string} id */
   placeOf(id) {
     const place = this.steps.findIndex((step) => step.id === id);

@@ -56,7 +56,6 @@ export function factsOf({ app, course, turns, leads }, sent) {
     isOver: turns.isOver,
     isSpread: turns.isSpread,
     isInClass: app.classroom !== null,
-    isTogether: app.classroom?.classView?.mode === "together",
     isLessonRoom: app.joined?.scenario === `lesson-${course.slug}`,
     lacksGoals: goals.some((goal) => !timeline.at("goal", goal, Infinity)),
     awaitsResult: step.awaits !== null && isOpen(step.awaits),

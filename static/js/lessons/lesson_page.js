@@ -1,6 +1,6 @@
 /** A lesson's page: the sandbox, with an experiment in its panel that introduces the controls one by one. */
 
-import { openAssignment } from "../homework/hand_in.js";
+import { openAssignment } from "../assignments/hand_in.js";
 import { readBoot } from "../lib/boot.js";
 import { byId } from "../lib/dom.js";
 import { openPage } from "../page.js";

@@ -33,12 +33,9 @@ export class Puzzle {
   constructor(app, course) {
     this.app = app;
     this.course = course;
-    /**
-     * Whether the learner solved the puzzle in a room. `isOwn` is null while the page finds out.
-     * @type {{ room: string, isOwn: boolean | null }}
-     */
-    this.solution = { room: "", isOwn: null };
-    /** The room whose log was last handed in as homework, and whether it was solved then. */
+    /** The last room in which the puzzle was solved, and whether the learner did it. */
+    this.solution = { room: "", isOwn: false };
+    /** The room whose log was last handed in. */
     this.handedIn = "";
     this.board = createElement("div", "puzzle");
     this.board.tabIndex = -1;
@@ -69,12 +66,8 @@ export class Puzzle {
     );
   }
 
-  /**
-   * Find out who solved the puzzle, once for each room. In a class, a student can get a room in which the script, the
-   * teacher, or a teammate did it, so ask its log.
-   * @param {boolean} isShowing whether the script is playing
-   */
-  async credit(isShowing) {
+  /** Note who solved the puzzle, once for each room. @param {boolean} isShowing whether the script is playing */
+  credit(isShowing) {
     const { app, course } = this;
     const { room, timeline } = app.run;
     const solved_us = Math.max(
@@ -82,31 +75,16 @@ export class Puzzle {
     );
     if (isShowing) course.noteSolution(false);
     if (room === this.solution.room || solved_us === Infinity) return;
-    /** @type {Puzzle["solution"]} */
-    const solution = { room, isOwn: null };
-    this.solution = solution;
-    const member = app.classroom?.ownView?.member;
-    let isOwn = !isShowing && !course.isWatching;
-    if (isOwn && member) {
-      const used = await this.usedIn(room);
-      // Without the log, try again in a moment.
-      if (!used) {
-        await new Promise((done) => setTimeout(done, RETRY_MS));
-        solution.room = "";
-        return course.notify();
-      }
-      isOwn = used.some(({ actor, at_us }) => actor === member && at_us <= solved_us);
-    }
-    solution.isOwn = isOwn;
-    course.noteSolution(isOwn);
+    this.solution = { room, isOwn: !isShowing && !course.isWatching };
+    course.noteSolution(this.solution.isOwn);
     course.notify();
   }
 
-  /** Hand in the room's log once, if the lesson is homework. It also shows if our solution played. @param {boolean} isDone */
-  async handIn(isDone) {
+  /** Hand in the room's log once, in an assignment or a live class. */
+  async handIn() {
     const { room } = this.app.run;
-    if (!assignment || this.handedIn === `${room} ${isDone}`) return;
-    this.handedIn = `${room} ${isDone}`;
+    if (!assignment || this.handedIn === room) return;
+    this.handedIn = room;
     let log = await logOf(room);
     for (; log === null; log = await logOf(room)) await new Promise((done) => setTimeout(done, RETRY_MS));
     await assignment.handIn({ type: "log", log });
@@ -128,7 +106,7 @@ export class Puzzle {
    */
   show(used, queued, mayAct, isBusy) {
     const { step, known } = this.course;
-    const isDone = this.course.isDone && this.solution.isOwn !== null;
+    const isDone = this.course.isDone && this.solution.room === this.app.run.room;
     const actions = [...used, ...queued];
     const left = Math.max(0, step.actions - actions.length);
     const slots = Array.from({ length: step.actions }, (_, i) => actions[i]).filter((command) => command || !isDone);
@@ -146,14 +124,14 @@ export class Puzzle {
     // The buttons come first, so that they're in sight on a phone, and stay in place when a slot grows.
     const board = html`${rows.length ? options : nothing}${status}
       <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>`;
-    if (isDone || (left === 0 && !queued.length && !isBusy)) void this.handIn(isDone);
+    if (isDone && this.solution.isOwn) void this.handIn();
     const isNew = this.board.childElementCount === 0;
-    // Students who share a cluster don't know how many actions were used.
+    // Students who watch don't know how many actions were used.
     show((mayAct || isDone) && !(isDone && this.solution.isOwn) ? board : html``, this.board);
     // On a phone, show as much of the board as fits below the heading.
     for (const part of isNew && mayAct && !isDone ? [this.board, this.board.parentElement?.querySelector("h2")] : [])
       part?.scrollIntoView({ block: "nearest" });
-    this.ending.show(isDone, this.solution.isOwn === true);
+    this.ending.show(isDone, this.solution.isOwn);
   }
 
   /**

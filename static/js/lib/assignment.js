@@ -1,12 +1,10 @@
 /**
- * The item of homework that a page is open for (homework/hand_in.js). Lessons, challenges, histories, and the lab hand
- * their attempts to it, and the server judges them.
+ * What a page hands its attempts to, in an assignment (assignments/hand_in.js) or a live class. The server judges them.
+ * Lessons, challenges, and the lab offer no solution then.
  *
  * @typedef {object} Assignment
- * @property {boolean} hidesSolutions
  * @property {(proof: Record<string, unknown>) => Promise<void>} handIn takes a proof of
- *   webapp/classroom/proofs.py. It's done once the server has answered
- * @property {() => void} leave goes back to the list of homework
+ *   webapp/assignments/hand_ins.py. It's done once the server has answered
  */
 
 /** @type {Assignment | null} */

@@ -6,9 +6,6 @@
  */
 /** What the user wanted to do before signing in. Stored until the tab closes. */
 export const AFTER_SIGN_IN = "quorumscope.after_sign_in";
-/** The name under which the user joined a class, and why they were removed from it. Stored until the tab closes. */
-export const JOINED_AS = "quorumscope.joined-as";
-export const REMOVED = "quorumscope.removed";
 
 /** @param {string} name @param {boolean} [session] @returns {string | null} */
 export function readStored(name, session = false) {

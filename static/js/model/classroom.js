@@ -1,9 +1,11 @@
 /**
- * What a page knows about its class.
+ * What a live screen knows about its class.
  *
- * @import { AgendaItem, ClassCommand, ClassView, Error as Refusal, OwnView, Roster, TeacherView } from "../wire.js"
+ * @import { ClassCommand, ClassView, Error as Refusal, OwnView, Roster, TeacherView } from "../wire.js"
  *
- * @typedef {"class" | "own_view" | "teacher_view" | "roster" | "agenda" | "entered" | "access_ended"} News
+ * @typedef {"class" | "own_view" | "teacher_view" | "roster" | "item" | "access_ended"} News
+ * @typedef {{ key: string, title: string, path: string, picture: { url: string, alt: string } | null,
+ *   challenge: any }} ItemDetails
  *
  * @typedef {object} ClassConnection what a class needs of the connection
  * @property {(event: "class", request: { command: ClassCommand }, expected?: Set<string>) => Promise<any>}
@@ -29,20 +31,26 @@ export class Classroom {
     this.ownView = null;
     /** @type {TeacherView | null} */
     this.teacherView = null;
-    /** The members. Only the teacher and assistants get them. @type {Roster["rows"]} */
-    this.rows = [];
-    /** @type {Roster | null} */
+    /** Only teachers get it. @type {Roster | null} */
     this.roster = null;
-    /** The plan. Only staff get it. @type {AgendaItem[]} */
-    this.agenda = [];
-    /** The page's own clock, in ms. */
-    this.clock = () => 0;
-    /** How far the server's clock is ahead of it. @type {number | null} */
-    this.offset_ms = null;
+    /** @type {ItemDetails | null} */
+    this.item = null;
     /** Why the page was removed from the class; null: it wasn't. @type {Refusal | null} */
     this.accessError = null;
     /** @type {{ kinds: News[], listener: (what: News) => void }[]} */
     this.listeners = [];
+  }
+
+  /** The slug of the class's current lesson, or null. */
+  get lesson() {
+    const item = this.classView?.item;
+    return item?.kind === "lesson" ? item.name : null;
+  }
+
+  /** Whether the class cluster waits for a vote, or is running to show the answer. */
+  get isAsking() {
+    const poll = this.classView?.poll;
+    return Boolean(poll?.card) && poll?.phase !== "answered";
   }
 
   /** @param {News} what @param {any} value */
@@ -50,16 +58,10 @@ export class Classroom {
     if (what === "class") this.classView = value;
     else if (what === "own_view") this.ownView = value;
     else if (what === "teacher_view") this.teacherView = value;
-    else if (what === "roster") [this.roster, this.rows] = [value, value.rows];
-    else if (what === "agenda") this.agenda = value.items;
-    else if (what === "entered") this.offset_ms = value.now_ms - this.clock();
+    else if (what === "roster") this.roster = value;
+    else if (what === "item") this.item = value;
     else this.accessError = value;
     for (const { kinds, listener } of this.listeners) if (kinds.includes(what)) listener(what);
-  }
-
-  /** Return the server's time in ms since 1970, or 0 until the page has entered the class. */
-  now_ms() {
-    return this.offset_ms === null ? 0 : this.offset_ms + this.clock();
   }
 
   /** @param {News[]} kinds @param {(what: News) => void} listener */

@@ -1,11 +1,13 @@
 /** The sandbox page. */
 import { readBoot } from "../lib/boot.js";
+import { hasModifier } from "../lib/dom.js";
 import { withCurrentLanguage } from "../lib/http.js";
 import { AFTER_SIGN_IN, addRecentRoom, readStored } from "../lib/storage.js";
 import { currentPath } from "../lib/urls.js";
 import { date_ms } from "../model/playhead.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
+import { isBusy } from "./inspector/keys.js";
 import { Scenarios } from "./settings/scenarios.js";
 
 /** @type {import("../app.js").Boot} */
@@ -38,12 +40,16 @@ addEventListener("popstate", () => {
 
 app.start([...parts(app), new Scenarios(app)]);
 if (query.has("replay")) void import("./time/recording.js").then(({ Recording }) => app.add(new Recording(app)));
-const classEntry = () => import("../classroom/class_entry.js");
-document
-  .getElementById("class-start")
-  ?.addEventListener("click", () => void classEntry().then(({ startClass }) => startClass(app)));
-if (readStored(AFTER_SIGN_IN, true) !== null) void classEntry().then(({ resumeAfterSignIn }) => resumeAfterSignIn());
-document.getElementById("class-join")?.addEventListener("submit", (event) => {
-  event.preventDefault();
-  void classEntry().then(({ joinClass }) => joinClass());
+
+/** @type {Promise<import("../classroom/sandbox_dialog.js").SandboxDialog> | undefined} */
+let teaching;
+const teach = document.getElementById("teach");
+teach?.addEventListener("click", async () => {
+  teaching ??= import("../classroom/sandbox_dialog.js").then(({ SandboxDialog }) => new SandboxDialog(app));
+  await (await teaching).open();
 });
+document.addEventListener(
+  "keydown",
+  (event) => event.key === "q" && !hasModifier(event) && !isBusy(event.target) && teach?.click(),
+);
+if (readStored(AFTER_SIGN_IN, true) !== null) teach?.click();

@@ -1,67 +1,72 @@
-"""Classes for screenshots, always with the same run, people, and code."""
+"""Classes for screenshots, always with the same run, people, code, and dates."""
 
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
+from datetime import UTC, datetime
 
-import segno
 from playwright.sync_api import Page, expect
 
+from tests.support.assignments import log_proof, puzzle
 from tests.support.browser import runs
 from tests.support.browser.pages import Open
 from tests.support.classroom import Class, Person, new_class
 from tests.support.server import Server
 
 NAMES = ("Anna", "Ben", "Chidi", "Dana", "Ela", "Finn")
-QUESTION = "What will B’s next read of x return?"
-CHOICES = ("apple", "pear", "FAIL")
-ANSWERS = (1, 1, 0, 1, 2, 1)
+# The grid doesn't show the year.
+DUE_MS = round(datetime(2099, 10, 14, 12, tzinfo=UTC).timestamp() * 1000)
 
 RUN = [
     (0.0, runs.Write("A", "x", "apple")),
-    (30.0, runs.Crash("n4")),
+    *((30.0, runs.Crash(node)) for node in ("n4", "n5")),
     (31.0, runs.Write("A", "x", "pear")),
-    (44.0, runs.Read("B", "x")),
+    *((50.0, runs.Restart(node)) for node in ("n4", "n5")),
+    *((51.0, runs.Crash(node)) for node in ("n1", "n2")),
 ]
 
-# Replace random and server-specific texts with fixed ones, and ignore later updates of the class.
-SAME = """(qr) => {
-  quorumscope.classroom.now_ms = () => 0;
-  document.getElementById("lecture-clock")?.replaceChildren("10:32 AM");
-  quorumscope.classroom.take = () => {};
-  const same = (selector, text) => {
-    for (const element of document.querySelectorAll(selector)) if (element.textContent) element.textContent = text;
-  };
-  same("#class-code, #board-corner-code, #code-letters", "K7M3QX");
-  same("#code-address, #board-corner-address", "example.org/join");
-  for (const code of document.querySelectorAll("#code-qr")) code.src = qr;
+# Replace random and server-specific texts with fixed ones.
+_SAME = """([code, host]) => {
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  while (texts.nextNode())
+    texts.currentNode.data = texts.currentNode.data.replace(code, "K7M3QX").replace(host, "example.org");
+  for (const warning of document.querySelectorAll(".loopback")) warning.hidden = true;
 }"""
 
-Scene = Callable[[Class, Person, list[Person], Callable[[str, str], Page]], Page]
+Scene = Callable[[Class, ExitStack, Callable[[str], Page]], Page]
 
 
 @contextmanager
 def class_page(server: Server, open_page: Open, scene: Scene, viewport: dict, scheme: str) -> Iterator[Page]:
     """Open a page of a class after ``scene`` has happened."""
     with ExitStack() as stack:
-        week = new_class(server, "Databases, week 3")
-        owner = stack.enter_context(Person(server, week.token))
-        owner.join(owner.view["stage"])
-        owner.enter("unpack", packed=runs.link(server, *RUN, until_ms=46.2).partition("#")[2])
-        students = [stack.enter_context(Person(server, week.join(name))) for name in NAMES]
-
-        def open_as(path: str, token: str) -> Page:
-            return open_page(f"{server.address}{path}#{token}", viewport, scheme, _ready)
-
-        page = scene(week, owner, students, open_as)
-        page.evaluate(
-            SAME, segno.make("https://example.org/join/K7M3QX", error="m").svg_data_uri(border=2, light="#fff")
-        )
+        known = new_class(server, "Distributed Systems")
+        page = scene(known, stack, lambda path: open_page(f"{server.address}{path}", viewport, scheme, bool))
+        page.evaluate(_SAME, [known.code, server.address.split("/")[2]])
         yield page
 
 
-def _ready(page: Page) -> None:
-    page.wait_for_function("() => window.quorumscope?.classroom?.ownView")
-    expect(page.locator("#link")).not_to_have_attribute("data-state", "connecting")
+def grid(known: Class, _: ExitStack, open_at: Callable[[str], Page]) -> Page:
+    """Chapter 1 is assigned, and the students have done more or less of it."""
+    known.do("assign", chapter="replication", due_ms=DUE_MS)
+    slugs = ("one-leader", "five-masters", "version-numbers", "sleeping-node", "read-by-majority")
+    proofs = [(f"lesson-{slug}", log_proof(*puzzle(slug))) for slug in slugs]
+    for name, done in zip(NAMES, (5, 3, 4, 0, 5, 2), strict=True):
+        token = known.join(name)
+        for key, proof in proofs[:done]:
+            known.ask("POST", f"assignments/replication/{key}", {"proof": proof}, token)
+    page = open_at(f"teach/{known.id}#teacher={known.token}")
+    expect(page.locator(".student").first).to_have_text("Anna 5")
+    return page
+
+
+def _vote(known: Class, stack: ExitStack, choices: tuple[int, ...]) -> None:
+    """Go live with a question about the run, and let the first students vote."""
+    packed = runs.packed(*RUN, until_ms=60)
+    item = {"kind": "question", "packed": packed, "operation": {"type": "read", "client": "B", "key": "x"}}
+    known.do("go_to_item", chapter=known.add_chapter(item), place=0)
+    students = [stack.enter_context(Person(known.server, known.join(name))) for name in NAMES]
+    for one, choice in zip(students, choices, strict=False):
+        one.does("vote", number=one.view["poll"]["number"], choice=choice)
 
 
 def _on_stage(page: Page) -> Page:
@@ -70,102 +75,28 @@ def _on_stage(page: Page) -> Page:
     return page
 
 
-def _ask(owner: Person, students: list[Person], answers: int = len(ANSWERS)) -> None:
-    owner.does("ask_question", question=QUESTION, choices=list(CHOICES))
-    owner.until(lambda: owner.view["poll"] is not None)
-    for student, choice in list(zip(students, ANSWERS, strict=True))[:answers]:
-        student.does("answer_question", poll=owner.view["poll"]["id"], choice=choice)
-    owner.until(lambda: owner.view["poll"]["answers"] == answers)
-
-
-def teacher(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
-    """A question is open, and two hands are up."""
-    owner.does("set_board", board="stage")
-    _ask(owner, students, 4)
-    for student in students[4:]:
-        student.does("raise_hand", up=True)
-    page = _on_stage(open_as(f"teach/{week.id}", f"owner={week.token}"))
-    expect(page.locator("#class-hands-count")).to_have_text("2")
+def teacher(known: Class, stack: ExitStack, open_at: Callable[[str], Page]) -> Page:
+    """The class is split."""
+    _vote(known, stack, (0, 1, 0, 1, 1))
+    page = _on_stage(open_at(f"teach/{known.id}/live#teacher={known.token}"))
+    expect(page.locator("#live-count")).to_have_text("5 of 6 answered")
+    expect(page.locator("#live-next[aria-disabled=false]")).to_contain_text("Run it")
     return page
 
 
-def student(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
-    """Students work together. One has a message from the teacher and has answered a question."""
-    owner.mode("together")
-    for other in students[:1]:
-        other.takes_place()
-    token = week.join("Gwen")
-    page = _on_stage(open_as(f"class/{week.id}", f"student={token}"))
-    page.wait_for_function("() => quorumscope.classroom.ownView.client === 'B'")
-    owner.does(
-        "send_comment", text="Read as B, and look at n4.", member=page.evaluate("quorumscope.classroom.ownView.member")
-    )
-    _ask(owner, students, 3)
-    page.locator("#poll-choices label").nth(1).click()
-    page.wait_for_function("() => quorumscope.classroom.ownView.answer === 1")
-    expect(page.locator("#attend-word")).to_be_visible()
+def projector(known: Class, stack: ExitStack, open_at: Callable[[str], Page]) -> Page:
+    """The vote is on."""
+    _vote(known, stack, (0, 1, 0, 1, 1))
+    page = _on_stage(open_at(f"class/{known.id}/projector#viewer={known.projector}"))
+    expect(page.locator(".poll-note")).to_contain_text("5 of 6 answered")
+    return page
+
+
+def student(known: Class, stack: ExitStack, open_at: Callable[[str], Page]) -> Page:
+    """A student has voted."""
+    _vote(known, stack, ())
+    page = _on_stage(open_at(f"class/{known.id}/live#student={known.join('Gwen')}"))
+    page.locator("#poll .choice").nth(1).click()
+    expect(page.locator(".poll-note")).to_contain_text("Your answer is in")
     page.evaluate("() => { scrollTo(0, 0); document.getElementById('panel').scrollTop = 0; }")
-    return page
-
-
-def copies(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
-    """Each student has changed their own copy."""
-    owner.mode("solo")
-    for place, alone in enumerate(students):
-        alone.takes_place()
-        if place % 2:
-            alone.do("crash", node="n2")
-        if place % 3 == 0:
-            alone.do("write", client="A", key="x", value="plum")
-    students[2].does("raise_hand", up=True)
-    page = _on_stage(open_as(f"teach/{week.id}", f"owner={week.token}"))
-    page.click("#show-gallery")
-    expect(page.locator("#gallery-tiles .tile")).to_have_count(len(students))
-    page.wait_for_function(
-        """() => {
-          const tiles = [...quorumscope.parts.find(({ tiles }) => tiles).tiles.values()];
-          const seen = tiles.filter(({ isInSight }) => isInSight);
-          return seen.length > 0 && seen.every(({ picture }) => picture);
-        }"""
-    )
-    return page
-
-
-def code(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
-    """The projector before the class starts."""
-    token = owner.does("invite", link="viewer")["token"]
-    page = open_as(f"class/{week.id}/board", f"viewer={token}")
-    expect(page.locator("#code-letters")).to_be_visible()
-    expect(page.locator("#code-count")).to_contain_text(str(len(students)))
-    return page
-
-
-def projector(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
-    """The run that settles a question, next to the answers."""
-    owner.does("set_board", board="stage")
-    _ask(owner, students)
-    owner.does("show_answer", right=1)
-    token = owner.does("invite", link="viewer")["token"]
-    page = _on_stage(open_as(f"class/{week.id}/board", f"viewer={token}"))
-    expect(page.locator("#board-poll-picture")).to_contain_text("67")
-    return page
-
-
-def second_vote(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
-    """The projector compares two votes, before the run."""
-    _ask(owner, students)
-    owner.does("start_second_vote")
-    students[2].does("answer_question", poll=owner.view["poll"]["id"], choice=1, vote=2)
-    owner.does("show_votes")
-    page = _on_stage(open_as(f"class/{week.id}/board", f"viewer={owner.does('invite', link='viewer')['token']}"))
-    expect(page.locator("#board-poll-picture")).to_contain_text("83")
-    return page
-
-
-def be_the_node(week: Class, owner: Person, students: list[Person], open_as: Callable[[str, str], Page]) -> Page:
-    """A student has to answer the first write."""
-    page = _on_stage(open_as(f"class/{week.id}", f"student={week.join('Gwen')}"))
-    owner.does("start_activity", kind="be_the_node", variant="relaxed")
-    owner.does("advance_activity")
-    expect(page.locator(".node-replies button")).to_have_count(3)
     return page

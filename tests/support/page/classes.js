@@ -1,26 +1,30 @@
-/** Classes with a teacher's, students', and a projector's page, and with members who have a connection but no page. */
+/** Live classes with a teacher's and students' pages. */
 import assert from "node:assert/strict";
-import { io } from "socket.io-client";
-import { closeLater, openPage, SERVER, showsRoom, until } from "./page.js";
+import { openPage, SERVER, showsRoom } from "./page.js";
 
 /** @typedef {import("./page.js").Page} Page */
 
-/** @param {string} [title] */
-export async function newClass(title = "Quorums") {
-  const { class_id, code, token } = await post("classes", { title });
+/** Return a class that's live with the sandbox of chapter 1. */
+export async function newClass() {
+  const { class_id, code, token } = await post("classes", { title: "Quorums" });
+  await post(
+    `classes/${class_id}/commands`,
+    { command: { type: "go_to_item", chapter: "replication", place: 5 } },
+    token,
+  );
   return new Class(class_id, code, token);
 }
 
 /** @param {string} path @param {object} body @returns {Promise<any>} */
-export async function post(path, body) {
-  const headers = { "Content-Type": "application/json", Accept: "application/json" };
+async function post(path, body, token = "") {
+  const headers = { "Content-Type": "application/json", Accept: "application/json", Authorization: `Bearer ${token}` };
   const answer = await fetch(`${SERVER}${path}`, { method: "POST", headers, body: JSON.stringify(body) });
   assert.equal(answer.status, 200);
   return answer.json();
 }
 
-export class Class {
-  /** @param {string} id @param {string} code @param {string} token the owner's access token */
+class Class {
+  /** @param {string} id @param {string} code @param {string} token the teachers' access token */
   constructor(id, code, token) {
     this.id = id;
     this.code = code;
@@ -33,58 +37,28 @@ export class Class {
   }
 
   teacher() {
-    return this.open(`teach/${this.id}#owner=${this.token}`);
+    return this.open(`teach/${this.id}/live#teacher=${this.token}`);
+  }
+
+  /** Return the access token of a viewer. @returns {Promise<string>} */
+  async projector() {
+    const answer = await fetch(`${SERVER}classes/${this.id}`, { headers: { Authorization: `Bearer ${this.token}` } });
+    return (await answer.json()).projector;
   }
 
   /** Add a student and open their page. @param {string} name */
   async student(name) {
-    return this.open(`class/${this.id}#student=${await this.join(name)}`);
+    return this.open(`class/${this.id}/live#student=${await this.join(name)}`);
   }
 
   /** Add a student and return their access token. @param {string} name @returns {Promise<string>} */
   async join(name) {
     return (await post(`classes/${this.id}/members`, { code: this.code, name })).token;
   }
-
-  /** Add a student who has a connection but no page. @param {string} name */
-  async member(name) {
-    const member = new Member(await this.join(name));
-    closeLater(member);
-    await until(() => member.ownView);
-    return member;
-  }
-}
-
-export class Member {
-  /** @param {string} token */
-  constructor(token) {
-    /** @type {any} */
-    this.ownView = null;
-    const { origin, pathname } = new URL("socket.io/", SERVER);
-    this.socket = io(origin, { path: pathname, transports: ["websocket"], forceNew: true });
-    this.socket.on("own_view", (ownView) => (this.ownView = ownView));
-    this.socket.on("connect", () => this.socket.emit("enter", { token }, () => {}));
-  }
-
-  /** Send a command to the class. @param {string} type @param {object} [fields] */
-  does(type, fields) {
-    return this.ask("class", { command: { type, ...fields } });
-  }
-
-  /** @param {string} event @param {object} request @returns {Promise<any>} */
-  async ask(event, request) {
-    const answer = await this.socket.emitWithAck(event, request);
-    assert.equal(answer.error, undefined, answer.error?.sentence);
-    return answer;
-  }
-
-  close() {
-    this.socket.disconnect();
-  }
 }
 
 /** Whether the page shows the room that the class has assigned. @param {Page} page */
-export function isInClass(page) {
+function isInClass(page) {
   const { classroom, run } = page.app ?? {};
   return (
     showsRoom(page) && classroom.ownView && classroom.classView && run.room === (classroom.ownView.room ?? run.room)

@@ -4,11 +4,10 @@ from flask import Flask
 
 from tests.support.accounts import MakeSite, Person
 from webapp.classroom.access import Access
-from webapp.classroom.commands import Revoke
 from webapp.classroom.registry import Classes
 
 
-def owner_sees(person: Person, token: str) -> dict:
+def listed(person: Person, token: str) -> dict:
     received = person.ask("/classes/mine", "POST", tokens=[token]).json
     assert len(received) == 1
     return received[0]
@@ -43,8 +42,8 @@ def test_on_another_device_the_classes_have_working_tokens(site: Flask) -> None:
     assert answer.json["account"]["name"] == "Two devices"
     found = second.classes()
     assert set(found) == set(made)
-    received = [owner_sees(second, found[class_id]) for class_id in made]
-    assert [(one["title"], one["role"]) for one in received] == [("Monday", "owner"), ("Tuesday", "owner")]
+    received = [listed(second, found[class_id]) for class_id in made]
+    assert [one["title"] for one in received] == ["Monday", "Tuesday"]
     assert second.ask(f"/classes/{made[0]}", "DELETE", found[made[0]]).status_code == 200
     assert set(first.classes()) == {made[1]}
 
@@ -53,7 +52,7 @@ def test_you_cannot_get_classes_of_another_account(site: Flask) -> None:
     mine, other = Person(site).enter("Mine"), Person(site).enter("Other")
     made = mine.start_class()
     assert other.classes() == {}
-    # Knowing the owner's token isn't enough. Otherwise, revoking it later wouldn't help.
+    # Knowing the teachers' token isn't enough. Otherwise, revoking it later wouldn't help.
     answer = other.ask(f"/classes/{made['class_id']}/account", "POST", made["token"])
     assert answer.status_code == 409
     assert answer.json["error"]["code"] == "class_has_account"
@@ -63,25 +62,25 @@ def test_you_cannot_get_classes_of_another_account(site: Flask) -> None:
 
 def test_the_account_has_the_current_token_after_the_link_is_replaced(site: Flask) -> None:
     mine = Person(site).enter("Replaced")
-    made, known = mine.start_class(), site.extensions["site"][Classes]
+    made = mine.start_class()
+    class_id, token = made["class_id"], made["token"]
     for _ in range(2):
-        known.do(known.access(mine.classes()[made["class_id"]]), Revoke("owner"))
-        assert owner_sees(mine, made["token"])["error"]["code"] == "revoked"
-        assert owner_sees(mine, mine.classes()[made["class_id"]])["role"] == "owner"
-    known.do(known.access(mine.classes()[made["class_id"]]), Revoke("assistant"))
-    assert owner_sees(mine, mine.classes()[made["class_id"]])["role"] == "owner"
+        new = mine.ask(f"/classes/{class_id}/commands", "POST", token, command={"type": "replace_link"}).json["token"]
+        assert listed(mine, token)["error"]["code"] == "revoked"
+        token = mine.classes()[class_id]
+        assert (token, listed(mine, token)["id"]) == (new, class_id)
 
 
 def test_a_class_from_this_browser_can_be_added_to_the_account(make_site: MakeSite, tmp_path) -> None:
     before = Person(make_site(tmp_path, accounts="none")).start_class()
     site = make_site(tmp_path)
     path, known = f"/classes/{before['class_id']}/account", site.extensions["site"][Classes]
-    assistant = known.tokens.sign(Access(before["class_id"], "assistant"))
+    viewer = known.tokens.sign(Access(before["class_id"], "viewer"))
     visitor, mine = Person(site), Person(site).enter("Adopter")
     assert visitor.ask(path, "POST", before["token"]).json["error"]["code"] == "sign_in_first"
     assert mine.ask(path, "POST").json["error"]["code"] == "not_in_class"
     assert mine.ask(path, "POST", "forged").json["error"]["code"] == "bad_token"
-    assert mine.ask(path, "POST", assistant).json["error"]["code"] == "owner_only"
+    assert mine.ask(path, "POST", viewer).json["error"]["code"] == "viewers_cannot_act"
     assert mine.ask("/classes/another/account", "POST", before["token"]).json["error"]["code"] == "bad_token"
     assert mine.classes() == {}
     for _ in range(2):
@@ -110,8 +109,8 @@ def test_deleting_the_account_keeps_the_classes_for_everyone_with_a_token(site: 
     assert mine.post("/account/delete", password="correct horse battery").location == "/account"
     assert mine.name is None
     assert Person(site).sign_in("Leaving").status_code == 403
-    assert owner_sees(mine, made["token"])["role"] == "owner"
-    # The class has no owner now, and the name is free.
+    assert listed(mine, made["token"])["id"] == made["class_id"]
+    # The class has no account now, and the name is free.
     heir = Person(site).enter("Leaving")
     assert heir.classes() == {}
     assert heir.ask(f"/classes/{made['class_id']}/account", "POST", made["token"]).status_code == 200

@@ -5,8 +5,10 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from msgspec import json
 
 from engine.model.outcomes import Refused
+from webapp.classroom.events import ClassNamed, LinkReplaced
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.database import Database
 from webapp.store.log_store import ClassEntry, ClassRow
@@ -108,16 +110,13 @@ def test_only_one_of_two_people_can_use_an_invitation(tmp_path: Path, database: 
 
 def test_a_class_has_one_account_until_it_is_deleted(store: AccountStore, database: Database) -> None:
     classes = SqlClassStore(SqlLogStore(database))
-    for class_id, events in (("x", ["owner", "assistant", "owner"]), ("y", [])):
+    for class_id, replaced in (("x", 2), ("y", 0)):
         classes.create_class(ClassRow(class_id, class_id * 6))
         classes.claim(class_id)
-        revocations = [f'{{"type":"links_revoked","link":"{link}"}}' for link in events]
-        stored_events = [
-            '{"type":"class_opened","title":"{\\"type\\":\\"links_revoked\\",\\"link\\":\\"owner\\"}","room":"r"}',
-            *revocations,
-        ]
+        events = [ClassNamed('{"type":"link_replaced"}'), *[LinkReplaced()] * replaced]
+        stored_events = [json.encode(event).decode() for event in events]
         classes.append_to_class(
-            class_id, [ClassEntry(n, n, "owner", "r", 0, one) for n, one in enumerate(stored_events, 1)]
+            class_id, [ClassEntry(n, n, "teacher", "r", 0, one) for n, one in enumerate(stored_events, 1)]
         )
     store.add_account(ADA, "ada")
     store.add_account(GRACE, "grace")

@@ -85,6 +85,4 @@ def test_a_code_finds_its_class_and_lets_you_join_only_that_one(server: Server) 
     ):
         answer = call(server, "POST", path, body)
         assert (answer.status, answer.error["code"], answer.error["field"]) == (404, "unknown_code", "code"), path
-    assert (
-        len(json.loads(call(server, "GET", f"classes/{one.id}/report.json", token=one.token).content)["members"]) == 1
-    )
+    assert len(one.ask("GET", "results")["students"]) == 1

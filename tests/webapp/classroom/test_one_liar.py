@@ -5,12 +5,10 @@ from itertools import permutations, product
 
 import pytest
 
-from webapp.classroom.activities.activity import GROUP_SIZE
-from webapp.classroom.activities.be_the_node import MESSAGES, NODES, BeTheNode
-from webapp.classroom.commands import AnswerMessage
-from webapp.classroom.events import ActivityAdvanced, ActivityEvent, Reply
+from webapp.classroom.be_the_node import MESSAGES, NODES, BeTheNode
+from webapp.classroom.events import ActivityAdvanced, GroupJoined, MessageAnswered, Reply
 
-SIZES = range(1, GROUP_SIZE + 1)
+SIZES = range(1, len(NODES) + 1)
 WRITES: tuple[Reply, ...] = ("correct", "skip_write", "silent")
 READS: tuple[Reply, ...] = ("correct", "hide_record", "silent")
 
@@ -18,24 +16,24 @@ READS: tuple[Reply, ...] = ("correct", "hide_record", "silent")
 def is_stale(size: int, liar: str, lies: Mapping[int, Reply], orders: Mapping[int, Iterable[str]]) -> bool:
     """Play all messages. The students are named like their nodes, and tap from n1 up unless a step has an order."""
     students = NODES[:size]
-    game = BeTheNode("quick")
+    game = BeTheNode()
 
-    def record(events: Iterable[ActivityEvent]) -> None:
+    def record(events: Iterable[ActivityAdvanced | GroupJoined | MessageAnswered]) -> None:
         for event in events:
             game.apply(event)
 
-    record(game.assign_groups(students))
+    record(game.due(students))
     for step, message in MESSAGES.items():
         record([ActivityAdvanced()])
         for node in orders.get(step, students):
             if node not in message.lost:
                 reply = lies.get(step, "correct") if node == liar else "correct"
-                record(game.decide(node, AnswerMessage(step, reply)))
+                record(game.answer(node, step, reply))
                 # The server runs the cluster after each tap.
-                game.status(1)
+                game.view()
         record(game.due(()))
     record([ActivityAdvanced()])
-    return game.status(1) == "stale"
+    return game.view().groups == ("stale",)
 
 
 def is_promised(liar: str, write: Reply, read: Reply) -> bool:

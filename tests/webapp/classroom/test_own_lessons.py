@@ -1,18 +1,18 @@
-"""A teacher's own lesson in a plan: in class, as homework, and as an attack."""
+"""A teacher's own lesson in a chapter: live, in an assignment, and as an attack."""
 
 import re
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 from lxml import html
 
-from tests.support.classroom import Person, call, plan_of, post, start
-from tests.support.homework import Course, log_proof
+from tests.support.assignments import Assigned, log_proof
+from tests.support.classroom import call, chapter_of, new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
-from webapp.classroom.own_lessons import OWN_LESSONS_MAX, CheckLesson, parsed
+from webapp.classroom.checking import OWN_LESSONS_MAX
+from webapp.classroom.own_lessons import CheckLesson, parsed
 from webapp.lessons.lesson import HTML_MAX, LessonFiles, cue_us
 from webapp.lessons.rendering import render
 
@@ -43,6 +43,10 @@ def test_the_example_in_the_guide_has_no_problems() -> None:
         ("<script>alert(1)</script>", "can't contain <script>"),
         ('<svg xmlns="http://www.w3.org/2000/svg"/>', "can't contain"),
         ('<p style="color: red">x</p>', "can't have the attribute style"),
+        ('<p onclick="alert(1)">x</p>', "can't have the attribute onclick"),
+        ('<p id="boot">x</p>', "can't have the attribute id"),
+        ('<iframe src="/"/>', "can't contain <iframe>"),
+        ('<p><a href="&#9;javascript:alert(1)">x</a></p>', "a link must start"),
         ('<p class="button">x</p>', "class must be"),
         ('<p><a href="javascript:alert(1)">x</a></p>', "a link must start"),
         ('<img alt="x" src="https://example.org/x.png"/>', "src must be a data: URL"),
@@ -64,6 +68,7 @@ def test_text_never_becomes_markup() -> None:
     attack = "&lt;script&gt;alert(1)&lt;/script&gt;"
     prose = with_markup(
         f"<p>{attack} &amp; {{{{ config }}}}</p><p><![CDATA[<script>alert(1)</script>]]></p>"
+        "<!--><script>alert(1)</script>--><?x ><script>alert(1)</script>?>"
         f'<p><a href="/&lt;!--&quot;&gt;{attack}--&gt;">x</a></p>'
         f'<figure><img alt="&quot;&gt;{attack}" src="{PICTURE}"/><figcaption>x</figcaption></figure>'
     )
@@ -74,9 +79,18 @@ def test_text_never_becomes_markup() -> None:
     assert "<script>alert(1)</script> & {{ config }}" in page.text_content()
 
 
-def test_bombs_are_refused() -> None:
+def test_bombs_and_access_to_the_server_are_refused() -> None:
     entities = "".join(f'<!ENTITY e{n + 1} "{f"&e{n};" * 10}">' for n in range(9))
     assert not checked(f'<!DOCTYPE article [<!ENTITY e0 "x">{entities}]>' + with_markup("<p>&e9;</p>"))["lesson"]
+    external = '<!DOCTYPE article [<!ENTITY x SYSTEM "file:///etc/hostname">]>'
+    assert not checked(external + with_markup("<p>&x;</p>"))["lesson"]
+    merges = "".join(f"a{n + 1}: &a{n + 1} {{<<: [{', '.join([f'*a{n}'] * 9)}]}}\n" for n in range(10))
+    for hostile in (
+        f"a0: &a0 {{x: 1}}\n{merges}{EXPERIMENT}",
+        f"{EXPERIMENT}x: !!python/object/apply:os.getpid []\n",
+        "scenario: /etc/hostname\nsteps: []",
+    ):
+        assert not checked(experiment=hostile)["lesson"]
     aliases = f"[&long {'n' * 60}{', *long' * 2_000}]"
     assert "too large" in checked(experiment=EXPERIMENT.replace("[n1, n2, n3]", aliases))["problems"][0].reason
 
@@ -89,48 +103,45 @@ def test_showing_a_lesson_never_needs_its_run() -> None:
 
 @pytest.mark.long
 def test_the_server_survives_endless_runs_and_deep_nesting(server: Server) -> None:
+    known = new_class(server)
     busy = EXPERIMENT.replace("{type: crash, node: n1}", "{type: workload, rate: 1000}")
-    answer = post(server, "plan/lesson", FILES | {"yaml": busy.replace("lasts_ms: 5", "lasts_ms: 600000")})
+    answer = known.ask("POST", "lesson", FILES | {"yaml": busy.replace("lasts_ms: 5", "lasts_ms: 600000")})
     assert "This run is too long" in answer["problems"][0]["reason"]
-    assert not post(server, "plan/lesson", FILES | {"yaml": "[" * 15_000 + "]" * 15_000}).get("lesson")
-    assert post(server, "plan/lesson", FILES)["lesson"]
+    assert not known.ask("POST", "lesson", FILES | {"yaml": "[" * 15_000 + "]" * 15_000}).get("lesson")
+    assert known.ask("POST", "lesson", FILES)["lesson"]
 
 
-def test_a_plan_with_a_bad_lesson_is_refused(server: Server) -> None:
+def test_a_chapter_with_a_bad_lesson_is_refused(server: Server) -> None:
+    known = new_class(server)
     hostile = FILES | {"html": with_markup("<script/>")}
-    (problem,) = post(server, "plan/lesson", hostile)["problems"]
+    (problem,) = known.ask("POST", "lesson", hostile)["problems"]
     assert (problem["file"], problem["line"]) == (".html", 17)
     for items, code in (
         ([ITEM | {"files": hostile}], "broken_lesson"),
         ([ITEM | {"files": FILES | {"html": " " * (HTML_MAX + 1)}}], "invalid"),
         ([ITEM] * (OWN_LESSONS_MAX + 1), "too_many_lessons"),
     ):
-        assert post(server, "classes", {"title": "x", "plan": plan_of(*items)})["error"]["code"] == code
+        assert known.call("POST", "chapters", chapter_of(*items)).error["code"] == code
 
 
-def test_it_works_in_class_until_the_class_is_deleted(server: Server, person: Callable[..., Person]) -> None:
-    known = start(server, plan=plan_of(ITEM))
-    teacher = person(known.token)
-    teacher.does("go_to_item", place=0)
-    teacher.until(lambda: teacher.view["slug"])
-    slug = teacher.view["slug"]
-    assert "A majority is enough" in call(server, "GET", f"class/{known.id}/lesson/{slug}").text
-    assert all(slug not in call(server, "GET", path).text for path in ("course", "plan"))
-    assert call(server, "GET", f"lessons/{slug}").status == 200
-    assert call(server, "GET", f"lessons/{slug[:-16]}{'0' * 16}").status == 404
-    call(server, "DELETE", f"classes/{known.id}", token=known.token)
-    assert call(server, "GET", f"lessons/{slug}").status == 404
-
-
-def test_homework_judges_its_puzzle_and_without_one_it_is_ungraded(server: Server) -> None:
-    course = Course(server, [ITEM | {"has_puzzle": False}, ITEM | {"files": SHORT}])
-    token = course.known.join("Ada")
-    mine, short = course.ask("GET", "homework", token=token)["homework"][0]["items"]
-    assert (mine["is_graded"], short["is_task"], "files" in mine["item"]) == (True, False, False)
-    assert call(server, "GET", short["path"]).status == 200
-    lesson = parsed(mine["item"]["slug"], LessonFiles(**FILES))
+def test_it_works_live_and_in_an_assignment_until_the_class_is_deleted(server: Server) -> None:
+    work = Assigned(server, [ITEM | {"has_puzzle": False}, ITEM | {"files": SHORT}])
+    known, token = work.known, work.known.join("Ada")
+    mine, short = known.ask("GET", "assignments", token=token)["assignments"][0]["items"]
+    assert (mine["is_graded"], short["is_graded"]) == (True, False)
+    slug = mine["path"].removeprefix("lessons/")
+    lesson = parsed(slug, LessonFiles(**FILES))
     puzzle, opening = lesson.experiment.puzzle, lesson.opening("puzzle", show=False)
     steps = [(cue_us(puzzle, 0, cue), cue.command) for cue in puzzle.steps[0].script]
-    assert course.hand_in(token, 0, log_proof(opening, steps[1:]))["result"]["word"] == "wrong"
-    assert course.hand_in(token, 0, log_proof(opening, steps))["result"]["points"] == 1
-    assert course.hand_in(token, 1, log_proof(opening, steps))["error"]["code"] == "wrong_proof"
+    assert work.hand_in(token, mine["key"], log_proof(opening, steps[1:]))["result"] is None
+    assert work.hand_in(token, mine["key"], log_proof(opening, steps))["result"]["points"] == 1
+    assert work.hand_in(token, short["key"], log_proof(opening, steps))["error"]["code"] == "wrong_proof"
+
+    known.do("go_to_item", chapter="c1", place=0, step="puzzle")
+    assert known.ask("POST", f"solutions/{mine['key']}", {"proof": log_proof(opening, steps)}, token) == {"won": True}
+    assert "A majority is enough" in call(server, "GET", f"class/{known.id}/live/{slug}").text
+    assert all(slug not in call(server, "GET", path).text for path in ("course", f"teach/{known.id}/chapter"))
+    assert call(server, "GET", f"lessons/{slug}").status == 200
+    assert call(server, "GET", f"lessons/{slug[:-16]}{'0' * 16}").status == 404
+    known.call("DELETE")
+    assert call(server, "GET", f"lessons/{slug}").status == 404

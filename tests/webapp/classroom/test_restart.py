@@ -59,6 +59,7 @@ def timing(server: Server) -> Iterator[Took]:
 def test_the_copies_of_a_large_class_are_soon_back_and_the_teacher_does_not_wait(tmp_path: Path) -> None:
     with Server(tmp_path) as server, ExitStack() as connections:
         made = new_class(server)
+        made.go_live()
         with Person(server, made.token) as teacher:
             teacher.join(teacher.view["stage"])
             stage = teacher.enter("unpack", packed=demo())["room"]

@@ -1,8 +1,5 @@
 """Typed text can't imitate other text, and a token only opens what it was made for."""
 
-from collections.abc import Iterator
-from pathlib import Path
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -10,21 +7,14 @@ from itsdangerous import URLSafeSerializer
 
 from engine.model.commands import Write
 from engine.model.outcomes import Refused
-from tests.support.school import School
+from tests.support.school import Hall
 from webapp.classroom import admission
 from webapp.classroom import commands as c
 from webapp.classroom.access import TOKEN_MAX, Access, Tokens
-from webapp.classroom.commands import COMMENT_MAX, NAME_MAX
-from webapp.i18n.text_validation import MARKS_MAX, line, lookalike_key, name
+from webapp.classroom.commands import NAME_MAX, QUESTION_MAX
+from webapp.i18n.text_validation import MARKS_MAX, line, name
 from webapp.rooms.requests import Rename, SendCommand
 from webapp.server.requests import parse
-
-
-@pytest.fixture
-def school(tmp_path: Path) -> Iterator[School]:
-    school = School(tmp_path)
-    yield school
-    school.close()
 
 
 @pytest.mark.parametrize(
@@ -86,29 +76,25 @@ def test_names_with_hidden_characters_are_refused(typed: str, code: str) -> None
     assert (refused.value.code, refused.value.field) == (code, "name")
 
 
-@pytest.mark.parametrize("typed", ["ANNA", "anna", "Аnnа", "ΑΝΝΑ", "АNNА", "Ａnna", "ａｎｎａ", " Anna "])
-def test_a_name_that_looks_like_another_is_taken(school: School, typed: str) -> None:
-    class_id, owner, code = school.open()
-    access = school.classes.access(school.classes.join(code, "Anna")[1])
-    with pytest.raises(Refused, match="name_taken"):
-        school.classes.join(code, typed)
-    school.classes.join(code, "Ben")
-    with pytest.raises(Refused, match="name_taken"):
-        school.classes.do(owner, c.RenameMember("m2", typed))
-    # Anna herself may use another spelling.
-    school.classes.do(access, c.ChangeName(typed))
-    assert lookalike_key(school.classes.state(class_id).members["m1"].name) == lookalike_key("Anna")
+def test_a_name_that_looks_like_another_is_taken(hall: Hall) -> None:
+    hall.join("Anna")
+    hall.join("Ben")
+    for typed in ("ANNA", "anna", "Аnnа", "ΑΝΝΑ", "АNNА", "Ａnna", "ａｎｎａ", " Anna "):
+        with pytest.raises(Refused, match="name_taken"):
+            hall.join(typed)
+        assert hall.refused(hall.teacher, c.EditMember("m2", typed, "")) == "name_taken"
+        # Anna herself may have another spelling.
+        hall.teach(c.EditMember("m1", typed, ""))
 
 
-def test_names_that_look_different_are_free(school: School) -> None:
-    _, _, code = school.open()
+def test_names_that_look_different_are_free(hall: Hall) -> None:
     for one in ("Jose", "José", "Anna", "Anne", "Eli", "Ell", "Иван", "Ivan", "Νίκος", "Nikos", "10", "IO"):
-        school.classes.join(code, one)
+        hall.join(one)
 
 
 @given(st.text(max_size=60))
 def test_normalizing_a_text_twice_changes_nothing(typed: str) -> None:
-    for clean in (lambda text: name(text, NAME_MAX), lambda text: line(text, "text", COMMENT_MAX)):
+    for clean in (lambda text: name(text, NAME_MAX), lambda text: line(text, "text", QUESTION_MAX)):
         try:
             shown = clean(typed)
         except Refused:
@@ -116,17 +102,6 @@ def test_normalizing_a_text_twice_changes_nothing(typed: str) -> None:
         assert shown == clean(shown)
         assert shown.strip() == shown != ""
         assert shown.isprintable()
-
-
-def test_questions_can_have_symbols_and_are_on_one_line(school: School) -> None:
-    class_id, owner, _ = school.open()
-    school.classes.do(owner, c.AskQuestion("Is w + r > n?\nWhy? <script>alert(1)</script>", ("yes ✓", "no ❤️", "{x}")))
-    poll = school.classes.state(class_id).poll
-    assert poll is not None
-    assert poll.asked.question == "Is w + r > n? Why? <script>alert(1)</script>"
-    assert poll.asked.choices == ("yes ✓", "no ❤️", "{x}")
-    with pytest.raises(Refused, match="same_choices"):
-        school.classes.do(owner, c.AskQuestion("Which?", ("a b", "A  B")))
 
 
 def test_no_text_of_a_request_can_have_hidden_characters() -> None:
@@ -159,34 +134,34 @@ def test_codes_can_be_typed_in_any_usual_way() -> None:
     assert admission.as_typed("C'; DROP TABLE classes") == "CDROPTABLECLASSES"
 
 
-def test_an_invalid_code_opens_nothing(school: School) -> None:
-    _, _, code = school.open()
-    assert school.classes.by_code(code.lower())
+def test_an_invalid_code_opens_nothing(hall: Hall) -> None:
+    code = hall.code
+    assert hall.classes.by_code(code.lower())
     for typed in ("", code[:-1], code + "C", "%", "' OR 1=1 --", "\u0000", "Ｃ" * 6, "x" * 10_000):
         with pytest.raises(Refused, match="unknown_code"):
-            school.classes.join(typed, "Anna")
+            hall.classes.by_code(typed)
 
 
-def accesses(school: School) -> list[Access]:
+def accesses(hall: Hall) -> list[Access]:
     """One valid access of each kind."""
-    class_id, owner, code = school.open()
-    student = school.classes.access(school.classes.join(code, "Anna")[1])
-    return [owner, Access(class_id, "assistant"), Access(class_id, "viewer"), student]
+    class_id, teacher, _ = hall.open()
+    student = hall.classes.access(hall.classes.join(class_id, admission.JoinRequest("Anna")))
+    return [teacher, Access(class_id, "viewer"), student]
 
 
-def test_tokens_give_the_access_they_were_made_for(school: School) -> None:
-    for access in accesses(school):
-        token = school.classes.tokens.sign(access)
+def test_tokens_give_the_access_they_were_made_for(hall: Hall) -> None:
+    for access in accesses(hall):
+        token = hall.classes.tokens.sign(access)
         assert len(token) <= TOKEN_MAX
-        assert school.classes.access(token) == access
+        assert hall.classes.access(token) == access
         # Tokens still work after a restart.
-        assert school.restart().access(token) == access
+        assert hall.restart().access(token) == access
 
 
-def test_a_changed_token_is_invalid(school: School) -> None:
-    others = [school.classes.tokens.sign(access) for access in accesses(school)]
-    for access in accesses(school):
-        token = school.classes.tokens.sign(access)
+def test_a_changed_token_is_invalid(hall: Hall) -> None:
+    others = [hall.classes.tokens.sign(access) for access in accesses(hall)]
+    for access in accesses(hall):
+        token = hall.classes.tokens.sign(access)
         forged = [token[:length] for length in range(len(token))]
         forged += [token + "A", token * 2, token.swapcase(), token[::-1], f" {token}", token.replace(".", "", 1)]
         # Skip the signature's last letter, because some of its bits don't matter.
@@ -198,7 +173,7 @@ def test_a_changed_token_is_invalid(school: School) -> None:
             forged += [f"{payload}.{token.partition('.')[2]}", f"{token.partition('.')[0]}.{signature}"]
         for one in forged:
             with pytest.raises(Refused, match="bad_token"):
-                school.classes.access(one)
+                hall.classes.access(one)
 
 
 @given(st.one_of(st.text(max_size=200), st.binary(max_size=100).map(lambda some: some.decode("latin-1"))))
@@ -207,41 +182,22 @@ def test_garbage_is_not_a_token(text: str) -> None:
         Tokens(b"s" * 32).read(text)
 
 
-def test_tokens_with_another_secret_or_purpose_are_invalid(school: School) -> None:
-    for access in accesses(school):
+def test_tokens_with_another_secret_or_purpose_are_invalid(hall: Hall) -> None:
+    for access in accesses(hall):
         with pytest.raises(Refused, match="bad_token"):
-            school.classes.access(Tokens(b"another site's secret").sign(access))
-    secret = school.classes.store.secret("class tokens")
-    assert secret != school.classes.store.secret("something else")
+            hall.classes.access(Tokens(b"another site's secret").sign(access))
+    secret = hall.classes.store.secret("class tokens")
+    assert secret != hall.classes.store.secret("something else")
     assert len(secret) == 32
-    for salt, payload in (("other", [access.class_id, "o", 0]), ("class", "o"), ("class", [access.class_id, "x", 0])):
+    for salt, payload in (("other", [access.class_id, "t", 0]), ("class", "o"), ("class", [access.class_id, "x", 0])):
         with pytest.raises(Refused, match="bad_token"):
-            school.classes.access(str(URLSafeSerializer(secret, salt=salt).dumps(payload)))
+            hall.classes.access(str(URLSafeSerializer(secret, salt=salt).dumps(payload)))
 
 
-def test_revoking_a_link_does_not_affect_other_links(school: School) -> None:
-    owner, assistant, viewer, student = accesses(school)
-    tokens = {access.role: school.classes.tokens.sign(access) for access in (owner, assistant, viewer, student)}
-    fresh = school.classes.do(owner, c.Revoke("viewer"))
-    assert fresh is not None
-    assert school.classes.access(fresh).role == "viewer"
-    for restart in (False, True):
-        classes = school.restart() if restart else school.classes
-        with pytest.raises(Refused, match="revoked"):
-            classes.access(tokens["viewer"])
-        for role in ("owner", "assistant", "student"):
-            assert classes.access(tokens[role]).role == role
-    fresh = school.classes.do(owner, c.Revoke("owner"))
-    assert fresh is not None
-    with pytest.raises(Refused, match="revoked"):
-        school.classes.access(tokens["owner"])
-    assert school.classes.access(fresh).role == "owner"
-
-
-def test_tokens_for_a_deleted_class_open_nothing(school: School) -> None:
-    every = accesses(school)
-    school.classes.delete(every[0].class_id)
-    for classes in (school.classes, school.restart()):
+def test_tokens_for_a_deleted_class_open_nothing(hall: Hall) -> None:
+    every = accesses(hall)
+    hall.classes.delete(every[0].class_id)
+    for classes in (hall.classes, hall.restart()):
         for access in every:
             with pytest.raises(Refused, match="unknown_class"):
                 classes.access(classes.tokens.sign(access))

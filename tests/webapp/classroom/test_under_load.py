@@ -14,7 +14,7 @@ import psutil
 import pytest
 
 from engine import ENGINE_VERSION
-from tests.support.classroom import Class, Person, call, new_class, post
+from tests.support.classroom import Person, call, new_class, post
 from tests.support.clients import Raw
 from tests.support.http_client import fetch
 from tests.support.jobs import wait_until
@@ -36,6 +36,7 @@ def server(tmp_path: Path) -> Iterator[Server]:
 def test_a_class_goes_on_next_to_busy_rooms_and_endless_links(server: Server, person: Callable[..., Person]) -> None:
     endless = pack(RoomRow("", ENGINE_VERSION, "five-masters", 1, 10**12), [Entry(1, 0, "", json.dumps(WORKLOAD))])
     one = new_class(server)
+    one.go_live()
     teacher, student = person(one.token), person(one.join("Anna"))
     stage = teacher.view["stage"]
     with contextlib.ExitStack() as attackers:
@@ -55,30 +56,30 @@ def test_a_class_goes_on_next_to_busy_rooms_and_endless_links(server: Server, pe
         assert call(server, "GET", f"r/{stage}/history", token=one.token).status == 200
 
 
-def test_a_new_code_stops_bots_at_the_address_of_the_class(server: Server, person: Callable[..., Person]) -> None:
+def test_a_teacher_stops_bots_at_the_address_of_the_class(server: Server, person: Callable[..., Person]) -> None:
     one, answers, is_over = new_class(server), Counter[str](), threading.Event()
     teacher = person(one.token)
-    person(one.join("Anna"))
+    one.join("Anna")
 
     def bot(number: int) -> None:
         for attempt in count():
             answer = post(server, f"classes/{one.id}/members", {"code": one.code, "name": f"Bot {number} {attempt}"})
-            answers[answer["error"]["code"] if "error" in answer else "joined"] += 1
+            answers["waiting" if "ticket" in answer else "joined"] += 1
             if is_over.is_set():
                 return
 
     with ThreadPoolExecutor() as threads:
         bots = [threads.submit(bot, number) for number in range(4)]
         try:
-            teacher.until(lambda: len(teacher.rows) > 20)
-            teacher.does("replace_code", first=teacher.rows[1]["id"])
-            teacher.until(lambda: teacher.view["code"] != one.code)
-            wait_until(lambda: answers["old_code"] > 100)
-            assert post(server, "classes/find", {"code": teacher.view["code"]})["class_id"] == one.id
-            person(Class(server, one.id, teacher.view["code"], one.token).join("Ben"))
-            teacher.until(
-                lambda: {(row["name"], row["here"]) for row in teacher.rows} == {("Anna", True), ("Ben", True)}
-            )
+            teacher.until(lambda: teacher.view["members"] > 20)
+            teacher.does("set_door", door="ask")
+            teacher.does("remove_members", members=[row["id"] for row in one.ask("GET", "results")["students"][1:]])
+            wait_until(lambda: answers["waiting"] > 20)
+            form = {"code": one.code, "name": "Ben"}
+            wait = one.ask("POST", "members", form)
+            teacher.does("admit", numbers=[wait["number"]])
+            person(one.ask("POST", "members", form | {"ticket": wait["ticket"]})["token"])
+            assert [row["name"] for row in one.ask("GET", "results")["students"]] == ["Anna", "Ben"]
         finally:
             is_over.set()
     assert [each.exception() for each in bots] == [None] * len(bots)
@@ -90,6 +91,7 @@ def test_visitors_leave_no_greenlets_files_or_threads_behind(server: Server) -> 
 
     def visit(students: int) -> None:
         one = new_class(server)
+        one.go_live()
         with Person(server, one.token) as teacher:
             teacher.mode("solo")
             for number in range(students):

@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from engine import ENGINE_VERSION
-from webapp.classroom.events import ClassOpened, MemberJoined
+from webapp.classroom.events import ClassNamed, MemberJoined, StageChanged
 from webapp.cli import main
 from webapp.store.log_store import ClassEntry, ClassRow, Entry, RoomRow
 from webapp.store.opening import open_file
@@ -32,11 +32,11 @@ class StoredSite:
         self.classes.create_class(ClassRow("klas", "ABC234"))
         self.classes.claim("klas")
         self.logs.create(_room("stage", realm="klas"))
-        entries = [ClassOpened("Quorums", "stage"), MemberJoined("m1", "Zwaantje")]
+        entries = [ClassNamed("Quorums"), StageChanged("stage"), MemberJoined("m1", "Zwaantje")]
         self.classes.append_to_class(
             "klas",
             [
-                ClassEntry(seq, 1_000_000, "owner", "stage", 0, msgspec.json.encode(event).decode())
+                ClassEntry(seq, 1_000_000, "teacher", "stage", 0, msgspec.json.encode(event).decode())
                 for seq, event in enumerate(entries, 1)
             ],
         )
@@ -90,7 +90,7 @@ def test_classes_are_listed_and_shown_without_names(stored: StoredSite, command:
     assert [(one["id"], one["code"], one["rooms"], one["runs"]) for one in listed] == [("klas", "ABC234", 1, 0)]
     assert "klas" in command("classes", "list").output
     shown = json.loads(command("classes", "show", "klas", "--json").output)
-    assert (shown["title"], shown["members"], shown["events"]) == ("Quorums", 1, 2)
+    assert (shown["title"], shown["members"], shown["events"]) == ("Quorums", 1, 3)
     assert "Zwaantje" not in command("classes", "show", "klas").output
 
 

@@ -93,7 +93,7 @@ def test_every_code_is_in_the_template_once_and_plurals_are_one_message() -> Non
     # Here, "one" is a setting's value and not a plural form.
     assert "setting.read_from.one" in found
     assert (found["cost.trips"].text, found["cost.trips"].plural) == ("1 round trip", "{count} round trips")
-    assert (found["activity.node.needs"].text, found["activity.node.needs"].plural) == ("needs {count} more",) * 2
+    assert (found["activity.needs"].text, found["activity.needs"].plural) == ("needs {count} more",) * 2
     assert found["scenario.overlap.claim"].where == "engine/scenarios"
 
 

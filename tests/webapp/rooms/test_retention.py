@@ -9,7 +9,9 @@ import pytest
 from engine.model.commands import Crash
 from engine.model.outcomes import Refused
 from tests.support.school import School
-from webapp.classroom.views import retention_rule
+from webapp.classroom import views as class_views
+from webapp.classroom.admission import JoinRequest
+from webapp.classroom.chapters import Chapter
 from webapp.rooms.ownership import UNLOAD_AFTER_S
 from webapp.rooms.views import ROOMS_AT_ONCE, retention_rules
 from webapp.server.limits.retention import DAY_MS, Retention
@@ -31,7 +33,7 @@ class House:
         classes = self.school.classes
         retention = Retention(self._rest, lambda: self.now_ms)
         retention.rules += retention_rules(settings, self.site.store, self.site.rooms)
-        retention.rules.append(retention_rule(settings, classes))
+        retention.rules += class_views.retention_rules(settings, classes)
         return retention
 
     def _rest(self, _seconds: float) -> None:
@@ -42,6 +44,12 @@ class House:
         self.site.pass_time(UNLOAD_AFTER_S + 2, tick_s=1)
         self.school.classes.tick()
         self.now_ms += days * DAY_MS
+
+    def new_class(self, *students: str) -> str:
+        row, _ = self.school.classes.create("Quorums")
+        for name in students:
+            self.school.classes.join(row.id, JoinRequest(name))
+        return row.id
 
     def has(self, room: str) -> bool:
         try:
@@ -60,7 +68,7 @@ def house(tmp_path: Path) -> Iterator[House]:
 
 def test_by_default_unused_data_is_kept_for_months(house: House) -> None:
     room = house.site.rooms.open("five-masters", 1)
-    class_id, _, _ = house.school.open()
+    class_id = house.new_class("Anna")
     house.pass_days(180)
     assert house.retention().sweep() == {}
     house.pass_days(1)
@@ -73,6 +81,20 @@ def test_by_default_unused_data_is_kept_for_months(house: House) -> None:
     assert house.retention(keep_classes_days=0).sweep() == {}
     assert house.retention().sweep() == {"classes": 1}
     assert house.school.classes.store.class_row(class_id) is None
+
+
+def test_a_class_without_students_or_its_own_chapters_is_deleted_after_a_month(house: House) -> None:
+    classes = house.school.classes
+    house.new_class()
+    prepared, token = classes.create("Next term")
+    classes.save_chapter(classes.access(token), None, Chapter(1, "Week 3", ()))
+    kept = {prepared.id, house.new_class("Anna")}
+    house.pass_days(30)
+    assert house.retention().sweep() == {}
+    house.pass_days(1)
+    assert house.retention(keep_classes_days=0).sweep() == {}
+    assert house.retention().sweep() == {"empty_classes": 1}
+    assert {row.id for row in classes.store.all_classes()} == kept
 
 
 def test_only_unused_rooms_are_deleted(house: House) -> None:
@@ -135,19 +157,18 @@ def test_recordings_have_their_own_retention_period(house: House) -> None:
 
 
 def test_an_inactive_class_is_deleted_with_all_its_data(house: House, caplog: pytest.LogCaptureFixture) -> None:
-    quiet, _, _ = house.school.open()
+    quiet = house.new_class("Anna")
     stage = house.school.classes.state(quiet).stage
-    busy, owner, code = house.school.open()
+    busy = house.new_class()
     house.pass_days(20)
     assert house.retention(keep_rooms_days=1).sweep() == {}, "its rooms are the class's"
-    house.school.classes.join(code, "Anna")
+    house.school.classes.join(busy, JoinRequest("Anna"))
     # In the school, no time has passed. So the other class is still loaded, and counts as used.
     assert house.retention(keep_classes_days=10).sweep() == {"classes": 1}
     assert not house.has(stage)
     with pytest.raises(Refused, match="unknown_class"):
         house.school.classes.state(quiet)
     assert house.school.classes.state(busy).stage
-    assert owner.class_id == busy
 
     house.pass_days(20)
     house.now_ms += 40_000 * DAY_MS

@@ -56,17 +56,21 @@ def test_a_log_from_elsewhere_names_no_member_of_the_class(site: Site) -> None:
     classes = SqlClassStore(site.store)
     for class_id in ("one", "other"):
         classes.create_class(ClassRow(class_id, class_id))
+
+    def actors(class_id: str) -> set[str]:
+        return {entry.actor for row, _, _ in classes.class_rooms(class_id) for entry in site.store.entries(row.id)}
+
     room = site.rooms.open("five-masters", 1, "one")
-    for actor in ("m1", "owner"):
+    for actor in ("m1", "teacher"):
         site.rooms.submit(room, actor, Gossip())
     packed = site.sharing.share(room, None).packed
     assert packed is not None
     unpacked = site.sharing.unpack(packed, "m2", "other")
     site.sharing.copy(room, None, "m2", "other")
     site.sharing.copy(site.sharing.copy(unpacked, None, "m2"), None, "m2", "other")
-    assert {actor for actor, _, _ in classes.command_counts("other")} == {"m2", NOBODY}
+    assert actors("other") == {"m2", NOBODY}
     site.sharing.copy(room, None, "m2", "one")
-    assert {actor for actor, _, _ in classes.command_counts("one")} == {"m1", "m2", "owner"}
+    assert actors("one") == {"m1", "m2", "teacher"}
 
 
 def long_room(site: Site) -> str:

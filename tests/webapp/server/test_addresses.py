@@ -1,11 +1,8 @@
 """What 1.0.0 had built in is still there, or leads to what has replaced it."""
 
-import json
-
-from tests.support.classroom import post
 from tests.support.http_client import fetch
 from tests.support.server import UNLIMITED, Server
-from tests.support.stability import SAMPLES, lines
+from tests.support.stability import lines
 
 SETTINGS = UNLIMITED
 
@@ -28,10 +25,3 @@ def test_every_challenge_incident_and_scenario_still_leads_to_a_page(server: Ser
             answer = fetch(server, answer.headers["Location"])
         lost += [path] * (answer.status != 200)
     assert lost == []
-
-
-def test_a_plan_with_a_removed_challenge_gets_its_lesson(server: Server) -> None:
-    item = {"kind": "challenge", "title": "Stuck on you", "slug": "sticky", "notes": "Ask why."}
-    plan = json.loads((SAMPLES / "plan.json").read_bytes()) | {"items": [item]}
-    (item,) = post(server, "plan/check", plan)["items"]
-    assert (item["kind"], item["slug"], item["notes"]) == ("lesson", "sessions", "Ask why.")

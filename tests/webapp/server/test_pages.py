@@ -64,12 +64,13 @@ def test_all_pages_have_the_same_navigation_and_mark_their_place_in_it(server: S
     for current, paths in {
         "Course": ["/lessons/five-masters"],
         "Sandbox": ["/scenario/overlap", "/run", f"/r/{client().open()}"],
-        "Teach": ["/plan", *(f"/teach/{class_id}{rest}" for rest in ("", "/report", "/lesson/five-masters"))],
+        "Teach": [f"/teach/{class_id}", f"/teach/{class_id}/chapter"],
         "": ["/", "/privacy", "/nonsense", f"/class/{class_id}"],
     }.items():
         for path in paths:
             assert navigation(server, path) == (usual, {current} - {""}), path
-    for path in ("/embed", "/embed?speed=0", "/embed/lessons/five-masters", f"/class/{class_id}/board"):
+    live = (f"/teach/{class_id}/live", f"/class/{class_id}/live", f"/class/{class_id}/projector")
+    for path in ("/embed", "/embed?speed=0", "/embed/lessons/five-masters", *live):
         assert navigation(server, path) == ([], set()), path
 
 
@@ -112,7 +113,7 @@ def test_the_privacy_page_fits_the_settings(tmp_path: Path) -> None:
     assert "account" not in notice
     assert "in front of this one" not in notice
     notice = text(keep_classes_days=0, accounts="password", proxies=1, contact="office@school.example")
-    assert "A class stays until its owner" in notice
+    assert "A class stays until a teacher" in notice
     assert "a hash of its password" in notice
     assert "in front of this one" in notice
     assert 'href="mailto:office@school.example"' in notice
@@ -218,7 +219,7 @@ def test_the_font_is_preloaded_and_all_its_files_are_served(server: Server) -> N
 def test_a_page_has_the_words_of_its_lazy_parts_but_not_those_of_other_pages(server: Server) -> None:
     words = words_in(server, "/sandbox")
     assert {"staleness.stopped", "note.setting"} <= words.keys()
-    assert not {"question.again", "privacy.title", "essay.again"} & words.keys()
+    assert not {"hand_in.late", "privacy.title", "essay.again"} & words.keys()
 
 
 def test_pages_have_the_words_of_all_sentences_that_the_server_picks(server: Server) -> None:

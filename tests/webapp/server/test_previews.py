@@ -72,7 +72,7 @@ def test_each_page_in_the_sitemap_has_its_own_preview(site: Site) -> None:
 @pytest.mark.parametrize(
     "path",
     [
-        *("/run", "/scenario/overlap", "/embed", "/embed/lessons/five-masters", "/teach", "/join", "/plan"),
+        *("/run", "/scenario/overlap", "/embed", "/embed/lessons/five-masters", "/teach", "/join"),
         *("/challenges/none", "/course/none"),
     ],
 )

@@ -1,7 +1,7 @@
 """What the store guarantees on SQLite and on PostgreSQL."""
 
 import pytest
-from sqlalchemy import insert, text
+from sqlalchemy import insert, select, text
 
 from tests.support.store import Empty, class_entry, entry, room
 from webapp.store.backup import NotEmpty, read_backup, write_backup
@@ -9,7 +9,7 @@ from webapp.store.database import Database
 from webapp.store.log_store import ClassRow, CodeTaken, SeqTaken, StoreFailed
 from webapp.store.schema import ensure_tables
 from webapp.store.sql_store import Extent, SqlClassStore, SqlLogStore
-from webapp.store.tables import BACKED_UP, account_classes, accounts, rooms
+from webapp.store.tables import BACKED_UP, account_classes, accounts, class_replays, replaced_codes, rooms
 
 DAY_MS = 86_400_000
 
@@ -181,15 +181,12 @@ def test_a_class_and_its_code(classes: SqlClassStore, logs: SqlLogStore, databas
     with pytest.raises(SeqTaken):
         classes.append_to_class("c", [class_entry(3)])
     assert (classes.lost(["c"]), other.lost(["c"])) == ({"c"}, set())
-    other.append_to_class("c", [class_entry(3)], new_code="NEW")
-    assert classes.class_by_code("CODE") is None
-    assert classes.class_by_replaced_code("CODE") == classes.class_by_code("NEW") == classes.class_row("c")
-    other.append_to_class("c", [class_entry(4)], free_code=True)
+    other.append_to_class("c", [class_entry(3)])
+    assert classes.class_entries("c") == [class_entry(1), class_entry(2, 9), class_entry(3)]
     assert classes.class_by_code("NEW") is None
-    assert classes.class_entries("c") == [class_entry(1), class_entry(2, 9), class_entry(3), class_entry(4)]
-    classes.create_class(ClassRow("d", "CODE"))
+    classes.create_class(ClassRow("d", "NEW"))
     assert [row.id for row in classes.all_classes()] == ["c", "d"]
-    assert classes.class_by_code("CODE") == classes.class_row("d") == ClassRow("d", "CODE", logs.created_at())
+    assert classes.class_by_code("NEW") == classes.class_row("d") == ClassRow("d", "NEW", logs.created_at())
 
 
 def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, clock: Clock) -> None:
@@ -200,30 +197,25 @@ def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, cl
         branch = room(f"{name}-copy", realm=name, root=f"{name}-stage", parent=f"{name}-stage", forked_us=0)
         logs.create(branch, [entry(1, actor="m1"), entry(2, actor="m1")])
         logs.create(room(f"{name}-recording", realm=name, is_recording=True), [entry(1, "heal")])
-        classes.store_replay(f"{name}-run", name, '{"moments":[]}')
+        # As in a class of version 1.0.
+        logs.database.execute(insert(class_replays).values({"id": name, "class": name, "outline": "", "created_ns": 0}))
+        logs.database.execute(insert(replaced_codes).values({"code": name, "class": name}))
         classes.claim(name)
         classes.append_to_class(name, [class_entry(1, 70), class_entry(2, 90)])
     with logs.database.connect() as connection:
         account = {"id": "a1", "name": "Ada", "name_folded": "ada", "created_ms": 0}
         connection.execute(insert(accounts), account)
         connection.execute(insert(account_classes), [{"account": "a1", "class": name} for name in ("kept", "c")])
-    # The copy's first entry is also in the original, and counts only once.
-    assert classes.command_counts("c") == [("m1", "gossip", 2), ("t", "crash", 1)]
     assert classes.class_extent("c") == Extent(70, 90, logs.now_ms(), rooms=2, runs=1)
     assert [length for _, _, length in classes.class_rooms("c")] == [2, 2, 1]
-    assert (classes.class_replay("c-run"), classes.class_replays("c")) == (
-        '{"moments":[]}',
-        [("c-run", '{"moments":[]}')],
-    )
-    classes.append_to_class("c", [class_entry(3, 90)], new_code="NEW")
     secret = classes.secret("class tokens")
     classes.delete_class("c")
-    assert classes.class_by_replaced_code("CODE1") is None
     classes.delete_class("nowhere")
     assert classes.class_row("c") is None
-    assert (classes.class_rooms("c"), classes.class_replays("c"), classes.class_entries("c")) == ([], [], [])
+    assert (classes.class_rooms("c"), classes.class_entries("c")) == ([], [])
     assert [each.row.realm for each in logs.all_rooms()] == ["kept"] * 3
-    assert classes.command_counts("kept") == [("m1", "gossip", 2), ("t", "crash", 1)]
+    for table in (account_classes, class_replays, replaced_codes):
+        assert logs.database.fetch_column(select(table.c["class"])) == ["kept"]
     assert (len(secret), classes.secret("class tokens"), classes.secret("other") != secret) == (32, secret, True)
 
 

@@ -204,13 +204,12 @@ def test_every_request_reports_a_full_disk_and_changes_nothing(tmp_path: Path) -
         lambda: logs.create(room("b"), [entry(1, large)]),
         lambda: logs.append("a", entry(1, large)),
         lambda: classes.append_to_class("c", [class_entry(1), *(class_entry(seq) for seq in range(2, 400))]),
-        lambda: classes.store_replay("r", "c", large),
     ]
     for act in tries:
         with pytest.raises(StoreFailed, match="full"):
             act()
     assert [(each.row.id, each.entries) for each in logs.all_rooms()] == [("a", 0)]
-    assert (classes.class_entries("c"), classes.class_replays("c")) == ([], [])
+    assert classes.class_entries("c") == []
     with logs.database.connect() as connection:
         connection.exec_driver_sql("PRAGMA max_page_count = 1000000")
     for act in tries[1:]:

@@ -31,14 +31,16 @@ def limit_requests(app: Flask, site: Site) -> WSGIApplication:
         if path in MONITORING:
             return inner(environ, start_response)
         is_polling = path == SOCKETS and "HTTP_UPGRADE" not in environ
+        token = environ.get("HTTP_AUTHORIZATION", "").removeprefix("Bearer ")
+        limit = site.limits.holders_requests if token and site.policy.holder(token) else site.limits.requests
         try:
             if is_polling and "sid" not in parse_qs(environ.get("QUERY_STRING", "")):
                 site.limits.count_polling(address)
-            site.limits.requests.acquire(address)
+            limit.acquire(address)
         except Refused as refused:
             return responses.refusal(refused, ENGLISH)(environ, start_response)
         with ExitStack() as cleanup:
-            cleanup.callback(site.limits.requests.release, address)
+            cleanup.callback(limit.release, address)
             return ClosingIterator(inner(environ, start_response), cleanup.pop_all().close)
 
     def cost() -> Cost:

@@ -26,6 +26,8 @@ CHILDREN = 2
 # How many requests can wait for a child process. That's enough for a class that opens the same page. Beyond this limit,
 # the server says that it's busy.
 WAITING_MAX = 200
+# The same for the site's reserved pool: everyone in the largest class, in the last second before a deadline.
+RESERVED_WAITING_MAX = 1_000
 
 # Jobs that take longer are stopped. That includes the time that their visitor needs to read the answer.
 JOB_S_MAX = 60.0

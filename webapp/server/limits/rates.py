@@ -199,6 +199,7 @@ class Limits:
         shared: Counters that all workers share, for a feature's own ``RateLimit``.
         sockets: The Socket.IO connections.
         requests: The requests in progress, including WebSockets.
+        holders_requests: The same for those with an access token, so that others at their address can't keep them out.
     """
 
     def __init__(self, settings: ServerSettings, clock: Callable[[], float] = time.time) -> None:
@@ -207,6 +208,7 @@ class Limits:
         self.shared = SharedCounters(settings.redis_url) if settings.redis_url else addresses
         self.sockets = OpenLimit(settings.connections)
         self.requests = OpenLimit(2 * settings.connections)
+        self.holders_requests = OpenLimit(settings.connections)
         self._bytes = RateLimit("too_much", settings.kilobytes, connections, 1_000)
         self._events = RateLimit("too_fast", settings.commands, connections)
         self._events_per_address = RateLimit("too_fast_together", settings.commands_per_address, addresses)

@@ -36,7 +36,7 @@ _COLLECTIONS_APART = 10
 _process = ProcessCollector(registry=None)
 
 # Rows in these tables are new things. All others belong to something that exists.
-CREATED = frozenset({"rooms", "classes", "class_replays"})
+CREATED = frozenset({"rooms", "classes"})
 
 # Only a part of the reserve is for commands. The rest is needed to delete data.
 FOR_DELETING = 0.1

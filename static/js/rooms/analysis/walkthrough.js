@@ -4,7 +4,7 @@
  * @import { Facts } from "../../lib/words.js"
  * @import { Timeline } from "../../model/timeline.js"
  *
- * @typedef {{ code: string, facts: Facts, nodes: string[] }} Sentence
+ * @typedef {{ code: string, facts: Facts, nodes: readonly string[] }} Sentence
  * @typedef {{ until_us: number, sentences: Sentence[], operation: string | null }} Step
  * @typedef {{ packed: string, steps: Step[] }} Walkthrough
  */

@@ -210,10 +210,8 @@ function sumOfLevels({ write_level, read_level }, rows) {
  * @param {App} app
  */
 function wouldSpoil({ hasOpenQuestion, classroom }) {
-  const { poll, activity } = classroom?.classView ?? {};
-  return (
-    hasOpenQuestion || Boolean(poll && poll.phase !== "revealed") || Boolean(activity && activity.phase !== "replay")
-  );
+  const { poll, activity, run } = classroom?.classView ?? {};
+  return hasOpenQuestion || Boolean(poll && poll.phase !== "answered") || Boolean(activity && run === null);
 }
 
 /** @param {{ name: string }[]} settings @param {Record<string, any>} cluster */

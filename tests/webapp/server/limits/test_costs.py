@@ -80,9 +80,9 @@ def test_large_uploads_of_one_address_leave_room_for_small_ones(server: Server) 
     with ExitStack() as uploads:
         for _ in range(30):
             uploads.enter_context(begin(server, "POST /linearizability/check", 1_000_000))
-        wait_until(lambda: fetch(server, "plan/check", b" " * 1_000_000).status == 503)
-        assert fetch(server, "plan/check", b" " * 100_000).status == 400
-    wait_until(lambda: fetch(server, "plan/check", b" " * 1_000_000).status == 400)
+        wait_until(lambda: fetch(server, "classes/mine", b" " * 1_000_000).status == 503)
+        assert fetch(server, "classes/mine", b" " * 100_000).status == 400
+    wait_until(lambda: fetch(server, "classes/mine", b" " * 1_000_000).status == 400)
 
 
 def test_a_message_that_never_ends_closes_the_connection(server: Server) -> None:
@@ -99,5 +99,5 @@ def test_finished_uploads_do_not_stay_in_memory(server: Server) -> None:
     process = psutil.Process(server.pid)
     before = process.memory_info().rss
     for _ in range(50):
-        assert call(server, "POST", "plan/check", " " * 3_900_000).status in (400, 503)
+        assert call(server, "POST", "classes/mine", " " * 3_900_000).status in (400, 503)
     assert process.memory_info().rss - before < 100_000_000

@@ -62,9 +62,9 @@ class Network:
         self.lines.append(Raw(self.server, header=self.header))
         return self.lines[-1]
 
-    def request(self, method: str, path: str, body: Any = None, accept: str = "*/*") -> Answer:
+    def request(self, method: str, path: str, body: Any = None, accept: str = "*/*", **more: str) -> Answer:
         connection = http.client.HTTPConnection(urlsplit(self.server.address).netloc, timeout=ANSWER_WITHIN_S)
-        headers = self.header | {"Content-Type": "application/json", "Accept": accept}
+        headers = self.header | {"Content-Type": "application/json", "Accept": accept} | more
         with contextlib.closing(connection):
             connection.request(method, path, None if body is None else json.dumps(body), headers)
             answer = connection.getresponse()
@@ -258,19 +258,6 @@ def test_pages_get_an_error_page_and_programs_get_json(network: Callable[[], Net
     assert here.request("GET", "/glossary").status == 200
 
 
-def test_a_replaced_code_does_not_use_up_the_limits_of_the_network(network: Callable[[], Network]) -> None:
-    here = network()
-    one = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
-    teacher = here.line()
-    assert teacher.ask("enter", {"token": one["token"]})["accepted"]
-    assert teacher.ask("class", {"command": {"type": "replace_code"}})["accepted"]
-    for _ in range(12):
-        response = here.request("POST", "/classes/find", {"code": one["code"]})
-        assert (response.status, response.error["code"]) == (410, "old_code")
-    assert here.request("GET", "/join").status == 200
-    assert here.request("POST", "/classes/find", {"code": "222222"}).error["code"] == "unknown_code"
-
-
 def test_people_in_a_class_have_their_own_allowance(network: Callable[[], Network]) -> None:
     here = network()
     one = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
@@ -282,18 +269,23 @@ def test_people_in_a_class_have_their_own_allowance(network: Callable[[], Networ
     assert here.line().ask("enter", {"token": one["token"]})["accepted"]
 
 
-def test_rooms_of_groups_count(network: Callable[[], Network]) -> None:
+def test_the_rooms_of_a_live_class_count_by_socket_and_by_http(network: Callable[[], Network]) -> None:
     here = network()
     one = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
     line = here.line()
     assert line.ask("enter", {"token": one["token"]})["accepted"]
-    groups = {"command": {"type": "set_mode", "mode": "together", "groups": 4}}
-    error = line.ask("class", groups)["error"]
+    sandbox = {"command": {"type": "go_to_item", "chapter": "replication", "place": 5}}
+    error = until_refused(lambda: line.ask("class", sandbox))
     assert error["code"] == "too_many_rooms"
+    by_http = here.request(
+        "POST", f"/classes/{one['class_id']}/commands", sandbox, Authorization=f"Bearer {one['token']}"
+    )
+    assert by_http.error["code"] == "too_many_rooms"
+    assert line.ask("class", {"command": {"type": "set_mode", "mode": "solo"}})["error"]["code"] == "too_many_rooms"
     # You can always return to the class cluster.
     assert line.ask("class", {"command": {"type": "set_mode", "mode": "watch"}})["accepted"]
     wait(error["retry_s"])
-    assert line.ask("class", groups)["accepted"]
+    assert line.ask("class", sandbox)["accepted"]
 
 
 def test_join_codes_cannot_be_guessed_for_long(network: Callable[[], Network]) -> None:

@@ -114,18 +114,19 @@ def _database(server: Server, statement: str, *values: Any) -> None:
 def _act(server: Server, taught: Class) -> list[str]:
     """Run a class in which everything goes wrong. Return its rooms."""
     token = taught.join(NAME)
+    taught.go_live()
     with Person(server, taught.token) as teacher, Person(server, token) as student:
         room = str(teacher.view["stage"])
         teacher.join(room)
         student.join(room)
-        teacher.does("ask_question", question=QUESTION, choices=["ja", "nee"], predicts=False)
+        teacher.does("ask_question", text=QUESTION)
         assert teacher.command("write", client="A", key="x", value=VALUE)["accepted"]
         assert code_of(student.command("write", client="A", key="x", value=VALUE)) == "watch_only"
         teacher.mode("solo")
         copy = student.takes_place()
         assert student.command("write", client="A", key="x", value=VALUE)["accepted"]
-    assert call(server, "GET", f"classes/{taught.id}/report.json", token=taught.token).status == 200
-    assert call(server, "GET", f"classes/{taught.id}/report.json?token={taught.token}", token=token + "x").status == 403
+    assert call(server, "GET", f"classes/{taught.id}/results", token=taught.token).status == 200
+    assert call(server, "GET", f"classes/{taught.id}/results?token={taught.token}", token=token + "x").status == 403
     assert fetch(server, f"r/{room}?name={NAME}#{token}").status in (200, 403)
     return [room, copy]
 

@@ -46,7 +46,7 @@ WITHOUT_LIMITS = {
 # The checks in between use lower numbers.
 FIRST_NUMBER = 1_000_000
 
-ROLES = ("stranger", "student", "owner")
+ROLES = ("stranger", "student", "teacher")
 
 
 class Wrong(AssertionError):
@@ -100,7 +100,8 @@ class Fuzz:
     def _begin(self) -> None:
         self._end()
         self._class = made = new_class(self.server)
-        self._tokens = {"owner": made.token, "student": made.join("Anna")}
+        made.go_live()
+        self._tokens = {"teacher": made.token, "student": made.join("Anna")}
         self.maker.knows("token", list(self._tokens.values()))
         for role in ROLES:
             self._connect(role)
@@ -116,7 +117,7 @@ class Fuzz:
                 self._senders[role].socket.close()
         sender = self._senders[role] = Sender(self.server)
         if role in self._tokens:
-            # The class may have ended, or the teacher may have removed the student.
+            # The teacher may have replaced the link, or removed the student.
             sender.ask("enter", {"token": self._tokens[role]})
         answer = sender.ask("open", {})
         if answer["accepted"]:

@@ -35,7 +35,10 @@ PAGES = (
     "teach",
     "join/kdm4tr",
 )
-OF_A_CLASS = ("teach/{}", "teach/{}/report", "class/{}", "class/{}/board", "teach/{}/lesson/one-leader")
+OF_A_CLASS = (
+    *("teach/{}", "teach/{}/live", "teach/{}/live/one-leader", "teach/{}/chapter"),
+    *("class/{}", "class/{}/live", "class/{}/projector", "class/{}/questions/replication"),
+)
 EMBEDDED = ("embed", "embed/scenario/sleeping-node", "embed/lessons/one-leader", "embed/nosuchroom")
 FAILED = (
     "nothing",
@@ -107,7 +110,7 @@ def test_embedded_pages_can_be_framed_by_every_site(server: Server) -> None:
 def test_other_responses_can_load_nothing(server: Server) -> None:
     icon = re.search(r'href="/(static/[^"]*/icon\.svg)"', ask(server, "").text)
     assert icon
-    for path in (icon[1], "join/kdm4tr/qr.svg", "scenarios/five-masters/history", "classes/x/report.json"):
+    for path in (icon[1], "join/kdm4tr/qr.svg", "scenarios/five-masters/history", "classes/x/results"):
         answer = ask(server, path)
         assert "html" not in answer.headers["content-type"]
         allowed = policy(answer)
@@ -116,7 +119,7 @@ def test_other_responses_can_load_nothing(server: Server) -> None:
 
 
 def test_every_response_has_security_headers(server: Server, known: Server) -> None:
-    for path in ("", "nothing", "join/kdm4tr/qr.svg", "classes/x/report.json", "scenarios/five-masters/history"):
+    for path in ("", "nothing", "join/kdm4tr/qr.svg", "classes/x/results", "scenarios/five-masters/history"):
         for place, host in ((server, {}), (known, {"Host": HOST})):
             headers = ask(place, path, **host).headers
             assert headers["x-content-type-options"] == "nosniff"

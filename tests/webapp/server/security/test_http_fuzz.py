@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from hypothesis import HealthCheck, Phase, given, settings
 
-from tests.support.classroom import new_class
+from tests.support.assignments import CHAPTER, QUESTION, Assigned
 from tests.support.clients import Client
 from tests.support.openapi import ENDPOINTS, Endpoint, document
 from tests.support.server import Server
@@ -16,13 +16,15 @@ from webapp.settings import ServerSettings
 EXAMPLES = 3
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def known(server: Server) -> Iterator[dict[str, str]]:
-    """IDs that exist, so that some requests find something."""
-    one = new_class(server)
+    """IDs that exist, so that some requests find something, and the tokens of a teacher and a student."""
+    one = Assigned(server, [{"kind": "question", "name": "newest_reply"}]).known
+    one.go_live()
     with Client(server) as client:
-        ids = {"member": "m1", "room": client.open(), "class_id": one.id, "code": one.code}
-        yield ids | {"name": "five-masters", "place": "0"}
+        ids = {"member": "m1", "room": client.open(), "class_id": one.id, "code": one.code, "name": "five-masters"}
+        tokens = {"teacher": one.token, "student": one.join("Anna")}
+        yield ids | tokens | {"chapter": CHAPTER, "chapter_id": CHAPTER, "key": QUESTION}
 
 
 @pytest.mark.slow
@@ -41,8 +43,8 @@ def test_every_response_matches_the_openapi_document(endpoint: Endpoint, server:
     ]
     path = endpoint.path.replace("<", "{").replace(">", "}")
 
-    def send(case: schemathesis.Case) -> None:
-        response = case.call(base_url=server.address.rstrip("/"))
+    def send(case: schemathesis.Case, **headers: str) -> None:
+        response = case.call(base_url=server.address.rstrip("/"), headers=headers)
         # An overloaded server may say so.
         if response.status_code != 503:
             case.validate_response(response, checks=expected)
@@ -62,6 +64,8 @@ def test_every_response_matches_the_openapi_document(endpoint: Endpoint, server:
         if there and case.method != "DELETE":
             case.path_parameters.update(there)
             send(case)
+            for role in ("student", "teacher") if endpoint.with_key else ():
+                send(case, Authorization=f"Bearer {known[role]}")
 
     check()
 

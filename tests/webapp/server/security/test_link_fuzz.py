@@ -1,4 +1,4 @@
-"""Links, embedded clusters, challenges, and plans in which one part has grown as far as it can.
+"""Links, embedded clusters, challenges, and chapters in which one part has grown as far as it can.
 
 Each reader must accept or refuse them, within limits for processor time and memory.
 """
@@ -21,16 +21,17 @@ from engine.model.outcomes import Refused
 from tests.support.invalid_messages import ODD
 from webapp.challenges.catalog import BREAK
 from webapp.challenges.jobs import PlayAttack
-from webapp.classroom.plan import ClassPlan
-from webapp.classroom.preparation import checked
-from webapp.classroom.prepared_cluster import PreparedCluster, PreparedLog
+from webapp.classroom.chapters import Chapter
+from webapp.classroom.checking import checked
 from webapp.i18n import text_validation
 from webapp.lessons.lesson import built_in
 from webapp.rooms.embed import EmbedRequest, embed_log, parse_options
-from webapp.rooms.replay import blaming_lines, replay, unpack
+from webapp.rooms.replay import blaming_lines, pack, replay, unpack
 from webapp.rooms.requests import Unpack
 from webapp.server.endpoints import JSON_BYTES_MAX, parse_json
-from webapp.server.requests import parse
+from webapp.server.jobs import Answer, Job
+from webapp.server.requests import invalid, parse
+from webapp.store.log_store import RoomRow
 
 # Tracing memory makes everything several times as slow. Quadratic time would take minutes.
 SECONDS_MAX = 10
@@ -69,14 +70,14 @@ EMBED = {
     "options": {"scenario": "five-masters", "to": "5", "settings": "w=1", "task": "Do it", "goal": "stale_read"},
     "moves": [{"at_us": 0, "command": WRITE}],
 }
-ASK = {"type": "ask_question", "question": "What does B read?", "choices": ["apple", "pear"], "action": WRITE}
-PLAN = {
-    "quorumscope_plan": 1,
+CHAPTER = {
+    "quorumscope_chapter": 1,
     "title": "Quorums",
     "items": [
-        {"kind": "note", "title": "Welcome", "caption": "Hello", "notes": "Wait", "minutes": 1},
-        {"kind": "question", "ask": ASK, "cluster": {"scenario": "five-masters"}},
-        {"kind": "lesson", "title": "Lesson", "slug": "one-leader"},
+        {"kind": "sandbox", "name": "five-masters", "title": "Welcome", "notes": "Wait"},
+        {"kind": "question", "packed": pack(RoomRow("", ENGINE_VERSION, "five-masters", 1), []), "operation": WRITE},
+        {"kind": "challenge", "custom": msgspec.to_builtins({"space": BREAK[0].space, "best": BREAK[0].best})},
+        {"kind": "lesson", "name": "one-leader"},
     ],
 }
 
@@ -96,7 +97,6 @@ def with_holes(value: Any) -> Iterator[Any]:
 def read_link(*lines: str) -> None:
     packed = base64.urlsafe_b64encode(zlib.compress("\n".join(lines).encode(), 1)).rstrip(b"=").decode()
     row, entries = unpack(parse(Unpack, ({"packed": packed},)).packed)
-    PreparedLog(PreparedCluster(packed=packed))
     with blaming_lines(entries) as numbered:
         replay(row, numbered, work_max=1_000)
 
@@ -110,9 +110,16 @@ def read_challenge(text: str) -> None:
     parse_json(text.encode()[:JSON_BYTES_MAX], PlayAttack).run(lambda _part: None)
 
 
-def read_plan(text: str) -> None:
-    plan = parse_json(text.encode(), ClassPlan)
-    checked(plan, lambda slug: built_in().get(slug).experiment, lambda job: job.run(lambda _part: None))
+def run_job(job: Job) -> Answer:
+    try:
+        return job.run(lambda _part: None)
+    except msgspec.ValidationError as error:
+        # A job's own process does the same.
+        raise invalid(error) from None
+
+
+def read_chapter(text: str) -> None:
+    checked(parse_json(text.encode(), Chapter), "class", built_in().get, run_job)
 
 
 READERS: dict[str, tuple[Any, Callable[[str], None]]] = {
@@ -121,7 +128,7 @@ READERS: dict[str, tuple[Any, Callable[[str], None]]] = {
     "scenario": (SCENARIO, lambda text: read_link(json.dumps(HEADER | {"scenario": text}, ensure_ascii=False))),
     "embedded": (EMBED, read_embed),
     "challenge": (msgspec.to_builtins({"space": BREAK[0].space, "faults": BREAK[0].best}), read_challenge),
-    "plan": (PLAN, read_plan),
+    "chapter": (CHAPTER, read_chapter),
 }
 
 
@@ -151,11 +158,11 @@ def test_a_reader_accepts_or_refuses_within_its_limits(name: str, count: int | N
 @pytest.mark.parametrize(
     "read",
     [
-        lambda: read_plan(json.dumps(PLAN | {"title": MARKS})),
+        lambda: read_chapter(json.dumps(CHAPTER | {"title": MARKS})),
         lambda: text_validation.name("\u0f73" * 400_000, 20),
         lambda: text_validation.each_text({"k" * 4_000_000: dict.fromkeys(map(str, range(50_000)))}, lambda a, _: a),
     ],
-    ids=["marks in a plan", "marks in a name", "long path"],
+    ids=["marks in a chapter", "marks in a name", "long path"],
 )
 def test_texts_take_linear_time(read: Callable[[], object]) -> None:
     check_cost(read, "")

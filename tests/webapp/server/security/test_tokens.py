@@ -23,27 +23,21 @@ Make = Callable[..., Person]
 class School:
     """Two classes with members in every role, and a deleted one."""
 
-    def __init__(self, server: Server, person: Make) -> None:
+    def __init__(self, server: Server) -> None:
         self.one, self.other, gone = new_class(server), new_class(server), new_class(server)
-        owner = person(self.one.token)
-        self.tokens = {
-            "owner": self.one.token,
-            "assistant": owner.does("invite", link="assistant")["token"],
-            "viewer": owner.does("invite", link="viewer")["token"],
-            "student": self.one.join("Anna"),
-        }
+        self.revoked = [self.one.token, self.one.projector]
+        self.one.token = self.one.do("replace_link")["token"]
+        self.tokens = {"teacher": self.one.token, "viewer": self.one.projector, "student": self.one.join("Anna")}
         self.others = [self.other.token, self.other.join("Anna")]
         self.of_deleted = [gone.token, gone.join("Anna")]
-        assert call(server, "DELETE", f"classes/{gone.id}", token=gone.token).status == 200
-        self.revoked = self.tokens["assistant"]
-        self.tokens["assistant"] = owner.does("revoke", link="assistant")["token"]
+        assert gone.call("DELETE").status == 200
         self.removed = self.one.join("Ben")
-        owner.does("remove_member", member="m2")
+        self.one.do("remove_members", members=["m2"])
 
 
-@pytest.fixture
-def school(server: Server, person: Make) -> School:
-    return School(server, person)
+@pytest.fixture(scope="module")
+def school(server: Server) -> School:
+    return School(server)
 
 
 def payload(token: str) -> Any:
@@ -59,63 +53,63 @@ def with_payload(token: str, claims: Any) -> str:
 def forged(school: School) -> Iterator[str]:
     """Forged tokens, each close to a real one."""
     tokens, here = school.tokens, school.one.id
-    student, owner = tokens["student"], tokens["owner"]
-    # Change a student's token into that of another student, an assistant, the owner, or a member of another class.
+    student, teacher = tokens["student"], tokens["teacher"]
+    # Change a student's token into that of another student, a teacher, a viewer, or a student of another class.
     for claims in (
         [here, "m", "m3"],
-        [here, "o", 0],
-        [here, "a", 1],
+        [here, "t", 1],
+        [here, "v", 1],
         [school.other.id, "m", "m1"],
-        [here, "m", "owner"],
+        [here, "m", "teacher"],
     ):
         assert claims != payload(student)
         yield with_payload(student, claims)
-    yield with_payload(tokens["assistant"], [here, "a", 0])
-    yield with_payload(tokens["viewer"], [here, "o", 0])
+    yield with_payload(school.revoked[0], [here, "t", 1])
+    yield with_payload(tokens["viewer"], [here, "t", 1])
     # Combine one token's payload with another's signature.
-    yield f"{owner.partition('.')[0]}.{student.rpartition('.')[2]}"
+    yield f"{teacher.partition('.')[0]}.{student.rpartition('.')[2]}"
     yield f"{student.partition('.')[0]}.{school.others[1].rpartition('.')[2]}"
     # Shorten it, extend it, or write it differently.
     yield from (
-        owner[:-1],
-        owner[:-8],
-        owner[1:],
-        owner.partition(".")[0],
-        f"{owner.partition('.')[0]}.",
-        owner.swapcase(),
+        teacher[:-1],
+        teacher[:-8],
+        teacher[1:],
+        teacher.partition(".")[0],
+        f"{teacher.partition('.')[0]}.",
+        teacher.swapcase(),
     )
-    yield from (owner + "A", f"{owner}.{owner}", owner.replace(".", ".."), f".{owner}", "x" * TOKEN_MAX)
+    yield from (teacher + "A", f"{teacher}.{teacher}", teacher.replace(".", ".."), f".{teacher}", "x" * TOKEN_MAX)
     # Sign with another site's secret, with none, or for another purpose.
     for secret in (b"", b"another site's secret", b"class", b"\0" * 32):
-        yield Tokens(secret).sign(Access(here, "owner"))
-    yield str(URLSafeSerializer("dev").dumps([here, "o", 0]))
-    yield base64.urlsafe_b64encode(json.dumps([here, "o", 0]).encode()).decode()
+        yield Tokens(secret).sign(Access(here, "teacher", None, 1))
+    yield str(URLSafeSerializer("dev").dumps([here, "t", 1]))
+    yield base64.urlsafe_b64encode(json.dumps([here, "t", 1]).encode()).decode()
 
 
-def over_http(server: Server, school: School, token: str) -> tuple[int, str]:
-    """Request everything that a class offers. Return the answer, which must always be the same."""
+def over_http(school: School, token: str) -> tuple[int, str]:
+    """Send some of a teacher's requests. Return the answer, which must always be the same."""
     answers = set()
-    for method, what in (
-        ("GET", "report.json"),
-        ("GET", "export"),
-        ("GET", "report.csv"),
-        ("POST", "replay"),
-        ("DELETE", ""),
+    for method, what, body in (
+        ("GET", "", None),
+        ("GET", "results", None),
+        ("GET", "export", None),
+        ("POST", "commands", {"command": {"type": "set_door", "door": "closed"}}),
+        ("DELETE", "", None),
     ):
-        answer = call(server, method, f"classes/{school.one.id}/{what}".rstrip("/"), token=token)
+        answer = school.one.call(method, what, body, token)
         answers.add((answer.status, str(answer.error["code"])))
     (answer_of_all,) = answers
     return answer_of_all
 
 
-def test_a_forged_token_opens_nothing(server: Server, person: Make, school: School) -> None:
+def test_a_forged_token_opens_nothing(person: Make, school: School) -> None:
     nobody, bystander = person(), person(school.tokens["student"])
     for token in forged(school):
         assert code_of(nobody.enter_class(token)) == "bad_token", token
-        assert over_http(server, school, token) == (403, "bad_token"), token
-        # A failed attempt doesn't end your own access.
+        assert over_http(school, token) == (403, "bad_token"), token
+    # A failed attempt doesn't end your own access.
     assert (
-        code_of(bystander.enter_class(with_payload(school.tokens["student"], [school.one.id, "o", 0]))) == "bad_token"
+        code_of(bystander.enter_class(with_payload(school.tokens["student"], [school.one.id, "t", 1]))) == "bad_token"
     )
     assert bystander.does("raise_hand", up=True)["accepted"]
     assert bystander.refused("rename_class", title="Mine now") == "teachers_only"
@@ -124,51 +118,49 @@ def test_a_forged_token_opens_nothing(server: Server, person: Make, school: Scho
 
 def test_a_revoked_token_says_why(server: Server, person: Make, school: School) -> None:
     nobody = person()
-    for token, code, status in (
-        (school.revoked, "revoked", 403),
-        (school.removed, "removed", 403),
-        *((token, "unknown_class", 404) for token in school.of_deleted),
-    ):
+    for token, code in (*((token, "revoked") for token in school.revoked), (school.removed, "removed")):
         assert code_of(nobody.enter_class(token)) == code
-        assert over_http(server, school, token) == (status, code)
-    known = json.loads(
-        call(server, "POST", "classes/mine", {"tokens": [school.revoked, school.tokens["assistant"]]}).content
-    )
-    assert [one.get("role") or one["error"]["code"] for one in known] == ["revoked", "assistant"]
+        assert over_http(school, token) == (403, code)
+    for token in school.of_deleted:
+        answer = call(server, "GET", f"classes/{payload(token)[0]}", token=token)
+        assert (answer.status, answer.error["code"]) == (404, "unknown_class")
+        assert code_of(nobody.enter_class(token)) == "unknown_class"
+        assert over_http(school, token) == (403, "bad_token")
+    known = json.loads(call(server, "POST", "classes/mine", {"tokens": [school.revoked[0], school.one.token]}).content)
+    assert [one.get("title") or one["error"]["code"] for one in known] == ["revoked", "Quorums"]
 
 
-def test_a_valid_token_opens_what_it_was_made_for(server: Server, person: Make, school: School) -> None:
+def test_a_valid_token_opens_what_it_was_made_for(person: Make, school: School) -> None:
     for role, token in school.tokens.items():
         assert person(token).own["role"] == role
     for token in school.others:
-        assert over_http(server, school, token) == (403, "bad_token")
+        assert over_http(school, token) == (403, "bad_token")
     # Students and viewers can't read the teachers' documents.
-    for role in ("student", "viewer"):
-        status, code = over_http(server, school, school.tokens[role])
-        assert (status, code) in {(403, "teachers_only"), (403, "owner_only"), (403, "viewers_cannot_act")}, role
+    for role, code in (("student", "teachers_only"), ("viewer", "viewers_cannot_act")):
+        assert over_http(school, school.tokens[role]) == (403, code)
 
 
 def test_tokens_work_only_in_the_header(server: Server, school: School) -> None:
     """URLs appear in logs and on screens, and browsers add cookies to any request. So tokens don't work there."""
-    token = school.tokens["owner"]
-    report = f"classes/{school.one.id}/report.json"
-    assert ask(server, report, Authorization=f"Bearer {token}").status == 200
-    for path in (f"{report}?token={token}", f"{report}?owner={token}", f"{report}?access_token={token}"):
+    token = school.tokens["teacher"]
+    results = f"classes/{school.one.id}/results"
+    assert ask(server, results, Authorization=f"Bearer {token}").status == 200
+    for path in (f"{results}?token={token}", f"{results}?teacher={token}", f"{results}?access_token={token}"):
         assert ask(server, path).status in (400, 403), path
     for headers in (
-        {"Cookie": f"token={token}; owner={token}; session={token}; quorumscope_session={token}"},
+        {"Cookie": f"token={token}; teacher={token}; session={token}; quorumscope_session={token}"},
         {"Authorization": token},
-        {"Authorization": f"Basic {base64.b64encode(f'owner:{token}'.encode()).decode()}"},
+        {"Authorization": f"Basic {base64.b64encode(f'teacher:{token}'.encode()).decode()}"},
         {"Authorization": f"bearer{token}"},
         {"X_Key": token},
     ):
-        assert ask(server, report, **headers).status == 403, headers
+        assert ask(server, results, **headers).status == 403, headers
 
 
 def test_tokens_are_never_stored(server: Server, school: School) -> None:
-    secrets = [*school.tokens.values(), *school.others, *school.of_deleted, school.revoked, school.removed]
+    secrets = [*school.tokens.values(), *school.others, *school.of_deleted, *school.revoked, school.removed]
     for token in secrets:
-        call(server, "GET", f"classes/{school.one.id}/report.json", token=token)
+        call(server, "GET", f"classes/{school.one.id}/results", token=token)
         call(server, "POST", "classes/mine", {"tokens": [token], "more": 1})
     assert not [token for token in secrets if token in server.errors]
     # The database says who is in which class, but has no tokens. The server computes them each time.

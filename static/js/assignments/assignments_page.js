@@ -1,0 +1,129 @@
+/**
+ * A student's page of a class: their assignments with their receipts, and the way into a live class.
+ *
+ * @import { Result } from "./hand_in.js"
+ * @typedef {{ key: string, kind: string, title: string, path: string, is_graded: boolean }} Item
+ * @typedef {{ chapter: string, title: string, due_ms: number, items: Item[], results: Record<string, Result> }} Assignment
+ * @typedef {{ title: string, name: string, student_id: string, may_set_id: boolean, is_taught: boolean, now_ms: number,
+ *   assignments: Assignment[] }} Sheet
+ */
+import { html, nothing } from "lit";
+import { forgetToken, openWithLink } from "../classroom/access_tokens.js";
+import { button, copyField, Dialog, onFields } from "../classroom/forms.js";
+import { fileName, moment, reasonOf } from "../classroom/requests.js";
+import { byId, download, setText } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { show } from "../lib/templates.js";
+import { startReadingPage } from "../lib/theme.js";
+import { t } from "../lib/words.js";
+import { addressFor, handInWaiting, resultText, studentRequests } from "./hand_in.js";
+
+/** How often to ask whether the class has gone live. */
+const LIVE_MS = 20_000;
+
+const { class_id: id, limits } = startReadingPage();
+const dialog = new Dialog();
+
+async function load() {
+  await openWithLink(id, "student", "assignments");
+  const requests = studentRequests(id);
+  const sheet = await requests.ask("assignments");
+  if (!("error" in sheet)) return draw(sheet);
+  // Without a connection, what is on screen is still the best that the page has.
+  if (sheet.error === null && byId("assignments").childElementCount) return;
+  if (["removed", "unknown_class"].includes(sheet.error?.code)) forgetToken(id, requests.token);
+  show(
+    html`<p class="lead">${requests.token ? reasonOf(sheet) : t("assignment.join_first")}</p>
+      <p><a class="button primary" href=${withCurrentLanguage("join")}>${t("join.title")}</a></p>`,
+    byId("assignments"),
+  );
+}
+
+/** @param {Sheet} sheet */
+function draw(sheet) {
+  const { now_ms, assignments } = sheet;
+  // The next deadline first, and then those that have passed, the latest first.
+  const isOver = (/** @type {Assignment} */ { due_ms }) => Number(due_ms < now_ms);
+  const sorted = assignments.toSorted(
+    (a, b) => isOver(a) - isOver(b) || Math.abs(a.due_ms - now_ms) - Math.abs(b.due_ms - now_ms),
+  );
+  const live = withCurrentLanguage(`class/${id}/live`);
+  setText(byId("class-title"), sheet.title);
+  show(
+    html`${sheet.is_taught ? html`<p class="card live-now"><b>${t("assignment.live")}</b><a class="button primary" href=${live}>${t("assignment.join_live")}</a></p>` : nothing}
+      ${sorted.length ? sorted.map((one) => card(one, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}${about(sheet)}`,
+    byId("assignments"),
+  );
+}
+
+/** @param {Assignment} assignment @param {number} now_ms */
+function card({ chapter, title, due_ms, items, results }, now_ms) {
+  const points = Object.values(results).reduce((sum, one) => sum + one.points, 0);
+  const max = items.filter(({ is_graded }) => is_graded).length;
+  const hasResult = (/** @type {Item} */ { is_graded, kind }) => is_graded || kind === "exercise";
+  const next = items.find((item) => hasResult(item) && !results[item.key]);
+  const row = (/** @type {Item} */ item) => {
+    const { key, kind, path } = item;
+    const result = results[key];
+    const address = path
+      ? addressFor(path, `${id}/${chapter}/${key}`)
+      : withCurrentLanguage(`class/${id}/questions/${chapter}#${key}`);
+    const receipt = result
+      ? ` · ${t("assignment.receipt", { receipt: result.receipt, at: moment(result.at_ms) })}`
+      : "";
+    return html`<li><div><b>${item.title}</b><small>${t(`item.${kind}`)}${receipt}</small></div>
+      ${result ? html`<span class="result" data-word=${result.is_late ? "late" : result.word}>${resultText(result)}</span>` : nothing}
+      <a class=${item === next ? "button primary" : "button"} href=${address}
+        aria-label="${t(result ? "assignment.open" : "assignment.start")}: ${item.title}">${t(result ? "assignment.open" : "assignment.start")}</a></li>`;
+  };
+  return html`<section class="card" data-chapter=${chapter}>
+    <h2>${title}</h2>
+    <p>${t(now_ms > due_ms ? "assignment.was_due" : "assignment.due", { at: moment(due_ms) })} · ${t("assignment.points", { points, max })}</p>
+    <p class="soft">${t("assignment.rules")}</p>
+    <ol class="assignment-items">${items.map(row)}</ol>
+  </section>`;
+}
+
+/** @param {Sheet} sheet */
+function about({ title, name, student_id, may_set_id, assignments }) {
+  const requests = studentRequests(id);
+  const saveId = async (/** @type {FormData} */ fields) => {
+    if (await requests.do({ type: "set_student_id", student_id: String(fields.get("id")) })) await load();
+  };
+  const saveReceipts = () => {
+    const lines = assignments.flatMap(({ title: chapter, items, results }) =>
+      items.flatMap(({ key, title: item }) => {
+        const result = results[key];
+        return result
+          ? `${chapter}, ${item}: ${resultText(result)}. ${t("assignment.receipt", { receipt: result.receipt, at: moment(result.at_ms) })}`
+          : [];
+      }),
+    );
+    download(new Blob([[title, `${name} ${student_id}`, ...lines, ""].join("\n")]), fileName(title, "receipts.txt"));
+  };
+  // On a shared computer, the join link would open this student's page for the next one.
+  const signOut = () =>
+    dialog.confirm(t("assignment.sign_out"), t("assignment.sign_out_about"), () => {
+      forgetToken(id, requests.token);
+      location.assign(withCurrentLanguage("join"));
+    });
+  const idForm = html`<form class="form-field" @submit=${onFields(saveId)}><label for="student-id">${t("assignment.your_id")}</label>
+    <div class="copy-row"><input id="student-id" name="id" required maxlength=${limits.student_id} autocomplete="off">
+    <button class="button">${t("class.save")}</button></div><small>${t("assignment.id_about")}</small></form>`;
+  return html`<section class="card form">
+    <h2>${name} <span class="soft">${student_id}</span></h2>${may_set_id ? idForm : nothing}
+    ${copyField("own-link", t("assignment.own_link"), withCurrentLanguage(`class/${id}#student=${requests.token}`), t("assignment.own_link_about"))}
+    <p class="row">${button(t("assignment.receipts"), saveReceipts)}${button(`${t("assignment.sign_out")}…`, signOut, "quiet")}</p>
+  </section>`;
+}
+
+handInWaiting(
+  () => setText(byId("assignments-note"), t("hand_in.delayed")),
+  () => {
+    setText(byId("assignments-note"), "");
+    void load();
+  },
+);
+// The student comes back from an item, or has done one in another tab.
+for (const event of ["pageshow", "hashchange", "focus"]) addEventListener(event, load);
+setInterval(() => document.hidden || load(), LIVE_MS);

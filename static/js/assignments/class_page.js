@@ -1,0 +1,241 @@
+/**
+ * The teacher's page of a class: its door, and one grid. Each chapter is a column, with its results below.
+ *
+ * @import { ChapterSummary, ClassSummary, ItemSummary } from "../classroom/requests.js"
+ * @import { ClassCommand } from "../wire.js"
+ * @import { Boot, Student } from "./class_dialogs.js"
+ * @import { Result } from "./hand_in.js"
+ */
+import { html, nothing, repeat } from "lit";
+import { openWithLink, tokenFor } from "../classroom/access_tokens.js";
+import { copyLinkButton, doorChoice, loopbackWarning } from "../classroom/door.js";
+import { button } from "../classroom/forms.js";
+import { ClassRequests, day, fileName, isTaught, reasonOf } from "../classroom/requests.js";
+import { byId, setText } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { show } from "../lib/templates.js";
+import { startReadingPage } from "../lib/theme.js";
+import { t } from "../lib/words.js";
+import { ClassDialogs } from "./class_dialogs.js";
+import { resultText } from "./hand_in.js";
+
+/** How often to ask who is at the door, and at most how often to load the results. */
+const DOOR_MS = 3000;
+const RESULTS_MS = 6000;
+const LECTURE_MS = 2 * 3_600_000;
+const WEEK_MS = 7 * 86_400_000;
+/** How many students to list before the teacher asks for all. */
+const ROWS_SHOWN = 50;
+/** Spreadsheets read a table in the way in which their language writes numbers. */
+const DECIMAL = (0.5).toLocaleString().includes(",") ? "comma" : "point";
+
+class ClassPage {
+  /** @param {Boot} boot */
+  constructor(boot) {
+    this.boot = boot;
+    this.requests = new ClassRequests(boot.class_id, tokenFor(boot.class_id, "teacher") ?? "");
+    this.dialogs = new ClassDialogs(this);
+    this.summary = /** @type {ClassSummary} */ (/** @type {unknown} */ (null));
+    /** @type {Student[]} */
+    this.students = [];
+    /** Students who were removed, but whose data is still stored. @type {{ id: string, name: string }[]} */
+    this.removed = [];
+    /** The number of the class's events that the results include, and when they were loaded. */
+    this.loaded = { seq: 0, ms: -Infinity };
+    this.showsAll = false;
+    this.pictures = new Map([...byId("pictures", HTMLTemplateElement).content.children].map((one) => [one.id, one]));
+  }
+
+  /** @param {boolean} [isEager] whether the teacher is waiting for a change */
+  async load(isEager = true) {
+    const summary = await this.requests.ask();
+    const problem = "error" in summary && (this.requests.token ? reasonOf(summary) : t("class.no_token"));
+    setText(byId("class-problem"), problem || "");
+    if (problem) return;
+    this.summary = summary;
+    if (summary.seq !== this.loaded.seq && (isEager || summary.now_ms - this.loaded.ms > RESULTS_MS)) {
+      const { seq, students, removed } = await this.requests.ask("results");
+      if (students && seq >= this.loaded.seq)
+        [this.students, this.removed, this.loaded] = [students, removed, { seq, ms: summary.now_ms }];
+    }
+    this.draw();
+  }
+
+  /** @param {ClassCommand} command */
+  async send(command) {
+    await this.requests.do(command);
+    await this.load();
+  }
+
+  /** @param {ClassCommand} command */
+  async goLive(command) {
+    if (await this.requests.do(command)) location.assign(withCurrentLanguage(`teach/${this.requests.id}/live`));
+  }
+
+  draw() {
+    const { summary, students, dialogs } = this;
+    const { title, chapters } = summary;
+    document.title = `${title} · ${t("app.name")}`;
+    const row = (/** @type {unknown} */ head, /** @type {(chapter: ChapterSummary) => unknown} */ cell, kind = "") =>
+      html`<tr class=${kind}><th scope="row">${head}</th>${chapters.map((one) => html`<td>${cell(one)}</td>`)}</tr>`;
+    const student = (/** @type {Student} */ one) =>
+      row(
+        html`<button class="student" type="button" @click=${() => dialogs.student(one)}>
+          <span>${one.name}</span> <b>${pointsOf(Object.values(one.results).flatMap(Object.values))}</b></button>`,
+        (chapter) => marks(one, chapter),
+      );
+    const missed = new Map(chapters.map((one) => [one, this.mostMissed(one)]));
+    const again = html`${t("results.again")}<small>${t("results.again_about")}</small>`;
+    const shown = this.showsAll ? students : students.slice(0, ROWS_SHOWN);
+    const showAll = () => {
+      this.showsAll = true;
+      this.draw();
+    };
+    const note = students.length
+      ? button(t("results.show_all", {}, students.length), showAll, "quiet")
+      : t("results.no_students");
+    show(
+      html`<div class="class-top">
+          <div><h1>${title}</h1>
+            <p>${t("class.students", {}, students.length)} · ${button(t("class.settings"), () => dialogs.settings(), "link-button")}
+              ${summary.has_live_sandbox ? html`· <a href=${withCurrentLanguage(`teach/${this.requests.id}/live`)}>${t("class.back_to_live")}</a>` : nothing}</p></div>
+          ${this.door()}
+        </div>
+        ${loopbackWarning()}
+        <section class="card class-grid"><div class="grid-box" role="region" tabindex="0" aria-label=${t("results.title")}><table>
+          <thead><tr><td><a href=${withCurrentLanguage(`teach/${this.requests.id}/chapter`)}>+ ${t("class.add_chapter")}</a></td>
+            ${chapters.map((one) => this.heading(one))}</tr></thead>
+          <tbody>
+            ${row(t("live.title"), (one) => this.liveCell(one), "actions")}
+            ${row(t("assignment.title"), (one) => this.assignmentCell(one), "actions")}
+            ${[...missed.values()].some(Boolean) ? row(again, (one) => missed.get(one), "again") : nothing}
+            ${row(html`<span>${t("results.title")}</span> <span>${t("results.points")}</span>`, (one) => this.finished(one), "sums")}
+            ${repeat(shown, ({ id }) => id, student)}
+            ${students.length && shown.length === students.length ? nothing : html`<tr><td class="soft" colspan=${chapters.length + 1}>${note}</td></tr>`}
+          </tbody></table></div>
+          ${students.length + this.removed.length ? this.footer() : nothing}
+        </section>`,
+      byId("class"),
+    );
+    dialogs.dialog.draw();
+  }
+
+  door() {
+    const { code, door, platform, waiting } = this.summary;
+    const joining =
+      platform && door === "closed"
+        ? html`<b>${t("door.platform")}</b>`
+        : html`<div><small>${t("door.code")}</small><code id="join-code">${code}</code></div>${copyLinkButton(code)}`;
+    return html`<section class="card door">${joining}
+      <div><small>${t("door.title")}: ${t(`door.about.${door}`)}</small>${doorChoice(door, (command) => this.send(command))}</div>
+      ${waiting.length ? button(t("door.waiting", {}, waiting.length), () => this.dialogs.waiting(), "attention") : nothing}
+    </section>`;
+  }
+
+  /** @param {ChapterSummary} chapter */
+  heading({ id, number, title }) {
+    const address = withCurrentLanguage(number ? `course/${id}` : `teach/${this.requests.id}/chapter#chapter=${id}`);
+    return html`<th scope="col"><a href=${address}>${this.pictures.get(`picture-${id}`)}
+      <span><small>${number ? t("class.chapter_number", { number }) : t("class.own_chapter")}</small> ${title}</span></a></th>`;
+  }
+
+  /** @param {ChapterSummary} chapter */
+  liveCell(chapter) {
+    const { chapters } = this.summary;
+    const isOver = (/** @type {ChapterSummary} */ { progress, items }) =>
+      progress && !items.slice(progress.place + 1).some(isTaught);
+    const isNext = chapter === chapters.find((one) => !isOver(one));
+    const { progress } = chapter;
+    // Teachers come here during a lecture, too. A class that no one has ended starts again next week.
+    if (chapter.is_live && progress && this.summary.now_ms - progress.at_ms < LECTURE_MS)
+      return html`<a class="button primary" href=${withCurrentLanguage(`teach/${this.requests.id}/live`)}>${t("class.back_to_live")}</a>`;
+    return html`${button(t("class.teach_live"), () => this.goLive({ type: "start_live", chapter: chapter.id }), isNext ? "primary" : "")}
+      ${progress ? html`<small>${t(isOver(chapter) ? "class.taught" : "class.begun", { day: day(progress.at_ms) })}</small>` : nothing}`;
+  }
+
+  /** @param {ChapterSummary} chapter */
+  assignmentCell(chapter) {
+    const { id, due_ms } = chapter;
+    const inWeek = () => new Date(this.summary.now_ms + WEEK_MS).setHours(23, 59, 59, 999);
+    if (due_ms === null)
+      return button(t("assignment.assign"), () => this.send({ type: "assign", chapter: id, due_ms: inWeek() }));
+    const isOver = due_ms < this.summary.now_ms;
+    const label = `${t(isOver ? "assignment.was_due" : "assignment.due", { at: day(due_ms) })}…`;
+    return button(label, () => this.dialogs.assignment(chapter), isOver ? "" : "attention");
+  }
+
+  /** @param {ChapterSummary} chapter */
+  finished({ id, items, due_ms }) {
+    const tasks = items.filter(hasMark);
+    const done = this.students.filter(({ results }) => tasks.every(({ key }) => results[id]?.[key])).length;
+    return due_ms === null || !this.students.length ? "" : t("results.finished", { done, all: this.students.length });
+  }
+
+  /** Return the question that most students got wrong, or null. @param {ChapterSummary} chapter */
+  mostMissed({ id, items, number, due_ms }) {
+    const counts = items.map(({ key, title }, place) => {
+      const words = this.students.flatMap(({ results }) => results[id]?.[key]?.word ?? []);
+      return { title, place, all: words.length, wrong: words.filter((word) => word === "wrong").length };
+    });
+    const [most] = counts.sort((a, b) => b.wrong - a.wrong || a.all - b.all);
+    if (!most?.wrong) return null;
+    // Until the deadline, the answers to a teacher's own questions are secret.
+    const mayAsk = number !== null || (due_ms ?? 0) < this.summary.now_ms;
+    return html`<b>${most.title}</b><small>${t("results.wrong_of", most)}</small>
+      ${mayAsk ? button(t("results.ask_live"), () => this.goLive({ type: "go_to_item", chapter: id, place: most.place, is_detour: true }), "link-button") : nothing}`;
+  }
+
+  footer() {
+    const { requests, summary } = this;
+    const hasCode = summary.chapters.some(({ items }) =>
+      items.some((one) => one.is_assigned && one.kind === "exercise"),
+    );
+    const key = (/** @type {string} */ kind, /** @type {string} */ word, /** @type {string} */ code) =>
+      html`<span><i class="mark" data-kind=${kind} data-word=${word}></i> ${t(code)}</span>`;
+    return html`<div class="grid-key">
+      ${key("lesson", "solved", "results.key.solved")}${key("question", "solved", "results.key.right")}
+      ${key("question", "wrong", "results.key.wrong")}${key("lesson", "late", "results.key.late")}${key("lesson", "open", "results.key.open")}
+      <p>${t("results.rules")}</p>
+      ${button(`${t("results.remove")}…`, () => this.dialogs.removal(), "quiet")}
+      ${hasCode ? button(t("results.code"), () => requests.save("code.zip", fileName(summary.title, "code.zip"))) : nothing}
+      ${button(t("results.csv"), () => requests.save(`results.csv?decimal=${DECIMAL}`, fileName(summary.title, "results.csv")))}
+    </div>`;
+  }
+}
+
+/** @param {ItemSummary} item */
+const hasMark = ({ is_assigned, is_graded, kind }) => is_assigned && (is_graded || kind === "exercise");
+
+/** @param {Result[]} results */
+const pointsOf = (results) => results.reduce((sum, { points }) => sum + points, 0);
+
+/** @param {Student} student @param {ChapterSummary} chapter */
+function marks({ results }, { id, items, due_ms }) {
+  const own = results[id] ?? {};
+  const mark = (/** @type {ItemSummary} */ { key, kind, title }) => {
+    const result = own[key];
+    const word = result?.is_late && result.word !== "wrong" ? "late" : (result?.word ?? "open");
+    return html`<i class="mark" role="img" data-kind=${kind} data-word=${word} title="${title}: ${resultText(result)}"></i>`;
+  };
+  return due_ms === null
+    ? nothing
+    : html`<div class="marks-row"><span>${items.filter(hasMark).map(mark)}</span>${pointsOf(Object.values(own))}</div>`;
+}
+
+const boot = startReadingPage();
+await openWithLink(boot.class_id, "teacher", "");
+const page = new ClassPage(boot);
+await page.load();
+// After the editor, show the teacher's own chapters. They come last.
+if (location.hash === "#own") {
+  document.querySelector(".class-grid th:last-child")?.scrollIntoView({ block: "nearest" });
+  history.replaceState(null, "", location.pathname + location.search);
+}
+if (boot.has_lti && page.summary && !page.summary.platform) void page.dialogs.offerConnection();
+addEventListener("hashchange", () => location.reload());
+addEventListener("pageshow", ({ persisted }) => persisted && page.load());
+(async function poll() {
+  await new Promise((done) => setTimeout(done, DOOR_MS));
+  if (!document.hidden && page.requests.token) await page.load(false);
+  void poll();
+})();

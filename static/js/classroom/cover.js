@@ -1,0 +1,68 @@
+/**
+ * What takes the stage's place while an item has no cluster to show, and the results of a challenge.
+ *
+ * @import { Classroom } from "../model/classroom.js"
+ * @import { ClassView } from "../wire.js"
+ */
+import { html, nothing } from "lit";
+import { settingNames, settingText } from "../challenges/labels.js";
+import { parOf, textOf } from "../challenges/model.js";
+import { t } from "../lib/words.js";
+import { sentenceText } from "../rooms/analysis/walkthrough.js";
+import { groups } from "./be_the_node.js";
+import { codeSheet } from "./door.js";
+import { bars } from "./poll.js";
+
+/** Return true until the teacher has begun the chapter. @param {ClassView} view */
+export const isBeforeStart = ({ is_live, chapter, item }) => !is_live || (chapter !== null && item === null);
+
+/** Return true if the current item has no cluster to show. @param {ClassView} view */
+export function hasNoCluster({ item, poll, run }) {
+  if (item?.kind === "question") return !item.name && poll?.card === null;
+  return item?.kind === "exercise" || (["challenge", "be_the_node"].includes(item?.kind ?? "") && run === null);
+}
+
+/** How many students have solved the puzzle or the challenge. @param {ClassView} view */
+export const solvedCount = ({ scores }) => scores.reduce((sum, [, count]) => sum + count, 0);
+
+/**
+ * Return what the teacher and the projector show instead of the stage, or null.
+ * @param {Classroom} classroom
+ * @param {boolean} showsCode
+ * @param {((group: number) => unknown) | null} [onReplay] for the groups of Be the node
+ */
+export function cover({ classView: view, item }, showsCode, onReplay = null) {
+  if (!view) return null;
+  if (showsCode || isBeforeStart(view)) return codeSheet(view);
+  if (!hasNoCluster(view)) return null;
+  if (view.activity) return groups(view.activity, onReplay);
+  if (view.item?.kind === "question") {
+    const picture = item?.picture ? html`<img src=${item.picture.url} alt=${item.picture.alt}>` : nothing;
+    return html`<div class="cover-text"><h2>${view.poll?.text}</h2>${picture}</div>`;
+  }
+  const solved = solvedCount(view);
+  const text = item?.challenge
+    ? html`<p>${textOf(item.challenge, "goal")}</p>
+        <p class="cover-count"><b>${solved}</b> ${t("live.solved_of", { all: Math.max(view.here, solved) })}</p>`
+    : html`<p>${view.item?.kind === "exercise" ? t("live.exercise_about") : ""}</p>`;
+  return html`<div class="cover-text"><h2>${item?.title}</h2>${text}</div>`;
+}
+
+/** How well the class has solved a challenge. @param {Classroom} classroom */
+export function scoreBars({ classView: view, item }) {
+  if (!view || !item?.challenge) return nothing;
+  const { challenge } = item;
+  const labels = view.scores.map(([score]) => t(`challenges.score.${challenge.kind}`, {}, score));
+  const counts = [...view.scores.map(([, count]) => count), Math.max(0, view.here - solvedCount(view))];
+  const note = (/** @type {number} */ place) =>
+    view.scores[place]?.[0] === parOf(challenge) ? t("live.best_possible") : "";
+  const takeaway = view.run === null ? "" : textOf(challenge, "takeaway");
+  const { story = [], design = {} } = view.solution ?? {};
+  const told = [
+    settingNames(design)
+      .map((name) => settingText(name, design[name]))
+      .join(", "),
+    ...story.map(sentenceText),
+  ];
+  return html`<ul class="solution">${told.filter(Boolean).map((text) => html`<li>${text}</li>`)}</ul>${bars([...labels, t("live.not_solved")], { counts, right: note(0) ? 0 : null }, note)}<p>${takeaway}</p>`;
+}

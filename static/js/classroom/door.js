@@ -1,0 +1,77 @@
+/**
+ * The door of a class: its join code, who can come in, and who is waiting.
+ *
+ * @import { ClassCommand, PendingJoin, SetDoor } from "../wire.js"
+ * @typedef {(command: ClassCommand) => unknown} Send
+ */
+import { html, nothing } from "lit";
+import { toast } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { style } from "../lib/templates.js";
+import { shortUrl, urlOf } from "../lib/urls.js";
+import { t } from "../lib/words.js";
+import { button, segments } from "./forms.js";
+
+const DOORS = /** @type {const} */ (["open", "ask", "closed"]);
+
+/** @param {SetDoor["door"]} door @param {Send} send */
+export function doorChoice(door, send) {
+  return segments(
+    t("door.title"),
+    DOORS.map((one) => [one, t(`door.${one}`)]),
+    door,
+    (chosen) => send({ type: "set_door", door: chosen }),
+  );
+}
+
+/** @param {string} code */
+export function copyLinkButton(code) {
+  const link = withCurrentLanguage(`join/${code}`);
+  // Browsers only offer the clipboard to secure pages.
+  const copy = async () => navigator.clipboard.writeText(link);
+  return button(t("door.copy"), () =>
+    copy().then(
+      () => toast(t("door.copied", { link })),
+      () => prompt(t("door.copy"), link),
+    ),
+  );
+}
+
+/** Warn that students can't open this address. */
+export function loopbackWarning() {
+  const isLoopback = /^(localhost|127(\.\d+){3}|\[::1\])$|\.localhost$/.test(location.hostname);
+  return isLoopback
+    ? html`<p class="soft loopback">${t("door.loopback")} <code>HOST=0.0.0.0 make run</code></p>`
+    : nothing;
+}
+
+/** @param {readonly PendingJoin[]} waiting @param {Send} send */
+export function waitingList(waiting, send) {
+  const answer = (/** @type {readonly PendingJoin[]} */ some, /** @type {boolean} */ admit) => () =>
+    send({ type: "admit", numbers: some.map(({ number }) => number), admit });
+  // Someone who asks for a student's name gets their results, so the teacher looks at each of those.
+  const newcomers = waiting.filter(({ member }) => member === null);
+  const row = (/** @type {PendingJoin} */ one) => html`<li>
+    <span><b>${one.name}</b> <span class="soft">${t(one.member ? "door.returning" : "door.number", { number: one.number })}</span></span>
+    ${button(t("door.admit"), answer([one], true), "small")}${button(t("door.decline"), answer([one], false), "quiet")}
+  </li>`;
+  const all = html`<p class="row">${button(t("door.admit_all", {}, newcomers.length), answer(newcomers, true))}
+    ${button(t("door.decline_all"), answer(waiting, false), "quiet")}</p>`;
+  return html`${newcomers.length > 1 ? all : nothing}<ul class="people">${waiting.map(row)}</ul>`;
+}
+
+/** How to join, in letters that the last row can read. @param {{ code: string, has_platform: boolean, here: number }} view */
+export function codeSheet({ code, has_platform, here }) {
+  const count = html`<p class="code-count">${t("door.here", {}, here)}</p>`;
+  if (!code)
+    return html`<div class="cover-text"><h2>${t(has_platform ? "door.platform" : "door.is_closed")}</h2>${count}</div>`;
+  const address = shortUrl("join");
+  return html`<div class="code-sheet" ${style("--letters", address.length)}>
+    <div class="code-words">
+      <p class="soft">${t("door.join_at")}</p><p class="code-address">${address}</p>
+      <p class="soft">${t("door.with")}</p>
+      <p class="code-letters"><span>${code.slice(0, 3)}</span><span>${code.slice(3)}</span></p>${count}
+    </div>
+    <img class="code-qr" alt=${t("door.qr")} src=${urlOf(`join/${code}/qr.svg`)}>
+  </div>`;
+}

@@ -1,0 +1,239 @@
+/**
+ * The editor of a teacher's own chapter. For the format, see docs/reference/files.md.
+ *
+ * The fragment names the `chapter`, unless it's new. The sandbox also passes an item to `add`.
+ *
+ * @import { Chapter, ChapterSummary, Item } from "./requests.js"
+ */
+import { html, keyed, nothing, repeat } from "lit";
+import { readLink } from "../challenges/links.js";
+import { questionAbout } from "../course/story.js";
+import { byId, download, oneAtATime } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { readStored, writeStored } from "../lib/storage.js";
+import { show } from "../lib/templates.js";
+import { startReadingPage } from "../lib/theme.js";
+import { t } from "../lib/words.js";
+import { tokenFor } from "./access_tokens.js";
+import { button, Dialog, onFields } from "./forms.js";
+import { OwnLesson } from "./own_lesson.js";
+import { pictureFields } from "./picture_field.js";
+import { ClassRequests, chapterName, DRAFT, fileName, reasonOf, storedDraft } from "./requests.js";
+
+/** @type {{ class_id: string, limits: Record<string, number>, catalog: { item: Item, title: string }[], skeleton: { html: string, yaml: string } }} */
+const boot = startReadingPage();
+const requests = new ClassRequests(boot.class_id, tokenFor(boot.class_id, "teacher") ?? "");
+const dialog = new Dialog();
+const fragment = new URLSearchParams(location.hash.slice(1));
+let id = fragment.get("chapter") ?? "";
+const classPage = withCurrentLanguage(`teach/${boot.class_id}`);
+
+/** @type {Chapter} */
+let chapter = { quorumscope_chapter: 1, title: "", items: [] };
+let saved = JSON.stringify(chapter);
+/** The chapters that a new one can start from. @type {ChapterSummary[]} */
+let others = [];
+/** The item whose fields are shown. @type {Item | undefined} */
+let opened;
+/** @type {WeakMap<Item, OwnLesson>} */
+const ownLessons = new WeakMap();
+let query = "";
+let problem = "";
+
+/** @param {Item} item */
+function titleOf(item) {
+  const known = boot.catalog.find((one) => one.item.kind === item.kind && (one.item.name ?? "") === (item.name ?? ""));
+  return (
+    item.title ||
+    (item.operation && questionAbout(item.operation)) ||
+    item.custom?.title ||
+    known?.title ||
+    t(`item.${item.kind}`)
+  );
+}
+
+/** @param {Item} item @param {boolean} needsFields */
+function add(item, needsFields) {
+  chapter.items.push(item);
+  opened = needsFields ? item : undefined;
+  draw();
+  document.querySelector(".editor-items > :last-child")?.scrollIntoView({ block: "nearest" });
+}
+
+/** @param {Promise<any>} request returns a chapter */
+async function startFrom(request) {
+  const found = (await request.catch(() => null)) ?? {};
+  const isChapter =
+    found.quorumscope_chapter === 1 &&
+    Array.isArray(found.items) &&
+    found.items.every((/** @type {Item} */ one) => one?.kind);
+  problem = isChapter ? "" : found.error ? reasonOf(found) : t("editor.bad_file");
+  if (isChapter) chapter = found;
+  draw();
+}
+
+const save = oneAtATime(async () => {
+  const answer = await requests.ask(id ? `chapters/${id}` : "chapters", "POST", chapter);
+  if (!("error" in answer)) return leave();
+  const place = Number(answer.error?.field?.match(/^items\[(\d+)\]/)?.[1] ?? -1);
+  opened = chapter.items[place];
+  problem = opened ? t("editor.problem", { number: place + 1, sentence: reasonOf(answer) }) : reasonOf(answer);
+  draw();
+});
+
+/** The chapter is still here when the teacher comes back from the sandbox. */
+function keepDraft() {
+  const draft = JSON.stringify({ classId: boot.class_id, id, chapter });
+  writeStored(DRAFT, draft, true);
+  if (readStored(DRAFT, true) === draft) saved = JSON.stringify(chapter);
+}
+
+function leave() {
+  writeStored(DRAFT, null, true);
+  saved = JSON.stringify(chapter);
+  location.assign(`${classPage}#own`);
+}
+
+/** @param {Item} item @param {number} place */
+function row(item, place) {
+  const { items } = chapter;
+  const action = (/** @type {string} */ sign, /** @type {string} */ code, /** @type {number | null} */ to) => {
+    const move = () => {
+      items.splice(place, 1);
+      if (to !== null) items.splice(to, 0, item);
+      draw();
+    };
+    return html`<button class="button quiet" type="button" title=${t(code)} aria-label="${t(code)}: ${titleOf(item)}"
+      ?disabled=${to !== null && !items[to]} @click=${move}>${sign}</button>`;
+  };
+  const toggle = () => {
+    opened = opened === item ? undefined : item;
+    draw();
+  };
+  return html`<li class="card"><div class="editor-row">
+      <button class="editor-name" type="button" aria-expanded=${opened === item} @click=${toggle}>
+        <small>${place + 1} · ${t(`item.${item.kind}`)}</small> <b>${titleOf(item)}</b></button>
+      ${action("↑", "editor.up", place - 1)}${action("↓", "editor.down", place + 1)}${action("×", "editor.remove", null)}
+    </div>${opened === item ? fields(item) : nothing}</li>`;
+}
+
+/** @param {Item} item */
+function fields(item) {
+  const { limits } = boot;
+  const set = (/** @type {Partial<Item>} */ changes) => {
+    Object.assign(item, changes);
+    draw();
+  };
+  const typed =
+    (/** @type {"title" | "notes"} */ name) =>
+    (/** @type {{ target: HTMLInputElement }} */ { target }) =>
+      set({ [name]: target.value });
+  const isOwnQuestion = item.kind === "question" && !item.name;
+  if (item.files && !ownLessons.has(item)) ownLessons.set(item, new OwnLesson(item, boot, requests, draw));
+  const label = !isOwnQuestion ? "editor.item_title" : item.operation ? "editor.scene" : "editor.question";
+  const title = html`<label class="form-field">${t(label)}
+    <input name="title" maxlength=${limits.question} .value=${item.title ?? ""} @input=${typed("title")}>
+    ${isOwnQuestion ? html`<small>${t(item.operation ? "poll.run_answers" : "poll.own_about")}</small>` : nothing}</label>`;
+  const preview =
+    item.packed &&
+    html`<p><a target="_blank" href=${withCurrentLanguage(`run#${item.packed}`)}>${t("editor.preview")}</a></p>`;
+  return html`<div class="form">${ownLessons.get(item)?.draw()}
+    ${isOwnQuestion || item.packed || item.files ? title : nothing}${preview || nothing}
+    ${isOwnQuestion ? pictureFields(item.picture, limits, (picture) => set({ picture })) : nothing}
+    <label class="form-field">${t("editor.notes")}
+      <textarea name="notes" rows="3" maxlength=${limits.notes} .value=${item.notes ?? ""} @input=${typed("notes")}></textarea></label>
+  </div>`;
+}
+
+function addChallenge() {
+  const read = (/** @type {FormData} */ fields) => {
+    try {
+      const { challenge } = readLink([], new URL(String(fields.get("link"))).hash.slice(1));
+      if (!challenge) throw new Error("no challenge");
+      add({ kind: "challenge", custom: challenge }, false);
+      dialog.box.close();
+    } catch {
+      dialog.problem = t("challenges.bad_link");
+      dialog.draw();
+    }
+  };
+  dialog.open(
+    t("editor.own.challenge"),
+    () => html`<form class="form" @submit=${onFields(read)}><p>${t("editor.challenge_how")}</p>
+      <label class="form-field">${t("editor.link")}<input name="link" required autocomplete="off"></label>
+      <p><button class="button primary">${t("editor.add")}</button></p></form>`,
+  );
+}
+
+function sources() {
+  const words = query.toLowerCase().split(/\s+/);
+  const matches = boot.catalog.filter(({ item, title }) =>
+    words.every((word) => `${t(`item.${item.kind}`)} ${title} ${item.name}`.toLowerCase().includes(word)),
+  );
+  const search = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
+    query = target.value;
+    draw();
+  };
+  const entry = (/** @type {(typeof matches)[number]} */ { item, title }) =>
+    html`<li>${button(html`<small>${t(`item.${item.kind}`)}</small> ${title}`, () => add({ ...item }, false), "quiet")}</li>`;
+  return html`<aside class="card form" ?inert=${chapter.items.length >= (boot.limits.items ?? 0)}>
+    <h2>${t("editor.add_own")}</h2>
+    <p class="row">${button(t("editor.own.question"), () => add({ kind: "question" }, true))}
+      ${button(t("editor.own.lesson"), () => add({ kind: "lesson", files: { html: "", yaml: "" } }, true))}
+      ${button(`${t("editor.own.challenge")}…`, addChallenge)}</p>
+    <p class="soft">${t("editor.sandbox_how")} <a href=${withCurrentLanguage("sandbox")} @click=${keepDraft}>${t("editor.sandbox")}</a></p>
+    <label class="form-field"><h2>${t("editor.add_course")}</h2>
+      <input type="search" placeholder=${t("editor.search")} @input=${search}></label>
+    <ul class="editor-catalog">${matches.map(entry)}</ul>
+  </aside>`;
+}
+
+function start() {
+  const copy = (/** @type {ChapterSummary} */ one) =>
+    button(chapterName(one), () => startFrom(requests.ask(`chapters/${one.id}`)));
+  const read = (/** @type {{ target: HTMLInputElement }} */ { target }) =>
+    target.files?.[0] && startFrom(target.files[0].text().then(JSON.parse));
+  return html`<div class="card form"><p>${t("editor.empty")}</p><p class="row">${others.map(copy)}</p>
+    <label class="form-field">${t("editor.import")}<input type="file" accept=".json" @change=${read}></label></div>`;
+}
+
+function draw() {
+  const rename = (/** @type {{ target: HTMLInputElement }} */ { target }) => (chapter.title = target.value);
+  const share = () => download(new Blob([JSON.stringify(chapter, null, 2)]), fileName(chapter.title, "chapter.json"));
+  const remove = () =>
+    dialog.confirm(t("editor.delete"), t("editor.delete_about"), async () => {
+      if (await dialog.settle(requests.ask("commands", "POST", { command: { type: "delete_chapter", chapter: id } })))
+        leave();
+    });
+  const name = html`<input id="chapter-title" required maxlength=${boot.limits.title} .value=${chapter.title} @input=${rename}>`;
+  show(
+    html`<form class="editor-head" @submit=${onFields(save)}>
+        <label class="form-field">${t("editor.title")}${keyed(chapter, name)}</label>
+        <button class="button primary">${t("editor.save")}</button>
+        ${button(t("editor.export"), share)}${id ? button(`${t("editor.delete")}…`, remove, "quiet") : nothing}
+        <p class="problem" role="alert">${problem || (others.find((one) => one.id === id)?.due_ms ? t("editor.assigned") : "")}</p>
+      </form>
+      ${chapter.items.length ? html`<ol class="editor-items">${repeat(chapter.items, (item) => item, row)}</ol>` : start()}
+      ${sources()}`,
+    byId("editor"),
+  );
+}
+
+addEventListener("beforeunload", (event) => JSON.stringify(chapter) !== saved && event.preventDefault());
+const summary = await requests.ask();
+if ("error" in summary) location.replace(classPage);
+others = summary.chapters ?? [];
+if (id) await startFrom(requests.ask(`chapters/${id}`));
+// Saving must not replace a chapter that has failed to load.
+if (id && problem) id = "";
+saved = JSON.stringify(chapter);
+const draft = storedDraft();
+if (draft?.classId === boot.class_id && draft.id === id) chapter = draft.chapter;
+draw();
+try {
+  const item = JSON.parse(fragment.get("add") ?? "null");
+  if (item?.kind) add(item, true);
+} catch {
+  // A damaged link adds nothing.
+}
+history.replaceState(null, "", `#${new URLSearchParams({ chapter: id })}`);

@@ -1,0 +1,83 @@
+/** The buttons, fields, and dialogs that the pages of a class are made of. */
+import { html, nothing } from "lit";
+import { startDialog } from "../lib/dialogs.js";
+import { byId, copy } from "../lib/dom.js";
+import { show } from "../lib/templates.js";
+import { t } from "../lib/words.js";
+
+/** A second click of a double click doesn't count. @param {unknown} label @param {() => unknown} act */
+export function button(label, act, style = "") {
+  return html`<button class="button ${style}" type="button"
+    @click=${(/** @type {MouseEvent} */ { detail }) => detail < 2 && act()}>${label}</button>`;
+}
+
+/**
+ * Buttons of which one is pressed.
+ * @template {string} T
+ * @param {string} label @param {[T, string][]} choices @param {string} chosen @param {(choice: T) => unknown} choose
+ */
+export function segments(label, choices, chosen, choose) {
+  const segment = (/** @type {[T, string]} */ [value, text]) =>
+    html`<button type="button" aria-pressed=${value === chosen} @click=${() => choose(value)}>${text}</button>`;
+  return html`<div class="segments" role="group" aria-label=${label}>${choices.map(segment)}</div>`;
+}
+
+/** A text to copy. @param {string} id @param {string} label @param {string} text @param {string} [hint] */
+export function copyField(id, label, text, hint) {
+  return html`<div class="form-field"><label for=${id}>${label}</label><div class="copy-row">
+    <input id=${id} readonly .value=${text}>
+    <button class="button" type="button" data-copy=${id}
+      @click=${(/** @type {{ target: HTMLButtonElement }} */ { target }) => copy(target)}>${t("share.copy")}</button>
+  </div>${hint ? html`<small>${hint}</small>` : nothing}</div>`;
+}
+
+/** Return a listener for `submit` that gets the form's fields. @param {(fields: FormData) => unknown} act */
+export function onFields(act) {
+  return (/** @type {SubmitEvent} */ event) => {
+    event.preventDefault();
+    act(new FormData(/** @type {HTMLFormElement} */ (event.target)));
+  };
+}
+
+/** The page's one dialog (templates/classroom/parts/dialog.html). */
+export class Dialog {
+  constructor() {
+    this.box = startDialog("class-dialog");
+    /** @type {() => unknown} */
+    this.content = () => nothing;
+    this.problem = "";
+  }
+
+  /** @param {string} title @param {() => unknown} content is drawn again by `draw` */
+  open(title, content) {
+    // Fields must not keep what was typed into the previous content.
+    show(nothing, byId("class-dialog-body"));
+    byId("class-dialog-title").textContent = title;
+    [this.content, this.problem] = [content, ""];
+    if (!this.box.open) this.box.showModal();
+    this.draw();
+  }
+
+  draw() {
+    if (!this.box.open) return;
+    show(html`${this.content()}<p class="problem" role="alert">${this.problem}</p>`, byId("class-dialog-body"));
+  }
+
+  /** Close the dialog if a request succeeds, or else show why not. @param {Promise<any>} request */
+  async settle(request) {
+    const answer = await request;
+    this.problem = "error" in answer ? (answer.error?.sentence ?? t("class.no_answer")) : "";
+    if (this.problem) this.draw();
+    else this.box.close();
+    return this.problem ? null : answer;
+  }
+
+  /** Ask before something that can't be undone. @param {string} title @param {string} text @param {() => unknown} act */
+  confirm(title, text, act) {
+    this.open(
+      title,
+      () => html`<p>${text}</p>
+        <p class="row">${button(t("class.cancel"), () => this.box.close())}${button(title, act, "danger")}</p>`,
+    );
+  }
+}

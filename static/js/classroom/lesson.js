@@ -1,0 +1,167 @@
+/**
+ * A lesson in a live class. Everyone is at the teacher's step, and its prediction is the class's question.
+ *
+ * @import { App, LessonPlan, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
+ * @import { Move } from "./classroom.js"
+ */
+import { Card } from "../lessons/card.js";
+import { Course } from "../lessons/course.js";
+import { Controls, Results, StepView } from "../lessons/experiment.js";
+import { isMet } from "../lessons/facts.js";
+import { Progress } from "../lessons/progress.js";
+import { SidePicker } from "../lessons/side_picker.js";
+import { startTerms } from "../lessons/terms.js";
+import { byId } from "../lib/dom.js";
+import { t } from "../lib/words.js";
+import { controlsFor } from "./student_room.js";
+
+/** The class's place in a lesson. Nothing in it counts as anyone's own progress. */
+class ClassCourse extends Course {
+  /** @param {LessonPlan} lesson @param {Classroom} classroom */
+  constructor(lesson, classroom) {
+    super(lesson, new Progress(null));
+    this.classroom = classroom;
+  }
+
+  /** @override */
+  get reached() {
+    return this.place;
+  }
+
+  /** @override */
+  get isWatching() {
+    const { role, mode } = this.classroom.ownView ?? {};
+    return role === "student" && mode === "watch";
+  }
+}
+
+/** The lesson's card without its own navigation. */
+class ClassCard extends Card {
+  /** @override The class decides where the page is, and the address doesn't. */
+  follow() {}
+
+  /** @override A student's copy and the class cluster are the only rooms in which a step may begin again. */
+  get mayBegin() {
+    const { classView, ownView } = this.app.classroom ?? {};
+    return ownView?.role === "teacher" ? this.app.connection.room === classView?.stage : ownView?.mode === "solo";
+  }
+
+  /** @override The votes come before the prose. */
+  scroll() {
+    this.panel.scrollTop = 0;
+  }
+}
+
+/** Students who watch see the teacher's picture, not the step's own. */
+class ClassStepView extends StepView {
+  /** @override */
+  show() {
+    if (!this.course.isWatching) return super.show();
+    this.place = this.course.place;
+    this.pendingGoal = null;
+  }
+}
+
+/** @implements {Part} */
+export class LiveLesson {
+  /** @param {App} app @param {Classroom} classroom @param {LessonPlan} lesson */
+  constructor(app, classroom, lesson) {
+    this.app = app;
+    this.classroom = classroom;
+    this.course = new ClassCourse(lesson, classroom);
+    /** It starts once the class's step is known. @type {ClassCard | null} */
+    this.card = null;
+    app.introduced = new Set();
+    classroom.on(["class", "own_view"], () => this.follow());
+  }
+
+  follow() {
+    const { app, classroom, course } = this;
+    const { classView, ownView } = classroom;
+    if (!classView || !ownView || classroom.lesson !== course.slug) return;
+    const { poll } = classView;
+    // Later steps refer to the student's prediction.
+    const choice = poll?.choices[ownView.choice ?? ownView.first_choice ?? -1];
+    if (choice && poll.step === course.step.id && course.answer(poll.step) !== choice) course.choose(choice);
+    const place = course.steps.findIndex(({ id }) => id === classView.step);
+    if (place >= 0 && place !== course.place) {
+      course.goTo(place);
+      this.card?.arrive(false);
+    } else course.notify();
+    if (this.card) return;
+    const limit = () => (ownView.role === "student" ? controlsFor(classroom.ownView) : null);
+    const controls = new Controls(app, course, limit);
+    this.card = new ClassCard(app, course);
+    startTerms(byId("prose"));
+    for (const part of [
+      new Results(app, course),
+      this.card.coach,
+      controls,
+      new ClassStepView(app, course),
+      new SidePicker(app),
+    ])
+      app.add(part);
+  }
+
+  move() {
+    const room = this.app.joined?.room;
+    if (room) this.course.enter(room);
+  }
+
+  // For the teacher
+
+  /** The step's next task, the next step, or a puzzle's solution. @returns {Move | undefined} undefined: it's over */
+  get next() {
+    const { card, course, classroom } = this;
+    if (!card) return undefined;
+    const { coach } = card;
+    const isTrying = classroom.classView?.mode !== "watch";
+    const watch = { label: t("lesson.watch"), go: null };
+    if (course.step.kind === "puzzle") {
+      if (course.isDone && !isTrying) return undefined;
+      if (["beginning", "showing"].includes(coach.state.phase.name)) return watch;
+      const solve = async () => {
+        await classroom.do({ type: "set_mode", mode: "watch" });
+        await coach.dispatch({ type: "restarted", show: true });
+      };
+      return { label: t("live.show_solution"), go: solve };
+    }
+    // If students do the tasks, the teacher only moves on.
+    if (!isTrying && card.isWaiting) return watch;
+    if (!isTrying && !coach.button.hidden)
+      return {
+        label: coach.label,
+        go: coach.button.getAttribute("aria-disabled") === "true" ? null : () => coach.press(),
+      };
+    return this.toStep(course.place + 1);
+  }
+
+  /** @param {number} place @returns {Move | undefined} */
+  toStep(place) {
+    const { card, course, classroom } = this;
+    const [step, from] = [course.steps[place], course.place];
+    if (!card || !step) return undefined;
+    const go = async () => {
+      const answer = await classroom.do({ type: "go_to_step", step: step.id });
+      // The update of the class may arrive before this answer.
+      if (answer?.accepted) card.enter(place, from);
+    };
+    return {
+      label: t(
+        step.kind === "puzzle" ? "live.to_puzzle" : step.kind === "predict" ? "live.to_question" : "live.next_step",
+      ),
+      go,
+    };
+  }
+
+  /** Whether the class has seen how a prediction turns out. @param {string | null} step */
+  hasProved(step) {
+    const { course } = this;
+    const place = course.steps.findIndex(({ id }) => id === step);
+    const proof = course.steps[place]?.proof;
+    return (
+      course.place > place && course.isDone && !course.isWaiting && (!proof || isMet(this.app.run.timeline, proof))
+    );
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * A live question and its votes, as all screens show them.
+ *
+ * @import { Classroom } from "../model/classroom.js"
+ * @import { PollView, Tally } from "../wire.js"
+ */
+import { html, nothing } from "lit";
+import { settings, story, textOf } from "../course/story.js";
+import { share } from "../lib/templates.js";
+import { t } from "../lib/words.js";
+
+/** @param {PollView} poll */
+export const isVoting = ({ phase }) => phase === "voting" || phase === "voting_again";
+
+/**
+ * Return a question's words. A lesson's are in its prose: the step's heading, and the labels of the radio buttons.
+ * @param {PollView} poll
+ * @param {ParentNode | null} prose an element that contains the lesson's prose, if it's loaded
+ */
+export function pollTexts({ card, step, text, choices }, prose) {
+  if (card) return { question: textOf(card.asks), choices: card.choices.map(([, label]) => textOf(label)) };
+  if (step === null) return { question: text || t("poll.letters"), choices };
+  const section = prose?.querySelector(`[data-step="${CSS.escape(step)}"]`);
+  const label = (/** @type {string} */ id) =>
+    section?.querySelector(`input[value="${CSS.escape(id)}"]`)?.closest("label");
+  return { question: plain(section?.querySelector("h2")), choices: choices.map((id) => plain(label(id))) };
+}
+
+/** Return an element's text on one line. @param {Element | null | undefined} element */
+const plain = (element) => (element?.textContent ?? "").trim().replace(/\s+/g, " ");
+
+/** What students need to know before they vote. @param {PollView} poll @param {Classroom} classroom */
+export function setting({ card, text }, { classView, item }) {
+  const picture = classView?.item?.kind === "question" && item?.picture;
+  return html`${card && text ? html`<p>${text}</p>` : nothing}
+    ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}
+    ${card ? html`<div class="poll-story">${settings(card)}${story(card)}</div>` : nothing}`;
+}
+
+/**
+ * A bar for each label.
+ * @param {readonly string[]} labels
+ * @param {{ counts: readonly number[], first_counts?: readonly number[] | null, right?: number | null }} tally
+ * @param {(place: number) => string} [noteOn]
+ */
+export function bars(labels, { counts, first_counts, right }, noteOn = () => "") {
+  const total = counts.reduce((sum, one) => sum + one, 0) || 1;
+  const bar = (/** @type {string} */ label, /** @type {number} */ place) => html`<li ?data-right=${place === right}>
+    <span>${label} <em>${noteOn(place)}</em></span>
+    <b>${first_counts ? html`<small>${first_counts[place]} → </small>` : nothing}${counts[place]}</b>
+    <i ${share((100 * (counts[place] ?? 0)) / total)}></i>
+  </li>`;
+  return html`<ol class="votes">${labels.map(bar)}</ol>`;
+}
+
+/** @param {readonly string[]} labels @param {Tally} tally @param {number | null} [own] a student's choice */
+export function votes(labels, tally, own = null) {
+  const marks = (/** @type {number} */ place) => [
+    place === tally.right && t("poll.right"),
+    place === own && t("poll.yours"),
+  ];
+  return bars(labels, tally, (place) => marks(place).filter(Boolean).join(" · "));
+}
+
+/** Why the answer is right, once it's shown. @param {PollView} poll */
+export const reason = ({ why }) => (why ? html`<p>${textOf(why)}</p>` : nothing);

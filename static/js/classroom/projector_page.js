@@ -1,0 +1,23 @@
+/** The projector's page of a class. */
+
+import { readBoot } from "../lib/boot.js";
+import { startPops } from "../lib/dialogs.js";
+import { startHeader } from "../lib/theme.js";
+import { t } from "../lib/words.js";
+import { Stages } from "../rooms/views.js";
+import { openClass } from "./classroom.js";
+import { ProjectorStage, showOut, startScreen } from "./projector.js";
+import { ProjectorText } from "./projector_text.js";
+
+/** @type {import("../app.js").Boot} */
+const boot = readBoot();
+startPops();
+const opened = openClass(boot, "viewer");
+if (opened) {
+  const { app, classroom } = opened;
+  app.start([new Stages(app), new ProjectorStage(app, classroom), new ProjectorText(app, classroom)]);
+  startScreen();
+} else {
+  startHeader();
+  showOut(t("projector.no_token"));
+}

@@ -1,0 +1,300 @@
+/**
+ * The bar at the bottom of the teacher's screen: the outline, one large button for whatever comes next, and a question
+ * to the class.
+ *
+ * @import { App, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
+ * @import { ClassCommand, ClassView, PollView } from "../wire.js"
+ * @import { Move } from "./classroom.js"
+ * @import { LiveLesson } from "./lesson.js"
+ * @import { ChapterSummary, ItemSummary } from "./requests.js"
+ * @import { TeacherScreen } from "./teacher_screen.js"
+ */
+import { html, nothing, render } from "lit";
+import { nextQuestions } from "../course/story.js";
+import { closePops } from "../lib/dialogs.js";
+import { byId, hasModifier, setText } from "../lib/dom.js";
+import { readStored, writeStored } from "../lib/storage.js";
+import { t } from "../lib/words.js";
+import { isBusy, usedBy } from "../rooms/inspector/keys.js";
+import { isInOtherLesson } from "./classroom.js";
+import { hasNoCluster, isBeforeStart } from "./cover.js";
+import { onFields } from "./forms.js";
+import { isVoting } from "./poll.js";
+import { chapterName, isTaught } from "./requests.js";
+
+/** How long the buttons ignore presses after one has worked. A second one that fast can't be meant for the new label. */
+const REST_MS = 500;
+/** A presenter's remote sends Page Down and Page Up. @type {Record<string, "next" | "back">} */
+const KEYS = { " ": "next", ArrowRight: "next", PageDown: "next", PageUp: "back" };
+
+/** @implements {Part} */
+export class Remote {
+  /** @param {App} app @param {Classroom} classroom @param {TeacherScreen} screen @param {LiveLesson | null} lesson */
+  constructor(app, classroom, screen, lesson) {
+    this.app = app;
+    this.classroom = classroom;
+    this.screen = screen;
+    this.lesson = lesson;
+    this.buttons = { next: byId("live-next"), other: byId("live-other") };
+    this.ask = byId("live-ask", HTMLDetailsElement);
+    /** How many presses are in progress or were made a moment ago. */
+    this.resting = 0;
+    /** The question whose answer this page has asked to show. */
+    this.answered = 0;
+    /** The class cluster from before the teacher showed a student's copy. */
+    this.ownStage = "";
+    /** The control that has the focus only because it was clicked. Space must not press it again. @type {Element | null} */
+    this.clicked = null;
+    for (const name of /** @type {const} */ (["next", "other"]))
+      this.buttons[name].addEventListener("click", ({ detail }) => void (detail > 1 || this.press(name)));
+    const remember = (/** @type {Event} */ { target }) =>
+      (this.clicked = target instanceof Element ? target.closest("button, summary") : null);
+    addEventListener("pointerdown", remember, true);
+    document.addEventListener("keydown", (event) => this.key(event), true);
+    this.ask.addEventListener("toggle", () => this.showQuestions());
+    screen.listeners.push(() => this.showOutline());
+  }
+
+  /** @param {KeyboardEvent} event */
+  key(event) {
+    const { key, target, repeat } = event;
+    if (key === "Tab") this.clicked = null;
+    // Browsers press a button repeatedly while Enter is held down.
+    if (key === "Enter" && repeat && target instanceof HTMLButtonElement) event.preventDefault();
+    if (hasModifier(event) || event.shiftKey || isBusy(target)) return;
+    const name = KEYS[key];
+    // In the picture, the arrow steps through the run.
+    const isInPicture = key === "ArrowRight" && target instanceof Element && target.closest(".world") !== null;
+    const isFree = key.startsWith("Page") || target === this.clicked || !(usedBy(target, key) || isInPicture);
+    if (key === "q" && !this.ask.hidden) this.ask.open = !this.ask.open;
+    else if (!name || !isFree) return;
+    else if (!repeat) void this.press(name);
+    event.preventDefault();
+    event.stopPropagation();
+  }
+
+  /** @param {"back" | "next" | "other"} name */
+  async press(name) {
+    const go = this.moves[name]?.go;
+    if (!go || this.resting) return;
+    closePops();
+    this.buttons.next.focus();
+    this.resting += 1;
+    try {
+      await go();
+    } finally {
+      setTimeout(() => {
+        this.resting -= 1;
+        this.move();
+      }, REST_MS);
+    }
+  }
+
+  /** @returns {{ next?: Move, other?: Move, back?: Move }} */
+  get moves() {
+    const { app, classroom, screen, lesson } = this;
+    const { classView: view } = classroom;
+    if (!view || !screen.summary || isInOtherLesson(app, classroom))
+      return { next: { label: t("live.loading"), go: null } };
+    if (screen.isVisiting) {
+      const show = () => {
+        this.ownStage = view.stage;
+        return classroom.do({ type: "set_stage", room: app.run.room });
+      };
+      const other = { label: t("live.show_to_class"), go: show };
+      return { next: { label: t("live.back_to_copies"), go: () => screen.view.backToStage() }, other };
+    }
+    if (this.ownStage && !view.poll && screen.ownerOf(view.stage)) {
+      const resume = async () => {
+        await classroom.do({ type: "set_stage", room: this.ownStage });
+        await classroom.do({ type: "set_mode", mode: "solo" });
+      };
+      return { next: { label: t("live.resume_copies"), go: resume } };
+    }
+    if (isBeforeStart(view)) return this.beginning();
+    if (screen.view.showsCode) return { next: { label: t("live.hide_code"), go: () => screen.showCode(false) } };
+    const place = view.item?.place ?? -1;
+    const onward = this.toItem(place + 1) ?? { label: t("live.end"), go: () => screen.end() };
+    // One slip of a finger must not end a vote or an activity.
+    const isAtWork = view.activity || (view.poll && isVoting(view.poll));
+    const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.toItem(place - 1));
+    return { back, ...(view.poll ? this.inQuestion(view.poll, view, onward) : { next: this.inItem(view) ?? onward }) };
+  }
+
+  /** Continue where the class stopped last time. */
+  beginning() {
+    const { id = "", progress, items = [] } = this.screen.chapter ?? {};
+    const first = this.toItem(0, "live.start");
+    const item = items[progress?.place ?? 0];
+    if (!progress || !item) return { next: first ?? { label: t("live.end"), go: () => this.screen.end() } };
+    const command = /** @type {const} */ ({
+      type: "go_to_item",
+      chapter: id,
+      place: progress.place,
+      step: progress.step,
+    });
+    return {
+      next: this.command(t("live.continue", { title: titleOf(item) }), command),
+      other: first && { ...first, label: t("live.start_over") },
+    };
+  }
+
+  /** @param {PollView} poll @param {ClassView} view @param {Move} onward */
+  inQuestion(poll, view, onward) {
+    const { lesson } = this;
+    const to = (/** @type {string} */ code, /** @type {PollView["phase"]} */ phase) =>
+      this.command(t(code), { type: "advance_question", phase, number: poll.number });
+    const step = poll.step === null ? undefined : lesson?.next;
+    if (isVoting(poll)) {
+      const run = step
+        ? { ...step, label: t("poll.run") }
+        : poll.card
+          ? to("poll.run", "running")
+          : to("poll.show_votes", "answered");
+      return { next: run, other: to("poll.cancel", "closed") };
+    }
+    if (poll.phase === "running") return { next: step ?? to("poll.show_answer", "answered") };
+    if (view.item?.kind === "question" && hasNoCluster(view)) return { next: onward };
+    return { next: this.inItem(view) ?? onward, other: step ? undefined : to("poll.close", "closed") };
+  }
+
+  /** @param {ClassView} view @returns {Move | undefined} undefined: the item is over */
+  inItem({ item, activity, run }) {
+    const showRun = (/** @type {string} */ code) =>
+      run === null ? this.command(t(code), { type: "show_run" }) : undefined;
+    if (item?.kind === "challenge") return showRun("live.show_best");
+    if (!activity) return this.lesson?.next;
+    const { step, messages, is_waiting } = activity;
+    if (step > messages) return showRun("activity.next.replay");
+    const code = is_waiting ? "rest" : step === 0 ? "first" : step < messages ? "message" : "results";
+    return this.command(t(`activity.next.${code}`), { type: "advance_activity", step });
+  }
+
+  /** @param {number} place @param {string} code @returns {Move | undefined} */
+  toItem(place, code = "live.next") {
+    const { chapter } = this.screen;
+    const item = chapter?.items[place];
+    if (!chapter || !item || !isTaught(item)) return undefined;
+    return this.command(t(code, { title: titleOf(item) }), {
+      type: "go_to_item",
+      chapter: chapter.id,
+      place,
+      after: this.classroom.classView?.item?.started,
+    });
+  }
+
+  /** @param {string} label @param {ClassCommand} command @returns {Move} */
+  command(label, command) {
+    return { label, go: () => this.classroom.do(command) };
+  }
+
+  move() {
+    const { moves, buttons, classroom } = this;
+    const { classView } = classroom;
+    setText(byId("live-label"), moves.next?.label ?? "");
+    setText(buttons.other, moves.other?.label ?? "");
+    buttons.other.toggleAttribute("hidden", !moves.other);
+    this.ask.toggleAttribute(
+      "hidden",
+      Boolean(moves.other) || !classView || isBeforeStart(classView) || classroom.isAsking,
+    );
+    const isOff = String(this.resting > 0 || !moves.next?.go);
+    if (buttons.next.getAttribute("aria-disabled") !== isOff) buttons.next.setAttribute("aria-disabled", isOff);
+    // Only this page knows when a lesson's steps have settled its prediction.
+    const poll = classView?.poll;
+    if (poll?.phase !== "running" || poll.number === this.answered || !poll.step || !this.lesson?.hasProved(poll.step))
+      return;
+    this.answered = poll.number;
+    void classroom.do({ type: "advance_question", phase: "answered", number: poll.number }).then((answer) => {
+      if (!answer) this.answered = 0;
+    });
+  }
+
+  /** A menu's entry. @param {string} title @param {string} about @param {() => unknown} act */
+  entry(title, about, act, isCurrent = false) {
+    const choose = () => {
+      closePops();
+      this.buttons.next.focus();
+      act();
+    };
+    return html`<button class="button" type="button" aria-current=${isCurrent ? "step" : nothing}
+      @click=${choose}>${title} <small>${about}</small></button>`;
+  }
+
+  /** Return the name under which this tab stores a lesson's last step. @param {string} key */
+  stepName(key) {
+    return `quorumscope.step.${this.classroom.id}.${key}`;
+  }
+
+  showOutline() {
+    const { classroom, screen } = this;
+    const { chapter, item: current } = screen;
+    if (!screen.summary) return;
+    const entries = (/** @type {ChapterSummary} */ { id, items }) =>
+      items.map((item, place) => {
+        // The class returns to a lesson at the step where it left, unless it's already in it.
+        const step = item === current ? null : readStored(this.stepName(item.key), true);
+        const go = () => classroom.do({ type: "go_to_item", chapter: id, place, step, is_detour: !isTaught(item) });
+        const about =
+          item === current
+            ? t("live.restart")
+            : item.kind === "lesson"
+              ? t("live.minutes")
+              : isTaught(item)
+                ? ""
+                : t("live.optional");
+        return this.entry(titleOf(item), about, go, item === current);
+      });
+    const { item, step } = classroom.classView ?? {};
+    if (item && step) writeStored(this.stepName(item.key), step, true);
+    const back = this.moves.back && this.entry(t("live.back"), t("live.page_up"), () => this.press("back"));
+    const others = screen.summary.chapters.filter((one) => one !== chapter);
+    render(
+      html`${back ?? nothing}${chapter ? entries(chapter) : nothing}
+        <details class="more"><summary>${t("live.other_chapters")}</summary>
+          ${others.map((one) => html`<details class="more"><summary>${chapterName(one)}</summary>${entries(one)}</details>`)}
+        </details>
+        ${this.entry(t("live.end"), "", () => screen.end())}`,
+      byId("live-items"),
+    );
+    const count = chapter?.items.filter(isTaught).length ?? 0;
+    const number = current ? (chapter?.items.indexOf(current) ?? 0) + 1 : 0;
+    const kind = t(`item.${current?.kind ?? "sandbox"}`);
+    setText(
+      byId("live-place"),
+      !number ? t("live.outline") : number > count ? kind : t("live.place", { number, count, kind }),
+    );
+    setText(byId("live-title"), current?.title ?? (chapter ? chapterName(chapter) : kind));
+  }
+
+  showQuestions() {
+    const { app, classroom, ask } = this;
+    const { classView } = classroom;
+    // Another operation would spoil a lesson's story.
+    const scene = this.lesson || !classView || hasNoCluster(classView) ? undefined : app.view?.scene;
+    const about = (/** @type {ReturnType<typeof nextQuestions>[number]} */ { text, operation }) =>
+      this.entry(text, t("poll.run_answers"), () => {
+        // The question is about the cluster as it is now.
+        app.playhead.goLive();
+        void classroom.do({ type: "ask_question", operation });
+      });
+    const own = (/** @type {FormData} */ fields) => {
+      closePops();
+      this.buttons.next.focus();
+      void classroom.do({ type: "ask_question", text: String(fields.get("text")) });
+    };
+    const form = html`<form class="form-field" @submit=${onFields(own)}>
+      <label for="own-question">${t("poll.own")}</label>
+      <div class="copy-row"><input id="own-question" name="text" maxlength=${app.boot.limits?.question} autocomplete="off">
+        <button class="button primary">${t("poll.ask")}</button></div>
+      <small>${t("poll.own_about")}</small>
+    </form>`;
+    render(ask.open ? [scene ? nextQuestions(scene).map(about) : nothing, form] : nothing, byId("live-questions"));
+    if (ask.open) /** @type {HTMLElement | null} */ (ask.querySelector(".pop-body :is(button, input)"))?.focus();
+  }
+}
+
+/** @param {ItemSummary} item */
+const titleOf = ({ kind, title }) =>
+  kind === "lesson" || kind === "be_the_node" ? title : t(`item.titled.${kind}`, { title });

@@ -1,0 +1,120 @@
+/**
+ * HTTP requests about a class, and how its pages write dates.
+ *
+ * @import { NextOperation } from "../course/story.js"
+ * @import { ClassCommand, PendingJoin, SetDoor } from "../wire.js"
+ *
+ * @typedef {{ url: string, alt: string }} Picture
+ * @typedef {{ kind: string, name?: string, title?: string, notes?: string, packed?: string, operation?: NextOperation,
+ *   picture?: Picture | null, files?: { html: string, yaml: string }, custom?: Record<string, any> }} Item
+ * @typedef {{ quorumscope_chapter: 1, title: string, items: Item[] }} Chapter
+ *
+ * @typedef {{ key: string, kind: string, title: string, notes: string, is_optional: boolean, is_assigned: boolean,
+ *   is_graded: boolean }} ItemSummary
+ * @typedef {{ id: string, title: string, number: number | null, items: ItemSummary[], due_ms: number | null, is_live: boolean,
+ *   progress: { place: number, step: string | null, at_ms: number } | null }} ChapterSummary
+ *   `number` is null for a teacher's own
+ * @typedef {{ title: string, seq: number, now_ms: number, has_live_sandbox: boolean,
+ *   code: string, door: SetDoor["door"], waiting: PendingJoin[],
+ *   platform: string | null, projector: string, kept_days: number, chapters: ChapterSummary[] }} ClassSummary
+ */
+import { download, toast } from "../lib/dom.js";
+import { fetchAnswer, fetchFrom } from "../lib/http.js";
+import { readStored } from "../lib/storage.js";
+import { t } from "../lib/words.js";
+
+/** One class, for the holder of an access token. An answer has an `error` if it failed. That's null without a server. */
+export class ClassRequests {
+  /** @param {string} id @param {string} token */
+  constructor(id, token) {
+    this.id = id;
+    this.token = token;
+  }
+
+  /** @param {string} path below the class's own @param {string} method @param {unknown} [body] @returns {Promise<any>} */
+  ask(path = "", method = "GET", body = undefined) {
+    return fetchAnswer(...this.request(path, method, body));
+  }
+
+  /** Send a command, and show why it was refused. @param {ClassCommand} command @returns {Promise<any>} null: it was */
+  async do(command) {
+    const answer = await this.ask("commands", "POST", { command });
+    if (!("error" in answer)) return answer;
+    toast(reasonOf(answer));
+    return null;
+  }
+
+  /** Save an answer as a file. @param {string} path @param {string} name */
+  async save(path, name) {
+    try {
+      const answer = await fetchFrom(...this.request(path, "GET"));
+      if (answer.ok) download(await answer.blob(), name);
+      else toast(reasonOf(await answer.json()));
+    } catch {
+      toast(t("class.no_answer"));
+    }
+  }
+
+  /** @param {string} path @param {string} method @param {unknown} [body] @returns {[string, RequestInit]} */
+  request(path, method, body) {
+    const headers = {
+      Authorization: `Bearer ${this.token}`,
+      Accept: "application/json",
+      "Content-Type": "application/json",
+    };
+    return [
+      path ? `classes/${this.id}/${path}` : `classes/${this.id}`,
+      { method, headers, body: JSON.stringify(body) },
+    ];
+  }
+}
+
+/** The request is fine, but the server can't take it now. */
+export const TEMPORARY = new Set(["moved", "not_stored", "disk_full", "busy"]);
+/** The server has failed with this request, and may fail again. */
+const FAILED = new Set(["internal", "took_too_long"]);
+const FAILURES_MAX = 3;
+
+/** Return true if a request is worth repeating. @param {{ error?: any }} answer @param {number} tries so far */
+export function mayRetry({ error }, tries) {
+  return (
+    error === null ||
+    Boolean(error?.retry_s) ||
+    TEMPORARY.has(error?.code) ||
+    (FAILED.has(error?.code) && tries < FAILURES_MAX)
+  );
+}
+
+/** Say why a request failed. @param {{ error?: { sentence: string } | null }} answer */
+export function reasonOf({ error }) {
+  return error?.sentence ?? t("class.no_answer");
+}
+
+/** Make a file name from a typed title. @param {string} title @param {string} kind */
+export function fileName(title, kind) {
+  return `${title.replace(/[^\p{L}\p{N}]+/gu, "-").replace(/^-|-$/g, "") || "class"}-${kind}`;
+}
+
+/** Format a date and time. @param {number} ms since 1970 */
+export function moment(ms) {
+  return new Date(ms).toLocaleString(document.documentElement.lang, { dateStyle: "medium", timeStyle: "short" });
+}
+
+/** Format a date without its year. @param {number} ms */
+export function day(ms) {
+  return new Date(ms).toLocaleDateString(document.documentElement.lang, { month: "short", day: "numeric" });
+}
+
+/** @param {ChapterSummary} chapter */
+export function chapterName({ number, title }) {
+  return number ? t("class.chapter", { number, title }) : title;
+}
+
+/** The course's lab exercises take too long for a lecture, so the large button skips them. @param {ItemSummary} item */
+export const isTaught = ({ kind, is_optional }) => !(kind === "exercise" && is_optional);
+
+/** The name under which a tab stores the chapter that its teacher has left for the sandbox. */
+export const DRAFT = "quorumscope.draft";
+
+/** @returns {{ classId: string, id: string, chapter: Chapter } | null} */
+export const storedDraft = () => JSON.parse(readStored(DRAFT, true) ?? "null");

@@ -1,0 +1,108 @@
+/**
+ * Take a sandbox to a class: teach it live, or add it or a question about it to a chapter.
+ *
+ * @import { App } from "../app.js"
+ * @import { ChapterSummary } from "./requests.js"
+ */
+import { html } from "lit";
+import { nextQuestions } from "../course/story.js";
+import { oneAtATime } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { loadStyles } from "../lib/styles.js";
+import { t } from "../lib/words.js";
+import { createClass, loadAccountTokens, popPendingTitle, taughtClasses, updateTitles } from "./access_tokens.js";
+import { button, Dialog, onFields } from "./forms.js";
+import { ClassRequests, storedDraft } from "./requests.js";
+
+export class SandboxDialog {
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.dialog = new Dialog();
+    this.styles = loadStyles("class");
+    /** The chosen class; undefined: a new one. @type {ClassRequests | undefined} */
+    this.requests = undefined;
+    /** Its own chapters. @type {ChapterSummary[]} */
+    this.chapters = [];
+    /** The moment that was on screen when the dialog opened. The sandbox runs on behind it. */
+    this.at_us = 0;
+    this.scene = app.view?.scene;
+    /** Run an action with the class and the sandbox's room. A double click creates only one class. */
+    this.act = oneAtATime(async (/** @type {(requests: ClassRequests, room: string) => unknown} */ action) => {
+      // A sandbox in which nothing has happened has no room yet.
+      if (!app.joined) await app.connection.call("resync", {});
+      const found = this.requests ?? (await createClass(t("teach.named")));
+      if (!found || "error" in found) return void (found && this.dialog.settle(Promise.resolve(found)));
+      this.requests = new ClassRequests(found.id, found.token);
+      await action(this.requests, app.joined?.room ?? "");
+    });
+  }
+
+  async open() {
+    const hasSignedIn = popPendingTitle() !== null;
+    this.at_us = Math.max(0, Math.floor(this.app.playhead.now()));
+    this.scene = this.app.view?.scene;
+    await Promise.all([this.styles, hasSignedIn && loadAccountTokens()]);
+    await updateTitles();
+    this.dialog.open(t("teach.sandbox"), () => this.form());
+    await this.choose(storedDraft()?.classId ?? taughtClasses()[0]?.id);
+  }
+
+  /** @param {string | undefined} id */
+  async choose(id) {
+    const known = taughtClasses().find((one) => one.id === id);
+    const requests = known && new ClassRequests(known.id, known.token);
+    this.requests = requests;
+    const { chapters = [] } = (await requests?.ask()) ?? {};
+    if (requests === this.requests)
+      this.chapters = chapters.filter((/** @type {ChapterSummary} */ { number }) => !number);
+    this.dialog.draw();
+  }
+
+  form() {
+    const { scene, at_us } = this;
+    const questions = scene ? nextQuestions(scene) : [];
+    const teach = () =>
+      this.act(async (requests, room) => {
+        const started = await this.dialog.settle(
+          requests.ask("commands", "POST", { command: { type: "start_live", room } }),
+        );
+        if (started) location.assign(withCurrentLanguage(`teach/${requests.id}/live`));
+      });
+    const add = (/** @type {FormData} */ fields) =>
+      this.act(async (requests, room) => {
+        const sandbox = await this.dialog.settle(requests.ask("sandbox", "POST", { room, at_us }));
+        if (!sandbox) return;
+        const operation = questions[Number(fields.get("what"))]?.operation;
+        const item = operation
+          ? { kind: "question", packed: sandbox.packed, operation }
+          : { kind: "sandbox", ...sandbox };
+        const fragment = new URLSearchParams({ chapter: String(fields.get("chapter")), add: JSON.stringify(item) });
+        location.assign(withCurrentLanguage(`teach/${requests.id}/chapter#${fragment}`));
+      });
+    const draft = storedDraft();
+    const isDraft = draft?.classId === this.requests?.id;
+    const options = (/** @type {{ id: string, title: string }[]} */ all, /** @type {string | undefined} */ chosen) =>
+      all.map(
+        ({ id, title }) => html`<option value=${id} .selected=${id === (chosen ?? all[0]?.id)}>${title}</option>`,
+      );
+    const added = questions.map(({ text }, place) => ({
+      id: String(place),
+      title: t("item.titled.question", { title: text }),
+    }));
+    const fresh = { id: "", title: (isDraft && !draft?.id && draft?.chapter.title) || t("editor.new") };
+    return html`<label class="form-field">${t("class.title")}
+        <select @change=${(/** @type {{ target: HTMLSelectElement }} */ { target }) => this.choose(target.value)}>
+          ${options([...taughtClasses(), { id: "", title: t("teach.new_class") }], this.requests?.id ?? "")}</select></label>
+      <p class="row">${button(t("class.teach_live"), teach, "primary")}<span class="soft">${t("teach.sandbox_live")}</span></p>
+      <form class="form section" @submit=${onFields(add)}>
+        <h3>${t("teach.sandbox_add")}</h3>
+        <label class="form-field">${t("teach.what")}<select name="what">
+          ${options([...added, { id: "-1", title: t("teach.this_sandbox") }], undefined)}
+        </select></label>
+        <label class="form-field">${t("editor.chapter")}<select name="chapter">
+          ${options([...this.chapters, fresh], isDraft ? draft?.id : undefined)}</select></label>
+        <p><button class="button">${t("teach.add")}</button></p>
+      </form>`;
+  }
+}

@@ -1,0 +1,300 @@
+/**
+ * The teacher's live screen around the stage: the header with the door, and the side column.
+ *
+ * @import { App, Part } from "../app.js"
+ * @import { Classroom } from "../model/classroom.js"
+ * @import { ClassCommand, ClassView, PollView, RosterRow } from "../wire.js"
+ * @import { ClassRequests, ClassSummary } from "./requests.js"
+ */
+import { html, nothing, render } from "lit";
+import { textOf } from "../challenges/model.js";
+import { byId, onClick, setText, toast } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
+import { show } from "../lib/templates.js";
+import { clientName, t } from "../lib/words.js";
+import { hold } from "../page.js";
+import { replayTitle } from "./be_the_node.js";
+import { cover, hasNoCluster, isBeforeStart, scoreBars, solvedCount } from "./cover.js";
+import { copyLinkButton, doorChoice, loopbackWarning, waitingList } from "./door.js";
+import { button, segments } from "./forms.js";
+import { Gallery } from "./gallery.js";
+import { isVoting, pollTexts, reason, setting, votes } from "./poll.js";
+import { chapterName } from "./requests.js";
+import { TeacherView } from "./shared_view.js";
+
+/** Delay before the chapters are requested again. */
+const RETRY_MS = 2000;
+/** In peer instruction, a discussion helps most if this share of the first votes is right. */
+const DISCUSS = { from: 0.3, to: 0.7 };
+/** With more students, the seats are only dots. */
+const LARGE_SEATS_MAX = 48;
+/** How many raised hands the side column names. The door's menu has all. */
+const HANDS_SHOWN = 3;
+
+/** @implements {Part} */
+export class TeacherScreen {
+  /** @param {App} app @param {Classroom} classroom @param {ClassRequests} requests */
+  constructor(app, classroom, requests) {
+    this.app = app;
+    this.classroom = classroom;
+    this.requests = requests;
+    this.send = (/** @type {ClassCommand} */ command) => classroom.do(command);
+    this.view = new TeacherView(app, classroom);
+    this.gallery = new Gallery(app, (room) => this.visit(room));
+    /** @type {ClassSummary | null} */
+    this.summary = null;
+    /** Called after each update. @type {(() => void)[]} */
+    this.listeners = [];
+    this.hasBegun = false;
+    this.loadedFor = "";
+    /** The room that was on screen at the last update. */
+    this.room = "";
+    classroom.on(["class", "roster", "item"], () => this.show());
+    classroom.on(["class"], () => {
+      const { chapter, item } = classroom.classView ?? {};
+      // Another teacher or tab may have edited the chapter.
+      if (this.loadedFor !== `${chapter} ${item?.started}`) void this.load();
+      this.loadedFor = `${chapter} ${item?.started}`;
+    });
+    classroom.on(["access_ended"], () => this.leave());
+    onClick("projector", () => this.openProjector());
+    onClick("all-settings", () => {
+      byId("all-settings").ariaExpanded = String(document.body.toggleAttribute("data-settings"));
+      app.redraw();
+    });
+    byId("quorum").append(byId("all-settings"));
+    byId("live-door").addEventListener("toggle", () => this.show());
+  }
+
+  get chapter() {
+    return this.summary?.chapters.find(({ id }) => id === this.classroom.classView?.chapter);
+  }
+
+  get item() {
+    const { place = -1, key } = this.classroom.classView?.item ?? {};
+    const items = this.chapter?.items ?? [];
+    // The chapter may have been edited since.
+    return items[place]?.key === key ? items[place] : items.find((one) => one.key === key);
+  }
+
+  /** Whether the page shows a student's copy. */
+  get isVisiting() {
+    const { room } = this.app.run;
+    return room !== this.classroom.classView?.stage && Boolean(this.ownerOf(room)) && room === this.app.connection.room;
+  }
+
+  /** @param {string} room */
+  ownerOf(room) {
+    return this.classroom.roster?.rows.find(({ copy }) => copy === room);
+  }
+
+  async load() {
+    const answer = await this.requests.ask();
+    if ("error" in answer) return void setTimeout(() => this.load(), RETRY_MS);
+    this.summary = answer;
+    this.show();
+  }
+
+  async end() {
+    if ((await this.send({ type: "end_live" }))?.accepted) this.leave();
+  }
+
+  leave() {
+    location.replace(withCurrentLanguage(`teach/${this.classroom.id}`));
+  }
+
+  /** @param {boolean} on */
+  showCode(on) {
+    this.view.showsCode = on;
+    this.show();
+  }
+
+  /** @param {string} room */
+  visit(room) {
+    this.app.leave();
+    void this.app.connection.go(room);
+  }
+
+  openProjector() {
+    const address = withCurrentLanguage(`class/${this.classroom.id}/projector#viewer=${this.summary?.projector}`);
+    if (this.summary && !open(address, "projector", "popup,width=1280,height=720")) toast(t("live.window_blocked"));
+  }
+
+  draw() {
+    if (this.room !== this.app.run.room) this.show();
+    // New controls have to wait for the vote, too.
+    if (this.app.held !== null) hold(true);
+  }
+
+  show() {
+    const { app, classroom, view: shared } = this;
+    const { classView: view, roster } = classroom;
+    if (!view) return;
+    if (!view.is_live) return this.leave();
+    // A sandbox has no outline to begin, so the students need the code first.
+    if (!this.hasBegun) shared.showsCode = view.chapter === null && view.here === 0;
+    this.hasBegun = true;
+    this.room = app.run.room;
+    const held = classroom.isAsking ? t("poll.paused") : null;
+    if (held !== app.held) {
+      app.held = held;
+      hold(held !== null);
+      app.redraw();
+    }
+    const covering = cover(classroom, shared.showsCode, (group) => this.send({ type: "show_run", group }));
+    const hasGallery = !covering && view.mode === "solo" && !this.isVisiting;
+    this.gallery.show(hasGallery ? (roster?.rows ?? []) : null);
+    render(covering ?? nothing, byId("cover"));
+    byId("cover").hidden = !covering;
+    Object.assign(document.body.dataset, {
+      stage: covering ? "covered" : hasGallery ? "gallery" : "cluster",
+      poll: view.poll?.phase ?? "",
+    });
+    const name = this.ownerOf(app.run.room)?.name;
+    const whose = name && t(this.isVisiting ? "live.visiting" : "live.showing", { name });
+    setText(byId("live-notice"), (view.poll && isVoting(view.poll) && held) || whose || "");
+    setText(byId("class-title"), view.title);
+    setText(byId("live-chapter"), this.chapter ? chapterName(this.chapter) : "");
+    this.showDoor(view);
+    show([this.students(view), view.poll ? this.poll(view.poll) : this.results(view)], byId("live-panel"));
+    const notes = this.notes(view);
+    byId("live-notes").hidden = !notes;
+    setText(byId("live-notes-text"), notes);
+    for (const listener of this.listeners) listener();
+  }
+
+  /** @param {ClassView} view */
+  notes(view) {
+    if (isBeforeStart(view) || this.view.showsCode) return t("live.notes.welcome");
+    if (this.item?.notes || view.poll) return this.item?.notes ?? "";
+    const kind = view.item?.kind ?? "sandbox";
+    const hint = this.classroom.item?.challenge && view.run === null && textOf(this.classroom.item.challenge, "hint");
+    if (hint) return t("live.notes.hint", { hint });
+    if (kind === "sandbox") return t(view.item?.name === "five-nodes" ? "live.notes.five_nodes" : "live.notes.sandbox");
+    return kind === "be_the_node" ? t("live.notes.be_the_node") : "";
+  }
+
+  /** @param {ClassView} view */
+  showDoor({ code, door, has_platform, here }) {
+    const { rows = [], waiting = [] } = this.classroom.roster ?? {};
+    const state = has_platform && door === "closed" ? t("door.platform") : t(`door.state.${door}`);
+    render(html`<code>${code}</code> <span>${state} · ${t("door.here", {}, here)}</span>`, byId("door-state"));
+    const row = (/** @type {RosterRow} */ one) =>
+      html`<li><span>${one.name}</span>${one.hand ? this.lowerHand(one, t("live.lower_hand")) : nothing}</li>`;
+    const { showsCode } = this.view;
+    const menu = html`${doorChoice(door, this.send)}<p class="soft">${t(`door.about.${door}`)}</p>
+      <p class="row">${code ? [copyLinkButton(code), button(t(showsCode ? "live.hide_code" : "live.show_code"), () => this.showCode(!showsCode))] : nothing}</p>
+      ${loopbackWarning()}${waitingList(waiting, this.send)}
+      <ul class="people">${rows.filter((one) => one.here).map(row)}</ul>`;
+    show(byId("live-door", HTMLDetailsElement).open ? menu : nothing, byId("door-menu"));
+  }
+
+  /** @param {RosterRow} student @param {string} label */
+  lowerHand({ id }, label) {
+    return button(label, () => this.send({ type: "lower_hand", member: id }), "small");
+  }
+
+  /** @param {ClassView} view */
+  students(view) {
+    const { rows = [], waiting = [] } = this.classroom.roster ?? {};
+    const { poll, here, scores, mode, item } = view;
+    const isSolving =
+      scores.length > 0 || (mode === "solo" && (item?.kind === "challenge" || this.step?.kind === "puzzle"));
+    const seated = rows.filter((one) => one.here || one.voted || one.score !== null);
+    const seat = (/** @type {RosterRow} */ { name, voted, score }) =>
+      html`<i title=${name} data-seat=${poll ? voted && "in" : isSolving ? score !== null && "won" : "in"}></i>`;
+    const all = seated.length;
+    const count = poll
+      ? t("poll.answered", { votes: poll.votes, all })
+      : isSolving
+        ? t("live.solved", { solved: solvedCount(view), all })
+        : t("door.here", {}, here);
+    const clients = rows.flatMap(({ name, client }) =>
+      client ? t("live.client", { name, client: clientName(client) }) : [],
+    );
+    const hands = rows.filter(({ hand }) => hand).slice(0, HANDS_SHOWN);
+    const hand = (/** @type {RosterRow} */ one) =>
+      html`<li><span>${t("live.hand", { name: one.name })}</span>${this.lowerHand(one, t("live.lower_hand"))}</li>`;
+    // Not now: this click would close the menu again.
+    const toDoor = () => setTimeout(() => (byId("live-door", HTMLDetailsElement).open = true));
+    return html`<section class="card">
+      <div class="card-head"><h2>${t("live.students")}</h2><span class="soft" id="live-count">${count}</span></div>
+      <div class="seats" ?data-many=${all > LARGE_SEATS_MAX}>${seated.map(seat)}</div>
+      ${mode === "together" ? html`<p class="names">${clients.join(", ")}</p>` : nothing}
+      <ul class="people" aria-live="polite">${hands.map(hand)}
+        ${waiting.length ? html`<li>${button(t("door.waiting", {}, waiting.length), toDoor, "attention")}</li>` : nothing}</ul>
+      ${isBeforeStart(view) ? html`<p class="names">${seated.map(({ name }) => name).join(", ")}</p>${loopbackWarning()}` : this.trying(view)}
+    </section>`;
+  }
+
+  /** The current step of the lesson, if there is one. */
+  get step() {
+    return this.app.boot.lesson?.steps.find(({ id }) => id === this.classroom.classView?.step);
+  }
+
+  /** The switch that lets students try. @param {ClassView} view */
+  trying(view) {
+    const { mode, item, poll, activity } = view;
+    const isChallenge = item?.kind === "challenge";
+    if (isBeforeStart(view) || activity || (poll && poll.phase !== "answered") || (hasNoCluster(view) && !isChallenge))
+      return nothing;
+    // Some steps of a lesson have nothing to do.
+    if (this.step?.tasks.length === 0) return nothing;
+    const set = (/** @type {ClassView["mode"]} */ chosen) => this.send({ type: "set_mode", mode: chosen });
+    const what = isChallenge
+      ? "challenge"
+      : this.step?.kind === "puzzle"
+        ? "puzzle"
+        : mode === "together"
+          ? "together"
+          : "solo";
+    const modes = /** @type {["solo" | "together", string][]} */ ([
+      ["solo", t("live.mode.solo")],
+      ["together", t("live.mode.together")],
+    ]);
+    return html`<div class="trying">
+        <span><b id="try-label">${t("live.try")}</b><small>${t(`live.try.${what}`)}</small></span>
+        <button class="switch" id="try" type="button" role="switch" aria-labelledby="try-label" aria-checked=${mode !== "watch"}
+          @click=${() => set(mode === "watch" ? "solo" : "watch")}></button>
+      </div>
+      ${mode === "watch" || isChallenge || item?.kind === "lesson" ? nothing : segments(t("live.try"), modes, mode, set)}`;
+  }
+
+  /** @param {PollView} poll */
+  poll(poll) {
+    const { classroom } = this;
+    const { question, choices } = pollTexts(poll, document.getElementById("prose"));
+    const own = classroom.roster?.tally;
+    // The list of students may still be about the previous question.
+    const tally =
+      own?.counts.length === choices.length ? own : { counts: choices.map(() => 0), first_counts: null, right: null };
+    const right = (tally.counts[tally.right ?? -1] ?? 0) / (poll.votes || 1);
+    const isSplit = tally.right !== null && right >= DISCUSS.from && right <= DISCUSS.to;
+    const discuss = button(t("poll.discuss"), () => this.send({ type: "advance_question", phase: "voting_again" }));
+    const advice = html`<div class="advice">${isSplit ? html`<p>${t("poll.advice")}</p>` : nothing}${discuss}</div>`;
+    return html`<section class="card poll" id="poll">
+      <p class="private">${t(poll.phase === "answered" ? "live.on_projector" : isVoting(poll) ? "poll.private" : "poll.private_answer")}</p>
+      <h2>${question}</h2>${reason(poll)}${votes(choices, tally)}
+      ${poll.phase === "voting" && poll.votes ? advice : nothing}
+      ${poll.phase === "voting_again" ? html`<p class="advice">${t("poll.discussing")}</p>` : nothing}
+      ${poll.card && (poll.card.then.length || classroom.item?.picture) ? setting(poll, classroom) : nothing}
+    </section>`;
+  }
+
+  /** @param {ClassView} view */
+  results({ activity, run, scores }) {
+    const { item, roster } = this.classroom;
+    if (activity && run !== null) {
+      const replay = (/** @type {unknown} */ _, /** @type {number} */ place) =>
+        button(
+          t("activity.group", { group: place + 1 }),
+          () => this.send({ type: "show_run", group: place + 1 }),
+          "small",
+        );
+      return html`<section class="card poll"><h2>${replayTitle(run)}</h2><p class="row">${activity.groups.map(replay)}</p></section>`;
+    }
+    if (!item?.challenge) return nothing;
+    const whose = scores.length ? t("live.solution_by", { name: roster?.best ?? "" }) : t("live.solution_ours");
+    return html`<section class="card poll"><h2>${item.title}</h2>${run === null ? nothing : html`<p>${whose}</p>`}${scoreBars(this.classroom)}</section>`;
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * A question in words, at the end of a chapter and in a live class.
+ *
+ * @import { Scene } from "../model/scene.js"
+ * @import { AskQuestion, QuestionCard, Sentence, StoryEvent } from "../wire.js"
+ * @typedef {NonNullable<AskQuestion["operation"]>} NextOperation
+ */
+import { html, nothing } from "lit";
+import { clientName, listed, t } from "../lib/words.js";
+import { changeCommands } from "../model/operations.js";
+import { VALUES } from "../model/values.js";
+
+/** How many clients get questions about their next operation. */
+const CLIENTS_ASKED = 2;
+
+/** @param {string} fact a name, or several with commas between them */
+const withNames = (fact) => listed(fact.split(", ").map((name) => (/^[A-Z]$/.test(name) ? clientName(name) : name)));
+
+/** Return a sentence in which clients have the names on their cards. @param {Pick<Sentence, "code" | "facts">} sentence */
+export function textOf({ code, facts }) {
+  const named = Object.entries(facts).map(([name, fact]) => [
+    name,
+    typeof fact === "string" && name !== "value" ? withNames(fact) : fact,
+  ]);
+  return t(code, Object.fromEntries(named));
+}
+
+/** Return true for a rule that nearly every question has. @param {Sentence} rule */
+export const isUsual = ({ facts }) => facts.latency === "EVEN" || facts.versions === "counter";
+
+/** @param {number} us */
+export const ms = (us) => Number((us / 1000).toFixed(1));
+
+/** @param {readonly StoryEvent[]} events */
+const timed = (events) =>
+  html`<ol class="question-events">${events.map(
+    ({ at_us, sentence }) =>
+      html`<li>${at_us === null ? nothing : html`<time>${t("question.at", { ms: ms(at_us) })}</time>`} <span>${textOf(sentence)}</span></li>`,
+  )}</ol>`;
+
+/** What has happened, and what happens next. A teacher's own question needs neither. @param {QuestionCard} card */
+export function story({ rules, past, then }) {
+  if (!then.length) return nothing;
+  return html`<details class="more"><summary>${t("question.so_far")}</summary>${timed(past)}
+      <p class="soft">${t("question.defaults")}</p></details>
+    <h3>${t("question.next_up")}</h3>${timed(then)}
+    <p class="soft usual">${rules.filter(isUsual).map(textOf).join(" ")}</p>`;
+}
+
+/** The settings that the answer depends on. @param {QuestionCard} card */
+export function settings({ quorums, rules }) {
+  const quorum = (/** @type {[string, number]} */ [name, value]) =>
+    html`<li><b>${name} = ${value}</b> <span class="soft">${t(`question.quorum.${name}`)}</span></li>`;
+  return html`<ul class="question-quorums">${Object.entries(quorums).map(quorum)}</ul>
+    <p>${rules.flatMap((rule) => (isUsual(rule) ? [] : textOf(rule))).join(" ")}</p>`;
+}
+
+/** Return the questions that a teacher can ask about a cluster, the most usual first. @param {Scene} scene */
+export function nextQuestions({ clients, cluster, key, records }) {
+  const names = clients.slice(0, CLIENTS_ASKED).map(({ id }) => id);
+  const value = VALUES.find((one) => !records.some((record) => record.value.includes(one))) ?? "lime";
+  const operations = /** @type {NextOperation[]} */ ([
+    ...names.toReversed().map((client) => ({ type: "read", client, key })),
+    ...names.map((client) => changeCommands(cluster, client, key, value)[0]),
+  ]);
+  return operations.map((operation) => ({ operation, text: questionAbout(operation) }));
+}
+
+/** @param {NextOperation} operation */
+export function questionAbout(operation) {
+  const { type, client } = operation;
+  const facts = { client, value: "value" in operation ? operation.value : "", amount: 1 };
+  return textOf({ code: `question.asks.next.${type}`, facts });
+}

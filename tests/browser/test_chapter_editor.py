@@ -1,0 +1,136 @@
+"""A teacher makes their own chapter, shares it, and teaches it."""
+
+import random
+from pathlib import Path
+
+import pytest
+from PIL import Image
+from playwright.sync_api import Page, expect
+
+from tests.support.assignments import now_ms
+from tests.support.browser.lecture_hall import LectureHall, check_pages, dialog, open_assignments, open_grid, press
+from tests.support.browser.pages import PHONE, Open, live
+from tests.support.classroom import new_class
+from tests.support.lesson_skeleton import EXPERIMENT, PROSE
+from tests.support.server import Server
+from webapp.classroom.chapters import BUILT_IN
+
+pytestmark = pytest.mark.browser
+
+
+def save(page: Page, title: str) -> None:
+    page.fill("#chapter-title", title)
+    press(page, "Save chapter")
+    expect(page.get_by_role("columnheader").last).to_contain_text(title)
+
+
+def choose(page: Page, name: str, text: str) -> None:
+    page.set_input_files("[type=file]", {"name": name, "mimeType": "text/plain", "buffer": text.encode()})
+
+
+def test_a_colleague_opens_the_file_of_a_changed_copy(
+    server: Server, open_page: Open, subtests: pytest.Subtests
+) -> None:
+    page = open_grid(open_page, new_class(server))
+    page.get_by_role("link", name="Add a chapter").click()
+    page.get_by_role("button", name="Chapter 1").click()
+    rows = page.locator(".editor-items > li")
+    rows.first.get_by_role("button", name="Remove").click()
+    # An item keeps the focus while it moves.
+    rows.first.get_by_role("button", name="Move down").press("Enter")
+    page.keyboard.press("Enter")
+    page.get_by_role("searchbox").fill("challenge amnesia")
+    page.locator(".editor-catalog button").click()
+    rows.first.locator(".editor-name").click()
+    page.get_by_label("Notes").fill("Recap last week.")
+    page.set_viewport_size(PHONE)
+    check_pages(subtests, "editor", page, scheme="dark")
+    save(page, "Week 1")
+    page.get_by_role("link", name="Week 1").click()
+    with page.expect_download() as saved:
+        press(page, "Download as file")
+    press(page, "Delete chapter…")
+    press(dialog(page), "Delete chapter")
+    expect(page.locator("th[scope=col]")).to_have_count(len(BUILT_IN))
+
+    other = new_class(server)
+    page = open_grid(open_page, other)
+    page.get_by_role("link", name="Add a chapter").click()
+    for text in ("null", "not JSON"):
+        page.reload()
+        choose(page, "week.json", text)
+        expect(page.locator("#editor .problem")).to_contain_text("This file isn’t a chapter")
+    page.set_input_files("[type=file]", saved.value.path())
+    expect(page.locator("#chapter-title")).to_have_value("Week 1")
+    save(page, "Week 2")
+    items = other.ask("GET")["chapters"][-1]["items"]
+    _, moved, second, third, *rest = (one.key for one in BUILT_IN["replication"].items)
+    assert [one["key"] for one in items] == [second, third, moved, *rest, "challenge-amnesia"]
+    assert items[0]["notes"] == "Recap last week."
+
+
+@pytest.mark.slow
+def test_a_chapter_with_a_teachers_own_question_lesson_and_challenge(
+    server: Server, open_page: Open, subtests: pytest.Subtests, tmp_path: Path
+) -> None:
+    known = new_class(server)
+    page = open_grid(open_page, known)
+    page.goto(server.sandbox)
+    live(page)
+    page.evaluate("quorumscope.actions.configure({ w: 1, r: 1 })")
+    page.wait_for_function("() => quorumscope.view.scene.cluster.r === 1")
+    page.click("#more > summary")
+    page.get_by_role("button", name="Make a challenge").click()
+    page.get_by_label("Title").fill("Small quorums")
+    page.keyboard.press("Enter")
+    expect(page.get_by_label("Link to the challenge")).to_be_visible()
+    link = page.get_by_label("Link to the challenge").input_value()
+    page.goto(server.sandbox)
+    live(page)
+    page.click("[data-switch=n2]")
+    expect(page.locator("g.node[data-status=down]")).to_have_count(1)
+    page.keyboard.press("q")
+    expect(dialog(page)).to_contain_text("Quorums")
+    press(page, "Add to chapter")
+
+    page.get_by_label("Set the scene").fill("One node is asleep.")
+    # Noise is as hard to compress as a picture can be.
+    Image.frombytes("RGB", (1600, 1000), random.Random(1).randbytes(4_800_000)).save(photo := tmp_path / "photo.jpg")
+    page.set_input_files("[name=picture]", photo)
+    page.fill("[name=alt]", "Noise")
+    press(page, "Challenge…")
+    page.get_by_label("The challenge’s link").fill(link)
+    press(dialog(page), "Add")
+    press(page, "Lesson")
+    choose(page, "22-mine.html", PROSE)
+    choose(page, "22-mine.yaml", "steps: [")
+    expect(page.locator(".lesson-problems")).to_contain_text("Problem in the .yaml file")
+    check_pages(subtests, "a lesson's problems", page)
+    choose(page, "22-mine.yaml", EXPERIMENT)
+    expect(page.locator(".editor-items")).to_contain_text("The lesson is ready")
+    lesson = page.input_value(".editor-items [name=title]")
+    save(page, "Mine")
+
+    known.do("start_live", chapter="c1")
+    hall = LectureHall(open_page, known)
+    hall.press("Start: Question")
+    for screen in hall.pages:
+        expect(screen.get_by_alt_text("Noise")).to_be_visible()
+        expect(screen.locator("#stage g.node[data-status=down]")).to_have_count(1)
+    check_pages(subtests, "a question with a picture", hall.projector, hall.phone)
+    hall.go_to("Small quorums")
+    for screen in hall.pages:
+        expect(screen.locator("#cover")).to_contain_text("Small quorums")
+    hall.press("Show the best solution", f"Next: {lesson}")
+    for step in (hall.phone.locator(".step:visible"), hall.projector.locator("#projector-step")):
+        expect(step).to_contain_text(hall.teacher.locator(".step:visible p").first.inner_text())
+
+    known.do("assign", chapter="c1", due_ms=now_ms() + 3_600_000)
+    page = open_assignments(open_page, known, known.join("Ada"))
+    for place, shown in enumerate(
+        (page.get_by_alt_text("Noise"), page.get_by_text("Small quorums"), page.locator("g.node"))
+    ):
+        page.locator(".assignment-items a").nth(place).click()
+        expect(page.locator(".assignment-link")).to_be_visible()
+        expect(shown.first).to_be_visible()
+        page.click(".assignment-link")

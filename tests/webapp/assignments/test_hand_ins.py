@@ -1,0 +1,167 @@
+"""Assignments on a real server: only what the server can replay gets a point."""
+
+import csv
+import io
+import re
+from typing import Any
+from zipfile import ZipFile
+
+import msgspec
+import pytest
+from msgspec import structs
+
+from engine.model.commands import Configure, Gossip, Read
+from tests.support.assignments import (
+    ATTACK,
+    BEST_ATTACK,
+    CHAPTER,
+    DESIGN,
+    EXERCISE,
+    ITEMS,
+    LESSON,
+    QUESTION,
+    Assigned,
+    log_proof,
+    now_ms,
+    puzzle,
+)
+from tests.support.server import UNLIMITED, Server
+from webapp.challenges.catalog import BREAK, BUILD
+from webapp.lab.exercises import exercises
+from webapp.lab.feedback import report_on
+from webapp.lessons.lesson import built_in
+from webapp.lessons.puzzle import puzzle_of
+from webapp.rooms.replay import pack
+from webapp.rooms.scenarios import row_of, with_settings
+from webapp.store.log_file import read_log
+
+SETTINGS = UNLIMITED
+
+START, STEPS = puzzle()
+SOLVED = log_proof(START, STEPS)
+
+
+def code(source: str, passes: bool = True) -> dict[str, Any]:
+    return {"type": "code", "source": source, "passes": passes}
+
+
+def choice(text: str) -> dict[str, str]:
+    return {"type": "choice", "choice": text}
+
+
+@pytest.mark.parametrize(
+    "slug", [pytest.param(one.slug, marks=pytest.mark.long if one.place > 22 else ()) for one in built_in()]
+)
+def test_each_puzzle_is_solved_by_its_solution_but_not_by_waiting_or_watching(slug: str) -> None:
+    rules, (start, steps) = puzzle_of(built_in().get(slug)), puzzle(slug)
+    proofs = log_proof(start, steps), log_proof(start, []), log_proof(puzzle(slug, show=True)[0], [])
+    attempts = [rules.judge(*read_log(io.BytesIO(proof["log"].encode()), "log")) for proof in proofs]
+    assert [attempt.is_solved for attempt in attempts] == [True, False, False]
+
+
+def test_the_results_have_what_the_students_did(server: Server) -> None:
+    work = Assigned(server, ITEMS[:4])
+    known, (ada, ben, _) = work.known, map(work.known.join, ("Ada", "Ben", "Cleo"))
+    right = {
+        LESSON: SOLVED,
+        ATTACK: BEST_ATTACK,
+        DESIGN: {"type": "solution", "solution": BUILD[0].best},
+        EXERCISE: code(exercises()["one-node"].solution),
+    }
+    receipts = {key: work.hand_in(ada, key, proof)["receipt"] for key, proof in right.items()}
+    assert {key: one["receipt"] for key, one in work.results()["Ada"].items()} == receipts
+    assert work.hand_in(ada, LESSON, SOLVED)["receipt"] == receipts[LESSON]
+    known.do("edit_member", member="m1", name="Ada", student_id="=1/../1")
+    work.hand_in(ben, EXERCISE, code("# Exercise: 1\n1 +"))
+    work.set_deadline(now_ms() - 1)
+    work.hand_in(ben, ATTACK, BEST_ATTACK)
+
+    table = known.call("GET", "results.csv?decimal=comma").content.decode("utf-8-sig")
+    heads, *rows = csv.reader(io.StringIO(table), delimiter=";")
+    assert heads[:3] == ["Name", "Student ID", "Total (of 3)"]
+    assert [row[:-3] for row in rows] == [
+        ["Ada", "'=1/../1", "3", "3", "Solved", "Solved", "Solved", "Passes (self-reported)"],
+        ["Ben", "", "0", "0", "", "Solved, late", "", "Passes (self-reported)"],
+        ["Cleo", "", "0", "0", "", "", "", ""],
+    ]
+    with ZipFile(io.BytesIO(known.call("GET", "code.zip").content)) as files:
+        checked = {name: report_on(files.read(name).decode()).word for name in files.namelist()}
+    assert checked == {"hand-ins/c1-one-node/Ada-1-1-m1.py": "ok", "hand-ins/c1-one-node/Ben-m2.py": "violated"}
+    link = known.ask("GET", "members/m2/results")["token"]
+    assert known.ask("GET", "assignments", token=link)["name"] == "Ben"
+
+
+def test_forged_results_get_no_credit(server: Server) -> None:
+    work = Assigned(server)
+    eve, _ = map(work.known.join, ("Eve", "Ada"))
+    easier = structs.replace(START, scenario=with_settings(START.scenario, Configure(read_repair="blocking")))
+    old_engine = re.sub(r'"engine_version": ?\d+', '"engine_version":1', SOLVED["log"], count=1)
+    last_us = STEPS[-1][0]
+    reads = [(last_us - 9 + number, Read("B", "x")) for number in range(9)]
+    for key, proof, expected in (
+        (LESSON, SOLVED | {"points": 1}, "invalid"),
+        (LESSON, code(""), "wrong_proof"),
+        (LESSON, choice("ok"), "wrong_proof"),
+        (LESSON, log_proof(*puzzle("fail-is-not-undone")), "other_cluster"),
+        (LESSON, log_proof(easier, STEPS), "other_cluster"),
+        (LESSON, log_proof(structs.replace(START, seed=99), STEPS), "other_cluster"),
+        (LESSON, SOLVED | {"log": old_engine}, "other_engine"),
+        (LESSON, log_proof(START, [(STEPS[0][0], Configure(w=1, r=1)), *STEPS]), "forbidden_action"),
+        (LESSON, log_proof(START, [STEPS[0], (last_us, Gossip())]), "forbidden_action"),
+        (LESSON, log_proof(START, [(0, STEPS[0][1]), *STEPS[1:]]), "forbidden_action"),
+        (LESSON, log_proof(START, [*STEPS[:-1], *reads, STEPS[-1]]), "forbidden_action"),
+        (LESSON, {"type": "log", "log": "solved"}, "bad_log"),
+        (ATTACK, {"type": "solution", "solution": msgspec.to_builtins(BREAK[1].best)}, "invalid"),
+        (DESIGN, {"type": "solution", "solution": {**BUILD[0].best, "w": 40}}, "invalid"),
+        (DESIGN, {"type": "solution", "solution": {"nodes": 9, "latency": "EVEN"}}, "invalid"),
+        (DESIGN, BEST_ATTACK, "wrong_proof"),
+        (QUESTION, choice("right"), "unknown_choice"),
+        (QUESTION, BEST_ATTACK, "wrong_proof"),
+        (EXERCISE, SOLVED, "wrong_proof"),
+        (EXERCISE, code("\ud800"), "invalid"),
+        (f"challenge-{BREAK[1].slug}", BEST_ATTACK, "not_assigned"),
+    ):
+        assert work.hand_in(eve, key, proof)["error"]["code"] == expected, proof
+    for claim in ({"member": "m2"}, {"at_ms": 1}):
+        answer = work.known.call("POST", f"assignments/{CHAPTER}/{LESSON}", {"proof": SOLVED, **claim}, eve)
+        assert answer.error["code"] == "invalid"
+    for key, proof in (
+        (LESSON, log_proof(START, STEPS[:-1])),
+        (LESSON, log_proof(START, [(10**15, STEPS[0][1])])),
+        (ATTACK, {"type": "solution", "solution": []}),
+    ):
+        assert not work.hand_in(eve, key, proof).get("receipt")
+    assert work.results() == {"Ada": {}, "Eve": {}}
+    assert work.hand_in(eve, EXERCISE, code("\0"))["result"]["points"] == 0
+
+
+def test_each_student_gets_their_own_question_and_one_try(server: Server) -> None:
+    work, path = Assigned(server, ITEMS[4:]), f"assignments/{CHAPTER}/{QUESTION}"
+    tokens = [work.known.join(name) for name in ("Ada", "Ben", "Cleo")]
+    posed = [work.known.ask("GET", path, token=token) for token in tokens]
+    assert len({str(one["card"]) for one in posed}) > 1
+    assert [one["answer"] for one in posed] == [None] * 3
+    (first, _), (second, _), *_ = posed[0]["card"]["choices"]
+    result = work.hand_in(tokens[0], QUESTION, choice(first))["result"]
+    assert work.hand_in(tokens[0], QUESTION, choice(second))["error"]["code"] == "already_answered"
+    shown = work.known.ask("GET", path, token=tokens[0])
+    assert (shown["card"], shown["choice"]) == (posed[0]["card"], first)
+    assert result["points"] == (shown["answer"]["right"] == first)
+
+
+def test_the_answer_to_a_teachers_question_stays_hidden_until_the_deadline(server: Server) -> None:
+    write = {"type": "write", "client": "A", "key": "x", "value": "pear"}
+    item = {"kind": "question", "notes": "Secret", "packed": pack(row_of("five-nodes", 1, 0), []), "operation": write}
+    work = Assigned(server, [item])
+    known, tokens = work.known, {text: work.known.join(text) for text in ("ok", "fail")}
+    key = known.ask("GET")["chapters"][-1]["items"][0]["key"]
+    path = f"assignments/{CHAPTER}/{key}"
+    for text, token in tokens.items():
+        result = work.hand_in(token, key, choice(text))["result"]
+        assert (result["word"], result["points"]) == ("answered", 0)
+        hidden = known.call("GET", "assignments", token=token).text + known.call("GET", path, token=token).text
+        assert not [one for one in ('"right"', "Secret", "solved", "wrong", known.code) if one in hidden]
+    work.set_deadline(now_ms() - 1)
+    assert known.ask("GET", path, token=tokens["fail"])["answer"]["right"] == "ok"
+    sheets = [known.ask("GET", "assignments", token=token)["assignments"][0] for token in tokens.values()]
+    assert [sheet["results"][key]["points"] for sheet in sheets] == [1, 0]

@@ -1,0 +1,189 @@
+"""What hand-ins are worth when deadlines move and students are merged."""
+
+import csv
+import io
+from typing import Any
+from zipfile import ZipFile
+
+import pytest
+
+from engine.model.commands import Write
+from engine.model.outcomes import Refused
+from tests.support.assignments import ATTACK, BEST_ATTACK, EXERCISE, ITEMS, QUESTION
+from tests.support.school import SANDBOX, Hall, hall, run_job
+from webapp.assignments import results
+from webapp.assignments.hand_ins import CODE_BYTES_MAX, CODE_MAX, HandIns, SolutionProof
+from webapp.challenges.catalog import BREAK
+from webapp.classroom import commands as c
+from webapp.classroom import events
+from webapp.classroom.access import Access
+from webapp.i18n.catalog import ENGLISH
+from webapp.rooms.replay import pack
+from webapp.rooms.scenarios import row_of
+
+__all__ = ["hall"]
+
+# A teacher's own question, and its right answer.
+OWN = {"kind": "question", "packed": pack(row_of("five-nodes", 1, 0), []), "operation": Write("A", "x", "pear")}
+RIGHT = {"type": "choice", "choice": "ok"}
+
+
+def assign(hall: Hall, seconds: int | None) -> None:
+    """Set the deadline, counted from now."""
+    hall.teach(c.Assign("c1", None if seconds is None else hall.now_ms() + 1000 * seconds))
+
+
+def found(hall: Hall, student: Access) -> dict[str, results.Result]:
+    return results.results(hall.state, hall.state.members[student.actor], "c1", hall.state.assigned("c1"))
+
+
+def code(source: str, passes: bool) -> dict[str, Any]:
+    return {"type": "code", "source": source, "passes": passes}
+
+
+@pytest.mark.parametrize("is_before_the_move", [True, False])
+@pytest.mark.parametrize("way", ["move", "move_twice", "past", "withdraw", "edit"])
+def test_an_answer_that_was_shown_never_gives_a_point(hall: Hall, way: str, is_before_the_move: bool) -> None:
+    ada, dev = hall.fill(2)
+    chapter = hall.save(OWN, ITEMS[1])
+    key = hall.state.chapters[chapter].items[0].key
+    assign(hall, 3_600 if way == "past" else 60)
+    hall.hand_in(ada, chapter, key, RIGHT)
+    hall.wait(61)
+    if way == "past":
+        assign(hall, -3_600)
+        hall.wait(1)
+    assert not results.is_hidden(hall.state, "c1", hall.state.assigned("c1")[key], hall.now_ms())
+    if is_before_the_move:
+        hall.hand_in(dev, chapter, key, RIGHT)
+
+    match way:
+        case "move_twice":
+            assign(hall, 10)
+        case "withdraw":
+            assign(hall, None)
+        case "edit":
+            hall.save(ITEMS[1], chapter_id=chapter)
+            assign(hall, 10)
+            hall.save(ITEMS[1], OWN | {"title": "Reworded"}, chapter_id=chapter)
+    hall.wait(1)
+    assign(hall, 3_600)
+    hall.hand_in(dev, chapter, key, RIGHT)
+    hall.hand_in(dev, chapter, ATTACK, BEST_ATTACK)
+    hall.restart()
+    late = found(hall, dev)
+    assert (late[key].word, late[key].is_late, late[key].points, late[ATTACK].points) == ("solved", True, 0, 1)
+    assert found(hall, ada)[key].points == 1
+
+
+def test_a_deadline_that_moves_in_time_costs_no_points(hall: Hall) -> None:
+    ada, chapter = hall.join("Ada"), hall.save(OWN)
+    (item,) = hall.state.chapters[chapter].items
+    for seconds in (60, None, 60):
+        assign(hall, seconds)
+        hall.wait(59)
+    hall.hand_in(ada, chapter, item.key, RIGHT)
+    assert results.is_hidden(hall.state, chapter, item, hall.now_ms())
+    assert found(hall, ada)[item.key].points == 1
+
+
+def test_an_answer_that_no_one_could_see_still_gives_a_point(hall: Hall) -> None:
+    ada, chapter = hall.join("Ada"), hall.save(OWN)
+    (item,) = hall.state.chapters[chapter].items
+    for seconds in (-60, 60):
+        assign(hall, seconds)
+        hall.wait(1)
+    hall.hand_in(ada, chapter, item.key, RIGHT)
+    assert found(hall, ada)[item.key].points == 1
+
+
+def test_a_hand_in_counts_from_its_arrival_and_a_late_one_if_the_deadline_moves(hall: Hall) -> None:
+    students, chapter = hall.fill(2), hall.save(*ITEMS)
+    assign(hall, 10)
+    slow = HandIns(hall.classes, lambda job: (hall.wait(20), run_job(job))[1], b"")
+    for student in students:
+        slow.hand_in(student, chapter, ATTACK, SolutionProof(BREAK[0].best))
+    assert [found(hall, student)[ATTACK].points for student in students] == [1, 0]
+    assign(hall, None)
+    with pytest.raises(Refused, match="not_assigned"):
+        hall.hand_in(students[0], chapter, ATTACK, BEST_ATTACK)
+    assign(hall, 10)
+    assert [found(hall, student)[ATTACK].points for student in students] == [1, 1]
+
+
+def test_a_chapter_of_the_course_has_only_the_extras_that_the_teacher_adds(hall: Hall) -> None:
+    for extras in ((), (ATTACK, EXERCISE)):
+        hall.teach(c.Assign("replication", 2**41, extras))
+        items = hall.state.assigned("replication")
+        assert {key for key, item in items.items() if item.kind not in ("lesson", "question")} == {*extras}
+    assert hall.refused(hall.teacher, c.Assign("quorums", 2**41, (ATTACK,))) == "unknown_item"
+
+
+def test_code_cannot_fill_the_disk_or_keep_code_that_passes_out(hall: Hall) -> None:
+    ada, chapter = hall.join("Ada"), hall.save(*ITEMS)
+    assign(hall, 60)
+    for passes in (False, True):
+        with pytest.raises(Refused, match="too_much_code"):  # noqa: PT012
+            for number in range(10):
+                hall.hand_in(ada, chapter, EXERCISE, code(str(number) * CODE_MAX, passes))
+        assert found(hall, ada)[EXERCISE].word == ("self_reported" if passes else "not_passing")
+    with pytest.raises(Refused, match="too_much_code"):
+        hall.hand_in(ada, chapter, EXERCISE, code("\0" * 5_000, True))
+    assert sum(len(entry.event) for entry in hall.log if "handed_in" in entry.event) <= CODE_BYTES_MAX
+    assert hall.hand_in(ada, chapter, ATTACK, BEST_ATTACK)
+
+
+def test_the_archive_has_the_last_code_that_passed_in_time(hall: Hall) -> None:
+    (ada, ben), chapter = hall.fill(2), hall.save(*ITEMS)
+    assign(hall, 35)
+    for source, passes in (("first", True), ("second", True), ("first", True), ("broken", False), ("late", True)):
+        hall.hand_in(ada, chapter, EXERCISE, code(source, passes))
+        hall.wait(10)
+    hall.hand_in(ben, chapter, EXERCISE, code("only", False))
+    with ZipFile(io.BytesIO(results.code_archive(hall.state))) as files:
+        last_lines = {name.rpartition("/")[2]: files.read(name).split()[-1] for name in files.namelist()}
+    assert last_lines == {"Student-1-m1.py": b"first", "Student-2-m2-late.py": b"only"}
+
+
+def test_a_merged_student_has_both_links_and_all_results_but_no_second_try(hall: Hall) -> None:
+    (spare, ada, third), chapter = hall.fill(3), hall.save(*ITEMS)
+    assign(hall, 60)
+    hall.do(spare, c.SetStudentId("1001"))
+    hall.classes.record(hall.id, spare.actor, [events.MemberLinked(spare.actor, "user")])
+    cards = []
+    for student, is_right in ((spare, False), (ada, True)):
+        posed, _ = hall.hand_ins.question(student, chapter, QUESTION)
+        text = next(one for one, _ in posed["card"]["choices"] if (one == posed["answer"]["right"]) == is_right)
+        hall.hand_in(student, chapter, QUESTION, {"type": "choice", "choice": text})
+        cards.append(posed["card"])
+        hall.wait()
+    hall.hand_in(spare, chapter, ATTACK, BEST_ATTACK)
+    assert hall.refused(hall.teacher, c.MergeMembers("m1", "m1")) == "invalid"
+    hall.teach(c.MergeMembers("m1", "m2"), c.MergeMembers("m2", "m3"))
+    assert hall.refused(hall.teacher, c.MergeMembers("m3", "m1")) == "unknown_member"
+    assert hall.out == [("m1", "merged"), ("m2", "merged")]
+    hall.restart()
+    assert hall.classes.access(hall.classes.tokens.sign(spare)) == third
+    assert {key: one.word for key, one in found(hall, third).items()} == {ATTACK: "solved", QUESTION: "wrong"}
+    assert hall.hand_ins.question(third, chapter, QUESTION)[0]["card"] == cards[0]
+    assert ([one.student_id for one in hall.state.students], hall.state.users) == (["1001"], {"user": "m3"})
+
+
+def test_the_table_counts_attendance_and_live_answers_but_gives_no_points_for_them(hall: Hall) -> None:
+    ada, spare, ben = hall.fill(3)
+    hall.teach(SANDBOX)
+    hall.wait()
+    for number, client in enumerate("AB", 1):
+        hall.teach(c.AskQuestion(Write(client, "x", "pear")))
+        for student, vote in ((ada, 0), (spare, 0), (ben, 1)):
+            hall.do(student, c.Vote(number, vote))
+        hall.teach(c.AdvanceQuestion("answered" if number == 1 else "closed"))
+    hall.teach(c.MergeMembers(spare.actor, ada.actor))
+    _, *rows = csv.reader(io.StringIO(results.results_csv(hall.state, {}, str, "point", ENGLISH)))
+    assert rows == [["Student 1", "", "0", "1", "2", "1"], ["Student 3", "", "0", "1", "2", "0"]]
+
+
+def test_spreadsheets_neither_run_nor_convert_a_cell() -> None:
+    for cell in ("=1", "+1", "-1", "@a", "\ta", "＝1", '"=1', "3/5", "007"):
+        assert results.safe_cell(cell) == f"'{cell}"
+    assert [results.safe_cell(cell) for cell in ("a=1", "a;=1")] == ["a=1", "a;'=1"]

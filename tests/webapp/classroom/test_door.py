@@ -1,0 +1,167 @@
+"""The door of a class: a stranger with the code can't keep students out, and a teacher can clean up."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from engine.model.outcomes import Refused
+from tests.support.school import SANDBOX, Hall
+from webapp.app import create_app
+from webapp.classroom import commands as c
+from webapp.classroom import events, registry, views
+from webapp.classroom.admission import DEVICES_MAX, EXPIRES_AFTER_S, OPEN_MAX, JoinRequest, MustWait
+from webapp.classroom.registry import EVENTS_OF_MEMBER_MAX, LOG_OF_TEACHERS, Classes
+from webapp.server.limits.retention import DAY_MS, Retention, wall_ms
+from webapp.settings import ServerSettings
+from webapp.store.log_store import ClassRow
+
+
+def waits(hall: Hall, name: str, *, returning: bool = False, ticket: str = "", network: str = "") -> MustWait:
+    with pytest.raises(MustWait) as caught:
+        hall.classes.join(hall.id, JoinRequest(name, returning, ticket, network))
+    return caught.value
+
+
+def admitted(hall: Hall, name: str, wait: MustWait, *, returning: bool = False) -> str:
+    """Let someone in, and return their ID."""
+    hall.teach(c.Admit((wait.number,)))
+    return hall.classes.access(hall.classes.join(hall.id, JoinRequest(name, returning, wait.ticket))).actor
+
+
+def test_only_the_admitted_device_gets_a_name_back_even_through_a_closed_door(hall: Hall) -> None:
+    anna = hall.join("Anna")
+    hall.teach(c.SetDoor("closed"))
+    assert hall.sees(anna).code == ""
+    thief, laptop = waits(hall, "Anna", returning=True), waits(hall, "ANNA", returning=True)
+    assert admitted(hall, "ANNA", laptop, returning=True) == anna.actor
+    assert waits(hall, "Anna", returning=True, ticket=thief.ticket).number == thief.number
+    waits(hall, "Anna", returning=True, ticket=laptop.ticket)
+    hall.teach(c.Admit((thief.number,), admit=False))
+    for request, code in (
+        (JoinRequest("Anna", True, thief.ticket), "not_admitted"),
+        (JoinRequest("Bo"), "door_closed"),
+    ):
+        with pytest.raises(Refused, match=code):
+            hall.classes.join(hall.id, request)
+
+
+@pytest.mark.parametrize(("name", "returning"), [("Anna", True), ("Someone", False)])
+def test_a_ticket_works_only_for_the_name_that_was_admitted(hall: Hall, name: str, returning: bool) -> None:
+    hall.join("Anna")
+    hall.teach(c.SetDoor("ask"))
+    wait = waits(hall, "Dana")
+    hall.teach(c.Admit((wait.number,)))
+    waits(hall, name, returning=returning, ticket=wait.ticket)
+
+
+def test_a_flood_at_the_door_stores_nothing_and_pushes_no_one_else_away(hall: Hall) -> None:
+    hall.join("Anna")
+    hall.teach(c.SetDoor("ask"))
+    log, early = hall.log, waits(hall, "Ben", network="campus")
+    for number in range(2 * c.WAITING_MAX):
+        waits(hall, f"Bot {number}", network="bots")
+    for _ in range(10):
+        waits(hall, "Anna", returning=True, network="bots")
+    late = waits(hall, "Cleo", network="home")
+    waiting = hall.sees(hall.teacher, "roster").waiting
+    assert len({one.number for one in waiting}) == len(waiting) == c.WAITING_MAX
+    assert [one.name for one in waiting].count("Anna") == DEVICES_MAX
+    assert hall.log == log
+    assert [admitted(hall, "Ben", early), admitted(hall, "Cleo", late)] == ["m2", "m3"]
+    hall.wait(EXPIRES_AFTER_S)
+    assert hall.sees(hall.teacher, "roster").waiting == []
+
+
+def test_an_open_door_leaves_places_and_a_teacher_removes_many_at_once(hall: Hall) -> None:
+    def add_bots(until: int) -> None:
+        numbers = range(len(hall.state.members) + 1, until + 1)
+        hall.classes.record(hall.id, "bots", [events.MemberJoined(f"m{one}", f"Bot {one}") for one in numbers])
+
+    add_bots(OPEN_MAX - 1)
+    last = hall.join("Last bot")
+    zoe = admitted(hall, "Zoe", waits(hall, "Zoe"))
+    add_bots(c.MEMBERS_MAX)
+    with pytest.raises(Refused, match="class_full"):
+        admitted(hall, "Yan", waits(hall, "Yan"))
+    bots = tuple(member for member in hall.state.members if member != zoe)
+    assert hall.refused(hall.teacher, c.RemoveMembers((*bots, "m9999"))) == "unknown_member"
+    hall.teach(c.RemoveMembers(bots))
+    assert ([one.name for one in hall.state.students], hall.out) == (["Zoe"], [(last.actor, "removed")])
+    assert admitted(hall, "Last bot", waits(hall, "Last bot")) == f"m{c.MEMBERS_MAX + 1}"
+
+
+def test_one_network_can_only_send_so_many_through_an_open_door(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(views, "JOINS_PER_NETWORK", 3)
+    app, site = create_app(ServerSettings(data_dir=tmp_path), "threading")
+    one, other = (site[Classes].create("Quorums")[0] for _ in range(2))
+
+    def joins(name: str, address: str, row: ClassRow = one, **more: str) -> tuple[int, dict[str, str]]:
+        form = {"code": row.code, "name": name, **more}
+        answer = app.test_client().post(f"/classes/{row.id}/members", json=form, environ_base={"REMOTE_ADDR": address})
+        return answer.status_code, json.loads(answer.text)
+
+    # All of these addresses are in one network. A name that's taken doesn't count.
+    names = ["Bot 1", "Bot 1", "Bot 2", "Bot 3", "Bot 4"]
+    assert [joins(name, f"2001:db8::{at + 1}")[0] for at, name in enumerate(names)] == [200, 409, 200, 200, 202]
+    assert joins("Zoe", "192.0.2.1")[0] == joins("Zoe", "2001:db8::1", other)[0] == 200
+    wait = joins("Yan", "2001:db8::1")[1]
+    site[Classes].read(one.id).waiting.answer([int(wait["number"])], True)
+    assert joins("Yan", "2001:db8::1", ticket=wait["ticket"])[0] == 200
+    site.close()
+
+
+def test_students_cannot_fill_the_log_for_others(hall: Hall, monkeypatch: pytest.MonkeyPatch) -> None:
+    bot, other_bot, anna = hall.fill(3)
+    hall.teach(SANDBOX, c.AskQuestion(), c.Assign("replication", 2**41, ("exercise-one-node",)))
+    # Joining counts as one.
+    hall.classes.record(hall.id, bot.actor, [events.Voted(bot.actor, 0)] * (EVENTS_OF_MEMBER_MAX - 1))
+    hall.restart()
+    assert hall.refused(bot, c.Vote(1, 1)) == "member_full"
+    monkeypatch.setattr(registry, "LOG_MAX", hall.state.seq + LOG_OF_TEACHERS + 1)
+    hall.do(other_bot, c.Vote(1, 1))
+    assert hall.refused(anna, c.Vote(1, 1)) == "log_full"
+    hall.teach(c.RenameClass("Still mine"))
+    # Even a log that's full for teachers takes students, their work, and their removal.
+    monkeypatch.setattr(registry, "LOG_MAX", hall.state.seq)
+    assert hall.hand_in(
+        hall.join("Zoe"), "replication", "exercise-one-node", {"type": "code", "source": "", "passes": True}
+    )
+    hall.teach(c.RemoveMembers((bot.actor,)))
+    monkeypatch.setattr(registry, "LOG_MAX", LOG_OF_TEACHERS + 100)
+    hall.do(anna, c.Vote(1, 1))
+
+
+def test_a_class_without_students_or_chapters_is_deleted_after_a_few_weeks(hall: Hall) -> None:
+    hall.save({"kind": "be_the_node"})
+    empty, attended = hall.open()[0], hall.open()[0]
+    hall.classes.join(attended, JoinRequest("Anna"))
+    hall.classes.close()
+    hall.site.rooms.owned.unload(hall.site.rooms.owned)
+
+    def left_after(days: int) -> set[str]:
+        retention = Retention(lambda _: None, lambda: wall_ms() + days * DAY_MS)
+        retention.rules = views.retention_rules(ServerSettings(), hall.classes)
+        retention.sweep()
+        return {row.id for row in hall.classes.store.all_classes()}
+
+    assert left_after(views.KEEP_EMPTY_DAYS - 1) == {hall.id, empty, attended}
+    assert left_after(views.KEEP_EMPTY_DAYS + 1) == {hall.id, attended}
+    assert left_after(ServerSettings().keep_classes_days + 1) == set()
+
+
+def test_an_id_is_unique_and_only_a_teacher_can_change_it(hall: Hall) -> None:
+    anna, ben, linked = hall.fill(3)
+    hall.classes.record(hall.id, linked.actor, [events.MemberLinked(linked.actor, "user")])
+    hall.do(anna, c.SetStudentId("s1001"))
+    for typed in ("s1001", " S1001 ", "ѕ1001", "ｓ１００１"):
+        assert hall.refused(ben, c.SetStudentId(typed)) == "id_taken"
+        assert hall.refused(hall.teacher, c.EditMember(ben.actor, "Ben", typed)) == "id_taken"
+    assert hall.refused(ben, c.SetStudentId("s10\u200b01")) == "hidden_text"
+    for student in (anna, linked):
+        assert hall.refused(student, c.SetStudentId("2002")) == "id_is_fixed"
+    hall.teach(c.EditMember(anna.actor, "Anna", ""))
+    hall.do(ben, c.SetStudentId("s1001"))
+    assert [one.student_id for one in hall.state.students] == ["", "s1001", ""]

@@ -1,0 +1,1 @@
+"""Assignments, and the results of a class."""

@@ -1,0 +1,93 @@
+"""What a verified launch says, and what it changes in a class. Pure."""
+
+import unicodedata
+from contextlib import suppress
+from itertools import count
+from typing import Annotated, Literal
+
+from msgspec import Meta, Struct, field
+
+from engine.model.outcomes import Refused
+from webapp.classroom import admission, events
+from webapp.classroom.commands import NAME_MAX, STUDENT_ID_MAX
+from webapp.classroom.state import ClassState, Member
+from webapp.i18n.text_validation import line, name
+
+CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
+SCORE_SCOPE = "https://purl.imsglobal.org/spec/lti-ags/scope/score"
+
+Id = Annotated[str, Meta(min_length=1, max_length=255)]
+Url = Annotated[str, Meta(pattern=r"^https?://\S+$", max_length=2_000)]
+
+
+class Context(Struct, frozen=True):
+    id: Id
+    title: str | None = None
+
+
+class Person(Struct, frozen=True):
+    person_sourcedid: str | None = None
+
+
+class GradeService(Struct, frozen=True):
+    scope: tuple[str, ...] = ()
+    lineitem: Url | None = None
+
+
+class Launch(Struct, frozen=True):
+    """The claims of an ID token that we use."""
+
+    sub: Id
+    nonce: Id
+    message_type: Literal["LtiResourceLinkRequest"] = field(name=f"{CLAIM}message_type")
+    deployment: Id = field(name=f"{CLAIM}deployment_id")
+    context: Context = field(name=f"{CLAIM}context")
+    roles: tuple[str, ...] = field(name=f"{CLAIM}roles")
+    name: str | None = None
+    person: Person = field(name=f"{CLAIM}lis", default=Person())
+    grades: GradeService = field(name="https://purl.imsglobal.org/spec/lti-ags/claim/endpoint", default=GradeService())
+
+    @property
+    def line_item(self) -> str | None:
+        """Where to send points, if the platform takes them."""
+        return self.grades.lineitem if SCORE_SCOPE in self.grades.scope else None
+
+    @property
+    def is_teacher(self) -> bool:
+        """Someone who teaches elsewhere at the school has that role, too, but is a learner in this course."""
+        roles = {role.rpartition("#")[2] for role in self.roles}
+        return "Learner" not in roles and bool(roles & {"Instructor", "Administrator"})
+
+
+def sign_in(state: ClassState, launch: Launch) -> tuple[str, list[events.Event]]:
+    """Return the student of a launch, and the events to record. The door doesn't matter. Raises Refused."""
+    new: list[events.Event] = []
+    if (member := state.users.get(launch.sub)) is None:
+        joined = admission.newcomer(state, _free_name(state, launch.name or ""))
+        member, known = joined.member, Member(joined.member, joined.name, 0)
+        new += [joined, events.MemberLinked(member, launch.sub)]
+    elif (known := state.members[member]).removed:
+        raise Refused("removed")
+    # An ID that we can't store is no reason to keep a student out.
+    with suppress(Refused):
+        student_id = line(launch.person.person_sourcedid or "", "student_id", STUDENT_ID_MAX)
+        other = state.with_id(student_id)
+        # A student who has only typed this ID loses it. That's no proof of being the same person, so the teacher
+        # decides whether to merge the two.
+        if other is None or other.id not in state.users.values():
+            new += [events.MemberEdited(other.id, other.name, "")] if other else []
+            new.append(events.MemberEdited(member, known.name, student_id))
+    return member, new
+
+
+def _free_name(state: ClassState, given: str) -> str:
+    """Return a valid name that's close to the given one, with a number if someone else has it."""
+    letters = unicodedata.normalize("NFKC", given[: 4 * NAME_MAX])
+    kept = "".join(one if unicodedata.category(one)[0] in "LMN" or one in ".-'’" else " " for one in letters)
+    try:
+        valid = name(" ".join(kept.split())[:NAME_MAX], NAME_MAX)
+    except Refused:
+        valid = "Student"
+    endings = (f" {number}" if number > 1 else "" for number in count(1))
+    names = (valid[: NAME_MAX - len(ending)].rstrip() + ending for ending in endings)
+    return next(one for one in names if state.named(one) is None)

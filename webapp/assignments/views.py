@@ -1,0 +1,201 @@
+"""A class's page for teachers and for students, and their requests. Those need an access token, as in the classroom."""
+
+from typing import Any
+
+from flask import Response
+from msgspec import Struct
+
+from engine.model.outcomes import Refused
+from webapp.assignments import results
+from webapp.assignments.hand_ins import HandIns, Proof
+from webapp.assignments.results import DecimalMark
+from webapp.classroom.access import Access
+from webapp.classroom.chapters import BUILT_IN, QuestionItem
+from webapp.classroom.personal_data import anonymous_name
+from webapp.classroom.registry import Classes
+from webapp.classroom.views import allowed, chapter_title, class_page, item_title, keep_private, refused
+from webapp.i18n.languages import current_language
+from webapp.rooms.registry import Rooms
+from webapp.server.endpoints import Cost, costs
+from webapp.server.feature import Feature
+from webapp.server.http import responses
+from webapp.server.jobs import Answer, Job
+from webapp.server.limits.scheduling import visitor
+from webapp.server.requests import register_status
+from webapp.server.site import Site, arguments, body, site
+
+register_status(404, "not_assigned")
+register_status(409, "already_answered")
+
+feature = Feature("assignments")
+feature.after_request(keep_private)
+feature.register_error_handler(Refused, refused)
+
+
+class HandIn(Struct, frozen=True, forbid_unknown_fields=True):
+    proof: Proof
+
+
+class CsvArguments(Struct, frozen=True, forbid_unknown_fields=True):
+    decimal: DecimalMark = "point"
+
+
+@feature.setup
+def _set_up(site: Site) -> None:
+    def run(job: Job) -> Answer:
+        """Only students can start these jobs. They have their own processes, so that no one else can delay them."""
+        return site.reserved_pool.result(lambda: job, visitor.get(), is_short=True)
+
+    site.add(HandIns(site[Classes], run, site.secret("questions")))
+
+
+# Students
+
+
+@feature.get("/class/<class_id>")
+def student_page(class_id: str) -> str:
+    return class_page("assignments/assignments", class_id)
+
+
+@feature.get("/class/<class_id>/questions/<chapter>")
+def questions_page(class_id: str, chapter: str) -> str:
+    return class_page("assignments/questions", class_id, {"chapter": chapter})
+
+
+@feature.get("/classes/<class_id>/assignments")
+def own_assignments(class_id: str) -> Response:
+    """Return a student's assignments, with the results that they may know."""
+    access, classes = allowed(class_id, "hand_in"), site()[Classes]
+    # The first hand-in then needn't wait for a process to start.
+    site().reserved_pool.warm()
+    classroom, now_ms = classes.read(class_id), classes.wall_ms()
+    state, member = classroom.state, classroom.state.members[access.actor]
+    assignments = [
+        {
+            "chapter": chapter,
+            "title": chapter_title(chapter, state.chapters[chapter]),
+            "due_ms": state.assignments[chapter].due_ms,
+            "items": [
+                {"key": key, "kind": one.kind, "title": item_title(one), "path": one.path, "is_graded": one.is_graded}
+                for key, one in items.items()
+            ],
+            "results": results.results(state, member, chapter, items, now_ms),
+        }
+        for chapter, items in results.assigned(state).items()
+    ]
+    return responses.json(
+        {
+            "title": state.title,
+            "name": member.name,
+            "student_id": member.student_id,
+            "may_set_id": state.may_set_id(member),
+            "is_taught": state.live.is_on and classroom.has_teacher,
+            "now_ms": now_ms,
+            "assignments": assignments,
+        }
+    )
+
+
+@feature.get("/classes/<class_id>/assignments/<chapter>/<key>")
+@costs(Cost.LARGE)
+def question(class_id: str, chapter: str, key: str) -> Response:
+    """Return a student's question. Once they've made their ``choice``, the ``answer`` follows if they may see it."""
+    access, hand_ins, classes = allowed(class_id, "hand_in"), site()[HandIns], site()[Classes]
+    posed, _ = hand_ins.question(access, chapter, key)
+    item, choice = (
+        hand_ins.item(access, chapter, key),
+        next((one.answer for one in hand_ins.earlier(access, chapter, key)), None),
+    )
+    assert isinstance(item, QuestionItem)
+    is_shown = choice is not None and not results.is_hidden(classes.state(class_id), chapter, item, classes.wall_ms())
+    text, answer = item.title, posed["answer"] if is_shown else None
+    return responses.json(
+        {"card": posed["card"], "text": text, "picture": item.picture, "choice": choice, "answer": answer}
+    )
+
+
+@feature.post("/classes/<class_id>/assignments/<chapter>/<key>")
+def hand_in(class_id: str, chapter: str, key: str) -> Response:
+    """Hand in a proof for an item. Returns its ``receipt``, if it was stored, and the item's ``result``, if any."""
+    access, classes = allowed(class_id, "hand_in"), site()[Classes]
+    stored = site()[HandIns].hand_in(access, chapter, key, body(HandIn).proof)
+    state = classes.state(class_id)
+    found = results.results(state, state.members[access.actor], chapter, state.assigned(chapter), classes.wall_ms())
+    return responses.json({"receipt": stored and stored.receipt, "result": found.get(key)})
+
+
+@feature.post("/classes/<class_id>/solutions/<key>")
+def solve_live(class_id: str, key: str) -> Response:
+    """Hand in a proof for the live puzzle or challenge. Returns whether it has ``won``."""
+    return responses.json({"won": site()[HandIns].solve_live(allowed(class_id, "hand_in"), key, body(HandIn).proof)})
+
+
+# Teachers
+
+
+@feature.get("/teach/<class_id>")
+def teacher_page(class_id: str) -> str:
+    return class_page("assignments/class", class_id, {"has_lti": bool(site().settings.lti)}, chapters=BUILT_IN)
+
+
+@feature.get("/classes/<class_id>/results")
+@costs(Cost.LONG | Cost.LARGE)
+def all_results(class_id: str) -> Response:
+    """Return all students by name. Their ``results`` are by chapter, and then by the key of the item.
+
+    ``removed`` has the students who were removed, but whose data is still stored.
+    """
+    allowed(class_id, "manage")
+    state = site()[Classes].state(class_id)
+    seq, linked, rows = state.seq, {*state.users.values()}, list[dict[str, Any]]()
+    chapters = results.assigned(state)
+    for one in results.by_name(state):
+        site()[Rooms].yield_control()
+        # An assignment may have been withdrawn in the meantime.
+        current = (chapter for chapter in chapters if chapter in state.assignments)
+        found = {chapter: results.results(state, one, chapter, chapters[chapter]) for chapter in current}
+        facts = {"id": one.id, "name": one.name, "student_id": one.student_id, "joined_ms": one.joined_ms}
+        rows.append(facts | {"is_linked": one.id in linked, "attended": one.attended, "results": found})
+    removed = (one for one in state.members.values() if one.removed and not one.into)
+    stored = [{"id": one.id, "name": one.name} for one in removed if one.name != anonymous_name(one.id)]
+    return responses.json({"seq": seq, "students": rows, "removed": stored})
+
+
+@feature.get("/classes/<class_id>/members/<member>/results")
+def student_results(class_id: str, member: str) -> Response:
+    """Return a student's live answers, and their access token, in case they've lost it."""
+    allowed(class_id, "manage")
+    state = site()[Classes].state(class_id)
+    polls = [
+        (state.polls[number - 1], right) for number, right in results.live_answers(state)[state.student(member).id]
+    ]
+    answers = [
+        {
+            "at_ms": poll.asked_ms,
+            "title": poll.asked.text or (poll.item and item_title(poll.item)),
+            "is_right": is_right,
+        }
+        for poll, is_right in polls
+    ]
+    return responses.json(
+        {"answers": answers, "token": site()[Classes].tokens.sign(Access(class_id, "student", member))}
+    )
+
+
+@feature.get("/classes/<class_id>/results.csv")
+@costs(Cost.LONG | Cost.LARGE)
+def results_table(class_id: str) -> Response:
+    allowed(class_id, "manage")
+    state = site()[Classes].state(class_id)
+    titles = {name: chapter_title(name, chapter) for name, chapter in state.chapters.items()}
+    table = results.results_csv(state, titles, item_title, arguments(CsvArguments).decimal, current_language())
+    return responses.download(Response(table, mimetype="text/csv"), f"class-{class_id}-results.csv")
+
+
+@feature.get("/classes/<class_id>/code.zip")
+@costs(Cost.LONG | Cost.LARGE)
+def code(class_id: str) -> Response:
+    """Return the students' code for the lab's exercises."""
+    allowed(class_id, "manage")
+    archive = results.code_archive(site()[Classes].state(class_id))
+    return responses.download(Response(archive, mimetype="application/zip"), f"class-{class_id}-code.zip")

@@ -1,0 +1,177 @@
+"""What a teacher teaches or assigns: the course's chapters, and a teacher's own (docs/reference/files.md). Pure."""
+
+from base64 import b64encode
+from hashlib import sha256
+from typing import Annotated, Any, Literal, TypeAlias
+from urllib.parse import quote
+
+from msgspec import Meta, Struct, json
+
+from webapp.lessons import outline
+from webapp.lessons.lesson import LessonFiles
+from webapp.lessons.question import NextOperation
+
+ITEMS_MAX = 50
+
+# In characters. That's a sandbox with about a thousand commands.
+PACKED_MAX = 20_000
+
+Packed: TypeAlias = Annotated[str, Meta(max_length=PACKED_MAX, pattern=r"^[A-Za-z0-9_-]*\Z")]
+
+
+class Picture(Struct, frozen=True, forbid_unknown_fields=True):
+    """A ``data:`` URL, and what the picture shows."""
+
+    url: str
+    alt: str
+
+
+class _Item(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True, kw_only=True, tag_field="kind"):
+    """A part of a chapter. One of the site's has a ``name``, and a teacher's own has its content instead.
+
+    Only teachers see the ``notes``. Without a ``title``, it has the site's.
+    """
+
+    name: Annotated[str, Meta(max_length=64, pattern=r"^[\w-]*\Z")] = ""
+    title: str = ""
+    notes: str = ""
+
+    @property
+    def kind(self) -> str:
+        return str(self.__struct_config__.tag)
+
+    @property
+    def content(self) -> object:
+        """What decides the results of a teacher's own item, or None for one of the site's."""
+        return None
+
+    @property
+    def key(self) -> str:
+        """The ID that results are stored under. It stays the same if the item moves, or its wording changes."""
+        own = self.content and sha256(json.encode(self.content)).hexdigest()[:16]
+        return f"{self.kind}-{own or self.name}"
+
+    @property
+    def path(self) -> str:
+        """The page where students work on it, without the first slash, or "" if it has none."""
+        return ""
+
+    @property
+    def is_graded(self) -> bool:
+        """Whether it's worth a point. That takes a result which the server can check."""
+        return False
+
+
+class LessonItem(_Item, frozen=True, tag="lesson"):
+    """For a teacher's own ``files``, the server fills in the ``name`` and ``has_puzzle``."""
+
+    files: LessonFiles | None = None
+    has_puzzle: bool = True
+
+    @property
+    def content(self) -> object:
+        return self.files and self.files.yaml
+
+    @property
+    def path(self) -> str:
+        return f"lessons/{self.name}"
+
+    @property
+    def is_graded(self) -> bool:
+        return self.has_puzzle
+
+
+class SandboxItem(_Item, frozen=True, tag="sandbox"):
+    """A starting point, or a ``packed`` log as in a shared link."""
+
+    packed: Packed = ""
+
+    @property
+    def content(self) -> object:
+        return self.packed
+
+
+class QuestionItem(_Item, frozen=True, tag="question"):
+    """One of the course's kinds of question, or a question about the next ``operation`` after a ``packed`` log.
+
+    With neither, it's only its title and the choices A to D, and has no right answer.
+    """
+
+    packed: Packed = ""
+    operation: NextOperation | None = None
+    picture: Picture | None = None
+
+    @property
+    def content(self) -> object:
+        return None if self.name else (self.packed, self.operation) if self.operation else self.title
+
+    @property
+    def is_graded(self) -> bool:
+        return bool(self.name or self.operation)
+
+
+class ChallengeItem(_Item, frozen=True, tag="challenge"):
+    """A ``custom`` one is as in its link (static/js/challenges/links.js)."""
+
+    custom: dict[str, Any] | None = None
+
+    @property
+    def content(self) -> object:
+        return self.custom and self.custom.get("space")
+
+    @property
+    def path(self) -> str:
+        if self.custom is None:
+            return f"challenges/{self.name}"
+        return f"challenges#custom={quote(b64encode(json.encode(self.custom)), safe='')}"
+
+    @property
+    def is_graded(self) -> bool:
+        return True
+
+
+class ExerciseItem(_Item, frozen=True, tag="exercise"):
+    """An exercise of the lab."""
+
+    @property
+    def path(self) -> str:
+        return f"lab/{self.name}"
+
+
+class BeTheNodeItem(_Item, frozen=True, tag="be_the_node"):
+    pass
+
+
+Item: TypeAlias = LessonItem | SandboxItem | QuestionItem | ChallengeItem | ExerciseItem | BeTheNodeItem
+
+
+class Chapter(Struct, frozen=True, forbid_unknown_fields=True):
+    """A chapter, as in its file. ``quorumscope_chapter`` is the version of the format."""
+
+    quorumscope_chapter: Literal[1]
+    title: str
+    items: Annotated[tuple[Item, ...], Meta(max_length=ITEMS_MAX)]
+
+    def find(self, key: str, place: int) -> Item | None:
+        """Return an item that was at a place. In a later version of the course, it may have moved, or be gone."""
+        return next((item for item in (*self.items[place:], *self.items) if item.key == key), None)
+
+
+def _built_in(chapter: outline.Chapter) -> Chapter:
+    items = (
+        *(LessonItem(name=entry.slug) for entry in chapter.lessons),
+        SandboxItem(name=chapter.sandbox),
+        *(ChallengeItem(name=name) for entry in chapter.lessons for name in entry.challenges),
+        *([BeTheNodeItem()] if chapter.be_the_node else []),
+        *(QuestionItem(name=name) for name in chapter.questions),
+        *(ExerciseItem(name=name) for entry in chapter.lessons for name in entry.exercises),
+    )
+    return Chapter(1, "", items)
+
+
+BUILT_IN = {chapter.name: _built_in(chapter) for chapter in outline.OUTLINE.chapters}
+
+
+def is_optional(chapter_id: str, item: Item) -> bool:
+    """Return True if an assignment only has an item if the teacher adds it."""
+    return chapter_id in BUILT_IN and isinstance(item, ChallengeItem | ExerciseItem)

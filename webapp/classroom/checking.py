@@ -1,0 +1,99 @@
+"""Check a teacher's own chapter, so that its mistakes show before the class starts. Pure."""
+
+from collections.abc import Callable, Collection
+
+import msgspec
+from msgspec import structs
+
+from engine import SCENARIOS
+from engine.model.outcomes import Refused
+from webapp.classroom import chapters
+from webapp.classroom.chapters import PACKED_MAX, Chapter, Item
+from webapp.classroom.commands import QUESTION_MAX, TITLE_MAX
+from webapp.classroom.jobs import JudgeChallenge, PoseQuestion, ReplaySandbox
+from webapp.classroom.own_lessons import CheckLesson, slug_in
+from webapp.course.question_kinds import KINDS
+from webapp.i18n.text_validation import clean, each_text, line, picture
+from webapp.lab.exercises import exercises
+from webapp.lessons.lesson import Lesson, LessonFiles
+from webapp.rooms.run import WORK_MAX
+from webapp.server.jobs import Answer, Job
+
+NOTES_MAX = 2_000
+PICTURES_MAX = 10
+# Each takes a job to check.
+OWN_LESSONS_MAX = 5
+# For all sandboxes of a chapter together, in changes. Otherwise, one request could cost as much as 50 of the largest.
+CHAPTER_WORK_MAX = 3 * WORK_MAX
+
+
+def checked(given: Chapter, class_id: str, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> Chapter:
+    """Return the chapter as a class stores it. Raises Refused, with a field like ``items[2].title``."""
+    title, items, work = line(given.title, "title", TITLE_MAX), [], 0
+    if sum(getattr(item, "files", None) is not None for item in given.items) > OWN_LESSONS_MAX:
+        raise Refused("too_many_lessons", "items", max=OWN_LESSONS_MAX)
+    if sum(getattr(item, "picture", None) is not None for item in given.items) > PICTURES_MAX:
+        raise Refused("too_many_pictures", "items", max=PICTURES_MAX)
+
+    def counted(job: Job) -> Answer:
+        nonlocal work
+        answer = run(job)
+        work += answer.get("work", 0)
+        if work > CHAPTER_WORK_MAX:
+            raise Refused("large_chapter", max=CHAPTER_WORK_MAX)
+        return answer
+
+    for place, item in enumerate(given.items):
+        try:
+            items.append(_with_clean_texts(_checked(item, class_id, lesson, counted)))
+        except Refused as refused:
+            raise Refused(refused.code, f"items[{place}].{refused.field or 'packed'}", **refused.facts) from None
+    return Chapter(1, title, tuple(items))
+
+
+def _checked(item: Item, class_id: str, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> Item:
+    match item:
+        case chapters.LessonItem(files=LessonFiles() as files):
+            if (summary := run(CheckLesson(files))["lesson"]) is None:
+                raise Refused("broken_lesson", "files")
+            title, has_puzzle = item.title or summary["title"][:QUESTION_MAX], summary["has_puzzle"]
+            return structs.replace(item, name=slug_in(class_id, files), title=title, has_puzzle=has_puzzle)
+        case chapters.LessonItem(name=slug):
+            return structs.replace(item, has_puzzle=lesson(slug).experiment.has_puzzle)
+        case chapters.SandboxItem(packed=""):
+            _check_name(item, SCENARIOS)
+        case chapters.SandboxItem(packed=packed):
+            run(ReplaySandbox(packed))
+        case chapters.QuestionItem(operation=None, name=""):
+            line(item.title, "title", QUESTION_MAX)
+        case chapters.QuestionItem(operation=None):
+            _check_name(item, KINDS)
+        case chapters.QuestionItem(operation=operation):
+            each_text(msgspec.to_builtins(operation), clean, "operation")
+            run(PoseQuestion(item))
+            return structs.replace(item, name="")
+        case chapters.ChallengeItem():
+            if len(item.path) > PACKED_MAX:
+                raise Refused("long_text", "custom", max=PACKED_MAX)
+            if not run(JudgeChallenge(item, None))["won"]:
+                raise Refused("unsolvable", "custom")
+        case chapters.ExerciseItem():
+            _check_name(item, exercises())
+    return item
+
+
+def _check_name(item: Item, names: Collection[str]) -> None:
+    if item.name not in names:
+        raise Refused("invalid", "name", reason=f"Expected one of {', '.join(names)}")
+
+
+def _with_clean_texts(item: Item) -> Item:
+    if isinstance(item, chapters.QuestionItem) and (given := item.picture):
+        if not given.alt.strip():
+            raise Refused("no_alt_text", "alt")
+        alt = line(given.alt, "alt", QUESTION_MAX)
+        item = structs.replace(item, picture=chapters.Picture(picture(given.url, "picture"), alt))
+    if len(item.notes) > NOTES_MAX:
+        raise Refused("long_text", "notes", max=NOTES_MAX)
+    notes = "\n".join(clean(one, "notes") for one in item.notes.strip().splitlines())
+    return structs.replace(item, title=item.title.strip() and line(item.title, "title", QUESTION_MAX), notes=notes)
