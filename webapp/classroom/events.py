@@ -76,7 +76,13 @@ class MemberRemoved(_Event, frozen=True):
 
 
 class DataErased(_Event, frozen=True):
-    """Replaces an event with personal data that was deleted."""
+    """Replaces an event with personal data that was deleted.
+
+    Attributes:
+        answered: For a hand-in, its chapter and its item's key. Its student may have seen the right answer.
+    """
+
+    answered: tuple[str, str] | None = None
 
 
 # Live

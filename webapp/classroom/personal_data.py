@@ -97,6 +97,8 @@ class StudentData:
         if isinstance(event, events.MemberRemoved | events.Voted | events.GroupJoined):
             return event
         if self._is_about(event):
+            if isinstance(event, events.HandedIn):
+                return events.DataErased((event.chapter, event.key))
             is_join = isinstance(event, events.MemberJoined)
             return structs.replace(event, name=self._number) if is_join else events.DataErased()
         if isinstance(event, events.QuestionAsked) and event.step is not None:

@@ -136,6 +136,8 @@ class ClassState:
         self.progress: dict[str, Progress] = {}
         self.polls: list[Poll] = []
         self.assignments: dict[str, Assignment] = {}
+        # The chapter and the key of each item that has had a hand-in, even if that was erased.
+        self.answered: set[tuple[str, str]] = set()
         # By the chapter and the item's key: when a deadline showed the answer, if it has been moved since.
         self.shown_ms: dict[tuple[str, str], int] = {}
         self.platform: events.PlatformConnected | None = None
@@ -225,6 +227,9 @@ class ClassState:
                 self._assign(event, wall_ms)
             case HandedIn(member_id, chapter_id, key):
                 self.members[member_id].hand_ins.setdefault((chapter_id, key), []).append(event)
+                self.answered.add((chapter_id, key))
+            case events.DataErased(answered) if answered:
+                self.answered.add(answered)
             case events.PlatformConnected():
                 self.platform = event
             case events.Launched(nonce, chapter_id, line_item):
@@ -297,7 +302,7 @@ class ClassState:
             for item in self.chapters[chapter_id].items:
                 # Only students who have answered get to see the right answer.
                 which = chapter_id, item.key
-                if has_one_answer(item) and any(which in member.hand_ins for member in self.members.values()):
+                if has_one_answer(item) and which in self.answered:
                     self.shown_ms.setdefault(which, before.over_ms)
 
     def _remove(self, member: Member, into: str | None) -> None:

@@ -17,6 +17,7 @@ from webapp.challenges.catalog import BREAK
 from webapp.classroom import commands as c
 from webapp.classroom import events
 from webapp.classroom.access import Access
+from webapp.classroom.personal_data import erase_student
 from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import row_of
@@ -74,6 +75,20 @@ def test_an_answer_that_was_shown_never_gives_a_point(hall: Hall, way: str, is_b
     late = found(hall, dev)
     assert (late[key].word, late[key].is_late, late[key].points, late[ATTACK].points) == ("solved", True, 0, 1)
     assert found(hall, ada)[key].points == 1
+
+
+def test_an_answer_stays_shown_if_its_only_reader_is_erased(hall: Hall) -> None:
+    (ada, dev), chapter = hall.fill(2), hall.save(OWN)
+    (item,) = hall.state.chapters[chapter].items
+    assign(hall, 60)
+    hall.hand_in(ada, chapter, item.key, RIGHT)
+    hall.wait(61)
+    assign(hall, 3_600)
+    hall.hand_in(dev, chapter, item.key, RIGHT)
+    list(erase_student(hall.classes.store, hall.site.store, hall.id, ada.actor))
+    hall.restart()
+    assert hall.state.members[ada.actor].hand_ins == {}
+    assert found(hall, dev)[item.key].points == 0
 
 
 def test_a_deadline_that_moves_in_time_costs_no_points(hall: Hall) -> None:
