@@ -267,7 +267,7 @@ def test_a_class_continues_where_it_stopped(server: Server, open_page: Open) -> 
     offers(page, "Let students try the puzzle")
     page.click("#live-outline > summary")
     press(page, "End the live class")
-    expect(page.locator(".class-grid")).to_contain_text("Begun")
+    expect(page.locator(".class-grid")).to_contain_text("Started")
     page.get_by_role("button", name="Teach live").first.click()
     offers(page, "Continue:")
     expect(page.locator("#live-other")).to_have_text("Start from the beginning")

@@ -195,7 +195,7 @@ class Teaching:
         match item:
             case LessonItem(name=slug):
                 lesson = self.lesson(slug)
-                # The lesson may have changed since the class stopped in it.
+                # The lesson may have changed since the last lecture.
                 known = [one.id for one in lesson.experiment.steps]
                 step = step if step in known else known[0]
                 room = self.rooms.begin(lesson.opening(step, show=False), access.class_id)

@@ -21,7 +21,7 @@ class Situation(Struct, frozen=True):
     """The situation in which someone requests an action.
 
     Attributes:
-        mode: What students do with the clusters of the class.
+        mode: Whether students watch, have their own copies, or work together.
         where: Whether the action is for the class cluster, this student's own copy, or another room of the class.
         is_mine: Whether the operation is for this student's own client.
         hold: Whether the class cluster waits for a vote, or is running to show the answer.

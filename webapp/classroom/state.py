@@ -96,7 +96,7 @@ class Live(Struct):
 
     @property
     def cluster_mode(self) -> Mode:
-        """What students do with clusters of the class. A challenge has its own board."""
+        """The mode for the class's clusters. A challenge has its own board."""
         return "watch" if isinstance(self.item, ChallengeItem) else self.mode
 
 
@@ -265,7 +265,7 @@ class ClassState:
                     live.poll = None
             case ModeChanged(mode, seq=seq):
                 live.mode, live.clients = mode, {}
-                # Students go on with their copies, unless the teacher has changed the cluster since.
+                # Students keep their copies, unless the teacher has changed the cluster since.
                 if mode == "solo" and not (live.origin and (live.origin[0], live.origin[1].seq) == (self.stage, seq)):
                     live.origin, live.copies = (self.stage, event), {}
             case MemberPlaced(member_id, room, None):

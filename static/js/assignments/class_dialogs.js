@@ -198,7 +198,7 @@ export class ClassDialogs {
     );
   }
 
-  /** Remove many students at once. The latest to join come first. */
+  /** Remove several students. The latest to join come first. */
   removal() {
     const { dialog } = this;
     const students = this.page.students.toSorted((a, b) => b.joined_ms - a.joined_ms);

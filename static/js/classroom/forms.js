@@ -50,7 +50,7 @@ export class Dialog {
 
   /** @param {string} title @param {() => unknown} content is drawn again by `draw` */
   open(title, content) {
-    // Fields must not keep what was typed into the previous content.
+    // Otherwise, the new fields would keep the previous dialog's text.
     show(nothing, byId("class-dialog-body"));
     byId("class-dialog-title").textContent = title;
     [this.content, this.problem] = [content, ""];

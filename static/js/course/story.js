@@ -38,7 +38,7 @@ const timed = (events) =>
       html`<li>${at_us === null ? nothing : html`<time>${t("question.at", { ms: ms(at_us) })}</time>`} <span>${textOf(sentence)}</span></li>`,
   )}</ol>`;
 
-/** What has happened, and what happens next. A teacher's own question needs neither. @param {QuestionCard} card */
+/** The events so far, and the next ones. A teacher's own question needs neither. @param {QuestionCard} card */
 export function story({ rules, past, then }) {
   if (!then.length) return nothing;
   return html`<details class="more"><summary>${t("question.so_far")}</summary>${timed(past)}
