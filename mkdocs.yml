@@ -38,6 +38,7 @@ nav:
           - guides/class.md
           - guides/lti.md
           - guides/lessons.md
+          - guides/exercises.md
           - guides/embedding.md
           - guides/translating.md
       - Program:

@@ -3,17 +3,18 @@
 import os
 from pathlib import Path
 
-from engine.lab.api import Client, Message, Node, Timeout
+from engine.lab.api import Client, Failed, Message, Node, Timeout
+from engine.lab.exercise import Check, Hint, LongRuns
 from webapp.lab.feedback import Report, report_on
 
-__all__ = ["Client", "Message", "Node", "Report", "Timeout", "check"]
+__all__ = ["Check", "Client", "Failed", "Hint", "LongRuns", "Message", "Node", "Report", "Timeout", "check"]
 
 
-def check(file: str | os.PathLike[str], exercise: str | int | None = None) -> Report:
-    """Search for the shortest run that breaks the protocol in a file. This runs the file's code in your process.
+def check(file: str | os.PathLike[str], exercise: str | int | os.PathLike[str] | None = None) -> Report:
+    """Search for a run that breaks the protocol in a file. This runs the file's code in your process.
 
     Args:
-        exercise: The name or number of the exercise whose checks to use. By default, it's in the file's first line.
+        exercise: The name, number, or file of the exercise with the checks. By default, the file's first line names it.
 
     Returns:
         A report, which is true if all checks pass. So in a test, ``assert (report := check(file)), str(report)`` shows
@@ -23,4 +24,5 @@ def check(file: str | os.PathLike[str], exercise: str | int | None = None) -> Re
         OSError: The file can't be read.
         ValueError: There is no such exercise, or the file isn't UTF-8.
     """
-    return report_on(Path(file).read_text(encoding="utf-8-sig"), None if exercise is None else str(exercise))
+    name = None if exercise is None else str(exercise)
+    return report_on(Path(file).read_text(encoding="utf-8-sig"), name, Path(file).parent)

@@ -16,9 +16,9 @@ from engine.cluster import (
     handles,
     register_protocol,
 )
-from engine.lab.check import KEY, pending
-from engine.lab.process import Event, Payload
-from engine.lab.replay import Run, Step
+from engine.lab.cluster import Cluster, Step
+from engine.lab.data import Payload
+from engine.lab.process import Event
 from engine.model.commands import OperationCommand
 from engine.model.outcomes import Refused
 from engine.model.units import Us
@@ -50,7 +50,7 @@ class Adapter:
         sent: All requests and replies so far.
     """
 
-    def __init__(self, run: Run, on_step: Callable[[Step], None], timeout_us: Us | None) -> None:
+    def __init__(self, run: Cluster, on_step: Callable[[Step], None], timeout_us: Us | None) -> None:
         self.run, self.on_step, self.timeout_us = run, on_step, timeout_us
         self.sent: list[Event] = []
         self.roles: dict[str, ProcessRole] = {}
@@ -83,7 +83,7 @@ class ProcessRole(Role):
 
     def __init__(self, host: Node[Any] | Client, adapter: Adapter) -> None:
         super().__init__(host)
-        self.adapter, self.process = adapter, adapter.run.processes[host.id]
+        self.adapter, self.process = adapter, adapter.run.process(host.id)
         adapter.roles[host.id] = self
 
     def handle(self, event: Event) -> None:
@@ -91,7 +91,7 @@ class ProcessRole(Role):
         # After a mistake, the process is in the middle of a step.
         if adapter.run.problem:
             return
-        step = adapter.run.handle(None, (event,))
+        step = adapter.run.step(event)
         for output in step.outputs:
             if output.kind != "return":
                 self.out.send(output.target, Packet(operation=str(len(adapter.sent))))
@@ -121,8 +121,8 @@ class NodeProcess(ProcessRole):
     has_crashed = False
 
     def stop(self) -> None:
-        self.has_crashed, self.process.calls = True, {}
-        self.adapter.on_step(Step(None, (self.own("crash"),)))
+        self.has_crashed = True
+        self.adapter.on_step(self.adapter.run.step(self.own("crash")))
 
     def start(self) -> None:
         if self.has_crashed:
@@ -138,7 +138,7 @@ class ClientProcess(ProcessRole, ClientRole):
 
     @property
     def pending(self) -> Collection[str]:
-        return [str(event.call) for event in pending(self.adapter.run.history) if event.source == self.host.id]
+        return [str(one.number) for one in self.adapter.run.history.pending if one.client == self.host.id]
 
     def check(self, command: OperationCommand) -> None:
         if self.pending:
@@ -146,7 +146,7 @@ class ClientProcess(ProcessRole, ClientRole):
 
     def begin(self, operation: str, command: OperationCommand) -> None:
         run = self.adapter.run
-        number = sum(event.kind == "invoke" and event.source == self.host.id for event in run.history)
-        write = "propose" if run.check.goal == "agreement" else "write"
-        payload = Payload((write, KEY, command.value) if command.value else ("read", KEY))
-        self.handle(self.own("invoke", number)._replace(payload=payload))
+        payload = Payload(
+            (run.rubric.methods[0], command.key, command.value) if command.value else ("read", command.key)
+        )
+        self.handle(self.own("invoke", len(run.history.operations))._replace(payload=payload))

@@ -1,21 +1,31 @@
 """The classes that a learner builds on. There is no asyncio: ``await`` hands a call to the process."""
 
 from collections.abc import AsyncIterator, Sequence
-from typing import Any
-
-from msgspec import Struct
+from dataclasses import dataclass
+from typing import Any, dataclass_transform
 
 
 class Timeout(Exception):
-    """Too few replies came in time. Only a call with ``timeout=True`` raises it."""
+    """Too few replies came in time. Only a call with ``timeout=True`` raises it.
+
+    If a write lets it escape, or returns False, it doesn't know whether it has taken effect.
+    """
 
 
-class Message(Struct, frozen=True):
+class Failed(Exception):
+    """Raise this from an operation that has had no effect, and never will."""
+
+
+@dataclass_transform(frozen_default=True)
+class Message:
     """A request. Subclass it, with any fields.
 
     ``class PutValue(Message)`` goes to a node's method ``on_put_value``, with its fields as arguments. Whatever that
     returns is the reply. Requests and replies are copies, and can be late, overtake each other, or arrive twice.
     """
+
+    def __init_subclass__(cls) -> None:
+        dataclass(frozen=True)(cls)
 
 
 class Actor:
@@ -48,16 +58,16 @@ class Actor:
         Raises:
             Timeout: With ``timeout=True``, the replies took too long. The request may still arrive.
         """
-        replies: list[Any] = await self._process.call(message, to, need, timeout)
+        replies: list[Any] = await self._process.call("quorum", message, to, need, timeout)
         return replies
 
     async def ask(self, node: str, message: Message, timeout: bool = False) -> Any:
         """Send a request to one node, and return its reply. See ``quorum`` for ``timeout``."""
-        return (await self._process.call(message, [node], 1, timeout))[0]
+        return (await self._process.call("ask", message, [node], 1, timeout))[0]
 
     def send(self, node: str, message: Message) -> None:
         """Send a request to one node, and don't wait for its reply."""
-        self._process.call(message, [node], 1, False).is_open = False
+        self._process.call("send", message, [node], 1, False).is_open = False
 
     def broadcast(self, message: Message, to: Sequence[str] | None = None) -> AsyncIterator[tuple[str, Any]]:
         """Send a request to all nodes, or to those in ``to``.
@@ -65,7 +75,7 @@ class Actor:
         ``async for node, reply in self.broadcast(...)`` gets each reply as it arrives, including duplicates. The loop
         only ends with ``break`` or ``return``.
         """
-        return _Replies(self._process.call(message, to, None, False))
+        return _Replies(self._process.call("broadcast", message, to, None, False))
 
 
 class Node(Actor):

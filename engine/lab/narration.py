@@ -3,51 +3,56 @@
 from collections.abc import Collection, Iterator
 from itertools import groupby
 
-from msgspec import Struct, structs
+from msgspec import Struct
 
 from engine.lab.api import Message
-from engine.lab.check import KEY
-from engine.lab.program import encodable, text_of
-from engine.lab.replay import Step
+from engine.lab.cluster import Step
+from engine.lab.data import encodable, shown
+from engine.lab.goals import values_in
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
 
 TEXT_MAX = 300
+BRIEF_MAX = 70
 SENDS_MAX = 10
 
 
 class Label(Struct, frozen=True):
-    """Some data in few letters: the written ``value`` in it if there is exactly one, and the ``rest`` of it.
-
-    The key is left out, because there is only one.
-    """
+    """Some data in few letters: the written ``value`` in it if there is exactly one, and the ``rest`` of it."""
 
     value: str
     rest: str
 
 
-def label_of(data: object, written: Collection[str]) -> Label:
-    values = [value for value in written if repr(value) in text_of(data)]
+def label_of(data: object, written: Collection[str], keys: Collection[str]) -> Label:
+    """If a run has only one of these ``keys``, its label leaves that out."""
+    values = values_in(data, written)
     value = values[0] if len(values) == 1 else ""
-    parts = structs.astuple(data) if isinstance(data, Message) else (data,)
-    return Label(value, " ".join(text for part in parts for text in _around(value, part))[:TEXT_MAX])
+    parts = vars(data).values() if isinstance(data, Message) else (data,)
+    hidden = [repr(one) for one in (value, *(keys if len(keys) == 1 else ())) if one]
+    return Label(value, short(" ".join(text for part in parts for text in _around(value, part, hidden))))
 
 
-def _around(value: str, data: object) -> Iterator[str]:
+def _around(value: str, data: object, hidden: list[str]) -> Iterator[str]:
     """Yield the texts of everything that is next to a value."""
-    text = text_of(data)
-    if text in (repr(KEY), repr(value) if value else None):
+    text = shown(data)
+    if text in hidden:
         return
-    if value and repr(value) in text and isinstance(data, dict | list | tuple):
+    if value and repr(value) in text and isinstance(data, dict | list | tuple | set) and "…" not in text:
         for part in data.values() if isinstance(data, dict) else data:
-            yield from _around(value, part)
+            yield from _around(value, part, hidden)
     else:
         yield text.replace(", ", ",")
 
 
-def short(text: str) -> str:
-    """Return a text of limited length. It's never a Payload, which JSON can't hold."""
-    return encodable(text if len(text) <= TEXT_MAX else f"{text[:TEXT_MAX]}…")
+def short(text: str, most: int = TEXT_MAX) -> str:
+    """Return a plain string of limited length, which JSON can hold. It has no backticks, since these mark code."""
+    return encodable(text if len(text) <= most else f"{text[:most]}…").replace("`", "'")
+
+
+def brief(text: str) -> str:
+    """Return a text that fits into a sentence."""
+    return short(text, BRIEF_MAX)
 
 
 def sentences_of(step: Step) -> Iterator[Sentence]:
@@ -59,10 +64,11 @@ def sentences_of(step: Step) -> Iterator[Sentence]:
     for event in step.events:
         payload = short(event.payload)
         if event.kind == "invoke":
-            method, _, *value = event.payload.value
-            payload = " ".join((method, *value))
+            method, key, *value = event.payload.value
+            payload = " ".join((method, " = ".join((key, *value))))
         facts = {"source": event.source, "target": event.target, "fault": step.fault or ""}
-        yield says("loss" if step.fault == "loss" else event.kind, payload=payload, line=event.line, **facts)
+        kind = "loss" if step.fault == "loss" else "acknowledgment" if event.is_acknowledgment else event.kind
+        yield says(kind, payload=payload, line=event.line, **facts)
     if step.disk:
         yield says("disk", disk=short(step.disk))
     if step.fault == "duplicate":
@@ -77,4 +83,5 @@ def sentences_of(step: Step) -> Iterator[Sentence]:
         yield says("sends_more", source=actor, count=more)
     for one in step.outputs:
         if one.kind == "return":
-            yield says("returns", source=actor, payload=short(one.payload), line=one.line)
+            outcome = "done" if one.is_acknowledgment else one.outcome
+            yield says("returns", source=actor, payload=short(one.payload), line=one.line, outcome=outcome)

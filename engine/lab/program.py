@@ -4,111 +4,43 @@ import ast
 import builtins
 import gc
 import sys
-from collections import deque
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from dataclasses import fields, is_dataclass
-from enum import Enum
 from functools import partial
 from traceback import walk_tb
-from types import BuiltinMethodType, CellType, FunctionType, MethodType, SimpleNamespace
+from types import BuiltinMethodType, CellType, FunctionType, MethodType
 from typing import Any, TypeVar
 
-from msgspec import Struct, structs
-
 from engine.lab import api
-from engine.model.changes import Fact
+from engine.lab.data import COLLECTIONS, PLAIN, Mistake, Opaque, Payload, encodable, packed
+from engine.lab.modules import Modules
 
 FILENAME = "<protocol>"
 # How many turns of loops and calls one step can take. Unlike a time, this limit is the same on every computer.
 FUEL = 100_000
+# This many turns take about as long as the lab's own part of a step.
+TURNS_PER_STEP = 50
+PROGRESS_EVERY = 2_000
 PRINTED_MAX = 20
+PAYLOADS_MAX = 20_000
 
-_API = SimpleNamespace(Client=api.Client, Message=api.Message, Node=api.Node, Timeout=api.Timeout)
-MODULES = (
-    "__future__",
-    "collections",
-    "copy",
-    "dataclasses",
-    "enum",
-    "functools",
-    "itertools",
-    "math",
-    "operator",
-    "typing",
-)
-_REASONS = {"time": "clock", "datetime": "clock", "random": "chance", "secrets": "chance", "uuid": "chance"}
 # Their results differ between runs, or they reach outside of the simulation.
 _BUILTINS_REFUSED = ("breakpoint", "hash", "id", "input", "open")
-_PLAIN = (str, int, float, bytes, range, Enum, type(None))
-_COLLECTIONS = (list, tuple, set, frozenset, deque)
 _HOLDERS = (BuiltinMethodType, CellType, MethodType, classmethod, partial, property, staticmethod)
 
 T = TypeVar("T")
 
 
-class Mistake(BaseException):
-    """Something is wrong with the code itself. It isn't an Exception, so that ``except Exception`` doesn't hide it.
-
-    Attributes:
-        code: Names its sentence, ``exercise.mistake.<code>``, which the ``facts`` complete.
-        line: Its line in the learner's source, or 0.
-    """
-
-    def __init__(self, code: str, line: int = 0, /, **facts: Fact) -> None:
-        super().__init__(code)
-        self.code, self.line, self.facts = code, line, facts
-
-
-def text_of(value: object, *, sorts_dicts: bool = False) -> str:
-    """Return a text that is the same for the same data. By default, the order of a dict counts, since code can see it.
-
-    Raises Mistake if the value isn't plain data.
-    """
-    kind = type(value)
-    if isinstance(value, _PLAIN):
-        return repr(value)
-    text = partial(text_of, sorts_dicts=True) if sorts_dicts else text_of
-    if isinstance(value, dict):
-        entries = [f"{text(key)}: {text(item)}" for key, item in value.items()]
-        return "{" + ", ".join(sorted(entries) if sorts_dicts else entries) + "}"
-    if isinstance(value, set | frozenset):
-        return "{" + ", ".join(sorted(map(text, value))) + "}" if value else "set()"
-    if isinstance(value, list | tuple | deque):
-        items = ", ".join(map(text, value))
-        return f"[{items}]" if kind is list else f"{'' if kind is tuple else kind.__name__}({items})"
-    return f"{kind.__name__}({', '.join(f'{name}={text(item)}' for name, item in _fields_of(value).items())})"
-
-
-def encodable(text: str) -> str:
-    """Escape any lone surrogates, which neither JSON nor a terminal can take."""
-    return text.encode(errors="backslashreplace").decode()
-
-
-def _fields_of(value: Any) -> dict[str, Any]:
-    if isinstance(value, Struct):
-        return structs.asdict(value)
-    if hasattr(value, "__dict__") and not callable(value):
-        return dict(vars(value))
-    if is_dataclass(value) and not callable(value):
-        return {field.name: getattr(value, field.name) for field in fields(value)}
-    raise Mistake("not_data", kind=type(value).__name__)
-
-
-def mutables_in(value: object) -> Iterator[object]:
-    """Yield the parts of some data that can change, once for each place where they are."""
-    if isinstance(value, (*_PLAIN, frozenset)):
-        return
-    if not isinstance(value, tuple | api.Message):
-        yield value
-    if not isinstance(value, set):
-        parts = (
-            value
-            if isinstance(value, _COLLECTIONS)
-            else (value if isinstance(value, dict) else _fields_of(value)).values()
-        )
-        for part in parts:
-            yield from mutables_in(part)
+@contextmanager
+def without_collecting_garbage() -> Iterator[None]:
+    """A search keeps its states, so that would waste time. And a trace would see the coroutines of other runs end."""
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
 
 
 def _hook(name: str, line: int, *arguments: ast.expr) -> ast.Call:
@@ -154,7 +86,7 @@ class _Instrument(ast.NodeTransformer):
         return node
 
 
-def _check_awaits(tree: ast.Module) -> None:
+def _check_awaits(tree: ast.Module, *, has_tasks: bool) -> None:
     """Raise Mistake if the code calls one of its async methods without ``await``."""
     nodes = list(ast.walk(tree))
     plain = [node for node in nodes if isinstance(node, ast.FunctionDef)]
@@ -172,6 +104,9 @@ def _check_awaits(tree: ast.Module) -> None:
                 isinstance(one, ast.Await) and not isinstance(one.value, ast.Call) for one in ast.walk(node)
             ):
                 awaited.update(ast.walk(node))
+    # Any call whose result is used may become a task.
+    if has_tasks:
+        awaited |= set(nodes) - {node.value for node in nodes if isinstance(node, ast.Expr)}
     # A plain function can leave the waiting to its caller.
     awaited |= {node.value for one in plain for node in ast.walk(one) if isinstance(node, ast.Return) and node.value}
     for node in nodes:
@@ -180,14 +115,6 @@ def _check_awaits(tree: ast.Module) -> None:
                 raise Mistake("await_order", node.lineno, name=name)
             case ast.Call(ast.Attribute(ast.Name("self"), name)) if name in names and node not in awaited:
                 raise Mistake("no_await", node.lineno, name=name)
-
-
-def _import(name: str, _globals: object = None, _locals: object = None, names: Any = (), _level: int = 0) -> object:
-    if name in ("quorumscope", "quorumscope.lab"):
-        return _API if names and name != "quorumscope" else SimpleNamespace(lab=_API)
-    if name.partition(".")[0] not in MODULES:
-        raise Mistake(_REASONS.get(name, "import"), name=name)
-    return __import__(name, fromlist=names)
 
 
 def _refuse(name: str, *_: object, **__: object) -> None:
@@ -208,22 +135,35 @@ class Program:
         returned_at: The line at which one of its functions has returned last.
         without_return: The names of its functions that have no ``return`` with a value.
         printed: The lines that it has printed in the current step.
+        work: How many steps it has taken. A long one counts as several. Budgets use this instead of a clock.
+        on_work: Is called regularly while it runs.
+        on_call: Gets the name of the method and the message, for each request that it sends.
     """
 
     def __init__(self, source: str) -> None:
-        self.returned_at = 0
+        self.source, self.returned_at = source, 0
         self.printed: list[str] = []
+        self.work = self._reported = 0
+        self.on_work: Callable[[], None] = lambda: None
+        self.on_call: Callable[[str, api.Message], None] | None = None
+        self.modules = Modules(self._print)
         self._fuel = FUEL
+        self._payloads: dict[Hashable, Payload] = {}
         own = {name: partial(_refuse, name) for name in _BUILTINS_REFUSED} | {
             "print": self._print,
-            "__import__": _import,
+            "__import__": self.modules.load,
         }
         # Dataclasses look up the module of their class, so it has to be one that exists.
         self._names: dict[str, Any] = {"__name__": __package__, "__builtins__": vars(builtins) | own}
         self._names |= {"_charge_": self._charge, "_return_": self._return, "_unwind_": _unwind}
         try:
             tree = ast.parse(source, FILENAME)
-            _check_awaits(tree)
+            imported = {one.name for one in ast.walk(tree) if isinstance(one, ast.alias)}
+            imported |= {one.module for one in ast.walk(tree) if isinstance(one, ast.ImportFrom) and one.module}
+            # The search has to know about these before a method gets to import them.
+            for name in imported & {"asyncio", "random"}:
+                self.modules.load(name)
+            _check_awaits(tree, has_tasks="asyncio" in self.modules.imported)
             self.without_return = {
                 function.name
                 for function in ast.walk(tree)
@@ -234,8 +174,7 @@ class Program:
         except (SyntaxError, ValueError, RecursionError) as error:
             line, reason = getattr(error, "lineno", None) or 0, getattr(error, "msg", str(error))
             raise Mistake("syntax", line, reason=reason) from None
-        with self.running():
-            exec(code, self._names)
+        self.run(exec, code, self._names)
         self._classes = [one for one in self._names.values() if isinstance(one, type) and one.__module__ == __package__]
         self.node, self.client = self._last(api.Node), self._last(api.Client)
         self._assigned_at = {
@@ -247,8 +186,7 @@ class Program:
             for node in ast.walk(tree)
             if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
         }
-        with self.running():
-            self._shared_at_first = self._shared()
+        self._shared_at_first = self.run(self._shared)
 
     @property
     def has_timer(self) -> bool:
@@ -259,23 +197,45 @@ class Program:
             return found[-1]
         raise Mistake("no_class", name=base.__name__)
 
-    @contextmanager
-    def running(self) -> Iterator[None]:
+    def payload(self, value: object) -> Payload:
+        """Return the payload of some data. Most of it is sent many times, so it's kept."""
+        if not (data := packed(value)):
+            self.work += 2
+            return Payload(value)
+        if (found := self._payloads.get(key := (type(value), data))) is None:
+            if len(self._payloads) > PAYLOADS_MAX:
+                self._payloads.clear()
+            self.work += len(data) // 100
+            found = self._payloads[key] = Payload(value)
+        return found
+
+    def spend(self, work: int) -> None:
+        self.work += work
+        if self.work > self._reported + PROGRESS_EVERY:
+            self._reported = self.work
+            self.on_work()
+
+    def run(self, function: Callable[..., T], *arguments: object) -> T:
         """Run one step of the learner's code. Whatever goes wrong becomes a Mistake with a line."""
+        self.spend(1 + (FUEL - self._fuel) // TURNS_PER_STEP)
         self._fuel, self.printed, self.returned_at = FUEL, [], 0
         try:
-            yield
-        except KeyboardInterrupt:
+            return function(*arguments)
+        except (KeyboardInterrupt, Opaque):
             raise
         except BaseException as error:
-            lines = [line for frame, line in walk_tb(error.__traceback__) if frame.f_code.co_filename == FILENAME]
             if not isinstance(error, Mistake):
                 reason = type(error).__name__
                 with suppress(Exception):
                     reason = encodable(f"{reason}: {error}").removesuffix(": ")
-                raise Mistake("exception", lines[-1] if lines else self.returned_at, reason=reason[:300]) from None
-            error.line = error.line or (lines[-1] if lines else self.returned_at)
+                raise Mistake("exception", self.line_of(error), reason=reason[:300]) from None
+            error.line = error.line or self.line_of(error)
             raise
+
+    def line_of(self, error: BaseException) -> int:
+        """Return the learner's line that an error comes from."""
+        lines = [line for frame, line in walk_tb(error.__traceback__) if frame.f_code.co_filename == FILENAME]
+        return lines[-1] if lines else self.returned_at
 
     def _charge(self, line: int) -> bool:
         self._fuel -= 1
@@ -303,7 +263,7 @@ class Program:
 
     def _snapshot(self, value: Any, name: str, seen: set[int]) -> object:
         """Return something that is different once a value has changed, even in a closure or a default argument."""
-        if isinstance(value, _PLAIN):
+        if isinstance(value, PLAIN):
             return repr(value)
         if id(value) in seen:
             return id(value)
@@ -315,7 +275,7 @@ class Program:
             parts += [*(value.__kwdefaults__ or {}).values(), *vars(value).values()]
         elif isinstance(value, dict):
             parts = [*value, *value.values()]
-        elif isinstance(value, _COLLECTIONS):
+        elif isinstance(value, COLLECTIONS):
             parts = value
         elif isinstance(value, type):
             parts = _public(vars(value)).values() if value.__module__ == __package__ else ()
@@ -327,13 +287,15 @@ class Program:
             parts = gc.get_referents(value)
         elif isinstance(value, _HOLDERS):
             parts = gc.get_referents(value)
-        elif hasattr(value, "cache_info"):
+        elif hasattr(type(value), "cache_info"):
             return value.cache_info().currsize
+        elif type(value).__name__ == "Random":
+            return value.getstate()
         seen.add(id(value))
         return [self._snapshot(part, name, seen) for part in parts]
 
     def check_shared(self) -> None:
         """Raise Mistake if something has changed that all nodes share. It would replicate without any message."""
-        for (place, name), snapshot in self._shared().items():
+        for (place, name), snapshot in self.run(self._shared).items():
             if (place, name) not in self._shared_at_first or self._shared_at_first[place, name] != snapshot:
                 raise Mistake("shared", self._assigned_at.get(name, 0), name=name)

@@ -1,17 +1,22 @@
 """Run a learner's protocol in a simulation, and record what the lab's page shows of it."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from itertools import zip_longest
 from typing import Annotated, Literal
 
 from msgspec import Meta, Struct, structs
 
+from engine.lab import trace
 from engine.lab.adapter import STRATEGY, Adapter
-from engine.lab.check import KEY, Check, Problem, argument_of
+from engine.lab.cluster import Cluster, Step
+from engine.lab.data import Mistake, shown
+from engine.lab.exercise import Rubric
+from engine.lab.goals import Problem, Undecided
 from engine.lab.narration import Label, label_of, sentences_of, short
 from engine.lab.process import Event
-from engine.lab.program import Mistake, Program, text_of
-from engine.lab.replay import Run, Step
+from engine.lab.program import Program
+from engine.lab.run import Run
 from engine.model import commands
 from engine.model.changes import Change, MessageState
 from engine.model.outcomes import Refused
@@ -59,7 +64,7 @@ class Contents(Struct, frozen=True):
 
 
 class Entry(Struct, frozen=True):
-    """An entry of a disk. ``name`` is empty for the clients' key."""
+    """An entry of a disk. ``name`` is empty if it's the only key of the run."""
 
     name: str
     label: Label
@@ -112,7 +117,7 @@ class Recording(Struct, frozen=True):
         problem: The problem at its last moment.
     """
 
-    kind: Literal["live", "shortest", "short"]
+    kind: Literal["live", "short"]
     nodes: tuple[str, ...]
     clients: tuple[str, ...]
     has_timer: bool
@@ -123,60 +128,84 @@ class Recording(Struct, frozen=True):
     problem: Problem | None
 
 
-def record_live(program: Program, checks: tuple[Check, ...], moves: Iterable[Move]) -> Recording:
+def record_live(program: Program, rubric: Rubric, moves: Iterable[Move]) -> Recording:
     """Run the cluster of an exercise until nothing moves, or something is wrong. Refused moves are skipped.
 
     Raises Mistake if a process can't start.
     """
-    operations = {one.split()[0] for check in checks for own in check.clients.values() for one in own}
-    recorder = _Recorder(program, checks[0], TIMEOUT_US)
-    with recorder.adapter.registered():
+    program.on_call = rubric.on_call
+    recorder = _Recorder(Cluster(program, rubric, rubric.first), ("A", "B"), {"x"}, TIMEOUT_US)
+    with recorder.adapter.registered(), suppress(Undecided):
         recorder.start("UNIFORM")
         for move in sorted(moves, key=lambda move: move.at_us):
             recorder.play(move.at_us)
             if not recorder.is_over:
                 recorder.command(move)
         recorder.play(None)
-    return recorder.recording("live", recorder.run.problem or recorder.cutoff, sorted(operations, reverse=True))
+    return recorder.recording("live", recorder.run.problem or recorder.cutoff, rubric.methods)
 
 
-def record_failure(
-    program: Program, check: Check, steps: Iterable[Step], problem: Problem, *, is_shortest: bool
-) -> Recording:
-    """Run the steps of a failure, with one moment for each. Raises Mistake if they don't happen again."""
-    recorder = _Recorder(program, check, None)
-    with recorder.adapter.registered():
+def record_failure(run: Run, moments: Sequence[trace.Moment]) -> Recording | None:
+    """Show the moments of a failure that have a row. Return None if the stage can't, as with too many messages."""
+    last = max(index for index, one in enumerate(moments) if one.row)
+    steps = [*_with_quorums([one.step for one in moments[: last + 1]])]
+    if len(steps) > MOMENTS_MAX or sum(len(step.outputs) for step in steps) > MESSAGES_MAX:
+        return None
+    operations = run.history.operations.values()
+    clients, keys = sorted({one.client for one in operations}), {one.key for one in operations}
+    recorder = _Recorder(Cluster(run.program, run.rubric, run.check, run.seed), clients or ["A"], keys, None)
+    assert run.problem is not None
+    with recorder.adapter.registered(), suppress(Mistake, Refused):
         recorder.start("EVEN")
-        for step in steps:
-            recorder.enact(step)
-    recorder.hide_bystanders(is_stuck=problem.code == "exercise.problem.stuck")
-    return recorder.recording("shortest" if is_shortest else "short", problem, ())
+        for index, step in enumerate(steps, 1):
+            recorder.enact(step, {later.events[0] for later in steps[index:] if later.fault == "duplicate"})
+        recorder.hide_bystanders(is_stuck=run.problem.code == "exercise.problem.stuck")
+        return recorder.recording("short", run.problem, ())
+    return None
+
+
+def _call_of(step: Step) -> tuple[str, str, int]:
+    return step.events[0].kind, step.events[0].target, step.events[0].call
+
+
+def _with_quorums(steps: Sequence[Step]) -> Iterable[Step]:
+    """Let the replies of a quorum arrive in one step."""
+    events: tuple[Event, ...] = ()
+    for step, following in zip_longest(steps, steps[1:]):
+        events += step.events
+        # The simulation delivers messages with the same time in the order of their release.
+        is_silent = step.events[0].kind == "reply" and not (step.outputs or step.printed or step.disk or step.fault)
+        is_continued = following and not following.fault and _call_of(following) == _call_of(step)
+        if not (is_silent and is_continued):
+            yield structs.replace(step, events=events)
+            events = ()
 
 
 class _Recorder:
-    def __init__(self, program: Program, check: Check, timeout_us: Us | None) -> None:
-        self.run = Run(program, check)
+    def __init__(self, run: Cluster, clients: Sequence[str], keys: set[str], timeout_us: Us | None) -> None:
+        self.run, self._clients, self._keys = run, (*clients,), keys
+        # A learner can cause any fault, and a failure has been judged already.
+        run.had_fault = True
         self.adapter = Adapter(self.run, self._on_step, timeout_us)
         self.moments: list[Moment] = []
         self._changes: list[Change] = []
         self._messages: dict[str, MessageState] = {}
-        self._written: list[str] = []
-        self._views = {name: ActorView(name) for name in check.actors}
+        self._views = {name: ActorView(name) for name in (*run.nodes, *clients)}
         # The latest call of each client.
         self._calls: dict[str, int] = {}
 
     def start(self, latency: str) -> None:
-        check, settings = self.run.check, commands.Configure(strategy=STRATEGY, latency=latency)
-        scenario = Scenario(name="", title="", claim="", nodes=check.size, clients=(*check.clients,), settings=settings)
+        size, settings = len(self.run.nodes), commands.Configure(strategy=STRATEGY, latency=latency)
+        scenario = Scenario(name="", title="", claim="", nodes=size, clients=self._clients, settings=settings)
         self._simulation = Simulation(scenario, 1)
         self._add_moment("", 0, ())
 
     def recording(
-        self, kind: Literal["live", "shortest", "short"], problem: Problem | None, operations: Iterable[str]
+        self, kind: Literal["live", "short"], problem: Problem | None, operations: Iterable[str]
     ) -> Recording:
-        check, messages = self.run.check, [self._contents(name) for name in self._take_changes()]
+        messages = [self._contents(name) for name in self._take_changes()]
         changes = [one for one in self._changes if one.kind != "message" or one.id in self._messages]
-        cluster = check.nodes, (*check.clients,), self.run.program.has_timer, (*operations,)
+        cluster = self.run.nodes, self._clients, self.run.program.has_timer, (*operations,)
         return Recording(kind, *cluster, changes, messages, self.moments, problem)
 
     # Live runs
@@ -213,8 +242,8 @@ class _Recorder:
 
     # Failures
 
-    def enact(self, step: Step) -> None:
-        """Let one step happen, and hold all other messages."""
+    def enact(self, step: Step, repeated: set[Event]) -> None:
+        """Let one step happen, and hold all other messages. Those that are ``repeated`` later leave a copy behind."""
         simulation, event, before = self._simulation, step.events[0], len(self.moments)
         end_us = simulation.now_us + MS
         messages = [self._held(one) for one in step.events if one.kind in ("request", "reply")]
@@ -224,8 +253,9 @@ class _Recorder:
         if event.kind == "restart":
             simulation.apply(commands.Crash(event.target))
         simulation.run_until(end_us - WAITS_AFTER_US - 1)
-        if step.fault in ("duplicate", "loss"):
-            simulation.apply((commands.Drop if step.fault == "loss" else commands.Duplicate)(messages[0]))
+        for message, sent in zip(messages, step.events, strict=False):
+            if step.fault == "loss" or sent in repeated:
+                simulation.apply((commands.Drop if step.fault == "loss" else commands.Duplicate)(message))
         simulation.run_until(end_us - WAITS_AFTER_US)
         self._cause(event)
         line = self.moments[-1].line if len(self.moments) > before else 0
@@ -240,7 +270,8 @@ class _Recorder:
         """Cause an event that isn't a message."""
         apply, name = self._simulation.apply, event.target
         if event.kind == "invoke":
-            apply(commands.Write(name, KEY, value) if (value := argument_of(event)) else commands.Read(name, KEY))
+            _, key, *value = event.payload.value
+            apply(commands.Write(name, key, value[0]) if value else commands.Read(name, key))
         elif event.kind == "timeout":
             self.adapter.roles[name].handle(event)
         elif event.kind in ("timer", "restart", "crash"):
@@ -284,24 +315,21 @@ class _Recorder:
 
     def _message_label(self, event: Event) -> Label:
         """Name the request that an acknowledgment answers, so that it doesn't look like the reply to an empty read."""
-        if event.kind == "reply" and event.payload.value is None:
+        if event.is_acknowledgment:
             call = "request", event.target, event.call
-            request = next(one for one in self.adapter.sent if (one.kind, one.source, one.call) == call).payload.value
-            if self._label(request).value:
-                return Label("", f"✓ {type(request).__name__}")
+            request = next(one for one in self.adapter.sent if (one.kind, one.source, one.call) == call)
+            return Label("", f"✓ {request.payload.type.__name__}")
         return self._label(event.payload.value)
 
     def _label(self, data: object) -> Label:
-        return label_of(data, self._written)
+        return label_of(data, self.run.written, self._keys)
 
     def _on_step(self, step: Step) -> None:
         event = step.events[0]
         name, view = event.target, self._views[event.target]
         if event.kind == "invoke":
-            value = argument_of(event)
-            self._written += [value] if value and value not in self._written else []
-            view.operation, view.is_pending, view.replies = event.payload.value[0], True, ()
-            view.value = Label(value, "") if value else None
+            view.operation, _, *value = event.payload.value
+            view.is_pending, view.replies, view.value = True, (), Label(value[0], "") if value else None
         elif event.kind == "reply" and view.is_pending and event.call == self._calls.get(name):
             others = [reply for reply in view.replies if reply.node != event.source]
             view.replies = (*others, Reply(event.source, self._message_label(event)))
@@ -318,15 +346,12 @@ class _Recorder:
             process = self.run.processes[name]
             call = next((call for call in reversed(process.calls.values()) if call.task), None)
             view.waits_at, view.need = (call.line, call.need or 0) if call else (0, 0)
-            view.printed = (printed if name == actor else ()) if self.moments else self.run.printed_at_start[name]
-            # After a mistake, the disk may hold something that has no text, such as itself.
-            if name in process.nodes and actor in (name, ""):
-                with suppress(Mistake), self.run.program.running():
-                    view.disk, entries = short(text_of(process.disk)), list(process.disk.items())[:DISK_ENTRIES_MAX]
-                    view.entries = tuple(Entry(_name_of(key), self._label(data)) for key, data in entries)
+            view.printed = (printed if name == actor else ()) if self.moments else (*self.run.printed_at_start[name],)
+            if process.is_node and actor in (name, ""):
+                view.disk, entries = short(shown(process.disk)), list(process.disk.items())[:DISK_ENTRIES_MAX]
+                view.entries = tuple(Entry(self._name_of(key), self._label(data)) for key, data in entries)
         views = tuple(structs.replace(view) for view in self._views.values())
         self.moments.append(Moment(self._simulation.now_us, actor, line, (*sentences,), views))
 
-
-def _name_of(key: object) -> str:
-    return "" if key == KEY else short(key if isinstance(key, str) else text_of(key))
+    def _name_of(self, key: object) -> str:
+        return "" if {key} == self._keys else short(key if isinstance(key, str) else shown(key))

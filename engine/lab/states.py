@@ -8,21 +8,27 @@ a request that no one waits for anymore is dropped if it would change nothing. T
 later states, which ``wrongly_dropped`` checks.
 """
 
-import math
 from collections import defaultdict
 from collections.abc import Hashable, Iterator
+from functools import partial
 from itertools import combinations
 from typing import Any, NamedTuple, TypeAlias
 
-from engine.lab.check import KEY, Check, Fault, History, Problem, appended, pending
+from engine.lab.data import Mistake
+from engine.lab.exercise import Check, Fault, Goal, invokes_of
+from engine.lab.goals import History, judge
 from engine.lab.process import Event, Process
-from engine.lab.program import Mistake, Program, text_of
+from engine.lab.program import Program
+
+# A step of a random run takes about as long as visiting this many states, or a third as long as a step here.
+STATES_PER_STEP = 4
+STEP_COST = 3
 
 CallId: TypeAlias = tuple[str, int]
 
 
 class OverBudget(Exception):
-    """The learner's code has run too often."""
+    """The search has taken too many steps."""
 
 
 class ProcessState:
@@ -32,7 +38,6 @@ class ProcessState:
         self.name, self.inputs, self.count = process.name, inputs, process.count
         self.needs = {number: call.need for number, call in process.calls.items()}
         self.timeouts = [number for number, call in process.calls.items() if call.has_timeout]
-        self.stored = text_of(process.disk.get(KEY), sorts_dicts=True)
         self.steps: dict[Event, tuple[ProcessState, list[Event]] | Mistake] = {}
         # The first step from here needs no replay.
         self.process: Process | None = process
@@ -41,17 +46,30 @@ class ProcessState:
 class Processes:
     """All known states of the processes of a program, in a cluster of these nodes.
 
-    Attributes:
-        budget: How many more steps of the learner's code may run, before ``step`` raises OverBudget.
+    Args:
+        budget: How much work the search may add to the program's, before anything raises OverBudget.
     """
 
-    def __init__(self, program: Program, nodes: tuple[str, ...]) -> None:
+    def __init__(self, program: Program, nodes: tuple[str, ...], budget: int) -> None:
         self.program, self.nodes = program, nodes
-        self.budget = math.inf
+        self._stop, self._visits = program.work + budget, 0
+        # Code with a counter never repeats a state. That shows long before the whole budget is spent.
+        self._steps_left = budget // (2 * STEP_COST)
         self._states: dict[Hashable, ProcessState] = {}
 
+    def visit(self) -> None:
+        """Count the work for one state of the cluster."""
+        self._visits += 1
+        if not self._visits % (100 * STATES_PER_STEP):
+            self._spend(100)
+
+    def _spend(self, work: int) -> None:
+        self.program.spend(work)
+        if self.program.work > self._stop or self._steps_left < 0:
+            raise OverBudget
+
     def first(self, name: str) -> ProcessState:
-        return self._state_of(Process(self.program, name, self.nodes), ())
+        return self._state_of(Process(self.program, name, self.nodes, is_comparable=True), ())
 
     def _state_of(self, process: Process, inputs: tuple[Event, ...]) -> ProcessState:
         fingerprint = process.fingerprint()
@@ -62,19 +80,18 @@ class Processes:
     def step(self, state: ProcessState, event: Event) -> tuple[ProcessState, list[Event]] | Mistake:
         """Return the next state and the outputs, or what went wrong."""
         if event not in state.steps:
-            self.budget -= 1 if state.process else 1 + len(state.inputs)
-            if self.budget < 0:
-                raise OverBudget
-            process, state.process = state.process, None
+            process, state.process, before = state.process, None, self.program.work
             try:
                 if process is None:
-                    process = Process(self.program, state.name, self.nodes)
+                    process = Process(self.program, state.name, self.nodes, is_comparable=True)
                     for earlier in state.inputs:
-                        process.step(earlier, is_known=True)
+                        process.step(earlier)
                 outputs = process.step(event)
                 state.steps[event] = self._state_of(process, (*state.inputs, event)), outputs
             except Mistake as mistake:
                 state.steps[event] = mistake
+            self._steps_left -= self.program.work - before
+            self._spend((STEP_COST - 1) * (self.program.work - before))
         return state.steps[event]
 
     def is_idle(self, state: ProcessState, request: Event) -> bool:
@@ -87,7 +104,8 @@ class Move(NamedTuple):
     """What one process does next: it handles ``events``, which is a ``fault`` unless that's None.
 
     ``effects`` are the places of other processes, each with a message that it gets or a call that has ended.
-    ``history`` is what the clients see of it.
+    ``history`` is what the clients see of it. If it only starts an operation, or answers a request without any change,
+    ``asks`` is that call.
     """
 
     place: int
@@ -96,7 +114,13 @@ class Move(NamedTuple):
     after: "Local"
     effects: tuple[tuple[int, int], ...] = ()
     history: tuple[int, ...] = ()
-    mistake: Mistake | None = None
+    asks: CallId | None = None
+    is_mistake: bool = False
+
+
+def _caller_in(move: Move) -> str:
+    event = move.events[0]
+    return event.source if event.kind == "request" else event.target
 
 
 class Moves(NamedTuple):
@@ -105,7 +129,6 @@ class Moves(NamedTuple):
     deliveries: list[Move]
     faults: list[Move]
     timeouts: list[Move]
-    timers: list[Move]
 
 
 class Local:
@@ -124,14 +147,29 @@ class Local:
 
 
 class Progress:
-    """A history, with what follows from it. Equal ones are the same object."""
+    """The ``invoke`` and ``return`` events of a run, with what follows from them. Equal ones are the same object."""
 
-    __slots__ = ("following", "history", "is_complete", "problem", "startable")
+    __slots__ = ("events", "following", "is_complete", "is_waiting", "is_wrong", "latest", "needs_fault", "startable")
 
-    def __init__(self, history: History, startable: list[tuple[int, int]], problem: Problem | None) -> None:
-        self.history, self.startable, self.problem = history, startable, problem
-        self.is_complete = not startable and not pending(history)
+    def __init__(self, events: tuple[Event, ...], startable: list[tuple[int, int]], waiting: list[bool]) -> None:
+        """``waiting`` says for each operation in progress whether it has to end."""
+        self.events, self.startable = events, startable
+        self.latest = max(events, key=lambda event: event.call).source if events else ""
+        # If an operation has given up, the run is only right after a fault.
+        self.is_wrong = self.needs_fault = False
+        self.is_waiting, self.is_complete = any(waiting), not startable and not waiting
         self.following: dict[int, Progress] = {}
+
+
+def appended(events: tuple[Event, ...], event: Event) -> tuple[Event, ...]:
+    """Add an event, in a form that is the same for more runs.
+
+    Neighbors of the same kind are sorted, because their order changes no verdict.
+    """
+    start = len(events)
+    while start and events[start - 1].kind == event.kind:
+        start -= 1
+    return (*events[:start], *sorted((*events[start:], event._replace(line=0))))
 
 
 State: TypeAlias = tuple[Any, ...]
@@ -143,37 +181,50 @@ class StateSpace:
 
     Args:
         kept: The late requests that must not be dropped. With None, none is dropped.
+
+    Attributes:
+        has_timed_out: Whether a call could time out because no reply can come. That may also happen earlier, while
+            other operations have messages in flight, so some orders are missing then.
     """
 
-    def __init__(self, processes: Processes, check: Check, kept: set[Event] | None) -> None:
-        self.processes, self.check, self.kept = processes, check, kept
-        self._places = {name: place for place, name in enumerate(check.actors)}
+    def __init__(self, processes: Processes, goal: Goal, check: Check, kept: set[Event] | None) -> None:
+        self.processes, self.goal, self.check, self.kept = processes, goal, check, kept
+        self.has_timed_out = False
+        self._invokes = invokes_of(check.operations)
+        actors = dict.fromkeys((*processes.nodes, *(one.source for one in self._invokes)))
+        self._places = {name: place for place, name in enumerate(actors)}
         self._numbers: dict[Event | CallId, int] = {}
         self._numbered: list[Any] = []
         self._locals: dict[Hashable, Local] = {}
-        self._progress: dict[History, Progress] = {}
-        self._dropped: defaultdict[Event, set[ProcessState]] = defaultdict(set)
+        self._progress: dict[tuple[Event, ...], Progress] = {}
+        # In their order, so that the work is the same in every search.
+        self._dropped: defaultdict[Event, dict[ProcessState, None]] = defaultdict(dict)
         self._down = Local(None, (), frozenset())
-        first = [self._local(processes.first(name), (), frozenset()) for name in check.actors]
-        self.first: State = (*first, self._progress_of((), None), check.faults_max if check.faults else 0)
+        first = [self._local(processes.first(name), (), frozenset()) for name in actors]
+        self.first: State = (*first, self._progress_of(()), check.faults_max if check.faults else 0)
 
     # The cluster
 
     def moves(self, state: State) -> list[Move]:
-        """Return what can happen next without a fault or a timer, apart from timeouts."""
+        """Return what can happen next without a fault. Calls only time out once all messages have arrived."""
         found: list[Move] = []
         for local in state[:-2]:
             found += (local.moves or self._moves_of(local)).deliveries
+        if not found:
+            found += self.special(state, "timeouts")
+            self.has_timed_out |= bool(found)
         for place, invoke in state[-2].startable:
             local = state[place]
             found.append(local.invokes.get(invoke) or self._invoke(local, invoke))
         return found
 
     def special(self, state: State, kind: str) -> list[Move]:
-        """Return the ``faults``, ``timeouts``, or ``timers`` of all processes."""
+        """Return the ``faults`` or the ``timeouts`` of all processes."""
         if kind == "faults" and not state[-1]:
             return []
-        return [move for local in state[:-2] for move in getattr(local.moves or self._moves_of(local), kind)]
+        moves = [move for local in state[:-2] for move in getattr(local.moves or self._moves_of(local), kind)]
+        may_crash = state.count(self._down) < self.check.down_max
+        return moves if may_crash else [move for move in moves if move.fault != "crash"]
 
     def apply(self, state: State, move: Move) -> State:
         parts = list(state)
@@ -187,9 +238,26 @@ class StateSpace:
             parts[-1] -= 1
         return tuple(parts)
 
-    def stored(self, state: State) -> dict[str, str]:
-        """Return what each node that is up has on its disk for the key."""
-        return {local.state.name: local.state.stored for local in state[: self.check.size] if local.state}
+    def is_current(self, state: State, move: Move, last: Move) -> bool:
+        """Return False if a move is about a call that has ended, or about another client's than the last move."""
+        caller, nodes = _caller_in(move), self.processes.nodes
+        if move.events[0].kind not in ("request", "reply") or caller in nodes:
+            return True
+        current = state[-2].latest if _caller_in(last) in nodes else _caller_in(last)
+        return caller == current and move.events[0].call in state[self._places[caller]].state.needs
+
+    def is_wrong(self, state: State) -> bool:
+        progress, faults_left = state[-2:]
+        if not progress.needs_fault:
+            return bool(progress.is_wrong)
+        return bool(progress.is_wrong or self.first[-1] - faults_left == state.count(self._down))
+
+    def is_waiting(self, state: State) -> bool:
+        """Return whether an operation is in progress that has to end."""
+        return bool(state[-2].is_waiting)
+
+    def is_complete(self, state: State) -> bool:
+        return bool(state[-2].is_complete)
 
     def wrongly_dropped(self) -> set[Event]:
         """Return the dropped requests that would have had an effect on a later state of their node."""
@@ -200,9 +268,9 @@ class StateSpace:
                 if not self.processes.is_idle(state, request):
                     found.add(request)
                     break
-                following = {step[0] for step in state.steps.values() if not isinstance(step, Mistake)}
-                states += following - seen
-                seen |= following
+                following = dict.fromkeys(step[0] for step in state.steps.values() if not isinstance(step, Mistake))
+                states += [one for one in following if one not in seen]
+                seen.update(following)
         return found
 
     def _number(self, thing: Event | CallId) -> int:
@@ -213,17 +281,27 @@ class StateSpace:
 
     # Histories
 
-    def _progress_of(self, history: History, problem: Problem | None) -> Progress:
-        if history not in self._progress:
-            startable = [(self._places[one.target], self._number(one)) for one in self.check.startable(history)]
-            self._progress[history] = Progress(history, startable, problem)
-        return self._progress[history]
+    def _progress_of(self, events: tuple[Event, ...]) -> Progress:
+        if events not in self._progress:
+            history = History(events)
+            left = [one for one in self._invokes if one.call not in history.operations]
+            first = [one for one in left if not history.has_retired(one.source)][:1]
+            startable = [
+                (self._places[one.target], self._number(one))
+                for one in first
+                if history.allows(one, self.check.overlap)
+            ]
+            waiting = [one.method not in self.check.may_wait for one in history.pending]
+            self._progress[events] = Progress(events, startable, waiting)
+        return self._progress[events]
 
     def _follow(self, progress: Progress, number: int) -> Progress:
-        event = self._numbered[number]
-        problem = self.check.judge((*progress.history, event)) if event.kind == "return" else None
-        after = self._progress_of(appended(progress.history, event._replace(line=0)), problem)
-        progress.following[number] = after
+        event, history = self._numbered[number], History(progress.events)
+        after = progress.following[number] = self._progress_of(appended(progress.events, event))
+        if event.kind == "return":
+            judged = partial(judge, self.goal, self.check, history, history.add(event))
+            after.is_wrong |= bool(judged(had_fault=True))
+            after.needs_fault |= event.outcome != "ok" and bool(judged(had_fault=False))
         return after
 
     # One process
@@ -241,7 +319,7 @@ class StateSpace:
             return message.call in state.needs
         if not is_late or self.kept is None or message in self.kept or not self.processes.is_idle(state, message):
             return True
-        self._dropped[message].add(state)
+        self._dropped[message][state] = None
         return False
 
     def _affect(self, local: Local, effect: int) -> Local:
@@ -261,13 +339,11 @@ class StateSpace:
         return local.invokes[number]
 
     def _moves_of(self, local: Local) -> Moves:
-        moves = Moves([], [], [], [])
+        moves = Moves([], [], [])
         if state := local.state:
             name = state.name
             moves.deliveries.extend(self._move(local, events) for events in self._deliverable(state, local.inbox))
             moves.timeouts.extend(self._move(local, (Event("timeout", name, name, call),)) for call in state.timeouts)
-            if name in self.check.nodes and self.processes.program.has_timer:
-                moves.timers.append(self._move(local, (Event("timer", name, name),)))
             moves.faults.extend(move for fault in self.check.faults for move in self._faults(local, moves, fault))
         local.moves = moves
         return moves
@@ -286,7 +362,7 @@ class StateSpace:
 
     def _faults(self, local: Local, moves: Moves, fault: Fault) -> Iterator[Move]:
         assert local.state is not None
-        name, nodes = local.state.name, self.check.nodes
+        name, nodes = local.state.name, self.processes.nodes
         if fault == "timeout":
             yield from (move._replace(fault=fault) for move in moves.timeouts)
         elif fault == "restart" and name in nodes:
@@ -295,7 +371,7 @@ class StateSpace:
             yield Move(self._places[name], (Event("crash", name, name),), fault, self._down)
         elif fault in ("duplicate", "loss"):
             for message in (self._numbered[number] for number in dict.fromkeys(local.inbox)):
-                if fault == "loss" and name in nodes:
+                if fault == "loss" and message.kind == "request":
                     after = self._local(local.state, self._without(local.inbox, (message,)), local.late)
                     yield Move(self._places[name], (message,), fault, after)
                 # A quorum counts each node once.
@@ -316,13 +392,16 @@ class StateSpace:
         for event in events:
             found = self.processes.step(state, event)
             if isinstance(found, Mistake):
-                return Move(place, events, fault, local, mistake=found)
+                return Move(place, events, fault, local, is_mistake=True)
             state = found[0]
             outputs += found[1]
         effects = [(self._places[one.target], self._number(one)) for one in outputs if one.kind != "return"]
         calls = (*before.needs, *range(before.count + 1, state.count + 1))
         ended = [self._number((state.name, call)) for call in calls if call not in state.needs]
-        effects += [(node, call) for call in ended for node in range(self.check.size)]
+        effects += [(node, call) for call in ended for node in range(self.check.nodes)]
         history = tuple(self._number(one) for one in (*events, *outputs) if one.kind in ("invoke", "return"))
         inbox = local.inbox if fault == "duplicate" else self._without(local.inbox, events)
-        return Move(place, events, fault, self._local(state, inbox, local.late), tuple(effects), history)
+        first = events[0]
+        is_idle = first.kind == "request" and state is before and not fault
+        asks = (first.source, first.call) if is_idle else (state.name, state.count) if first.kind == "invoke" else None
+        return Move(place, events, fault, self._local(state, inbox, local.late), tuple(effects), history, asks)

@@ -1,6 +1,7 @@
 """A teacher makes their own chapter, shares it, and teaches it."""
 
 import random
+import re
 from pathlib import Path
 
 import pytest
@@ -14,6 +15,7 @@ from tests.support.classroom import new_class
 from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
 from webapp.classroom.chapters import BUILT_IN
+from webapp.lab.exercises import exercises
 
 pytestmark = pytest.mark.browser
 
@@ -67,6 +69,35 @@ def test_a_colleague_opens_the_file_of_a_changed_copy(
     _, moved, second, third, *rest = (one.key for one in BUILT_IN["replication"].items)
     assert [one["key"] for one in items] == [second, third, moved, *rest, "challenge-amnesia"]
     assert items[0]["notes"] == "Recap last week."
+
+
+@pytest.mark.slow
+def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
+    known, exercise = new_class(server), exercises()["one-node"]
+    page = open_grid(open_page, known)
+    page.get_by_role("link", name="Add a chapter").click()
+    page.get_by_role("button", name="Lab exercise", exact=True).click()
+    choose(page, "mine.py", "def")
+    page.fill("#chapter-title", "Mine")
+    press(page, "Save chapter")
+    expect(page.locator("#editor .problem")).to_contain_text("Python can’t read line 1")
+    check_pages(subtests, "an exercise's fields", page)
+    choose(page, "mine.py", exercise.file.replace(exercise.title, "My register", 1))
+    save(page, "Mine")
+
+    known.do("go_to_item", chapter="c1", place=0)
+    known.do("assign", chapter="c1", due_ms=now_ms() + 3_600_000)
+    page = open_assignments(open_page, known, known.join("Ada"))
+    assigned = page.locator(".assignment-items a")
+    address = str(assigned.get_attribute("href"))
+    page.goto(f"{page.url}/live")
+    expect(page.locator("#cover a")).to_have_attribute("href", re.sub(r"\?assignment=[^#]+", "", address))
+    page.goto(address)
+    expect(page.get_by_role("heading", level=1)).to_contain_text("My register")
+    page.locator(".cm-content").press("ControlOrMeta+End")
+    page.keyboard.insert_text("\n# By Ada")
+    press(page, "Hand in")
+    expect(page.locator(".assignment-link")).to_contain_text("Not passed")
 
 
 @pytest.mark.slow

@@ -11,10 +11,9 @@ import msgspec
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from engine.lab.check import Check
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.lab import fragment
-from tests.support.browser.pages import PHONE, Open, in_scheme, watch
+from tests.support.browser.lab import exercise_file, fragment
+from tests.support.browser.pages import PHONE, Open, address_of, in_scheme, watch
 from tests.support.server import Server
 from webapp.i18n.catalog import sentence
 from webapp.lab.exercises import exercises
@@ -47,6 +46,11 @@ def choose(page: Page, item: str) -> None:
     press(page, item)
 
 
+def shared_link(page: Page) -> str:
+    expect(page.locator("#share-link")).to_have_value(re.compile("#(gzip|text)="))
+    return page.locator("#share-link").input_value()
+
+
 def test_the_page_fits_is_accessible_and_keeps_the_code(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab", ready=has_editor)
     expect(page.get_by_role("heading", level=1)).to_have_text(FIRST.title)
@@ -58,7 +62,9 @@ def test_the_page_fits_is_accessible_and_keeps_the_code(server: Server, open_pag
     page.keyboard.press("Escape")
     page.keyboard.press("Tab")
     expect(editor(page)).not_to_be_focused()
-    page.evaluate("hash => location.hash = hash", fragment({"source": "theirs = 2"}))
+    # This run is from version 1.0.
+    old = {"source": "theirs = 2", "recording": {"problem": {"code": "exercise.read.old"}}}
+    page.evaluate("hash => location.hash = hash", fragment(old))
     expect(editor(page)).to_have_text("theirs = 2")
     editor(page).press("x")
     expect(editor(page)).to_have_text("theirs = 2")
@@ -110,6 +116,8 @@ def test_a_bad_link_shows_nothing_of_itself(server: Server, open_page: Open) -> 
     contents = (
         {"source": 1},
         {"source": "theirs", "recording": {"moments": 1}},
+        {"source": "theirs", "charts": [{"rows": 1}]},
+        {"exercise": 1},
         {"source": "theirs", "x": " " * 10**7},
     )
     for bad in ("#gzip=AAAA", *map(fragment, contents)):
@@ -119,18 +127,114 @@ def test_a_bad_link_shows_nothing_of_itself(server: Server, open_page: Open) -> 
 
 
 @pytest.mark.deploy
-def test_the_page_describes_the_checks_that_the_engine_runs(server: Server, open_page: Open) -> None:
-    """The page has its own copy of the defaults."""
-    page = open_page(f"{server.address}lab/writing-back", ready=has_editor)
-    check = msgspec.convert(exercises()["writing-back"].checks[1], Check)
-    assert (check.size, check.overlap, check.faults_max, check.goal) == (3, "all", 1, "linearizability")
-    page.get_by_role("button", name=check.name).click()
-    expect(page.locator(".bounds")).to_have_text(
-        "A node stays down: 3 nodes. Ada: write apple. Ben: read, read. Operations can overlap. Up to one fault: a node"
-        " that stays down. Reads must be linearizable: as if there were only one copy of the data."
-    )
+def test_a_failure_explains_itself(server: Server, open_page: Open) -> None:
+    exercise = exercises()["restarts"]
+    report = report_on(exercise.start, exercise.name)
+    failing, passing = report.charts[:2]
+    page = open_page(f"{server.address}lab/{exercise.name}", ready=has_editor)
+    press(page, "Break it")
+    rows, notes = page.locator(".chart-row button"), page.locator("#code .note")
+    expect(rows).to_have_count(len(failing.rows))
+    expect(rows.last).to_be_in_viewport(ratio=0.99)
+    expect(page.locator(".chart-says .value-chip").first).to_be_visible()
+    expect(page.locator(".chart-block[data-kind=wiped]").first).to_be_visible()
+    expect(notes).to_have_count(len(failing.marks))
+    expect(notes.first).to_be_in_viewport()
+    expect(editor(page)).not_to_contain_text("class Put")
+    check_accessible(page)
+
+    rows.first.press("Enter")
+    expect(rows.first).to_be_focused()
+    expect(page.locator(".chart-details li")).to_have_count(len(failing.rows[0].details))
+    expect(page.locator(".is-now").first).to_be_in_viewport()
+    check_accessible(page)
+    page.locator("#views button").nth(2).click()
+    expect(page.locator(".chart-says[data-passes]")).to_be_visible()
+    expect(rows).to_have_count(len(passing.rows))
+    press(page, "Checks")
+    expect(page.locator("#checks [data-state=violated] .bounds")).to_contain_text("restart")
+    press(page, "Checks")
+    editor(page).press("ControlOrMeta+Home")
+    expect(editor(page)).to_contain_text("class Put")
+
+
+@pytest.mark.deploy
+def test_another_exercise_keeps_python_and_has_its_own_address(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}lab/one-node", ready=has_editor)
+    type_code(page, FIRST.solution)
+    press(page, "Break it")
+    expect(page.locator("#passed")).to_be_visible()
+    frame = page.locator("iframe").element_handle()
+    page.get_by_role("link", name="Next exercise").click()
+    expect(page).to_have_url(f"{server.address}lab/{SECOND.name}")
+    expect(page).to_have_title(f"{SECOND.title} · Lab · Quorumscope")
+    press(page, "Break it")
+    expect(page.locator(".chart")).to_be_visible()
+    page.go_back()
+    expect(editor(page)).to_contain_text("self.disk[key] = value")
+    expect(page.locator(".chart")).to_be_hidden()
+    assert frame.evaluate("frame => frame.isConnected")
+    page.locator("nav [data-exercise=writing-back]").click()
     page.get_by_role("link", name="This goes with lesson 5.1").click()
     expect(page.locator(".extra:has([data-kind=lab])")).to_have_attribute("href", re.compile("/lab/writing-back/?$"))
+
+
+@pytest.mark.deploy
+def test_a_teacher_tries_an_exercise_and_shares_it(server: Server, open_page: Open, tmp_path: Path) -> None:
+    page = open_page(f"{server.address}lab/one-node", ready=has_editor)
+    file = tmp_path / "mine.py"
+    file.write_text("CHECKS = [")
+    page.locator("#exercise-file").set_input_files(file)
+    expect(page.locator("#notices")).to_contain_text("Couldn’t open this exercise. Python can’t read line 1")
+    file.write_text(exercise_file("My own", "Use `self.disk`.", FIRST.start))
+    with page.expect_file_chooser() as chooser:
+        choose(page, "Open an exercise…")
+    chooser.value.set_files(file)
+    expect(page.locator("#text code")).to_have_text("self.disk")
+    expect(page.locator("#solution")).to_have_attribute("hidden", "")
+    type_code(page, f"# The answer\n{FIRST.solution}")
+    page.reload()
+    expect(editor(page)).to_contain_text("class Shopper")
+    press(page, "Break it")
+    expect(page.locator("#passed")).to_be_visible()
+    expect(page.get_by_role("link", name="Next exercise")).to_have_count(0)
+    check_accessible(page)
+    with page.expect_download() as download:
+        choose(page, "Download")
+    assert download.value.path().read_text().startswith("# The answer")
+
+    press(page, "Share")
+    student = open_page(shared_link(page), ready=has_editor)
+    expect(student.get_by_role("heading", level=1)).to_have_text("My own")
+    expect(editor(student)).to_contain_text("What you return is the reply")
+    page.get_by_label("Include my code").check()
+    student.goto(shared_link(page))
+    expect(editor(student)).to_contain_text("self.disk[key] = value")
+    press(student, "Back to my code")
+    student.reload()
+    expect(student.get_by_role("heading", level=1)).to_have_text("My own")
+    expect(editor(student)).to_contain_text("What you return is the reply")
+
+
+@pytest.mark.deploy
+def test_an_assignment_only_takes_the_code_of_its_exercise(server: Server, open_page: Open) -> None:
+    mine, other = (fragment({"exercise": exercise_file(name, start=f"#{name}\n{FIRST.solution}")}) for name in "AB")
+    page = open_page(f"{server.address}lab?assignment=class/chapter/key{mine}", ready=has_editor)
+    sent: list[str] = []
+    page.on("request", lambda request: sent.append(request.post_data) if request.post_data else None)
+    expect(page.get_by_role("heading", level=1)).to_have_text("A")
+    page.evaluate("hash => location.hash = hash", other)
+    expect(page.get_by_role("heading", level=1)).to_have_text("B")
+    assert "assignment" not in address_of(page)
+    press(page, "Break it")
+    expect(page.locator("#passed")).to_be_visible()
+    expect(page.locator("#hand-in")).to_be_hidden()
+    page.go_back()
+    expect(page.get_by_role("heading", level=1)).to_have_text("A")
+    press(page, "Hand in")
+    # There is no such class.
+    expect(page.locator(".assignment-link")).to_contain_text("Not accepted")
+    assert ["#A" in proof for proof in sent] == [True]
 
 
 @pytest.mark.deploy
@@ -143,18 +247,24 @@ def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) ->
 
     type_code(page, FIRST.start)
     press(page, "Break it")
-    expect(page.locator("#checks [data-state=violated]")).to_contain_text("A write and a read")
+    expect(page.locator("#summary [data-state=violated]")).to_contain_text("A write and a read")
+    page.locator(".chart-row button").first.click()
     expect(page.locator(".cm-line[data-actors]").first).to_be_visible()
+    hints = page.locator("#notices [data-kind=hint]")
     press(page, "Hint")
-    expect(page.locator("#notices code").first).to_have_text("self.disk[key]")
+    expect(hints).to_have_count(1)
+    press(page, "Next hint")
+    expect(hints).to_have_count(2)
+    expect(hints.locator("code", has_text="self.disk").first).to_be_visible()
     in_scheme(page, "dark")
     check_accessible(page)
     editor(page).press("Enter")
-    expect(page.locator("#checks")).to_contain_text("Out of date")
+    expect(page.locator("#status")).to_contain_text("Out of date")
     expect(page.locator(".cm-line[data-actors]")).to_have_count(0)
 
     type_code(page, FIRST.solution.replace("self.disk[key] = value", "self.disk[key] = 9**9**9"))
     press(page, "Break it")
+    expect(page.get_by_role("progressbar")).to_be_visible()
     press(page, "Stop")
     type_code(page, f"# All mine\n{FIRST.solution}")
     press(page, "Break it")
@@ -165,6 +275,7 @@ def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) ->
 
     page.get_by_role("link", name="Lab", exact=True).click()
     expect(page.get_by_role("heading", level=1)).to_have_text(SECOND.title)
+    expect(page).to_have_url(f"{server.address}lab/{SECOND.name}")
     expect(page.get_by_role("link", name="Solved")).to_have_count(1)
     press(page, "Use my own")
     expect(editor(page)).to_contain_text("# All mine")
@@ -174,17 +285,23 @@ def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) ->
 def test_a_shared_run_shows_on_a_phone_without_python(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/write-to-all", ready=has_editor)
     press(page, "Break it")
-    expect(page.locator("#checks [data-state=violated]")).to_be_visible()
+    expect(page.locator("#summary [data-state=violated]")).to_be_visible()
     press(page, "Share")
-    expect(page.locator("#share-link")).to_have_value(re.compile("#gzip="))
-    link = page.locator("#share-link").input_value()
+    link = shared_link(page)
     phone = open_page(server.address, PHONE, ready=lambda page: None)
     phone.route("**/python", lambda route: route.fulfill(json={"folder": None}))
     phone.goto(link)
-    expect(phone.locator("#notices")).to_contain_text("wasn’t checked here")
+    expect(phone.locator("#status")).to_contain_text("wasn’t checked here")
+    expect(phone.locator("#summary")).to_be_hidden()
+    expect(phone.locator(".chart-says")).to_be_in_viewport(ratio=1)
+    expect(phone.locator(".chart-row").last).to_be_in_viewport(ratio=0.99)
+    check_accessible(phone)
+    press(phone, "Stage")
     expect(phone.locator("#theater g.node")).to_have_count(3)
     expect(phone.locator(".theater-problem")).to_be_in_viewport()
-    expect(phone.locator("#checks [data-state=skipped]")).to_have_count(2)
+    check_accessible(phone)
+    press(phone, "Code")
+    expect(phone.locator("#notices")).to_contain_text("wasn’t checked here")
     assert phone.evaluate("document.documentElement.scrollWidth") == PHONE["width"]
     check_accessible(phone)
 
@@ -208,7 +325,7 @@ def test_a_live_run_with_the_keyboard_and_hasty_clicks(server: Server, open_page
     expect(page.locator("[data-do=replay]")).to_be_visible()
     check_accessible(page)
     page.keyboard.press("Enter")
-    expect(caption).to_contain_text("Ada returns")
+    expect(caption).to_contain_text("Ada’s write ends")
     expect(page.locator(".theater-bar button").first).to_be_focused()
 
     # A move that was stopped doesn't come back with a later one.
@@ -227,7 +344,7 @@ def test_a_card_only_takes_the_blame_that_is_its_own(server: Server, open_page: 
     page = open_page(f"{server.address}lab/one-node", ready=has_editor)
     page.goto(page.url + fragment({"source": source, "recording": recording}))
     expect(page.locator("g[data-client=A]")).to_contain_text("Error")
-    expect(page.locator("#checks")).to_contain_text(sentence("exercise.status.shared"))
+    expect(page.locator("#status")).to_contain_text(sentence("exercise.status.shared"))
 
     reader = FIRST.solution.replace('await self.ask("n1", Get(key))', "1 / 0")
     failed = msgspec.to_builtins(report_on(reader, FIRST.name).recording)
@@ -236,7 +353,7 @@ def test_a_card_only_takes_the_blame_that_is_its_own(server: Server, open_page: 
 
     # A forged run can have any number of moments at the same time, and marks in its texts.
     recording["problem"] = {"code": "exercise.problem.too_long", "facts": {}, "line": 0}
-    forged = {"code": "exercise.step.disk", "facts": {"disk": "\0a" * 50}}
+    forged = {"code": "exercise.step.disk", "facts": {"disk": "\0`a" * 50}}
     recording["moments"] = [recording["moments"][-1] | {"sentences": [forged]}] * 300
     page.evaluate("hash => location.hash = hash", fragment({"source": source, "recording": recording}))
     expect(page.locator(".theater-step code")).to_have_count(10)
@@ -248,9 +365,12 @@ def test_leaving_asks_first_if_the_code_is_not_saved(server: Server, open_page: 
     page = open_page(f"{server.address}lab/one-node", ready=has_editor)
     page.evaluate("() => { Storage.prototype.setItem = () => { throw new Error('full') } }")
     type_code(page, "mine = 1")
+    page.get_by_role("link", name=SECOND.title).click()
+    expect(editor(page)).to_contain_text("class Shopper")
     with page.expect_event("dialog") as dialog:
         page.evaluate("setTimeout(() => location.reload())")
     dialog.value.dismiss()
+    page.go_back()
     expect(editor(page)).to_have_text("mine = 1")
 
 
@@ -263,6 +383,8 @@ def test_the_shell_opens_a_failing_run(open_page: Open, tmp_path: Path) -> None:
             link = next(line for line in shell.stdout or () if line.startswith("http://127.0.0.1:"))
             page = open_page(link.strip(), ready=has_editor)
             expect(page.get_by_role("heading", level=1)).to_have_text(SECOND.title)
+            expect(page.locator(".chart-head b")).to_have_count(3)
+            press(page, "Stage")
             expect(page.locator("#theater g.node")).to_have_count(3)
         finally:
             shell.send_signal(signal.SIGINT)

@@ -1,4 +1,4 @@
-"""Hostile code in a link to a server's lab. test_static_site.py has the same without a server."""
+"""Hostile code and exercises in a link to a server's lab. test_static_site.py has the same without a server."""
 
 from collections.abc import Iterator
 from pathlib import Path

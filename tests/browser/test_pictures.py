@@ -155,15 +155,16 @@ def delayed(page: Page) -> None:
 
 def broken(page: Page) -> None:
     page.get_by_role("button", name="Break it").click()
-    expect(page.locator(".theater-problem")).to_be_visible(timeout=60_000)
+    expect(page.locator(".chart-says")).to_be_visible(timeout=60_000)
 
 
 def shared(page: Page) -> None:
     """The same failure, from a link."""
     source = exercises()["writing-back"].start
-    recording = msgspec.to_builtins(report_on(source, "writing-back").recording)
-    page.goto(page.url + fragment({"source": source, "recording": recording}))
-    expect(page.locator(".theater-problem")).to_be_in_viewport()
+    report = report_on(source, "writing-back")
+    link = {"source": source, "charts": report.charts, "recording": report.recording}
+    page.goto(page.url + fragment(msgspec.to_builtins(link)))
+    expect(page.locator(".chart-says")).to_be_in_viewport()
 
 
 # Other pages: the address, what to wait for, and what to do there.

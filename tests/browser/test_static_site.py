@@ -403,6 +403,20 @@ def test_the_lab_works_if_the_host_sends_the_policy(host: StaticHost, open_page:
     Victim(open_page(f"{host.address}lab/one-node/", ready=loaded).evaluate).check_recovered()
 
 
+def test_each_exercise_of_the_lab_has_its_address(host: StaticHost, open_page: Open) -> None:
+    page = open_page(f"{host.address}lab/", ready=lambda page: page.wait_for_selector(".cm-editor"))
+    expect(page).to_have_url(f"{host.address}lab/one-node/")
+    page.locator("nav [data-exercise=paxos]").click()
+    expect(page).to_have_url(f"{host.address}lab/paxos/")
+    page.get_by_role("button", name="Break it").click()
+    expect(page.locator(".chart")).to_be_visible()
+    page.locator("#exercise-file").set_input_files(ROOT / "examples" / "raft.py")
+    expect(page.get_by_role("heading", level=1)).to_contain_text("Raft")
+    assert page.evaluate("location.href").startswith(f"{host.address}lab/#gzip=")
+    page.reload()
+    expect(page.get_by_role("heading", level=1)).to_contain_text("Raft")
+
+
 @pytest.mark.long
 def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path) -> None:
     with StaticHost(folder, missing=("service-worker.js",), policy=None) as host, firefox(tmp_path) as tab:

@@ -27,6 +27,8 @@ ITEMS: list[dict[str, Any]] = [
 ]
 # The keys of these items.
 LESSON, ATTACK, DESIGN, EXERCISE, QUESTION = (f"{item['kind']}-{item['name']}" for item in ITEMS)
+# A teacher's own exercise. It fails if a server runs it.
+OWN_EXERCISE = {"kind": "exercise", "file": '"""../Ada’s log\n\nKeep it."""\nCHECKS = [1 / 0]\n'}
 BEST_ATTACK = {"type": "solution", "solution": msgspec.to_builtins(BREAK[0].best)}
 
 

@@ -1,5 +1,8 @@
 """Right and wrong protocols for the lab, most of them a solution with one line changed."""
 
+from textwrap import indent
+
+from engine.lab.findings import investigate
 from webapp.lab.exercises import exercises
 
 PRIMARY_BACKUP = """\
@@ -58,24 +61,85 @@ _FAST_READ = """\
             await self.store(key, version, value)
 """
 _RAISES_PROMISE = '        self.disk["promised"] = ballot\n'
+_FINDS = "        version, value = await self.newest(key)\n"
+_SENDS = "        await self.quorum(Put(key, version, value), self.majority)\n"
+_WRITES = "        await self.store(key, (version[0] + 1, self.name), value)\n"
+_RETRY_AS_NEW = """\
+        try:
+            await self.quorum(Put(key, (version[0] + 1, self.name), value), self.majority, timeout=True)
+        except Timeout:
+            await self.write(key, value)
+"""
+_REMEMBERS = """\
+        self.seen = max(getattr(self, "seen", EMPTY), await self.newest(key), key=lambda record: record[0])
+        return self.seen[1]
+"""
 
-# Each has the check that it fails, and the length of its shortest failure.
-CLASSIC_BUGS = {
-    "write to all": (solution("write-to-all"), "One writer", 8),
-    "no write-back": (solution("two-writers"), "One writer", 13),
-    "primary and backup": (PRIMARY_BACKUP, "An early timeout", 9),
-    "counts acknowledgments": (exercises()["duplicates"].start, "A duplicate", 15),
-    "forgets the disk": (exercises()["restarts"].start, "A restart", 15),
-    "no tie-break": (solution("writing-back", "self.name", '""'), "Two writers", 28),
-    "Paxos without a promise": (solution("paxos", _RAISES_PROMISE, ""), "Two proposers", 21),
-}
-CORRECT = {
-    "ABD": solution("writing-back"),
-    "ABD with fast reads": solution(
-        "writing-back", f"        version, value = await self.newest(key)\n{_STORES}", _FAST_READ
+# After a restart, on_put compares with an empty cache.
+LAZY_CACHE = solution("restarts", "dict(self.disk)", "{}").replace(
+    "return self.cache.get(key, EMPTY)", "return self.cache.get(key) or self.disk.get(key, EMPTY)"
+)
+ABD = solution("writing-back").replace("Message, Node", "Failed, Message, Node, Timeout")
+FAST_READS = ABD.replace(_FINDS + _STORES, _FAST_READ)
+
+# These take more than one write, one reader, or three nodes to show. Each has its exercise.
+SUBTLE_BUGS = {
+    "a lazy cache": ("restarts", LAZY_CACHE),
+    "every fourth write only in memory": (
+        "restarts",
+        solution("restarts", "self.disk[key] = version", "if version[0] % 4: self.disk[key] = version"),
     ),
-    "Paxos": solution("paxos"),
+    "one slot for all keys": ("restarts", ABD.replace("disk[key]", "disk['x']").replace("get(key,", "get('x',")),
+    "a retry is a new write": ("restarts", ABD.replace(_WRITES, _RETRY_AS_NEW)),
+    "the last value in the alphabet": ("versions", solution("versions", "reply[0])", "reply[1] or '')")),
+    "versions as text": ("versions", solution("versions", "reply[0])", "str(reply[0]))")),
+    "a reader only remembers": ("writing-back", ABD.replace(_FINDS + _STORES, _REMEMBERS)),
+    "equal values skip the write-back": (
+        "writing-back",
+        FAST_READS.replace("other != version for other, _", "other != value for _, other"),
+    ),
+    "two is a majority": ("writing-back", ABD.replace("self.majority", "2")),
+    "acknowledgments of earlier calls": (
+        "duplicates",
+        solution("duplicates", "acks = set()", "acks = vars(self).setdefault('acks', set())").replace("==", ">="),
+    ),
+    "quorum after all": ("duplicates", ABD),
+    "the oldest write wins": (
+        "gossip",
+        solution(
+            "gossip", "version > self.disk.get(key, EMPTY)[0]", "key not in self.disk or version < self.disk[key][0]"
+        ),
+    ),
+    "Paxos by the alphabet": (
+        "paxos",
+        solution("paxos", "max(promises)", "max(promises, key=lambda one: one[1] or '')"),
+    ),
+    "a value keeps its first ballot": (
+        "paxos",
+        solution(
+            "paxos", 'self.disk["accepted"] = b', 'if value != self.disk["accepted"][1]: self.disk["accepted"] = b'
+        ),
+    ),
+    "accepting makes no promise": ("paxos", solution("paxos", _RAISES_PROMISE, "")),
 }
+
+
+def exercise_with(checks: str, more: str = "") -> str:
+    """Return the file of an exercise."""
+    return f'"""Title\n\nText"""\nfrom quorumscope.lab import *\nCHECKS = [{checks}]\n{more}'
+
+
+def outcomes(source: str, checks: str, more: str = "") -> list[str]:
+    """Return the word for each check, or the code of the problem."""
+    findings = investigate(source, exercise_with(checks, more))
+    words: list[str] = [result.word for result in findings.results if result.word != "violated"]
+    return [*words, findings.problem.code] if findings.problem else words
+
+
+def with_store(code: str, top: str = "") -> str:
+    """Return ABD with another body for ``store``."""
+    return f"{top}\n" + ABD.replace(_SENDS, indent(code, " " * 8) + "\n")
+
 
 _NEWER = "if version > self.disk.get(key, EMPTY)[0]:"
 _REFUSES = 'if ballot < self.disk["promised"]:'

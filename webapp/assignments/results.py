@@ -141,19 +141,29 @@ def safe_cell(cell: str) -> str:
 
 
 def code_archive(state: ClassState) -> bytes:
-    """Return a ZIP file with each student's code for ``quorumscope lab check``, in a folder for each exercise."""
+    """Return a ZIP file with each student's code for ``quorumscope lab check``, in a folder for each exercise.
+
+    A teacher's own exercises are outside of ``hand-ins``, so that they aren't checked as a student's code.
+    """
     content = io.BytesIO()
     items = [(chapter, item) for chapter, items in assigned(state).items() for item in items.values()]
     with ZipFile(content, "w", ZIP_DEFLATED) as archive:
-        for chapter, item in (one for one in items if isinstance(one[1], ExerciseItem)):
-            due_ms = state.assignments[chapter].due_ms
+        for chapter, item in items:
+            if not isinstance(item, ExerciseItem):
+                continue
+            due_ms, folder, exercise = state.assignments[chapter].due_ms, f"{chapter}-{item.name}", item.name
+            if item.file is not None:
+                folder = _file_name(chapter, item.title[:40], item.key.partition("-")[2])
+                exercise = f"../../exercises/{folder}.py"
+                archive.writestr(f"exercises/{folder}.py", item.file)
             for member in state.students:
                 if hand_ins := member.hand_ins.get((chapter, item.key)):
                     found = _decisive(hand_ins, due_ms)
-                    parts = member.name, member.student_id, member.id, "late" * (found.at_ms > due_ms)
-                    name = re.sub(r"\W+", "-", " ".join(parts)).strip("-")
+                    name = _file_name(member.name, member.student_id, member.id, "late" * (found.at_ms > due_ms))
                     # This first line chooses the checks, so a student can't.
-                    archive.writestr(
-                        f"hand-ins/{chapter}-{item.name}/{name}.py", f"{HEADER}{item.name}\n{found.answer}"
-                    )
+                    archive.writestr(f"hand-ins/{folder}/{name}.py", f"{HEADER}{exercise}\n{found.answer}")
     return content.getvalue()
+
+
+def _file_name(*parts: str) -> str:
+    return re.sub(r"\W+", "-", " ".join(parts)).strip("-")

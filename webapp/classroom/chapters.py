@@ -1,6 +1,8 @@
 """What a teacher teaches or assigns: the course's chapters, and a teacher's own (docs/reference/files.md). Pure."""
 
+import gzip
 from base64 import b64encode
+from functools import cached_property
 from hashlib import sha256
 from typing import Annotated, Any, Literal, TypeAlias
 from urllib.parse import quote
@@ -130,12 +132,23 @@ class ChallengeItem(_Item, frozen=True, tag="challenge"):
         return True
 
 
-class ExerciseItem(_Item, frozen=True, tag="exercise"):
-    """An exercise of the lab."""
+class ExerciseItem(_Item, frozen=True, tag="exercise", dict=True):
+    """An exercise of the lab. A teacher's own ``file`` is Python code, which only runs in the students' browsers."""
+
+    file: str | None = None
+
+    @property
+    def content(self) -> object:
+        return self.file
 
     @property
     def path(self) -> str:
-        return f"lab/{self.name}"
+        return f"lab/{self.name}" if self.file is None else f"lab#gzip={self._packed}"
+
+    @cached_property
+    def _packed(self) -> str:
+        """The file as in a link (static/js/histories/link.js). It's cached, because every hand-in needs the paths."""
+        return quote(b64encode(gzip.compress(json.encode({"exercise": self.file}), 6, mtime=0)), safe="")
 
 
 class BeTheNodeItem(_Item, frozen=True, tag="be_the_node"):

@@ -10,11 +10,11 @@ from engine.model.outcomes import Refused
 from webapp.classroom import chapters
 from webapp.classroom.chapters import PACKED_MAX, Chapter, Item
 from webapp.classroom.commands import QUESTION_MAX, TITLE_MAX
-from webapp.classroom.jobs import JudgeChallenge, PoseQuestion, ReplaySandbox
+from webapp.classroom.jobs import JudgeChallenge, PoseQuestion, ReadExercise, ReplaySandbox
 from webapp.classroom.own_lessons import CheckLesson, slug_in
 from webapp.course.question_kinds import KINDS
 from webapp.i18n.text_validation import clean, each_text, line, picture
-from webapp.lab.exercises import exercises
+from webapp.lab.exercises import FILE_MAX, exercises
 from webapp.lessons.lesson import Lesson, LessonFiles
 from webapp.rooms.run import WORK_MAX
 from webapp.server.jobs import Answer, Job
@@ -34,6 +34,9 @@ def checked(given: Chapter, class_id: str, lesson: Callable[[str], Lesson], run:
         raise Refused("too_many_lessons", "items", max=OWN_LESSONS_MAX)
     if sum(getattr(item, "picture", None) is not None for item in given.items) > PICTURES_MAX:
         raise Refused("too_many_pictures", "items", max=PICTURES_MAX)
+    # One limit for all files, because each takes time to parse, and is in every student's list of assignments.
+    if sum(len(getattr(item, "file", None) or "") for item in given.items) > FILE_MAX:
+        raise Refused("long_exercises", "items", max=FILE_MAX)
 
     def counted(job: Job) -> Answer:
         nonlocal work
@@ -77,6 +80,9 @@ def _checked(item: Item, class_id: str, lesson: Callable[[str], Lesson], run: Ca
                 raise Refused("long_text", "custom", max=PACKED_MAX)
             if not run(JudgeChallenge(item, None))["won"]:
                 raise Refused("unsolvable", "custom")
+        case chapters.ExerciseItem(file=str() as file):
+            title = run(ReadExercise(file))["title"][:QUESTION_MAX]
+            return structs.replace(item, name="", title=item.title.strip() or title)
         case chapters.ExerciseItem():
             _check_name(item, exercises())
     return item

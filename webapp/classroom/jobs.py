@@ -1,6 +1,7 @@
-"""The jobs that replay what a teacher has prepared, or what a student hands in."""
+"""The jobs that check what a teacher has prepared, or what a student hands in."""
 
 import io
+import warnings
 from typing import Annotated, TypeAlias
 
 from msgspec import Meta, Struct, convert, json, structs
@@ -14,6 +15,7 @@ from webapp.challenges.rules import BreakChallenge, BuildChallenge, attack, judg
 from webapp.classroom.chapters import ChallengeItem, QuestionItem
 from webapp.classroom.events import ShownSolution
 from webapp.course.question_kinds import draw
+from webapp.lab.exercises import read_exercise
 from webapp.lessons.puzzle import Puzzle
 from webapp.lessons.question import ask_next
 from webapp.rooms.replay import replay_strictly, unpack
@@ -27,6 +29,20 @@ CHALLENGES = {one.slug: one for one in (*BREAK, *BUILD)}
 _Faults: TypeAlias = Annotated[tuple[InjectedFault, ...], Meta(max_length=SEARCH_FAULTS_MAX)]
 Solution: TypeAlias = _Faults | Annotated[dict[str, bool | int | str], Meta(max_length=20)]
 """The faults or the settings for a challenge."""
+
+
+class ReadExercise(Job, frozen=True):
+    """Return the ``title`` of a teacher's own exercise, without running it. Parsing a hostile file can take seconds."""
+
+    file: str
+
+    def run(self, emit: Emit) -> Answer:
+        try:
+            # The parser's warnings could flood the server's log.
+            with warnings.catch_warnings(action="ignore"):
+                return {"title": read_exercise(self.file).title}
+        except ValueError as error:
+            raise Refused("broken_exercise", "file", reason=str(error)) from None
 
 
 class JudgePuzzle(Job, frozen=True):

@@ -21,11 +21,15 @@ from urllib.parse import urlencode
 import click
 import msgspec
 
+from engine.lab.data import Mistake
+from engine.lab.exercise import Rubric
+from engine.lab.findings import Findings, outcome_of
+from engine.lab.goals import problem_of
 from webapp.assignments.results import safe_cell
 from webapp.cli.console import fail
 from webapp.i18n.catalog import sentence
-from webapp.lab.exercises import Exercise, exercise_named, exercises
-from webapp.lab.feedback import Report, line_of, report_on
+from webapp.lab.exercises import Exercise, exercises
+from webapp.lab.feedback import Report, exercise_named, line_of, report_on, text_of
 
 MEGABYTES_MAX = 2_000
 COLUMNS = ("file", "exercise", "result", "checks_passed", "checks", "failed_check", "line", "problem")
@@ -55,9 +59,17 @@ def list_exercises() -> None:
 @click.argument("name", metavar="EXERCISE")
 @click.argument("file", required=False, type=click.Path(dir_okay=False, path_type=Path))
 def start(name: str, file: Path | None) -> None:
-    """Create a file with an exercise's text, and code to start from. EXERCISE is its name or its number."""
+    """Create a file with an exercise's text, and code to start from. EXERCISE is its name, number, or file."""
     exercise = _exercise_or_fail(name)
-    file = file or Path(f"{exercise.name.replace('-', '_')}.py")
+    if exercise.name in exercises():
+        file = file or Path(f"{exercise.name.replace('-', '_')}.py")
+    else:
+        try:
+            Rubric(exercise.file)
+        except Mistake as mistake:
+            fail(text_of(problem_of(mistake)))
+        file = file or Path(f"my_{Path(name).name}")
+        exercise = msgspec.structs.replace(exercise, name=os.path.relpath(name, file.parent))
     try:
         with file.open("x", encoding="utf-8") as stream:
             stream.write(exercise.file_with(exercise.start))
@@ -69,41 +81,64 @@ def start(name: str, file: Path | None) -> None:
 @lab.command()
 @click.argument("name", metavar="EXERCISE")
 def solution(name: str) -> None:
-    """Print our solution of an exercise."""
+    """Print the solution of an exercise."""
     exercise = _exercise_or_fail(name)
+    if not exercise.solution:
+        fail(f"{name} has no SOLUTION")
     click.echo(exercise.file_with(exercise.solution), nl=False)
 
 
 @lab.command()
 @click.argument("path", metavar="FILE|FOLDER", type=click.Path(exists=True, path_type=Path))
-@click.option("--exercise", "name", help="Use this exercise's checks. [default: the one in the file's first line]")
-@click.option("--csv", "as_csv", is_flag=True, help="Print a row for each file, and check each in its own process.")
+@click.option("--exercise", "name", help="Its name, number, or file. [default: the one that each file names]")
 @click.option(
-    "--seconds", type=click.IntRange(1, 3600), default=120, show_default=True, help="With --csv: a file's time."
+    "--hints", type=click.IntRange(0), default=1, show_default=True, help="How many steps of the hint to show."
 )
+@click.option("--details", is_flag=True, help="Show every message and change of the failing run in full.")
 @click.option("--open", "opens", is_flag=True, help="Show the code and its failing run in your browser.")
-def check(path: Path, name: str | None, as_csv: bool, seconds: int, opens: bool) -> None:
-    """Search for the shortest run that breaks a protocol.
+@click.option("--csv", "as_csv", is_flag=True, help="Print a table with a row for each file.")
+@click.option(
+    "--seconds",
+    type=click.IntRange(1, 3600),
+    default=300,
+    show_default=True,
+    help="In a folder or table: a file's time.",
+)
+def check(path: Path, name: str | None, hints: int, details: bool, opens: bool, as_csv: bool, seconds: int) -> None:
+    """Search for a run that breaks a protocol. In a folder, check each .py file in its own process.
 
-    This runs the code with your permissions. To check other people's files, use a container: see /docs/guides/lab/.
+    This runs the code with your permissions. For other people's files, use a container: see /docs/guides/exercises/.
 
-    Exit status: 0 if all checks pass, 1 if one fails, and 3 if the search couldn't try everything.
+    Exit status: 0 if all checks pass, 1 if one fails, 2 if the command is wrong, and 3 if the verdict is unknown.
     """
     name = name and _exercise_or_fail(name).name
-    if as_csv and opens:
-        fail("--open doesn't work with --csv")
-    if as_csv:
-        sys.exit(_print_rows(path, name, seconds))
-    if path.is_dir():
-        fail("a folder needs --csv")
+    if as_csv or path.is_dir():
+        if opens:
+            fail("--open needs a single file, without --csv")
+        sys.exit(_print_rows(path, name, seconds, as_csv))
+    printed = 0
+
+    def show(findings: Findings, percent: int) -> None:
+        nonlocal printed
+        if sys.stderr.isatty():
+            click.echo(
+                f"{percent:3}%\r" if len(findings.results) == printed and percent < 100 else "    \r",
+                nl=False,
+                err=True,
+            )
+        for result in findings.results[printed:]:
+            click.echo(line_of(result))
+        printed = len(findings.results)
+
     try:
-        report = report_on(path.read_text(encoding="utf-8-sig"), name, lambda result: click.echo(line_of(result)))
+        report = report_on(path.read_text(encoding="utf-8-sig"), name, path.parent, show)
     except (OSError, ValueError) as error:
         fail(f"{path}: {error}")
-    for line in report.conclusion():
+    show(report, 100)
+    for line in report.conclusion(hints, has_details=details):
         click.echo(line)
     names = list(exercises())
-    if report and report.exercise and report.exercise.name in names[:-1]:
+    if report and report.exercise.name in names[:-1]:
         click.echo(sentence("exercise.next", {"name": names[names.index(report.exercise.name) + 1]}))
     if opens:
         _show_in_browser(report)
@@ -112,10 +147,10 @@ def check(path: Path, name: str | None, as_csv: bool, seconds: int, opens: bool)
 
 def _show_in_browser(report: Report) -> None:
     """Serve the lab's page until Ctrl+C, and open a link with the code and its run (static/js/lab/sharing.js)."""
-    shared = gzip.compress(msgspec.json.encode({"source": report.source, "recording": report.recording}))
-    # A file without an exercise got the checks of one.
-    checks = report.exercise and report.exercise.checks
-    name = next((one.name for one in exercises().values() if one.checks == checks), "restarts")
+    content = {"source": report.source, "recording": report.recording, "charts": report.charts}
+    is_ours = report.exercise.name in exercises()
+    page = f"lab/{report.exercise.name}" if is_ours else "lab"
+    shared = gzip.compress(msgspec.json.encode(content if is_ours else content | {"exercise": report.exercise.file}))
     # This process has run the learner's code, so another one serves. It doesn't get the settings or the data of a site.
     environment = {"PYTHONPATH": os.pathsep.join(sys.path), "QUORUMSCOPE_SETTINGS": os.devnull}
     command = [sys.executable, "-m", "quorumscope", "serve", "--host", "127.0.0.1", "--port", "0"]
@@ -133,8 +168,8 @@ def _show_in_browser(report: Report) -> None:
             address = re.search(r"http://\S+", server.stdout.readline() if server.stdout else "")
             if not address:
                 fail("cannot start a server. To see why, run: quorumscope serve")
-            link = f"{address[0]}lab/{name}#{urlencode({'gzip': base64.b64encode(shared)})}"
-            click.echo(f"\nOpening {address[0]}lab/{name} in your browser. Press Ctrl+C to stop.")
+            link = f"{address[0]}{page}#{urlencode({'gzip': base64.b64encode(shared)})}"
+            click.echo(f"\nOpening {address[0]}{page} in your browser. Press Ctrl+C to stop.")
             if not webbrowser.open(link):
                 click.echo(f"There is no browser. Open this link yourself: {link}")
             server.communicate()
@@ -142,17 +177,24 @@ def _show_in_browser(report: Report) -> None:
             server.terminate()
 
 
-def _print_rows(path: Path, name: str | None, seconds: int) -> int:
-    """Check each file of a folder, and return the exit status."""
+def _print_rows(path: Path, name: str | None, seconds: int, as_csv: bool) -> int:
+    """Check each file of a folder, except for the exercise, and return the exit status."""
+    name = str(Path(name).resolve()) if name and name.endswith(".py") else name
     files = sorted(file for file in path.rglob("*.py") if file.is_file()) if path.is_dir() else [path]
-    if not files:
+    if not (files := [file for file in files if str(file.resolve()) != name]):
         fail(f"there are no .py files in {path}")
     writer, words = csv.DictWriter(sys.stdout, COLUMNS, extrasaction="ignore", lineterminator="\n"), set()
-    writer.writeheader()
+    if as_csv:
+        writer.writeheader()
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         for file, row in zip(files, pool.map(partial(_row_from_process, name, seconds), files), strict=True):
             row["file"] = str(file.relative_to(path) if path.is_dir() else file)
-            writer.writerow({column: safe_cell(text) for column, text in row.items()})
+            if as_csv:
+                writer.writerow({column: safe_cell(text) for column, text in row.items()})
+            else:
+                # Each file can name another exercise.
+                title = row["file"] if name or not row.get("exercise") else f"{row['file']} ({row['exercise']})"
+                click.echo(sentence(f"exercise.file.{row['result']}", {"file": title, "problem": row["problem"]}))
             sys.stdout.flush()
             words.add(row["result"])
     return next((_EXIT_CODES[word] for word in ("violated", "unknown") if word in words), 0)
@@ -176,8 +218,9 @@ def _row_from_process(name: str | None, seconds: int, file: Path) -> dict[str, s
     ):
         try:
             row: dict[str, str] = json.loads(process.communicate(timeout=seconds)[0])
-        except (subprocess.TimeoutExpired, ValueError):
-            row = {"exercise": name or "", "result": "unknown", "problem": sentence("exercise.mistake.too_much")}
+        except (subprocess.TimeoutExpired, ValueError) as error:
+            why = "no_verdict" if isinstance(error, ValueError) else "too_much"
+            row = {"exercise": name or "", "result": "unknown", "problem": sentence(f"exercise.mistake.{why}")}
         finally:
             with suppress(OSError):
                 os.killpg(process.pid, signal.SIGKILL)
@@ -190,18 +233,19 @@ def _row(file: Path, name: str) -> dict[str, str]:
     with suppress(OSError, ValueError):
         resource.setrlimit(resource.RLIMIT_AS, (MEGABYTES_MAX * 1_000_000,) * 2)
     try:
-        report = report_on(file.read_text(encoding="utf-8-sig"), name)
+        report = report_on(file.read_text(encoding="utf-8-sig"), name, file.parent)
     except (OSError, ValueError) as error:
-        return {"result": "violated", "problem": sentence("exercise.mistake.unreadable", {"reason": str(error)})}
-    exercise, problem = report.exercise, report.problem
+        return {"result": "unknown", "problem": sentence("exercise.mistake.unreadable", {"reason": str(error)})}
+    problem = report.problem or next((outcome_of(one) for one in report.results if one.word != "ok"), None)
+    lines = [mark.line for chart in report.charts for mark in chart.marks] + [getattr(problem, "line", 0)]
     return {
-        "exercise": exercise.name if exercise else "",
+        "exercise": Path(report.exercise.name).name,
         "result": report.word,
         "checks_passed": str(sum(result.word == "ok" for result in report.results)),
-        "checks": str(len(exercise.checks)) if exercise else "",
-        "failed_check": next((result.check.name for result in report.results if result.problem), ""),
-        "line": str(problem.line or "") if problem else "",
-        "problem": sentence(problem.code, problem.facts) if problem else "",
+        "checks": str(len(report.checks) or ""),
+        "failed_check": report.failed.check.name if report.failed else "",
+        "line": str(next(filter(None, lines), "")),
+        "problem": text_of(problem) if problem else "",
     }
 
 

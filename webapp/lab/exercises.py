@@ -1,32 +1,28 @@
-"""The exercises of the lab."""
+"""What can be known about an exercise without running its file. ``engine.lab.exercise`` runs it, but no server may."""
 
+import ast
 from functools import cache
 from textwrap import fill
-from typing import Any
 
 from msgspec import Struct, structs
 
-from webapp.lessons.experiment import read_yaml
 from webapp.paths import TEMPLATES
 
-# A learner's file begins with this, and the name of its exercise.
+# A learner's file begins with this, and the name or the path of its exercise.
 HEADER = "# Exercise: "
+FILE_MAX = 100_000
 _WIDTH = 100
 
 
-class Exercise(Struct, frozen=True, forbid_unknown_fields=True):
-    """A file in templates/lab/exercises. Without a ``start``, it starts from the solution of the one before.
+class Exercise(Struct, frozen=True):
+    """An exercise's ``file``, which is Python code, and the texts in it. Its ``solution`` can be empty."""
 
-    The ``checks`` and ``hints`` are the same as in ``engine.lab.findings.Rubric``, which a server must not import.
-    """
-
+    name: str
     title: str
     text: str
-    checks: tuple[dict[str, Any], ...]
-    hints: tuple[dict[str, str], ...]
+    start: str
     solution: str
-    start: str = ""
-    name: str = ""
+    file: str
 
     def file_with(self, code: str) -> str:
         """Return a learner's file: the exercise's name and text, and then the code."""
@@ -35,21 +31,43 @@ class Exercise(Struct, frozen=True, forbid_unknown_fields=True):
         return f"{HEADER}{self.name}\n#\n{text}\n\n{code}"
 
 
+def read_exercise(file: str, name: str = "") -> Exercise:
+    """Parse the text of an exercise's file. Raises ValueError, with a sentence, if it isn't one."""
+    if len(file) > FILE_MAX:
+        raise ValueError(f"An exercise can have at most {FILE_MAX:,} characters.")
+    try:
+        tree = ast.parse(file)
+    except SyntaxError as error:
+        advice = "If the code in START has docstrings, put it between three single quotes."
+        raise ValueError(f"Python can’t read line {error.lineno or 1} of the exercise: {error.msg}. {advice}") from None
+    except (ValueError, RecursionError, MemoryError):
+        raise ValueError("Python can’t read this exercise.") from None
+    values = {}
+    for statement in tree.body:
+        match statement:
+            case ast.Assign([ast.Name(constant)], value) | ast.AnnAssign(ast.Name(constant), _, value):
+                values[constant] = value
+    title, _, text = (ast.get_docstring(tree) or "").partition("\n")
+    if not title or "CHECKS" not in values:
+        raise ValueError("An exercise needs a docstring with its title and its text, and a list named CHECKS.")
+
+    def code(constant: str) -> str:
+        match values.get(constant, ast.Constant("")):
+            case ast.Constant(str() as found):
+                return found.lstrip("\n")
+        raise ValueError(f"{constant} has to be a plain string, because it’s read without running the exercise.")
+
+    texts = title, text.strip(), code("START"), code("SOLUTION")
+    return Exercise(name, *(one.encode(errors="replace").decode() for one in (*texts, file)))
+
+
 @cache
 def exercises() -> dict[str, Exercise]:
-    """Return the exercises by name, in their order."""
+    """Return the course's exercises by name, in their order. One without a START continues from the one before."""
     found: dict[str, Exercise] = {}
     previous = ""
-    for path in sorted((TEMPLATES / "lab" / "exercises").glob("*.yaml")):
-        exercise, name = read_yaml(path, Exercise)[0], path.stem.partition("-")[2]
-        found[name] = structs.replace(exercise, name=name, start=exercise.start or previous)
+    for path in sorted((TEMPLATES / "lab" / "exercises").glob("*.py")):
+        exercise = read_exercise(path.read_text(encoding="utf-8"), path.stem.partition("-")[2])
+        found[exercise.name] = structs.replace(exercise, start=exercise.start or previous)
         previous = exercise.solution
     return found
-
-
-def exercise_named(name: str) -> Exercise:
-    """Return an exercise by its name or its number. Raises ValueError if there is none."""
-    for number, exercise in enumerate(exercises().values(), 1):
-        if name in (exercise.name, str(number)):
-            return exercise
-    raise ValueError(f"there is no exercise {name!r}. Choose one of {', '.join(exercises())}")

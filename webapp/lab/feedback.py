@@ -2,21 +2,20 @@
 
 import re
 from collections.abc import Callable, Iterator
+from pathlib import Path
 
-import msgspec
 from msgspec import structs
 
-from engine.lab.check import Problem
-from engine.lab.findings import Findings, Rubric, investigate, outcome_of
-from engine.lab.narration import sentences_of
-from engine.lab.program import Mistake, Program
-from engine.lab.recording import Recording
-from engine.lab.replay import problem_of
+from engine.lab.chart import Chart, Row
+from engine.lab.findings import Findings, bounds_of, investigate, outcome_of
+from engine.lab.narration import Label
 from engine.lab.search import Result
-from engine.model.changes import Fact
 from engine.model.sentence import Sentence
-from webapp.i18n.catalog import sentence
-from webapp.lab.exercises import HEADER, Exercise, exercise_named
+from webapp.i18n.catalog import ENGLISH, sentence
+from webapp.lab.exercises import Exercise, exercises, read_exercise
+
+# The facts that can have the IDs of clients, as in static/js/lib/words.js.
+_ABOUT_CLIENTS = ("client", "actor", "source", "target", "groups", "other")
 
 
 class Report(Findings, frozen=True, kw_only=True):
@@ -24,11 +23,11 @@ class Report(Findings, frozen=True, kw_only=True):
 
     Attributes:
         source: The code that was checked.
-        exercise: The exercise with the checks. It's None if the code couldn't be loaded.
+        exercise: The exercise with the checks.
     """
 
     source: str
-    exercise: Exercise | None
+    exercise: Exercise
 
     def __bool__(self) -> bool:
         return self.word == "ok"
@@ -36,71 +35,117 @@ class Report(Findings, frozen=True, kw_only=True):
     def __repr__(self) -> str:
         return "\n".join([*map(line_of, self.results), *self.conclusion()])
 
-    @property
-    def recording(self) -> Recording | None:
-        """The run that fails, in the form that the lab's page shows. This runs the code again."""
-        return self.record(Program(self.source)) if self.failed else None
-
-    def conclusion(self) -> Iterator[str]:
-        """Yield the lines that follow those of the results."""
-        checks = self.exercise.checks[len(self.results) :] if self.exercise and self.results else ()
-        yield from (f"{check['name']}: {sentence('exercise.result.skipped')}" for check in checks)
-        if self.problem:
-            yield from self._failure(self.problem)
+    def conclusion(self, hints: int = 1, *, has_details: bool = False) -> Iterator[str]:
+        """Yield the lines that follow those of the results, with this many steps of the hint."""
+        yield from (
+            f"{check.name}: {sentence('exercise.result.skipped')}" for check in self.checks[len(self.results) :]
+        )
+        yield ""
+        if self.charts:
+            yield from self._chart(self.charts[0], has_details)
+        elif self.problem:
+            yield text_of(self.problem)
+            yield from self._code(self.problem.line)
         elif self:
-            yield from ("", sentence("exercise.passed"))
-            for cost, best in zip(self.costs, self.best, strict=False):
-                own = sentence("exercise.cost", structs.asdict(cost))
-                yield "  " + sentence("exercise.cost_compared", structs.asdict(best) | {"cost": own})
+            yield sentence("exercise.passed")
+            best = {one.operation: structs.asdict(one) for one in self.best}
+            for cost in self.costs:
+                own, ours = sentence("exercise.cost", structs.asdict(cost)), best.get(cost.operation)
+                yield "  " + (sentence("exercise.cost_compared", ours | {"cost": own}) if ours else own)
+        steps = [self.hint, *self.more_hints] if self.hint else []
+        yield from (sentence("exercise.hint", {"text": text_of(step)}) for step in steps[:hints])
+        if len(steps) > hints:
+            yield sentence("exercise.more_hints", {"count": hints + 1})
 
-    def _failure(self, problem: Problem) -> Iterator[str]:
-        if failed := self.failed:
-            yield from ("", sentence("exercise.shortest" if failed.is_shortest else "exercise.short"))
-            for number, step in enumerate(failed.steps, 1):
-                yield f"{number:4}. {' '.join(map(_text_of, sentences_of(step)))}"
-                for text in step.printed:
-                    yield "      " + sentence("exercise.step.prints", {"target": step.events[0].target, "text": text})
-            yield ""
-        yield _text_of(problem)
-        if 0 < problem.line <= len(lines := self.source.split("\n")):
-            yield "  " + sentence("exercise.line", {"line": problem.line, "code": lines[problem.line - 1].strip()})
-        if self.hint:
-            yield sentence("exercise.hint", {"text": _text_of(self.hint)})
+    def _chart(self, chart: Chart, has_details: bool) -> Iterator[str]:
+        yield text_of(chart.title).removesuffix(".") + (f". {text_of(chart.origin)}:" if chart.origin else ":")
+        for number, row in enumerate(chart.rows, 1):
+            yield f"{number:4}. {_line_for(row)}"
+            prints = [one for one in row.details if one.code == "exercise.step.prints"]
+            yield from (f"        {line}" for line in (map(text_of, row.details) if has_details else _cells_of(row)))
+            yield from (f"        {text_of(one)}" for one in prints if not has_details)
+        yield from ("", " ".join(map(text_of, chart.why)))
+        for mark in chart.marks:
+            yield from self._code(mark.line)
+        if passing := [text_of(one.name) for one in self.charts[1:]]:
+            yield sentence(
+                "exercise.chart.others", {"names": ", or ".join(one[0].lower() + one[1:] for one in passing)}
+            )
+
+    def _code(self, line: int) -> Iterator[str]:
+        if 0 < line <= len(lines := self.source.split("\n")):
+            yield "  " + sentence("exercise.line", {"line": line, "code": lines[line - 1].strip()})
 
 
-def _text_of(one: Sentence) -> str:
-    return sentence(one.code, one.facts)
+def _line_for(row: Row) -> str:
+    replies = [f"{one.node} {_label(one.label) if one.label else '✓'}" for one in row.replies]
+    detail, end = text_of(row.detail) if row.detail else "", f"→ {text_of(row.end.text)}" if row.end else ""
+    return " ".join(filter(None, [f"{text_of(row.text)}.", detail, ", ".join(replies), end]))
 
 
-def report_on(source: str, name: str | None = None, on_result: Callable[[Result], None] = lambda _: None) -> Report:
-    """Run the checks of an exercise on a learner's code, in this process.
+def _cells_of(row: Row) -> Iterator[str]:
+    """Yield what the nodes have afterward. Those that have the same share a line."""
+    places: dict[str, list[str]] = {}
+    for cell in row.cells:
+        text = _label(cell.label).replace("\n", ", ") if cell.kind == "held" else sentence(f"exercise.cell.{cell.kind}")
+        places.setdefault(text or sentence("exercise.cell.wiped"), []).append(f"{cell.node} {cell.place}")
+    return (f"{', '.join(names)}: {text}" for text, names in places.items())
 
-    Without a ``name``, it's the exercise in the code's first line, or else the strictest one for this kind of protocol.
-    Raises ValueError if there is no such exercise.
+
+def _label(label: Label) -> str:
+    return f"{label.value} {label.rest}".strip()
+
+
+def text_of(one: Sentence) -> str:
+    """Return a sentence, with the names that clients have on the page."""
+    names = {
+        name: re.sub(r"\b[A-Z]\b", lambda found: ENGLISH.words.get(f"name.{found[0]}", found[0]), str(fact))
+        for name, fact in one.facts.items()
+        if name in _ABOUT_CLIENTS
+    }
+    return sentence(one.code, one.facts | names)
+
+
+def exercise_named(name: str, folder: Path = Path()) -> Exercise:
+    """Return an exercise of the course by name or number, or a file by its path. Raises ValueError.
+
+    A path starts from the ``folder``, or else from the current one.
     """
-    header = re.match(rf"{HEADER}(\S+)", source)
-    name = name or (header and header[1])
-    exercise = exercise_named(name) if name else None
-    try:
-        program = Program(source)
-    except Mistake as mistake:
-        return Report(source=source, exercise=exercise, problem=problem_of(mistake))
-    kind = "paxos" if hasattr(program.client, "propose") else "gossip" if program.has_timer else "restarts"
-    exercise = exercise or structs.replace(exercise_named(kind), name="", hints=())
-    rubric = msgspec.convert(exercise, Rubric, from_attributes=True)
-    findings = investigate(program, rubric, lambda results, states: None if states else on_result(results[-1]))
+    if name.endswith(".py"):
+        try:
+            path = folder / name if (folder / name).exists() else Path(name)
+            return read_exercise(path.read_text(encoding="utf-8-sig"), name)
+        except OSError as error:
+            raise ValueError(
+                f"cannot read the exercise {folder / name}: {error.strerror}. Name it with --exercise"
+            ) from None
+    for number, exercise in enumerate(exercises().values(), 1):
+        if name in (exercise.name, str(number)):
+            return exercise
+    raise ValueError(f"there is no exercise {name!r}. Choose a .py file, or one of {', '.join(exercises())}")
+
+
+def report_on(
+    source: str,
+    name: str | None = None,
+    folder: Path = Path(),
+    on_progress: Callable[[Findings, int], None] = lambda *_: None,
+) -> Report:
+    """Run the checks of an exercise on a learner's code, in this process. Raises ValueError if there is no such one.
+
+    Without a ``name``, it's the one in the first line that begins with "Exercise:", as a comment or in a docstring. A
+    path there starts from the code's ``folder``.
+    """
+    if name:
+        exercise = exercise_named(name)
+    elif header := re.search(r"^(?:# )?Exercise: (.*\S)", source, re.MULTILINE):
+        exercise = exercise_named(header[1], folder)
+    else:
+        raise ValueError("it names no exercise. Begin it with a line like “# Exercise: restarts”, or use --exercise")
+    findings = investigate(source, exercise.file, on_progress)
     return Report(source=source, exercise=exercise, **structs.asdict(findings))
 
 
 def line_of(result: Result) -> str:
     """Return a check's result, and below it what was tried."""
-    check = result.check
-    bounds: dict[str, Fact] = {
-        "nodes": check.size,
-        "operations": ". ".join(f"{client}: {', '.join(operations)}" for client, operations in check.clients.items()),
-        "overlap": sentence(f"exercise.overlap.{check.overlap}"),
-        "faults": sentence(
-            "exercise.faults", {"count": check.faults_max if check.faults else 0, "kinds": ", ".join(check.faults)}
-        ),
-    }
-    return f"{check.name}: {_text_of(outcome_of(result))}\n  " + sentence("exercise.bounds", bounds)
+    return f"{result.check.name}: {text_of(outcome_of(result))}\n  " + " ".join(map(text_of, bounds_of(result.check)))

@@ -14,10 +14,7 @@ feature.setup(lambda site: site.public_pages.extend(["lab", *(f"lab/{name}" for 
 @feature.get("/lab")
 @feature.get("/lab/<name>")
 def lab(name: str | None = None) -> str:
-    """Show an exercise. Without a name, the page goes on to the first one that the learner hasn't solved."""
+    """Show an exercise. Without a name, the page opens the one in its link, or the first one that isn't solved."""
     course = list(exercises().values())
-    exercise = exercises().get(name or course[0].name) or abort(404)
-    place = course.index(exercise)
-    previous = course[place - 1].name if course[place - 1].solution == exercise.start else None
-    boot = {"exercise": msgspec.to_builtins(exercise), "choices": [] if name else [*exercises()], "previous": previous}
-    return page("lab/lab", boot, exercise=exercise, number=place + 1, course=course)
+    exercise = None if name is None else exercises().get(name) or abort(404)
+    return page("lab/lab", {"course": msgspec.to_builtins(course)}, exercise=exercise, course=course)

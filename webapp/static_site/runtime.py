@@ -128,7 +128,8 @@ def build_runtime(data: Files) -> Files:
 
 def _lab_sources() -> Files:
     """Return the modules that the lab can import, and those that build it."""
-    patterns = ("engine/**/*.py", "webapp/__init__.py", "webapp/static_site/**/*.py")
+    patterns = ("engine/**/*.py", "webapp/static_site/**/*.py")
+    patterns += tuple(f"webapp/{name}.py" for name in ("__init__", "paths", "lab/__init__", "lab/exercises"))
     return {name: text for pattern in patterns for name, text in read_files(_ROOT, pattern).items()}
 
 

@@ -129,6 +129,7 @@ function fields(item) {
     (/** @type {{ target: HTMLInputElement }} */ { target }) =>
       set({ [name]: target.value });
   const isOwnQuestion = item.kind === "question" && !item.name;
+  const isOwnExercise = typeof item.file === "string";
   if (item.files && !ownLessons.has(item)) ownLessons.set(item, new OwnLesson(item, boot, requests, draw));
   const label = !isOwnQuestion ? "editor.item_title" : item.operation ? "editor.scene" : "editor.question";
   const title = html`<label class="form-field">${t(label)}
@@ -137,12 +138,26 @@ function fields(item) {
   const preview =
     item.packed &&
     html`<p><a target="_blank" href=${withCurrentLanguage(`run#${item.packed}`)}>${t("editor.preview")}</a></p>`;
-  return html`<div class="form">${ownLessons.get(item)?.draw()}
-    ${isOwnQuestion || item.packed || item.files ? title : nothing}${preview || nothing}
+  return html`<div class="form">${ownLessons.get(item)?.draw()}${isOwnExercise ? exerciseFields(item, set) : nothing}
+    ${isOwnQuestion || isOwnExercise || item.packed || item.files ? title : nothing}${preview || nothing}
     ${isOwnQuestion ? pictureFields(item.picture, limits, (picture) => set({ picture })) : nothing}
     <label class="form-field">${t("editor.notes")}
       <textarea name="notes" rows="3" maxlength=${limits.notes} .value=${item.notes ?? ""} @input=${typed("notes")}></textarea></label>
   </div>`;
+}
+
+/** @param {Item} item @param {(changes: Partial<Item>) => void} set */
+function exerciseFields({ file, title }, set) {
+  const choose = async (/** @type {{ target: HTMLInputElement }} */ { target }) => {
+    const [chosen] = target.files ?? [];
+    // Otherwise, choosing the same file again after an edit wouldn't count as a change.
+    target.value = "";
+    if (chosen) set({ file: await chosen.text() });
+  };
+  const keep = () => download(new Blob([file ?? ""]), fileName(title || "my", "exercise.py"));
+  return html`<p>${t("editor.exercise.about")}</p>
+    <label class="form-field">${t("editor.exercise.file")}<input name="file" type="file" accept=".py" @change=${choose}></label>
+    ${file ? html`<p>${button(t("editor.lesson.download", { kind: "py" }), keep)}</p>` : nothing}`;
 }
 
 function addChallenge() {
@@ -180,6 +195,7 @@ function sources() {
     <h2>${t("editor.add_own")}</h2>
     <p class="row">${button(t("editor.own.question"), () => add({ kind: "question" }, true))}
       ${button(t("editor.own.lesson"), () => add({ kind: "lesson", files: { html: "", yaml: "" } }, true))}
+      ${button(t("item.exercise"), () => add({ kind: "exercise", file: "" }, true))}
       ${button(`${t("editor.own.challenge")}…`, addChallenge)}</p>
     <p class="soft">${t("editor.sandbox_how")} <a href=${withCurrentLanguage("sandbox")} @click=${keepDraft}>${t("editor.sandbox")}</a></p>
     <label class="form-field"><h2>${t("editor.add_course")}</h2>

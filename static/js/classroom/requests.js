@@ -6,7 +6,8 @@
  *
  * @typedef {{ url: string, alt: string }} Picture
  * @typedef {{ kind: string, name?: string, title?: string, notes?: string, packed?: string, operation?: NextOperation,
- *   picture?: Picture | null, files?: { html: string, yaml: string }, custom?: Record<string, any> }} Item
+ *   picture?: Picture | null, files?: { html: string, yaml: string }, file?: string,
+ *   custom?: Record<string, any> }} Item
  * @typedef {{ quorumscope_chapter: 1, title: string, items: Item[] }} Chapter
  *
  * @typedef {{ key: string, kind: string, title: string, notes: string, is_optional: boolean, is_assigned: boolean,

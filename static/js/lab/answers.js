@@ -1,6 +1,6 @@
 /**
- * What Python says about a learner's code. That code can forge it, and so can the author of a link. So this copies only
- * the known fields, with their types and sizes. engine/lab/recording.py explains them.
+ * What Python says about a learner's code. That code can forge it, and so can the author of an exercise or a link. So
+ * this copies only the known fields, with their types and sizes. engine/lab explains them.
  *
  * @import { Facts } from "../lib/words.js"
  *
@@ -10,11 +10,15 @@
  * @typedef {Recording["moments"][number]} Moment
  * @typedef {Moment["actors"][number]} ActorView
  * @typedef {ReturnType<typeof label>} Label
+ * @typedef {ReturnType<typeof readCharts>[number]} Chart
+ * @typedef {Chart["rows"][number]} Row
  */
 /** @template T @typedef {(value: any) => T} Reader */
+import { html } from "lit";
 import { hasText, t, withClientNames } from "../lib/words.js";
 
 const TEXT_MAX = 1000;
+const SOURCE_MAX = 100_000;
 const ACTORS_MAX = 9;
 
 /** @returns {never} */
@@ -22,8 +26,11 @@ function refuse() {
   throw new Error(t("exercise.theater.damaged"));
 }
 
-/** The theater uses the null character as a mark. @type {Reader<string>} */
+/** A chart's title uses the null character as a mark. @type {Reader<string>} */
 const text = (value) => (typeof value === "string" ? value.slice(0, TEXT_MAX).replaceAll("\0", "") : refuse());
+/** Return Python code, or throw an error if it's too long, or isn't text. @type {Reader<string>} */
+export const readSource = (value) =>
+  typeof value === "string" && value.length <= SOURCE_MAX && !value.includes("\0") ? value : refuse();
 /** @type {Reader<number>} */
 const number = (value) => (Number.isSafeInteger(value) && value >= 0 ? value : refuse());
 /** @type {Reader<boolean>} */
@@ -55,6 +62,7 @@ const SENTENCE = {
         .map(([name, fact]) => [name, typeof fact === "number" ? fact : text(fact)]),
     ),
 };
+const said = record(SENTENCE);
 const label = record({ value: text, rest: text });
 
 /** The fields of the engine's entities that the stage needs. */
@@ -94,7 +102,7 @@ const moment = record({
   at_us: number,
   actor: text,
   line: number,
-  sentences: list(record(SENTENCE), 40),
+  sentences: list(said, 40),
   actors: list(actor, 2 * ACTORS_MAX),
 });
 
@@ -116,19 +124,81 @@ const costs = list(
   3,
 );
 
+const cell = record({
+  node: id,
+  place: oneOf(["memory", "disk"]),
+  label,
+  text,
+  kind: oneOf(["held", "wiped", "down"]),
+  is_blamed: flag,
+});
+
+const row = record({
+  text: said,
+  detail: nullOr(said),
+  replies: list(record({ node: id, label: nullOr(label), decides: flag }), 8),
+  caller: (value) => (value === "" ? "" : id(value)),
+  end: nullOr(record({ text: said, word: oneOf(["ok", "wrong", "unknown"]) })),
+  is_key: flag,
+  sent_in: number,
+  target: text,
+  lines: list(number, 200),
+  cells: list(cell, 4 * ACTORS_MAX),
+  details: list(said, 40),
+});
+
+/** Return a checked copy of a failing run's chart and those of runs that pass, or throw an error with a sentence. */
+export const readCharts = list(
+  record({
+    name: said,
+    passes: flag,
+    title: said,
+    why: list(said, 3),
+    origin: nullOr(said),
+    marks: list(record({ line: number, row: number, note: said }), 3),
+    nodes: list(id, ACTORS_MAX),
+    rows: list(row, 60),
+  }),
+  3,
+);
+
 /** Return a checked copy of a report, or throw an error with a sentence. */
 export const readReport = record({
-  results: list(record({ word: oneOf(["ok", "violated", "unknown"]), outcome: record(SENTENCE) }), 20),
-  states: number,
-  problem: nullOr(record(SENTENCE)),
+  checks: list(record({ name: text, is_long: flag }), 20),
+  results: list(record({ word: oneOf(["ok", "violated", "unknown"]), outcome: said, bounds: list(said, 10) }), 20),
+  percent: number,
+  problem: nullOr(said),
   line: number,
-  hint: nullOr(record(SENTENCE)),
+  hints: list(said, 5),
   costs,
   best: costs,
+  charts: readCharts,
   recording: nullOr(readRecording),
+});
+
+/** Return a checked copy of the texts in an exercise's file, or throw an error with a sentence. */
+export const readDescription = record({
+  title: text,
+  text: readSource,
+  start: readSource,
+  solution: readSource,
+  error: text,
 });
 
 /** Return the text of a sentence: one of the lab's, or one of the checker's, `check.<code>`. @param {Sentence} one */
 export function sentence({ code, facts }) {
   return t(code, withClientNames(facts));
+}
+
+/** Return a text or a sentence for a template, with what's between backticks as code. @param {string | Sentence} one */
+export function withCode(one) {
+  const parts = (typeof one === "string" ? one : sentence(one)).split("`");
+  return parts.map((part, i) => (i % 2 ? html`<code>${part}</code>` : part));
+}
+
+/** Return a sentence with its data in the font of code. @param {Sentence} one */
+export function withData({ code, facts }) {
+  const names = code === "exercise.step.invoke" ? [] : ["payload", "disk"].filter((name) => name in facts);
+  const marked = Object.fromEntries(names.map((name) => [name, `\`${String(facts[name]).replaceAll("`", "'")}\``]));
+  return withCode({ code, facts: { ...facts, ...marked } });
 }

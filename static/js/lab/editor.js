@@ -1,13 +1,39 @@
 /**
  * The lab's editor for Python, with marks on the lines that a run has reached.
  *
- * @import { LineMark as Mark } from "./theater.js"
+ * @typedef {{ line: number, actor: string, kind: "now" | "waits" | "bad" | "blamed", note: string }} LineMark The note of
+ *   a blamed line is a sentence below it. Other notes are a few words next to their line.
  */
 import * as cm from "codemirror";
+import { html, render } from "lit";
+import { createElement } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { withCode } from "./answers.js";
 
-/** @type {cm.StateEffectType<Mark[]>} */
+/** The lines to edit come after the imports and the messages. */
+const FIRST_TO_EDIT = /^(class \w+(:|\((?!Message\)))|def |async def |@)/m;
+
+/** @type {cm.StateEffectType<LineMark[]>} */
 const setMarks = cm.StateEffect.define();
+/** @type {cm.StateEffectType<number>} */
+const foldUntil = cm.StateEffect.define();
+
+/** A row in the editor that isn't code. */
+class Aside extends cm.WidgetType {
+  /** @param {string} name its class @param {(view: cm.EditorView) => unknown} template */
+  constructor(name, template) {
+    super();
+    this.name = name;
+    this.template = template;
+  }
+
+  /** @param {cm.EditorView} view */
+  toDOM(view) {
+    const row = createElement("div", this.name);
+    render(this.template(view), row);
+    return row;
+  }
+}
 
 /** The marks end with the first edit, because their lines may then mean something else. */
 const marks = cm.StateField.define({
@@ -19,18 +45,46 @@ const marks = cm.StateField.define({
   provide: (field) => cm.EditorView.decorations.from(field),
 });
 
-/** @param {Mark[]} all @param {cm.Text} text */
+/** @param {LineMark[]} all @param {cm.Text} text */
 function decorate(all, text) {
-  const lines = [...new Set(all.map(({ line }) => line))].map((line) => {
+  const lines = [...new Set(all.map(({ line }) => line))].flatMap((line) => {
     const here = all.filter((mark) => mark.line === line);
     const attributes = {
       class: here.map(({ kind }) => `is-${kind}`).join(" "),
       "data-actors": [...new Set(here.map(({ actor }) => actor))].join(" ").trim(),
-      "data-note": here.find(({ note }) => note)?.note ?? "",
+      "data-note": here.find(({ kind, note }) => note && kind !== "blamed")?.note ?? "",
     };
-    return cm.Decoration.line({ attributes }).range(text.line(line).from);
+    const { from, to } = text.line(line);
+    const notes = here
+      .filter(({ kind }) => kind === "blamed")
+      .map(({ note }) => new Aside("note", () => html`<p>${withCode(note)}</p>`))
+      .map((widget) => cm.Decoration.widget({ widget, block: true, side: 1 }).range(to));
+    return [cm.Decoration.line({ attributes }).range(from), ...notes];
   });
   return cm.Decoration.set(lines, true);
+}
+
+/** Where the folded lines at the top end, or 0. The cursor, an edit, or a mark in these lines unfolds them. */
+const fold = cm.StateField.define({
+  create: () => 0,
+  update(before, { changes, effects, newDoc, selection }) {
+    const end = effects.find((one) => one.is(foldUntil))?.value ?? before;
+    const marked = effects.find((one) => one.is(setMarks))?.value ?? [];
+    const places = [selection?.main.from ?? Infinity, ...marked.map(({ line }) => newDoc.line(line).from)];
+    return changes.touchesRange(0, end + 1) || Math.min(...places) <= end ? 0 : end;
+  },
+  provide: (field) => cm.EditorView.decorations.from(field, folded),
+});
+
+const UNFOLD = new Aside(
+  "fold",
+  (view) =>
+    html`<button type="button" @click=${() => view.dispatch({ effects: foldUntil.of(0) })}>${t("exercise.unfold")}</button>`,
+);
+
+/** @param {number} end */
+function folded(end) {
+  return cm.Decoration.set(end ? cm.Decoration.replace({ widget: UNFOLD, block: true }).range(0, end) : []);
 }
 
 /**
@@ -45,14 +99,17 @@ function typeOverSelection({ inputType, data }, view) {
 }
 
 /**
- * Scroll to a line. CodeMirror's own scrolling would also move the page, and on a phone, the stage out of sight.
+ * Scroll to some lines, or to as many as fit. CodeMirror's own scrolling would also move the page.
  * @param {cm.EditorView} view @param {cm.SelectionRange} range @param {{ y: string }} options
  */
-function scrollToLine(view, { head }, { y }) {
+function scrollToLines(view, { from, to }, { y }) {
   if (y !== "center" && y !== "start") return false;
-  const [box, { top, height }] = [view.scrollDOM, view.lineBlockAt(head)];
+  const [box, height] = [view.scrollDOM, view.defaultLineHeight];
+  const [{ top }, { bottom }] = [view.lineBlockAt(from), view.lineBlockAt(to)];
   if (y === "start") box.scrollTop = top - height;
-  else box.scrollTop = Math.min(Math.max(box.scrollTop, top + 4 * height - box.clientHeight), top - 2 * height);
+  else box.scrollTop = Math.min(Math.max(box.scrollTop, bottom + 3 * height - box.clientHeight), top - 2 * height);
+  // The row that unfolds shouldn't be cut in half.
+  if (box.scrollTop < 2 * height) box.scrollTop = 0;
   return true;
 }
 
@@ -63,8 +120,8 @@ export class CodeEditor {
    * @param {{ onEdit: () => void }} listeners
    */
   constructor(host, { onEdit }) {
-    const root = /** @type {ShadowRoot} */ (host.shadowRoot);
-    this.view = new cm.EditorView({ root, parent: root });
+    this.root = /** @type {ShadowRoot} */ (host.shadowRoot);
+    this.view = new cm.EditorView({ root: this.root });
     this.extensions = [
       cm.gutters({ fixed: false }),
       cm.lineNumbers(),
@@ -84,8 +141,9 @@ export class CodeEditor {
       cm.EditorView.contentAttributes.of({ "aria-label": t("exercise.editor"), tabindex: "0" }),
       cm.EditorView.updateListener.of(({ docChanged }) => docChanged && onEdit()),
       cm.EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
-      cm.EditorView.scrollHandler.of(scrollToLine),
+      cm.EditorView.scrollHandler.of(scrollToLines),
       marks,
+      fold,
     ];
   }
 
@@ -96,9 +154,10 @@ export class CodeEditor {
   /** Show other code. Undo doesn't go back beyond it. @param {string} code @param {boolean} isReadOnly */
   open(code, isReadOnly) {
     const extensions = [this.extensions, cm.EditorState.readOnly.of(isReadOnly)];
+    // Until now, there was no exercise that typed code could belong to.
+    if (!this.view.dom.isConnected) this.root.append(this.view.dom);
     this.view.setState(cm.EditorState.create({ doc: code, extensions }));
-    // The lines to edit come after the messages.
-    const start = this.code.search(/^class \w+\((?!Message\))/m);
+    const start = this.code.search(FIRST_TO_EDIT);
     if (start > 0) this.view.dispatch({ effects: cm.EditorView.scrollIntoView(start, { y: "start" }) });
   }
 
@@ -108,13 +167,19 @@ export class CodeEditor {
     this.view.dispatch({ changes, annotations: cm.isolateHistory.of("full") });
   }
 
-  /** Show only these marks, and scroll to the first. @param {Mark[]} all */
+  /** Make room for a failure's lines: fold the imports and the messages, unless the learner is working on them. */
+  fold() {
+    const [end, { head }] = [this.code.search(FIRST_TO_EDIT) - 1, this.view.state.selection.main];
+    if (end > 0 && (head === 0 || head > end)) this.view.dispatch({ effects: foldUntil.of(end) });
+  }
+
+  /** Show only these marks, and scroll to those of the same kind as the first. @param {LineMark[]} all */
   mark(all) {
     const text = this.view.state.doc;
     const valid = all.filter(({ line }) => Number.isInteger(line) && line >= 1 && line <= text.lines);
-    const scroll = valid
-      .slice(0, 1)
-      .map(({ line }) => cm.EditorView.scrollIntoView(text.line(line).from, { y: "center" }));
+    const places = valid.filter(({ kind }) => kind === valid[0]?.kind).map(({ line }) => text.line(line).from);
+    const range = cm.EditorSelection.range(Math.min(...places), Math.max(...places));
+    const scroll = places.length ? [cm.EditorView.scrollIntoView(range, { y: "center" })] : [];
     this.view.dispatch({ effects: [setMarks.of(valid), ...scroll] });
   }
 }

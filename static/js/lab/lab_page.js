@@ -1,54 +1,92 @@
 /**
- * The lab's page (templates/lab/lab.html): connects its buttons, its dialogs, and its address to the workbench.
+ * The lab's page (templates/lab/lab.html): connects its buttons, its dialogs, and its address to the workbench. All
+ * exercises share one page, so that Python only loads once.
  *
- * @import { Exercise } from "./workbench.js"
+ * @import { Exercise } from "./task.js"
  */
 
 import { html } from "lit";
 import { openAssignment } from "../assignments/hand_in.js";
 import { assignment } from "../lib/assignment.js";
 import { closePops, startDialog } from "../lib/dialogs.js";
-import { byId, copy, download, onClick, setText, toast } from "../lib/dom.js";
+import { byId, copy, download, hasModifier, onClick, setText, toast } from "../lib/dom.js";
+import { withCurrentLanguage } from "../lib/http.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { urlOf } from "../lib/urls.js";
+import { currentPath, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { SavedCode } from "./saved_code.js";
+import { SavedCode, unsaved } from "./saved_code.js";
 import { fileOf, pack, sourceIn, unpack } from "./sharing.js";
+import { exerciseIn } from "./task.js";
 import { Workbench } from "./workbench.js";
 
-/**
- * choices: the exercises that this address can stand for; previous: the exercise whose solution this one starts from
- * @type {{ exercise: Exercise, choices: string[], previous: string | null }}
- */
-const { exercise, choices, previous } = startReadingPage();
+/** @type {Exercise[]} */
+const course = startReadingPage().course.map((/** @type {Exercise} */ one) => ({
+  ...one,
+  key: one.name,
+  fragment: "",
+}));
 await openAssignment();
-const unsolved = choices.find((name) => new SavedCode(name).passed === null) ?? exercise.name;
+const bench = new Workbench(course);
+await follow(true);
+startButtons();
+startMenu();
+startSharing();
+// This event also comes when only the fragment changes.
+addEventListener("popstate", () => follow());
+for (const event of ["storage", "pageshow"]) addEventListener(event, () => bench.catchUp());
+addEventListener("beforeunload", (event) => unsaved.size && event.preventDefault());
 
-if (unsolved === exercise.name) {
-  const bench = new Workbench(exercise, previous && new SavedCode(previous).passed);
-  startButtons(bench);
-  startMenu(bench);
-  startLinks(bench);
-  for (const event of ["storage", "pageshow"]) addEventListener(event, () => bench.catchUp());
-  // If the storage is blocked or full, this page has the only copy of the code.
-  addEventListener("beforeunload", (event) => bench.isSaved || event.preventDefault());
-} else {
-  location.replace(urlOf(`lab/${unsolved}`) + location.search);
+/** Open what the address names, or else the first exercise that the learner hasn't solved. */
+async function follow(isFirst = false) {
+  const { href, hash } = location;
+  const named = course.find(({ name }) => currentPath() === `lab/${name}`);
+  const link = await unpack(hash).catch(() => toast(t("exercise.bad_link")));
+  const linked = link?.file ? await exerciseIn(link.file) : null;
+  if (href !== location.href) return follow(isFirst);
+  const unsolved = course.find(({ key }) => new SavedCode(key).passed === null);
+  const exercise = linked ?? named ?? unsolved ?? /** @type {Exercise} */ (course[0]);
+  if (isFirst && assignment) bench.assigned = (named ?? linked)?.key ?? "";
+  const url = new URL(linked || named ? href : urlOf(`lab/${exercise.name}`) + location.search + hash);
+  if (!link) url.hash = "";
+  // Otherwise, a reload would make this exercise the assigned one.
+  if (exercise.key !== bench.assigned) url.searchParams.delete("assignment");
+  history.replaceState(null, "", url);
+  const isOpen = !isFirst && exercise.file === bench.exercise.file && exercise.key === bench.exercise.key;
+  if (!isOpen || link?.work || bench.isShared) void bench.open(isOpen ? bench.exercise : exercise, link?.work ?? null);
 }
 
-/** @param {Workbench} bench */
-function startButtons(bench) {
+/** @param {string} path @param {string} [fragment] */
+function go(path, fragment = "") {
+  const url = withCurrentLanguage(path) + fragment;
+  if (url !== location.href) history.pushState(null, "", url);
+  return follow();
+}
+
+function startButtons() {
   // The reference would cover the answer.
   const start = (/** @type {"check" | "run"} */ action) => {
     byId("api").hidePopover();
-    bench[action]();
+    if (bench.exercise.title) void bench[action]();
   };
   onClick("break", () => (bench.request ? bench.sandbox.stop() : start("check")));
+  onClick("stop", () => bench.sandbox.stop());
   onClick("run", () => start("run"));
-  byId("hand-in").hidden = !assignment;
   onClick("hand-in", () => bench.handIn());
-  onClick("hint", () => bench.toggleHint());
+  onClick("hint", () => bench.nextHint());
+  onClick("show-checks", () => bench.toggleChecks());
+  onClick("code-tab", () => bench.showTab("code"));
+  onClick("result-tab", () => bench.showTab("result"));
+  onClick("main", async (event) => {
+    const name = /** @type {Element} */ (event.target).closest("[data-exercise]")?.getAttribute("data-exercise");
+    if (!name || event.shiftKey || hasModifier(/** @type {any} */ (event))) return;
+    event.preventDefault();
+    await go(`lab/${name}`);
+    byId("exercise-title").focus();
+  });
+  // A teacher's exercise is in the fragment, so it has to come along into another language.
+  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll("a[hreflang]")))
+    link.addEventListener("click", () => (link.hash = location.hash));
   addEventListener("keydown", (event) => {
     if (event.key === "Escape") byId("api").hidePopover();
     if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || !byId("code").matches(":focus-within")) return;
@@ -57,15 +95,11 @@ function startButtons(bench) {
   });
 }
 
-/** @param {Workbench} bench */
-function startMenu(bench) {
+function startMenu() {
   byId("code-menu").addEventListener("click", closePops);
-  onClick("start-over", () => bench.replace(exercise.start));
+  onClick("start-over", () => bench.replace(bench.exercise.start));
   startDialog("solution-dialog", "solution");
-  byId("solution").hidden = Boolean(assignment);
-  onClick("use-solution", () => {
-    bench.replace(exercise.solution);
-  });
+  onClick("use-solution", () => bench.replace(bench.exercise.solution));
   startDialog("earlier-dialog", "earlier", () => {
     const { earlier, passed } = bench.saved;
     const versions = [...new Set(passed === null ? earlier : [passed, ...earlier])].map(
@@ -74,15 +108,23 @@ function startMenu(bench) {
     );
     show(versions.length ? versions : html`<li>${t("exercise.no_earlier")}</li>`, byId("versions"));
   });
-  onClick("download", () =>
-    download(fileOf(exercise.name, bench.editor.code), `${exercise.name.replaceAll("-", "_")}.py`),
-  );
-  const picker = byId("file", HTMLInputElement);
-  onClick("upload", () => picker.click());
+  onClick("download", () => {
+    const { name } = bench.exercise;
+    download(fileOf(name, bench.editor.code), `${name.replaceAll("-", "_") || "protocol"}.py`);
+  });
+  startPicker("upload", "file", (code) => bench.replace(code));
+  startPicker("open-exercise", "exercise-file", async (file) => go("lab", await pack(file, null)));
+  byId("open-exercise").hidden = Boolean(assignment);
+}
+
+/** @param {string} button @param {string} input @param {(code: string) => unknown} use */
+function startPicker(button, input, use) {
+  const picker = byId(input, HTMLInputElement);
+  onClick(button, () => picker.click());
   picker.addEventListener("change", async () => {
     const file = picker.files?.[0];
     try {
-      if (file) bench.replace(await sourceIn(file));
+      if (file) await use(await sourceIn(file));
     } catch {
       toast(t("exercise.bad_file"));
     }
@@ -91,30 +133,30 @@ function startMenu(bench) {
   });
 }
 
-/** @param {Workbench} bench */
-function startLinks(bench) {
-  const field = byId("share-link", HTMLInputElement);
-  startDialog("share-dialog", "share", async () => {
-    const { recording, editor } = bench;
+function startSharing() {
+  const [field, withCode] = [byId("share-link", HTMLInputElement), byId("share-code", HTMLInputElement)];
+  const fill = async () => {
+    const { file, name, solution } = bench.exercise;
+    const work = withCode.checked ? bench.work : null;
+    const what = [
+      name ? "" : t(solution ? "exercise.share_solution" : "exercise.share_exercise"),
+      work ? t(work.recording || work.charts.length ? "exercise.share_run" : "exercise.share_code") : "",
+      t("exercise.share_private"),
+    ];
     field.value = "";
-    setText(byId("share-what"), t(recording ? "exercise.share_run" : "exercise.share_code"));
+    setText(byId("share-what"), what.filter(Boolean).join(" "));
     try {
-      field.value = `${urlOf(`lab/${exercise.name}`)}#${await pack(editor.code, recording)}`;
+      const fragment = await pack(name ? "" : file, work);
+      if (withCode.checked === Boolean(work)) field.value = urlOf(name ? `lab/${name}` : "lab") + fragment;
     } catch {
       setText(byId("share-what"), t("exercise.too_long"));
     }
-  });
-  onClick("share-copy", () => copy(byId("share-copy", HTMLButtonElement)));
-  const follow = async () => {
-    const { hash } = location;
-    try {
-      const link = await unpack(hash.slice(1));
-      if (hash === location.hash && (link || bench.isShared)) bench.open(link);
-    } catch {
-      bench.open(null);
-      toast(t("exercise.bad_link"));
-    }
   };
-  addEventListener("hashchange", follow);
-  follow();
+  startDialog("share-dialog", "share", () => {
+    // A teacher who has tried their own exercise has the answer in the editor.
+    withCode.checked = byId("share-choice").hidden = bench.exercise.name !== "";
+    void fill();
+  });
+  withCode.addEventListener("change", fill);
+  onClick("share-copy", () => copy(byId("share-copy", HTMLButtonElement)));
 }

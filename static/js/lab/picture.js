@@ -37,7 +37,7 @@ export function timelineOf({ nodes, clients, changes, messages }) {
 }
 
 /** @param {Label} label @param {string} [name] what to say before it @returns {Value} */
-function toValue({ value, rest }, name = "") {
+export function toValue({ value, rest }, name = "") {
   const text = `${name} ${value || rest}`.trim();
   return value
     ? { text, version: rest, style: Math.max(0, VALUES.indexOf(value)) }

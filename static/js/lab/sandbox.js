@@ -4,7 +4,7 @@
  *
  * @typedef {"loading" | "ready" | "missing" | "failed"} State
  * @typedef {{ text: string, onProgress: (value: unknown) => void, resolve: (value: unknown) => void,
- *   reject: (error: Error) => void, progress?: unknown }} Request
+ *   reject: (error: Error) => void, isForeign: boolean, progress?: unknown }} Request
  */
 import { engine } from "../lib/http.js";
 import { urlOf } from "../lib/urls.js";
@@ -43,7 +43,7 @@ export class Sandbox extends EventTarget {
   state = "loading";
   /** @type {{ script: string, files: Record<string, Blob> } | null} */
   #runtime = null;
-  /** @type {{ frame: HTMLIFrameElement, port: MessagePort, isUsed: boolean } | null} */
+  /** @type {{ frame: HTMLIFrameElement, port: MessagePort, isTainted: boolean } | null} */
   #worker = null;
   /** The request that's waiting or running. @type {Request | null} */
   #request = null;
@@ -69,13 +69,14 @@ export class Sandbox extends EventTarget {
    * Stop the previous request, wait for Python, and return its answer as untrusted JSON. Errors have a sentence for the
    * learner.
    * @param {object} request for `answer` in webapp/static_site/browser/lab.py
-   * @param {(value: unknown) => void} [onProgress]
+   * @param {boolean} isForeign whether it runs someone else's code, which may change Python itself
+   * @param {(value: unknown) => void} onProgress
    * @returns {Promise<unknown>}
    */
-  ask(request, onProgress = () => {}) {
+  ask(request, isForeign, onProgress) {
     this.stop();
     return new Promise((resolve, reject) => {
-      this.#request = { text: JSON.stringify(request), onProgress, resolve, reject };
+      this.#request = { text: JSON.stringify(request), isForeign, onProgress, resolve, reject };
       if (this.state === "ready") this.#send();
       else if (this.state === "failed") void this.#load();
     });
@@ -88,10 +89,10 @@ export class Sandbox extends EventTarget {
     if (this.state === "ready") this.#start();
   }
 
-  /** Stop, and forget whatever earlier code did to its worker. */
+  /** Stop, and forget whatever someone else's code did to its worker. */
   reset() {
     this.stop();
-    if (this.#worker?.isUsed) this.#start();
+    if (this.#worker?.isTainted) this.#start();
   }
 
   async #load() {
@@ -120,7 +121,7 @@ export class Sandbox extends EventTarget {
     frame.srcdoc = FRAME;
     frame.addEventListener("load", () => frame.contentWindow?.postMessage(this.#runtime, "*", [port2]), { once: true });
     port.onmessage = ({ data }) => this.#receive(data);
-    this.#worker = { frame, port, isUsed: false };
+    this.#worker = { frame, port, isTainted: false };
     this.#sent = 0;
     document.body.append(frame);
     this.#watch();
@@ -138,7 +139,7 @@ export class Sandbox extends EventTarget {
 
   #send() {
     if (!this.#worker || !this.#request) return;
-    this.#worker.isUsed = true;
+    this.#worker.isTainted ||= this.#request.isForeign;
     this.#worker.port.postMessage(this.#request.text);
     this.#watch();
   }

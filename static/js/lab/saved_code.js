@@ -3,15 +3,18 @@ import { readList, readStored, writeStored } from "../lib/storage.js";
 
 const EARLIER_MAX = 20;
 
+/** Drafts by their key, if the storage is blocked or full. This page then has the only copy. @type {Map<string, string>} */
+export const unsaved = new Map();
+
 export class SavedCode {
-  /** @param {string} exercise its name */
+  /** @param {string} exercise its key */
   constructor(exercise) {
     this.key = `quorumscope.lab.${exercise}`;
   }
 
   /** The code in the editor; null: it was never edited. */
   get draft() {
-    return readStored(this.key);
+    return unsaved.get(this.key) ?? readStored(this.key);
   }
 
   /** The last code that passed all checks, or null. */
@@ -24,10 +27,11 @@ export class SavedCode {
     return readList(`${this.key}.earlier`).filter((code) => typeof code === "string");
   }
 
-  /** Return false if the storage is blocked or full. @param {string} code */
+  /** @param {string} code */
   saveDraft(code) {
     writeStored(this.key, code);
-    return this.draft === code;
+    if (readStored(this.key) === code) unsaved.delete(this.key);
+    else unsaved.set(this.key, code);
   }
 
   /** @param {string} code */

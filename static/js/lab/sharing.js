@@ -1,46 +1,49 @@
 /**
- * Code in files and links. A link has the code and its run in the fragment, so neither gets to a server.
- * `quorumscope lab` writes the same formats.
+ * Code in files and links. A link has the code, its run, and a teacher's exercise in the fragment, so none of them gets
+ * to a server. `quorumscope lab` writes the same formats.
+ *
+ * @import { Chart, Recording } from "./answers.js"
+ * @typedef {{ source: string, charts: Chart[], recording: Recording | null }} Work code, and the run that it had
  */
 import { readFile, readLink, writeLink } from "../histories/link.js";
-import { readRecording } from "./answers.js";
+import { readCharts, readRecording, readSource } from "./answers.js";
 
-const SOURCE_MAX = 100_000;
 const HEADER = "# Exercise: ";
 
-/** Return a file whose first line names the exercise. @param {string} exercise @param {string} source */
-export function fileOf(exercise, source) {
+/** Return a file whose first line names the exercise, if it has a name. @param {string} name @param {string} source */
+export function fileOf(name, source) {
   const code = source.startsWith(HEADER) ? source.replace(/.*\n?/, "") : source;
-  return new Blob([`${HEADER}${exercise}\n${code}`], { type: "text/x-python" });
+  return new Blob([name && `${HEADER}${name}\n`, code], { type: "text/x-python" });
 }
 
 /** Return the code in a file. Throw an error if it's too long, or isn't text. @param {Blob} file */
 export async function sourceIn(file) {
-  return checked(await readFile(file));
+  return readSource(await readFile(file));
 }
 
 /**
- * Return a link's fragment, without the "#". Throw an error if no one could open it.
- * @param {string} source @param {unknown} recording
+ * Return a link's fragment, with the "#". Throw an error if no one could open it.
+ * @param {string} file a teacher's exercise, or "" @param {Work | null} work
  */
-export async function pack(source, recording) {
-  const text = JSON.stringify({ source, recording });
-  const fragment = await writeLink({ text, initial: "", number: 0, guessFirst: false });
+export async function pack(file, work) {
+  const text = JSON.stringify({ exercise: file || undefined, ...work });
+  const fragment = `#${await writeLink({ text, initial: "", number: 0, guessFirst: false })}`;
   await unpack(fragment);
   return fragment;
 }
 
-/** Return a link's content, or null if it has none. Throw an error if it's damaged or too long. @param {string} fragment */
+/**
+ * Return a link's content. Throw an error if it's damaged or too long.
+ * @param {string} fragment @returns {Promise<{ file: string, work: Work | null }>}
+ */
 export async function unpack(fragment) {
-  const { text } = await readLink(fragment);
-  if (text === null) return null;
-  const { source, recording = null } = JSON.parse(text);
-  return { source: checked(source), recording: recording === null ? null : readRecording(recording) };
-}
-
-/** @param {unknown} source */
-function checked(source) {
-  if (typeof source !== "string" || source.length > SOURCE_MAX || source.includes("\0"))
-    throw new RangeError("not code");
-  return source;
+  const { text } = await readLink(fragment.slice(1));
+  if (text === null) return { file: "", work: null };
+  const { exercise, source, charts, recording } = JSON.parse(text);
+  const file = readSource(exercise ?? "");
+  if (file && source === undefined) return { file, work: null };
+  // A link of version 1.0 has no charts, and other sentences for a wrong answer. Its code still opens.
+  const isOld = !charts && /^(check|exercise\.(read|problem))\.(?!too_long)/.test(recording?.problem?.code);
+  const run = { charts: readCharts(charts ?? []), recording: recording && !isOld ? readRecording(recording) : null };
+  return { file, work: { source: readSource(source), ...run } };
 }

@@ -6,8 +6,8 @@
  * @import { Action } from "../draw/stage_types.js"
  * @import { Shown } from "../model/picture_types.js"
  * @import { Moment, Recording, Report, Sentence } from "./answers.js"
+ * @import { LineMark } from "./editor.js"
  *
- * @typedef {{ line: number, actor: string, kind: "now" | "waits" | "bad", note: string }} LineMark
  * @typedef {{ at_us: number, command: Record<string, unknown> }} Move
  */
 import { html, nothing } from "lit";
@@ -19,7 +19,7 @@ import { actorsOf, sceneAt } from "../model/scene.js";
 import { Selection } from "../model/selection.js";
 import { Timeline } from "../model/timeline.js";
 import { VALUES } from "../model/values.js";
-import { sentence } from "./answers.js";
+import { sentence, withCode, withData } from "./answers.js";
 import { describerOf, timelineOf } from "./picture.js";
 
 /** How long a millisecond of the run takes on screen. That's about the time of one message. */
@@ -28,8 +28,6 @@ const HOP_MS = { live: 900, failure: 1500 };
 const REST_US = 650;
 /** The caption describes up to this many moments that happen at the same time. */
 const TOGETHER_MAX = 10;
-/** Marks the data in a sentence. No text has this character. */
-const CODE = "\u0000";
 
 export class Theater {
   /**
@@ -84,13 +82,9 @@ export class Theater {
     this.seek(this.end_us);
   }
 
-  /** Show only a sentence. @param {string} message */
-  clear(message) {
+  clear() {
     this.recording = null;
     this.animation++;
-    this.box.hidden = this.bar.hidden = true;
-    show(html`<p class="theater-empty">${message}</p>`, this.caption);
-    this.mark([]);
   }
 
   /** @param {Recording} recording */
@@ -106,7 +100,6 @@ export class Theater {
       // A move takes a microsecond, and has to come before the next moment.
       return i ? Math.max(at_us, Math.min(at_us + REST_US, next.at_us - 2)) : 0;
     });
-    this.box.hidden = this.bar.hidden = false;
     this.box.classList.toggle("is-live", kind === "live");
   }
 
@@ -242,9 +235,9 @@ export class Theater {
     const headline = sentences.find(({ code }) => code === "exercise.step.returns") ?? sentences[0];
     const showsProblem = problem && (kind !== "live" || moments.at(-1) === all.at(-1));
     const start = `exercise.theater.start.${kind === "live" && !this.isLive ? "shared" : kind}`;
-    return html`${showsProblem ? html`<p class="theater-problem">${withLine(problem)}</p>` : nothing}
-      <p class="theater-step" aria-live="polite" tabindex="0"><b>${headline ? withCode(headline) : t(start)}</b>
-        ${sentences.map((one) => (one === headline ? nothing : html`${withCode(one)} `))}
+    return html`${showsProblem ? html`<p class="theater-problem">${withCode(withLine(problem))}</p>` : nothing}
+      <p class="theater-step" aria-live="polite" tabindex="0"><b>${headline ? withData(headline) : t(start)}</b>
+        ${sentences.map((one) => (one === headline ? nothing : html`${withData(one)} `))}
         ${headline ? nothing : t(`${start}_more`)}</p>`;
   }
 
@@ -284,7 +277,7 @@ export class Theater {
     const view = moment.actors.find((one) => one.id === id);
     const [state, contents] = [this.timeline.at("message", id, this.at_us), messages.find((one) => one.id === id)];
     const panel = (/** @type {string} */ code, /** @type {any} */ facts, /** @type {unknown} */ buttons) =>
-      html`<div class="theater-details"><p role="status">${withCode({ code, facts })}</p>${this.isLive ? buttons : nothing}</div>`;
+      html`<div class="theater-details"><p role="status">${withData({ code, facts })}</p>${this.isLive ? buttons : nothing}</div>`;
     if (view) {
       const groups = [[id], actors.filter((other) => other !== id)];
       const cutOff = button("cut_off", () => this.act({ type: "partition", groups }));
@@ -345,12 +338,4 @@ function withLine(problem) {
   const { code, line } = problem;
   const text = sentence(problem);
   return line && code.startsWith("exercise.mistake.") ? t("exercise.line", { line, code: text }) : text;
-}
-
-/** Return a sentence with its data in the font of code. @param {Sentence} one */
-function withCode({ code, facts }) {
-  const names = code === "exercise.step.invoke" ? [] : ["payload", "disk"].filter((name) => name in facts);
-  const marked = Object.fromEntries(names.map((name) => [name, CODE + facts[name] + CODE]));
-  const parts = sentence({ code, facts: { ...facts, ...marked } }).split(CODE);
-  return parts.map((part, i) => (i % 2 ? html`<code>${part}</code>` : part));
 }

@@ -11,6 +11,8 @@
   /** What one request can send, in characters. A flood can keep Firefox from ever getting to the page's own limit. */
   const ALLOWANCE = 16_000_000;
   const MESSAGE_COST = 1000;
+  /** Progress that hasn't changed is only a sign of life. On a slow computer, it would use up the allowance. */
+  const REPEAT_EVERY = 10;
   let left = ALLOWANCE;
   let isOutOfMemory = false;
 
@@ -27,8 +29,12 @@
       port.addEventListener("message", ({ data, isTrusted }) => {
         if (isTrusted) left = ALLOWANCE;
         isOutOfMemory = false;
+        let [last, repeats] = ["", 0];
         try {
-          const json = answer(data, (/** @type {string} */ progress) => send(`progress ${progress}`));
+          const json = answer(data, (/** @type {string} */ progress) => {
+            if (progress !== last || ++repeats % REPEAT_EVERY === 0) send(`progress ${progress}`);
+            last = progress;
+          });
           send(isOutOfMemory ? "memory" : `answer ${json}`);
         } catch (error) {
           send(isOutOfMemory ? "memory" : "crashed");

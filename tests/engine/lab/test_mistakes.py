@@ -29,9 +29,12 @@ FIRST = "class Get"
         (GET, "        return [n for n in iter(int, 1)]\n", "This doesn’t end", "return"),
         (GET, "        return lambda: 1\n", "can’t be stored or sent", "lambda"),
         (GET, "        return id(self)\n", "You can’t use id()", "id(self)"),
-        (PUT, "        self.disk[key] = iter(value)\n", "can’t be stored or sent", "iter(value)"),
+        (PUT, "        self.disk[key] = iter(value)\n", "can’t be stored or sent", "self.disk.get"),
         (FIRST, f"import time\n{FIRST}", "You can’t import time", "import time"),
-        (FIRST, f"from random import choice\n{FIRST}", "has to be repeatable", "random"),
+        (FIRST, f"from uuid import uuid4\n{FIRST}", "Use random, which is seeded", "uuid"),
+        (FIRST, f"from asyncio import Lock\n{FIRST}", "Instead of a lock", "Lock"),
+        (READ, "        import asyncio\n        await asyncio.sleep(1)\n", "Leave out sleep", "sleep"),
+        (READ, "        import asyncio\n        await asyncio.gather(1)\n", "can become a task", "gather"),
         (FIRST, f"import os.path\n{FIRST}", "You can’t import os.path", "os.path"),
         (READ, READ.replace("await ", ""), "needs “await”", "self.ask"),
         (READ, READ.replace("Get(key)", "Get"), "Get isn’t a message", "self.ask"),
@@ -53,17 +56,19 @@ def test_a_mistake_is_explained(old: str, new: str, sentence: str, line: str) ->
     report = report_on(source, "one-node")
     assert report.word == "violated" and report.problem
     assert sentence in str(report)
-    assert report.exercise and not any(hint["text"] in str(report) for hint in report.exercise.hints)
+    assert not report.hint or report.hint.code != "exercise.hint.own"
     assert line in ["", *source.split("\n")][report.problem.line] and bool(line) == bool(report.problem.line)
 
 
 def test_a_node_and_a_client_never_share_an_object() -> None:
     source = solution("one-node", GET, "        return self.disk.setdefault('list', [])\n")
     source = source.replace(READ, f"        (await self.ask('n1', Get(key))).append(1)\n{READ}")
-    [result] = report_on(source, "one-node").results
-    assert result.steps[-1].outputs[-1].payload == "[]"
+    assert "Ben read [] from x" in str(report_on(source, "one-node"))
 
 
-def test_what_the_code_prints_follows_its_step() -> None:
-    report = report_on(solution("one-node", GET, "        print('asked for', key)\n"), "one-node")
-    assert "from B (line 26).\n      n1 prints: asked for x\n" in str(report)
+@pytest.mark.parametrize(
+    "code", ["print('asked for', key)", "import logging; logging.getLogger().info('asked for %s', key)"]
+)
+def test_what_the_code_prints_follows_its_step(code: str) -> None:
+    report = report_on(solution("one-node", GET, f"        {code}\n"), "one-node")
+    assert "n1 prints: asked for x" in str(report).partition("2. Ben starts")[2]

@@ -7,13 +7,9 @@ import msgspec
 import pytest
 
 from engine.cluster import PROTOCOLS
-from engine.lab.check import Check, Problem
-from engine.lab.findings import Findings
+from engine.lab.data import shown
 from engine.lab.narration import Label, label_of
-from engine.lab.program import Program
 from engine.lab.recording import MOMENTS_MAX, Recording
-from engine.lab.replay import Run
-from engine.lab.search import Result
 from engine.model.changes import MessageState
 from tests.support.lab_protocols import MUTATIONS, PRIMARY_BACKUP, solution
 from webapp.lab.exercises import exercises
@@ -25,7 +21,7 @@ READ = {"type": "read", "client": "B", "key": "x"}
 
 
 def ask(kind: str, name: str, source: str, **more: object) -> Any:
-    request = {"type": kind, "source": source, "exercise": exercises()[name], **more}
+    request = {"type": kind, "source": source, "file": exercises()[name].file, **more}
     return json.loads(answer(msgspec.json.encode(request).decode(), lambda _: None))
 
 
@@ -76,7 +72,7 @@ def test_a_restart_keeps_only_the_disk() -> None:
     in_memory = solution("one-node").replace("self.disk", "self.data")
     in_memory = in_memory.replace("(Node):\n", "(Node):\n    def start(self):\n        self.data = {}\n")
     assert live("one-node", *moves)["problem"] is None
-    assert live("one-node", *moves, source=in_memory)["problem"]["code"] == "exercise.read.nothing"
+    assert live("one-node", *moves, source=in_memory)["problem"]["code"] == "exercise.read.stale"
 
 
 def test_a_call_times_out_while_its_node_is_down() -> None:
@@ -97,7 +93,7 @@ def test_a_write_is_a_proposal_in_consensus() -> None:
 
 
 def test_a_run_ends_at_a_mistake_with_what_was_printed() -> None:
-    source = solution("one-node", "self.disk[key] = value", "print('got', value); self.disk[key] = lambda: 1")
+    source = solution("one-node", "self.disk[key] = value", "print('got', value); return lambda: 1")
     recording = live("one-node", (1, WRITE), (5000, READ), source=source)
     assert recording["problem"]["code"] == "exercise.mistake.not_data"
     assert (recording["moments"][-1]["actor"], last_view(recording)["n1"]["printed"]) == ("n1", ["got apple"])
@@ -123,7 +119,8 @@ def test_a_run_begins_with_what_start_has_printed() -> None:
 )
 def test_odd_data_gets_a_recording(code: str) -> None:
     source = solution("one-node", "self.disk[key] = value", code)
-    assert ask("check", "one-node", source)["recording"]["problem"]
+    report = ask("check", "one-node", source)
+    assert report["recording"]["problem"] and report["charts"]
     assert live("one-node", (1, WRITE), (5000, READ), source=source)["problem"]
 
 
@@ -136,13 +133,9 @@ def test_a_step_with_many_messages_has_few_sentences() -> None:
 
 
 def test_a_failure_with_too_many_messages_keeps_its_problem() -> None:
-    program = Program(solution("one-node", "self.disk[key] = value", "[self.send('n1', Get(i)) for i in range(1000)]"))
-    check = Check("", {"A": ("write apple",)}, size=1)
-    run = Run(program, check)
-    steps = [run.take(None, (check.startable(())[0],))]
-    steps += [run.take(None, (run.in_flight[-1],)) for _ in range(2)]
-    result = Result(check, "violated", 1, 0, Problem("exercise.problem.stuck"), tuple(steps))
-    assert Findings(results=(result,)).record(program) is None
+    source = solution("one-node", "self.disk[key] = value", "[self.send('n1', Get(i)) for i in range(1000)]")
+    report = ask("check", "one-node", source)
+    assert (report["problem"]["code"], report["recording"]) == ("exercise.read.stale", None)
 
 
 def test_a_run_without_an_end_is_cut_off() -> None:
@@ -154,15 +147,8 @@ def test_a_run_without_an_end_is_cut_off() -> None:
 def test_a_failure_shows_only_the_messages_that_matter() -> None:
     recording = report_on(solution("write-to-all"), "writing-back").recording
     assert recording
-    assert fates(recording) == [
-        ("Put", "A", "n1", "delivered"),
-        ("Put", "A", "n2", "held"),
-        ("Put", "A", "n3", "held"),
-        ("Get", "B", "n1", "delivered"),
-        ("", "n1", "B", "delivered"),
-        ("Get", "B", "n2", "delivered"),
-        ("", "n2", "B", "delivered"),
-    ]
+    assert [(name, fate) for name, _, _, fate in fates(recording) if name == "Put"].count(("Put", "held")) == 2
+    assert [fate for name, _, _, fate in fates(recording) if name != "Put"] == ["delivered"] * 4
 
 
 WRONG = [
@@ -176,16 +162,14 @@ WRONG = [
 def test_the_simulation_ends_where_the_search_did(name: str, source: str) -> None:
     report = report_on(source, name)
     recording = report.recording
-    assert report.failed and recording
-    assert len(recording.moments) == len(report.failed.steps) + 1
+    assert report.failed and report.failed.run and recording
+    run = report.failed.run
     views = {view.id: view for view in recording.moments[-1].actors}
-    disks = {step.events[0].target: step.disk for step in report.failed.steps if step.disk}
-    assert {node: views[node].disk for node in disks} == disks
-    assert sum(fate == "delivered" for *_, fate in fates(recording)) == sum(
-        event.kind in ("request", "reply") and step.fault != "loss"
-        for step in report.failed.steps
-        for event in step.events
-    )
+    # The recording leaves out the end of a run that settles, once nothing changes anymore.
+    assert all(views[node].disk == shown(run.processes[node].disk) for node in run.nodes)
+    if run.settles_at is None:
+        arrivals = sum(action.kind in ("request", "reply") for action in run.actions)
+        assert sum(fate == "delivered" for *_, fate in fates(recording)) == arrivals
 
 
 def test_code_that_does_not_load_has_a_line_and_no_run() -> None:
@@ -203,4 +187,4 @@ def test_code_that_does_not_load_has_a_line_and_no_run() -> None:
     ],
 )
 def test_a_label_names_the_only_value(data: object, label: Label) -> None:
-    assert label_of(data, ["apple", "pear"]) == label
+    assert label_of(data, ["apple", "pear"], ["x"]) == label

@@ -1,74 +1,46 @@
-"""The search finds the shortest failure, and its tables and reductions lose no run."""
+"""The search says what evidence it has, its tables and reductions lose no run, and shrinking invents none."""
 
-import random
 from collections import deque
 
 import pytest
 
-from engine.lab.check import Check, History, appended
+from engine.lab.exercise import Check, Rubric, invokes_of
+from engine.lab.findings import investigate
 from engine.lab.process import Event
 from engine.lab.program import Program
-from engine.lab.replay import Run
-from engine.lab.search import examine
-from engine.lab.states import Processes, StateSpace
-from tests.support.lab_protocols import CLASSIC_BUGS, CORRECT, PRIMARY_BACKUP, solution
+from engine.lab.run import Chance, Run
+from engine.lab.scheduler import Scheduler
+from engine.lab.states import Processes, StateSpace, appended
+from tests.support.lab_protocols import ABD, MUTATIONS, PRIMARY_BACKUP, exercise_with, outcomes, solution
 from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on
 
-SLOW = ("no tie-break", "Paxos without a promise")
-ONE_WRITER = Check("One writer", {"A": ("write apple",), "B": ("read", "read")})
+TWO_WRITES = ["A write x apple", "A write x pear", "B read x"]
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=pytest.mark.long if name in SLOW else ()) for name in CLASSIC_BUGS]
-)
-def test_a_classic_bug_is_found_in_the_fewest_steps(name: str) -> None:
-    source, check, steps = CLASSIC_BUGS[name]
-    result = report_on(source).results[-1]
-    assert (result.word, result.check.name, len(result.steps)) == ("violated", check, steps)
-    run = Run(Program(source), result.check)
-    for step in result.steps:
-        assert run.problem is None
-        run.take(step.fault, step.events)
-    assert run.problem == result.problem
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("name", CORRECT)
-def test_a_correct_protocol_passes(name: str) -> None:
-    assert report_on(CORRECT[name]).word == "ok"
-
-
-def _histories(source: str, check: Check, drops_late_requests: bool) -> set[History]:
-    processes, kept = Processes(Program(source), check.nodes), set() if drops_late_requests else None
+def _histories(source: str, check: Check, drops_late_requests: bool) -> set[tuple[Event, ...]]:
+    processes, kept = Processes(Program(source), check.node_names, 10**9), set() if drops_late_requests else None
     while True:
-        space = StateSpace(processes, check, kept)
+        space = StateSpace(processes, "linearizability", check, kept)
         queue, seen = deque([space.first]), {space.first}
         while queue:
             state = queue.popleft()
-            moves = (space.moves(state) or space.special(state, "timeouts")) + space.special(state, "faults")
+            moves = space.moves(state) + space.special(state, "faults")
             found = {space.apply(state, move) for move in moves} - seen
             seen |= found
             queue += found
         if not (wrong := space.wrongly_dropped()):
-            return {state[-2].history for state in seen}
+            return {state[-2].events for state in seen}
         kept |= wrong
 
 
-def _random_history(program: Program, check: Check, rng: random.Random) -> History:
-    """Deliver single messages in any order, without tables."""
-    run, fault_at = Run(program, check), rng.randrange(30)
-    while events := run.in_flight + check.startable(run.history):
-        event, fault, fault_at = rng.choice(events), None, fault_at - 1
-        if fault_at == 0 and check.faults == ("restart",):
-            node = rng.choice(check.nodes)
-            event, fault = Event("restart", node, node), "restart"
-        elif fault_at == 0 and event.kind != "invoke":
-            fault = "duplicate"
-        run.take(fault, (event,))
-    history: History = ()
-    for event in run.history:
-        history = appended(history, event._replace(line=0))
+def _random_history(program: Program, check: Check, seed: int) -> tuple[Event, ...]:
+    """Deliver single messages, without tables."""
+    run = Run(program, Rubric(exercises()["restarts"].file), check)
+    Scheduler(run, invokes_of(check.operations), Chance(seed, "test"), may_overtake=False).explore(100)
+    history: tuple[Event, ...] = ()
+    for event in (one for cause, outputs in run.handled for one in (cause, *outputs)):
+        history = appended(history, event) if event.kind in ("invoke", "return") else history
     return history
 
 
@@ -76,46 +48,80 @@ SOURCES = {
     "write to all": solution("write-to-all"),
     "counts acknowledgments": exercises()["duplicates"].start,
     "forgets the disk": exercises()["restarts"].start,
-    "primary and backup": PRIMARY_BACKUP,
+    "primary and backup": PRIMARY_BACKUP.replace("timeout=node != self.nodes[-1]", "timeout=False"),
 }
 SMALL = (
-    Check("restart", {"A": ("write apple", "write pear"), "B": ("read",)}, size=2, faults=("restart",)),
-    Check("duplicate", {"A": ("write apple", "write pear"), "B": ("read",)}, size=2, faults=("duplicate",)),
-    Check("three nodes", {"A": ("write apple",), "B": ("read",)}, faults=("restart",)),
+    Check("restart", TWO_WRITES, nodes=2, faults=["restart"]),
+    Check("duplicate", TWO_WRITES, nodes=2, faults=["duplicate"]),
+    Check("three nodes", ["A write x apple", "B read x"], faults=["restart"]),
 )
 
 
 @pytest.mark.parametrize("name", SOURCES)
 @pytest.mark.parametrize(
-    "check", [pytest.param(one, id=one.name, marks=pytest.mark.long if one.size > 2 else ()) for one in SMALL]
+    "check", [pytest.param(one, id=one.name, marks=pytest.mark.long if one.nodes > 2 else ()) for one in SMALL]
 )
 def test_the_reductions_lose_no_history(name: str, check: Check) -> None:
     found = _histories(SOURCES[name], check, drops_late_requests=True)
     assert found == _histories(SOURCES[name], check, drops_late_requests=False)
-    program, rng = Program(SOURCES[name]), random.Random(1)
-    assert {_random_history(program, check, rng) for _ in range(20)} <= found
+    program = Program(SOURCES[name])
+    assert {_random_history(program, check, seed) for seed in range(50)} <= found
 
 
-def test_a_late_request_that_only_matters_later_is_found() -> None:
+def test_a_late_request_that_only_matters_later_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     # The first write's request changes nothing while its value is there. It does after the second write.
-    check = Check("late", {"A": ("write apple", "write pear", "read")}, size=1, faults=("duplicate",))
-    [result] = examine(Program(solution("one-node")), [check])
-    assert result.is_shortest and result.problem and result.problem.code.startswith("exercise.read.")
+    monkeypatch.setattr("engine.lab.search.RUNS_MIN", 0)
+    check = f"Check('late', {TWO_WRITES}, nodes=1, faults=['duplicate'])"
+    [result] = investigate(solution("one-node"), exercise_with(check)).results
+    assert result.run and result.runs == 0
 
 
-def test_a_protocol_that_never_answers_fails() -> None:
+def test_a_protocol_that_never_answers_fails_even_if_its_clients_overlap() -> None:
     polls = solution("one-node", "        return await", "        while True:\n            await")
-    report = report_on(polls, "one-node")
-    assert report.problem and (report.problem.code, report.problem.line) == ("exercise.problem.endless", 27)
+    assert outcomes(polls, "Check('two', ['A read x', 'B read x'], nodes=1)") == ["exercise.problem.endless"]
 
 
-def test_an_unfinished_search_is_unknown_and_never_ok() -> None:
-    [result] = examine(Program(CORRECT["ABD"]), [ONE_WRITER], states_max=100)
-    assert result.word == "unknown"
-    with_timer = solution("one-node", "    def on_get", "    def on_timer(self):\n        pass\n\n    def on_get")
-    assert report_on(with_timer, "one-node").word == "unknown"
-    # If the write is slow enough, this read asks any number of times.
-    waits = "        while not (found := await self.ask('n1', Get(key))):\n            pass\n        return found"
-    source = solution("one-node", '        return await self.ask("n1", Get(key))', waits)
-    check = Check("waits", {"A": ("write apple",), "B": ("read",)}, size=1, may_wait=("read",))
-    assert [result.word for result in examine(Program(source), [check])] == ["unknown"]
+@pytest.mark.parametrize(
+    ("source", "steps", "is_exhaustive"),
+    [
+        (ABD, 20_000, True),
+        (ABD, 1000, False),
+        (ABD.replace("    def on_get", "    def on_timer(self):\n        pass\n\n    def on_get"), 2000, False),
+        (ABD.replace("return value", "import random\n        return value"), 2000, False),
+    ],
+    ids=["plain", "a small budget", "a timer", "random"],
+)
+def test_only_a_finished_search_claims_every_order(source: str, steps: int, is_exhaustive: bool) -> None:
+    check = f"Check('small', ['A write x apple', 'B read x'], steps={steps})"
+    [result] = investigate(source, exercise_with(check)).results
+    assert (result.word, bool(result.states)) == ("ok", is_exhaustive) and result.runs >= 20
+
+
+def test_there_is_progress_until_the_end() -> None:
+    percents: list[int] = []
+    investigate(ABD, exercise_with("LongRuns(steps=10_000)"), lambda _, percent: percents.append(percent))
+    assert percents == sorted(percents) and len(set(percents)) >= 5
+
+
+@pytest.mark.parametrize(("name", "old", "new"), MUTATIONS[::3])
+def test_a_shrunk_run_only_has_messages_that_were_sent_and_faults_that_are_allowed(
+    name: str, old: str, new: str
+) -> None:
+    result = report_on(solution(name, old, new), name).failed
+    assert result and result.run
+    run, sent, arrived = result.run, [], []
+    for event, outputs in run.handled:
+        if event.kind in ("request", "reply"):
+            assert event in sent and ("duplicate" in result.check.faults or event not in arrived)
+            arrived.append(event)
+        sent += outputs
+    faults = [action.kind for action in run.actions if action.kind in ("restart", "crash", "loss")]
+    assert {*faults} <= {*result.check.faults} and len(faults) <= result.check.faults_max
+
+
+def test_a_long_run_is_shrunk_to_what_its_failure_needs() -> None:
+    workload = "lambda: ['D write y fig', 'A write x apple', *['B read x', 'D read y', 'C read x'] * 3]"
+    checks = f"LongRuns(workload={workload}, nodes=[5, 5, 5, 5, 3], faults=['duplicate'])"
+    chart = investigate(solution("two-writers"), exercise_with(checks)).charts[0]
+    assert (len(chart.nodes), len(chart.rows)) == (3, 4)
+    assert chart.origin and chart.origin.facts["count"] == 3

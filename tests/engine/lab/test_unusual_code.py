@@ -5,11 +5,11 @@ from textwrap import indent
 
 import pytest
 
-from engine.lab.check import Check
-from engine.lab.process import Event, Payload, Process
+from engine.lab.data import Payload
+from engine.lab.findings import investigate
+from engine.lab.process import Event, Process
 from engine.lab.program import Program
-from engine.lab.search import examine
-from tests.support.lab_protocols import solution
+from tests.support.lab_protocols import ABD, FAST_READS, exercise_with, outcomes, solution, with_store
 from webapp.lab.feedback import report_on
 
 GET = "        return self.disk.get(key)\n"
@@ -26,7 +26,7 @@ def _protocol(node: str, client: str = "pass") -> str:
 
 
 def _after(program: Program, *requests: str) -> Process:
-    process = Process(program, "n1", NODES)
+    process = Process(program, "n1", NODES, is_comparable=True)
     for what in requests:
         process.step(Event("request", "A", "n1", 1, Payload(program._names["Do"](what))))
     return process
@@ -44,6 +44,7 @@ def _after(program: Program, *requests: str) -> Process:
         ("class Outer:\n    class Inner:\n        data = []", "Outer.Inner.data.append(1)"),
         ("class Box:\n    @staticmethod\n    def get(data=[]):\n        return data", "Box.get().append(1)"),
         ("add = [].append", "add(1)"),
+        ("import random\nchance = random.Random(1)", "chance.random()"),
     ],
 )
 def test_shared_data_is_found_wherever_it_is(top: str, use: str) -> None:
@@ -128,8 +129,8 @@ def test_a_mistake_gets_a_sentence(code: str, sentence: str) -> None:
     ids=["takes turns", "every eighth time", "dicts in another order"],
 )
 def test_other_ways_to_converge_pass(source: str) -> None:
-    check = Check("two", {"A": ("write apple",), "B": ("write pear",)}, goal="convergence")
-    assert [result.problem for result in examine(Program(source), [check])] == [None]
+    check = 'Check("two", ["A write x apple", "B write x pear"], steps=2000)'
+    assert outcomes(source, check, 'GOAL = "convergence"') == ["ok"]
 
 
 def test_a_client_can_poll_for_the_work_of_a_timer() -> None:
@@ -138,22 +139,126 @@ def test_a_client_can_poll_for_the_work_of_a_timer() -> None:
         "def on_do(self, what):\n    return self.disk.get('ticks')",
         "async def read(self, key):\n    while await self.ask('n1', Do('')) != 4:\n        pass",
     )
-    assert [result.problem for result in examine(Program(source), [Check("polls", {"A": ("read",)})])] == [None]
+    assert outcomes(source, 'Check("polls", ["A read x"], steps=2000)') == ["ok"]
 
 
-def test_waiting_forever_can_be_the_shortest_failure() -> None:
+@pytest.mark.slow
+def test_messages_that_multiply_are_unknown_and_never_ok() -> None:
     source = _protocol(
-        "def on_do(self, what):\n    raise ValueError",
-        "async def read(self, key):\n"
-        "    if self.name == 'B':\n        async for _ in self.broadcast(Do(''), to=[]):\n            pass\n"
-        "    await self.ask('n1', Do(''))",
+        "def on_do(self, what):\n    for peer in self.peers:\n        self.send(peer, Do(what))",
+        "async def write(self, key, value):\n    await self.ask('n1', Do(value))",
     )
-    [result] = examine(Program(source), [Check("turns", {"A": ("read",), "B": ("read",)}, size=1, overlap="none")])
-    assert result.is_shortest and len(result.steps) == 1
+    assert outcomes(source, 'Check("floods", ["A write x apple"])', 'GOAL = "convergence"') == ["unknown"]
 
 
-def test_messages_that_multiply_stop_the_search(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("engine.lab.search.BUDGET", 2_000)
-    handler = "    def on_share(self, records):\n"
-    report = report_on(solution("gossip", handler, f"{handler}        self.on_timer()\n"), "gossip")
-    assert report.word == "unknown" and "keep multiplying" in str(report)
+_PUT = "Put(key, version, value)"
+_ASKS = f"(self.ask(node, {_PUT}) for node in self.nodes)"
+_START = "class Replica(Node):\n"
+ORDINARY = {
+    "fast reads": FAST_READS,
+    "a counter": ABD.replace(
+        "        return self.disk", "        self.count = getattr(self, 'count', 0) + 1\n        return self.disk"
+    ),
+    "a defaultdict": "from collections import defaultdict\n"
+    + ABD.replace(_START, f"{_START}    def start(self):\n        self.seen = defaultdict(lambda: 0)\n"),
+    "a helper that knows its node": "class Helper:\n    def __init__(self, node):\n        self.node = node\n"
+    + ABD.replace(_START, f"{_START}    def __init__(self):\n        self.helper = Helper(self), len(self.nodes)\n"),
+    "dataclasses as messages": "from dataclasses import dataclass\n"
+    + ABD.replace("class Put", "@dataclass\nclass Put"),
+    "a timer": ABD.replace(
+        _START,
+        f"{_START}    def on_timer(self):\n        for key in self.disk:\n"
+        "            self.send(random.choice(self.peers), Put(key, *self.disk[key]))\n",
+    ).replace("EMPTY =", "import random\nEMPTY ="),
+    "retries": with_store(
+        f"while True:\n  try:\n    return await self.quorum({_PUT}, self.majority, timeout=True)\n"
+        "  except Timeout:\n    pass"
+    ),
+    "giving up": with_store(f"await self.quorum({_PUT}, self.majority, timeout=True)"),
+    "as_completed": with_store(
+        f"for _, task in zip(range(self.majority), asyncio.as_completed({_ASKS})):\n    await task", "import asyncio"
+    ),
+    "wait": with_store(
+        f"left = [*map(asyncio.create_task, {_ASKS})]\nwhile len(self.nodes) - len(left) < self.majority:\n"
+        "    _, left = await asyncio.wait(left, return_when=asyncio.FIRST_COMPLETED)\n"
+        "for task in left:\n    task.cancel()",
+        "import asyncio",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", ORDINARY)
+def test_ordinary_python_passes(name: str) -> None:
+    small = 'Check("small", ["A write x apple", "B read x"], faults=["timeout"], steps=2000)'
+    long = 'LongRuns(faults=["restart", "duplicate", "timeout", "crash"], steps=3000)'
+    assert outcomes(ORDINARY[name], f"{small}, {long}") == ["ok", "ok"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", ORDINARY)
+def test_ordinary_python_passes_a_whole_exercise(name: str) -> None:
+    assert (report := report_on(ORDINARY[name], "restarts")), str(report)
+
+
+@pytest.mark.parametrize(("targets", "word"), [("self.nodes", "ok"), ("self.nodes[:2]", "exercise.read.stale")])
+def test_gather_waits_for_all_of_its_calls_and_no_others(targets: str, word: str) -> None:
+    gather = f"asyncio.gather(*(self.ask(node, Put(key, value)) for node in {targets}))"
+    source = "import asyncio\n" + solution("write-to-all", "self.quorum(Put(key, value), len(self.nodes))", gather)
+    assert outcomes(source, 'Check("turns", ["A write x apple", "B read x"], overlap="none", steps=2000)') == [word]
+
+
+@pytest.mark.parametrize(
+    ("ending", "faults", "word"),
+    [
+        ("return False", ["timeout"], "ok"),
+        ("raise", ["timeout"], "ok"),
+        ("return True", ["timeout"], "exercise.read.stale"),
+        ("raise Failed", ["timeout"], "exercise.read.failed"),
+        ("return False", ["crash"], "exercise.problem.gives_up"),
+    ],
+)
+def test_a_write_that_times_out_can_only_say_that_it_does_not_know(ending: str, faults: list[str], word: str) -> None:
+    write = f"try:\n    await self.ask('n1', Put(key, value), timeout=True)\nexcept Timeout:\n    {ending}\n"
+    source = solution("one-node", '        await self.ask("n1", Put(key, value))\n', indent(write, " " * 8))
+    source = source.replace("Message, Node", "Failed, Message, Node, Timeout")
+    operations = ["A write x apple", "B read x"][: 1 + (faults == ["timeout"])]
+    assert outcomes(source, f"Check('gives up', {operations}, nodes=1, faults={faults})") == [word]
+
+
+def test_a_fault_that_does_not_happen_is_no_reason_to_give_up() -> None:
+    source = solution("one-node", 'await self.ask("n1", Put(key, value))', "return False")
+    assert outcomes(source, "Check('one', ['A write x apple'], nodes=1, faults=['restart'])") == [
+        "exercise.problem.gives_up"
+    ]
+
+
+def test_a_call_can_time_out_before_the_next_operation_starts(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("engine.lab.search.RUNS_MIN", 0)
+    write = "try:\n    await self.ask('n1', Put(key, value), timeout=True)\nexcept Timeout:\n    return\n"
+    source = solution("one-node", '        await self.ask("n1", Put(key, value))\n', indent(write, " " * 8))
+    check = "Check('lost', ['A write x apple', 'B read x'], nodes=1, faults=['loss'], may_wait=['read'])"
+    findings = investigate(source.replace("Message, Node", "Message, Node, Timeout"), exercise_with(check))
+    assert findings.failed and findings.failed.runs == 0
+
+
+@pytest.mark.parametrize(
+    ("node", "true", "false"),
+    [
+        (
+            "def start(self):\n    self.disk = {}\ndef on_do(self, what):\n"
+            "    if what:\n        self.disk['x'] = what\n        self.cache = what\n    return self.disk.get('x')",
+            "overwrote apple on n1’s disk",
+            "never reached",
+        ),
+        (
+            "def on_do(self, what):\n    if what:\n        self.disk['x'] = f'1:{what}'\n    return None",
+            "n1 had apple",
+            "didn’t store",
+        ),
+    ],
+)
+def test_an_explanation_is_true_of_unusual_code(node: str, true: str, false: str) -> None:
+    client = "async def write(self, key, value):\n    await self.ask('n1', Do(value))\n"
+    client += "async def read(self, key):\n    return await self.ask('n1', Do(''))"
+    report = str(report_on(_protocol(node, client), "one-node"))
+    assert true in report and false not in report

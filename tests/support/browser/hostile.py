@@ -1,19 +1,20 @@
-"""Links to the lab whose code gets past Python's guards, and runs its own JavaScript in the worker."""
+"""Links to the lab whose code or exercise gets past Python's guards, and runs its own JavaScript in the worker."""
 
-import base64
-import gzip
 import json
 import socketserver
 import threading
+import zlib
 from collections.abc import Callable
 from contextlib import suppress
 from http.client import HTTPException
 from typing import Any
-from urllib.parse import urlencode
 from urllib.request import urlopen
 
+from tests.support.browser.lab import exercise_file, fragment
 from tests.support.jobs import wait_until
 from webapp.lab.exercises import exercises
+
+_FIRST = exercises()["one-node"]
 
 # A page that waits for the worker would never continue.
 PAUSE_MAX_MS = 3000
@@ -66,8 +67,32 @@ if (!self.report) {
 _NOTHING_WORKED = "DedicatedWorkerGlobalScope of null tried 27, and these worked: []"
 
 _HTML = '<img id="drawn" src="leak-html">'
-_REPORT = {"results": [], "states": 777, "line": 0, "costs": [], "best": []} | dict.fromkeys(
-    ("problem", "hint", "recording")
+_SAID = {"code": "exercise.line", "facts": {"line": _HTML, "code": f"`{_HTML}`", "value": _HTML}}
+_LABEL = {"value": _HTML, "rest": _HTML}
+_ROW = {
+    "text": _SAID,
+    "detail": _SAID,
+    "replies": [{"node": "n1", "label": _LABEL, "decides": True}] * 8,
+    "caller": "B",
+    "end": {"text": _SAID, "word": "wrong"},
+    "is_key": True,
+    "sent_in": 10**9,
+    "target": "n1",
+    "lines": [0, 10**9],
+    "cells": [{"node": "n1", "place": "disk", "label": _LABEL, "text": _HTML, "kind": "held", "is_blamed": True}],
+    "details": [_SAID],
+}
+_CHART = {
+    "passes": False,
+    "why": [_SAID],
+    "marks": [{"line": line, "row": 10**9, "note": _SAID} for line in (0, 1, 10**9)],
+    "nodes": ["n1"] * 7,
+    "rows": [_ROW] * 60,
+} | dict.fromkeys(("name", "title", "origin"), _SAID)
+_REPORT = (
+    {"checks": [{"name": _HTML, "is_long": False}], "percent": 77, "line": 0}
+    | {name: [] for name in ("results", "hints", "costs", "best", "charts")}
+    | dict.fromkeys(("problem", "recording"))
 )
 
 # This finds the function that posts to the page among the variables of `answer`.
@@ -98,12 +123,14 @@ def _in_javascript(script: str) -> str:
 
 def _forged(answer: str) -> str:
     """Return code that replaces the answer with this expression, also for later runs in the same worker."""
-    return f"import typing\ntyping.sys.modules['webapp.static_site.browser.lab']._report = lambda *_, **__: {answer}"
+    report = "typing.sys.modules['webapp.static_site.browser.lab']._report"
+    return f"import typing\n{report}.__code__ = (lambda *_, **__: {answer}).__code__"
 
 
-def _link_to(source: str) -> str:
-    """Return the fragment of a link."""
-    return "#" + urlencode({"gzip": base64.b64encode(gzip.compress(json.dumps({"source": source}).encode()))})
+def _with(**fields: object) -> str:
+    """Return code that forges a report with these fields."""
+    packed = zlib.compress(json.dumps(_REPORT | fields).encode())
+    return _forged(f"__import__('zlib').decompress({packed!r}).decode()")
 
 
 class Victim:
@@ -121,11 +148,23 @@ class Victim:
     def notices(self) -> str:
         return str(self.evaluate("document.querySelector('#notices').textContent"))
 
-    def follow(self, source: str) -> None:
+    @property
+    def text(self) -> str:
+        return str(self.evaluate("document.querySelector('main').textContent"))
+
+    def open(self, link: dict[str, object]) -> None:
         self.evaluate("location.hash = ''")
-        wait_until(lambda: "came from a link" not in self.notices)
-        self.evaluate(f"location.hash = '{_link_to(source)}'")
-        wait_until(lambda: "came from a link" in self.notices)
+        wait_until(lambda: "from a link" not in self.text)
+        self.evaluate(f"location.hash = '{fragment(link)}'")
+        wait_until(lambda: "from a link" in self.text)
+        self.wait("!document.querySelector('#break').disabled")
+
+    def follow(self, source: str) -> None:
+        self.open({"source": source})
+
+    def follow_exercise(self, code: str) -> None:
+        """Open an exercise whose file ends with this code."""
+        self.open({"exercise": exercise_file(start=_FIRST.solution, rest=code)})
 
     def press(self) -> None:
         """Press "Break it", or "Stop" while the code runs."""
@@ -138,38 +177,72 @@ class Victim:
         return self.notices
 
     def check_recovered(self) -> None:
-        self.follow(exercises()["one-node"].solution)
+        self.follow(_FIRST.solution)
         self.run()
-        assert self.evaluate("!document.querySelector('#passed').hidden"), self.notices
+        assert self.evaluate("document.querySelector('#passed').checkVisibility()"), self.notices
 
     def suffer_everything(self, site: str) -> None:
         """Check that no attack gets out or freezes the page, and that the lab works afterward."""
-        self._suffer_escape(site)
-        with_html = {"problem": {"code": "exercise.hint.own", "facts": {"text": _HTML}}}
+        for follow in (self.follow, self.follow_exercise):
+            self._suffer_escape(site, follow)
+            self._suffer_forgeries(follow)
+        self._suffer_html()
+        assert self.evaluate("[document.querySelectorAll('iframe').length, localStorage.secret]") == [1, "secret=1"]
+        pause_ms = self.evaluate("pause")
+        assert 0 < pause_ms < PAUSE_MAX_MS, pause_ms
+
+    def _suffer_forgeries(self, follow: Callable[[str], None]) -> None:
         for source, notice in (
-            (_forged(repr(json.dumps(_REPORT | with_html))), _HTML),
+            (_with(problem=_SAID), _HTML),
+            (_with(charts=[_CHART | {"rows": [_ROW] * 61}]), "damaged"),
+            (_with(charts=[_CHART | {"nodes": [_HTML]}]), "damaged"),
             (_forged("'not JSON'"), "stopped unexpectedly"),
             (_forged("' ' * 50_000_000 + '{}'"), "too much output"),
             (_FLOOD, "too much output"),
             ("kept = []\nwhile True:\n    kept.append(bytes(50_000_000))", "ran out of memory"),
         ):
-            self.follow(source)
-            assert notice in self.run()
-            assert self.evaluate("!document.querySelector('#drawn')")
+            follow(source)
+            assert notice in self.run(), (notice, self.notices)
+            self._check_only_text()
+        follow(_with(charts=[_CHART] * 3, hints=[_SAID]))
+        self.run()
+        self._check_chart()
+        # That worker would forge the next answer, too.
         self.check_recovered()
-        self.follow(LOOP_IN_BUILTIN)
+        follow(LOOP_IN_BUILTIN)
         self.press()
-        self.wait("document.querySelector('#checks').textContent.includes('777')")
+        self.wait("document.querySelector('#progress').textContent.includes('77%')")
+        self._check_only_text()
         self.press()
         self.check_recovered()
-        assert self.evaluate("[document.querySelectorAll('iframe').length, localStorage.secret]") == [1, "secret=1"]
-        pause_ms = self.evaluate("pause")
-        assert 0 < pause_ms < PAUSE_MAX_MS, pause_ms
 
-    def _suffer_escape(self, site: str) -> None:
+    def _suffer_html(self) -> None:
+        self.open({"source": "pass", "charts": [_CHART]})
+        self._check_chart()
+        hints = f"from quorumscope.lab import Hint\nHINTS = [Hint([{_HTML!r}])]"
+        self.open({"exercise": exercise_file(_HTML, f"{_HTML} `{_HTML}`", _FIRST.start, _HTML, hints)})
+        self.run()
+        self.evaluate("document.querySelector('#hint').click()")
+        for part in ("#exercise-title", "#text", "#summary", "#checks", "#notices"):
+            assert _HTML in self.evaluate(f"document.querySelector('{part}').textContent"), part
+        self._check_only_text()
+
+    def _check_chart(self) -> None:
+        self.evaluate("document.querySelector('#hint').click()")
+        self.evaluate("document.querySelector('.chart-row button').click()")
+        assert _HTML in self.evaluate("document.querySelector('.chart-details').textContent")
+        self.evaluate("document.querySelector('.chart-row button').click()")
+        assert _HTML in self.evaluate("document.querySelector('#code').shadowRoot.querySelector('.note').textContent")
+        self._check_only_text()
+
+    def _check_only_text(self) -> None:
+        roots = "[document, document.querySelector('#code').shadowRoot]"
+        assert self.evaluate(f"{roots}.every((root) => !root.querySelector('#drawn'))")
+
+    def _suffer_escape(self, site: str, follow: Callable[[str], None]) -> None:
         with Eavesdropper() as other:
             script = _ATTEMPTS.replace("URLS", json.dumps([site, other.address]))
-            self.follow(_in_javascript(script) + "raise Exception(js.report)")
+            follow(_in_javascript(script) + "raise Exception(js.report)")
             assert "Exception: waiting" in self.run()
             wait_until(lambda: "Exception: waiting" not in self.run())
             assert _NOTHING_WORKED in self.notices

@@ -9,7 +9,7 @@ import pytest
 
 from engine.model.commands import Write
 from engine.model.outcomes import Refused
-from tests.support.assignments import ATTACK, BEST_ATTACK, EXERCISE, ITEMS, QUESTION
+from tests.support.assignments import ATTACK, BEST_ATTACK, EXERCISE, ITEMS, OWN_EXERCISE, QUESTION
 from tests.support.school import SANDBOX, Hall, hall, run_job
 from webapp.assignments import results
 from webapp.assignments.hand_ins import CODE_BYTES_MAX, CODE_MAX, HandIns, SolutionProof
@@ -158,6 +158,17 @@ def test_the_archive_has_the_last_code_that_passed_in_time(hall: Hall) -> None:
     with ZipFile(io.BytesIO(results.code_archive(hall.state))) as files:
         last_lines = {name.rpartition("/")[2]: files.read(name).split()[-1] for name in files.namelist()}
     assert last_lines == {"Student-1-m1.py": b"first", "Student-2-m2-late.py": b"only"}
+
+
+def test_code_in_the_archive_names_the_file_of_a_teachers_own_exercise(hall: Hall) -> None:
+    ada, chapter = hall.join("Ada"), hall.save(OWN_EXERCISE, OWN_EXERCISE | {"file": '"Other"\nCHECKS = []'})
+    assign(hall, 60)
+    key, _ = hall.state.assigned(chapter)
+    hall.hand_in(ada, chapter, key, code("mine", True))
+    name = f"c1-Ada-s-log-{key.removeprefix('exercise-')}"
+    with ZipFile(io.BytesIO(results.code_archive(hall.state))) as files:
+        assert files.read(f"hand-ins/{name}/Ada-m1.py").decode() == f"# Exercise: ../../exercises/{name}.py\nmine"
+        assert files.read(f"exercises/{name}.py").decode() == OWN_EXERCISE["file"]
 
 
 def test_a_merged_student_has_both_links_and_all_results_but_no_second_try(hall: Hall) -> None:

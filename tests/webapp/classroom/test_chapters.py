@@ -1,7 +1,9 @@
 """A teacher's own chapters: what's refused, their limits, and who gets their pictures when."""
 
-from base64 import b64encode
+import gzip
+from base64 import b64decode, b64encode
 from typing import Any
+from urllib.parse import parse_qs
 
 import msgspec
 import pytest
@@ -9,6 +11,7 @@ import pytest
 from engine.model.commands import Workload
 from engine.model.outcomes import Refused
 from engine.model.scenario import Scripted
+from tests.support.assignments import OWN_EXERCISE
 from tests.support.classroom import Class, chapter_of, new_class
 from tests.support.school import Hall
 from tests.support.server import Server
@@ -18,6 +21,7 @@ from webapp.classroom import registry
 from webapp.classroom.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX
 from webapp.classroom.checking import NOTES_MAX, PICTURES_MAX
 from webapp.i18n.text_validation import PICTURE_MAX, picture
+from webapp.lab.exercises import FILE_MAX
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import entries_of, row_of
 
@@ -76,6 +80,11 @@ def known(server: Server) -> Class:
         ({"kind": "challenge", "custom": CUSTOM | {"best": []}}, "unsolvable", "custom"),
         ({"kind": "challenge", "custom": CUSTOM | {"title": "a" * PACKED_MAX}}, "long_text", "custom"),
         ({"kind": "challenge", "custom": CUSTOM | {"space": 1}}, "invalid", "space"),
+        *(
+            (OWN_EXERCISE | {"file": file}, "broken_exercise", "file")
+            for file in ("", "print(1)", "def", "\0", "-" * 50_000 + "1", "a" + ".a" * 40_000)
+        ),
+        (OWN_EXERCISE | {"file": '"\u202eLog"\nCHECKS = []'}, "hidden_text", "title"),
     ],
 )
 def test_a_broken_chapter_names_its_item(known: Class, item: dict[str, Any], code: str, field: str) -> None:
@@ -87,6 +96,8 @@ def test_a_broken_chapter_names_its_item(known: Class, item: dict[str, Any], cod
 def test_a_chapter_has_limits(known: Class) -> None:
     for items, code in (([POLL] * (PICTURES_MAX + 1), "too_many_pictures"), ([sandbox()] * (ITEMS_MAX + 1), "invalid")):
         assert known.call("POST", "chapters", chapter_of(*items)).error["code"] == code
+    half = OWN_EXERCISE | {"file": OWN_EXERCISE["file"] + "#" * (FILE_MAX // 2)}
+    assert known.call("POST", "chapters", chapter_of(half, half)).error["code"] == "long_exercises"
 
 
 @pytest.mark.long
@@ -130,7 +141,7 @@ def test_a_chapter_is_a_file_that_another_class_can_open(server: Server) -> None
     one.go_live()
     stage = one.ask("GET", "export")["rooms"][-1]["id"]
     packed = one.ask("POST", "sandbox", {"room": stage})["packed"]
-    own = one.add_chapter(POLL, ASKED | {"packed": packed}, {"kind": "challenge", "custom": CUSTOM})
+    own = one.add_chapter(POLL, ASKED | {"packed": packed}, {"kind": "challenge", "custom": CUSTOM}, OWN_EXERCISE)
     for chapter in ("replication", own):
         file = one.ask("GET", f"chapters/{chapter}")
         copy = other.ask("POST", "chapters", file)["id"]
@@ -138,6 +149,18 @@ def test_a_chapter_is_a_file_that_another_class_can_open(server: Server) -> None
     for place in range(3):
         other.do("go_to_item", chapter=copy, place=place)
     other.do("show_run")
+
+
+def test_students_get_a_teachers_own_exercise_as_a_link(server: Server) -> None:
+    week = new_class(server)
+    token, chapter = week.join("Anna"), week.add_chapter(OWN_EXERCISE)
+    week.do("go_to_item", chapter=chapter, place=0)
+    week.do("assign", chapter=chapter, due_ms=2**41)
+    live = week.ask("GET", "item", token=token)
+    [assigned] = week.ask("GET", "assignments", token=token)["assignments"][0]["items"]
+    assert (live["title"], live["path"]) == ("../Ada’s log", assigned["path"])
+    [packed] = parse_qs(live["path"].removeprefix("lab#"))["gzip"]
+    assert msgspec.json.decode(gzip.decompress(b64decode(packed))) == {"exercise": OWN_EXERCISE["file"]}
 
 
 def test_students_get_a_picture_when_its_item_begins_and_never_the_notes(server: Server) -> None:

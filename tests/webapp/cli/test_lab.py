@@ -1,6 +1,8 @@
 """``quorumscope lab``: from the first file to a whole class."""
 
 import csv
+import os
+import re
 import subprocess
 from pathlib import Path
 
@@ -8,7 +10,8 @@ import pytest
 from click.testing import CliRunner
 
 import quorumscope.lab
-from tests.support.lab_protocols import solution
+from tests.support import ROOT
+from tests.support.lab_protocols import LAZY_CACHE, solution
 from tests.support.server import CONSOLE
 from webapp.cli.lab import lab
 
@@ -19,7 +22,9 @@ def test_a_learner_starts_fails_and_passes(tmp_path: Path, monkeypatch: pytest.M
     assert "one-node" in run(lab, "list").output
     assert "quorumscope lab check one_node.py" in run(lab, "start 1").output
     failed = run(lab, "check one_node.py")
-    assert failed.exit_code == 1 and "B read None, but A’s write" in failed.output
+    assert failed.exit_code == 1 and "Ben read None after Ada had written apple" in failed.output
+    assert (failed.output.count("Hint: "), run(lab, "check one_node.py --hints 2").output.count("Hint: ")) == (1, 2)
+    assert "Put(key='x', value='apple') from Ada" in run(lab, "check one_node.py --details").output
     assert not quorumscope.lab.check(file)
 
     file.write_text(run(lab, "solution one-node").output)
@@ -31,7 +36,7 @@ def test_a_learner_starts_fails_and_passes(tmp_path: Path, monkeypatch: pytest.M
 
 @pytest.mark.parametrize(
     ("arguments", "sentence"),
-    [("start 11", "there is no exercise '11'"), ("check .", "needs --csv"), ("check . --csv", "no .py files")],
+    [("start 11", "there is no exercise '11'"), ("start none.py", "cannot read"), ("check .", "no .py files")],
 )
 def test_a_wrong_command_says_why(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, arguments: str, sentence: str
@@ -52,8 +57,32 @@ def test_a_folder_gets_a_row_for_each_file(tmp_path: Path) -> None:
     (tmp_path / "easier.py").write_text(f"# Exercise: one-node\n{solution('one-node')}")
     status, rows = _rows(tmp_path)
     assert status == 1
-    assert (rows["'=right.py"]["result"], rows["'=right.py"]["checks_passed"]) == ("ok", "2")
+    assert (rows["'=right.py"]["result"], rows["'=right.py"]["checks_passed"]) == ("ok", "3")
     assert (rows["easier.py"]["result"], rows["easier.py"]["failed_check"]) == ("violated", "A node stays down")
+
+
+def test_a_teacher_follows_the_guide(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    example = re.findall(r"```python\n(.*?)```", (ROOT / "docs/guides/exercises.md").read_text(), re.S)[0]
+    Path("one_copy.py").write_text(example)
+    Path("solutions").mkdir()
+    run = CliRunner().invoke
+    assert run(lab, "start one_copy.py solutions/wrong.py").exit_code == 0
+    assert "Hint: What survives a restart?" in run(lab, "check solutions/wrong.py").output
+    Path("solutions/right.py").write_text(solution("one-node"))
+    assert "names no exercise" in run(lab, "check solutions/right.py").output
+    folder = run(lab, "check solutions --exercise one_copy.py")
+    assert folder.exit_code == 1 and folder.output.startswith("right.py: passes\nwrong.py: fails. Ben read None")
+
+
+def test_every_process_gets_the_same_report(tmp_path: Path) -> None:
+    (tmp_path / "mine.py").write_text(LAZY_CACHE)
+    command = [CONSOLE, "lab", "check", tmp_path / "mine.py", "--exercise", "restarts"]
+    first, second = (
+        subprocess.run(command, capture_output=True, env=os.environ | {"PYTHONHASHSEED": seed}, check=False).stdout
+        for seed in "12"
+    )
+    assert first == second and b"overwrote" in first
 
 
 @pytest.mark.long
@@ -64,4 +93,4 @@ def test_a_file_that_takes_too_much_does_not_stop_the_others(tmp_path: Path) -> 
     (tmp_path / "right.py").write_text(solution("majorities"))
     _, rows = _rows(tmp_path, "--seconds", "15")
     assert (rows["right.py"]["result"], rows["loops.py"]["result"]) == ("ok", "unknown")
-    assert rows["grows.py"]["result"] != "ok" and "can’t be read" in rows["binary.py"]["problem"]
+    assert rows["grows.py"]["result"] != "ok" and "can’t be checked" in rows["binary.py"]["problem"]

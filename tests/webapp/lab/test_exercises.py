@@ -5,16 +5,9 @@ import re
 import pytest
 
 from tests.support import ROOT
-from tests.support.lab_protocols import MUTATIONS, solution
+from tests.support.lab_protocols import LAZY_CACHE, MUTATIONS, SUBTLE_BUGS, solution
 from webapp.lab.exercises import exercises
-from webapp.lab.feedback import report_on
-
-# These take a second or more.
-SLOW = ("writing-back", "duplicates", "restarts", "gossip", "paxos")
-
-
-def _marks(name: str) -> tuple[pytest.MarkDecorator, ...]:
-    return (pytest.mark.long,) if name in SLOW else ()
+from webapp.lab.feedback import report_on, text_of
 
 
 @pytest.mark.parametrize("name", exercises())
@@ -23,20 +16,63 @@ def test_the_starting_code_fails_with_a_hint(name: str) -> None:
     report = report_on(exercise.file_with(exercise.start))
     assert (report.exercise, report.word) == (exercise, "violated")
     assert "\nHint: " in str(report)
-    assert {hint.get("check") for hint in exercise.hints} <= {None, *(check["name"] for check in exercise.checks)}
+    assert report.charts[0].marks and len(report.charts[0].rows) <= 6
 
 
-@pytest.mark.parametrize("name", [pytest.param(name, marks=_marks(name)) for name in exercises()])
+@pytest.mark.slow
+@pytest.mark.parametrize("name", exercises())
 def test_the_solution_passes(name: str) -> None:
     report = report_on(solution(name), name)
     assert report, str(report)
 
 
-@pytest.mark.parametrize(("name", "old", "new"), [pytest.param(*one, marks=_marks(one[0])) for one in MUTATIONS])
+@pytest.mark.parametrize(("name", "old", "new"), MUTATIONS)
 def test_a_wrong_line_is_caught(name: str, old: str, new: str) -> None:
     report = report_on(solution(name, old, new), name)
     assert report.problem and ".mistake." not in report.problem.code, str(report)
     assert "\nHint: " in str(report)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("bug", SUBTLE_BUGS)
+def test_a_subtle_bug_is_caught(bug: str) -> None:
+    name, source = SUBTLE_BUGS[bug]
+    report = report_on(source, name)
+    assert report.problem and report.problem.code != "exercise.mistake.exception", str(report)
+    assert len(report.charts[0].rows) <= 12
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "hint"),
+    [
+        ("self.round, self.name", "self.round, ''", "Compare the ballots"),
+        ("max(promises)", "min(promises)", "How does it choose"),
+        ('self.disk.setdefault("promised", NEVER)', 'self.disk["promised"] = NEVER', "before its restart"),
+        ('if ballot < self.disk["promised"]', "if False", "What is its promise worth"),
+        ('if ballot < self.disk["promised"]', 'if ballot != self.disk["promised"]', "No other ballot was in the way"),
+        ("if all(votes)", "if any(votes)", "really decided"),
+    ],
+)
+def test_the_hint_for_paxos_fits_the_bug(old: str, new: str, hint: str) -> None:
+    assert hint in str(report_on(solution("paxos", old, new), "paxos"))
+
+
+def test_a_failure_says_where_the_value_was_lost_and_the_runs_that_pass_show_it() -> None:
+    failing, *passing = report_on(LAZY_CACHE, "restarts").charts
+    lines = LAZY_CACHE.splitlines()
+    assert [lines[mark.line - 1].strip() for mark in failing.marks] == [
+        "self.cache = {}",
+        "if version > self.cache.get(key, EMPTY)[0]:",
+    ]
+    restart, late = (failing.rows[mark.row - 1] for mark in failing.marks)
+    assert [(cell.place, cell.kind) for cell in restart.cells] == [("memory", "wiped")]
+    assert {(cell.label.value, cell.is_blamed) for cell in late.cells} == {("pear", True)}
+    assert text_of(failing.rows[late.sent_in - 1].text) == "Ada sends Put pear"
+    # Only the replies to Get say something.
+    assert [bool(reply.label) for row in failing.rows for reply in row.replies] == [True, True, False, False] * 3
+    assert [reply.label.value for row in failing.rows for reply in row.replies if reply.decides] == ["pear"] * 2
+    assert [text_of(chart.name) for chart in passing] == ["Without the restart", "With the Put on time"]
+    assert {text_of(chart.rows[-1].end.text) for chart in passing} == {"Read apple"}
 
 
 @pytest.mark.parametrize(
@@ -50,13 +86,14 @@ def test_a_wrong_line_is_caught(name: str, old: str, new: str) -> None:
         ("write-to-all", "Get(key), 1)", "Get(key))", "how many replies"),
         ("write-to-all", "Get(key), 1)", "Get(key), 1)[0]", "needs parentheses"),
         ("write-to-all", "replies[0]", "replies", "only the value"),
-        ("write-to-all", "replies[0]", "replies", "’s read returned something"),
+        ("write-to-all", "replies[0]", "replies", "no one had written that"),
         ("write-to-all", "return replies[0]", "replies[0]", "need a `return`"),
         ("one-node", "return self.disk", "self.disk", "need a `return`"),
         ("write-to-all", "replies[0]", "max(replies + replies)", "Skip those replies"),
         ("one-node", "self.disk[key] =", "self.data[key] =", "Create any other attribute"),
         ("majorities", "Get(key), self.majority", "Get(key), self.majority()", "takes no parentheses"),
         ("versions", "key, self.version,", "key, (self.version, self.name),", "need the same form"),
+        ("one-node", 'await self.ask("n1", Put(key, value))', "return False", "has given up"),
         ("duplicates", "acks.add(node)", "acks.add(reply)", "No node is down"),
     ],
 )
@@ -68,7 +105,7 @@ def test_writing_to_all_nodes_is_not_gossip() -> None:
     source = solution("versions", "self.majority)\n\n    async def read", "3)\n\n    async def read")
     source = source.replace("EMPTY = 0,", "EMPTY = (0, ''),")
     source = source.replace("key, self.version,", "key, (self.version, self.name),")
-    assert [result.word for result in report_on(source, "gossip").results] == ["ok", "violated"]
+    assert report_on(source, "gossip").word == "violated"
 
 
 def test_costs_are_compared_with_the_solution() -> None:
@@ -81,4 +118,4 @@ def test_costs_are_compared_with_the_solution() -> None:
 def test_the_guide_shows_what_its_example_prints() -> None:
     guide = (ROOT / "docs" / "guides" / "lab.md").read_text()
     code, output = (re.findall(rf"```{kind}\n(.*?)```", guide, re.S)[0] for kind in ("python", "text"))
-    assert output in str(report_on(code))
+    assert output in str(report_on(code, "writing-back"))

@@ -1,47 +1,66 @@
-"""Answer the lab's page from Python. This runs the learner's code, so only the lab's isolated worker may import it."""
+"""Answer the lab's page from Python. This runs untrusted code, so only the lab's isolated worker may import it."""
 
 from collections.abc import Callable
 
 import msgspec
 from msgspec import Struct
 
-from engine.lab.findings import Findings, Rubric, investigate, outcome_of
-from engine.lab.program import Mistake, Program
-from engine.lab.recording import Move, Recording, record_live
-from engine.lab.replay import problem_of
+from engine.lab.data import Mistake
+from engine.lab.exercise import LongRuns, Rubric
+from engine.lab.findings import Findings, bounds_of, investigate, outcome_of
+from engine.lab.goals import problem_of
+from engine.lab.program import Program
+from engine.lab.recording import Move, record_live
+from webapp.lab.exercises import read_exercise
+
+
+class DescribeRequest(Struct, tag="describe"):
+    file: str
 
 
 class CheckRequest(Struct, tag="check"):
     source: str
-    exercise: Rubric
+    file: str
 
 
 class RunRequest(Struct, tag="run"):
     source: str
-    exercise: Rubric
+    file: str
     moves: list[Move]
 
 
 def answer(request: str, progress: Callable[[str], None]) -> str:
-    """Answer a request in JSON with a Report (static/js/lab/answers.js). ``progress`` gets the unfinished ones."""
-    asked = msgspec.json.decode(request, type=CheckRequest | RunRequest)
+    """Answer a request in JSON (static/js/lab/answers.js). ``progress`` gets the unfinished reports of a check."""
+    asked = msgspec.json.decode(request, type=DescribeRequest | CheckRequest | RunRequest)
+    if isinstance(asked, DescribeRequest):
+        return _description(asked.file)
+    if isinstance(asked, CheckRequest):
+        return _report(investigate(asked.source, asked.file, lambda so_far, done: progress(_report(so_far, done))))
     try:
-        program = Program(asked.source)
-        if isinstance(asked, RunRequest):
-            return _report(Findings(), recording=record_live(program, asked.exercise.checks, asked.moves))
-        findings = investigate(
-            program, asked.exercise, lambda results, states: progress(_report(Findings(results=(*results,)), states))
-        )
-        return _report(findings, recording=findings.record(program))
+        return _report(Findings(recording=record_live(Program(asked.source), Rubric(asked.file), asked.moves)))
     except Mistake as mistake:
         return _report(Findings(problem=problem_of(mistake)))
 
 
-def _report(findings: Findings, states: int = 0, recording: Recording | None = None) -> str:
-    report = msgspec.structs.asdict(findings) | {
-        "results": [{"word": result.word, "outcome": outcome_of(result)} for result in findings.results],
+def _description(file: str) -> str:
+    texts = dict.fromkeys(("title", "text", "start", "solution", "error"), "")
+    try:
+        exercise = read_exercise(file)
+        texts |= {name: getattr(exercise, name, "") for name in texts}
+    except ValueError as error:
+        texts["error"] = str(error)
+    return msgspec.json.encode(texts).decode()
+
+
+def _report(findings: Findings, percent: int = 100) -> str:
+    report = {name: getattr(findings, name) for name in ("problem", "costs", "best", "charts", "recording")} | {
+        "checks": [{"name": check.name, "is_long": isinstance(check, LongRuns)} for check in findings.checks],
+        "results": [
+            {"word": result.word, "outcome": outcome_of(result), "bounds": [*bounds_of(result.check)]}
+            for result in findings.results
+        ],
+        "percent": percent,
         "line": findings.problem.line if findings.problem else 0,
-        "states": states,
-        "recording": recording,
+        "hints": [findings.hint, *findings.more_hints] if findings.hint else [],
     }
     return msgspec.json.encode(report).decode()

@@ -1,0 +1,271 @@
+"""What the file of an exercise defines, and how it's loaded. docs/guides/exercises.md is the guide for its author."""
+
+import builtins
+import re
+from collections.abc import Callable, Sequence
+from difflib import get_close_matches
+from functools import lru_cache
+from inspect import iscoroutinefunction, isgeneratorfunction
+from traceback import walk_tb
+from typing import Any, Literal, TypeAlias, TypeVar, get_args
+
+from msgspec import Struct, structs
+
+from engine.lab.data import Mistake, Payload, encodable
+from engine.lab.modules import API, Modules
+from engine.lab.process import Event
+
+FILENAME = "<exercise>"
+CHECKS_MAX = 20
+NODES_MAX = 7
+OPERATIONS_MAX = 100
+HINT_STEPS_MAX = 5
+_NAMES = ("CHECKS", "GOAL", "HINTS", "INVARIANTS", "SOLUTION", "START")
+_OPERATION = re.compile(r"[A-H] (read \w{1,20}|(write|propose) \w{1,20} \w{1,20})", re.ASCII)
+
+T = TypeVar("T")
+Goal: TypeAlias = Literal["linearizability", "agreement", "convergence"]
+Overlap: TypeAlias = Literal["none", "writes", "all"]
+Fault: TypeAlias = Literal["duplicate", "restart", "timeout", "crash", "loss"]
+"""A message arrives twice, a node restarts with only its disk, a call times out although replies are on their way, a
+node stays down, or a request is lost. Any delay of a message is normal, and not a fault."""
+
+# What a hint can depend on, besides faults and the names of checks: the kind of problem, and how the value was lost.
+PROBLEMS = (
+    "stale",
+    "went_back",
+    "unwritten",
+    "failed",
+    "no_order",
+    "not_proposed",
+    "stuck",
+    "gives_up",
+    "two_decisions",
+    "diverged",
+    "outdated",
+    "invariant",
+)
+CAUSES = ("forgotten", "ignored", "withheld", "overwritten", "not_stored", "too_few")
+
+
+def _require(condition: object, sentence: str) -> None:
+    if not condition:
+        raise ValueError(sentence)
+
+
+def _require_one(name: str, value: object, allowed: Sequence[object]) -> None:
+    _require(
+        value in allowed and isinstance(value, int | str),
+        f"{name} can’t be {value!r}. Choose from {', '.join(map(repr, allowed))}",
+    )
+
+
+def _require_list(name: str, values: Any, allowed: Sequence[object]) -> None:
+    _require(isinstance(values, list | tuple), f"{name} has to be a list, as in [{values!r}]")
+    for value in values:
+        _require_one(f"An item of {name}", value, allowed)
+
+
+def invokes_of(operations: Sequence[str]) -> list[Event]:
+    """Return the events that start some operations. Raises ValueError if they aren't written correctly."""
+    is_list = isinstance(operations, list | tuple) and all(isinstance(one, str) for one in operations)
+    is_list = is_list and 0 < len(operations) <= OPERATIONS_MAX
+    _require(is_list, f"The operations have to be a list of 1 to {OPERATIONS_MAX} strings")
+    return [Event("invoke", text[0], text[0], number, _call_in(text)) for number, text in enumerate(operations)]
+
+
+@lru_cache(1000)
+def _call_in(text: str) -> Payload:
+    is_valid = _OPERATION.fullmatch(text)
+    _require(is_valid, f"{text!r} isn’t an operation like 'A write x apple', 'B read x', or 'C propose x pear'")
+    return Payload(tuple(text.split()[1:]))
+
+
+class Check(Struct, frozen=True):
+    """A few operations, to be tried in every order of events. If that takes too many steps, random runs decide.
+
+    Attributes:
+        operations: Each has a client (A to H), a method, a key, and any value, as in ``"A write x apple"``,
+            ``"B read x"``, and ``"C propose x pear"``. They start in this order, and a client does one at a time.
+        nodes: How many there are, up to 7.
+        faults: Any of ``"restart"``, ``"crash"`` (a minority can stay down), ``"duplicate"``, ``"loss"``, and
+            ``"timeout"`` (a call gives up too early). A run has at most ``faults_max`` of them in total.
+        overlap: Which operations can be in progress at the same time: ``"all"``, only ``"writes"``, or ``"none"``.
+        may_wait: The methods that don't have to end, such as ``["write"]``.
+        steps: The budget. A laptop takes about 30,000 steps a second, and a browser fewer.
+    """
+
+    name: str
+    operations: Sequence[str]
+    nodes: int = 3
+    faults: Sequence[Fault] = ()
+    faults_max: int = 1
+    overlap: Overlap = "all"
+    may_wait: Sequence[str] = ()
+    steps: int = 40_000
+
+    def __post_init__(self) -> None:
+        invokes_of(self.operations)
+        _require_one("nodes", self.nodes, range(1, NODES_MAX + 1))
+        _validate(self)
+
+    @property
+    def down_max(self) -> int:
+        """How many nodes can stay down: a minority, but at least one."""
+        return max(1, (self.nodes - 1) // 2)
+
+    @property
+    def node_names(self) -> tuple[str, ...]:
+        """The names of the nodes, from ``n1`` on."""
+        return tuple(f"n{number + 1}" for number in range(self.nodes))
+
+
+class LongRuns(Struct, frozen=True):
+    """Random runs. Each has its own operations, number of ``nodes``, and choice of the ``faults``. See ``Check``.
+
+    Attributes:
+        workload: A function that returns the operations of one run. It can use ``random``. Without one, up to four
+            clients do up to 25 operations on one or two keys.
+    """
+
+    name: str = "Long runs"
+    workload: Callable[[], Sequence[str]] | None = None
+    nodes: Sequence[int] = (3, 3, 3, 5)
+    faults: Sequence[Fault] = ()
+    faults_max: int = 10
+    overlap: Overlap = "all"
+    may_wait: Sequence[str] = ()
+    steps: int = 50_000
+
+    def __post_init__(self) -> None:
+        if isinstance(self.nodes, int):
+            structs.force_setattr(self, "nodes", [self.nodes])
+        _require(self.workload is None or callable(self.workload), "The workload has to be a function")
+        _require_list("nodes", self.nodes or [None], range(1, NODES_MAX + 1))
+        _validate(self)
+
+
+def _validate(check: Check | LongRuns) -> None:
+    _require(isinstance(check.name, str) and check.name, "A check needs a name")
+    _require_list("faults", check.faults, get_args(Fault))
+    _require_one("overlap", check.overlap, get_args(Overlap))
+    _require_list("may_wait", check.may_wait, ("read", "write", "propose"))
+    _require(type(check.faults_max) is int and check.faults_max >= 0, "faults_max has to be a whole number")
+    _require(type(check.steps) is int and check.steps >= 1000, "steps has to be a whole number, and at least 1000")
+
+
+class Hint(Struct, frozen=True):
+    """Help in up to five ``steps``, from a question to the answer. A failure gets the first hint that fits it.
+
+    Attributes:
+        when: Conditions that the failing run has to meet: a kind of problem, a cause, a fault, the name of a check,
+            or a function that gets the run, as an invariant does. Without any, the hint always fits.
+    """
+
+    steps: Sequence[str]
+    when: Sequence[str | Callable[[Any], object]] = ()
+
+    def __post_init__(self) -> None:
+        are_texts = isinstance(self.steps, list | tuple) and all(isinstance(step, str) for step in self.steps)
+        _require(are_texts and 0 < len(self.steps) <= HINT_STEPS_MAX, "A hint needs a list of one to five strings")
+        _require(isinstance(self.when, list | tuple), "“when” has to be a list")
+
+
+class Rubric:
+    """The part of an exercise that judges a protocol. Loading it runs the file, and raises Mistake if that's wrong."""
+
+    def __init__(self, file: str) -> None:
+        self.modules = Modules(lambda _: None, API | {"Check": Check, "Hint": Hint, "LongRuns": LongRuns})
+        own = {"__import__": self.modules.load, "print": lambda *_, **__: None}
+        self._names: dict[str, Any] = {"__name__": __package__, "__builtins__": vars(builtins) | own}
+        self.run(self._load, file)
+
+    def _load(self, file: str) -> None:
+        names = self._names
+        # Its assertions are its rules, so they have to stay even if Python optimizes.
+        exec(compile(file, FILENAME, "exec", optimize=0), names)
+        # Otherwise, its checks would silently not run, and wrong code would pass.
+        for name, value in names.items():
+            similar = get_close_matches(name.upper(), _NAMES, 1, 0.85) if isinstance(value, list | tuple | str) else []
+            if similar and similar[0] not in names:
+                raise ValueError(f"{name} has to be spelled {similar[0]}")
+        self.goal: Goal = names.get("GOAL", "linearizability")
+        self.checks: Sequence[Check | LongRuns] = names.get("CHECKS", ())
+        self.hints: Sequence[Hint] = names.get("HINTS", ())
+        self.invariants: Sequence[Callable[[Any], object]] = names.get("INVARIANTS", ())
+        self.solution: str = names.get("SOLUTION", "")
+        _require_one("GOAL", self.goal, get_args(Goal))
+        for name, kind in (("CHECKS", Check | LongRuns), ("HINTS", Hint), ("INVARIANTS", type(_require))):
+            found = names.get(name, ())
+            is_valid = isinstance(found, list | tuple) and all(isinstance(one, kind) for one in found)
+            _require(is_valid, f"{name} has to be a list of {name.lower()}")
+        is_plain = not any(isgeneratorfunction(one) or iscoroutinefunction(one) for one in self.invariants)
+        _require(is_plain, "An invariant can’t be async, or yield")
+        _require(0 < len(self.checks) <= CHECKS_MAX, f"CHECKS needs 1 to {CHECKS_MAX} checks")
+        known = (*PROBLEMS, *CAUSES, *get_args(Fault), *(check.name for check in self.checks))
+        _require_list("a hint’s “when”", [one for hint in self.hints for one in hint.when if not callable(one)], known)
+        for check in self.checks:
+            methods = {one.split()[1] for one in getattr(check, "operations", ())}
+            self._require_methods(methods)
+
+    def _require_methods(self, methods: set[str]) -> None:
+        """An operation that the goal knows nothing about would always pass."""
+        _require(
+            methods <= {*self.methods}, f"With the GOAL {self.goal!r}, clients can only {' and '.join(self.methods)}"
+        )
+
+    @property
+    def methods(self) -> tuple[str, ...]:
+        """Those of a client. The first one takes a value."""
+        return {"linearizability": ("write", "read"), "agreement": ("propose",), "convergence": ("write",)}[self.goal]
+
+    def run(self, function: Callable[..., T], *arguments: object) -> T:
+        """Call a function of the exercise. Whatever goes wrong becomes a Mistake that names the exercise's line."""
+        try:
+            return function(*arguments)
+        except KeyboardInterrupt:
+            raise
+        except BaseException as error:
+            raise self.mistake_of(error) from None
+
+    def mistake_of(self, error: BaseException, code: str = "exercise") -> Mistake:
+        lines = [line for frame, line in walk_tb(error.__traceback__) if frame.f_code.co_filename == FILENAME]
+        if isinstance(error, Mistake):
+            reason = f"It can’t use {error.facts.get('name', error.code)}"
+        else:
+            reason = str(error) if type(error) is ValueError else f"{type(error).__name__}: {error}"
+        return Mistake(code, at=lines[-1] if lines else 0, reason=encodable(reason)[:400])
+
+    def operations_of(self, long_runs: LongRuns, seed: int) -> Sequence[str]:
+        """Return the operations of an exercise's own workload."""
+
+        def valid() -> Sequence[str]:
+            assert long_runs.workload is not None
+            operations = long_runs.workload()
+            self._require_methods({one.payload.value[0] for one in invokes_of(operations)})
+            return operations
+
+        self.modules.random = self.modules.generator(seed)
+        return self.run(valid)
+
+    @property
+    def on_call(self) -> Callable[[str, Any], None] | None:
+        """The exercise's rule for requests. It raises Mistake, in the learner's line that breaks it."""
+
+        def guarded(method: str, message: object) -> None:
+            try:
+                self._names["on_call"](method, message)
+            except AssertionError as error:
+                raise Mistake("rule", text=encodable(str(error))) from None
+            except Exception as error:
+                raise self.mistake_of(error) from None
+
+        return guarded if "on_call" in self._names else None
+
+    @property
+    def first(self) -> Check:
+        """The cluster and the operations for a live run, and for counting costs."""
+        if isinstance(check := self.checks[0], Check):
+            return check
+        second = "B read x" if "read" in self.methods else f"B {self.methods[0]} x plum"
+        return Check(check.name, [f"A {self.methods[0]} x apple", second], check.nodes[0])

@@ -1,0 +1,234 @@
+"""Paxos
+
+Several clients propose a value, and only one value may ever be decided. `propose` returns the decision, or None to give
+up because someone else was in the way.
+
+The two rounds of Paxos (Lamport 2001) are there, but not its rules. In Paxos, a ballot numbers an attempt. A node that
+answers `Prepare` promises to refuse all lower ballots, and reports what it has accepted. Accepting a ballot makes the
+same promise. A client proposes the accepted value with the highest ballot, and only its own if there is none.
+
+Change `on_prepare`, `on_accept`, and `propose`.
+"""
+
+from quorumscope.lab import Check, Hint, LongRuns
+
+GOAL = "agreement"
+
+CHECKS = [
+    Check("Proposers take turns", ["A propose x pear", "B propose x apple"], overlap="none", faults=["crash"]),
+    Check("Two proposers", ["A propose x apple", "B propose x pear", "A propose x plum"]),
+    Check("A restart", ["A propose x apple", "B propose x pear"], faults=["restart"]),
+    Check("Three proposers", ["A propose x pear", "B propose x apple", "C propose x plum"]),
+    Check(
+        "Four proposers",
+        [f"{client} propose x {value}" for client, value in zip("ABCD", ["plum", "pear", "apple", "fig"], strict=True)],
+    ),
+    LongRuns(faults=["restart", "duplicate", "timeout", "crash"]),
+]
+
+
+def with_ballots(run):
+    return [one for one in run.deliveries if hasattr(one.message, "ballot")]
+
+
+def ballots_tie(run):
+    """Two proposers, or two values, have used the same ballot."""
+    uses = [(one.message.ballot, one.source, getattr(one.message, "value", None)) for one in with_ballots(run)]
+    return any(a[0] == b[0] and (a[1] != b[1] or (a[2] and b[2] and a[2] != b[2])) for a in uses for b in uses)
+
+
+def agreed_to_lower(run, earlier_type):
+    """A node has agreed to a ballot, although it had agreed to a higher one in this type of message."""
+    agreed = [one for one in with_ballots(run) if one.reply]
+    return any(
+        earlier.target == later.target and earlier.message.ballot > later.message.ballot
+        for place, earlier in enumerate(agreed)
+        for later in agreed[place + 1 :]
+        if type(earlier.message).__name__ == earlier_type
+    )
+
+
+def accepts_without_promises(run):
+    """An Accept was sent, although no majority had promised its ballot."""
+    promises = [one for one in with_ballots(run) if one.reply and not hasattr(one.message, "value")]
+    return any(
+        2 * len({other.target for other in promises if other.message.ballot == one.message.ballot}) <= len(run.nodes)
+        for one in with_ballots(run)
+        if hasattr(one.message, "value")
+    )
+
+
+def decides_without_majority(run):
+    """A value was decided, although no majority had accepted it."""
+    accepted = {
+        (one.message.value, one.target) for one in run.deliveries if one.reply and hasattr(one.message, "value")
+    }
+    decided = [one.result for one in run.operations if one.result]
+    return any(2 * sum(value == result for value, _ in accepted) <= len(run.nodes) for result in decided)
+
+
+HINTS = [
+    Hint(
+        [
+            "A node that is down never replies. How many replies can you always count on?",
+            "Send to all nodes, and only wait for `self.majority` of them.",
+        ],
+        when=["stuck", "crash"],
+    ),
+    Hint(
+        [
+            "No other ballot was in the way. Which node refused, or never replied, and did it have a reason?",
+            "A node only refuses a ballot below its promise. Both rounds go to all nodes, and need a majority.",
+        ],
+        when=["gives_up"],
+    ),
+    Hint(
+        [
+            "Compare the ballots in this run. Can a node tell the attempts apart?",
+            "Each attempt needs its own ballot: count up, and add `self.name` to break ties.",
+        ],
+        when=[ballots_tie],
+    ),
+    Hint(
+        [
+            "What did the node know before its restart, and not after it?",
+            "Both the promise and what it has accepted belong on the disk.",
+        ],
+        when=["restart"],
+    ),
+    Hint(
+        [
+            "A node agreed to a ballot after it had promised a higher one. What is its promise worth then?",
+            "Store every promise that you give. Refuse both kinds of message if their ballot is below it.",
+        ],
+        when=[lambda run: agreed_to_lower(run, "Prepare")],
+    ),
+    Hint(
+        [
+            "A node accepted a ballot, and later agreed to a lower one. When does it raise its promise?",
+            "Accepting a ballot is a promise, too.",
+        ],
+        when=[lambda run: agreed_to_lower(run, "Accept")],
+    ),
+    Hint(
+        [
+            "Count the promises for the ballot of each Accept. Are they a majority?",
+            "A refusal isn’t a promise, and neither is a promise for an earlier ballot.",
+        ],
+        when=[accepts_without_promises],
+    ),
+    Hint(
+        [
+            "The proposer heard about the decided value. How does it choose what to propose?",
+            "Among the promises, take the accepted value with the highest ballot. Only use your own if there is none.",
+        ],
+        when=["ignored"],
+    ),
+    Hint(
+        [
+            "Were both values really decided? Count the nodes that accepted each.",
+            "A value is only decided once a majority has accepted it.",
+        ],
+        when=[decides_without_majority],
+    ),
+    Hint(
+        [
+            "How could the second proposer have found out about the first decision?",
+            "A promise has to report what the node has accepted, with its ballot.",
+            "Propose the accepted value with the highest ballot. Only use your own if there is none.",
+        ]
+    ),
+]
+
+START = """\
+from quorumscope.lab import Client, Message, Node
+
+NEVER = 0, ""
+
+
+class Prepare(Message):
+    ballot: tuple
+
+
+class Accept(Message):
+    ballot: tuple
+    value: str
+
+
+class Acceptor(Node):
+    def start(self):
+        self.disk.setdefault("promised", NEVER)
+        self.disk.setdefault("accepted", (NEVER, None))
+
+    def on_prepare(self, ballot):
+        # Return False to refuse.
+        return True
+
+    def on_accept(self, ballot, value):
+        self.disk["accepted"] = ballot, value
+        return True
+
+
+class Proposer(Client):
+    def start(self):
+        self.round = 0
+
+    async def propose(self, key, value):
+        self.round += 1
+        ballot = self.round, self.name
+        promises = await self.quorum(Prepare(ballot), self.majority)
+        if not all(promises):
+            return None
+        votes = await self.quorum(Accept(ballot, value), self.majority)
+        return value if all(votes) else None
+"""
+
+SOLUTION = """\
+from quorumscope.lab import Client, Message, Node
+
+NEVER = 0, ""
+
+
+class Prepare(Message):
+    ballot: tuple
+
+
+class Accept(Message):
+    ballot: tuple
+    value: str
+
+
+class Acceptor(Node):
+    def start(self):
+        self.disk.setdefault("promised", NEVER)
+        self.disk.setdefault("accepted", (NEVER, None))
+
+    def on_prepare(self, ballot):
+        if ballot < self.disk["promised"]:
+            return False
+        self.disk["promised"] = ballot
+        return self.disk["accepted"]
+
+    def on_accept(self, ballot, value):
+        if ballot < self.disk["promised"]:
+            return False
+        self.disk["promised"] = ballot
+        self.disk["accepted"] = ballot, value
+        return True
+
+
+class Proposer(Client):
+    def start(self):
+        self.round = 0
+
+    async def propose(self, key, value):
+        self.round += 1
+        ballot = self.round, self.name
+        promises = await self.quorum(Prepare(ballot), self.majority)
+        if not all(promises):
+            return None
+        _, accepted = max(promises)
+        value = accepted or value
+        votes = await self.quorum(Accept(ballot, value), self.majority)
+        return value if all(votes) else None
+"""
