@@ -70,7 +70,7 @@ HINTS = [
         [
             "Who voted for this leader, and what did that node have in its log?",
             "Only vote for a candidate whose last term, and then length, is at least yours (section 5.4.1).",
-            "A leader can only commit by counting copies of an entry of its own term (figure 8).",
+            "A leader can only commit by counting copies of an entry from the current term (figure 8).",
         ],
         when=["withheld"],
     ),

@@ -1,4 +1,4 @@
-"""A learner's data: its text, its copies, and the error for code that can't go on."""
+"""A learner's data: its text, its copies, and the error for code that can't continue."""
 
 import marshal
 import re

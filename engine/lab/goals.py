@@ -39,7 +39,7 @@ class Operation(Struct):
 
     Attributes:
         value: What it writes or proposes.
-        result: What it has read or decided. Anything but a string or None is replaced by its text.
+        result: The value that it has read or decided. Anything but a string or None is replaced by its text.
         replaces: In a check of convergence: the values that all nodes had when it started.
     """
 

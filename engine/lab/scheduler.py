@@ -13,7 +13,7 @@ from engine.lab.exercise import Check, Goal, LongRuns, Rubric
 from engine.lab.process import Event
 from engine.lab.run import Action, Chance, Run
 
-# The first ten have colors on the page.
+# These have colors on the page.
 VALUES = ("apple", "plum", "mango", "pear", "berry", "cocoa", "lemon", "fig", "peach", "kiwi")
 _MORE_VALUES = tuple(f"{value}{number}" for number in (2, 3) for value in VALUES)
 STEPS_PER_OPERATION = 60
@@ -84,7 +84,7 @@ class Scheduler:
         return self.explore(STEPS_PER_OPERATION * len(self.invokes)).settle()
 
     def explore(self, steps: int) -> Run:
-        """Go on until all operations have ended, nothing can happen, or the steps are used up."""
+        """Continue until all operations have ended, nothing can happen, or the steps are used up."""
         run, number, history = self.run, self.chance.number, self.run.history
         total, misses = sum(self._weights.values()), 0
         limit = len(run.actions) + steps
@@ -183,7 +183,7 @@ class Scheduler:
         return Action("timer", node := self.chance.pick(self.run.nodes), node, self._root)
 
     def _restart_all(self) -> Action | None:
-        """Then anything that was only in memory is lost for sure."""
+        """Restart every node, so that anything that was only in memory is lost. Return the first of these actions."""
         run, first = self.run, self._root + 1
         if "restart" not in run.check.faults or len(run.faults) + len(run.nodes) > run.check.faults_max:
             return None

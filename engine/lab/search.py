@@ -18,12 +18,12 @@ from engine.lab.scheduler import Scheduler, check_for
 from engine.lab.shrink import Shrinker, chosen
 from engine.lab.states import Move, OverBudget, Processes, State, StateSpace
 
-# With fewer runs than this, a check is unknown. To get there, it can exceed a small budget.
+# A check needs this many runs for a verdict. It can take the second number of steps for them, even on a small budget.
 RUNS_MIN = 20
 STEPS_FOR_RUNS_MIN = 100_000
-# It's unknown, too, with fewer than this many for each run that has no verdict.
+# It also needs this many runs that end for each one that doesn't.
 ENDED_PER_UNDECIDED = 10
-# The random runs of a small check get one in this many of its steps, and fewer after a search of some orders.
+# A small check's budget is divided by these for its random runs: by the second if many orders were already tried.
 RANDOM_SHARE = 2
 RANDOM_SHARE_AFTER_SEARCH = 16
 
@@ -35,8 +35,8 @@ class Result(Struct, frozen=True):
     """The answer for one check.
 
     Attributes:
-        word: With ``unknown``, no run has failed, but too few have come to an end.
-        runs: How many random runs have come to an end.
+        word: With ``unknown``, no run has failed, but too few have ended.
+        runs: How many random runs have ended.
         states: If every order was tried, how many states that took. Otherwise, 0.
         run: The run that fails, shrunk, from a fresh replay.
         operations: How many operations that run had at first.
@@ -99,7 +99,7 @@ class _Sampler:
         self._chance, self._seeds = Chance(seed, check.name), count(seed * 1_000_000)
 
     def sample(self, steps: int) -> Run | None:
-        """Go on for this many steps, and until there are RUNS_MIN runs. Return the first one that fails."""
+        """Run for this many steps, and until there are RUNS_MIN runs. Return the first one that fails."""
         program, check, start = self.program, self.check, self.program.work
         while program.work < start + (steps if self.ended >= RUNS_MIN else max(check.steps, STEPS_FOR_RUNS_MIN)):
             seed = next(self._seeds)

@@ -64,7 +64,7 @@ function decorate(all, text) {
   return cm.Decoration.set(lines, true);
 }
 
-/** Where the folded lines at the top end, or 0. The cursor, an edit, or a mark in these lines unfolds them. */
+/** The end of the folded lines at the top, or 0. The cursor, an edit, or a mark in these lines unfolds them. */
 const fold = cm.StateField.define({
   create: () => 0,
   update(before, { changes, effects, newDoc, selection }) {
