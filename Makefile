@@ -73,11 +73,10 @@ site: $(RUN_READY)
 	$(BUILD_DOCS)
 	$(BIN)/quorumscope build-site dist/site
 
-# Each worker needs the compiled tests. So compile them once, while the checks run.
+# Each worker needs the compiled tests. So compile them once, while the checks run and the lab is built.
 test: $(TEST_READY) $(NODE_READY)
 	@$(PROVIDE) browser
-	@$(BIN)/python -m pytest --collect-only --quiet > /dev/null & $(MAKE) --no-print-directory check && wait
-	$(BUILD_LAB)
+	@$(BIN)/python -m pytest --collect-only --quiet > /dev/null & $(MAKE) --no-print-directory check && $(BUILD_LAB) && wait
 	$(PYTEST) $(ARGS)
 
 test-fast: $(TEST_READY)

@@ -11,7 +11,9 @@ from itertools import chain, groupby
 from typing import TYPE_CHECKING
 
 import pytest
+from flask import Flask
 from hypothesis import settings
+from jinja2 import FileSystemBytecodeCache
 
 from tests.support import pseudo
 from tests.support.server import UNLIMITED, Server
@@ -97,6 +99,12 @@ def pytest_sessionfinish(session: pytest.Session) -> Generator[None]:
     if os.environ.get("CI", "").lower() in ("true", "1") and any(one.startswith(programs.MISSING) for one in reasons):
         terminal.line("CI is set, so that's a failure.", red=True)
         session.exitstatus = session.exitstatus or pytest.ExitCode.TESTS_FAILED
+
+
+@pytest.fixture(scope="session", autouse=True)
+def compiled_templates(tmp_path_factory: pytest.TempPathFactory) -> None:
+    """Compile each template only once, not in each test's app."""
+    Flask.jinja_options = {"bytecode_cache": FileSystemBytecodeCache(str(tmp_path_factory.mktemp("templates")))}
 
 
 # No server stays until the end of all tests, because even an idle one needs CPU time.

@@ -223,7 +223,8 @@ def test_npm_packages_have_exact_versions() -> None:
 def _imported(*folders: str) -> set[str]:
     """Return the packages that the code imports, except for the standard library and our own."""
     files = [file for folder in folders for file in (ROOT / folder).rglob("*.py")]
-    nodes = [node for file in files for node in ast.walk(ast.parse(file.read_text()))]
+    trees = (ast.parse(file.read_text()) for file in files)
+    nodes = [node for tree in trees for node in ast.walk(tree) if isinstance(node, ast.Import | ast.ImportFrom)]
     names = [alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names]
     names += [node.module for node in nodes if isinstance(node, ast.ImportFrom) and node.module]
     found = {name.partition(".")[0] for name in names}

@@ -3,15 +3,14 @@
 Text without brackets on a page isn't from the catalog. Text that doesn't fit wouldn't fit in German, either.
 """
 
-import io
 import math
 import re
 from pathlib import Path
 
 from babel.messages.catalog import Catalog
-from babel.messages.pofile import read_po, write_po
+from babel.messages.pofile import write_po
 
-from webapp.cli.translations import template
+from webapp.cli.translations import messages
 
 TAG = "en-XA"
 
@@ -45,10 +44,10 @@ def _padding(length: int) -> str:
 def write_translation(folder: Path) -> None:
     """Write this language into a folder for QUORUMSCOPE_TRANSLATIONS."""
     translation = Catalog(charset="utf-8")
-    for entry in read_po(io.StringIO(template())):
-        if entry.id:
-            forms = tuple(map(pseudo, entry.id)) if isinstance(entry.id, tuple) else pseudo(entry.id)
-            translation.add(entry.id, forms, context=entry.context)
+    for source in messages():
+        english = (source.text, source.plural) if source.plural else source.text
+        forms = tuple(map(pseudo, english)) if source.plural else pseudo(source.text)
+        translation.add(english, forms, context=source.context)
     path = folder / TAG / "LC_MESSAGES" / "messages.po"
     path.parent.mkdir(parents=True)
     with path.open("wb") as file:
