@@ -88,7 +88,8 @@ test("the stage shows each number, outcome, value, and node in the caption, and 
       const news = said.filter(({ at_us }) => at_us >= from_us && at_us < to_us);
       // Doing it a second time changes nothing: cutting or healing the network, or gossiping without news.
       const before = said.findLast(({ at_us }) => at_us < from_us);
-      if (/^The network|^\w+ is cut off|no one to ask|asked for missed writes/.test(before.text)) news.push(before);
+      if (/^The network|^\w+ is cut off|no one to ask/.test(before.text)) news.push(before);
+      if (!news.length && /asked for missed writes/.test(before.text)) news.push(before);
       if (!news.some(({ text }) => ENDINGS[command.type](command).test(text)))
         problems.push({ seed: run.seed, at_us: from_us, command, before, news });
     }

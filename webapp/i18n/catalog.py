@@ -120,6 +120,8 @@ def narrate(code: str, facts: Facts, language: Language = ENGLISH) -> str:
         texts["reason"] = reason
     if "type" in facts:
         texts["type"] = words.get(f"message.{facts['type']}", _readable(texts["type"]))
+    if "latency" in facts:
+        texts["latency"] = words.get(f"setting.latency.is_{facts['latency']}", texts["latency"])
     if code == "setting":
         name, value = str(facts["name"]), facts["value"]
         texts["name"] = words.get(f"setting.{name}", _readable(name))

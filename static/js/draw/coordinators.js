@@ -153,7 +153,7 @@ function wordsOf({ node, client, isDown, term, operation }, { toBallot }) {
     name: !client
       ? t("coordinator.leader")
       : ballot && !isDown
-        ? t("coordinator.ballot", { ballot: toBallot(ballot).text })
+        ? t("coordinator.ballot", { ballot: toBallot(ballot, operation?.state.key).text })
         : t("coordinator.title"),
     verb: isDown ? t("coordinator.down") : term ? t("node.term", { term }) : isAsking ? t("card.read.pending") : "",
     skew: "",

@@ -339,10 +339,10 @@ function transacts({ toBallot, coordinators }, operation, facts) {
 }
 
 /** Return a transaction's ballot, the nodes that have rejected it, and their promises. @param {Operation} operation @param {Picture["toBallot"]} toBallot */
-function ballotOf({ ballots = [], replies }, toBallot) {
+function ballotOf({ ballots = [], replies, state }, toBallot) {
   const rejecting = replies.filter(({ promised }) => promised);
   const [ballot = "", ...rivals] = [ballots.at(-1), ...rejecting.map(({ promised }) => promised)].map((one) =>
-    one ? toBallot(one).text : "",
+    one ? toBallot(one, state.key).text : "",
   );
   const nodes = names(rejecting.map(({ node }) => node));
   return { ballot, rival: listed([...new Set(rivals)]), nodes, count: rejecting.length };
@@ -387,14 +387,14 @@ function failed(picture, operation, facts, suggests) {
   // A value that has expired is still the same write's record, but it's a tombstone now.
   const hasValue = (/** @type {NodeCard} */ node) =>
     merges(picture.cluster) || node.values.some(({ text }) => text === operation.values[0]?.text);
-  const holders = idsOf(picture.nodes, (node) => operation.holders.includes(node.id) && hasValue(node));
+  const showing = idsOf(nodes, (node) => operation.holders.includes(node.id) && hasValue(node));
   const [phase, needed] = [phaseOf(operation), operation.needed ?? 0];
   if (state.outcome === "unknown")
     return [
       "caption.unknown",
       [
         t(state.code === "interrupted" ? "caption.interrupted" : "caption.unknown.detail", facts),
-        about("caption.stored", holders, facts),
+        about("caption.stored", showing, facts),
       ],
     ];
   const [leader] = coordinators ?? [];
@@ -436,13 +436,13 @@ function failed(picture, operation, facts, suggests) {
     (state.code === "quorum_impossible" && isStillDown && about("caption.down", refused)) ||
     withPeriod(capitalized(textOr(`reason.${state.code}`, state.code)));
   // What a failed write leaves behind can be the answer to an open question.
-  const stays = about("caption.stays", hidesThreshold ? [] : holders, facts);
+  const stays = about("caption.stays", hidesThreshold ? [] : showing, facts);
   const rest = ["ask", "compare"].includes(phase) && !state.via ? t("caption.unsent", facts) : stays;
   const isCounted = showsCount(picture, operation) && have < needed && state.via === by;
   if (isCounted && isCutOff && state.code === "timeout" && !by && phase !== "write_back") {
     const [other] = sides.find(({ canWrite }) => canWrite)?.clients ?? [];
     const more = [
-      (phase === "store" && about("caption.fails.stays", holders, facts)) || rest,
+      (phase === "store" && about("caption.fails.stays", showing, facts)) || rest,
       other && t("caption.fails.other_side", { other: clientName(other) }),
     ];
     return ["caption.fails.cut", [t("caption.fails.count", facts), joinSentences(more)]];

@@ -111,12 +111,11 @@ export function ballotsIn({ timeline, scene: { at_us, key } }, toValue) {
       .flatMap(([, one]) => one.ballots?.map((ballot) => ({ ballot, key: one.key, value: one.value })) ?? []);
     return [...new Map(used.map((one) => [JSON.stringify([one.key, one.ballot]), one])).values()];
   };
-  return (ballot) => {
+  return (ballot, itsKey = key) => {
     known ??= collect();
-    // A card can be about another key than the nodes, and each key counts its own ballots.
-    const same = known.filter((one) => !compare(one.ballot, ballot));
-    const { value, key: its } = same.find((one) => one.key === key) ?? same[0] ?? { key };
-    const number = known.filter((one) => one.key === its && compare(one.ballot, ballot) < 0).length + 1;
+    const ofKey = known.filter((one) => one.key === itsKey);
+    const value = ofKey.find((one) => !compare(one.ballot, ballot))?.value;
+    const number = ofKey.filter((one) => compare(one.ballot, ballot) < 0).length + 1;
     return { text: t("value.ballot", { number }), version: "", style: value ? toValue(value, null).style : "none" };
   };
 }

@@ -38,7 +38,7 @@ export function contentsOf(timeline, id, message, { toValue, toBallot, hasKeys, 
     text: hasText(`carries.${code}`) ? t(`carries.${code}`, facts, count ?? undefined) : readable(type),
   });
   if (type in BALLOTS && version) {
-    const ballot = toBallot(version);
+    const ballot = toBallot(version, message.key ?? operation?.key);
     const facts = { ballot: ballot.text, value: message.value ?? "" };
     return { ...words(type, facts), about: ballot, verdict: BALLOTS[type] };
   }

@@ -28,7 +28,8 @@
  * @property {ClientCard[]} clients from left to right
  * @property {CoordinatorCard[] | null} coordinators from left to right; null: clients talk to the replicas themselves
  * @property {boolean} hasPaxos whether nodes and coordinators show their ballots
- * @property {(ballot: Version) => Value} toBallot its text is its number, and its style that of its operation's value
+ * @property {(ballot: Version, key?: string) => Value} toBallot its text is its number among those of the key, which
+ *   is the shown one by default. Its style is that of its operation's value.
  * @property {{ winner: Value, loser: Value, rule: string, writer: string } | null} tie two values on the nodes that
  *   have the same version, and what decides between them
  * @property {Datacenter[]} datacenters from left to right; []: all nodes are in one place
@@ -107,7 +108,7 @@
  * @property {readonly Version[]} [ballots] the ballot of each of these rounds
  * @property {["ask" | "compare", "store"] | ["read", "write_back"] | null} rounds their names, if there are two
  * @property {0 | 1} round the index of the current one
- * @property {string[]} holders the nodes that show what it wrote
+ * @property {string[]} holders the nodes that have its record, even if the value has expired
  * @property {{ value: Value, client: string, reason: string, purgers: string[], isInFlight: boolean } | null} missed
  *   the newer value that a stale read didn't return, the client that had written or read it, the nodes that replied
  *   after purging it, and whether it's in flight to the node that the read has asked
