@@ -9,6 +9,7 @@ from pathlib import Path
 import click
 import pytest
 
+import quorumscope as qs
 from tests.support import ROOT
 from tests.support.protocols import own_protocols
 from webapp.cli import COMMANDS, main
@@ -60,6 +61,12 @@ def test_the_python_examples_work(
     assert len(example.examples) >= examples_min
     with own_protocols():
         assert doctest.DocTestRunner(verbose=False).run(example).failed == 0
+
+
+def test_the_sample_history_is_violated(tmp_path: Path) -> None:
+    (sample,) = re.findall(r"```json\n(.*?)```", (DOCS / "guides/histories.md").read_text(), re.S)
+    (file := tmp_path / "history.json").write_text(sample)
+    assert [qs.check(history).word for history in qs.read_histories(file)] == ["violated"]
 
 
 def test_examples_import_only_the_public_name() -> None:
