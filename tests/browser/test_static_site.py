@@ -346,18 +346,23 @@ def test_another_language_keeps_the_room_and_is_remembered(host: StaticHost, ope
 
 
 def test_a_reader_only_downloads_their_own_language_even_for_offline_use(folder: Path, open_page: Open) -> None:
-    def save(code: str) -> None:
-        page.goto(f"{host.address}{code}/glossary/")
+    def save(page: Page, code: str) -> None:
         page.click("#more > summary")
         page.click("#offline")
         expect(page.locator("#offline")).to_have_text(TRANSLATED[code].words["local.offline.stored"], timeout=120_000)
 
     with StaticHost(folder) as host:
         page = open_page(f"{host.address}es/", ready=lambda page: page.wait_for_selector("g.node"))
-        save("es")
-        sent = [str(file.relative_to(folder)) for file in host.sent]
+        page.goto(f"{host.address}es/glossary/")
+        before = list(host.sent)
+        # When this tab is loaded, nothing has been saved yet.
+        other = page.context.new_page()
+        other.goto(f"{host.address}zh-Hans/glossary/", wait_until="networkidle")
+        host.sent.clear()
+        save(page, "es")
+        sent = [str(file.relative_to(folder)) for file in (*before, *host.sent)]
         assert [name for name in sent if re.search(r"zh-Hans|/en/|^(?!es/).*\.html", name)] == []
-        save("zh-Hans")
+        save(other, "zh-Hans")
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
     page.context.set_offline(True)
     for code in ("es", "zh-Hans"):

@@ -3,6 +3,7 @@
 A browser's settings never decide. The page only offers that language (static/js/lib/languages.js).
 """
 
+import logging
 from collections.abc import Iterable
 from pathlib import Path
 from urllib.parse import quote, urlencode
@@ -14,6 +15,8 @@ from werkzeug.wrappers import Response
 from webapp.i18n.catalog import ENGLISH, LANG, Language, sentence
 from webapp.i18n.translations import read_all
 
+_log = logging.getLogger(__name__)
+
 _IN_ADDRESS = "quorumscope.language"
 
 
@@ -22,8 +25,12 @@ class Languages(list[Language]):
 
     def __init__(self, *folders: Path | None) -> None:
         """Load the translations. Raises BadTranslation."""
-        found = [translation.language for folder in folders if folder for translation in read_all(folder)]
-        self._known = {language.code: language for language in (ENGLISH, *found)}
+        self._known = {ENGLISH.code: ENGLISH}
+        for translation in (one for folder in folders if folder for one in read_all(folder)):
+            code = translation.language.code
+            self._known[code] = translation.language
+            for text, reason in translation.faults:
+                _log.warning("the %s translation of %s isn't used: %s", code, text, reason)
         super().__init__(self._known.values())
 
     def get(self, code: str | None) -> Language | None:
@@ -65,7 +72,11 @@ def current_language() -> Language:
 
     The teacher's pages are in English at any address. But their links for students keep the address's language.
     """
-    return ENGLISH if f"{request.path}/".startswith("/teach/") else _requested() or address_language()
+    return ENGLISH if _is_for_teachers() else _requested() or address_language()
+
+
+def _is_for_teachers() -> bool:
+    return f"{request.path}/".startswith("/teach/")
 
 
 def _requested() -> Language | None:
@@ -100,6 +111,7 @@ def add_languages(app: Flask, languages: Languages) -> None:
             "language": current_language(),
             "address_language": address_language(),
             "languages": languages,
+            "is_translated": not _is_for_teachers(),
             "site_root": site_root(),
             "t": _translate,
             "in_language": _in_language,

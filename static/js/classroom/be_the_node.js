@@ -6,7 +6,7 @@
  */
 import { html, keyed, nothing } from "lit";
 import { valueChip } from "../draw/values.js";
-import { listed, t } from "../lib/words.js";
+import { isolated, listed, t } from "../lib/words.js";
 import { writes } from "../model/operations.js";
 import { Palette } from "../model/values.js";
 
@@ -184,7 +184,8 @@ function afterRead({ status, nodes, needed, value, missed }, { names, ...play })
   if (status === "pending")
     return { title: words(`ben.${play.reply}`), text: words("replies_missing", {}, needed - nodes.length) };
   const all = Object.keys(play.nodes);
-  const who = listed(nodes.map((node) => (node === play.node ? words("you") : (names[all.indexOf(node)] ?? node))));
+  const people = nodes.map((node) => (node === play.node ? words("you") : (names[all.indexOf(node)] ?? node)));
+  const who = listed(people, isolated);
   const title = value === null ? words("reads_nothing") : t("activity.reads", { value });
   return missed === null
     ? { title, text: words("fresh_why", { who }) }

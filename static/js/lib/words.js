@@ -172,7 +172,7 @@ function show(name, value) {
   if (value === undefined) return `{${name}}`;
   if (typeof value === "number") return name.endsWith("_us") ? duration(value) : String(value);
   // A student can be called Virginia.
-  return name === "name" ? isolated(String(value)) : dataText(String(value));
+  return name === "name" || name === "who" ? isolated(String(value)) : dataText(String(value));
 }
 
 export const DAY_US = 86_400_000_000;
@@ -191,9 +191,13 @@ export const isolated = (text) =>
 /** Return a value or a key for use within a text. @param {string} text */
 export const dataText = (text) => isolated(sampleText(text));
 
-/** Join names, as in "a, b, and c". An `Intl.ListFormat` would delay the first picture by 50 ms. @param {readonly string[]} names */
-export function listed(names) {
-  const others = names.map(dataText);
+/**
+ * Join names, as in "a, b, and c". An `Intl.ListFormat` would delay the first picture by 50 ms.
+ * @param {readonly string[]} names
+ * @param {(name: string) => string} [toText] for people, use `isolated`, which translates nothing
+ */
+export function listed(names, toText = dataText) {
+  const others = names.map(toText);
   const last = others.pop() ?? "";
   if (!others.length) return last;
   const and = t(names.length === 2 ? "language.and" : "language.last_and");

@@ -71,6 +71,11 @@ function saveDownload(event, engine, home) {
     .catch(() => toast(t("share.failed")));
 }
 
+/** @param {ServiceWorker | null | undefined} worker */
+function savedLanguages(worker) {
+  return worker ? (new URL(worker.scriptURL).searchParams.get("languages") ?? "en").split(",") : [];
+}
+
 /** Store the site in this language when the visitor asks. The browser then keeps it up to date. @param {LocalEngine} engine @param {URL} root */
 function offerOffline(engine, root) {
   const button = document.getElementById("offline");
@@ -81,16 +86,18 @@ function offerOffline(engine, root) {
     button.ariaDisabled = String(state !== "failed");
   };
   button.hidden = false;
-  const [{ controller }, { lang }] = [navigator.serviceWorker, document.documentElement];
-  const saved = controller ? (new URL(controller.scriptURL).searchParams.get("languages") ?? "en").split(",") : [];
-  const script = new URL(`service-worker.js?languages=${[...saved, lang]}`, root);
-  if (saved.includes(lang)) say("stored");
+  const { lang } = document.documentElement;
+  if (savedLanguages(navigator.serviceWorker.controller).includes(lang)) say("stored");
   button.addEventListener("click", async (event) => {
     // The menu stays open, because this button shows the progress.
     event.stopPropagation();
     if (button.ariaDisabled === "true") return;
     say("storing");
     try {
+      // Another tab may have saved its language since this page was loaded, or may still be saving it.
+      const known = await navigator.serviceWorker.getRegistration(root);
+      const languages = new Set([...savedLanguages(known?.installing ?? known?.active), lang]);
+      const script = new URL(`service-worker.js?languages=${[...languages]}`, root);
       const { installing } = await navigator.serviceWorker.register(script);
       await new Promise((resolve, reject) => {
         if (!installing) return resolve(navigator.serviceWorker.ready);

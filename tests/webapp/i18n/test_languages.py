@@ -202,6 +202,16 @@ def test_a_language_without_plurals_still_has_the_sentence_for_exactly_one(tmp_p
     assert sentence("caption.read", {"hub": "B", "targets": "n1", "count": 1}, Languages(tmp_path)[1]) == "B 只问 n1"
 
 
+def test_a_site_warns_about_entries_that_it_cannot_use(tmp_path: Path, caplog: pytest.LogCaptureFixture) -> None:
+    write(tmp_path, "pl", POLISH)
+    Languages(tmp_path)
+    assert "the pl translation of time.now isn't used" in caplog.text
+
+
+def test_a_translation_is_only_called_unreviewed_if_it_says_so(polish: Translation) -> None:
+    assert polish.language.words["language.unreviewed"] == ""
+
+
 def test_no_two_sample_values_look_the_same() -> None:
     for language in Languages(TRANSLATIONS):
         words = [text for code, text in language.words.items() if code.startswith("sample.")]
@@ -287,6 +297,7 @@ def test_pages_say_what_is_not_translated_or_reviewed(server: Server) -> None:
     assert pseudo(ENGLISH.words["language.teachers"]) in visit(server, f"{TAG}/teach")[1]
     assert pseudo(ENGLISH.words["language.unreviewed"]) in visit(server, f"{TAG}/")[1]
     assert ENGLISH.words["language.unreviewed"] not in visit(server, "")[1]
+    assert ["language-offer" in visit(server, path)[1] for path in ("course", "teach")] == [True, False]
 
 
 def test_a_lesson_names_each_english_term_once_and_has_the_values_of_the_picture(server: Server) -> None:
