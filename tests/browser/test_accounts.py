@@ -141,6 +141,7 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     expect(page.locator("#teach-classes h2")).to_have_text("Monday")
 
 
+@pytest.mark.slow
 def test_the_pages_fit_and_are_accessible(
     site: Server, browser: Browser, contexts: list[BrowserContext], subtests: pytest.Subtests
 ) -> None:

@@ -136,6 +136,7 @@ def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(own_server: S
     expect(item(other, QUESTION)).to_contain_text(week.results()["Ada"][QUESTION]["receipt"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failure", ["delayed", "refused"])
 def test_a_hand_in_that_fails_holds_up_no_later_one(server: Server, open_page: Open, failure: str) -> None:
     """A delayed one arrives in the end, under its author's name, even though the computer has a new user by then."""

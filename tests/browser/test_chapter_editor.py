@@ -30,6 +30,7 @@ def choose(page: Page, name: str, text: str) -> None:
     page.set_input_files("[type=file]", {"name": name, "mimeType": "text/plain", "buffer": text.encode()})
 
 
+@pytest.mark.slow
 def test_a_colleague_opens_the_file_of_a_changed_copy(
     server: Server, open_page: Open, subtests: pytest.Subtests
 ) -> None:

@@ -99,6 +99,7 @@ def test_clicks_reach_every_clip_in_firefox(server: Server, tmp_path: Path, view
         assert tab.errors == []
 
 
+@pytest.mark.slow
 def test_the_keyboard_plays_a_figure_and_the_sandbox_continues_it(server: Server, open_page: Open) -> None:
     page = open_page(server.address, ready=is_loaded)
     page.emulate_media(reduced_motion="reduce")

@@ -259,6 +259,7 @@ def test_a_second_teacher_starts_where_the_class_is(server: Server, open_page: O
         expect(second.locator("#stage g.node.selected")).to_have_attribute("data-node", "n2")
 
 
+@pytest.mark.slow
 def test_a_class_continues_where_it_stopped(server: Server, open_page: Open) -> None:
     known = live_at(server, "lesson-sleeping-node")
     known.do("go_to_step", step="why")
@@ -302,6 +303,7 @@ def test_a_key_that_is_pressed_twice_or_held_down_skips_nothing(server: Server, 
     expect(page.locator("#poll h2")).to_have_text("Two?")
 
 
+@pytest.mark.slow
 def test_any_sandbox_can_go_live(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     page = open_page(server.sandbox)
     page.click("[data-switch=n3]")

@@ -139,6 +139,7 @@ def test_the_panel_and_its_dialogs_are_accessible(
     check("#tables")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("viewport", [SMALL, pytest.param(PHONE, marks=pytest.mark.long)], ids=["small", "phone"])
 def test_the_header_fits(server: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(f"{server.address}scenario/new-old-inversion", viewport)

@@ -184,6 +184,7 @@ def places(*sizes: int, racks: int = 1, clients: str = "AB") -> dict[str, Any]:
     return run_of(sum(sizes), len(clients), "cassandra", datacenters)
 
 
+@pytest.mark.slow
 def test_nine_nodes_in_three_data_centers_are_readable_on_a_phone(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=168, scenario="three-datacenters"))
     resize(page, 390, 844)

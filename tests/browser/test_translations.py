@@ -132,6 +132,7 @@ def test_the_browsers_language_is_offered_until_it_is_dismissed(browser: Browser
         expect(offer).to_be_hidden()
 
 
+@pytest.mark.slow
 def test_a_room_is_the_same_in_another_language(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}es/sandbox")
     reveal(page, ".client-row[data-client=A] input").fill("ciruela")

@@ -122,6 +122,7 @@ def test_a_database_keeps_its_room_and_its_points_and_a_chapter_file_opens(tmp_p
         assert "id" in new_class(server).ask("POST", "chapters", chapter)
 
 
+@pytest.mark.slow
 def test_an_exercise_file_tells_a_wrong_solution_from_a_right_one(tmp_path: Path) -> None:
     # The sample doesn't end in .py, so that no formatter changes it.
     exercise, mine = tmp_path / "exercise.py", tmp_path / "mine.py"

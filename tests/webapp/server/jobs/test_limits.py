@@ -29,6 +29,7 @@ def pool() -> Iterator[Pool]:
         yield made
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("limits", "job", "code", "facts"),
     [
