@@ -112,3 +112,16 @@ test("a gossip round ends with a sentence, even if it repairs nothing", async ()
   await page.press("#gossip");
   await page.shows("#toasts", "No running node could ask");
 });
+
+test("a transaction on another key is no rival", async () => {
+  const claim = (client, key, via) => ({ type: "cas", client, key, value: "apple", via });
+  const { says } = await openRun(30, [
+    [0, { type: "configure", strategy: "cassandra", versions: "clock" }],
+    [0, { type: "add_client" }],
+    [1, claim("A", "y", "n1")],
+    [2, claim("B", "y", "n2")],
+    [5, claim("C", "x", "n3")],
+  ]);
+  // Meanwhile, the nodes have rejected Ada's ballot #1 for y.
+  await says(10.5, "Propose: n3 asks the nodes to accept ballot #1", /^Key x: A replica accepts the result for Cleo/);
+});

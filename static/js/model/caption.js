@@ -311,7 +311,8 @@ function transacts({ toBallot, coordinators }, operation, facts) {
   const step = operation.steps?.at(-1);
   const known = { ...facts, ...ballotOf(operation, toBallot) };
   const code = `caption.paxos.${step === "back_off" && known.count ? "rejected" : step}`;
-  const rival = coordinators?.find(
+  const sameKey = coordinators?.filter((card) => card.operation?.state.key === operation.state.key);
+  const rival = sameKey?.find(
     (card) =>
       card.operation !== operation &&
       !card.isDown &&
@@ -323,7 +324,7 @@ function transacts({ toBallot, coordinators }, operation, facts) {
   const aside = step !== "commit" && lost?.count && withPeriod(t("caption.paxos.rejected", lost, lost.count));
   const winner =
     step === "back_off" &&
-    coordinators?.find((card) => card.operation && ballotOf(card.operation, toBallot).ballot === known.rival);
+    sameKey?.find((card) => card.operation && ballotOf(card.operation, toBallot).ballot === known.rival);
   return [
     code,
     [
