@@ -21,7 +21,7 @@ from tests.support.browser.gestures import Mouse
 from tests.support.browser.hostile import Victim
 from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_return
 from tests.support.browser.learner import Learner
-from tests.support.browser.pages import DESKTOP, Open, address_of, faster, live, reveal, watch
+from tests.support.browser.pages import DESKTOP, Open, address_of, drawn, faster, live, reveal, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.server import CONSOLE
 from tests.support.static_host import StaticHost, gzipped, save_for_offline
@@ -300,6 +300,9 @@ def test_the_picture_does_not_wait_for_python_which_may_fail(host: StaticHost, o
     expect(page.locator("g.node")).to_have_count(5)
     check_accessible(page)
     held.pop().abort()
+    expect(page.locator("#link")).to_have_attribute("data-state", "none")
+    page.evaluate("quorumscope.redraw()")
+    drawn(page)
     expect(page.locator("#caption")).to_contain_text("Couldn’t start the cluster.")
 
 

@@ -26,6 +26,9 @@ export function showLink(state) {
   link.textContent = t(`link.${state}`);
 }
 
+/** Return true if the page couldn't open its room. Then its caption says why. */
+export const hasNoRoom = () => document.getElementById("link")?.dataset.state === "none";
+
 export function startHeader() {
   startThemes();
   startSearch();

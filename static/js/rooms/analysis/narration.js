@@ -8,6 +8,7 @@
 import { html, repeat } from "lit";
 import { byId, isFolded } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
+import { hasNoRoom } from "../../lib/theme.js";
 import { milliseconds } from "../../lib/words.js";
 import { captionText } from "../../model/caption.js";
 import { lineText } from "../../model/descriptions.js";
@@ -40,6 +41,7 @@ export class Narration {
 
   /** @param {View} view */
   draw(view) {
+    if (hasNoRoom()) return;
     const suggests = !this.app.boot.lesson && this.app.can("operate") && this.app.can("break");
     const caption = captionIn(view, { start: this.start, suggests });
     drawCaption(this.caption, caption);
