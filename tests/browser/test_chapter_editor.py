@@ -73,6 +73,7 @@ def test_a_colleague_opens_the_file_of_a_changed_copy(
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("built_lab")
 def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     known, exercise = new_class(server), exercises()["one-node"]
     page = open_grid(open_page, known)

@@ -133,7 +133,11 @@ def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
         if lacks(rule.guarantee, first_settings(random_runs.scenario(rule, random.Random(seed), need))) == ()
     ]
     assert waived
-    assert [case for case in waived if guarantees.violates(*case)] == []
+    for rule, seed, need in waived:
+        if guarantees.violates(rule, seed, need):
+            # With ANY, a write can be OK without a copy. The card finds that by counting copies, not from a need.
+            row = card_rows(first_settings(random_runs.scenario(rule, random.Random(seed), need)))[rule.guarantee]
+            assert (row.holds, row.reason, row.count) == ("no", "one_copy", 0), (rule, seed, need)
 
 
 def known_violations(settings: ClusterState) -> Iterator[tuple[Guarantee, PlannedRun]]:
