@@ -41,8 +41,6 @@ NOT_NEEDED = ("SpareRendererForSitePerProcess", "WebUIOmniboxAimPopup", "WebUIOm
 FLAGS = (
     # Without a graphics card, Chromium emulates one, which is slower than drawing without.
     "--disable-gpu",
-    # Drawing in the browser's own process saves the messages to another one.
-    "--in-process-gpu",
     f"--disable-features={','.join((*PLAYWRIGHTS_OWN, *NOT_NEEDED))}",
 )
 
