@@ -205,7 +205,7 @@ def _read(path: Path, tag: str) -> Translation:
     # Until the offer is translated, the language's name has to do.
     if words["language.offer"] == ENGLISH.words["language.offer"]:
         words["language.offer"] = name
-    # Only a translation knows whether it needs this notice.
+    # A reviewed translation leaves this notice empty, so don't fall back to English.
     if words["language.unreviewed"] == ENGLISH.words["language.unreviewed"]:
         words["language.unreviewed"] = ""
     return Translation(Language(code, name, direction, words, locale.plural_form, text), entries.faults, known)

@@ -28,8 +28,8 @@
  * @property {ClientCard[]} clients from left to right
  * @property {CoordinatorCard[] | null} coordinators from left to right; null: clients talk to the replicas themselves
  * @property {boolean} hasPaxos whether nodes and coordinators show their ballots
- * @property {(ballot: Version, key?: string) => Value} toBallot its text is its number among those of the key, which
- *   is the shown one by default. Its style is that of its operation's value.
+ * @property {(ballot: Version, key?: string) => Value} toBallot returns a ballot's number, in the color of its
+ *   operation's value. Each key counts its own ballots. The default is the key on screen.
  * @property {{ winner: Value, loser: Value, rule: string, writer: string } | null} tie two values on the nodes that
  *   have the same version, and what decides between them
  * @property {Datacenter[]} datacenters from left to right; []: all nodes are in one place
