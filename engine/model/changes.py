@@ -350,6 +350,7 @@ class SessionState(Struct, frozen=True, tag_field="kind", tag="session"):
 
     That ``operation`` returned an older version of ``key`` than the client had written or read before, which was
     ``value``. Without this entity, the guarantee has held so far, unless versions have no order, as with siblings.
+    It's removed if a write that was in progress gets a version that explains the read.
     """
 
     kind: ClassVar[str] = "session"

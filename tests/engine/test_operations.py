@@ -118,7 +118,8 @@ def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], runs: 
             history = from_changes(changes)
             word = linearizable(history).word
             assert live.word == word == search(history).word, (strategy, seed)
-            for text in (to_json("h", history), "\n".join(write_edn(history)).encode()):
+            # If everything failed, there's nothing to export: a file without operations is refused.
+            for text in (to_json("h", history), "\n".join(write_edn(history)).encode()) if history else ():
                 ((_, read_back),) = read_histories(io.BytesIO(text), "h", None)
                 assert linearizable(read_back.operations).word == word, (strategy, seed)
             if strategy == "chain":

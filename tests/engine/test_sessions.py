@@ -1,5 +1,7 @@
 """Sticky clients, sessions that remember their version, and the live check of both."""
 
+from collections.abc import Sequence
+from itertools import product
 from typing import Any
 
 import pytest
@@ -111,22 +113,31 @@ def test_a_lower_version_is_right_after_a_later_delete_or_write(history: str, wo
     assert sessions(short_histories.story(history))["read_your_writes"].word == word
 
 
-@pytest.mark.parametrize("runs", [90, pytest.param(2_000, marks=pytest.mark.long)])
-def test_the_live_check_agrees_with_the_offline_one_for_each_client(runs: int) -> None:
+def first_violation(changes: list[Change], client: str, code: str) -> list[int | None]:
+    """Return when the read ended that the offline check blames, if there is one."""
+    # The writes of other clients can explain a read. Without their reads, they violate nothing.
+    own = {one.id: one for one in from_changes(changes) if one.client == client or one.writes}
+    return [own[name].end_us for name in sessions(own.values())[code].witness[:1]]
+
+
+@pytest.mark.parametrize("seeds", [[*range(90), 502], pytest.param(range(2_000), marks=pytest.mark.long)], ids=len)
+def test_the_live_check_agrees_with_the_offline_one_for_each_client(seeds: Sequence[int]) -> None:
+    """Both get the same part of a run. With seed 502, a delete's late answer explains a read that was marked."""
     rules, words = [rule for rule in RULES if "session" in rule.needs], set()
-    for seed in range(runs):
+    for seed in seeds:
         run = Run(rules[seed % len(rules)], seed, without="session")
         assert not has_siblings(run.settings)
-        history, live = from_changes(run.changes), violations(run.changes)
-        ends = {operation.id: operation.end_us for operation in history}
-        for client in run.clients:
-            # The writes of other clients can explain a read. Without their reads, they violate nothing.
-            own = [one for one in history if one.client == client or one.writes]
-            for code in ("read_your_writes", "monotonic_reads"):
-                verdict = sessions(own)[code]
-                first = [ends[one.operation] for one in live if (one.client, one.guarantee) == (client, code)][:1]
-                assert first == [ends[name] for name in verdict.witness[:1]], (seed, client, code)
-                words.add((code, verdict.word))
+        watched = LiveSessions().watch(run.changes)
+        ends = {operation.id: operation.end_us for operation in from_changes(watched)}
+        for client, code in product(run.clients, ("read_your_writes", "monotonic_reads")):
+            first: list[int | None] = []
+            for index, change in enumerate(watched):
+                if change.id == f"{client}/{code}":
+                    mark = change.fields
+                    first = (first or [ends[mark.operation]]) if isinstance(mark, SessionState) else []
+                    assert first == first_violation(watched[:index], client, code), (seed, change)
+            assert first == first_violation(watched, client, code), (seed, client, code)
+            words.add((code, bool(first)))
     assert len(words) == 4
 
 
