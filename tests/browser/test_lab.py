@@ -282,6 +282,14 @@ def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) ->
 
 
 @pytest.mark.deploy
+def test_a_syntax_error_is_on_a_phones_screen(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}lab", PHONE, ready=has_editor)
+    type_code(page, "def broken(:")
+    press(page, "Break it")
+    expect(page.locator("#notices").get_by_text("Line 1")).to_be_in_viewport(ratio=0.99)
+
+
+@pytest.mark.deploy
 def test_a_shared_run_shows_on_a_phone_without_python(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/write-to-all", ready=has_editor)
     press(page, "Break it")

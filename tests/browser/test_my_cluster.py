@@ -28,3 +28,16 @@ def test_answers_and_mistakes_are_accessible(server: Server, open_page: Open, vi
     expect(page.locator("#keyspace-problem mark")).to_be_visible()
     check_accessible(page)
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
+
+
+def test_the_sandboxs_buttons_show_their_whole_levels_on_a_phone(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}my-cluster", PHONE, ready=answered)
+    page.click("#example")
+    for level in ("#write_level", "#read_level"):
+        page.select_option(level, "LOCAL_QUORUM")
+    page.click("[type=submit]")
+    expect(page.locator("#summary")).to_contain_text("Writes use LOCAL_QUORUM, and reads use LOCAL_QUORUM")
+    page.get_by_text("Open in sandbox").click()
+    levels = page.locator(".stage-actions small")
+    expect(levels.first).to_have_text("LOCAL_QUORUM")
+    assert levels.evaluate_all("all => all.every((one) => one.scrollWidth <= one.clientWidth)")

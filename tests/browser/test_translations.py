@@ -132,6 +132,20 @@ def test_the_browsers_language_is_offered_until_it_is_dismissed(browser: Browser
         expect(offer).to_be_hidden()
 
 
+def test_the_offer_of_a_language_covers_nothing(browser: Browser, server: Server) -> None:
+    with browser.new_context(locale="es-MX") as context:
+        page = context.new_page()
+        page.goto(f"{server.address}sandbox")
+        live(page)
+        for width in (1280, 1000, 375):
+            page.set_viewport_size({"width": width, "height": 800})
+            page.evaluate("new Promise(requestAnimationFrame)")
+            offer, places, main = (page.locator(one).bounding_box() for one in ("#language-offer", ".places", "main"))
+            assert offer and places and main
+            assert offer["y"] + offer["height"] <= main["y"]
+            assert offer["x"] >= places["x"] + places["width"] or offer["y"] >= places["y"] + places["height"]
+
+
 @pytest.mark.slow
 def test_a_room_is_the_same_in_another_language(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}es/sandbox")

@@ -8,7 +8,7 @@ await page.command({ type: "set_speed", speed: 0.1 });
 await page.expand("#measure");
 
 test("the curve can be read at any time after a write, and as a table", async () => {
-  await page.shows("#staleness-about", /^n = 5, r = 3, w = 3, latency profile UNIFORM.$/);
+  await page.shows("#staleness-about", /^n = 5, r = 3, w = 3, latency profile “uniform”.$/);
   await page.shows("#staleness-sum", "99.9% of reads are fresh");
   await page.shows("#staleness-reading", "after 0 ms: 100%");
   await page.fill("#staleness-at", "39");

@@ -129,6 +129,10 @@ def _acks(settings: ClusterState) -> list[int]:
     return [sum(block_for(settings.write_level, settings.n, settings.datacenters, one).values()) for one in places]
 
 
+def _spare_replicas(settings: ClusterState) -> int:
+    return min(spare(settings, settings.write_level), spare(settings, settings.read_level))
+
+
 def _survives(settings: ClusterState, places: Datacenters) -> Survives:
     """Return how many crashes the clients in all of these data centers survive."""
     # A client only asks the nodes of its own data center to coordinate.
@@ -166,7 +170,7 @@ class CassandraGuarantees(Guarantees):
         return shared(settings, settings.write_level, settings.read_level)
 
     def is_possible(self, settings: ClusterState) -> bool:
-        return min(spare(settings, settings.write_level), spare(settings, settings.read_level)) >= 0
+        return _spare_replicas(settings) >= 0
 
     def survives(self, settings: ClusterState) -> Survives:
         """Count crashes in the worst place, once they're detected. ANY counts as ONE, or its write may be nowhere."""
@@ -183,11 +187,16 @@ class CassandraGuarantees(Guarantees):
 
     def reason(self, name: Guarantee, settings: ClusterState) -> str:
         if name == "availability":
-            reason = self.survives(settings).reason
+            survived = self.survives(settings)
+            reason = survived.reason
             local = {_survives(settings, (one,)).reason for one in homes(settings)}
             if reason != "enough_left" and "enough_left" in local:
                 return "small_datacenter"
-            return "once_detected" if reason == "enough_left" and settings.detect_after_us else reason
+            if reason != "enough_left":
+                return reason
+            if settings.detect_after_us:
+                return "once_detected"
+            return "local_coordinator" if min(survived.reads, survived.writes) < _spare_replicas(settings) else reason
         if name == "monotonic_reads":
             return "asks_all" if _asks_all(settings) else "repairs"
         if self.lacks("no_lost_writes", settings):

@@ -43,12 +43,14 @@ export function drawControls({ picture, layout, actions }, handlers) {
       : nothing;
   };
   const placeWidth = layout.cards[0]?.width ?? 0;
+  // In a narrow button, LOCAL_ONE and LOCAL_QUORUM would be cut to the same letters.
+  const breakable = (/** @type {string} */ level) => level.split(/(?<=_)/).map((part) => html`<wbr>${part}`);
   /** @param {Action} action */
   const button = ({ name, label, shortLabel, value, level, isPrimary, isDisabled, run }) =>
     html`<button class=${isPrimary ? "button primary" : "button"} type="button" data-do=${name}
       aria-disabled=${isDisabled ? "true" : nothing} @click=${() => isDisabled || run()}>${
         placeWidth >= FULL_LABELS ? label : (shortLabel ?? label)
-      }${value ? html` <span class="next-value">${valueShape(picture.toValue(value, null).style)}${sampleText(value)}</span>` : nothing}${level ? html` <small>${level}</small>` : nothing}</button>`;
+      }${value ? html` <span class="next-value">${valueShape(picture.toValue(value, null).style)}${sampleText(value)}</span>` : nothing}${level ? html` <small>${breakable(level)}</small>` : nothing}</button>`;
   /** @param {Drawing["picture"]["clients"][number]} client */
   const card = ({ id, name, operation, staleRead }) => {
     const isBusy = operation?.outcome === "pending" && !picture.isRushing;

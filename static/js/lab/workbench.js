@@ -228,6 +228,8 @@ export class Workbench {
     this.problem = problem;
     this.draw();
     this.showTab("code");
+    // On a phone, it's below the task and the code.
+    byId("notices").scrollIntoView({ block: "nearest" });
   }
 
   #edited() {

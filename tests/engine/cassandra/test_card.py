@@ -74,6 +74,12 @@ def test_the_counts_are_those_of_the_worst_place() -> None:
     assert card_rows(cluster([5, 3], "LOCAL_QUORUM", "ONE", versions="vector"))["no_lost_writes"].count == 2
 
 
+def test_the_card_says_if_coordinators_run_out_before_replicas() -> None:
+    for nodes, expected in ((3, (2, "local_coordinator")), (4, (3, "local_coordinator")), (5, (4, "enough_left"))):
+        row = card_rows(cluster([3, 3, 3], "QUORUM", "QUORUM", [nodes] * 3))["availability"]
+        assert (row.count, row.reason) == expected
+
+
 def test_the_card_says_if_a_crash_only_stops_the_clients_of_a_small_data_center() -> None:
     assert card(cluster([3, 2], "LOCAL_QUORUM", "LOCAL_QUORUM"))["availability"] == "no: small_datacenter"
     assert card(cluster([2, 2], "LOCAL_QUORUM", "LOCAL_QUORUM"))["availability"] == "no: both_stop"

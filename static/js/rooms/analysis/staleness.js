@@ -11,7 +11,7 @@ import { chart, heatMap, percent, span } from "../../draw/charts.js";
 import { byId, isFolded, setText } from "../../lib/dom.js";
 import { protocolOf, readQuorumOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
-import { t } from "../../lib/words.js";
+import { t, textOr } from "../../lib/words.js";
 import { lines } from "../../model/history.js";
 
 /** Trials times replicas. That takes a server about a second, and a browser without one a few. */
@@ -207,7 +207,7 @@ export class Staleness {
 /** Describe the settings, and where the model differs from the cluster. @param {ClusterState} cluster */
 function describe(cluster) {
   const { n, r, w, latency, write_to, read_from } = cluster;
-  const about = t("staleness.about", { n, r, w, latency });
+  const about = t("staleness.about", { n, r, w, latency: textOr(`setting.latency.is_${latency}`, latency) });
   if (protocolOf(cluster).has_leader) return `${about} ${t("staleness.led")}`;
   return write_to === "all" && read_from === "all" ? about : `${about} ${t("staleness.not_all")}`;
 }
