@@ -132,18 +132,15 @@ def test_the_browsers_language_is_offered_until_it_is_dismissed(browser: Browser
         expect(offer).to_be_hidden()
 
 
-def test_the_offer_of_a_language_covers_nothing(browser: Browser, server: Server) -> None:
-    with browser.new_context(locale="es-MX") as context:
+@pytest.mark.parametrize("path", ["sandbox", "lab"])
+def test_a_page_fits_below_the_offer_of_a_language(browser: Browser, server: Server, path: str) -> None:
+    with browser.new_context(locale="es-MX", viewport={"width": 1100, "height": 800}) as context:
         page = context.new_page()
-        page.goto(f"{server.address}sandbox")
-        live(page)
-        for width in (1280, 1000, 375):
-            page.set_viewport_size({"width": width, "height": 800})
-            page.evaluate("new Promise(requestAnimationFrame)")
-            offer, places, main = (page.locator(one).bounding_box() for one in ("#language-offer", ".places", "main"))
-            assert offer and places and main
-            assert offer["y"] + offer["height"] <= main["y"]
-            assert offer["x"] >= places["x"] + places["width"] or offer["y"] >= places["y"] + places["height"]
+        page.goto(server.address + path)
+        expect(page.locator("#language-offer")).to_be_visible()
+        offer, main = (page.locator(one).bounding_box() for one in ("#language-offer", "main"))
+        assert offer and main
+        assert offer["y"] + offer["height"] <= main["y"] <= 800 - main["height"]
 
 
 @pytest.mark.slow

@@ -44,7 +44,8 @@ export function drawControls({ picture, layout, actions }, handlers) {
   };
   const placeWidth = layout.cards[0]?.width ?? 0;
   // In a narrow button, LOCAL_ONE and LOCAL_QUORUM would be cut to the same letters.
-  const breakable = (/** @type {string} */ level) => level.split(/(?<=_)/).map((part) => html`<wbr>${part}`);
+  const breakable = (/** @type {string} */ level) =>
+    level.split(/(?<=_)/).map((part, i) => (i ? html`<wbr>${part}` : part));
   /** @param {Action} action */
   const button = ({ name, label, shortLabel, value, level, isPrimary, isDisabled, run }) =>
     html`<button class=${isPrimary ? "button primary" : "button"} type="button" data-do=${name}

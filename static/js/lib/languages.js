@@ -29,11 +29,6 @@ export function startLanguages() {
   const { href, lang, dataset } = preferred;
   const link = Object.assign(document.createElement("a"), { href, lang, textContent: dataset.offer, onclick: choose });
   offer.prepend(link);
-  // A wide header has room for it. Otherwise, it gets its own row.
-  const wide = matchMedia("(min-width: 78rem)");
-  const place = () => document.querySelector(wide.matches ? ".bar > .places" : "header.bar")?.after(offer);
-  wide.addEventListener("change", place);
-  place();
   offer.hidden = false;
   offer.querySelector("button")?.addEventListener("click", () => {
     writeStored(CHOSEN, current.lang);
