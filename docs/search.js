@@ -3,7 +3,7 @@
 // the docs use. If no section has every word, it settles for some of them.
 {
   const FILLERS = new Set(
-    `a an and are be can could do does for from how i in is it me mean my of on or should the
+    `a an and are be can could do does for from how i in is it me mean my of on or per should the
     there this to vs was what when where which why will with you your`.split(/\s+/),
   );
 
@@ -41,7 +41,7 @@
     ["cli", "command"],
     ["downgrade rollback", "roll"],
     ["rewind", "rewind undo"],
-    ["safari iphone ipad", "ios"],
+    ["ios iphone ipad", "safari"],
     ["swap", "set"],
     ["election", "elect"],
     ["autograde", "gradebook"],
@@ -52,7 +52,7 @@
   ].map((row) => row.map((words) => words.split(" ")));
 
   // These only match as whole words. Otherwise, "quorum" would find every "Quorumscope", and "rest" every "restart".
-  const WHOLE = new Set(["quorum", "quorums", "rest", "cap", "https", "windows", "w", "r", "n"]);
+  const WHOLE = new Set(["quorum", "quorums", "rest", "cap", "exam", "https", "windows", "w", "r", "n"]);
 
   // A stem keeps at least four letters, because shorter ones match too many words.
   const stem = (word) =>
