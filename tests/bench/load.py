@@ -306,16 +306,21 @@ async def run(args: argparse.Namespace, folder: Path) -> None:
     spent, took_ms = await floor(record, everything, folder / "record.json")
     print(
         f"The same bytes by a bare WebSocket server: {spent.server:.0f} % of one core, late by {percentiles(took_ms)}."
-        f" The server takes {steps[-1].spent.server / spent.server:.1f} times that"
+        f" The server takes {multiple(steps[-1].spent.server, spent.server)}"
     )
     class_only = [sent for sent in record if sent.to == "class"]
     spent, took_ms = await floor(class_only, {"class": args.viewers}, folder / "record.json")
     added = steps[-1].spent.server - steps[0].spent.server
     print(
         f"Those of the class alone: {spent.server:.0f} %, late by {percentiles(took_ms)}."
-        f" What {args.viewers} viewers add to the server's {steps[0].spent.server:.0f} % is {added / spent.server:.1f}"
-        " times that"
+        f" What {args.viewers} viewers add to the server's {steps[0].spent.server:.0f} % is"
+        f" {multiple(added, spent.server)}"
     )
+
+
+def multiple(cpu: float, bare_cpu: float) -> str:
+    """Compare two shares of a core. The system counts CPU time in ticks, so a short measurement can have none."""
+    return f"{cpu / bare_cpu:.1f} times that" if bare_cpu else "an unknown multiple of that, so measure for longer"
 
 
 def main() -> None:
