@@ -23,7 +23,7 @@ def test_the_first_result_answers_a_question_in_the_readers_words(server: Server
     page.get_by_role("button", name="Search").click()
     for words, title in (
         ("What are tombstones?", "Tombstones: why"),
-        ("different exam per student", "Can students cheat, as in an exam?"),
+        ("different exam per student", "Can I use it for an exam?"),
         ("port already in use", "If the port is already in use"),
         ("iphone", "Which browsers work"),
         ("how do I submit homework", "Join a class, or hand in an assignment"),

@@ -30,7 +30,7 @@ def test_answers_and_mistakes_are_accessible(server: Server, open_page: Open, vi
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
 
 
-def test_the_sandboxs_buttons_show_their_whole_levels_on_a_phone(server: Server, open_page: Open) -> None:
+def test_buttons_show_the_whole_consistency_level_on_a_phone(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}my-cluster", PHONE, ready=answered)
     page.click("#example")
     for level in ("#write_level", "#read_level"):

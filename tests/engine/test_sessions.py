@@ -114,10 +114,12 @@ def test_a_lower_version_is_right_after_a_later_delete_or_write(history: str, wo
 
 
 def first_violation(changes: list[Change], client: str, code: str) -> list[int | None]:
-    """Return when the read ended that the offline check blames, if there is one."""
+    """Return the end time of the first read that fails the offline check, or an empty list."""
     # The writes of other clients can explain a read. Without their reads, they violate nothing.
     own = {one.id: one for one in from_changes(changes) if one.client == client or one.writes}
-    return [own[name].end_us for name in sessions(own.values())[code].witness[:1]]
+    verdict = sessions(own.values())[code]
+    assert verdict.word != "unknown"
+    return [own[name].end_us for name in verdict.witness[:1]]
 
 
 @pytest.mark.parametrize("seeds", [[*range(90), 502], pytest.param(range(2_000), marks=pytest.mark.long)], ids=len)

@@ -190,10 +190,8 @@ class CassandraGuarantees(Guarantees):
             survived = self.survives(settings)
             reason = survived.reason
             local = {_survives(settings, (one,)).reason for one in homes(settings)}
-            if reason != "enough_left" and "enough_left" in local:
-                return "small_datacenter"
             if reason != "enough_left":
-                return reason
+                return "small_datacenter" if "enough_left" in local else reason
             if settings.detect_after_us:
                 return "once_detected"
             return "local_coordinator" if min(survived.reads, survived.writes) < _spare_replicas(settings) else reason
