@@ -140,7 +140,8 @@ class Server:
             map(self.environment.get, ("DATABASE_URL", "REDIS_URL", "QUORUMSCOPE_OIDC_ISSUER", "QUORUMSCOPE_LTI"))
         )
         is_gevent = self.environment.get("QUORUMSCOPE_ASYNC") == "gevent"
-        if CAN_FORK and self.command == COMMAND and not needs_more and not is_gevent:
+        is_this_checkout = self.command == COMMAND and "PYTHONPATH" not in self._settings
+        if CAN_FORK and is_this_checkout and not needs_more and not is_gevent:
             return _preloaded().serve(self.environment)
         return subprocess.Popen(
             self.command,
