@@ -404,6 +404,11 @@ class LiveGoals:
                 change = self._present[kind, entity] = Change(at_us, kind, entity, state)
                 yield change
 
+    def goal(self, goal_id: str) -> GoalState | None:
+        """Return the latest state of a goal, or None if there is none."""
+        change = self._present.get(("goal", goal_id))
+        return change.fields if change and isinstance(change.fields, GoalState) else None
+
     def present(self) -> list[Change]:
         """Return the latest state of each goal and measure, or nothing before the first call of ``watch``."""
         return list(self._present.values())

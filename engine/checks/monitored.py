@@ -6,7 +6,7 @@ from engine.checks.goal_tracker import LiveGoals
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.sessions import LiveSessions
 from engine.checks.stale_reads import LiveStaleReads
-from engine.model.changes import Change
+from engine.model.changes import Change, GoalState
 from engine.model.units import Us
 from engine.simulation import Simulation
 
@@ -69,6 +69,11 @@ class MonitoredCluster:
         self._gather()
         changes, self._undrained = self._undrained, []
         return changes
+
+    def goal(self, goal_id: str) -> GoalState | None:
+        """Return the current state of a goal, or None if the scenario doesn't have it."""
+        self._gather()
+        return self._goals.goal(goal_id)
 
     def present(self) -> list[Change]:
         """Return the latest version of every existing entity."""

@@ -56,10 +56,13 @@ export interface Datacenter {
 
 /**
  * Whether the room's clock is running, and its speed in virtual seconds per second of wall-clock time.
+ *
+ * `stops_left` is how many more times the room will pause its own clock.
  */
 export interface Pace {
   readonly running: boolean;
   readonly speed: number;
+  readonly stops_left: number;
 }
 
 /**
@@ -1454,6 +1457,16 @@ export interface SetSpeedCommand {
 }
 
 /**
+ * Make the room pause its own clock, once for each list of goals, in order.
+ *
+ * It pauses when they are all met, before anything else happens. A `pause` from a viewer could arrive too late.
+ */
+export interface SetStopsCommand {
+  readonly type: "set_stops";
+  readonly stops: readonly readonly string[][];
+}
+
+/**
  * Compare the cluster with a second one that has other settings.
  *
  * The second cluster has the same scenario, randomness, and commands from the start. It keeps these settings, whatever
@@ -1875,6 +1888,7 @@ export type RoomCommand =
   PauseCommand |
   StepCommand |
   SetSpeedCommand |
+  SetStopsCommand |
   CompareCommand;
 
 export type ClassCommand =

@@ -100,22 +100,20 @@ test("time also stops if the learner has gone on to the next task a moment earli
   assert.equal(run.timeline.operationsBy(Infinity, 1)[0][1].outcome, "pending");
 });
 
-test("if time stopped too late, the question gets a cluster that doesn't show the answer", async () => {
+test("a saved room that wouldn't stop for the prediction is replaced", async () => {
   const page = await openAt("fuse", 2);
-  await act(page, { type: "crash", node: "n2" });
-  await act(page, read("B"));
-  await begin(page, "#lesson-next");
-  assert.equal(page.app.run.timeline.operationsBy(Infinity, 1)[0][1].outcome, "pending");
+  await page.command({ type: "set_stops", stops: [] });
+  await page.goto(`lessons/${SLUG}`);
+  await until(() => page.app.run.room && page.app.playhead.pace.stops_left === 1);
 });
 
-test("if time stops only after the predicted result, it still continues for the next task", async () => {
+test("if the learner has stepped to the predicted result, time still continues for the next task", async () => {
   const page = await openAt("once", 1, "two-writers");
   await page.command({ type: "run" });
   await page.press("#stage [data-client=A] [data-next-move]", "plum");
   await page.press("#stage [data-client=B] [data-next-move]:not([aria-disabled])", "pear");
   await until(() => isMet(page, "both") && !page.app.playhead.pace.running);
   await page.press("#lesson-next");
-  // That's where the room would be if the request to pause had taken long.
   await pass(page.app, 3);
   assert.ok(isMet(page, "both-ok"));
   await page.press("[data-step=guess] input[value=ok]");

@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { START, transition } from "../../static/js/lessons/coach.js";
 
-const USUAL = { room: "one", leads: true, isSpread: true, movesLeft: [] };
+const USUAL = { room: "one", leads: true, stopsLeft: 1, movesLeft: [] };
 const TASK = { id: "task", kind: "do" };
 const STOPPED = { id: "stopped", kind: "do", stopped: true };
+const RESULT = { id: "result", kind: "number", awaits: "result" };
 const PUZZLE = { id: "puzzle", kind: "puzzle" };
 const CHANGED = { type: "changed" };
 const NEXT = { type: "entered", isForward: true };
@@ -29,35 +30,29 @@ function start() {
   return coach;
 }
 
-test("time stops once the messages have spread out, also if the learner has pressed Next before", () => {
+test("time continues for a result, also if the learner has answered before the room stopped", () => {
   const { tell } = start();
-  assert.deepEqual(tell(CHANGED, { mustStop: true, isSpread: false }), []);
-  assert.deepEqual(tell(NEXT, { step: STOPPED }), []);
-  assert.deepEqual(tell(CHANGED, { step: STOPPED, isSpread: false }), []);
-  assert.deepEqual(tell(CHANGED, { step: STOPPED }), ["pause"]);
-  assert.deepEqual(tell(CHANGED, { step: STOPPED }), []);
+  assert.deepEqual(tell(CHANGED, { step: RESULT, isRunning: true }), []);
+  assert.deepEqual(tell(CHANGED, { step: RESULT }), [], "this pause is the learner's");
+  assert.deepEqual(tell(CHANGED, { step: RESULT, stopsLeft: 0 }), ["run"]);
+  assert.deepEqual(tell(CHANGED, { step: RESULT, stopsLeft: 0 }), []);
 });
 
-test("time continues for the next task if it stopped only after the predicted result", () => {
-  const { tell } = start();
-  assert.deepEqual(tell(CHANGED, { mustStop: true }), ["pause"]);
-  const step = { id: "result", kind: "do", awaits: "result" };
-  tell(NEXT, { step });
-  assert.deepEqual(tell(CHANGED, { step, room: "another" }), []);
-  assert.deepEqual(tell(CHANGED, { step, awaitsResult: false }), ["run"]);
+test("rereading an earlier result doesn't end a later stop", () => {
+  assert.deepEqual(start().tell(CHANGED, { step: RESULT, isAtStop: true }), []);
 });
 
-test("a lost request to pause is repeated, unless it was for an earlier step", () => {
+test("a lost request to continue is repeated, unless it was for an earlier step", () => {
   const { tell, answer, ids } = start();
-  const atStop = { mustStop: true };
-  tell(CHANGED, atStop);
-  answer(ids.pause, null);
-  assert.deepEqual(tell(CHANGED, atStop), ["pause"]);
-  const earlier = ids.pause;
-  tell(NEXT, { step: STOPPED });
-  assert.deepEqual(tell(CHANGED, { step: STOPPED, ...atStop }), ["pause"]);
+  tell(CHANGED, { step: RESULT });
+  answer(ids.run, null);
+  assert.deepEqual(tell(CHANGED, { step: RESULT }), ["run"]);
+  const earlier = ids.run;
+  const step = { ...RESULT, id: "next" };
+  tell(NEXT, { step });
+  assert.deepEqual(tell(CHANGED, { step }), ["run"]);
   answer(earlier, null);
-  assert.deepEqual(tell(CHANGED, { step: STOPPED, ...atStop }), []);
+  assert.deepEqual(tell(CHANGED, { step }), []);
 });
 
 test("after the learner has left a step, no answer to its requests has an effect", () => {

@@ -100,7 +100,7 @@ TABLE: dict[str, Rules] = {
     **_each("command.", "crash restart restart_all wipe freeze thaw slow skew promote gossip", _change, _try),
     **_each("command.", "partition link heal hold release drop duplicate deliver mishandle", _change, _try),
     **_each("command.", "repair compact skip_time add_client add_node remove_node workload configure", _change, _try),
-    **_each("command.", "run pause step set_speed compare", _pace, _try),
+    **_each("command.", "run pause step set_speed set_stops compare", _pace, _try),
     # The class
     **_for_teachers("class.", "rename_class replace_link set_door admit edit_member remove_members merge_members"),
     **_for_teachers("class.", "delete_chapter assign start_live end_live go_to_item share_view lower_hand"),

@@ -17,7 +17,7 @@ from engine.model.goals import Goal, Measure, Pattern, Scalar
 from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX, Count
 from engine.model.values import ClientId
-from webapp.rooms.commands import SPEED_DEFAULT, Speed
+from webapp.rooms.commands import SPEED_DEFAULT, Speed, Stop
 
 _S = TypeVar("_S")
 
@@ -347,6 +347,10 @@ class Experiment(_Part, frozen=True, kw_only=True):
     def is_stopped(self, place: int) -> bool:
         """Return True if an earlier step has stopped time, and it hasn't continued before this one."""
         return next((step.stops for step in reversed(self.steps[:place]) if step.script or step.lasts_ms), False)
+
+    def stops_from(self, place: int) -> tuple[Stop, ...]:
+        """Return the tasks of each step that stops time, from this one on."""
+        return tuple(tuple(task.id for task in step.tasks) for step in self.steps[place:] if step.stops and step.tasks)
 
     def hides_threshold(self, place: int) -> bool:
         """Return True if saying how an operation gets its outcome would give a prediction away in this step."""

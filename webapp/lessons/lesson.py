@@ -42,6 +42,7 @@ from webapp.lessons.experiment import (
 from webapp.lessons.outline import NUMBERS
 from webapp.lessons.prose import Prose
 from webapp.paths import TEMPLATES
+from webapp.rooms.commands import SetStops
 from webapp.rooms.replay import first_frame
 from webapp.rooms.run import WORK_MAX, Run
 from webapp.rooms.scenarios import RoomStart
@@ -55,9 +56,6 @@ PREPARED_US = 10 * MS
 # In wall-clock time: how long a page needs to notice something, and how long a learner waits for a result.
 REACTION_S = 0.1
 PATIENCE_S = 30
-
-# Time stops when a message has come this far. At their sender, messages would cover each other.
-SPREAD = 0.4
 
 # The limit for slugs in the ``lesson`` event and in the browser's storage.
 SLUG_MAX = 64
@@ -159,6 +157,8 @@ class _Player:
     def play(self, think_s: float | None) -> ScriptRun:
         """Take all steps, and return the results of the cluster and its comparison cluster. See ``Lesson.run_part``."""
         found = {cluster: [_results(cluster)] for cluster in self._run.clusters}
+        if think_s is not None:
+            self._run.apply("lesson", SetStops(self._experiment.stops_from(0)))
         for place, step in enumerate(self._experiment.steps):
             if think_s is None:
                 self._run_script(place, step)
@@ -170,7 +170,8 @@ class _Player:
         return structs.replace(run, comparison=others[0] if others else None)
 
     def _advance(self, at_us: Us) -> None:
-        for _ in self._run.advance(at_us, in_step=False):
+        slices = self._run.advance_to_stop(at_us) if self._run.stops else self._run.advance(at_us, in_step=False)
+        for _ in slices:
             if self._run.work > WORK_MAX:
                 raise Refused("too_long", max=WORK_MAX)
 
@@ -195,10 +196,11 @@ class _Player:
             for move in step.moves(task.id):
                 self._make(move, think_s, task.id)
             self._wait_until(lambda task=task: self._is_met(task.id))
-        self._wait(REACTION_S if step.stops else think_s)
         if step.stops:
-            self._wait_until(self._has_spread)
-        self._is_stopped |= step.stops
+            self._wait_until(lambda: self._run.is_at_stop)
+            self._run.apply("lesson", SetStops(self._run.stops[1:]))
+            self._is_stopped = True
+        self._wait(think_s)
         if step.lasts_ms and (proof := step.proof):
             self._is_stopped = False
             self._wait_until(lambda: self._is_met(proof))
@@ -237,10 +239,6 @@ class _Player:
         is_soon = next_us is not None and next_us < self._run.now_us + _virtual_us(self._experiment, PATIENCE_S)
         is_pending = any(operation.outcome == "pending" for operation in self._states(OperationState))
         return bool(self._states(WorkloadState)) or not (self._in_flight() or (is_pending and is_soon))
-
-    def _has_spread(self) -> bool:
-        now_us, flying = self._run.now_us, self._in_flight()
-        return not flying or any(now_us - one.sent_us >= SPREAD * (one.due_us - one.sent_us) for one in flying)
 
 
 def _results(cluster: MonitoredCluster) -> StepResults:
@@ -354,6 +352,7 @@ class Lesson:
             speed=part.speed,
             comparison=part.scenario.comparison,
             is_paused=part.is_stopped(place) and not show,
+            stops=part.stops_from(place),
         )
 
 

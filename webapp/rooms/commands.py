@@ -2,19 +2,24 @@
 
 from typing import Annotated, TypeAlias, get_args
 
-from msgspec import Meta, Struct, json
+from msgspec import Meta, Struct, json, structs
 
 from engine.model.commands import COMMANDS, Command, Configure
+from engine.model.goals import GOALS_MAX, GoalId
 
 SPEED_MIN = 0.0001
 SPEED_MAX = 1.0
 SPEED_DEFAULT = 0.001
+
+STOPS_MAX = 20
 
 RoomId: TypeAlias = Annotated[str, Meta(min_length=1, max_length=32, pattern=r"^[A-Za-z0-9_-]+\Z")]
 Speed: TypeAlias = Annotated[
     float,
     Meta(ge=SPEED_MIN, le=SPEED_MAX, description="Virtual seconds in a second of wall time: 0.001 shows 1 ms in 1 s."),
 ]
+# The goals that must all be met before the clock stops.
+Stop: TypeAlias = Annotated[tuple[GoalId, ...], Meta(max_length=GOALS_MAX)]
 
 
 class _PaceCommand(Struct, frozen=True, tag_field="type", forbid_unknown_fields=True):
@@ -39,23 +44,38 @@ class SetSpeed(_PaceCommand, frozen=True, tag="set_speed"):
     speed: Speed
 
 
-PaceCommand: TypeAlias = RunClock | Pause | Step | SetSpeed
+class SetStops(_PaceCommand, frozen=True, tag="set_stops"):
+    """Make the room pause its own clock, once for each list of goals, in order.
+
+    It pauses when they are all met, before anything else happens. A `pause` from a viewer could arrive too late.
+    """
+
+    stops: Annotated[tuple[Stop, ...], Meta(max_length=STOPS_MAX)]
+
+
+PaceCommand: TypeAlias = RunClock | Pause | Step | SetSpeed | SetStops
 
 
 class Pace(Struct, frozen=True):
-    """Whether the room's clock is running, and its speed in virtual seconds per second of wall-clock time."""
+    """Whether the room's clock is running, and its speed in virtual seconds per second of wall-clock time.
+
+    `stops_left` is how many more times the room will pause its own clock.
+    """
 
     running: bool = True
     speed: Speed = SPEED_DEFAULT
+    stops_left: int = 0
 
     def after(self, command: PaceCommand) -> "Pace":
         match command:
             case RunClock():
-                return Pace(True, self.speed)
+                return structs.replace(self, running=True)
             case Pause() | Step():
-                return Pace(False, self.speed)
+                return structs.replace(self, running=False)
             case SetSpeed():
-                return Pace(self.running, command.speed)
+                return structs.replace(self, speed=command.speed)
+            case SetStops():
+                return structs.replace(self, stops_left=len(command.stops))
 
 
 class Compare(Struct, frozen=True, tag_field="type", tag="compare", forbid_unknown_fields=True, omit_defaults=True):

@@ -43,6 +43,9 @@ CHANGES_PER_TENANT = 2 * CHANGES_PER_TICK
 # If the process is short of memory, no tenant gets more than this many bytes.
 BYTES_PER_TENANT = 50_000_000
 
+# If a room's pause at a stop couldn't be stored, try again after this long.
+RETRY_PAUSE_S = 1.0
+
 _log = logging.getLogger(__name__)
 
 
@@ -346,6 +349,7 @@ class Rooms:
                 if run not in (None, room.run):
                     raise Refused("moved")
                 try:
+                    room.pause_at_stop(self.clock())
                     return room.submit(actor, command, self.clock(), comparison)
                 except SeqTaken:
                     room.is_outdated = True
@@ -427,9 +431,13 @@ class RoomTicker:
                     is_done = cost is None or spent >= MOMENT_MAX
                     if is_done and is_late:
                         room.anchor(wall_s)
+                    is_stuck = cost is None and not _pause_at_stop(room, wall_s)
                     if is_done or spent - published >= CHANGES_PER_FRAME:
                         published = spent
                         self._rooms.publish_changes(room)
+                    if is_stuck:
+                        room.idle_until_s = wall_s + RETRY_PAUSE_S
+                        return spent
                     if is_done:
                         room.skip()
                         return spent
@@ -439,3 +447,12 @@ class RoomTicker:
                     self._rooms.owned.unload([room.row.id])
                     return spent
             self._rooms.yield_now()
+
+
+def _pause_at_stop(room: Room, wall_s: float) -> bool:
+    """Pause a room if it has reached a stop. Return False if that couldn't be stored."""
+    try:
+        room.pause_at_stop(wall_s)
+    except (Refused, SeqTaken, StoreFailed):
+        return False
+    return True

@@ -12,7 +12,7 @@ from engine.checks.monitored import SLICE
 from engine.model.changes import Change
 from engine.model.outcomes import Refused
 from engine.model.units import SECOND, Us
-from webapp.rooms.commands import Pace, PaceCommand, RoomCommand
+from webapp.rooms.commands import Pace, PaceCommand, Pause, RoomCommand, SetStops
 from webapp.rooms.frames import Accepted, Frame
 from webapp.rooms.ownership import Loaded
 from webapp.rooms.replay import CommonPrefix
@@ -133,7 +133,20 @@ class Room(Loaded):
             self.anchor(wall_s)
         return Accepted(entry.seq, entry.at_us)
 
+    def pause_at_stop(self, wall_s: float) -> None:
+        """Pause the clock if it has reached a stop. Raises like ``submit``, and then the clock waits there anyway."""
+        if self.run.is_at_stop:
+            # In this order, a crash in between repeats the stop instead of losing it.
+            self.submit("lesson", Pause(), wall_s)
+            self.submit("lesson", SetStops(self.run.stops[1:]), wall_s)
+
     # Time
+
+    @property
+    def _next_us(self) -> Us | None:
+        """The time of the next stop or event."""
+        stop_us = self.run.stop_us
+        return self.run.next_event_us if stop_us is None else stop_us
 
     def anchor(self, wall_s: float) -> None:
         """Make ``due_us`` count from the current virtual time at ``wall_s``. The room won't catch up on lost time."""
@@ -149,14 +162,14 @@ class Room(Loaded):
 
     def _rests_at_us(self) -> Us | None:
         """Return where the clock will rest, or None if it's paused or something is scheduled."""
-        if not self.run.pace.running or self.run.next_event_us is not None:
+        if not self.run.pace.running or self._next_us is not None:
             return None
         return max(self.now_us, self._active_us + int(REST_AFTER_S * self.run.pace.speed * SECOND))
 
     def advance(self, until_us: Us) -> int | None:
-        """Advance toward a time for a millisecond or two. Return the cost, or None if the room got there."""
+        """Advance toward a time for a millisecond or two. Return the cost, or None if it can't go further."""
         spent = 0
-        for cost in self.run.advance(until_us):
+        for cost in self.run.advance_to_stop(until_us):
             spent += cost
             if spent >= SLICE:
                 return spent
@@ -164,7 +177,7 @@ class Room(Loaded):
 
     def skip(self) -> None:
         """Skip the room until the next event is due. All changes must have been published."""
-        next_us = self.run.next_event_us
+        next_us = self._next_us
         if self.waiting or (next_us is not None and next_us <= self.now_us):
             self.idle_until_s = 0.0
         elif next_us is None or not self.viewers or not self.run.pace.running:
@@ -174,7 +187,7 @@ class Room(Loaded):
 
     def sync_clock(self, wall_s: float) -> None:
         """Advance the clock of a skipped room, but stop before the next event."""
-        next_us = self.run.next_event_us
+        next_us = self._next_us
         until_us = self.due_us(wall_s) if next_us is None else min(self.due_us(wall_s), next_us - 1)
         if until_us > self.now_us:
             self.advance(until_us)
@@ -208,7 +221,7 @@ class Room(Loaded):
 
     def _status(self) -> tuple[Us | None, int, Pace]:
         """Return the parts of a frame that aren't changes."""
-        return self.run.next_event_us, self.run.seq, self.run.pace
+        return self._next_us, self.run.seq, self.run.pace
 
     def _next(self, changes: list[Change], comparison: list[Change] | None) -> Frame:
         self._number += 1

@@ -1,6 +1,7 @@
 """The result of a log: a cluster, its comparison cluster, if any, and the pace. It needs no store and no real clock."""
 
 import logging
+import math
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from typing import TypeVar
@@ -24,7 +25,9 @@ from webapp.rooms.commands import (
     Pause,
     RoomCommand,
     RunClock,
+    SetStops,
     Step,
+    Stop,
 )
 from webapp.rooms.scenarios import scenario_of, with_settings
 from webapp.server.jobs.plugins import SOURCES, where
@@ -41,6 +44,9 @@ WORK_MAX = 300_000
 
 # How often a new comparison cluster catches up while the room continues, before its command waits for the rest.
 CATCH_UPS = 3
+
+# At a stop, the clock runs on until a message has come this far. At their sender, messages would cover each other.
+SPREAD = 0.4
 
 T = TypeVar("T")
 
@@ -160,6 +166,7 @@ class Run:
     """The clusters and the pace of a room.
 
     ``comparison`` is the comparison cluster. ``work`` is the cost of all clusters so far (see MonitoredCluster).
+    ``stops`` are those that the clock still has to make (see SetStops).
     """
 
     def __init__(self, room: RoomRow, settings: Configure | None = None) -> None:
@@ -173,6 +180,7 @@ class Run:
         self.comparison: Comparison | None = None
         # At the usual speed, a message would take most of a minute to cross an ocean.
         self.pace = Pace(speed=SPEED_DEFAULT * min(10, max(1, (scenario.settings.far_us or 0) / (7 * MS))))
+        self.stops: tuple[Stop, ...] = ()
         self.work = 0
         self._past: list[tuple[Us, RoomCommand, Route | None]] = []
         self._postponed: Comparison | None = None
@@ -279,6 +287,51 @@ class Run:
             self.work += cost
             yield cost
 
+    # Stops
+
+    @property
+    def stop_us(self) -> Us | None:
+        """Where the running clock must stop, or None if that isn't before the next event."""
+        if not self.stops or not self.pace.running or not all(map(self._is_met, self.stops[0])):
+            return None
+        next_us = self.next_event_us
+        if next_us is None:
+            return self.now_us
+        if next_us <= self.now_us:
+            return None  # The moment isn't over yet.
+        states = () if self._has_workload else (change.fields for change in self.first.simulation.snapshot())
+        flying = (state for state in states if isinstance(state, MessageState) and state.fate == "in_flight")
+        spread_us = min(map(_spread_us, flying), default=self.now_us)
+        return max(self.now_us, min(spread_us, next_us - 1))
+
+    @property
+    def is_at_stop(self) -> bool:
+        return self.stop_us == self.now_us
+
+    @property
+    def _has_workload(self) -> bool:
+        return self.first.simulation.get("workload", "workload") is not None
+
+    def _is_met(self, goal_id: str) -> bool:
+        goal = self.first.goal(goal_id)
+        if goal is None or goal.done_us is None:
+            return False
+        # Wait while the comparison cluster is counting a workload's operations, or its numbers would be cut short.
+        compared = self.comparison.goal(goal_id) if self.comparison and self._has_workload else None
+        return compared is None or compared.done_us is not None or compared.count == 0
+
+    def advance_to_stop(self, until_us: Us) -> Iterator[int]:
+        """Advance like ``advance``, but not beyond the next stop."""
+        # Any moment may meet a goal, so go through them one by one.
+        while self.stops:
+            if (stop_us := self.stop_us) is not None:
+                until_us = min(until_us, stop_us)
+            next_us = self.next_event_us
+            if next_us is None or next_us > until_us:
+                break
+            yield from self.advance(next_us)
+        yield from self.advance(until_us)
+
     # Commands from a log
 
     def play(self, entry: Entry, *, present_only: bool = False) -> Iterator[int]:
@@ -325,13 +378,20 @@ class Run:
                 raise Refused("already_running")
             case Pause() if not self.pace.running:
                 raise Refused("already_paused")
+            case SetStops(stops) if not self._are_distinct_goals([goal for stop in stops for goal in stop]):
+                raise Refused("invalid", "stops", reason="Expected goals of the scenario, each at most once")
             case Compare(None) if self.comparison is None and self._postponed is None:
                 raise Refused("nothing_compared")
+
+    def _are_distinct_goals(self, goal_ids: list[str]) -> bool:
+        return len({goal.id for goal in self.scenario.goals}.intersection(goal_ids)) == len(goal_ids)
 
     def _execute(self, at_us: Us, command: RoomCommand, comparison: Comparison | None) -> None:
         message_route = route(self.first.simulation, command)
         if isinstance(command, PaceCommand):
             self.pace = self.pace.after(command)
+            if isinstance(command, SetStops):
+                self.stops = command.stops
         elif isinstance(command, Compare):
             self.comparison = comparison
         else:
@@ -339,6 +399,10 @@ class Run:
             if self.comparison is not None:
                 self.comparison.follow(command, message_route)
         self._past.append((at_us, command, message_route))
+
+
+def _spread_us(message: MessageState) -> Us:
+    return message.sent_us + math.ceil(SPREAD * (message.due_us - message.sent_us))
 
 
 def comparison_for(run: Run, command: RoomCommand, yield_control: Callable[[], None]) -> Comparison | None:

@@ -12,7 +12,7 @@ from engine.model.goals import problems
 from engine.model.outcomes import Refused, invalid
 from engine.model.settings import named
 from engine.model.units import Us
-from webapp.rooms.commands import SPEED_DEFAULT, Compare, Pause, RoomCommand, SetSpeed, Speed
+from webapp.rooms.commands import SPEED_DEFAULT, Compare, Pause, RoomCommand, SetSpeed, SetStops, Speed, Stop
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 # Limits for scenarios in JSON, because they may come from unknown users. The first one is in bytes.
@@ -113,7 +113,7 @@ class RoomStart(Struct, frozen=True, kw_only=True):
     """How a room starts.
 
     Everything that the scenario's script does up to ``clock_us`` has already happened. ``comparison`` has the
-    settings of a comparison cluster. If the room ``is_paused``, its clock waits.
+    settings of a comparison cluster. If the room ``is_paused``, its clock waits. For ``stops``, see SetStops.
     """
 
     scenario: Scenario
@@ -122,12 +122,15 @@ class RoomStart(Struct, frozen=True, kw_only=True):
     speed: Speed = SPEED_DEFAULT
     comparison: Configure | None = None
     is_paused: bool = False
+    stops: tuple[Stop, ...] = ()
 
     def log(self) -> tuple[RoomRow, list[Entry]]:
         """Return the beginning of the room's log. The row's ID means nothing. Raises Refused like ``text_of``."""
         commands: list[RoomCommand] = [SetSpeed(self.speed)] if self.speed != SPEED_DEFAULT else []
         if self.comparison is not None:
             commands.append(Compare(self.comparison))
+        if self.stops:
+            commands.append(SetStops(self.stops))
         if self.is_paused:
             commands.append(Pause())
         entries = [Entry(seq, 0, "lesson", msgspec.json.encode(one).decode()) for seq, one in enumerate(commands, 1)]

@@ -73,7 +73,7 @@ export class Player {
     this.embedded = embedded;
     run.timeline = embedded.timeline;
     run.comparison = embedded.comparison;
-    const pace = { running: false, speed: this.options.speed };
+    const pace = { running: false, speed: this.options.speed, stops_left: 0 };
     playhead.receive({
       room: "",
       epoch: "",

@@ -1,6 +1,7 @@
 /**
- * The rules that keep a learner's cluster and the lesson's text together: when to stop time, and when a step needs a
- * new room, so that its text is still true. Pure: coach_view.js reports the events and carries out the commands.
+ * The rules that keep a learner's cluster and the lesson's text together: when time continues after the room has
+ * stopped it, and when a step needs a new room, so that its text is still true. Pure: coach_view.js reports the events
+ * and carries out the commands.
  *
  * Each request has a new ID, and its answer only reaches the part of the state that holds this ID. A new step or room
  * replaces those parts, so a late answer has no effect.
@@ -18,7 +19,6 @@
  *
  * @typedef {object} State
  * @property {Phase} phase
- * @property {{ name: "running" | "stopping" | "stopped", room: string }} clock what the page has done to a room's time
  * @property {{ id: number, what: string } | null} paced this step's last request to stop or continue time
  * @property {Sent[]} sent the learner's commands in this step and room
  * @property {boolean} hasStrayed whether the room has had a command that the lesson didn't ask for
@@ -42,7 +42,6 @@ import { isOperation } from "../model/operations.js";
 /** @type {State} */
 export const START = {
   phase: { name: "unchecked" },
-  clock: { name: "running", room: "" },
   paced: null,
   sent: [],
   hasStrayed: false,
@@ -67,7 +66,7 @@ export function transition(state, event) {
   return next;
 }
 
-/** Check the room, and stop or continue its time. @param {Result} next @param {Facts} facts */
+/** Check the room, and continue its time. @param {Result} next @param {Facts} facts */
 function watch(next, facts) {
   const { state, commands } = next;
   const { step, room, leads } = facts;
@@ -75,7 +74,7 @@ function watch(next, facts) {
   if (state.phase.name === "unchecked" && leads && facts.isLessonRoom) {
     state.phase = { name: "acting" };
     // A saved room may be from before the lesson was edited, or from a tab at an earlier step.
-    if (facts.isSkipped || facts.lacksGoals) return begin(next);
+    if (facts.isSkipped || facts.lacksGoals || facts.lacksStops) return begin(next);
   }
   // In a class, a puzzle continues after a reload and on another device, so get its actions from the room's log.
   if (step.kind === "puzzle" && facts.isInClass && leads && state.counted !== room) {
@@ -83,21 +82,19 @@ function watch(next, facts) {
     state.phase = { name: "counting", id: ++state.lastId, before: activityOf(state) };
     commands.push({ type: "count", id: state.lastId });
   }
-  const clock = state.clock.room === room ? state.clock.name : "running";
-  if (facts.mustStop) {
-    if (facts.isSpread) pace(next, facts, "pause");
-    else if (leads) state.clock = { name: "stopping", room };
-  } else if (facts.awaitsResult) {
-    // If time has stopped too late, the result may never come.
-    if (facts.isOver && leads) begin(next);
-    else pace(next, facts, "run");
-  } else if (step.stopped) {
-    // The learner has pressed Next just before time stopped.
-    if (facts.isSpread && clock === "stopping") pace(next, facts, "pause");
-  } else if (clock !== "running" && activityOf(state) !== "holding") {
-    // Time has stopped so late that the result had already come.
-    pace(next, facts, "run");
-  }
+  // If the learner has run the clock past a stop, the result may never come.
+  if (facts.awaitsResult && facts.isOver && leads) begin(next);
+  else resume(next, facts);
+}
+
+/** After a stop, continue time for a prediction's result, or for a move. @param {Result} next @param {Facts} facts */
+function resume(next, facts) {
+  const { state } = next;
+  const hasMoved = facts.step.stopped && state.sent.some(({ id }) => id === null);
+  if (!(facts.step.awaits || hasMoved) || facts.isAtStop || activityOf(state) === "holding") return;
+  // A needless request could arrive after the next stop, and end it.
+  if (facts.isRunning) state.paced = { id: ++state.lastId, what: nameOf(facts, "run") };
+  else pace(next, facts, "run");
 }
 
 /** @param {Result} next @param {Facts} facts @param {Event & { type: "entered" }} event */
@@ -106,7 +103,7 @@ function enter(next, facts, { isForward, isFromPuzzle }) {
   dropSent(next);
   const isBeginning = state.phase.name === "beginning";
   const isPuzzle = isFromPuzzle || facts.step.kind === "puzzle";
-  const isOff = isForward && (facts.isSkipped || facts.isGivenAway || state.hasStrayed);
+  const isOff = isForward && (facts.isSkipped || state.hasStrayed);
   state.phase = { name: isBeginning || activityOf(state) === "unchecked" ? "unchecked" : "acting" };
   state.paced = null;
   state.counted = "";
@@ -159,7 +156,7 @@ function receive(next, facts, { id, answer }) {
   } else if (entry) {
     state.sent = sent.map((one) => (one === entry ? { ...one, id: null } : one));
     if (!entry.isAsked) stray(next);
-    if (entry === sent[0] && facts.step.stopped && !facts.isAtStop) pace(next, facts, "run");
+    resume(next, facts);
     if (entry.command.node) commands.push({ type: "close_card", node: entry.command.node });
   }
 }
@@ -177,14 +174,16 @@ function begin({ state, commands }, show = false, isNeeded = true) {
   commands.push({ type: "begin", id: state.lastId, show, isNeeded });
 }
 
+/** Name a request about time. After another stop, it's a new one. @param {Facts} facts @param {"run" | "pause"} type */
+const nameOf = ({ room, step, stopsLeft }, type) => `${room} ${step.id} ${stopsLeft} ${type}`;
+
 /**
  * Stop or continue time, but only once in a row: after that, the learner decides.
  * @param {Result} next @param {Facts} facts @param {"run" | "pause"} type
  */
-function pace({ state, commands }, { room, step, leads }, type) {
-  if (!leads) return;
-  state.clock = { name: type === "pause" ? "stopped" : "running", room };
-  const what = `${room} ${step.id} ${type}`;
+function pace({ state, commands }, facts, type) {
+  if (!facts.leads) return;
+  const what = nameOf(facts, type);
   if (what === state.paced?.what) return;
   state.paced = { id: ++state.lastId, what };
   commands.push({ type, id: state.lastId });

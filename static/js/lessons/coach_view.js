@@ -101,14 +101,14 @@ export class CoachView {
   move() {
     const { app, course, turns } = this;
     const { timeline, comparison, room } = app.run;
-    const { running } = app.playhead.pace;
+    const { running, stops_left } = app.playhead.pace;
     turns.move();
-    const ofRun = [timeline, timeline.size, comparison?.size, running, turns.isOver, turns.isSpread];
+    const ofRun = [timeline, timeline.size, comparison?.size, running, stops_left, turns.isOver];
     const now = [...ofRun, course.place, app.classroom?.classView?.mode, app.joined];
     const isSame = now.every((one, i) => one === this.seen[i]);
     if (isSame || this.state.phase.name === "beginning" || room !== app.joined?.room) return;
     this.seen = now;
-    const isHeld = activityOf(this.state) === "holding" || course.step.stopped || this.facts.mustStop;
+    const isHeld = activityOf(this.state) === "holding" || course.step.stopped || this.facts.isAtStop;
     course.holdsTime = !running && (course.holdsTime || isHeld);
     void this.dispatch({ type: "changed" });
   }

@@ -20,7 +20,7 @@ export const isMet = (timeline, goal) => !!goal && timeline.at("goal", goal, Inf
 /** @param {{ app: App, course: Course, turns: Turns, leads: () => boolean }} page @param {Sent[]} sent */
 export function factsOf({ app, course, turns, leads }, sent) {
   const { step, steps, place } = course;
-  const { room, timeline, comparison } = app.run;
+  const { room, timeline } = app.run;
   const isOpen = (/** @type {string | null} */ goal) => !isMet(timeline, goal);
   // These steps have the same cluster. A puzzle has its own.
   const story = steps.filter(({ kind }) => (kind === "puzzle") === (step.kind === "puzzle"));
@@ -40,7 +40,7 @@ export function factsOf({ app, course, turns, leads }, sent) {
   const isActive = hasWorkload || timeline.inFlight(timeline.momentBefore(Infinity) ?? 0).length > 0;
   const operation = timeline.operationsBy(Infinity, 1)[0]?.[1];
   const isPending = operation?.outcome === "pending" && operation.client === last?.client && movesLeft.length === 0;
-  const compared = comparison?.at("goal", step.tasks.at(-1) ?? "", Infinity);
+  const { running, stops_left } = app.playhead.pace;
   const nearMisses = step.near.flatMap(({ id, at_least, until }) => {
     const latest = timeline.versions("measure", id).at(-1);
     return task && latest && latest.fields?.count >= at_least && isOpen(until) ? [{ id, at_us: latest.at_us }] : [];
@@ -54,21 +54,19 @@ export function factsOf({ app, course, turns, leads }, sent) {
     isActive,
     leads: leads(),
     isOver: turns.isOver,
-    isSpread: turns.isSpread,
+    isRunning: running,
+    stopsLeft: stops_left,
     isInClass: app.classroom !== null,
     isLessonRoom: app.joined?.scenario === `lesson-${course.slug}`,
     lacksGoals: goals.some((goal) => !timeline.at("goal", goal, Infinity)),
+    lacksStops: stops_left < story.filter(({ stops, tasks }) => stops && tasks.some(isOpen)).length,
     awaitsResult: step.awaits !== null && isOpen(step.awaits),
     /** Whether what the learner did for the task is still in progress. */
     isBusy: last !== undefined && (isPending || isActive),
     /** Whether the run lacks something from an earlier step. */
     isSkipped: story.slice(0, story.indexOf(step)).some((one) => [...goalsOf(one), ...one.proofs].some(isOpen)),
-    /** Whether the run shows the answer to an open prediction. On a slow connection, time may stop too late. */
-    isGivenAway: isMet(timeline, steps[place + 1]?.awaits) && !course.isLocked(place),
     /** Whether the run is at the end of a step that stops time. The learner may be rereading another one. */
     isAtStop,
-    /** Not while the comparison cluster is still working on the step: that would cut its numbers short. */
-    mustStop: isAtStop && !(hasWorkload && compared?.done_us === null && compared.count > 0),
     /** The latest typical mistake that still matters. */
     nearMiss: nearMisses.sort((a, b) => b.at_us - a.at_us)[0]?.id,
   };

@@ -9,8 +9,6 @@
  */
 /** How long to wait for an operation without any messages in flight, in seconds of wall-clock time. */
 const PATIENCE_S = 30;
-/** How far a message has come when time stops. At their sender, messages would cover each other. */
-const SPREAD = 0.4;
 
 export class Turns {
   /** @param {App} app @param {() => void} onChange */
@@ -45,14 +43,6 @@ export class Turns {
   get isOver() {
     // On a slow connection, a frame can be overdue for another reason.
     return this.app.playhead.isResting && this.isSettled;
-  }
-
-  /** Whether the latest messages are far enough from their sender to stop time. */
-  get isSpread() {
-    const { timeline } = this.app.run;
-    const at_us = this.app.playhead.present();
-    const flying = timeline.at("workload", "workload", Infinity) ? [] : timeline.inFlight(timeline.until_us);
-    return !flying.length || flying.some(([, { sent_us, due_us }]) => at_us - sent_us >= SPREAD * (due_us - sent_us));
   }
 
   /**

@@ -26,7 +26,7 @@ export class Playhead {
   constructor(clock = () => performance.now()) {
     this.clock = clock;
     /** The speed of the room. @type {Pace} */
-    this.pace = { running: false, speed: 1 };
+    this.pace = { running: false, speed: 1, stops_left: 0 };
     this.anchor = { wall_ms: 0, at_us: 0 };
     this.limit_us = 0;
     this.shown_us = 0;

@@ -211,7 +211,7 @@ def test_nothing_changes_the_cluster_before_the_answer(hall: Hall, mode: Mode) -
     hall.place(anna)
     hall.teach(READ)
     actions = [action for action in TABLE if action.startswith("command.") or action == "fork"]
-    for possible in (set(), {"run", "pause", "step", "set_speed", "compare"}):
+    for possible in (set(), {"run", "pause", "step", "set_speed", "set_stops", "compare"}):
         allowed, seq = set(), hall.run.seq
         for access, action in ((access, action) for access in (hall.teacher, anna, hall.viewer) for action in actions):
             with suppress(Refused):

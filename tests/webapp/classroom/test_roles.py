@@ -51,6 +51,7 @@ ROOM_ASKS: dict[str, dict[str, Any]] = {
     "pause": {},
     "step": {},
     "set_speed": {"speed": 0.001},
+    "set_stops": {"stops": []},
 }
 
 INSIDE: dict[str, dict[str, Any]] = {

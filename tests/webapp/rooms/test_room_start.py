@@ -122,7 +122,7 @@ def test_a_step_starts_with_all_earlier_steps_done(learner: Client) -> None:
     later = start(learner, "change")
     assert later["room"] != first["room"]
     assert later["now_us"] == 5_400
-    assert later["pace"] == {"running": True, "speed": SPEED_DEFAULT}
+    assert later["pace"] == {"running": True, "speed": SPEED_DEFAULT, "stops_left": 0}
     assert values_of(later) == {"down": 400, "written": 3_400, "two-down": None, "failed": None, "acks": 2, "early": 0}
     joined = learner.ask("resync", {})
     assert joined["title"] == "A majority is enough"

@@ -66,7 +66,7 @@ def test_the_history_of_a_room_leads_to_its_current_state(server: Server, client
     row, entries = log_of(server, room)
     assert changes_of(lines) == as_sent(row, entries)
     assert last["digest"] == replay.replay(row, entries).digest() == viewer.ask("digest", {})["digest"]
-    assert last["pace"] == {"running": False, "speed": 1}
+    assert last["pace"] == {"running": False, "speed": 1, "stops_left": 0}
     assert last["at_us"] == row.clock_us
     world: dict[tuple[str, str], Any] = {}
     for change in changes_of(lines):

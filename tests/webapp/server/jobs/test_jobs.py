@@ -51,7 +51,7 @@ def test_a_history_ends_with_the_digest_of_the_run(pool: Pool) -> None:
         "done": True,
         "digest": replay.replay(ROW, ENTRIES).digest(),
         "at_us": 900_000,
-        "pace": {"running": True, "speed": 0.001},
+        "pace": {"running": True, "speed": 0.001, "stops_left": 0},
         "scenario": "sleeping-node",
         "title": SCENARIOS["sleeping-node"].title,
         "seed": 7,

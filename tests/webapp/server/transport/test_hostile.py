@@ -144,6 +144,7 @@ VALID: dict[str, dict[str, Any]] = {
     "pause": {},
     "step": {},
     "set_speed": {"speed": 0.5},
+    "set_stops": {"stops": []},
 }
 NO_NAMES = ['""', '"   "', f'"{"a" * 41}"', "0", "[]", "{}", "true"]
 NO_NUMBERS = [

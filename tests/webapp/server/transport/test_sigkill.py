@@ -165,7 +165,7 @@ def test_the_state_of_a_paused_room_survives(server: Server) -> None:
     server.start()
     with Client(server) as client:
         after = client.join(room)
-        assert after["pace"] == before["pace"] == {"running": False, "speed": 0.01}
+        assert after["pace"] == before["pace"] == {"running": False, "speed": 0.01, "stops_left": 0}
         assert after["changes"] == before["changes"]
         assert (after["now_us"], after["quiet_until_us"]) == (before["now_us"], before["quiet_until_us"])
         assert after["epoch"] != before["epoch"]

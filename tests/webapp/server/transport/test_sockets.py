@@ -48,7 +48,7 @@ def test_a_new_room_shows_five_nodes(client: Make) -> None:
     whole = viewer.frames[0]
     assert whole["is_keyframe"]
     assert whole["now_us"] == 0
-    assert whole["pace"] == {"running": True, "speed": 0.001}
+    assert whole["pace"] == {"running": True, "speed": 0.001, "stops_left": 0}
     nodes = [change for change in whole["changes"] if change["kind"] == "node"]
     assert [node["id"] for node in nodes] == ["n1", "n2", "n3", "n4", "n5"]
     assert all(node["fields"]["status"] == "up" for node in nodes)
@@ -257,7 +257,7 @@ def test_pause_step_run_and_speed(client: Make) -> None:
     assert answer["at_us"] == whole["quiet_until_us"], "a step goes to the next moment"
     assert viewer.resync()["now_us"] == answer["at_us"]
     viewer.do("set_speed", speed=0.5)
-    assert viewer.resync()["pace"] == {"running": False, "speed": 0.5}
+    assert viewer.resync()["pace"] == {"running": False, "speed": 0.5, "stops_left": 0}
     viewer.do("run")
     _wait_for_ok(viewer)
     began, from_us = time.monotonic(), viewer.resync()["now_us"]
