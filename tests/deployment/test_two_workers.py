@@ -6,7 +6,9 @@ import pytest
 from playwright.sync_api import Browser
 
 from tests.deployment.faults import Drill
+from tests.support.assignments import ATTACK, BEST_ATTACK, CHAPTER, ITEMS, now_ms
 from tests.support.browser.pages import live
+from tests.support.classroom import chapter_of
 from tests.support.deployment.line import Line, new_room
 from tests.support.deployment.site import TwoWorkers
 from webapp.store.sql_store import SqlOwnership
@@ -98,3 +100,28 @@ def test_whatever_fails_nothing_is_lost_and_everyone_returns_in_time(
         drill.until(lambda before=before: page.evaluate(SEEN) not in (before, None))
     context.close()
     assert drill.end() > 9 * faults
+
+
+def test_every_hand_in_arrives_from_the_moment_its_worker_is_killed(site: TwoWorkers) -> None:
+    created = site.ask("POST", "classes", {"title": "Quorums"})
+    path, teacher = f"classes/{created['class_id']}", f"Bearer {created['token']}"
+    site.ask("POST", f"{path}/chapters", chapter_of(*ITEMS), Authorization=teacher)
+    assign = {"type": "assign", "chapter": CHAPTER, "due_ms": now_ms() + 3_600_000}
+    site.ask("POST", f"{path}/commands", {"command": assign}, Authorization=teacher)
+    students = [site.ask("POST", f"{path}/members", {"code": created["code"], "name": name}) for name in "ABCDEFGHIJ"]
+    hand_in = f"{path}/assignments/{CHAPTER}/{ATTACK}"
+    worker = site.workers[created["class_id"][0]]
+    worker.kill()
+    try:
+        answers = [
+            site.call("POST", hand_in, {"proof": BEST_ATTACK}, Authorization=f"Bearer {student['token']}")
+            for student in students
+        ]
+        # These have no worker in their address.
+        for _ in range(10):
+            site.ask("POST", "classes/find", {"code": created["code"]})
+    finally:
+        worker.start()
+    assert [status for status, _, _ in answers] == [200] * 10
+    results = site.ask("GET", f"{path}/results", Authorization=teacher)["students"]
+    assert [student["results"][CHAPTER][ATTACK]["points"] for student in results] == [1] * 10
