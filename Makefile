@@ -47,7 +47,7 @@ export npm_config_cache ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/npm
 .PHONY: help run test site test-fast test-deploy test-long check format generate pictures bench lock release clean
 
 help:
-	@echo "make run          serve on 127.0.0.1:8000 (change it with HOST and PORT)"
+	@echo "make run          serve on 127.0.0.1:8000 (change it with PORT; ARGS=--share lets your network in)"
 	@echo "make test         run the checks and the tests, also in a real browser"
 	@echo "make site         build a site that needs no server into dist/site"
 	@echo

@@ -24,6 +24,7 @@ GROUPS = {
         "postgres": "postgresql",
         "redis-server": "redis-server",
         "caddy": "caddy",
+        "ip": "iproute2",
         "nginx": "nginx",
         "openssl": "openssl",
         "systemd-analyze": "systemd",

@@ -17,6 +17,10 @@ from msgspec import Struct
 SETTINGS_FILE = "/etc/quorumscope/quorumscope.env"
 SETTINGS_VARIABLE = "QUORUMSCOPE_SETTINGS"
 
+ALL_INTERFACES = "0.0.0.0"
+# A server can listen on all addresses, but a browser needs one.
+_LOOPBACK = {ALL_INTERFACES: "127.0.0.1", "::": "::1"}
+
 _OURS = "QUORUMSCOPE_"
 # Kubernetes sets variables such as QUORUMSCOPE_PORT_8000_TCP for a service that's called quorumscope.
 _KUBERNETES = re.compile(r"_PORT(_|$)|_SERVICE_")
@@ -183,7 +187,18 @@ class ServerSettings(Struct, frozen=True):
     @property
     def address(self) -> str:
         """The site's public address, or the local one if there's none. It has no slash at the end."""
-        return self.site or f"http://{self.host}:{self.port}"
+        return self.site or local_origin(self.host, self.port)
+
+    @property
+    def is_shared(self) -> bool:
+        """Whether other devices reach the server directly, at an address that it has to find."""
+        return self.host == ALL_INTERFACES and not self.site and not self.proxies
+
+
+def local_origin(host: str, port: int) -> str:
+    """Return where this computer's browser finds a server that listens on an address."""
+    host = _LOOPBACK.get(host, host)
+    return f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
 
 
 # The environment variables by their fields in ``ServerSettings``.

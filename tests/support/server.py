@@ -77,6 +77,11 @@ class Server:
         return self._process.pid
 
     @property
+    def output(self) -> str:
+        """The server's stdout since its last start."""
+        return "".join(self._out)
+
+    @property
     def errors(self) -> str:
         """The server's stderr since its first start."""
         return "".join(self._errors)

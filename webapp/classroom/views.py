@@ -50,7 +50,7 @@ from webapp.server.endpoints import Cost, costs
 from webapp.server.feature import Feature
 from webapp.server.http import responses
 from webapp.server.http.responses import page, refused_page
-from webapp.server.http.security import address
+from webapp.server.http.security import shared_address
 from webapp.server.jobs import Answer, Job
 from webapp.server.limits.rates import Counters, RateLimit, network
 from webapp.server.limits.retention import DAY_MS, RetentionRule, wall_ms
@@ -316,7 +316,7 @@ def join(code: str = "") -> str:
 @feature.get("/join/<code>/qr.svg")
 def qr(code: str) -> Response:
     """Return the join link as a QR code."""
-    join_at = address("classroom.join", current_language(), code=as_typed(code)[:CODE_SHOWN_MAX])
+    join_at = shared_address("classroom.join", current_language(), code=as_typed(code)[:CODE_SHOWN_MAX])
     drawn = BytesIO()
     segno.make(join_at, error="m", micro=False).save(
         drawn, kind="svg", border=2, xmldecl=False, svgns=True, omitsize=True, light="#fff", title=join_at

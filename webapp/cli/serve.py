@@ -2,15 +2,18 @@
 
 import gc
 import os
-import re
 from importlib import import_module
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import click
 
 from webapp.cli.console import fail, protocol_files, protocols_or_fail, settings_or_fail
 from webapp.server.transport.backend import Backend, CannotServe
-from webapp.settings import ServerSettings, SettingError
+from webapp.settings import ALL_INTERFACES, ServerSettings, SettingError
+
+# How often to check whether a shared site has another address.
+CHECK_NETWORK_EVERY_S = 2
 
 
 @click.command()
@@ -21,15 +24,18 @@ from webapp.settings import ServerSettings, SettingError
     type=click.IntRange(0, 65_535),
     help="The port to listen on. 0 picks a free one. [default: PORT, or 8000]",
 )
+@click.option("--share", is_flag=True, help="Let other devices in your network use the site, like --host 0.0.0.0.")
 @click.option("--open", "opens", is_flag=True, help="Open the site in your browser.")
 @protocol_files()
-def serve(host: str | None, port: int | None, opens: bool, protocols: tuple[Path, ...]) -> None:
+def serve(host: str | None, port: int | None, share: bool, opens: bool, protocols: tuple[Path, ...]) -> None:
     """Start the server.
 
     Its other settings come from environment variables and /etc/quorumscope/quorumscope.env, such as QUORUMSCOPE_DATA
     (the folder for the database). /docs/reference/settings/ lists all of them.
     """
-    settings = settings_or_fail(HOST=host, PORT=port)
+    if share and host:
+        raise click.UsageError("Use either --share or --host.")
+    settings = settings_or_fail(HOST=ALL_INTERFACES if share else host, PORT=port)
     # Everything created during startup stays in memory, so garbage collection would only waste time. It's enabled
     # later.
     gc.disable()
@@ -45,6 +51,8 @@ def serve(host: str | None, port: int | None, opens: bool, protocols: tuple[Path
 
     def announce(address: str) -> None:
         click.echo(f"Quorumscope is at {address}  (press Ctrl+C to stop)")
+        if settings.is_shared:
+            _announce_network(urlsplit(address).port)
         home = f"{settings.site}/" if settings.site else address
         sandboxes = [f"{home}sandbox?strategy={name}" for name in strategies]
         for sandbox in sandboxes:
@@ -70,14 +78,31 @@ def _backend(settings: ServerSettings) -> Backend:
     return import_module(f"webapp.server.transport.{settings.async_mode}_backend").serve
 
 
+def _announce_network(port: int | None) -> None:
+    """Print the site's address for other devices, now and whenever it changes."""
+    # Imported here, so that they're patched.
+    import threading
+    import time
+
+    from webapp.server.http.network import network_address
+
+    def announce_forever() -> None:
+        while True:
+            if address := network_address():
+                click.echo(f"Other devices in your network can use http://{address}:{port}/")
+            else:
+                click.echo("Other devices can't use the site until this computer is connected to a network.")
+            while network_address() == address:
+                time.sleep(CHECK_NETWORK_EVERY_S)
+
+    threading.Thread(target=announce_forever, daemon=True).start()
+
+
 def _open_browser(address: str) -> None:
     """Open the address without waiting. Some browsers only return when they're closed."""
     # Imported here, so that they're patched.
     import threading
     import webbrowser
-
-    # A server can listen on all addresses, but a browser needs one.
-    address = re.sub(r"//(0\.0\.0\.0|\[::\]):", "//localhost:", address)
 
     def open_or_explain() -> None:
         if not webbrowser.open(address):

@@ -14,7 +14,7 @@ from webapp.server.feature import CreateApp
 from webapp.server.http.connections import Connections, RequestTracker, below_path
 from webapp.server.site import Site
 from webapp.server.transport.backend import CONNECTIONS_MAX, Backend, CannotServe, listen
-from webapp.settings import ServerSettings
+from webapp.settings import ServerSettings, local_origin
 from webapp.store.log_store import StoreFailed
 
 # How often to check whether the server got a signal to stop.
@@ -69,7 +69,7 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     requests = RequestTracker(app, connections, settings.proxies)
     stop_accepting = backend(listener, below_path(requests, settings.path), site.socketio, connections.open)
     host, port = listener.getsockname()[:2]
-    announce(f"http://{f'[{host}]' if ':' in host else host}:{port}{settings.path}/")
+    announce(f"{local_origin(host, port)}{settings.path}/")
     logs.emit(_log, "started", port=port, **logs.changed_settings(settings))
     while not signals:
         site.socketio.sleep(CHECK_EVERY_S)

@@ -14,7 +14,7 @@ import { fileName, moment, reasonOf } from "../classroom/requests.js";
 import { byId, download, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { urlOf } from "../lib/urls.js";
+import { sharedUrlOf, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { addressFor, handInWaiting, resultText, studentRequests } from "./hand_in.js";
 
@@ -112,7 +112,7 @@ function about({ title, name, student_id, may_set_id, assignments }) {
     <button class="button">${t("class.save")}</button></div><small>${t("assignment.id_about")}</small></form>`;
   return html`<section class="card form">
     <h2>${name} <span class="soft">${student_id}</span></h2>${may_set_id ? idForm : nothing}
-    ${copyField("own-link", t("assignment.own_link"), urlOf(`class/${id}#student=${requests.token}`), t("assignment.own_link_about"))}
+    ${copyField("own-link", t("assignment.own_link"), sharedUrlOf(`class/${id}#student=${requests.token}`), t("assignment.own_link_about"))}
     <p class="row">${button(t("assignment.receipts"), saveReceipts)}${button(`${t("assignment.sign_out")}…`, signOut, "quiet")}</p>
   </section>`;
 }

@@ -16,7 +16,7 @@ import { waitingList } from "../classroom/door.js";
 import { button, copyField, Dialog, onFields } from "../classroom/forms.js";
 import { day, fileName, moment } from "../classroom/requests.js";
 import { table } from "../lib/templates.js";
-import { urlOf } from "../lib/urls.js";
+import { sharedUrlOf, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { resultText } from "./hand_in.js";
 
@@ -79,7 +79,7 @@ export class ClassDialogs {
           <div class="copy-row"><input id="class-name" name="title" required maxlength=${boot.limits.title} value=${summary.title}>
           <button class="button">${t("class.save")}</button></div></form>
         ${copyField("teacher-link", t("class.link"), urlOf(`teach/${id}#teacher=${requests.token}`), t("class.link_about"))}
-        ${copyField("projector-link", t("class.projector_link"), urlOf(`class/${id}/projector#viewer=${summary.projector}`), t("class.projector_about"))}
+        ${copyField("projector-link", t("class.projector_link"), sharedUrlOf(`class/${id}/projector#viewer=${summary.projector}`), t("class.projector_about"))}
         <p>${button(`${t("class.replace")}…`, replace)}</p>
         ${boot.has_lti ? html`<p class="section">${platform}</p>` : nothing}
         <p class="section soft">${t("class.kept", {}, summary.kept_days)}</p>
@@ -166,7 +166,7 @@ export class ClassDialogs {
           <label class="form-field">${t("results.name")}<input name="name" required maxlength=${boot.limits.name} value=${name}></label>
           <label class="form-field">${t("results.student_id")}<input name="id" maxlength=${boot.limits.student_id} value=${student_id}></label>
           <button class="button">${t("class.save")}</button></form>
-        ${token ? copyField("student-link", t("results.their_link"), urlOf(`class/${requests.id}#student=${token}`)) : nothing}
+        ${token ? copyField("student-link", t("results.their_link"), sharedUrlOf(`class/${requests.id}#student=${token}`)) : nothing}
         <p class="row">${page.students.length > 1 ? button(`${t("results.merge")}…`, () => this.merge(student)) : nothing}
           ${button(t("results.export"), () => requests.save(`members/${id}`, fileName(name, "data.json")))}
           ${button(`${t("results.erase")}…`, () => this.erase(student), "danger")}</p>`,

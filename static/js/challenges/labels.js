@@ -6,6 +6,7 @@
 import { html } from "lit";
 import { copy } from "../lib/dom.js";
 import { protocolOf, protocols, quorumsOf, readQuorumOf, uses } from "../lib/protocols.js";
+import { forOtherDevices } from "../lib/urls.js";
 import { clientName, t } from "../lib/words.js";
 import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
 import { listLink } from "./links.js";
@@ -93,7 +94,7 @@ export function linkField(label, link) {
   // Copying replaces the button's text, so it can't be a part of the template.
   return html`<div><label class="soft" for="challenge-link">${label}</label>
     <div class="copy-row">
-      <input id="challenge-link" readonly .value=${link}>
+      <input id="challenge-link" readonly .value=${forOtherDevices(link)}>
       <button class="button" type="button" data-copy="challenge-link" .textContent=${t("share.copy")}
         @click=${(/** @type {{ target: HTMLButtonElement }} */ { target }) => copy(target)}></button>
     </div></div>`;

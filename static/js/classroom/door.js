@@ -7,7 +7,7 @@
 import { html, nothing } from "lit";
 import { toast } from "../lib/dom.js";
 import { style } from "../lib/templates.js";
-import { shortUrl, urlOf } from "../lib/urls.js";
+import { sharedUrlOf, shortUrl, urlOf, whyUnreachable } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { button, segments } from "./forms.js";
 
@@ -25,7 +25,7 @@ export function doorChoice(door, send) {
 
 /** @param {string} code */
 export function copyLinkButton(code) {
-  const link = urlOf(`join/${code}`);
+  const link = sharedUrlOf(`join/${code}`);
   // Browsers only offer the clipboard to secure pages.
   const copy = async () => navigator.clipboard.writeText(link);
   return button(t("door.copy"), () =>
@@ -38,9 +38,10 @@ export function copyLinkButton(code) {
 
 /** Warn that students can't open this address. */
 export function loopbackWarning() {
-  const isLoopback = /^(localhost|127(\.\d+){3}|\[::1\])$|\.localhost$/.test(location.hostname);
-  return isLoopback
-    ? html`<p class="soft loopback">${t("door.loopback")} <code>HOST=0.0.0.0 make run</code></p>`
+  const reason = whyUnreachable();
+  if (reason === "no_network") return html`<p class="soft loopback">${t("door.no_network")}</p>`;
+  return reason
+    ? html`<p class="soft loopback">${t("door.loopback")} <code>make run ARGS=--share</code> · <code>quorumscope serve --share</code></p>`
     : nothing;
 }
 
@@ -65,12 +66,13 @@ export function codeSheet({ code, has_platform, here }) {
   if (!code)
     return html`<div class="cover-text"><h2>${t(has_platform ? "door.platform" : "door.is_closed")}</h2>${count}</div>`;
   const address = shortUrl("join");
+  // With the address in its URL, the picture loads again when that changes.
   return html`<div class="code-sheet" ${style("--letters", address.length)}>
     <div class="code-words">
       <p class="soft">${t("door.join_at")}</p><p class="code-address">${address}</p>
       <p class="soft">${t("door.with")}</p>
       <p class="code-letters"><span>${code.slice(0, 3)}</span><span>${code.slice(3)}</span></p>${count}
     </div>
-    <img class="code-qr" alt=${t("door.qr")} src=${urlOf(`join/${code}/qr.svg`)}>
+    <img class="code-qr" alt=${t("door.qr")} src=${urlOf(`join/${code}/qr.svg?for=${address}`)}>
   </div>`;
 }

@@ -35,6 +35,7 @@ export class ProjectorText {
     this.section = null;
     new ResizeObserver(() => this.fit()).observe(this.side);
     classroom.on(["class", "item", "teacher_view"], () => this.show());
+    document.addEventListener("network", () => this.show());
     classroom.on(["access_ended"], () => {
       forgetToken(classroom.id, classroom.token);
       showOut(classroom.accessError?.sentence ?? "");

@@ -50,6 +50,7 @@ export class TeacherScreen {
     /** The room that was on screen at the last update. */
     this.room = "";
     classroom.on(["class", "roster", "item"], () => this.show());
+    document.addEventListener("network", () => this.show());
     classroom.on(["class"], () => {
       const { chapter, item } = classroom.classView ?? {};
       // Another teacher or tab may have edited the chapter.

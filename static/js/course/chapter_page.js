@@ -3,6 +3,7 @@ import { followProgress, markMilestones } from "../lessons/milestones.js";
 import { Progress } from "../lessons/progress.js";
 import { byId, copy } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
+import { forOtherDevices } from "../lib/urls.js";
 
 startReadingPage();
 const progress = Progress.load();
@@ -11,6 +12,6 @@ followProgress(progress, () => markMilestones(progress));
 document.getElementById("print")?.addEventListener("click", () => print());
 if (document.getElementById("address")) {
   const [field, button] = [byId("address", HTMLInputElement), byId("copy", HTMLButtonElement)];
-  field.value = new URL(field.value, location.href).href;
+  field.value = forOtherDevices(new URL(field.value, location.href).href);
   button.addEventListener("click", () => void copy(button));
 }

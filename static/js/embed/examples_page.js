@@ -1,7 +1,7 @@
 /** Examples of embedded clusters. The code to copy is made from each example itself. */
 import { byId, copy } from "../lib/dom.js";
 import { startReadingPage } from "../lib/theme.js";
-import { urlOf } from "../lib/urls.js";
+import { sharedUrlOf } from "../lib/urls.js";
 
 startReadingPage();
 const format = byId("format", HTMLSelectElement);
@@ -9,13 +9,13 @@ const format = byId("format", HTMLSelectElement);
 /** @param {Element} example */
 function scriptCode(example) {
   const attributes = [...example.attributes].map(({ name, value }) => (value ? `${name}="${value}"` : name));
-  return `<script src="${urlOf("embed/quorum-scope.js")}"></script>\n<quorum-scope ${attributes.join(" ")}></quorum-scope>`;
+  return `<script src="${sharedUrlOf("embed/quorum-scope.js")}"></script>\n<quorum-scope ${attributes.join(" ")}></quorum-scope>`;
 }
 
 /** @param {Element} example @param {string} title */
 function frameCode(example, title) {
   const { height, ...options } = Object.fromEntries([...example.attributes].map(({ name, value }) => [name, value]));
-  const address = urlOf(`embed#${new URLSearchParams(options)}`).replaceAll("&", "&amp;");
+  const address = sharedUrlOf(`embed#${new URLSearchParams(options)}`).replaceAll("&", "&amp;");
   return `<iframe src="${address}" title="${title}" width="100%" height="${height}" loading="lazy"></iframe>`;
 }
 

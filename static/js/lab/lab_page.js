@@ -12,7 +12,7 @@ import { closePops, startDialog } from "../lib/dialogs.js";
 import { byId, copy, download, hasModifier, onClick, setText, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { currentPath, urlOf } from "../lib/urls.js";
+import { currentPath, sharedUrlOf, urlOf } from "../lib/urls.js";
 import { keepSamples, t } from "../lib/words.js";
 import { useQuoted } from "./answers.js";
 import { SavedCode, unsaved } from "./saved_code.js";
@@ -150,7 +150,7 @@ function startSharing() {
     setText(byId("share-what"), what.filter(Boolean).join(" "));
     try {
       const fragment = await pack(name ? "" : file, work);
-      if (withCode.checked === Boolean(work)) field.value = urlOf(name ? `lab/${name}` : "lab") + fragment;
+      if (withCode.checked === Boolean(work)) field.value = sharedUrlOf(name ? `lab/${name}` : "lab") + fragment;
     } catch {
       setText(byId("share-what"), t("exercise.too_long"));
     }

@@ -4,7 +4,7 @@
  * @import { Course } from "./course.js"
  */
 import { byId, setText, toast } from "../lib/dom.js";
-import { urlOf } from "../lib/urls.js";
+import { forOtherDevices, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { markMilestones } from "./milestones.js";
 
@@ -39,8 +39,9 @@ export class Ending {
   }
 }
 
-/** @param {string} link */
-async function copyLink(link) {
+/** @param {string} url */
+async function copyLink(url) {
+  const link = forOtherDevices(url);
   try {
     await navigator.clipboard.writeText(link);
     toast(t("ending.copied"));

@@ -19,7 +19,7 @@ import { byId, onClick, options, setText, toast } from "../lib/dom.js";
 import { fetchAnswer } from "../lib/http.js";
 import { headsAndRows, show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
-import { urlOf } from "../lib/urls.js";
+import { forOtherDevices, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { GuaranteesCard } from "../rooms/settings/guarantees.js";
 
@@ -191,7 +191,7 @@ onClick("example", () => {
 });
 onClick("copy", async () => {
   try {
-    await navigator.clipboard.writeText(location.href);
+    await navigator.clipboard.writeText(forOtherDevices(location.href));
     toast(t("mycluster.copied"));
   } catch {
     toast(t("mycluster.copy_by_hand"));

@@ -7,7 +7,7 @@
  */
 import { byId, copy, download, setText, toast } from "../lib/dom.js";
 import { engine } from "../lib/http.js";
-import { urlOf } from "../lib/urls.js";
+import { sharedUrlOf, urlOf } from "../lib/urls.js";
 import { milliseconds, t } from "../lib/words.js";
 import { framesOf } from "../model/idle.js";
 
@@ -38,7 +38,7 @@ export class Share {
   /** Called when the dialog opens. */
   async open() {
     const { connection, playhead } = this.app;
-    field("share-room").value = connection.room ? urlOf(`r/${connection.room}`) : "";
+    field("share-room").value = connection.room ? sharedUrlOf(`r/${connection.room}`) : "";
     this.at_us = Math.floor(playhead.now());
     this.shared = null;
     this.show();
@@ -46,7 +46,7 @@ export class Share {
     const shared = await connection.call("share", playhead.isLive ? {} : { at_us: this.at_us });
     // If this was the visitor's first click, the room has only been created now.
     const { room } = connection;
-    if (room) field("share-room").value = urlOf(`r/${room}`);
+    if (room) field("share-room").value = sharedUrlOf(`r/${room}`);
     if (!shared || "error" in shared) return setText(byId("share-run-hint", HTMLElement), t("share.unavailable"));
     this.shared = /** @type {Shared} */ (shared);
     this.at_us = this.shared.at_us;
@@ -67,7 +67,7 @@ export class Share {
     );
     setText(byId("share-digest", HTMLElement), shared?.digest ?? "…");
     field("share-run").value = shared
-      ? urlOf(shared.packed ? `run?replay#${shared.packed}` : `run/${shared.run}?replay`)
+      ? sharedUrlOf(shared.packed ? `run?replay#${shared.packed}` : `run/${shared.run}?replay`)
       : "";
     field("share-embed").value = shared
       ? `<iframe src="${player(shared).replaceAll("&", "&amp;")}" width="640" height="540" title="${t("app.name")}" loading="lazy"></iframe>`
@@ -145,7 +145,7 @@ function player({ packed, run }) {
   if (from > 0) options.set("from", String(from));
   if (to > from) options.set("to", String(to));
   if (field("embed-loop").checked) options.set("loop", "1");
-  return urlOf(packed ? `embed?${options}#${packed}` : `embed/${run}?${options}`);
+  return sharedUrlOf(packed ? `embed?${options}#${packed}` : `embed/${run}?${options}`);
 }
 
 /** @param {string} id */

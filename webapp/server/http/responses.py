@@ -15,7 +15,8 @@ from webapp import __version__
 from webapp.i18n.catalog import ENGLISH, Language, all_words, sentence
 from webapp.i18n.languages import current_language
 from webapp.server.endpoints import NDJSON, error_body, translated
-from webapp.server.http.security import address
+from webapp.server.http.network import shared_origin
+from webapp.server.http.security import shared_address
 from webapp.server.http.static_files import assets
 from webapp.server.jobs import first
 from webapp.server.jobs.plugins import described_protocols
@@ -46,6 +47,7 @@ def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, 
         serverless=serverless,
         is_public=request.path[1:] in site().public_pages,
         public_url=public_url,
+        shared_origin=None if serverless else shared_origin(),
         picture_url=_picture_url,
         **values,
     )
@@ -55,7 +57,7 @@ def public_url(path: str, language: Language = ENGLISH) -> str | None:
     """Return the full URL of a path below the site's own. Return None if a static site doesn't know its address."""
     if serverless := request.environ.get(SERVERLESS):
         return serverless["public_url"](path, language)
-    return address("server.robots", language).removesuffix("robots.txt") + path
+    return shared_address("server.robots", language).removesuffix("robots.txt") + path
 
 
 def _picture_url(name: str) -> str | None:

@@ -18,6 +18,7 @@ from engine.model.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import site_root
 from webapp.server import DOCTOR, MONITORING, SOCKETS
+from webapp.server.http.network import shared_origin
 from webapp.server.http.static_files import PREFIX
 from webapp.server.site import site
 from webapp.settings import ServerSettings
@@ -144,9 +145,15 @@ def is_cross_site(environ: WSGIEnvironment, site: str | None) -> bool:
 
 
 def address(endpoint: str, language: Language = ENGLISH, **values: Any) -> str:
-    """Return a page's full URL for sharing, with the configured address of the site or that of the request."""
+    """Return a page's full URL, with the configured address of the site or that of the request."""
     origin = _origin(site().settings.site) or f"{'https' if request.scheme == 'https' else 'http'}://{request.host}"
     return origin + site_root() + language.folder + url_for(endpoint, **values).removeprefix(f"{request.script_root}/")
+
+
+def shared_address(endpoint: str, language: Language = ENGLISH, **values: Any) -> str:
+    """Return a page's full URL for another device, where localhost wouldn't work."""
+    url, origin = address(endpoint, language, **values), shared_origin()
+    return urlsplit(url)._replace(netloc=urlsplit(origin).netloc).geturl() if origin else url
 
 
 def _policy(is_page: bool, embedded: bool) -> str:

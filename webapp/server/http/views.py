@@ -14,6 +14,7 @@ from webapp.i18n.languages import site_root
 from webapp.paths import lab_runtime
 from webapp.server import DOCTOR, SOCKETS
 from webapp.server.http import responses
+from webapp.server.http.network import shared_origin
 from webapp.server.http.static_files import BUNDLED, FOREVER, assets
 from webapp.server.logs import changed_settings
 from webapp.server.monitoring import PREFIX, VALID_S, Diagnosis
@@ -73,6 +74,12 @@ def doctor() -> Response:
     open_files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     host, settings = request.headers.get("Host", ""), changed_settings(site().settings)
     return responses.json(Diagnosis(__version__, host, addresses, open_files, settings))
+
+
+@blueprint.get("/network")
+def network() -> Response:
+    """Tell a page on the server's own computer where other devices find the site now."""
+    return responses.json({"origin": shared_origin()})
 
 
 @blueprint.get("/sitemap.xml")

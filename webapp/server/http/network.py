@@ -1,0 +1,72 @@
+"""Where other devices find a site that's shared with the local network."""
+
+import socket
+from ipaddress import ip_address
+from urllib.parse import urlsplit
+
+from flask import request
+
+from webapp.server.site import site
+
+# How the names of some interfaces begin. The first ones only lead to this computer's containers and virtual machines.
+_INTERNAL = ("docker", "br-", "podman", "virbr", "lxcbr", "lxdbr", "vboxnet", "vmnet")
+_TUNNELS = ("tun", "utun", "tap", "wg", "ppp", "ipsec", "tailscale", "zt", "cscotun", "gpd")
+
+# Reserved for documentation (RFC 5737), so only the default route leads there.
+_FAR_AWAY = ("203.0.113.1", 9)
+
+
+def network_address() -> str | None:
+    """Return this computer's IPv4 address in the local network, or None. It changes when a laptop changes networks."""
+    # Most starts don't need this module.
+    import psutil
+
+    try:
+        connected = {name for name, status in psutil.net_if_stats().items() if status.isup}
+        interfaces = psutil.net_if_addrs()
+    except OSError:
+        return None  # A service may not be allowed to list them.
+    routed = _routed_address()
+    ranked = []
+    for name, entries in interfaces.items():
+        if name not in connected or name.startswith(_INTERNAL):
+            continue
+        for entry in entries:
+            if entry.family == socket.AF_INET and not ip_address(entry.address).is_loopback:
+                # A VPN often has the default route, but the people in the room aren't in it.
+                is_tunnel = name.startswith(_TUNNELS) or entry.ptp is not None
+                drawbacks = is_tunnel, ip_address(entry.address).is_link_local, entry.address != routed
+                ranked.append((drawbacks, entry.address))
+    return min(ranked)[1] if ranked else None
+
+
+def _routed_address() -> str | None:
+    """Return the address that the default route uses, if there is one. Connecting a UDP socket sends nothing."""
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
+        try:
+            probe.connect(_FAR_AWAY)
+        except OSError:
+            return None
+        return probe.getsockname()[0]
+
+
+def shared_origin() -> str | None:
+    """Return the origin that replaces the request's in links for other devices, or "" while there's no network.
+
+    Return None if the site isn't shared, or if the request isn't from this computer to itself. In a container, it comes
+    from outside even if it's for localhost, and the container's own address would help no one.
+    """
+    if not site().settings.is_shared:
+        return None
+    if not _is_this_computer(request.remote_addr) or not _is_this_computer(urlsplit(request.host_url).hostname):
+        return None
+    address = network_address()
+    return f"http://{address}:{request.environ['SERVER_PORT']}" if address else ""
+
+
+def _is_this_computer(host: str | None) -> bool:
+    try:
+        address = ip_address(host or "")
+    except ValueError:
+        return f".{host}".endswith(".localhost")
+    return address.is_loopback or address.is_unspecified
