@@ -23,6 +23,7 @@ from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_r
 from tests.support.browser.learner import Learner
 from tests.support.browser.pages import DESKTOP, Open, address_of, drawn, faster, live, reveal, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
+from tests.support.browser.slow_connection import predict_slowly
 from tests.support.server import CONSOLE
 from tests.support.static_host import StaticHost, gzipped, save_for_offline
 from tests.support.vocabulary import TRANSLATED
@@ -153,6 +154,10 @@ def test_a_damaged_snapshot_is_deleted_and_python_starts_without_it(host: Static
     live(tab)
     write(tab, "apple", "op1")
     assert page.evaluate(SNAPSHOTS) == []
+
+
+def test_a_slow_page_does_not_show_the_answer_to_a_prediction(host: StaticHost, open_page: Open) -> None:
+    predict_slowly(open_page(f"{host.address}lessons/one-leader/", ready=drawn))
 
 
 def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path, open_page: Open) -> None:

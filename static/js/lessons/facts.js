@@ -19,7 +19,7 @@ export const isMet = (timeline, goal) => !!goal && timeline.at("goal", goal, Inf
 
 /** @param {{ app: App, course: Course, turns: Turns, leads: () => boolean }} page @param {Sent[]} sent */
 export function factsOf({ app, course, turns, leads }, sent) {
-  const { step, steps, place } = course;
+  const { step, steps } = course;
   const { room, timeline } = app.run;
   const isOpen = (/** @type {string | null} */ goal) => !isMet(timeline, goal);
   // These steps have the same cluster. A puzzle has its own.
