@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.support.browser.firefox import firefox
-from tests.support.browser.hostile import LOOP_IN_BUILTIN, Victim
+from tests.support.browser.hostile import HOSTILE_PARTS, LOOP_IN_BUILTIN, Victim
 from tests.support.browser.pages import DESKTOP
 from tests.support.server import Server
 
@@ -23,21 +23,23 @@ def page(browser: Browser, server: Server) -> Iterator[Page]:
         yield page
 
 
-def test_the_lab_starts_once_python_is_built_and_nothing_gets_out(server: Server, page: Page) -> None:
+@pytest.mark.parametrize("part", HOSTILE_PARTS)
+def test_the_lab_starts_once_python_is_built_and_nothing_gets_out(server: Server, page: Page, part: str) -> None:
     page.route("**/python", lambda route: route.fulfill(json={"folder": None}))
     page.reload()
     notices = page.locator("#notices")
     expect(notices).to_contain_text("builds it in the background")
     page.unroute("**/python")
     expect(notices).to_be_empty()
-    Victim(page.evaluate).suffer_everything(server.address)
+    Victim(page.evaluate).suffer_everything(server.address, part)
 
 
 @pytest.mark.long
-def test_nothing_gets_out_in_firefox(server: Server, tmp_path: Path) -> None:
+@pytest.mark.parametrize("part", HOSTILE_PARTS)
+def test_nothing_gets_out_in_firefox(server: Server, tmp_path: Path, part: str) -> None:
     with firefox(tmp_path) as tab:
         tab.open(f"{server.address}lab/one-node", DESKTOP)
-        Victim(tab.evaluate).suffer_everything(server.address)
+        Victim(tab.evaluate).suffer_everything(server.address, part)
 
 
 @pytest.mark.long

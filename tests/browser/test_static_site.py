@@ -18,7 +18,7 @@ from tests.support.browser.course_page import FIVE_CLUSTERS, TEXT, course_page, 
 from tests.support.browser.docs import search_and_play
 from tests.support.browser.firefox import firefox
 from tests.support.browser.gestures import Mouse
-from tests.support.browser.hostile import Victim
+from tests.support.browser.hostile import HOSTILE_PARTS, Victim
 from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_return
 from tests.support.browser.learner import Learner
 from tests.support.browser.pages import DESKTOP, Open, address_of, drawn, faster, live, reveal, watch
@@ -425,14 +425,15 @@ def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -
     watch_a_deleted_value_return(page, is_patient=False)
 
 
-def test_nothing_gets_out_of_the_lab_and_it_works_offline(folder: Path, browser: Browser) -> None:
+@pytest.mark.parametrize("part", HOSTILE_PARTS)
+def test_nothing_gets_out_of_the_lab_and_it_works_offline(folder: Path, browser: Browser, part: str) -> None:
     # This page isn't watched, because the browser reports everything that it blocks.
     with browser.new_context() as context:
         page = context.new_page()
         with StaticHost(folder, policy=None) as host:
             page.goto(f"{host.address}lab/one-node/")
             save_for_offline(page)
-            Victim(page.evaluate).suffer_everything(host.address)
+            Victim(page.evaluate).suffer_everything(host.address, part)
             assert not [file for file in host.sent if "leak" in file.name]
         context.new_cdp_session(page).send("Network.clearBrowserCache")
         context.set_offline(True)
@@ -459,8 +460,9 @@ def test_each_exercise_of_the_lab_has_its_address(host: StaticHost, open_page: O
 
 
 @pytest.mark.long
-def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path) -> None:
+@pytest.mark.parametrize("part", HOSTILE_PARTS)
+def test_nothing_gets_out_of_the_lab_in_firefox(folder: Path, tmp_path: Path, part: str) -> None:
     with StaticHost(folder, missing=("service-worker.js",), policy=None) as host, firefox(tmp_path) as tab:
         tab.open(f"{host.address}lab/one-node/", DESKTOP)
-        Victim(tab.evaluate).suffer_everything(host.address)
+        Victim(tab.evaluate).suffer_everything(host.address, part)
         assert not [file for file in host.sent if "leak" in file.name]

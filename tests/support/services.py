@@ -9,9 +9,11 @@ import ssl
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
+from itertools import cycle, islice
 from pathlib import Path
+from random import SystemRandom
 from typing import Self
 
 import psutil
@@ -20,11 +22,27 @@ from tools.programs import program
 
 START_WITHIN_S = STOP_WITHIN_S = 120.0
 
+# Below the ports that the system hands out by itself, which any connection could take before a service has started.
+_FIRST_PORT = 12_000
+_PORTS_PER_WORKER = 500
+
+
+def _own_ports() -> Iterator[int]:
+    """Return ports that no other worker of this test run uses. A second run tries them in another order."""
+    worker = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
+    first = _FIRST_PORT + worker * _PORTS_PER_WORKER
+    return cycle(SystemRandom().sample(range(first, first + _PORTS_PER_WORKER), _PORTS_PER_WORKER))
+
+
+_ports = _own_ports()
+
 
 def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
+    for port in islice(_ports, _PORTS_PER_WORKER):
+        with socket.socket() as probe, suppress(OSError):
+            probe.bind(("127.0.0.1", port))
+            return port
+    raise AssertionError("all ports are in use")
 
 
 def answers(port: int) -> bool:
@@ -175,9 +193,9 @@ class Postgres(Service):
     def database(self, name: str) -> str:
         return f"postgresql://quorumscope@127.0.0.1:{self.port}/{name}?sslmode=disable"
 
-    def create(self, name: str) -> str:
-        """Create another empty database and return its URL."""
-        made = [program("createdb"), "-h", "127.0.0.1", "-p", str(self.port), "-U", "quorumscope", name]
+    def create(self, name: str, template: str = "template1") -> str:
+        """Create another database, by default an empty one, and return its URL."""
+        made = [program("createdb"), "-h", "127.0.0.1", "-p", str(self.port), "-U", "quorumscope", "-T", template, name]
         subprocess.run(made, check=True, capture_output=True)
         return self.database(name)
 

@@ -16,6 +16,9 @@ from webapp.lab.exercises import exercises
 
 _FIRST = exercises()["one-node"]
 
+# The parts of a link that can contain an attack.
+HOSTILE_PARTS = ("code", "exercise")
+
 # A page that waits for the worker would never continue.
 PAUSE_MAX_MS = 3000
 
@@ -181,11 +184,11 @@ class Victim:
         self.run()
         assert self.evaluate("document.querySelector('#passed').checkVisibility()"), self.notices
 
-    def suffer_everything(self, site: str) -> None:
-        """Check that no attack gets out or freezes the page, and that the lab works afterward."""
-        for follow in (self.follow, self.follow_exercise):
-            self._suffer_escape(site, follow)
-            self._suffer_forgeries(follow)
+    def suffer_everything(self, site: str, hostile_part: str) -> None:
+        """Check that no attack in one of HOSTILE_PARTS gets out or freezes the page, and that the lab still works."""
+        follow = {"code": self.follow, "exercise": self.follow_exercise}[hostile_part]
+        self._suffer_escape(site, follow)
+        self._suffer_forgeries(follow)
         self._suffer_html()
         assert self.evaluate("[document.querySelectorAll('iframe').length, localStorage.secret]") == [1, "secret=1"]
         pause_ms = self.evaluate("pause")
