@@ -34,7 +34,7 @@ LOCK := $(UV) pip compile pyproject.toml --quiet --universal --python-version $(
 # These browser tests also run against a site without a server.
 SITE_TESTS := branches challenges contents embed essay guarantees inspector lesson_page lessons linearizability page panel present questions share spacetime stage staleness story time
 FAST_TESTS := engine $(addprefix webapp/,assignments challenges classroom course essay histories lab lessons mycluster rooms) test_docs.py test_python_api.py test_tidy.py
-BENCHMARKS := browser checker engine first_click lab load search
+BENCHMARKS := browser checker engine first_click lab large_class large_rooms load search
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp dist/esbuild
 
 # The tests start hundreds of processes. If Python may not store compiled files, each one has to compile everything.

@@ -26,6 +26,10 @@ def test_the_docs_have_at_most_40_000_words() -> None:
     assert sum(len(file.read_text().split()) for file in files) <= 40_000
 
 
+def test_the_teachers_guide_has_at_most_1_600_words() -> None:
+    assert len((DOCS / "guides" / "class.md").read_text().split()) <= 1_600
+
+
 def labels_in(markdown: str) -> set[str]:
     """Return the buttons, menu entries, and fields that a page names: its italics that start with a capital letter."""
     prose = re.sub(r"```.*?```|`[^`]*`|\*\*", "", markdown, flags=re.S)

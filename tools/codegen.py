@@ -10,6 +10,7 @@ import msgspec
 from msgspec import inspect as shapes
 
 from engine.checks.guarantees import CAVEATS, NEEDS, RULES, survives
+from engine.checks.history import Note
 from engine.cluster import first_settings
 from engine.model.changes import STATES, Answer, Change, Sibling
 from engine.model.commands import Configure
@@ -42,6 +43,7 @@ _SHARED: tuple[Struct, ...] = (
     Sibling,
     Datacenter,
     Pace,
+    Note,
     MerkleLeaf,
     Inspection,
     KeyPlacement,

@@ -6,6 +6,7 @@ connects them, such as bound methods, and restore it afterward.
 
 import io
 import pickle
+from collections.abc import Callable
 from typing import Any, TypeVar
 
 from msgspec import Struct
@@ -21,15 +22,34 @@ def without(part: object, *names: str) -> dict[str, object]:
     return state
 
 
-def fork(root: T) -> T:
-    """Return an independent copy. Strings and frozen Structs, most of a state, are shared: they never change."""
-    state = io.BytesIO()
+def fork(root: T, yield_control: Callable[[], None] | None = None) -> T:
+    """Return an independent copy. Strings and frozen Structs, most of a state, are shared: they never change.
+
+    A large state takes seconds. ``yield_control`` is called every few milliseconds, and must leave it unchanged.
+    """
+    state = _YieldingBuffer(yield_control) if yield_control else io.BytesIO()
     pickler = _SharingPickler(state, pickle.HIGHEST_PROTOCOL)
     pickler.dump(root)
     state.seek(0)
     unpickler = pickle.Unpickler(state)
     unpickler.persistent_load = pickler.shared.__getitem__  # type: ignore[method-assign]
     return unpickler.load()  # type: ignore[no-any-return]
+
+
+class _YieldingBuffer(io.BytesIO):
+    """A buffer that yields before each of pickle's frames, which have about 64 kB."""
+
+    def __init__(self, yield_control: Callable[[], None]) -> None:
+        super().__init__()
+        self._yield_control = yield_control
+
+    def write(self, frame: Any, /) -> int:
+        self._yield_control()
+        return super().write(frame)
+
+    def read(self, size: int | None = -1, /) -> bytes:
+        self._yield_control()
+        return super().read(size)
 
 
 class _NeverChanges(dict[type, bool]):

@@ -12,7 +12,7 @@ const ANSWER_MS = 8000;
 /** Delay before reconnecting after the server has closed the connection. */
 const CLOSED_MS = 1000;
 /** Refusals that mean that a room can never be joined. */
-const GONE = new Set(["unknown_room", "other_engine", "log_outdated", "unknown_scenario", "is_recording", "invalid"]);
+const GONE = new Set(["unknown_room", "log_outdated", "unknown_scenario", "is_recording", "invalid"]);
 /** Refusals that mean that an access token is no longer valid. */
 const SHUT = new Set(["invalid", "bad_token", "unknown_class", "revoked", "removed", "class_outdated"]);
 /** Refusals that mean that the class may have moved to another room. Its next update says where. */
@@ -151,7 +151,9 @@ export class Connection {
   async study(lesson) {
     const answer = this.room ? await this.join("join", { room: this.room }, GONE) : null;
     const isOther = answer && "room" in answer && answer.scenario !== `lesson-${lesson.slug}`;
-    return !this.room || isOther || GONE.has(answer?.error?.code)
+    // A run from another engine may not lead to what the lesson says.
+    const isOutdated = answer?.notes?.length > 0;
+    return !this.room || isOther || isOutdated || GONE.has(answer?.error?.code)
       ? this.join("lesson", { ...lesson, show: false })
       : answer;
   }
@@ -217,9 +219,9 @@ export class Connection {
     this.isResyncing = false;
   }
 
-  /** Send a command to the room. @param {RoomCommand} command */
+  /** Send a command to the room. In one from another engine, that leads to a branch. @param {RoomCommand} command */
   command(command) {
-    return this.call("command", { command });
+    return this.join("command", { command });
   }
 
   /**

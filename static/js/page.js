@@ -15,6 +15,7 @@ import { showLink, startHeader } from "./lib/theme.js";
 import { noteText, t } from "./lib/words.js";
 import { Playhead } from "./model/playhead.js";
 import { Selection } from "./model/selection.js";
+import { showRunNotes } from "./rooms/run_notes.js";
 
 /**
  * Connect and return the app. The page then starts its parts.
@@ -44,6 +45,7 @@ export function openPage(boot, where, onRoom) {
     onJoined(joined) {
       onRoom(app, joined);
       app.joined = joined;
+      showRunNotes(joined.notes);
       app.redraw();
     },
     onBranches() {

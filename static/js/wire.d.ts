@@ -66,6 +66,16 @@ export interface Pace {
 }
 
 /**
+ * Something to know about a verdict, such as a sign that its file is incomplete.
+ *
+ * Its sentence is `check.note.<code>` in the catalog.
+ */
+export interface Note {
+  readonly code: string;
+  readonly facts: Record<string, string | number>;
+}
+
+/**
  * A non-empty leaf of a Merkle tree: its number, its hash (12 hex digits), and its keys.
  */
 export interface MerkleLeaf {
@@ -580,7 +590,7 @@ export interface States {
  * - `seq`: The number of log entries so far.
  * - `comparison`: The changes in the comparison cluster, or null if there is none. After a null, the first frame
  *   starts its whole history, which the next frames may continue. If the comparison cluster is replaced, there is a
- *   frame with null in between.
+ *   frame with null in between. A keyframe replaces a very long history.
  */
 export interface Frame {
   readonly room: string;
@@ -799,12 +809,10 @@ export interface RosterRow {
  * Someone who waits at the door.
  *
  * - `number`: Their screen shows it, too, so you can tell who is asking.
- * - `member`: The student who they say they are, or null for a newcomer.
  */
 export interface PendingJoin {
   readonly number: number;
   readonly name: string;
-  readonly member: string | null;
 }
 
 /**
@@ -890,12 +898,15 @@ export interface ShownSolution {
 
 /**
  * The answer to `open`, `join`, `resync`, `fork`, `copy`, `unpack`, and `lesson`.
+ *
+ * A run from another engine version has `notes`.
  */
 export interface Joined {
   readonly room: string;
   readonly scenario: string;
   readonly title: string;
   readonly seed: number;
+  readonly notes: Note[];
   readonly accepted: boolean;
 }
 
@@ -1487,9 +1498,12 @@ export interface RenameClass {
 
 /**
  * Revoke the links for teachers and projectors, including yours. The answer has the new token for teachers.
+ *
+ * An answer can get lost, so first store the `next_token` from the class's summary. It works before and afterward.
  */
 export interface ReplaceLink {
   readonly type: "replace_link";
+  readonly next_token?: string;
 }
 
 /**
@@ -1548,13 +1562,58 @@ export interface DeleteChapter {
  * Assign a chapter, or change its assignment.
  *
  * - `due_ms`: The deadline in ms since 1970. Null withdraws the assignment, but its hand-ins stay stored.
- * - `extras`: The keys of the challenges and lab exercises to add to a chapter of the course.
+ * - `extras`: The keys of its optional items, such as challenges. Null keeps those that it had.
  */
 export interface Assign {
   readonly type: "assign";
   readonly chapter: string;
   readonly due_ms: number | null;
-  readonly extras?: readonly string[];
+  readonly extras?: readonly string[] | null;
+}
+
+/**
+ * Revoke a student's links on all their devices, and make a new one.
+ */
+export interface ReplaceMemberLink {
+  readonly type: "replace_member_link";
+  readonly member: string;
+}
+
+/**
+ * Undo a student's removal or merge. If their name is taken by now, it gets a number. A taken ID is cleared.
+ */
+export interface RestoreMember {
+  readonly type: "restore_member";
+  readonly member: string;
+}
+
+/**
+ * Say whether a `member` is the student who they say they are. If so, the two are merged.
+ *
+ * That student can send this, too.
+ */
+export interface AnswerClaim {
+  readonly type: "answer_claim";
+  readonly member: string;
+  readonly is_same: boolean;
+}
+
+/**
+ * Count the hand-ins with these `receipts` in a chapter's assignment although they are late, or undo that.
+ */
+export interface CountLateWork {
+  readonly type: "count_late_work";
+  readonly chapter: string;
+  readonly receipts: readonly string[];
+  readonly counts?: boolean;
+}
+
+/**
+ * Bring back a deleted chapter, with its assignment.
+ */
+export interface RestoreChapter {
+  readonly type: "restore_chapter";
+  readonly chapter: string;
 }
 
 /**
@@ -1737,6 +1796,8 @@ export interface JoinRequest {
 
 /**
  * Event `command`: send a command to the current room.
+ *
+ * A room from another engine version stays as it is. The command starts a branch, and the answer is that of `fork`.
  */
 export interface SendCommandRequest {
   readonly command: RoomCommand;
@@ -1901,6 +1962,11 @@ export type ClassCommand =
   MergeMembers |
   DeleteChapter |
   Assign |
+  ReplaceMemberLink |
+  RestoreMember |
+  AnswerClaim |
+  CountLateWork |
+  RestoreChapter |
   StartLive |
   EndLive |
   GoToItem |

@@ -102,15 +102,52 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
 
 
 @pytest.mark.slow
+def test_work_from_the_course_counts_even_from_before_joining(
+    server: Server, open_page: Open, subtests: pytest.Subtests
+) -> None:
+    known = new_class(server)
+    known.do("assign", chapter="replication", due_ms=2**41, extras=[ATTACK])
+    page = open_page(f"{server.address}challenges/slow_mail", PHONE, ready=solve_slow_mail)
+    page.goto(f"{server.address}join/{known.code}")
+    page.locator("#join-name:focus").press_sequentially("Ada\n")
+    expect(item(page, ATTACK).locator(".result")).to_have_text("Solved")
+    own_link = page.input_value("#own-link")
+
+    page.goto(f"{server.address}course")
+    expect(page.locator("#due")).to_contain_text("8 to do")
+    expect(page.locator("[data-lesson=sleeping-node]")).to_contain_text("Due Sep 7")
+    check_pages(subtests, "course", page)
+    page.goto(f"{server.address}lessons/sleeping-node#!puzzle")
+    solve_the_puzzle(page)
+    come_back(page, LESSON, "Solved")
+    page.goto(f"{server.address}course/replication/questions")
+    page.wait_for_url("**/class/*/questions/**")
+    answer(page)
+    expect(page.locator("#verdict b")).to_be_visible()
+
+    laptop = open_page(own_link, ready=lambda page: page.wait_for_selector("#own-link"))
+    laptop.goto(server.address)
+    expect(laptop.get_by_role("link", name="Your assignments")).to_be_visible()
+    laptop.goto(f"{server.address}course")
+    expect(laptop.locator("#due")).to_contain_text("6 to do")
+    expect(laptop.locator("[data-lesson=sleeping-node]")).to_have_attribute("data-state", "done")
+
+
+@pytest.mark.slow
 @pytest.mark.usefixtures("built_lab")
 def test_a_student_hands_in_lab_code(server: Server, open_page: Open) -> None:
     week = Assigned(server)
     page = open_assignments(open_page, week.known, week.known.join("Ada"))
     work_on(page, EXERCISE)
+    press(page, "Hand in")
+    expect(page.locator("#toasts")).to_contain_text("haven’t changed")
     page.locator(".cm-content").press("ControlOrMeta+End")
     page.keyboard.insert_text("\n# By Ada")
     press(page, "Hand in")
     come_back(page, EXERCISE, "Not passed (self-reported)")
+    with page.expect_download() as own:
+        press(page, "Download your code")
+    assert own.value.path().read_text().endswith("# By Ada")
     teacher = open_grid(open_page, week.known)
     with teacher.expect_download() as saved:
         press(teacher, "Download lab code")
@@ -142,7 +179,7 @@ def test_a_hand_in_that_fails_holds_up_no_later_one(server: Server, open_page: O
     """A delayed one arrives in the end, under its author's name, even though the computer has a new user by then."""
     week = Assigned(server, [ITEMS[1], ITEMS[4]])
     page = open_assignments(open_page, week.known, week.known.join("Ada"))
-    address = re.compile(f"/assignments/c1/{ATTACK}")
+    address = re.compile(f"/solutions/{ATTACK}")
     damaged = {"proof": {"type": "choice", "choice": "pear"}}
     page.route(address, lambda route: route.abort() if failure == "delayed" else route.continue_(post_data=damaged))
     work_on(page, ATTACK)

@@ -15,9 +15,7 @@ pytestmark = pytest.mark.browser
 
 
 @pytest.mark.slow
-def test_the_teacher_lets_in_newcomers_and_students_who_return(
-    server: Server, open_page: Open, subtests: pytest.Subtests
-) -> None:
+def test_the_teacher_lets_in_newcomers(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     known = new_class(server)
     known.join("Ada")
     teacher = open_grid(open_page, known)
@@ -26,7 +24,8 @@ def test_the_teacher_lets_in_newcomers_and_students_who_return(
     ben, eve, ada = (knock(open_page, known, name) for name in ("Ben", "Eve", "Ada"))
     expect(ada.locator("#join-name-problem")).to_contain_text("That name is taken")
     check_pages(subtests, "a name that's taken", ada, scheme="dark")
-    press(ada, "I’ve joined before")
+    ada.fill("#join-name", "Ada L")
+    press(ada, "Join")
     expect(ada.locator("#join-waiting")).to_be_focused()
     number = ada.inner_text("#join-number")
     ada.reload()
@@ -34,7 +33,7 @@ def test_the_teacher_lets_in_newcomers_and_students_who_return(
 
     press(teacher, "3 are waiting…")
     waiting = dialog(teacher).get_by_role("listitem")
-    expect(waiting.filter(has_text="Ada")).to_contain_text(f"their screen shows {number}")
+    expect(waiting.filter(has_text="Ada")).to_contain_text(f"number {number}")
     check_pages(subtests, "at the door", teacher, ada)
     for name, answer in (("Eve", "Decline"), ("Ben", "Let in"), ("Ada", "Let in")):
         press(waiting.filter(has_text=name), answer)
@@ -43,13 +42,14 @@ def test_the_teacher_lets_in_newcomers_and_students_who_return(
     expect(ben.locator("#cover")).to_contain_text("You’re in, Ben")
     expect(ada.locator("#cover")).to_contain_text("You’re in, Ada")
     teacher.keyboard.press("Escape")
-    expect(teacher.locator(".student span")).to_have_text(["Ada", "Ben"])
+    expect(teacher.locator(".student span")).to_have_text(["Ada", "Ada L", "Ben"])
 
     press(teacher, "Closed")
     expect(teacher.locator(".door [aria-pressed=true]")).to_have_text("Closed")
     press(eve, "Join")
     expect(eve.locator("#join .problem:not(:empty)")).to_contain_text("closed")
     ben.goto(f"{server.address}join/{known.code}")
+    press(ben, "Continue as Ben")
     expect(ben.locator("#cover")).to_contain_text("You’re in, Ben")
 
 

@@ -14,6 +14,7 @@ from playwright.sync_api import Locator, Page, expect
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lab import exercise_file, fragment
 from tests.support.browser.pages import PHONE, Open, address_of, in_scheme, watch
+from tests.support.jobs import wait_until
 from tests.support.server import Server
 from webapp.i18n.catalog import sentence
 from webapp.lab.exercises import exercises
@@ -41,6 +42,12 @@ def press(page: Page, name: str) -> None:
     page.get_by_role("button", name=name, exact=True).click()
 
 
+def run_all_checks(page: Page) -> None:
+    """Wait for the end of a search, as for a job. Its amount of work is fixed, so its time depends on the machine."""
+    press(page, "Break it")
+    wait_until(lambda: page.locator("#break[data-busy]").count() == 0)
+
+
 def choose(page: Page, item: str) -> None:
     page.locator(".exercise-bar summary").click()
     press(page, item)
@@ -62,9 +69,7 @@ def test_the_page_fits_is_accessible_and_keeps_the_code(server: Server, open_pag
     page.keyboard.press("Escape")
     page.keyboard.press("Tab")
     expect(editor(page)).not_to_be_focused()
-    # This run is from version 1.0.
-    old = {"source": "theirs = 2", "recording": {"problem": {"code": "exercise.read.old"}}}
-    page.evaluate("hash => location.hash = hash", fragment(old))
+    page.evaluate("hash => location.hash = hash", fragment({"source": "theirs = 2"}))
     expect(editor(page)).to_have_text("theirs = 2")
     editor(page).press("x")
     expect(editor(page)).to_have_text("theirs = 2")
@@ -162,7 +167,7 @@ def test_a_failure_explains_itself(server: Server, open_page: Open) -> None:
 def test_another_exercise_keeps_python_and_has_its_own_address(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab/one-node", ready=has_editor)
     type_code(page, FIRST.solution)
-    press(page, "Break it")
+    run_all_checks(page)
     expect(page.locator("#passed")).to_be_visible()
     frame = page.locator("iframe").element_handle()
     page.get_by_role("link", name="Next exercise").click()
@@ -195,7 +200,7 @@ def test_a_teacher_tries_an_exercise_and_shares_it(server: Server, open_page: Op
     type_code(page, f"# The answer\n{FIRST.solution}")
     page.reload()
     expect(editor(page)).to_contain_text("class Shopper")
-    press(page, "Break it")
+    run_all_checks(page)
     expect(page.locator("#passed")).to_be_visible()
     expect(page.get_by_role("link", name="Next exercise")).to_have_count(0)
     check_accessible(page)
@@ -226,11 +231,14 @@ def test_an_assignment_only_takes_the_code_of_its_exercise(server: Server, open_
     page.evaluate("hash => location.hash = hash", other)
     expect(page.get_by_role("heading", level=1)).to_have_text("B")
     assert "assignment" not in address_of(page)
-    press(page, "Break it")
+    run_all_checks(page)
     expect(page.locator("#passed")).to_be_visible()
     expect(page.locator("#hand-in")).to_be_hidden()
     page.go_back()
     expect(page.get_by_role("heading", level=1)).to_have_text("A")
+    press(page, "Hand in")
+    expect(page.get_by_text("You haven’t changed the code yet")).to_be_visible()
+    editor(page).press("Enter")
     press(page, "Hand in")
     # There is no such class.
     expect(page.locator(".assignment-link")).to_contain_text("Not accepted")
@@ -267,7 +275,7 @@ def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) ->
     expect(page.get_by_role("progressbar")).to_be_visible()
     press(page, "Stop")
     type_code(page, f"# All mine\n{FIRST.solution}")
-    press(page, "Break it")
+    run_all_checks(page)
     expect(page.locator("#costs").get_by_role("row", name="Messages for a read")).to_have_text(re.compile(r"2\s*2$"))
     check_accessible(page)
     press(page, "Run")

@@ -203,6 +203,17 @@ def test_a_teacher_merges_a_student_who_came_both_ways(tool: Server, platform: s
         assert (sheet["student_id"], list(sheet["assignments"][0]["results"])) == ("S-1815", [ATTACK])
 
 
+def test_a_launch_during_a_wrong_merge_does_not_keep_the_other_record(tool: Server, platform: str) -> None:
+    school = School(tool, platform)
+    school.connect()
+    school.launch("u1", name="Eli").token()
+    school.launch("u2", name="Fay").token()
+    school.known.do("merge_members", member="m2", into="m1")
+    fay = school.launch("u2").token()
+    school.known.do("restore_member", member="m2")
+    assert school.known.ask("GET", "assignments", token=fay)["name"] == "Fay"
+
+
 def test_only_the_class_s_teacher_connects_a_course(tool: Server, platform: str) -> None:
     school = School(tool, platform)
     assert "connected this course yet" in school.launch("u1").refusal()
@@ -242,7 +253,7 @@ def test_each_user_is_one_student_until_their_data_is_erased(tool: Server, platf
     for user, name in (("u2", "Lovelace, Ada <b>"), ("u3", "\u202e!"), ("u4", "x" * 99), ("u5", "x" * 99)):
         school.launch(user, name=name).token()
     assert school.ids() == {"Lovelace Ada b": "S-1815"} | dict.fromkeys(
-        ("Lovelace Ada b 2", "Student", "x" * 24, "x" * 22 + " 2"), ""
+        ("Lovelace Ada b 2", "Student", "x" * 60, "x" * 58 + " 2"), ""
     )
 
     def is_stored() -> bool:
@@ -261,7 +272,7 @@ def test_grades_wait_for_the_platform_and_follow_the_deadline(tool: Server, plat
     launch = school.launch("u1")
     tokens = school.launch("has-left").token(), launch.token()
     assert UNVERIFIED in launch.refusal()
-    school.launch("skips").token()
+    skips = school.launch("skips").token()
     school.status(is_down=True)
     before_ms = now_ms() - 1
     for token in tokens:
@@ -279,4 +290,10 @@ def test_grades_wait_for_the_platform_and_follow_the_deadline(tool: Server, plat
     school.week.set_deadline(now_ms() + 1_500)
     until(lambda: school.points("skips") == [0])
     school.week.set_deadline(before_ms)
-    until(lambda: school.points("u1") == [1, 0])
+    late = school.week.hand_in(skips, ATTACK, BEST_ATTACK)["receipt"]
+    school.known.do("count_late_work", chapter=CHAPTER, receipts=[late], counts=True)
+    until(lambda: school.points("skips") == [0, 1])
+    school.known.do("count_late_work", chapter=CHAPTER, receipts=[late], counts=False)
+    until(lambda: school.points("skips") == [0, 1, 0])
+    # An earlier deadline takes no point away.
+    assert school.points("u1") == [1]

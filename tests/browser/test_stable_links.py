@@ -1,30 +1,48 @@
-"""Links of 2.0.0 still open. Those of 1.0.0 do, or say why not. See tests/stability/test_samples.py."""
+"""Links of 2.0.0 still open, also with a new engine. See tests/stability."""
 
 from pathlib import Path
 
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.support.browser.axe import check_accessible
 from tests.support.browser.pages import Open
-from tests.support.server import Server
-from tests.support.stability import KEEP_ALL, OTHER_VERSION, VERSION_2, lines, restore_site
+from tests.support.http_client import fetch
+from tests.support.next_version import NextVersion
+from tests.support.server import Server, StartServer
+from tests.support.stability import KEEP_ALL, TERM, TERM_SITE, create_database, lines
 
-pytestmark = [pytest.mark.browser, pytest.mark.long]
+pytestmark = pytest.mark.browser
 
 
 # Each line has a link, and then a text that the page can only know from the link.
-@pytest.mark.parametrize("line", lines("links.txt") + lines("links.txt", VERSION_2), ids=lambda line: line[:24])
-def test_a_link_shows_what_it_contains_unless_that_is_an_old_run(server: Server, open_page: Open, line: str) -> None:
+@pytest.mark.long
+@pytest.mark.parametrize("line", lines("links.txt"), ids=lambda line: line[:24])
+def test_a_link_shows_what_it_contains(server: Server, open_page: Open, line: str) -> None:
     link, text = line.split(" ", 1)
-    text = OTHER_VERSION if line in lines("links.txt") and link.startswith(("run#", "embed#run=")) else text
     open_page(server.address + link, ready=lambda page: expect(page.locator("body")).to_contain_text(text))
 
 
-def test_a_room_keeps_the_reason_on_screen(tmp_path: Path, open_page: Open) -> None:
-    def says_why(page: Page) -> None:
-        expect(page.locator("#caption")).to_contain_text(OTHER_VERSION)
-        expect(page.locator("#caption")).to_be_visible()
+def has_note(page: Page) -> None:
+    expect(page.get_by_text("may end differently")).to_be_in_viewport()
+    expect(page.locator("#stage")).to_contain_text("n5")
 
-    restore_site(tmp_path)
-    with Server(tmp_path, **KEEP_ALL) as server:
-        open_page(f"{server.address}r/sample", ready=says_why)
+
+@pytest.mark.slow
+def test_with_a_new_engine_runs_have_a_note_and_a_room_continues_in_a_branch(
+    tmp_path: Path, own_server: StartServer, open_page: Open
+) -> None:
+    create_database(tmp_path, TERM)
+    server = own_server(**KEEP_ALL, **NextVersion(tmp_path / "later").with_new_engine().settings)
+    for path in ("run#{packed}", "embed#run={packed}", "run/{recording}", "embed/{recording}"):
+        open_page(server.address + path.format_map(TERM_SITE), ready=has_note).close()
+
+    room = f"r/{TERM_SITE['room']}"
+    original = fetch(server, f"{room}/log.jsonl").content
+    page = open_page(server.address + room, ready=has_note)
+    check_accessible(page)
+    page.locator("[data-switch=n5]").click()
+    expect(page).not_to_have_url(server.address + room)
+    branch = page.url.removeprefix(server.address)
+    assert fetch(server, f"{branch}/log.jsonl").lines[-1]["command"]["node"] == "n5"
+    assert fetch(server, f"{room}/log.jsonl").content == original

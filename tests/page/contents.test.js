@@ -42,7 +42,7 @@ test("sandboxes with the same title say when they were opened", async () => {
   assert.match(page.texts("#sandboxes li").join("|"), /^Mine ?Opened Mar 5, 2026, 2:30\sPM\|Mine$/);
 });
 
-test("the course shows your progress, also that of version 1.0, and says where to continue", async () => {
+test("the course shows your progress, also that of an earlier version, and says where to continue", async () => {
   const page = await openContents();
   await page.reads("#go-title", "1.1 One leader");
   for (const [lessons, state, go, done] of /** @type {const} */ ([
@@ -169,7 +169,7 @@ test("without an answer from the server, you can try again", async () => {
   await page.gone("#retry");
 });
 
-test("progress from version 1.0 is kept: the step of a lesson that has grown, and a solved challenge", async () => {
+test("progress from an earlier version is kept: the step of a lesson that has grown, and a solved challenge", async () => {
   const saved = {
     "quorumscope.progress": file({ deletes: { ...FIVE, step: "why", reached: 7 } }),
     "quorumscope.challenge.undead": "2",

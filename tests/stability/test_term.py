@@ -20,6 +20,7 @@ import requests
 
 from tests.support.classroom import Class, Person
 from tests.support.clients import Client
+from tests.support.next_version import NextVersion
 from tests.support.server import CONSOLE, UNLIMITED, Server
 from tests.support.services import Postgres
 from tests.support.stability import KEEP_ALL, TERM, TERM_SITE, create_database
@@ -29,9 +30,13 @@ pytestmark = [pytest.mark.server, pytest.mark.slow]
 STUDENTS = TERM_SITE["students"]
 
 
-@pytest.fixture(params=["database", "backup", pytest.param("backup on PostgreSQL", marks=pytest.mark.deploy)])
+@pytest.fixture(
+    params=["database", "backup", "new engine", pytest.param("backup on PostgreSQL", marks=pytest.mark.deploy)]
+)
 def upgraded(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Server]:
     settings = KEEP_ALL | UNLIMITED | {"QUORUMSCOPE_ACCOUNTS": "password"}
+    if request.param == "new engine":
+        settings |= NextVersion(tmp_path / "later").with_new_engine().settings
     with ExitStack() as running:
         if "PostgreSQL" in request.param:
             settings["DATABASE_URL"] = running.enter_context(Postgres(tmp_path)).create("term")
@@ -110,5 +115,5 @@ def open_the_runs(server: Server) -> None:
         ):
             visitor.enter(event, **request)
             assert [operation["value"] for operation in visitor.operations()] == ["quince", "plum", "plum"]
-            visitor.do("crash", node="n5")
+            assert visitor.command("crash", node="n5")["accepted"]
         assert visitor.enter("copy", room=TERM_SITE["recording"])["seq"] == 52

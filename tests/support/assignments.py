@@ -7,8 +7,10 @@ from typing import Any
 import msgspec
 from msgspec import structs
 
+from engine import ENGINE_VERSION
 from engine.model.commands import Command
 from tests.support.classroom import new_class
+from tests.support.lesson_skeleton import EXPERIMENT, PROSE
 from tests.support.server import Server
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.lessons.lesson import built_in, cue_us
@@ -29,6 +31,7 @@ ITEMS: list[dict[str, Any]] = [
 LESSON, ATTACK, DESIGN, EXERCISE, QUESTION = (f"{item['kind']}-{item['name']}" for item in ITEMS)
 # A teacher's own exercise. It fails if a server runs it.
 OWN_EXERCISE = {"kind": "exercise", "file": '"""../Ada’s log\n\nKeep it."""\nCHECKS = [1 / 0]\n'}
+OWN_LESSON: dict[str, Any] = {"kind": "lesson", "title": "Mine", "files": {"html": PROSE, "yaml": EXPERIMENT}}
 BEST_ATTACK = {"type": "solution", "solution": msgspec.to_builtins(BREAK[0].best)}
 
 
@@ -36,12 +39,15 @@ def now_ms() -> int:
     return round(time.time() * 1000)
 
 
-def log_proof(start: RoomStart, steps: Iterable[tuple[int, Command]]) -> dict[str, Any]:
+def log_proof(
+    start: RoomStart, steps: Iterable[tuple[int, Command]], engine_version: int = ENGINE_VERSION
+) -> dict[str, Any]:
     """Return the log of a room in which commands were sent at these times."""
     row, entries = start.log()
     for at_us, command in steps:
         entries.append(Entry(len(entries) + 1, at_us, "someone", msgspec.json.encode(command).decode()))
     row = structs.replace(row, clock_us=max([row.clock_us, *(entry.at_us for entry in entries)]))
+    row = structs.replace(row, engine_version=engine_version)
     return {"type": "log", "log": b"".join(write_log(row, entries)).decode()}
 
 

@@ -110,6 +110,9 @@ REFUSED: dict[str, tuple[str, ...]] = {
 
 # The codes of all notes, with their facts. The sentence is ``check.note.<code>`` in the catalog.
 NOTES: dict[str, tuple[str, ...]] = {
+    "other_engine": (),
+    "left_out": ("names",),
+    "stopped_early": (),
     "skipped_lines": ("count", "line", "value"),
     "no_line_break": ("line", "value"),
     "no_completion": ("count", "line"),

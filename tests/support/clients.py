@@ -42,7 +42,9 @@ class Client:
     def __init__(self, server: Server, transport: str = "websocket", query: str = "") -> None:
         self.server = server
         self._news = threading.Condition()
-        self._socket = _SocketIo(reconnection=False, handle_sigint=False)
+        # Decoding a message checks it anyway, and much faster.
+        options = {"skip_utf8_validation": True}
+        self._socket = _SocketIo(reconnection=False, handle_sigint=False, websocket_extra_options=options)
         self.frames = self.record("frame")
         self.errors = self.record("error")
         self.branches = self.record("branches")

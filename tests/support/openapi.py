@@ -87,6 +87,7 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     _in_class("get", "/assignments/<chapter>/<key>"),
     _in_class("post", "/assignments/<chapter>/<key>", HandIn),
     _in_class("post", "/solutions/<key>", HandIn),
+    _in_class("post", "/cookie"),
     _in_class("get", "/results"),
     Endpoint("get", "/classes/<class_id>/results.csv", "text/csv", CsvArguments, with_key=True),
     Endpoint("get", "/classes/<class_id>/code.zip", "application/zip", with_key=True),

@@ -16,9 +16,10 @@ from tools.essay.figures import figures
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.challenges.rules import BreakChallenge, BuildChallenge, attack, cluster_of
 from webapp.incidents.catalog import RUNS, SEED
-from webapp.lessons.lesson import SHIPPED, SPREAD, Lesson, Library, begins_us
+from webapp.lessons.lesson import SHIPPED, Lesson, Library, begins_us
 from webapp.paths import STATIC
 from webapp.rooms.replay import stream
+from webapp.rooms.run import SPREAD
 from webapp.rooms.scenarios import log_of
 
 PICTURES = STATIC / "pictures"

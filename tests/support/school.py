@@ -17,6 +17,7 @@ from webapp.classroom.chapters import Chapter
 from webapp.classroom.checking import checked
 from webapp.classroom.commands import ClassCommand, GoToItem, RequestPlace
 from webapp.classroom.events import HandedIn
+from webapp.classroom.personal_data import erase_student
 from webapp.classroom.registry import Classes
 from webapp.classroom.state import ClassState
 from webapp.lessons.lesson import built_in
@@ -76,6 +77,12 @@ class School:
         assert row.code is not None
         return row.id, self.classes.access(token), row.code
 
+    def wait(self, seconds: float = 0.3) -> None:
+        """Let time pass for the class, and for the rooms that someone watches."""
+        self.site.wall_s += seconds
+        self.site.ticker.tick()
+        self.classes.tick()
+
     def close(self) -> None:
         self.site.rooms.close()
         for site in self._sites[:-1]:
@@ -88,12 +95,12 @@ class Hall(School):
     def __init__(self, folder: Path) -> None:
         super().__init__(folder)
         self.id, self.teacher, self.code = self.open()
-        self.viewer = Access(self.id, "viewer")
+        self.viewer = Access(self.id, "viewer", token_id=self.teacher.token_id)
         self.classes.arrive(self.teacher, "teacher")
 
     @property
     def state(self) -> ClassState:
-        return self.classes.state(self.id)
+        return self.classes.preload(self.id).state
 
     @property
     def log(self) -> list[ClassEntry]:
@@ -117,6 +124,7 @@ class Hall(School):
         return [self.join(f"Student {len(self.state.members) + 1}") for _ in range(count)]
 
     def do(self, access: Access, command: ClassCommand) -> str | None:
+        self.classes.preload(self.id)
         self.classes.allow(access, f"class.{command.__struct_config__.tag}")
         return self.classes.do(access, command)
 
@@ -148,20 +156,17 @@ class Hall(School):
     def save(self, *items: dict[str, Any], chapter_id: str | None = None) -> str:
         """Check and save a teacher's own chapter, and return its ID."""
         given = msgspec.json.decode(msgspec.json.encode(chapter_of(*items)), type=Chapter)
-        return self.classes.save_chapter(self.teacher, chapter_id, checked(given, self.id, LESSONS.get, run_job))
+        return self.classes.save_chapter(self.teacher, chapter_id, checked(given, LESSONS.get, run_job))
 
     def hand_in(self, student: Access, chapter: str, key: str, proof: object) -> HandedIn | None:
         return self.hand_ins.hand_in(student, chapter, key, msgspec.convert(proof, Proof))
 
-    def wait(self, seconds: float = 0.3) -> None:
-        """Let time pass for the class, and for the rooms that someone watches."""
-        self.site.wall_s += seconds
-        self.site.ticker.tick()
-        self.classes.tick()
+    def erase(self, member: str) -> None:
+        erase_student(self.classes.store, self.site.store, self.id, self.state, member)
 
     def sees(self, access: Access, event: str = "class") -> Any:
         """Return the value of an event that someone gets when they enter."""
-        return dict(self.classes.read(self.id).overview(access))[event]
+        return dict(self.classes.preload(self.id).overview(access))[event]
 
 
 @pytest.fixture

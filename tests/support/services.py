@@ -22,7 +22,7 @@ from tools.programs import program
 
 START_WITHIN_S = STOP_WITHIN_S = 120.0
 
-# Below the ports that the system hands out by itself, which any connection could take before a service has started.
+# Below the ports that the system assigns automatically, which any connection could take before a service starts.
 _FIRST_PORT = 12_000
 _PORTS_PER_WORKER = 500
 

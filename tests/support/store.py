@@ -27,5 +27,3 @@ def class_entry(seq: int, wall_ms: int = 5) -> ClassEntry:
 
 
 SAMPLES = ROOT / "tests" / "webapp" / "store" / "samples"
-
-TOO_OLD = "from Quorumscope 0.7.0 or earlier"

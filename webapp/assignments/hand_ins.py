@@ -3,6 +3,7 @@
 import hmac
 import secrets
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Annotated, TypeAlias
 
@@ -13,9 +14,11 @@ from webapp.classroom import chapters, events
 from webapp.classroom.access import Access
 from webapp.classroom.admission import CODE_LETTERS
 from webapp.classroom.chapters import Item
-from webapp.classroom.events import HandedIn, Outcome
-from webapp.classroom.jobs import JudgeChallenge, JudgePuzzle, PoseQuestion, Solution
+from webapp.classroom.events import ANY_CHAPTER, HandedIn, Outcome
+from webapp.classroom.jobs import CHALLENGES, JudgeChallenge, JudgePuzzle, PoseQuestion, Solution
+from webapp.classroom.own_lessons import class_of
 from webapp.classroom.registry import Classes
+from webapp.classroom.state import ClassState
 from webapp.lessons.puzzle import puzzle_of
 from webapp.server.jobs import Answer, Job
 
@@ -79,13 +82,13 @@ class HandIns:
         return found
 
     def earlier(self, access: Access, chapter: str, key: str) -> list[HandedIn]:
-        return self.classes.state(access.class_id).members[access.actor].hand_ins.get((chapter, key), [])
+        return self.classes.state(access.class_id).members[access.actor].attempts(chapter, key)
 
     def question(self, access: Access, chapter: str, key: str) -> tuple[Answer, int]:
         """Return what ``PoseQuestion`` returns for a student's question, and its seed. That never changes."""
         if not isinstance(item := self.item(access, chapter, key), chapters.QuestionItem):
             raise Refused("wrong_proof", "type")
-        own = hmac.digest(self.secret, f"{access.holder}/{chapter}/{key}".encode(), "sha256")
+        own = hmac.digest(self.secret, f"{access.class_id}/{access.author}/{chapter}/{key}".encode(), "sha256")
         # After a merge, the answer may be from the student's other name.
         seed = next((one.seed for one in self.earlier(access, chapter, key)), int.from_bytes(own[:4]))
         return self.run(PoseQuestion(item, seed)), seed
@@ -108,18 +111,26 @@ class HandIns:
                 outcome = "solved" if answer == posed["answer"]["right"] else "wrong"
             case _ if not self._judged(item, proof)["won"]:
                 return None
+        return self._store(access, chapter, item, at_ms, outcome, answer, seed)
+
+    def _store(
+        self, access: Access, chapter: str, item: Item, at_ms: int, outcome: Outcome, answer: str = "", seed: int = 0
+    ) -> HandedIn:
+        is_code = isinstance(item, chapters.ExerciseItem)
+        counts_anywhere = isinstance(item, chapters.LessonItem | chapters.ChallengeItem) and not item.content
+        stored_under = ANY_CHAPTER if counts_anywhere else chapter
         receipt = "".join(secrets.choice(CODE_LETTERS) for _ in range(RECEIPT_LENGTH))
-        new = HandedIn(access.actor, chapter, key, at_ms, receipt, outcome, answer, seed)
+        new = HandedIn(access.author, stored_under, item.key, at_ms, receipt, outcome, answer, seed)
         with self.classes.storage():
             self.classes.allow(access, "hand_in")
-            earlier = self.earlier(access, chapter, key)
+            earlier = self.earlier(access, chapter, item.key)
             # Only the first answer or solution counts, but earlier code can become the latest again.
-            last = earlier[-1:] if isinstance(proof, CodeProof) else earlier[:1]
-            if last and (last[0].outcome, last[0].answer) == (outcome, answer):
-                return last[0]
-            if isinstance(proof, CodeProof):
+            for known in earlier[-1:] if is_code else earlier:
+                if (known.member, known.answer) == (new.member, answer) and (known.outcome == outcome or not is_code):
+                    return known
+            if is_code:
                 self._check_room_for(access, new)
-            elif earlier:
+            elif earlier and earlier[0].answer != answer:
                 raise Refused("already_answered", "choice")
             self.classes.record(access.class_id, access.actor, [new])
         return new
@@ -131,21 +142,48 @@ class HandIns:
         if size > CODE_BYTES_MAX // (1 if new.outcome == "self_reported" else 2):
             raise Refused("too_much_code", "source")
 
-    def solve_live(self, access: Access, key: str, proof: Proof) -> bool:
-        """Judge an attempt at the live puzzle or challenge, and return whether it wins. That never gives a point."""
-        live = self.classes.state(access.class_id).live
-        if live.item is None or live.item.key != key or live.mode != "solo":
-            raise Refused("not_now")
-        step, judged = live.step, self._judged(live.item, proof)
+    def solve(self, access: Access, key: str, proof: Proof) -> HandedIn | None:
+        """Judge and store a solution to a lesson or a challenge of the class or the site, like ``hand_in``.
+
+        The item needn't be assigned. It gives its point once it is.
+        """
+        at_ms, state = self.classes.wall_ms(), self.classes.state(access.class_id)
+        chapter, item = self._find(state, key)
+        live = state.live
+        step, is_scored = live.step, item is live.item and live.mode == "solo"
+        judged = self._judged(item, proof)
+        if not judged["won"]:
+            return None
+        stored = self._store(access, chapter, item, at_ms, "solved")
         solution = json.encode(proof.solution).decode() if isinstance(proof, SolutionProof) else ""
         with self.classes.storage():
             self.classes.allow(access, "hand_in")
             known = live.solutions.get(access.actor)
             is_current = self.classes.state(access.class_id).live is live and live.step == step
-            if judged["won"] and is_current and (known is None or judged["score"] < known.score):
+            if is_scored and is_current and (known is None or judged["score"] < known.score):
                 solved = events.Solved(access.actor, judged["score"], solution)
                 self.classes.record(access.class_id, access.actor, [solved])
-        return judged["won"]
+        return stored
+
+    def _find(self, state: ClassState, key: str) -> tuple[str, Item]:
+        """Return an item, and the chapter in which its solution counts. The live class may have moved on from it."""
+        live = state.live
+        if live.chapter and live.item and live.item.key == key:
+            return live.chapter if live.item.content else ANY_CHAPTER, live.item
+        for chapter in (live.chapter or "", *state.assignments, *state.own_chapters):
+            item = state.known_items.get(chapter, {}).get(key)
+            if item and item.content:
+                return chapter, item
+        return ANY_CHAPTER, self._site_item(key)
+
+    def _site_item(self, key: str) -> Item:
+        kind, _, name = key.partition("-")
+        if kind == "challenge" and name in CHALLENGES:
+            return chapters.ChallengeItem(name=name)
+        if kind == "lesson" and class_of(name) is None:
+            with suppress(Refused):
+                return chapters.LessonItem(name=name, has_puzzle=self.classes.lesson(name).experiment.has_puzzle)
+        raise Refused("not_assigned", "item")
 
     def _judged(self, item: Item, proof: Proof) -> Answer:
         match item, proof:

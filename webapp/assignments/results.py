@@ -2,8 +2,11 @@
 
 import csv
 import io
+import math
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
+from functools import cache, partial
 from typing import Literal, TypeAlias
 from zipfile import ZIP_DEFLATED, ZipFile
 
@@ -11,7 +14,7 @@ from msgspec import Struct
 
 from webapp.classroom.chapters import ExerciseItem, Item
 from webapp.classroom.events import HandedIn, Outcome
-from webapp.classroom.state import ClassState, Member, has_one_answer
+from webapp.classroom.state import ClassState, Member, Poll, has_one_answer
 from webapp.i18n.catalog import Language, sentence
 from webapp.lab.exercises import HEADER
 
@@ -29,13 +32,15 @@ class Result(Struct, frozen=True):
     """How a student did in one item. Until they may know whether their answer is right, it's only ``answered``.
 
     Attributes:
-        is_late: Whether it came after the deadline, or after an earlier deadline at which its answer was shown.
+        is_late: Whether it came after the deadline, or after its answer was shown.
+        is_counted: Whether the teacher counts it anyway.
         receipt: The code that confirms this hand-in. It arrived at ``at_ms``.
     """
 
     word: Literal["answered", Outcome]
     points: int
     is_late: bool
+    is_counted: bool
     receipt: str
     at_ms: int
 
@@ -55,20 +60,35 @@ def results(
     """
     found = {}
     for key, item in items.items():
-        if hand_ins := member.hand_ins.get((chapter, key)):
-            due_ms = state.assignments[chapter].due_ms
-            one = _decisive(hand_ins, due_ms)
-            is_late = one.at_ms > min(due_ms, state.shown_ms.get((chapter, key), due_ms))
-            word = "answered" if now_ms is not None and is_hidden(state, chapter, item, now_ms) else one.outcome
-            found[key] = Result(word, int(word == "solved" and not is_late), is_late, one.receipt, one.at_ms)
+        if hand_in := decisive(state, member, chapter, key):
+            is_late = _is_late(state, chapter, hand_in)
+            counts = _counts(state, chapter, hand_in)
+            word = "answered" if now_ms is not None and is_hidden(state, chapter, item, now_ms) else hand_in.outcome
+            earned = int(word == "solved" and counts)
+            found[key] = Result(word, earned, is_late, is_late and counts, hand_in.receipt, hand_in.at_ms)
     return found
 
 
-def _decisive(hand_ins: list[HandedIn], due_ms: int) -> HandedIn:
-    """Return the hand-in that counts: the first answer or solution. Of code, it's the last that passed, in time."""
-    if hand_ins[0].outcome in ("solved", "wrong"):
-        return hand_ins[0]
-    return max(hand_ins, key=lambda one: (one.outcome == "self_reported", one.at_ms <= due_ms, one.at_ms))
+def _is_late(state: ClassState, chapter: str, hand_in: HandedIn) -> bool:
+    was_shown = hand_in.at_ms > state.shown_ms.get((chapter, hand_in.key), math.inf)
+    return was_shown or not state.assignments[chapter].is_on_time(hand_in.at_ms)
+
+
+def _counts(state: ClassState, chapter: str, hand_in: HandedIn) -> bool:
+    return not _is_late(state, chapter, hand_in) or hand_in.receipt in state.assignments[chapter].counted
+
+
+def decisive(state: ClassState, member: Member, chapter: str, key: str) -> HandedIn | None:
+    """Return the hand-in that decides: the first answer or solution. Of code, it's the last that passed, in time."""
+    hand_ins = member.attempts(chapter, key)
+    # The assignment may have been withdrawn while a long table was being made.
+    if not hand_ins or chapter not in state.assignments:
+        return None
+    counts = partial(_counts, state, chapter)
+    if (first := hand_ins[0].outcome) in ("solved", "wrong"):
+        # A merged student can have several.
+        return max((hand_in for hand_in in hand_ins if hand_in.outcome == first), key=counts)
+    return max(hand_ins, key=lambda code: (code.outcome == "self_reported", counts(code), code.at_ms))
 
 
 def points(found: Mapping[str, Result]) -> int:
@@ -88,50 +108,68 @@ def by_name(state: ClassState) -> list[Member]:
     return sorted(state.students, key=lambda member: member.name.casefold())
 
 
-def live_answers(state: ClassState) -> dict[str, list[tuple[int, bool | None]]]:
-    """Return each student's live answers: the question's number, and whether the answer was right, if it has one."""
-    answers: dict[str, list[tuple[int, bool | None]]] = {member.id: [] for member in state.students}
-    for poll in state.polls:
+def live_answers(state: ClassState, yield_control: Callable[[], None]) -> Iterator[tuple[str, Poll, bool | None]]:
+    """Yield each live answer: its student, its question, and whether it was right, if there is a right one."""
+    for poll in list(state.polls):
+        yield_control()
         right = poll.asked.right if poll.is_answered else None
-        for member, choice in {state.merged(one): choice for one, choice in poll.choices.items()}.items():
-            answers.get(member, []).append((poll.number, None if right is None else choice == right))
-    return answers
+        choices = {state.merged(member): choice for member, choice in poll.choices.items()}
+        for member, choice in choices.items():
+            yield member, poll, None if right is None else choice == right
 
 
 def results_csv(
-    state: ClassState, titles: Mapping[str, str], title_of: Callable[[Item], str], decimal: DecimalMark, words: Language
+    state: ClassState,
+    titles: Mapping[str, str],
+    title_of: Callable[[Item], str],
+    decimal: DecimalMark,
+    words: Language,
+    yield_control: Callable[[], None] = lambda: None,
 ) -> str:
     """Return a row for each student. It starts with a byte order mark, so that spreadsheets read it as UTF-8.
 
     Args:
         titles: The chapters' titles by their IDs.
     """
-    students, chapters, live = by_name(state), assigned(state), live_answers(state)
-    found = {chapter: [results(state, one, chapter, items) for one in students] for chapter, items in chapters.items()}
+    chapters = assigned(state)
+    answers, right_answers = Counter[str](), Counter[str]()
+    for member_id, _, is_right in live_answers(state, yield_control):
+        answers[member_id] += 1
+        right_answers[member_id] += bool(is_right)
 
+    @cache
     def say(code: str, **facts: str | int) -> str:
         return safe_cell(sentence(code, facts, words))
 
-    def in_words(result: Result | None) -> str:
-        text = say(f"hand_in.result.{result.word}") if result else ""
-        return say("hand_in.late", result=text) if result and result.is_late else text
+    def in_words(result: Result) -> str:
+        text = say(f"hand_in.result.{result.word}")
+        if result.is_late:
+            return say("hand_in.counted" if result.is_counted else "hand_in.late", result=text)
+        return text
 
-    def columns() -> Iterator[list[str | int]]:
-        yield [say("results.name"), *(safe_cell(one.name) for one in students)]
-        yield [say("results.student_id"), *(safe_cell(one.student_id) for one in students)]
-        total = say("results.points_of", title=say("results.total"), max=sum(map(points_max, chapters.values())))
-        yield [total, *(sum(points(rows[row]) for rows in found.values()) for row in range(len(students)))]
+    def headings() -> Iterator[str]:
+        yield from (say("results.name"), say("results.student_id"))
+        yield say("results.points_of", title=say("results.total"), max=sum(map(points_max, chapters.values())))
         for chapter, items in chapters.items():
-            yield [say("results.points_of", title=titles[chapter], max=points_max(items)), *map(points, found[chapter])]
-            for key, item in items.items():
-                heading = say("results.column", chapter=titles[chapter], title=title_of(item))
-                yield [heading, *(in_words(row.get(key)) for row in found[chapter])]
-        yield [say("results.attended"), *(len(one.attended) for one in students)]
-        yield [say("results.live_answers"), *(len(live[one.id]) for one in students)]
-        yield [say("results.live_right"), *(sum(bool(is_right) for _, is_right in live[one.id]) for one in students)]
+            yield_control()
+            yield say("results.points_of", title=titles[chapter], max=points_max(items))
+            yield from (say("results.column", chapter=titles[chapter], title=title_of(item)) for item in items.values())
+        yield from (say("results.attended"), say("results.live_answers"), say("results.live_right"))
+
+    def cells(member: Member) -> Iterator[str | int]:
+        by_chapter = {chapter: results(state, member, chapter, items) for chapter, items in chapters.items()}
+        yield from (safe_cell(member.name), safe_cell(member.student_id), sum(map(points, by_chapter.values())))
+        for chapter, found in by_chapter.items():
+            yield points(found)
+            yield from (in_words(found[key]) if key in found else "" for key in chapters[chapter])
+        yield from (len(member.attended), answers[member.id], right_answers[member.id])
 
     file = io.StringIO()
-    csv.writer(file, delimiter=";" if decimal == "comma" else ",").writerows(zip(*columns(), strict=True))
+    writer = csv.writer(file, delimiter=";" if decimal == "comma" else ",")
+    writer.writerow([*headings()])
+    for member in by_name(state):
+        yield_control()
+        writer.writerow(cells(member))
     return f"\ufeff{file.getvalue()}"
 
 
@@ -140,7 +178,7 @@ def safe_cell(cell: str) -> str:
     return f"'{cell}" if _CONVERTED.fullmatch(cell) else _FORMULA_START.sub(r"\1'", cell)
 
 
-def code_archive(state: ClassState) -> bytes:
+def code_archive(state: ClassState, yield_control: Callable[[], None] = lambda: None) -> bytes:
     """Return a ZIP file with each student's code for ``quorumscope lab check``, in a folder for each exercise.
 
     A teacher's own exercises are outside of ``hand-ins``, so that they aren't checked as a student's code.
@@ -151,15 +189,16 @@ def code_archive(state: ClassState) -> bytes:
         for chapter, item in items:
             if not isinstance(item, ExerciseItem):
                 continue
-            due_ms, folder, exercise = state.assignments[chapter].due_ms, f"{chapter}-{item.name}", item.name
+            folder, exercise = f"{chapter}-{item.name}", item.name
             if item.file is not None:
                 folder = _file_name(chapter, item.title[:40], item.key.partition("-")[2])
                 exercise = f"../../exercises/{folder}.py"
                 archive.writestr(f"exercises/{folder}.py", item.file)
             for member in state.students:
-                if hand_ins := member.hand_ins.get((chapter, item.key)):
-                    found = _decisive(hand_ins, due_ms)
-                    name = _file_name(member.name, member.student_id, member.id, "late" * (found.at_ms > due_ms))
+                yield_control()
+                if found := decisive(state, member, chapter, item.key):
+                    late = "" if _counts(state, chapter, found) else "late"
+                    name = _file_name(member.name, member.student_id, member.id, late)
                     # This first line chooses the checks, so a student can't.
                     archive.writestr(f"hand-ins/{folder}/{name}.py", f"{HEADER}{exercise}\n{found.answer}")
     return content.getvalue()

@@ -3,16 +3,16 @@
 from typing import Any
 
 from flask import Response
-from msgspec import Struct
+from msgspec import Raw, Struct, json
 
 from engine.model.outcomes import Refused
+from webapp.accounts.views import with_account
 from webapp.assignments import results
 from webapp.assignments.hand_ins import HandIns, Proof
 from webapp.assignments.results import DecimalMark
-from webapp.classroom.access import Access
-from webapp.classroom.chapters import BUILT_IN, QuestionItem
-from webapp.classroom.personal_data import anonymous_name
+from webapp.classroom.chapters import BUILT_IN, ExerciseItem, QuestionItem
 from webapp.classroom.registry import Classes
+from webapp.classroom.state import Member
 from webapp.classroom.views import allowed, chapter_title, class_page, item_title, keep_private, refused
 from webapp.i18n.languages import current_language
 from webapp.rooms.registry import Rooms
@@ -47,6 +47,10 @@ def _set_up(site: Site) -> None:
         return site.reserved_pool.result(lambda: job, visitor.get(), is_short=True)
 
     site.add(HandIns(site[Classes], run, site.secret("questions")))
+
+
+def _identity(member: Member) -> dict[str, Any]:
+    return {"id": member.id, "name": member.name, "joined_ms": member.joined_ms}
 
 
 # Students
@@ -88,8 +92,10 @@ def own_assignments(class_id: str) -> Response:
             "title": state.title,
             "name": member.name,
             "student_id": member.student_id,
+            "is_unconfirmed": state.claimed_by(member) is not None,
+            "claimants": [_identity(other) for other in state.claimants(member)],
             "may_set_id": state.may_set_id(member),
-            "is_taught": state.live.is_on and classroom.has_teacher,
+            "is_taught": classroom.is_taught,
             "now_ms": now_ms,
             "assignments": assignments,
         }
@@ -98,9 +104,16 @@ def own_assignments(class_id: str) -> Response:
 
 @feature.get("/classes/<class_id>/assignments/<chapter>/<key>")
 @costs(Cost.LARGE)
-def question(class_id: str, chapter: str, key: str) -> Response:
-    """Return a student's question. Once they've made their ``choice``, the ``answer`` follows if they may see it."""
+def own_item(class_id: str, chapter: str, key: str) -> Response:
+    """Return a student's question. Once they've made their ``choice``, the ``answer`` follows if they may see it.
+
+    For an exercise, return the code that counts, so that they can continue on another device.
+    """
     access, hand_ins, classes = allowed(class_id, "hand_in"), site()[HandIns], site()[Classes]
+    if isinstance(hand_ins.item(access, chapter, key), ExerciseItem):
+        state = classes.state(class_id)
+        counted = results.decisive(state, state.members[access.actor], chapter, key)
+        return Response(counted.answer if counted else "", mimetype="text/plain")
     posed, _ = hand_ins.question(access, chapter, key)
     item, choice = (
         hand_ins.item(access, chapter, key),
@@ -125,9 +138,17 @@ def hand_in(class_id: str, chapter: str, key: str) -> Response:
 
 
 @feature.post("/classes/<class_id>/solutions/<key>")
-def solve_live(class_id: str, key: str) -> Response:
-    """Hand in a proof for the live puzzle or challenge. Returns whether it has ``won``."""
-    return responses.json({"won": site()[HandIns].solve_live(allowed(class_id, "hand_in"), key, body(HandIn).proof)})
+def solve(class_id: str, key: str) -> Response:
+    """Hand in a solution from the course or the live class. Returns whether it has ``won``, and the rest as above."""
+    access = allowed(class_id, "hand_in")
+    stored = site()[HandIns].solve(access, key, body(HandIn).proof)
+    state = site()[Classes].state(class_id)
+    found: list[results.Result] = []
+    for chapter, items in results.assigned(state).items():
+        if key in items:
+            found += results.results(state, state.members[access.actor], chapter, {key: items[key]}).values()
+    best = max(found, key=lambda result: result.points, default=None)
+    return responses.json({"won": stored is not None, "receipt": stored and stored.receipt, "result": best})
 
 
 # Teachers
@@ -135,7 +156,8 @@ def solve_live(class_id: str, key: str) -> Response:
 
 @feature.get("/teach/<class_id>")
 def teacher_page(class_id: str) -> str:
-    return class_page("assignments/class", class_id, {"has_lti": bool(site().settings.lti)}, chapters=BUILT_IN)
+    boot = with_account({"has_lti": bool(site().settings.lti)})
+    return class_page("assignments/class", class_id, boot, chapters=BUILT_IN)
 
 
 @feature.get("/classes/<class_id>/results")
@@ -143,43 +165,45 @@ def teacher_page(class_id: str) -> str:
 def all_results(class_id: str) -> Response:
     """Return all students by name. Their ``results`` are by chapter, and then by the key of the item.
 
-    ``removed`` has the students who were removed, but whose data is still stored.
+    ``removed`` has the students who can be brought back: they were removed, or merged ``into`` another.
     """
     allowed(class_id, "manage")
     state = site()[Classes].state(class_id)
-    seq, linked, rows = state.seq, {*state.users.values()}, list[dict[str, Any]]()
+    seq, linked, rows = state.seq, {*state.users.values()}, list[Raw]()
     chapters = results.assigned(state)
-    for one in results.by_name(state):
+    for member in results.by_name(state):
         site()[Rooms].yield_control()
-        # An assignment may have been withdrawn in the meantime.
-        current = (chapter for chapter in chapters if chapter in state.assignments)
-        found = {chapter: results.results(state, one, chapter, chapters[chapter]) for chapter in current}
-        facts = {"id": one.id, "name": one.name, "student_id": one.student_id, "joined_ms": one.joined_ms}
-        rows.append(facts | {"is_linked": one.id in linked, "attended": one.attended, "results": found})
-    removed = (one for one in state.members.values() if one.removed and not one.into)
-    stored = [{"id": one.id, "name": one.name} for one in removed if one.name != anonymous_name(one.id)]
-    return responses.json({"seq": seq, "students": rows, "removed": stored})
+        claimed = state.claimed_by(member)
+        facts = {
+            "student_id": member.student_id,
+            "is_linked": member.id in linked,
+            "claims": claimed and claimed.id,
+            "attended": member.attended,
+            "results": {chapter: results.results(state, member, chapter, items) for chapter, items in chapters.items()},
+        }
+        rows.append(Raw(json.encode(_identity(member) | facts)))
+    removed = (member for member in state.members.values() if member.removed and not member.is_erased)
+    stored = [_identity(member) | {"into": member.into} for member in removed]
+    return responses.large_json({"seq": seq, "students": rows, "removed": stored})
 
 
 @feature.get("/classes/<class_id>/members/<member>/results")
+@costs(Cost.LONG)
 def student_results(class_id: str, member: str) -> Response:
     """Return a student's live answers, and their access token, in case they've lost it."""
     allowed(class_id, "manage")
     state = site()[Classes].state(class_id)
-    polls = [
-        (state.polls[number - 1], right) for number, right in results.live_answers(state)[state.student(member).id]
-    ]
+    token = site()[Classes].tokens.issue(class_id, state, "student", state.student(member).id)
     answers = [
         {
             "at_ms": poll.asked_ms,
             "title": poll.asked.text or (poll.item and item_title(poll.item)),
             "is_right": is_right,
         }
-        for poll, is_right in polls
+        for voter, poll, is_right in results.live_answers(state, site()[Rooms].yield_control)
+        if voter == member
     ]
-    return responses.json(
-        {"answers": answers, "token": site()[Classes].tokens.sign(Access(class_id, "student", member))}
-    )
+    return responses.json({"answers": answers, "token": token})
 
 
 @feature.get("/classes/<class_id>/results.csv")
@@ -188,7 +212,8 @@ def results_table(class_id: str) -> Response:
     allowed(class_id, "manage")
     state = site()[Classes].state(class_id)
     titles = {name: chapter_title(name, chapter) for name, chapter in state.chapters.items()}
-    table = results.results_csv(state, titles, item_title, arguments(CsvArguments).decimal, current_language())
+    decimal = arguments(CsvArguments).decimal
+    table = results.results_csv(state, titles, item_title, decimal, current_language(), site()[Rooms].yield_control)
     return responses.download(Response(table, mimetype="text/csv"), f"class-{class_id}-results.csv")
 
 
@@ -197,5 +222,5 @@ def results_table(class_id: str) -> Response:
 def code(class_id: str) -> Response:
     """Return the students' code for the lab's exercises."""
     allowed(class_id, "manage")
-    archive = results.code_archive(site()[Classes].state(class_id))
+    archive = results.code_archive(site()[Classes].state(class_id), site()[Rooms].yield_control)
     return responses.download(Response(archive, mimetype="application/zip"), f"class-{class_id}-code.zip")

@@ -1,30 +1,46 @@
 """Access to a class: its tokens, and what their holders can do in the current situation.
 
-Tokens are signed, so no one else can create valid ones. Each names its class. A student's token also names the student.
-The others have a generation, and replacing the teachers' link starts a new one.
+A token names its class and its role, and has a random ID that the class stores. So it can be replaced, and never fits
+someone else who gets the same student number after a restore. It's also signed, so a forged one doesn't load a class.
+
+The IDs from version 2.0 aren't random: "" for a student, and for teachers, how often their link had been replaced.
 """
 
 from itsdangerous import BadData, URLSafeSerializer
 from msgspec import Struct, structs
 
 from engine.model.outcomes import Refused
+from webapp.classroom.commands import TOKEN_MAX
 from webapp.classroom.permissions import YES, Hold, Situation, Where, why_not
 from webapp.classroom.projections import Role
 from webapp.classroom.state import ClassState
 from webapp.rooms.registry import Rooms
 
-TOKEN_MAX = 200
+# The name of the secret that signs tokens.
+TOKEN_SECRET = "class tokens"
 
 _LINKS: dict[str, Role] = {"t": "teacher", "v": "viewer"}
 
 
 class Access(Struct, frozen=True):
-    """Someone's access to a class. Teachers and viewers, such as the projector, have no ``member``."""
+    """Someone's access to a class. Teachers and viewers, such as the projector, have no ``member``.
+
+    Attributes:
+        next_id: The token also works once the teachers' link has been replaced by one with this ID.
+        merged_from: The student whose token this is, if they were merged into ``member``.
+    """
 
     class_id: str
     role: Role
     member: str | None = None
-    generation: int = 0
+    token_id: str = ""
+    next_id: str = ""
+    merged_from: str | None = None
+
+    @property
+    def author(self) -> str:
+        """The student who keeps this person's work if a merge is undone."""
+        return self.merged_from or self.actor
 
     @property
     def actor(self) -> str:
@@ -33,8 +49,8 @@ class Access(Struct, frozen=True):
 
     @property
     def holder(self) -> str:
-        """An ID for counting the requests of this access."""
-        return f"{self.class_id}/{self.actor}"
+        """An ID for counting the requests of this access. A revoked token can't use up those of its successor."""
+        return f"{self.class_id}/{self.actor}/{self.next_id or self.token_id}"
 
 
 class Tokens:
@@ -44,19 +60,23 @@ class Tokens:
         self._serializer = URLSafeSerializer(secret, salt="class")
 
     def sign(self, access: Access) -> str:
-        kind = ("m", access.member) if access.member is not None else (access.role[0], access.generation)
-        return str(self._serializer.dumps([access.class_id, *kind]))
+        if access.member is not None:
+            return str(self._serializer.dumps([access.class_id, "m", access.author, access.token_id]))
+        return str(self._serializer.dumps([access.class_id, access.role[0], access.token_id, access.next_id]))
+
+    def issue(self, class_id: str, state: ClassState, role: Role, member: str | None = None) -> str:
+        """Return the token that works now for a role or a student."""
+        token_id = state.token_id if member is None else state.members[member].token_id
+        return self.sign(Access(class_id, role, member, token_id))
 
     def read(self, token: str) -> Access:
         """Return the access that a token stands for, even if it's been revoked. Raises Refused."""
         try:
             match self._serializer.loads(token):
-                case [str(class_id), "m", str(member)]:
-                    return Access(class_id, "student", member)
-                case [str(class_id), str(letter), int(generation)] if letter in _LINKS:
-                    return Access(class_id, _LINKS[letter], None, generation)
-                case [str(), "o" | "a", int()]:
-                    raise Refused("class_outdated")  # An owner or an assistant in version 1.0.
+                case [str(class_id), "m", str(member), *token_id]:
+                    return Access(class_id, "student", member, *token_id)
+                case [str(class_id), str(letter), token_id, *next_id] if letter in _LINKS:
+                    return Access(class_id, _LINKS[letter], None, str(token_id), *next_id)
         except (BadData, UnicodeError):
             pass
         raise Refused("bad_token", "token")
@@ -71,19 +91,25 @@ class Tokens:
 
 def current(access: Access, state: ClassState) -> Access:
     """Return a token's access now: a student may have been merged into another. Raises Refused like ``check``."""
-    access = structs.replace(access, member=access.member and state.merged(access.member))
+    if access.member is not None and (merged := state.merged(access.member)) != access.member:
+        access = structs.replace(access, member=merged, merged_from=access.author)
     check(access, state)
     return access
 
 
 def check(access: Access, state: ClassState) -> None:
-    """Raise Refused if the access has been revoked or the student removed."""
-    if access.member is not None:
-        member = state.members.get(access.member)
-        if member is None or member.removed:
-            raise Refused("merged" if member and member.into else "removed", "token")
-    elif access.generation != state.generation:
-        raise Refused("revoked", "token")
+    """Raise Refused if the token has been replaced, or its student removed, merged, or separated again."""
+    if access.member is None:
+        if state.token_id not in (access.token_id, access.next_id):
+            raise Refused("revoked", "token")
+        return
+    author = state.members.get(access.author)
+    if author is None or author.token_id != access.token_id:
+        raise Refused("unknown_student", "token")
+    if state.merged(author.id) != access.member:
+        raise Refused("merged", "token")
+    if state.members[access.member].removed:
+        raise Refused("removed", "token")
 
 
 def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: str | None, client: str | None) -> None:

@@ -6,14 +6,16 @@ Requests that wait are only in memory. A browser repeats its request while it wa
 import secrets
 from collections import Counter
 from collections.abc import Collection
+from hashlib import sha256
+from itertools import count
 
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
 from webapp.classroom.commands import MEMBERS_MAX, NAME_MAX, WAITING_MAX
-from webapp.classroom.events import Event, MemberJoined
-from webapp.classroom.state import ClassState, Member
-from webapp.i18n.text_validation import name
+from webapp.classroom.events import ClaimChanged, Event, MemberJoined, MemberLinkReplaced
+from webapp.classroom.state import ClassState, Member, anonymous_name
+from webapp.i18n.text_validation import lookalike_key, name
 
 # Join codes are easy to read from the back row or say out loud. They have no characters that look or sound alike (0 O,
 # 1 I L, 5 S, 2 Z, 8 B), and no vowels, so they don't spell words.
@@ -26,7 +28,7 @@ OPEN_MAX = 900
 # A request expires if it isn't repeated for this long. Browsers in the background repeat it about once a minute.
 EXPIRES_AFTER_S = 120.0
 
-# With many requests for one student's name, a mistyped number would let in a stranger. The latest ones stay.
+# How many unconfirmed devices of one student get past a door that isn't open.
 DEVICES_MAX = 3
 
 _NUMBERS = frozenset(range(100, 1000))
@@ -36,12 +38,10 @@ class PendingJoin(Struct, frozen=True):
     """Someone who waits at the door.
 
     - `number`: Their screen shows it, too, so you can tell who is asking.
-    - `member`: The student who they say they are, or null for a newcomer.
     """
 
     number: int
     name: str
-    member: str | None
 
 
 class MustWait(Exception):
@@ -71,7 +71,7 @@ class WaitingRoom:
         """The requests that have no answer yet, the oldest first."""
         return [entry.request for entry in self._entries.values() if entry.is_admitted is None]
 
-    def ask(self, ticket: str, name: str, member: str | None, network: str, now_s: float) -> None:
+    def ask(self, ticket: str, name: str, network: str, now_s: float) -> None:
         """Make or repeat a request, and return only if it was admitted. A ticket works once, and only for its name.
 
         Raises:
@@ -79,12 +79,12 @@ class WaitingRoom:
             Refused: not_admitted.
         """
         entry = self._entries.get(ticket)
-        if entry is None or (entry.request.name, entry.request.member) != (name, member):
+        if entry is None or entry.request.name != name:
             self.leave(ticket)
-            self._make_room(member)
+            self._make_room()
             number = secrets.choice(list(_NUMBERS - {other.request.number for other in self._entries.values()}))
             ticket = secrets.token_urlsafe(16)
-            entry = self._entries[ticket] = _Entry(PendingJoin(number, name, member), network)
+            entry = self._entries[ticket] = _Entry(PendingJoin(number, name), network)
         entry.asked_s = now_s
         if entry.is_admitted is None:
             raise MustWait(ticket, entry.request.number)
@@ -92,11 +92,8 @@ class WaitingRoom:
         if not entry.is_admitted:
             raise Refused("not_admitted")
 
-    def _make_room(self, member: str | None) -> None:
+    def _make_room(self) -> None:
         entries = self._entries.items()
-        rivals = [key for key, entry in entries if member and entry.request.member == member and not entry.is_admitted]
-        if len(rivals) >= DEVICES_MAX:
-            self.leave(rivals[0])
         if len(entries) >= WAITING_MAX:
             # The network with the most requests loses its oldest one. So a flood keeps no one else from the door.
             counts = Counter(entry.network for entry in self._entries.values())
@@ -119,6 +116,10 @@ def new_code() -> str:
     return "".join(secrets.choice(CODE_LETTERS) for _ in range(CODE_LENGTH))
 
 
+def new_token_id() -> str:
+    return secrets.token_urlsafe(16)
+
+
 def as_typed(text: str) -> str:
     """Return the code in capitals, without spaces and dashes."""
     return "".join(character for character in text.upper() if character.isalnum())
@@ -128,9 +129,10 @@ class JoinRequest(Struct, frozen=True):
     """A request to join a class.
 
     Attributes:
-        returning: Whether they say that they've joined under this name before. The teacher has to confirm that.
+        returning: Whether they say that they've joined under this name before.
         ticket: From the last ``MustWait``, or "".
         is_flood: Whether so many have joined from their ``network`` that an open door no longer lets them in.
+        idempotency_key: A random text. If a request is repeated with it, that gets the same token, and adds no one.
     """
 
     name: str
@@ -138,39 +140,89 @@ class JoinRequest(Struct, frozen=True):
     ticket: str = ""
     network: str = ""
     is_flood: bool = False
+    idempotency_key: str = ""
 
 
-def join(state: ClassState, waiting: WaitingRoom, request: JoinRequest, now_s: float) -> tuple[str, list[Event]]:
+def join(
+    state: ClassState, waiting: WaitingRoom, request: JoinRequest, now_s: float, *, is_taught: bool
+) -> tuple[str, list[Event]]:
     """Let a student in. Return their ID, and the events to record.
+
+    A returning student starts with an empty record, and a claim to their earlier one.
 
     Raises:
         MustWait: The student has to wait for the teacher.
         Refused: The door is closed, the name isn't allowed, the teacher has declined, or the class is full.
     """
     cleaned = name(request.name, NAME_MAX)
-    if request.returning and (member := state.named(cleaned)) is not None:
-        waiting.ask(request.ticket, member.name, member.id, request.network, now_s)
-        return member.id, []
-    if state.door == "closed":
-        raise Refused("door_closed")
-    free_name(state, cleaned)
-    if state.door == "ask" or request.is_flood or len(state.students) >= OPEN_MAX:
-        waiting.ask(request.ticket, cleaned, None, request.network, now_s)
+    token_id = _token_id(request.idempotency_key, cleaned)
+    for member in state.members.values():
+        if member.token_id == token_id:
+            return member.id, []
+
+    earlier = state.named(cleaned) if request.returning else None
+    if earlier is None:
+        if state.door == "closed":
+            raise Refused("door_closed")
+        free_name(state, cleaned)
+        must_ask = state.door == "ask"
+    else:
+        # At home, no one would answer. But someone who was just removed from a lecture mustn't come back this way.
+        has_many_devices = earlier.claim is not None or len(state.claimants(earlier)) >= DEVICES_MAX
+        can_launch_again = earlier.id in state.users.values()
+        must_ask = state.door != "open" and (is_taught or has_many_devices or can_launch_again)
+    # A large lecture hall is one network.
+    is_flood = request.is_flood and not is_taught
+    must_wait = must_ask or is_flood or len(state.students) >= OPEN_MAX
+    if must_wait:
+        waiting.ask(request.ticket, cleaned, request.network, now_s)
     waiting.leave(request.ticket)
-    joined = newcomer(state, cleaned)
-    return joined.member, [joined]
+    joined = newcomer(state, cleaned, token_id)
+    skipped_door = state.door != "open" and not must_wait
+    claim = [ClaimChanged(joined.member, earlier.id, skipped_door)] if earlier else []
+    return joined.member, [joined, *claim]
 
 
-def newcomer(state: ClassState, typed: str) -> MemberJoined:
+def _token_id(idempotency_key: str, student_name: str) -> str:
+    if not idempotency_key:
+        return new_token_id()
+    # With the name, so that the next person at a shared computer is someone else.
+    return sha256(f"{idempotency_key} {lookalike_key(student_name)}".encode()).hexdigest()[:32]
+
+
+def newcomer(state: ClassState, valid_name: str, token_id: str) -> MemberJoined:
     """Return the event that adds a student. Raises Refused."""
+    check_room_for_student(state)
+    return MemberJoined(_next_id(state), numbered_name(state, valid_name), token_id)
+
+
+def _next_id(state: ClassState) -> str:
+    return f"m{len(state.members) + 1}"
+
+
+def check_room_for_student(state: ClassState) -> None:
     if len(state.students) >= MEMBERS_MAX:
         raise Refused("class_full", max=MEMBERS_MAX)
-    return MemberJoined(f"m{len(state.members) + 1}", free_name(state, typed))
+
+
+def replace_links(state: ClassState, member_id: str) -> list[Event]:
+    """Return the events that revoke all of a student's tokens. Raises Refused("unknown_member")."""
+    return [MemberLinkReplaced(known, new_token_id()) for known in state.identities(state.student(member_id).id)]
+
+
+def numbered_name(state: ClassState, valid_name: str) -> str:
+    """Return a name, with a number after it if a student already has it."""
+    taken = {lookalike_key(member.name) for member in state.students}
+    endings = (f" {number}" if number > 1 else "" for number in count(1))
+    names = (valid_name[: NAME_MAX - len(ending)].rstrip() + ending for ending in endings)
+    return next(numbered for numbered in names if lookalike_key(numbered) not in taken)
 
 
 def free_name(state: ClassState, typed: str, member: Member | None = None) -> str:
     """Return the name if only this member has it, or no one. Raises Refused."""
     cleaned = name(typed, NAME_MAX)
-    if state.named(cleaned) not in (None, member):
+    # That name would mark them as erased.
+    is_reserved = cleaned == anonymous_name(member.id if member else _next_id(state))
+    if is_reserved or state.named(cleaned) not in (None, member):
         raise Refused("name_taken", "name")
     return cleaned

@@ -7,8 +7,9 @@ from hashlib import sha256
 from typing import Annotated, Any, Literal, TypeAlias
 from urllib.parse import quote
 
-from msgspec import Meta, Struct, json
+from msgspec import Meta, Struct, ValidationError, convert, json, structs
 
+from engine.model.outcomes import Refused
 from webapp.lessons import outline
 from webapp.lessons.lesson import LessonFiles
 from webapp.lessons.question import NextOperation
@@ -31,9 +32,11 @@ class Picture(Struct, frozen=True, forbid_unknown_fields=True):
 class _Item(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True, kw_only=True, tag_field="kind"):
     """A part of a chapter. One of the site's has a ``name``, and a teacher's own has its content instead.
 
-    Only teachers see the ``notes``. Without a ``title``, it has the site's.
+    Only teachers see the ``notes``. Without a ``title``, it has the site's. A teacher's own item gets an ``id`` when
+    it's first saved.
     """
 
+    id: Annotated[str, Meta(pattern=r"^[A-Za-z0-9_-]{0,32}\Z")] = ""
     name: Annotated[str, Meta(max_length=64, pattern=r"^[\w-]*\Z")] = ""
     title: str = ""
     notes: str = ""
@@ -49,9 +52,13 @@ class _Item(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True,
 
     @property
     def key(self) -> str:
-        """The ID that results are stored under. It stays the same if the item moves, or its wording changes."""
-        own = self.content and sha256(json.encode(self.content)).hexdigest()[:16]
-        return f"{self.kind}-{own or self.name}"
+        """The ID that results are stored under. It stays the same if the item is moved or edited."""
+        return f"{self.kind}-{self.id or self.content_hash or self.name}"
+
+    @property
+    def content_hash(self) -> str:
+        """The ID of a teacher's own item in version 2.0, and the first choice for a new one."""
+        return sha256(json.encode(self.content)).hexdigest()[:16] if self.content else ""
 
     @property
     def path(self) -> str:
@@ -62,6 +69,10 @@ class _Item(Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True,
     def is_graded(self) -> bool:
         """Whether it's worth a point. That takes a result which the server can check."""
         return False
+
+    @property
+    def can_be_assigned(self) -> bool:
+        return self.is_graded or self.kind in ("lesson", "exercise")
 
 
 class LessonItem(_Item, frozen=True, tag="lesson"):
@@ -100,8 +111,17 @@ class QuestionItem(_Item, frozen=True, tag="question"):
     """
 
     packed: Packed = ""
-    operation: NextOperation | None = None
+    # Not one of the engine's types, so that the class still loads when those change.
+    operation: dict[str, Any] | None = None
     picture: Picture | None = None
+
+    @property
+    def next_operation(self) -> NextOperation:
+        """The operation as a command. Raises Refused("invalid")."""
+        try:
+            return convert(self.operation, NextOperation)
+        except ValidationError as error:
+            raise Refused("invalid", "operation", reason=str(error)) from None
 
     @property
     def content(self) -> object:
@@ -125,11 +145,20 @@ class ChallengeItem(_Item, frozen=True, tag="challenge"):
     def path(self) -> str:
         if self.custom is None:
             return f"challenges/{self.name}"
-        return f"challenges#custom={quote(b64encode(json.encode(self.custom)), safe='')}"
+        return f"challenges#custom={quote(b64encode(json.encode(without_best_attack(self.custom))), safe='')}"
 
     @property
     def is_graded(self) -> bool:
         return True
+
+
+def without_best_attack(challenge: dict[str, Any]) -> dict[str, Any]:
+    """Return a challenge for students: with what its board needs to know of the best faults, but without them."""
+    public = dict(challenge)
+    best = public.pop("best")
+    last_turn = len(public["space"].get("operations", ()))
+    needs_delay = any(fault["kind"] == "delay" and fault.get("turn") != last_turn for fault in best)
+    return public | {"par": len(best), "needs_delay": needs_delay}
 
 
 class ExerciseItem(_Item, frozen=True, tag="exercise", dict=True):
@@ -165,6 +194,11 @@ class Chapter(Struct, frozen=True, forbid_unknown_fields=True):
     title: str
     items: Annotated[tuple[Item, ...], Meta(max_length=ITEMS_MAX)]
 
+    def with_ids(self) -> "Chapter":
+        """Return the chapter with an ID for each of the teacher's own items. Those from version 2.0 have none."""
+        items = (structs.replace(item, id=item.id or item.content_hash) for item in self.items)
+        return structs.replace(self, items=tuple(items))
+
     def find(self, key: str, place: int) -> Item | None:
         """Return an item that was at a place. In a later version of the course, it may have moved, or be gone."""
         return next((item for item in (*self.items[place:], *self.items) if item.key == key), None)
@@ -185,6 +219,7 @@ def _built_in(chapter: outline.Chapter) -> Chapter:
 BUILT_IN = {chapter.name: _built_in(chapter) for chapter in outline.OUTLINE.chapters}
 
 
-def is_optional(chapter_id: str, item: Item) -> bool:
-    """Return True if an assignment only has an item if the teacher adds it."""
-    return chapter_id in BUILT_IN and isinstance(item, ChallengeItem | ExerciseItem)
+def course_item(key: str) -> Item:
+    """Return the course's item with this key, wherever it is now."""
+    kind, _, name = key.partition("-")
+    return convert({"kind": kind, "name": name}, Item)

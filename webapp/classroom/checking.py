@@ -11,7 +11,7 @@ from webapp.classroom import chapters
 from webapp.classroom.chapters import PACKED_MAX, Chapter, Item
 from webapp.classroom.commands import QUESTION_MAX, TITLE_MAX
 from webapp.classroom.jobs import JudgeChallenge, PoseQuestion, ReadExercise, ReplaySandbox
-from webapp.classroom.own_lessons import CheckLesson, slug_in
+from webapp.classroom.own_lessons import CheckLesson
 from webapp.course.question_kinds import KINDS
 from webapp.i18n.text_validation import clean, each_text, line, picture
 from webapp.lab.exercises import FILE_MAX, exercises
@@ -27,8 +27,8 @@ OWN_LESSONS_MAX = 5
 CHAPTER_WORK_MAX = 3 * WORK_MAX
 
 
-def checked(given: Chapter, class_id: str, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> Chapter:
-    """Return the chapter as a class stores it. Raises Refused, with a field like ``items[2].title``."""
+def checked(given: Chapter, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> Chapter:
+    """Return the chapter with clean texts. Raises Refused, with a field like ``items[2].title``."""
     title, items, work = line(given.title, "title", TITLE_MAX), [], 0
     if sum(getattr(item, "files", None) is not None for item in given.items) > OWN_LESSONS_MAX:
         raise Refused("too_many_lessons", "items", max=OWN_LESSONS_MAX)
@@ -48,19 +48,20 @@ def checked(given: Chapter, class_id: str, lesson: Callable[[str], Lesson], run:
 
     for place, item in enumerate(given.items):
         try:
-            items.append(_with_clean_texts(_checked(item, class_id, lesson, counted)))
+            items.append(_with_clean_texts(checked_item(item, lesson, counted)))
         except Refused as refused:
             raise Refused(refused.code, f"items[{place}].{refused.field or 'packed'}", **refused.facts) from None
     return Chapter(1, title, tuple(items))
 
 
-def _checked(item: Item, class_id: str, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> Item:
+def checked_item(item: Item, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> Item:
+    """Run an item, and return it with the facts that its run gives. Raises Refused."""
     match item:
         case chapters.LessonItem(files=LessonFiles() as files):
             if (summary := run(CheckLesson(files))["lesson"]) is None:
                 raise Refused("broken_lesson", "files")
             title, has_puzzle = item.title or summary["title"][:QUESTION_MAX], summary["has_puzzle"]
-            return structs.replace(item, name=slug_in(class_id, files), title=title, has_puzzle=has_puzzle)
+            return structs.replace(item, title=title, has_puzzle=has_puzzle)
         case chapters.LessonItem(name=slug):
             return structs.replace(item, has_puzzle=lesson(slug).experiment.has_puzzle)
         case chapters.SandboxItem(packed=""):
@@ -71,12 +72,14 @@ def _checked(item: Item, class_id: str, lesson: Callable[[str], Lesson], run: Ca
             line(item.title, "title", QUESTION_MAX)
         case chapters.QuestionItem(operation=None):
             _check_name(item, KINDS)
-        case chapters.QuestionItem(operation=operation):
-            each_text(msgspec.to_builtins(operation), clean, "operation")
+        case chapters.QuestionItem():
+            operation = msgspec.json.decode(msgspec.json.encode(item.next_operation))
+            each_text(operation, clean, "operation")
             run(PoseQuestion(item))
-            return structs.replace(item, name="")
+            return structs.replace(item, name="", operation=operation)
         case chapters.ChallengeItem():
-            if len(item.path) > PACKED_MAX:
+            # Its link has four characters for every three bytes.
+            if len(msgspec.json.encode(item.custom)) > PACKED_MAX * 3 // 4:
                 raise Refused("long_text", "custom", max=PACKED_MAX)
             if not run(JudgeChallenge(item, None))["won"]:
                 raise Refused("unsolvable", "custom")

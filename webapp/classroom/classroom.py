@@ -8,8 +8,9 @@ from msgspec import Struct
 
 from webapp.classroom.access import Access
 from webapp.classroom.admission import PendingJoin, WaitingRoom
+from webapp.classroom.chapters import QuestionItem
 from webapp.classroom.commands import ShareView
-from webapp.classroom.events import Attended, Event, LiveChanged, read_event
+from webapp.classroom.events import AnswerShown, Attended, Event, LiveChanged
 from webapp.classroom.projections import ClassView, OwnView, Roster, TeacherView, class_view, own_view, roster
 from webapp.classroom.state import LECTURE_MS, ClassState
 from webapp.rooms.ownership import Loaded
@@ -32,21 +33,21 @@ class Classroom(Loaded):
     """A class and its connections. Times are wall-clock seconds from the caller's clock.
 
     Attributes:
+        stored_seq: How long the log was when this process began to read it.
         event_counts: The number of events by actor.
         teacher_bytes: The size of the teachers' events.
         here: Each connection's access.
         hands: The students whose hand is up, the earliest first. That isn't stored.
     """
 
-    def __init__(self, row: ClassRow, entries: Sequence[ClassEntry], emit: Emit, wall_s: float) -> None:
+    def __init__(self, row: ClassRow, stored_seq: int, emit: Emit, wall_s: float) -> None:
         self.row = row
         self.state = ClassState()
         self.waiting = WaitingRoom()
         self.hands: dict[str, None] = {}
-        for entry in entries:
-            self.state.apply(read_event(entry.event), entry.wall_ms)
-        self.event_counts = Counter(entry.actor for entry in entries)
-        self.teacher_bytes = sum(len(entry.event) for entry in entries if entry.actor == "teacher")
+        self.stored_seq = stored_seq
+        self.event_counts = Counter[str]()
+        self.teacher_bytes = 0
         self.here: dict[str, Access] = {}
         self.idle_since_s = wall_s
         self._emit = emit
@@ -76,6 +77,21 @@ class Classroom(Loaded):
     @property
     def has_teacher(self) -> bool:
         return any(access.role == "teacher" for access in self.here.values())
+
+    @property
+    def is_taught(self) -> bool:
+        return self.state.live.is_on and self.has_teacher
+
+    def newly_shown(self) -> list[Event]:
+        """Return an event if students are seeing the answer to a teacher's own question. A rehearsal doesn't count."""
+        live = self.state.live
+        if not (live.chapter and isinstance(live.item, QuestionItem) and live.poll and live.poll.asked.operation):
+            return []
+        if not live.item.operation or live.poll.asked.operation != live.item.next_operation:
+            return []  # The teacher has gone on to another question.
+        if live.poll.is_voting or (live.chapter, live.item.key) in self.state.shown_live:
+            return []
+        return [AnswerShown(live.chapter, live.item.key)] if self.members_here or live.poll.choices else []
 
     def apply(self, entries: Sequence[ClassEntry], events: Sequence[Event]) -> None:
         """Apply events that have been stored."""
@@ -140,7 +156,7 @@ class Classroom(Loaded):
         arrived = [one for one in here if not one.attended or one.attended[-1] < wall_ms - LECTURE_MS]
         activity = self.state.live.activity
         moves = activity.due([member.id for member in here]) if activity else ()
-        return [*(Attended(member.id) for member in arrived if self.has_teacher), *moves]
+        return [*(Attended(member.id) for member in arrived if self.has_teacher), *moves, *self.newly_shown()]
 
     def _is_update_due(self, wall_s: float) -> bool:
         return self._has_changed and wall_s - self._updated_s >= max(UPDATE_EVERY_S, len(self.here) / UPDATES_PER_S)

@@ -11,9 +11,10 @@ from webapp.lessons.question import NextOperation
 from webapp.rooms.commands import RoomId
 
 TITLE_MAX = 60
-NAME_MAX = 24
+NAME_MAX = 60
 STUDENT_ID_MAX = 40
 QUESTION_MAX = 280
+TOKEN_MAX = 200
 
 MEMBERS_MAX = 1_000
 WAITING_MAX = 300
@@ -38,7 +39,18 @@ class RenameClass(_Command, frozen=True):
 
 
 class ReplaceLink(_Command, frozen=True):
-    """Revoke the links for teachers and projectors, including yours. The answer has the new token for teachers."""
+    """Revoke the links for teachers and projectors, including yours. The answer has the new token for teachers.
+
+    An answer can get lost, so first store the `next_token` from the class's summary. It works before and afterward.
+    """
+
+    next_token: Annotated[str, Meta(max_length=TOKEN_MAX)] = ""
+
+
+class ReplaceMemberLink(_Command, frozen=True):
+    """Revoke a student's links on all their devices, and make a new one."""
+
+    member: MemberId
 
 
 class SetDoor(_Command, frozen=True):
@@ -75,6 +87,36 @@ class MergeMembers(_Command, frozen=True):
     into: MemberId
 
 
+class RestoreMember(_Command, frozen=True):
+    """Undo a student's removal or merge. If their name is taken by now, it gets a number. A taken ID is cleared."""
+
+    member: MemberId
+
+
+class AnswerClaim(_Command, frozen=True):
+    """Say whether a `member` is the student who they say they are. If so, the two are merged.
+
+    That student can send this, too.
+    """
+
+    member: MemberId
+    is_same: bool
+
+
+class CountLateWork(_Command, frozen=True):
+    """Count the hand-ins with these `receipts` in a chapter's assignment although they are late, or undo that."""
+
+    chapter: Key
+    receipts: Annotated[tuple[Key, ...], Meta(max_length=MEMBERS_MAX * ITEMS_MAX)]
+    counts: bool = True
+
+
+class RestoreChapter(_Command, frozen=True):
+    """Bring back a deleted chapter, with its assignment."""
+
+    chapter: Key
+
+
 class DeleteChapter(_Command, frozen=True):
     """Delete one of your own chapters, with its assignment."""
 
@@ -85,12 +127,12 @@ class Assign(_Command, frozen=True):
     """Assign a chapter, or change its assignment.
 
     - `due_ms`: The deadline in ms since 1970. Null withdraws the assignment, but its hand-ins stay stored.
-    - `extras`: The keys of the challenges and lab exercises to add to a chapter of the course.
+    - `extras`: The keys of its optional items, such as challenges. Null keeps those that it had.
     """
 
     chapter: Key
     due_ms: Annotated[int, Meta(ge=0, le=2**42)] | None
-    extras: Annotated[tuple[Key, ...], Meta(max_length=ITEMS_MAX)] = ()
+    extras: Annotated[tuple[Key, ...], Meta(max_length=10 * ITEMS_MAX)] | None = None
 
 
 # For teachers, live
@@ -232,6 +274,7 @@ class AnswerMessage(_Command, frozen=True):
 
 ClassCommand: TypeAlias = (
     RenameClass | ReplaceLink | SetDoor | Admit | EditMember | RemoveMembers | MergeMembers | DeleteChapter | Assign
+    | ReplaceMemberLink | RestoreMember | AnswerClaim | CountLateWork | RestoreChapter
     | StartLive | EndLive | GoToItem | GoToStep | SetMode | SetStage | ShareView | AskQuestion | AdvanceQuestion
     | AdvanceActivity | ShowRun | LowerHand | SetStudentId | RequestPlace | Vote | RaiseHand | AnswerMessage
 )  # fmt: skip

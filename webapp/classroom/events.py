@@ -4,7 +4,7 @@ Fields in ``_ms`` are in ms since 1970.
 """
 
 import re
-from typing import Literal, TypeAlias
+from typing import Any, Literal, TypeAlias
 
 import msgspec
 from msgspec import Struct
@@ -24,6 +24,10 @@ Reply: TypeAlias = Literal["correct", "silent", Misbehavior]
 Outcome: TypeAlias = Literal["solved", "wrong", "self_reported", "not_passing"]
 """The server has checked that a hand-in is ``solved`` or ``wrong``. For the lab, the student's browser says that the
 code passes, or that it doesn't."""
+
+
+ANY_CHAPTER = ""
+"""The chapter of a solution to one of the site's lessons or challenges. It counts wherever that item is assigned."""
 
 
 def snake_case(name: str) -> str:
@@ -47,7 +51,9 @@ class DoorSet(_Event, frozen=True):
 
 
 class LinkReplaced(_Event, frozen=True):
-    """All earlier links for teachers and projectors have stopped working."""
+    """Only the tokens with this ID work for teachers and projectors. Version 2.0 counted them instead."""
+
+    token_id: str = ""
 
 
 class ChapterSaved(_Event, frozen=True):
@@ -60,6 +66,24 @@ class ChapterSaved(_Event, frozen=True):
 class MemberJoined(_Event, frozen=True):
     member: str
     name: str
+    token_id: str = ""
+
+
+class MemberLinkReplaced(_Event, frozen=True):
+    member: str
+    token_id: str
+
+
+class ClaimChanged(_Event, frozen=True):
+    """A student says that they've joined before, as the student ``earlier``. None: that was rejected.
+
+    Attributes:
+        skipped_door: Whether they only got in because of that.
+    """
+
+    member: str
+    earlier: str | None
+    skipped_door: bool = False
 
 
 class MemberEdited(_Event, frozen=True):
@@ -73,6 +97,16 @@ class MemberRemoved(_Event, frozen=True):
 
     member: str
     into: str | None = None
+
+
+class MemberRestored(_Event, frozen=True):
+    """A student's removal or merge was undone."""
+
+    member: str
+
+
+class LogRewritten(_Event, frozen=True):
+    """Earlier events have changed, so a process that has read them must start over."""
 
 
 class DataErased(_Event, frozen=True):
@@ -206,11 +240,30 @@ class MessageAnswered(_Event, frozen=True):
 
 
 class Assigned(_Event, frozen=True):
-    """A chapter is due at a time, or was withdrawn (None). ``extras`` has the keys of its optional items."""
+    """A chapter is due at a time, or was withdrawn (None).
+
+    ``keys`` has its items. Version 2.0 only stored the optional ones, as ``extras``.
+    """
 
     chapter: str
     due_ms: int | None
     extras: tuple[str, ...] = ()
+    keys: tuple[str, ...] | None = None
+
+
+class AnswerShown(_Event, frozen=True):
+    """Students have seen the answer to a teacher's own question in the live class."""
+
+    chapter: str
+    key: str
+
+
+class LateWorkCounted(_Event, frozen=True):
+    """The hand-ins with these receipts count in an assignment although they're late, or no longer do."""
+
+    chapter: str
+    receipts: tuple[str, ...]
+    counts: bool
 
 
 class HandedIn(_Event, frozen=True):
@@ -271,9 +324,10 @@ class GradeSent(_Event, frozen=True):
 
 Event: TypeAlias = (
     ClassNamed | DoorSet | LinkReplaced | ChapterSaved | MemberJoined | MemberEdited | MemberRemoved | DataErased
+    | MemberLinkReplaced | ClaimChanged | MemberRestored | LogRewritten
     | LiveChanged | Attended | ItemStarted | StepChanged | StageChanged | ModeChanged | MemberPlaced | QuestionAsked
     | QuestionAdvanced | Voted | Solved | ActivityAdvanced | GroupJoined | MessageAnswered
-    | Assigned | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent
+    | Assigned | AnswerShown | LateWorkCounted | HandedIn | PlatformConnected | Launched | MemberLinked | GradeSent
 )  # fmt: skip
 
 _DECODER = msgspec.json.Decoder(Event)
@@ -284,4 +338,11 @@ def read_event(text: str) -> Event:
     try:
         return _DECODER.decode(text)
     except msgspec.ValidationError:
-        raise Refused("class_outdated") from None
+        return _without_run(msgspec.json.decode(text))
+
+
+def _without_run(fields: dict[str, Any]) -> QuestionAsked:
+    """Return what results need of a question whose card or operation this engine can't read."""
+    if fields.get("type") != snake_case(QuestionAsked.__name__):
+        raise Refused("class_outdated")
+    return QuestionAsked(tuple(fields["choices"]), fields.get("text", ""), right=fields.get("right"))

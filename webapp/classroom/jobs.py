@@ -2,9 +2,9 @@
 
 import io
 import warnings
-from typing import Annotated, TypeAlias
+from typing import Annotated, Any, TypeAlias
 
-from msgspec import Meta, Struct, convert, json, structs
+from msgspec import Meta, Struct, convert, json, structs, to_builtins
 
 from engine import Scripted
 from engine.counterexamples import InjectedFault, SearchSpace
@@ -12,7 +12,7 @@ from engine.model.commands import Command
 from engine.model.outcomes import Refused
 from webapp.challenges.catalog import BREAK, BUILD
 from webapp.challenges.rules import BreakChallenge, BuildChallenge, attack, judge_design
-from webapp.classroom.chapters import ChallengeItem, QuestionItem
+from webapp.classroom.chapters import ChallengeItem, QuestionItem, without_best_attack
 from webapp.classroom.events import ShownSolution
 from webapp.course.question_kinds import draw
 from webapp.lab.exercises import read_exercise
@@ -103,7 +103,7 @@ class PoseQuestion(Job, frozen=True):
             drawn = draw(self.item.name, self.seed)
             return {"card": drawn.card, "answer": drawn.answer, "work": 0}
         run = replay_strictly(*unpack(self.item.packed))
-        card, answer = ask_next(run.first, self.item.operation)
+        card, answer = ask_next(run.first, self.item.next_operation)
         return {"card": card, "answer": answer, "work": run.work}
 
 
@@ -129,3 +129,13 @@ def challenge_of(item: ChallengeItem) -> BreakChallenge | BuildChallenge:
     if item.name not in CHALLENGES:
         raise Refused("invalid", "name", reason=f"Expected one of {', '.join(CHALLENGES)}")
     return CHALLENGES[item.name]
+
+
+def public_challenge(item: ChallengeItem) -> dict[str, Any]:
+    """Return a challenge for students, with its ``par`` instead of its best solution."""
+    challenge = challenge_of(item)
+    fields = (item.custom or {}) | to_builtins(challenge)
+    if isinstance(challenge, BreakChallenge):
+        return without_best_attack(fields)
+    del fields["best"]
+    return fields | {"par": challenge.price(challenge.best)}

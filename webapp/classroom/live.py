@@ -11,7 +11,7 @@ from weakref import WeakValueDictionary
 
 from msgspec import convert, json, structs
 
-from engine import Scenario
+from engine import SCENARIOS, Scenario
 from engine.model.changes import ClientState
 from engine.model.commands import AddClient
 from engine.model.outcomes import Refused
@@ -26,7 +26,7 @@ from webapp.classroom.jobs import JudgeChallenge, Solution
 from webapp.classroom.state import ClassState, Live
 from webapp.course.question_kinds import draw
 from webapp.i18n.text_validation import line
-from webapp.lessons.experiment import UNSURE
+from webapp.lessons.experiment import UNSURE, BrokenLesson
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import Answer, NextOperation, QuestionCard, ask_next
 from webapp.rooms.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock
@@ -34,6 +34,7 @@ from webapp.rooms.registry import Rooms
 from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
 from webapp.server import jobs
+from webapp.server.requests import http_status
 
 # How many starting points of copies to keep in memory. Hundreds of students may start from the same one.
 CHECKPOINTS_MAX = 20
@@ -76,6 +77,7 @@ class Teaching:
         if access.member is not None and not isinstance(command, commands.RequestPlace):
             self._decide(access, command)
             return
+        self.renew_stage(access.class_id)
         with self._turns.setdefault((access.class_id, access.role), threading.Lock()):
             state = self.state_of(access.class_id)
             match command:
@@ -111,7 +113,8 @@ class Teaching:
 
     def _decide(self, access: Access, command: ClassCommand) -> None:
         with self._locked(access) as state:
-            self.record(access.class_id, access.actor, handlers.decide(state, access.member, command))
+            author = access.author if access.member else None
+            self.record(access.class_id, access.actor, handlers.decide(state, author, command))
 
     def _record(self, access: Access, live: Live, new: Sequence[Event]) -> None:
         """Store events, unless the class has moved on from ``live``."""
@@ -139,6 +142,39 @@ class Teaching:
             raise Refused("invalid", "room", reason="Expected a chapter, or a sandbox outside of any class")
         copy = self._sharing.open_checkpoint(self._sharing.checkpoint(room, row.clock_us, None, access.class_id))
         self._record(access, state.live, [events.LiveChanged(True), StageChanged(copy)])
+
+    def renew_stage(self, class_id: str) -> None:
+        """Replace a class cluster that another engine has made, so that the class goes on after an upgrade.
+
+        Students get new copies. An open question about the cluster ends, because its answer may be different now.
+        """
+        with self._turns.setdefault((class_id, "upgrade"), threading.Lock()):
+            state = self.state_of(class_id)
+            stage, live = state.stage, state.live
+            if not self.rooms.is_read_only(stage):
+                return
+            room = self._successor(class_id, stage, live)
+            run = self.rooms.current_run(room)
+            with self.rooms.lock:
+                if self.state_of(class_id).stage == stage:
+                    changed = StageChanged(room, live.run, live.solution)
+                    self.record(class_id, "class", [changed, ModeChanged(live.mode, run.now_us, run.seq)])
+
+    def _successor(self, class_id: str, stage: str, live: Live) -> str:
+        """Create a room at the start of the lesson's step, or else a copy of the class cluster, or else a new one."""
+        try:
+            if isinstance(live.item, LessonItem) and live.step:
+                return self.rooms.begin(self.lesson(live.item.name).opening(live.step, show=False), class_id)
+            if live.is_on:
+                checkpoint = self._sharing.checkpoint(stage, self.rooms.row(stage).clock_us, None, class_id)
+                return self._sharing.open_checkpoint(checkpoint)
+        except BrokenLesson:
+            pass
+        except Refused as refused:
+            # A busy server can try again. A lesson, a step, or a scenario that's gone won't come back.
+            if http_status(refused.code) in (429, 503) or refused.code == "canceled":
+                raise
+        return self.rooms.open(next(iter(SCENARIOS)), None, class_id)
 
     def _check_own(self, access: Access, room: str) -> None:
         row = self.rooms.row(room)
@@ -210,9 +246,10 @@ class Teaching:
                 drawn = draw(name, secrets.randbits(64), self.rooms.yield_control)
                 start, answer = structs.replace(drawn.question.run.start, is_paused=True), drawn.answer
                 return [StageChanged(self._begin(access, start, answer.until_us)), _asked(drawn.card, answer)]
-            case QuestionItem(operation=operation) if operation:
+            case QuestionItem():
                 room = self._unpack(access, item.packed)
-                return [StageChanged(room), structs.replace(self._about_next(room, operation), text=item.title)]
+                asked = self._about_next(room, item.next_operation)
+                return [StageChanged(room), structs.replace(asked, text=item.title)]
             case ChallengeItem():
                 return [ModeChanged("solo")]
         return []
@@ -278,10 +315,17 @@ class Teaching:
             raise
 
     def _about_next(self, room: str, operation: NextOperation) -> QuestionAsked:
+        run = self.rooms.current_run(room)
         with self.rooms.quotas.turn():
-            run = self.rooms.current_run(room)
             seq = run.seq
-            asked = _asked(*ask_next(run.first, operation, self.rooms.yield_control))
+
+            def yield_control() -> None:
+                self.rooms.yield_control()
+                # Another tab may have changed the cluster while it's being copied.
+                if run.seq != seq:
+                    raise Refused("not_now")
+
+            asked = _asked(*ask_next(run.first, operation, yield_control))
         return structs.replace(asked, operation=operation, seq=seq)
 
     def _advance_question(self, access: Access, state: ClassState, phase: events.Phase) -> None:

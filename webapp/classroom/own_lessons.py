@@ -24,9 +24,10 @@ PROBLEMS_MAX = 100
 _SLUG = re.compile(r"own-((?:[2-7][0-9a-f])+)-[0-9a-f]{16}")
 
 
-def slug_in(class_id: str, files: LessonFiles) -> str:
-    """Return a slug that names a lesson's class and its content, so that any worker can find it."""
-    return f"own-{class_id.encode().hex()}-{sha256(json.encode(files)).hexdigest()[:16]}"
+def slug_in(class_id: str, chapter_id: str, key: str) -> str:
+    """Return the slug for an item. It names the class, so that any worker can find the lesson."""
+    item_hash = sha256(f"{chapter_id}/{key}".encode()).hexdigest()[:16]
+    return f"own-{class_id.encode().hex()}-{item_hash}"
 
 
 def class_of(slug: str) -> str | None:
@@ -50,7 +51,7 @@ class CheckLesson(Job, frozen=True):
         summary = None
         try:
             # As long as a real slug, because it counts toward the size of a scenario.
-            lesson = Lesson(Path(f"00-{slug_in('x' * 12, self.files)}"), self.files)
+            lesson = Lesson(Path(f"00-{slug_in('x' * 12, '', '')}"), self.files)
             problems = [*_excesses(lesson)] or check(lesson)
         except BrokenLesson as broken:
             problems = [*broken.problems]

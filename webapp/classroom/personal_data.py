@@ -4,20 +4,24 @@ After that, the student has a number instead of a name. Results that the class h
 """
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any, TypeAlias
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import nullcontext
+from functools import partial
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import msgspec
 from msgspec import structs
 
 from engine.model.commands import Read
-from engine.model.operations import OPERATION_TYPES
 from engine.model.outcomes import Refused
 from webapp.classroom import commands, events
+from webapp.classroom.chapters import PACKED_MAX, QuestionItem, SandboxItem
 from webapp.classroom.events import Event, read_event
-from webapp.classroom.state import fold
+from webapp.classroom.registry import EVENTS_AT_ONCE
+from webapp.classroom.state import ClassState, anonymous_name
 from webapp.i18n.text_validation import each_text
-from webapp.store.log_store import NOBODY, ClassEntry, Entry
+from webapp.rooms.replay import pack, unpack
+from webapp.store.log_store import NOBODY, ClassEntry, Entry, RoomRow, Step
 
 if TYPE_CHECKING:
     from webapp.store.sql_store import SqlClassStore, SqlLogStore
@@ -26,6 +30,8 @@ if TYPE_CHECKING:
 EXPORT_VERSION = 2
 
 VALUE_MAX = 64
+
+E = TypeVar("E", Entry, ClassEntry)
 
 # The fields that contain what people typed, at any depth of an event. A value must still fit into a command afterward.
 _TYPED: dict[str, int | None] = {
@@ -36,41 +42,60 @@ _TYPED: dict[str, int | None] = {
 # With another word in them, these parts of a chapter would have other results.
 _EXACT = ("content.items.custom.space", "content.items.custom.best", "content.items.operation")
 
-ClassLog: TypeAlias = Sequence[tuple[ClassEntry, Event]]
+# These have nothing personal, and what the class has seen depends on them.
+_KEPT = events.MemberRemoved | events.MemberRestored | events.MemberLinkReplaced | events.Voted | events.GroupJoined
+_NAMING = events.MemberJoined | events.MemberEdited
 
 
-def read_log(entries: Iterable[ClassEntry]) -> ClassLog:
-    """Raises Refused("class_outdated")."""
-    return [(entry, read_event(entry.event)) for entry in entries]
+def read_log(store: "SqlClassStore", class_id: str, step: Step = nullcontext) -> Iterator[ClassEntry]:
+    """Yield a class's log, and read it in batches."""
+    return _in_batches(partial(store.class_entries, class_id), step)
 
 
-def anonymous_name(member: str) -> str:
-    """Return the name that replaces an erased student's."""
-    return f"student-{member.removeprefix('m')}"
+def _in_batches(read: Callable[[int, int], list[E]], step: Step) -> Iterator[E]:
+    """Yield a log. ``read`` returns the entries after a seq, up to a count."""
+    seq = 0
+    while True:
+        with step():
+            entries = read(seq, EVENTS_AT_ONCE)
+        if not entries:
+            return
+        yield from entries
+        seq = entries[-1].seq
 
 
 class StudentData:
     """The data of one student in the log of a class, also from before a merge. Raises Refused("unknown_member")."""
 
-    def __init__(self, log: ClassLog, member: str) -> None:
-        state = fold(event for _, event in log)
+    def __init__(self, state: ClassState, log: Iterable[ClassEntry], member: str) -> None:
         if member not in state.members:
             raise Refused("unknown_member", "member")
         self.member = state.merged(member)
-        self.is_removed = state.members[self.member].removed
-        self._ids = {one for one in state.members if state.merged(one) == self.member}
-        self._own = [(entry, event) for entry, event in log if entry.actor in self._ids or self._is_about(event)]
+        self._ids = set(state.identities(self.member))
+        self._own: list[tuple[ClassEntry, Event]] = []
+        stages: set[str] = set()
+        for entry in log:
+            event = read_event(entry.event)
+            stages.add(entry.room)
+            if entry.actor in self._ids or self._is_about(event):
+                self._own.append((entry, event))
         self._number = anonymous_name(self.member)
-        names = {event.name for _, event in self._own if isinstance(event, events.MemberJoined | events.MemberEdited)}
+        # Each name that they've had, by the seq of its event.
+        self.names = {
+            entry.seq: event.name for entry, event in self._own if isinstance(event, _NAMING) and self._is_about(event)
+        }
+        names = set(self.names.values())
         # Also case-folded, because regular expressions treat Weiß and WEISS as different names. The longest come
         # first, because they may start with a shorter one.
         spellings = sorted(names | {name.casefold() for name in names}, key=len, reverse=True)
         self._named = re.compile(rf"(?<!\w)(?:{'|'.join(map(re.escape, spellings))})(?!\w)", re.IGNORECASE)
-        # The values that were erased from rooms.
-        self._written: set[str] = set()
-        placed = {event.room for _, event in self._own if isinstance(event, events.MemberPlaced)}
+        # The values that the student has written, each with its times.
+        self._written: dict[str, set[int]] = {}
+        # The chapter and the key of each item whose sandbox had such a value.
+        self._changed_items: set[tuple[str, str]] = set()
+        self.places = {entry.seq: event.room for entry, event in self._own if isinstance(event, events.MemberPlaced)}
         # The class may still need a copy that the teacher has shown to everyone.
-        self.copies = placed - {entry.room for entry, _ in log}
+        self.copies = set(self.places.values()) - stages
 
     def _is_about(self, event: Event) -> bool:
         return getattr(event, "member", None) in self._ids
@@ -89,18 +114,45 @@ class StudentData:
             "rooms": [{"id": room, "log": log} for room, log in own if log],
         }
 
-    def erased_from_class(self, entries: list[ClassEntry]) -> list[ClassEntry]:
-        """Return the log of the class without the student's data."""
-        return [structs.replace(entry, event=_json(self._erased(event))) for entry, event in read_log(entries)]
+    def erased_from_class(self, entry: ClassEntry, step: Step) -> ClassEntry:
+        """Return an entry of the class's log without the student's data. Call ``note_values`` first."""
+        event = read_event(entry.event)
+        erased = self._erased(self._erased_from_sandboxes(event, step))
+        return entry if erased == event else structs.replace(entry, event=_json(erased))
+
+    def _erased_from_sandboxes(self, event: Event, step: Step) -> Event:
+        if not isinstance(event, events.ChapterSaved) or event.content is None:
+            return event
+        items = list(event.content.with_ids().items)
+        for place, item in enumerate(items):
+            if isinstance(item, SandboxItem | QuestionItem) and item.packed:
+                row, entries = unpack(item.packed, partial(_pause, step))
+                erased = [self._erased_from_packed(entry) for entry in entries]
+                if erased != entries:
+                    self._changed_items.add((event.chapter, item.key))
+                    items[place] = structs.replace(item, packed=_packed_to_fit(row, erased))
+        return structs.replace(event, content=structs.replace(event.content, items=tuple(items)))
+
+    def _erased_from_packed(self, entry: Entry) -> Entry:
+        """A packed log has no actors, so recognize the student's writes by their value and their time."""
+
+        def erased(value: str) -> str:
+            return self._number if entry.at_us in self._written.get(value, ()) else self.without_name(value)
+
+        return _change_value(entry, erased)
 
     def _erased(self, event: Event) -> Event:
-        if isinstance(event, events.MemberRemoved | events.Voted | events.GroupJoined):
+        if isinstance(event, _KEPT):
             return event
         if self._is_about(event):
             if isinstance(event, events.HandedIn):
                 return events.DataErased((event.chapter, event.key))
             is_join = isinstance(event, events.MemberJoined)
             return structs.replace(event, name=self._number) if is_join else events.DataErased()
+        if isinstance(event, events.HandedIn):
+            if (event.chapter, event.key) not in self._changed_items:
+                return event
+            return structs.replace(event, answer=self._erased_from_choice(event.answer, "value"))
         if isinstance(event, events.QuestionAsked) and event.step is not None:
             return event
         is_read = isinstance(event, events.QuestionAsked) and isinstance(event.operation, Read)
@@ -121,49 +173,80 @@ class StudentData:
     def erased_from_room(self, entry: Entry) -> Entry:
         """Return the entry of a room's log without the student's data. The run continues in the same way."""
         if entry.actor in self._ids:
-            return structs.replace(_change_value(entry, self._erased_value), actor=NOBODY)
+            return structs.replace(_change_value(entry, lambda _: self._number), actor=NOBODY)
         return _change_value(entry, self.without_name)
 
-    def _erased_value(self, value: str) -> str:
-        self._written.add(value)
-        return self._number
+    def note_values(self, log: Iterable[Entry]) -> None:
+        """Remember what the student has written in a room."""
+        for entry in log:
+            if entry.actor in self._ids and (value := msgspec.json.decode(entry.command).get("value")):
+                self._written.setdefault(value, set()).add(entry.at_us)
 
 
 def _change_value(entry: Entry, change: Callable[[str], str]) -> Entry:
     """Change the value that an entry of a room's log writes, if any."""
-    command = msgspec.json.decode(entry.command)
-    kind = OPERATION_TYPES.get(command.get("type"))
-    if kind is None or not kind.takes_value or (value := change(command["value"])) == command["value"]:
-        return entry
-    return structs.replace(entry, command=_json(command | {"value": value[:VALUE_MAX]}))
+    # Whatever its type is, because it may be from another version of the engine.
+    match command := msgspec.json.decode(entry.command):
+        case {"value": str(value)} if (changed := change(value)) != value:
+            return structs.replace(entry, command=_json({**command, "value": changed[:VALUE_MAX]}))
+    return entry
 
 
-def erase_student(store: "SqlClassStore", logs: "SqlLogStore", class_id: str, member: str) -> Iterator[None]:
-    """Erase a student's data, room by room. If it's interrupted, start again.
+def _packed_to_fit(row: RoomRow, entries: list[Entry]) -> str:
+    """Pack a log for a chapter. Longer values can take it over the limit, and then it loses its last commands."""
+    while (packed := pack(row, entries)) is None or len(packed) > PACKED_MAX:
+        entries = entries[: len(entries) * 9 // 10]
+    return packed
+
+
+def _pause(step: Step) -> None:
+    with step():
+        pass
+
+
+def erase_student(
+    store: "SqlClassStore", logs: "SqlLogStore", class_id: str, state: ClassState, member: str, step: Step = nullcontext
+) -> None:
+    """Erase a student's data in small steps. If it's interrupted, start again.
 
     Processes that have the class or its rooms in memory lose them, and read the new logs.
 
     Raises:
         Refused: unknown_member.
     """
-
-    def removed(entries: Sequence[ClassEntry]) -> list[ClassEntry]:
-        last = entries[-1]
-        event = _json(events.MemberRemoved(data.member))
-        return [*entries, structs.replace(last, seq=last.seq + 1, actor="teacher", event=event)]
-
-    data = StudentData(read_log(store.class_entries(class_id)), member)
-    # First keep the student from adding more.
-    if not data.is_removed:
-        store.rewrite_class(class_id, removed)
-    for row, _ in store.class_rooms(class_id):
-        if row.id in data.copies:
-            logs.delete_rooms([row.id])
+    data = StudentData(state, read_log(store, class_id, step), member)
+    removed = _json(events.MemberRemoved(data.member))
+    with step():
+        # First keep the student from adding more.
+        if not state.members[data.member].removed:
+            store.append_as_operator(class_id, [removed])
+        room_ids = store.class_room_ids(class_id)
+    # Another try would need the student's values, then their rooms, and then their names. So those go in that order.
+    for room_id in room_ids:
+        data.note_values(_in_batches(partial(logs.entries, room_id), step))
+    without_places, without_names = [], []
+    for entry in read_log(store, class_id, step):
+        erased = data.erased_from_class(entry, step)
+        if entry.seq in data.names:
+            without_names.append(erased)
+        elif entry.seq in data.places:
+            without_places.append(erased)
+        elif erased != entry:
+            with step():
+                store.rewrite_class(class_id, [erased])
+    for room_id in room_ids:
+        if room_id in data.copies:
+            with step():
+                logs.delete_rooms([room_id])
         else:
-            logs.rewrite(row.id, data.erased_from_room, data.without_name)
-        yield
-    # The names are needed until here.
-    store.rewrite_class(class_id, data.erased_from_class)
+            logs.rewrite(room_id, data.erased_from_room, data.without_name, step)
+    for erased in without_places:
+        with step():
+            store.rewrite_class(class_id, [erased])
+    with step():
+        store.rewrite_class(class_id, without_names)
+        store.append_as_operator(class_id, [_json(events.LogRewritten())])
+        store.database.erase_deleted()
 
 
 def _json(value: Any) -> str:

@@ -2,26 +2,32 @@
 
 A class is in memory while someone is connected. Its state is computed from its log, and every event is stored there
 before it takes effect. Only the process that owns the class can change it, as with rooms. Other processes can read it.
+
+Only ``preload`` reads a long log: once for everyone who needs it, and in small batches, so that others can run.
+Locks are taken in this order: a class's ``_scanning``, its ``_preloading``, ``_stepping``, and the rooms' lock.
 """
 
 import logging
-from collections.abc import Callable, Iterator, Sequence
+import threading
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING
+from weakref import WeakValueDictionary
 
 import msgspec
 from msgspec import Struct
 
-from engine import ENGINE_VERSION, SCENARIOS
+from engine import SCENARIOS
 from engine.model.outcomes import Refused
-from webapp.classroom import admission, commands, events
-from webapp.classroom.access import Access, Tokens, allow, check, current
-from webapp.classroom.chapters import BUILT_IN, Chapter, LessonItem
+from webapp.classroom import admission, commands, editing, events
+from webapp.classroom.access import TOKEN_SECRET, Access, Tokens, allow, check, current
+from webapp.classroom.admission import new_token_id
+from webapp.classroom.chapters import Chapter, LessonItem
 from webapp.classroom.classroom import Classroom
 from webapp.classroom.commands import TITLE_MAX, ClassCommand
-from webapp.classroom.events import Event
+from webapp.classroom.events import Event, read_event
 from webapp.classroom.live import Teaching
 from webapp.classroom.own_lessons import class_of, parsed
 from webapp.classroom.state import ClassState
@@ -45,9 +51,16 @@ LOG_OF_TEACHERS = 10_000
 # Keeps one student from filling the log for everyone. A lecture takes a few dozen events.
 EVENTS_OF_MEMBER_MAX = 2_000
 
-OWN_CHAPTERS_MAX = 30
 # Each save stores the whole chapter again.
 TEACHER_MEGABYTES_MAX = 30
+
+# How many events to read under the lock. That takes a few milliseconds.
+EVENTS_AT_ONCE = 125
+
+# How long an export or an erasure waits for the one before it.
+SCAN_WAIT_S = 20
+
+_CHANGES_ACCESS = events.MemberRemoved | events.MemberRestored | events.LinkReplaced | events.MemberLinkReplaced
 
 _log = logging.getLogger(__name__)
 
@@ -61,6 +74,7 @@ class Classes:
         run_job: Runs a job in a child process.
         wall_ms: Returns the time of day in ms since 1970.
         unload_after_s: How long a class stays in memory after the last person has left.
+        time_slice: Lets other tasks run if it's time.
 
     Attributes:
         emit: Called with an event for members, its value, and who gets it.
@@ -75,22 +89,29 @@ class Classes:
     run_job: Callable[[Job], Answer]
     wall_ms: Callable[[], int]
     unload_after_s: float = UNLOAD_AFTER_S
+    time_slice: Callable[[], None] = lambda: None
 
     def __post_init__(self) -> None:
         self.emit: Listeners[[str, Struct, str]] = Listeners()
         self.on_lost: Listeners[[list[str]]] = Listeners()
         self.on_moved: Listeners[[list[str]]] = Listeners()
         self.on_access_ended: Listeners[[str, Access, Refused]] = Listeners()
-        self.tokens = Tokens(self.store.secret("class tokens"))
+        self.tokens = Tokens(self.store.secret(TOKEN_SECRET))
         self.loaded = Owned[Classroom](self.store, self.rooms.lock)
+        # The classes that this process has read, perhaps only in part, but doesn't own.
+        self._cached: dict[str, Classroom] = {}
+        self._preloading: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
+        self._scanning: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
+        # However much long work there is, a hand-in waits for one step of it.
+        self._stepping = threading.Lock()
         self.teaching = Teaching(
             self.rooms, lambda class_id: self._own(class_id).state, self.record, self.lesson, self.run_job
         )
 
     # Create and find
 
-    def create(self, title: str, shard: str = "") -> tuple[ClassRow, str]:
-        """Create a class. Returns it with the access token for its teachers. Raises Refused."""
+    def create(self, title: str, shard: str = "", chapters: Iterable[Chapter] = ()) -> tuple[ClassRow, str]:
+        """Create a class with copies of these chapters. Returns it with its teachers' token. Raises Refused."""
         title = line(title, "title", TITLE_MAX)
         class_id = new_id(shard)
         while True:
@@ -98,22 +119,28 @@ class Classes:
             with suppress(CodeTaken), self.storage() as store:
                 store.create_class(row)
                 break
+        access = Access(class_id, "teacher", token_id=new_token_id())
         try:
             room = self.rooms.open(next(iter(SCENARIOS)), None, class_id)
-            self.record(class_id, "teacher", [events.ClassNamed(title), events.StageChanged(room)])
+            first = [events.ClassNamed(title), events.StageChanged(room), events.LinkReplaced(access.token_id)]
+            self.record(class_id, "teacher", first)
+            for chapter in chapters:
+                self.save_chapter(access, None, chapter)
+                self.time_slice()
         except Refused:
             with suppress(Refused):
                 self.delete(class_id)
             raise
-        return row, self.tokens.sign(Access(class_id, "teacher"))
+        return row, self.tokens.sign(access)
 
     def join(self, class_id: str, request: admission.JoinRequest) -> str:
         """Return a student's access token. Raises what ``admission.join`` raises."""
         with self.rooms.lock:
             classroom = self.use(class_id)
-            member, caused = admission.join(classroom.state, classroom.waiting, request, self.rooms.clock())
+            state, now_s = classroom.state, self.rooms.clock()
+            member, caused = admission.join(state, classroom.waiting, request, now_s, is_taught=classroom.is_taught)
             self.record(class_id, member, caused)
-            return self.tokens.sign(Access(class_id, "student", member))
+            return self.tokens.issue(class_id, state, "student", member)
 
     def by_code(self, code: str) -> str:
         """Return the ID of the class with this join code. Raises Refused("unknown_code")."""
@@ -125,9 +152,9 @@ class Classes:
         return row.id
 
     def access(self, token: str) -> Access:
-        """Return the access that a token gives. Raises Refused: bad_token, unknown_class, revoked, or removed."""
+        """Return the access that a token gives. Call this without the lock. Raises Refused."""
         access = self.tokens.read(token)
-        return current(access, self.state(access.class_id))
+        return current(access, self.preload(access.class_id).state)
 
     # Load and unload
 
@@ -137,21 +164,71 @@ class Classes:
         with self.rooms.lock:
             yield self.store
 
+    @contextmanager
+    def step(self) -> Iterator["SqlClassStore"]:
+        """Use the store for one short step of long work, and then let others run. Call it without the lock."""
+        with self._stepping:
+            with self.storage() as store:
+                yield store
+            self.time_slice()
+
+    @contextmanager
+    def scanning(self, class_id: str) -> Iterator[None]:
+        """Go through all of a class's data, to export or erase it. That takes much memory, so only one request may.
+
+        Raises:
+            Refused: busy.
+        """
+        lock = self._scanning.setdefault(class_id, threading.Lock())
+        if not lock.acquire(timeout=SCAN_WAIT_S):
+            raise Refused("busy", retry_s=SCAN_WAIT_S)
+        try:
+            yield
+        finally:
+            lock.release()
+
     def row(self, class_id: str) -> ClassRow:
         """Return the class's row. Raises Refused("unknown_class")."""
         with self.storage() as store:
             row = store.class_row(class_id)
-        if row is None:
+        if row is None or row.is_deleted:
             raise Refused("unknown_class", "class")
         return row
 
+    def preload(self, class_id: str) -> Classroom:
+        """Return the class in order to read it, however long its log is. Call this without the lock. Raises Refused."""
+        with self._preloading.setdefault(class_id, threading.Lock()):
+            classroom = self._catch_up(class_id)
+            while classroom is None:
+                with self.step():
+                    classroom = self._catch_up(class_id)
+            return classroom
+
     def read(self, class_id: str) -> Classroom:
-        """Return the class in order to read it. Its owner stays the same. Raises Refused."""
+        """Return the class in order to read it, without waiting. Raises Refused: busy if it needs ``preload``."""
+        if (classroom := self._catch_up(class_id)) is None:
+            raise Refused("busy", retry_s=1)
+        return classroom
+
+    def _catch_up(self, class_id: str) -> Classroom | None:
+        """Read the next batch of a class's events. Return the class if that was the last one."""
         with self.storage() as store:
-            if (found := self.loaded.get(class_id)) is not None:
-                return found
-            row, entries = self.row(class_id), store.class_entries(class_id)
-            return Classroom(row, entries, self.emit, self.rooms.clock())
+            if class_id in self.loaded:
+                return self.loaded[class_id]
+            # If anything fails, the cache has no class that's half updated, or deleted.
+            cached = self._cached.pop(class_id, None)
+            row, now_s = self.row(class_id), self.rooms.clock()
+            length = store.class_length(class_id)
+            classroom = cached or Classroom(row, length, self.emit, now_s)
+            entries = store.class_entries(class_id, classroom.state.seq, EVENTS_AT_ONCE)
+            new = [read_event(entry.event) for entry in entries]
+            for entry, event in zip(entries, new, strict=True):
+                if isinstance(event, events.LogRewritten) and entry.seq > classroom.stored_seq:
+                    return self._catch_up(class_id)
+            classroom.apply(entries, new)
+            classroom.idle_since_s = now_s
+            self._cached[class_id] = classroom
+            return classroom if classroom.state.seq >= length else None
 
     def state(self, class_id: str) -> ClassState:
         return self.read(class_id).state
@@ -160,8 +237,8 @@ class Classes:
         """Return a lesson that a teacher has added to a chapter. Raises Refused("unknown_class")."""
         if (class_id := class_of(slug)) is None:
             return None
-        state = self.state(class_id)
-        items = [state.live.item, *(item for chapter in state.chapters.values() for item in chapter.items)]
+        state = (self.loaded.get(class_id) or self.preload(class_id)).state
+        items = (item for chapter_id in state.own_chapters for item in state.known_items[chapter_id].values())
         lessons = (item for item in items if isinstance(item, LessonItem) and item.name == slug)
         return next((parsed(slug, item.files) for item in lessons if item.files), None)
 
@@ -169,15 +246,9 @@ class Classes:
         """Return the class in order to change it, and become its owner if necessary. Raises Refused."""
         with self.rooms.lock:
             if class_id not in self.loaded:
-                if self.has_other_engine(class_id):
-                    raise Refused("class_outdated")
                 self.loaded[class_id] = self.loaded.claim(class_id, partial(self.read, class_id))
+                del self._cached[class_id]
             return self.loaded[class_id]
-
-    def has_other_engine(self, class_id: str) -> bool:
-        """Return True if another engine version made the class's rooms. Then it can't continue."""
-        with self.storage() as store:
-            return any(row.engine_version != ENGINE_VERSION for row, _ in store.class_rooms(class_id))
 
     def use(self, class_id: str) -> Classroom:
         """Return the class, and keep it in memory for a while, although no one is connected. Raises Refused."""
@@ -200,6 +271,9 @@ class Classes:
                     # A failure in one class must not affect other classes or rooms.
                     _log.exception("cannot send updates to a class")
             self.loaded.unload(self.loaded.idle(wall_s - self.unload_after_s))
+            for class_id, classroom in list(self._cached.items()):
+                if classroom.idle_since_s < wall_s - UNLOAD_AFTER_S:
+                    del self._cached[class_id]
             if self.loaded.is_check_due(wall_s):
                 self._reconnect(self.loaded.forget_lost())
 
@@ -213,16 +287,19 @@ class Classes:
         self.loaded.unload(self.loaded)
 
     def delete(self, class_id: str) -> None:
-        """Permanently delete the class and everything in it. Raises Refused."""
+        """Permanently delete the class and everything in it. Call this without the lock. Raises Refused."""
         with self.storage() as store:
             self.row(class_id)
-            here, rooms = self.loaded[class_id].here if class_id in self.loaded else {}, store.class_rooms(class_id)
-            store.delete_class(class_id)
+            here = self.loaded[class_id].here if class_id in self.loaded else {}
+            room_ids = store.class_room_ids(class_id)
+            store.mark_deleted(class_id)
             for sid, access in list(here.items()):
                 self.on_access_ended(sid, access, Refused("unknown_class", "class"))
-            self.rooms.owned.forget(row.id for row, _ in rooms)
+            self.rooms.owned.forget(room_ids)
+            self._cached.pop(class_id, None)
             self.loaded.forget([class_id])
             self.teaching.forget_copies()
+        self.store.delete_class(class_id, self.step)
 
     def reload(self, class_id: str) -> None:
         """Read the class and its rooms again, because their logs were rewritten. Everyone reconnects."""
@@ -260,26 +337,40 @@ class Classes:
                 classroom.set_hand(member, False)
             case commands.ShareView():
                 classroom.share_view(command)
+            case commands.ReplaceLink(next_token):
+                return self._replace_link(access, next_token)
+            case commands.ReplaceMemberLink(member):
+                with self.rooms.lock:
+                    self.record(access.class_id, access.actor, admission.replace_links(classroom.state, member))
             case _:
                 self.teaching.do(access, command)
-        if isinstance(command, commands.ReplaceLink):
-            return self.tokens.sign(Access(access.class_id, "teacher", None, access.generation + 1))
+                self.record(access.class_id, "class", classroom.newly_shown())
         return None
 
-    def save_chapter(self, access: Access, chapter_id: str | None, checked: Chapter) -> str:
-        """Replace one of a teacher's own chapters, or add one (None). Return its ID. Raises Refused."""
+    def _replace_link(self, access: Access, next_token: str) -> str:
+        with self.rooms.lock:
+            state = self.state(access.class_id)
+            check(access, state)
+            token_id = new_token_id()
+            if next_token:
+                successor = self.tokens.read(next_token)
+                if successor.class_id != access.class_id or not successor.next_id:
+                    raise Refused("bad_token", "next_token")
+                check(successor, state)
+                token_id = successor.next_id
+            self.record(access.class_id, access.actor, [events.LinkReplaced(token_id)])
+            return self.tokens.issue(access.class_id, state, "teacher")
+
+    def save_chapter(self, access: Access, chapter_id: str | None, checked: Chapter, version: int | None = None) -> str:
+        """Replace a ``version`` of a teacher's own chapter, or add one (None). Return its ID. Raises Refused."""
         with self.rooms.lock:
             self.allow(access, "manage")
-            classroom = self._own(access.class_id)
-            own = classroom.state.chapters.keys() - BUILT_IN
-            if chapter_id is not None and chapter_id not in own:
+            state = self._own(access.class_id).state
+            if chapter_id is not None and chapter_id not in state.own_chapters:
                 raise Refused("unknown_chapter", "chapter")
-            if chapter_id is None and len(own) >= OWN_CHAPTERS_MAX:
-                raise Refused("too_many_chapters", max=OWN_CHAPTERS_MAX)
-            if classroom.teacher_bytes > TEACHER_MEGABYTES_MAX * 1_000_000:
-                raise Refused("chapters_full", max=TEACHER_MEGABYTES_MAX)
-            chapter_id = chapter_id or f"c{classroom.state.saves + 1}"
-            self.record(access.class_id, access.actor, [events.ChapterSaved(chapter_id, checked)])
+            chapter_id = chapter_id or f"c{state.saves + 1}"
+            saved = editing.save(state, access.class_id, chapter_id, checked, version)
+            self.record(access.class_id, access.actor, saved)
         return chapter_id
 
     def record(self, class_id: str, who: str, new: Sequence[Event]) -> None:
@@ -303,7 +394,7 @@ class Classes:
                 self._reconnect(self.loaded.forget([class_id]))
                 raise Refused("moved") from None
             classroom.apply(entries, new)
-            if any(isinstance(event, events.MemberRemoved | events.LinkReplaced) for event in new):
+            if any(isinstance(event, _CHANGES_ACCESS) for event in new):
                 # Disconnect everyone whose access token is no longer valid.
                 for sid, access in list(classroom.here.items()):
                     try:
@@ -316,6 +407,9 @@ def _check_size(classroom: Classroom, who: str, new: Sequence[Event]) -> None:
     """Raise Refused if the log has no room. Other students can't keep one from joining or handing in."""
     if isinstance(new[0], events.HandedIn | events.MemberJoined | events.GradeSent):
         return
+    is_large = isinstance(new[0], events.LateWorkCounted) or getattr(new[0], "content", None) is not None
+    if is_large and classroom.teacher_bytes > TEACHER_MEGABYTES_MAX * 1_000_000:
+        raise Refused("chapters_full", max=TEACHER_MEGABYTES_MAX)
     if who in classroom.state.members and classroom.event_counts[who] + len(new) > EVENTS_OF_MEMBER_MAX:
         raise Refused("member_full", max=EVENTS_OF_MEMBER_MAX)
     most = LOG_MAX if who == "teacher" else LOG_MAX - LOG_OF_TEACHERS

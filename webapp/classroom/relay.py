@@ -24,7 +24,7 @@ from webapp.classroom.classroom import everyone
 from webapp.classroom.registry import Classes
 from webapp.rooms.frames import Frame, Joined
 from webapp.rooms.requests import Join, Resync
-from webapp.rooms.scenarios import scenario_of
+from webapp.rooms.scenarios import setup_of
 from webapp.rooms.sockets import BACKLOG_BYTES, EncodedEvent, Viewer
 from webapp.server import logs
 
@@ -205,7 +205,7 @@ class Receiver:
             raise Refused("not_your_room")
         audience.current.discard(viewer.sid)
         row = self.classes.rooms.row(audience.stage)
-        scenario = scenario_of(row.scenario)
+        scenario = setup_of(row).scenario
         return Joined(row.id, scenario.name, scenario.title, row.seed)
 
     def update(self, update: RelayUpdate) -> None:
@@ -344,7 +344,7 @@ class Relay:
                 return
             found = self._subscriptions.get(access)
             if found is None:
-                sid = f"remote:{access.class_id}:{access.generation}"
+                sid = f"remote:{access.class_id}:{access.token_id}"
                 found = self._subscriptions[access] = _Subscription(access, sid)
                 self._classes.arrive(access, sid)
             found.until_s = self._clock() + STAYS_S

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from engine.model.outcomes import Refused
-from webapp.classroom.access import Access
+from webapp.classroom.access import Access, current
 from webapp.classroom.classroom import everyone, teachers
 from webapp.classroom.commands import creates_room
 from webapp.classroom.registry import Classes
@@ -48,13 +48,17 @@ class ClassSockets:
         classes.on_moved.append(self._stop_watching)
 
     def _enter(self, viewer: Viewer, request: Enter) -> Entered:
+        access = self._classes.access(request.token)
+        # A viewer may be at another worker, and can watch an old cluster, too.
+        if access.role != "viewer":
+            viewer.check_shard(access.class_id)
+            self._classes.teaching.renew_stage(access.class_id)
         # Hold the lock, so that access can't be revoked between the check and entering.
         with self._rooms.lock:
-            access = self._classes.tokens.read(request.token)
             relay = self.relay if self.relay and self.relay.receiver.should_relay(viewer, access) else None
             if relay is None:
                 viewer.check_shard(access.class_id)
-                access = self._classes.access(request.token)
+                access = current(access, self._classes.state(access.class_id))
                 # This can be refused, so do it before the connection changes.
                 self._classes.use(access.class_id)
             if viewer.sid not in self._room_sockets.viewers:

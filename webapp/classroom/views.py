@@ -5,10 +5,12 @@ Pages don't check access, because only scripts have the access token. Requests n
 
 import threading
 import time
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import ExitStack, contextmanager, nullcontext, suppress
+from datetime import timedelta
 from functools import partial
 from io import BytesIO
+from itertools import islice
 from typing import Annotated, Any
 
 import msgspec
@@ -21,16 +23,17 @@ from engine.model.outcomes import Refused
 from webapp.accounts.accounts import Accounts
 from webapp.accounts.views import accounts, require_account, with_account
 from webapp.classroom import chapters, commands
-from webapp.classroom.access import TOKEN_MAX, Access, current
-from webapp.classroom.admission import JoinRequest, MustWait, as_typed
+from webapp.classroom.access import Access, check, current
+from webapp.classroom.admission import JoinRequest, MustWait, as_typed, new_token_id
 from webapp.classroom.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, Chapter, Item
 from webapp.classroom.checking import NOTES_MAX, checked
-from webapp.classroom.commands import NAME_MAX, TITLE_MAX
-from webapp.classroom.events import ChapterSaved, MemberJoined, snake_case
-from webapp.classroom.jobs import CHALLENGES, challenge_of
+from webapp.classroom.commands import NAME_MAX, TITLE_MAX, TOKEN_MAX
+from webapp.classroom.events import Assigned, ChapterSaved, MemberJoined, PlatformConnected, snake_case
+from webapp.classroom.jobs import CHALLENGES, public_challenge
 from webapp.classroom.own_lessons import CheckLesson
 from webapp.classroom.personal_data import EXPORT_VERSION, StudentData, erase_student, log_line, read_log
-from webapp.classroom.registry import Classes
+from webapp.classroom.projections import Role
+from webapp.classroom.registry import EVENTS_AT_ONCE, Classes
 from webapp.classroom.requests import CLASS_REQUESTS, InClass
 from webapp.classroom.sockets import ClassSockets
 from webapp.classroom.state import ClassState
@@ -43,7 +46,7 @@ from webapp.lessons.outline import NUMBERS
 from webapp.lessons.views import lesson_boot, lesson_summary
 from webapp.rooms.registry import Rooms
 from webapp.rooms.replay import pack
-from webapp.rooms.scenarios import scenario_of
+from webapp.rooms.scenarios import setup_of
 from webapp.rooms.sharing import detached
 from webapp.rooms.views import sandbox_boot, scenario_summary
 from webapp.server.endpoints import Cost, costs
@@ -56,9 +59,9 @@ from webapp.server.limits.rates import Counters, RateLimit, network
 from webapp.server.limits.retention import DAY_MS, RetentionRule, wall_ms
 from webapp.server.limits.scheduling import visitor
 from webapp.server.requests import Done, http_status, rejected
-from webapp.server.site import Site, bearer_token, body, site
+from webapp.server.site import Site, arguments, bearer_token, body, site
 from webapp.settings import ServerSettings
-from webapp.store.log_store import RoomRow
+from webapp.store.log_store import Entry, RoomRow, StoreFailed
 from webapp.store.sql_store import SqlClassStore
 
 feature = Feature("classroom", requests=CLASS_REQUESTS)
@@ -72,10 +75,10 @@ PROMPT_REFUSALS = 30
 REFUSAL_MAX_S = 8.0
 JOIN_PAUSE_S = 0.002
 
-# An open door lets in this many students from one network in a day. That's a large lecture hall, but half of a class.
+# An open door lets in this many students from one network in a day, or since it was opened. That's half of a class.
 JOINS_PER_NETWORK = 500
 
-# How long a class stays if it has neither students nor chapters of its own.
+# How long a class stays if it has no students, assignments, platform, or chapters of its own.
 KEEP_EMPTY_DAYS = 30
 
 # The longest texts, for the forms.
@@ -93,9 +96,24 @@ LIMITS = {
 
 TOKENS_MAX = 100
 
+COOKIE_PREFIX = "quorumscope_class."
+# Browsers allow no more. Each visit renews it.
+COOKIE_LIFETIME = timedelta(days=400)
+# Every request carries them, and proxies refuse headers above 8 kB.
+COOKIES_MAX = 20
+
 
 class CreateClass(Struct, frozen=True, forbid_unknown_fields=True):
+    """A new class. With a teacher's token in ``copy_of``, it starts with that class's own chapters."""
+
     title: Annotated[str, Meta(max_length=4 * TITLE_MAX)]
+    copy_of: Annotated[str, Meta(max_length=TOKEN_MAX)] = ""
+
+
+class ChapterArguments(Struct, frozen=True, forbid_unknown_fields=True):
+    """The ``version`` of a teacher's own chapter, counted from 1."""
+
+    version: Annotated[int, Meta(ge=1)] | None = None
 
 
 class FindClass(Struct, frozen=True, forbid_unknown_fields=True):
@@ -110,13 +128,14 @@ class JoinClass(FindClass, frozen=True):
     name: Annotated[str, Meta(max_length=4 * NAME_MAX)]
     returning: bool = False
     ticket: Annotated[str, Meta(max_length=40)] = ""
+    idempotency_key: Annotated[str, Meta(pattern=r"^([A-Za-z0-9_-]{20,64})?\Z")] = ""
 
 
 class JoinLimits:
     """The limits for joining a class.
 
     Only wrong codes count. Otherwise, one student who keeps sending a name that's taken could use up the limits of the
-    whole classroom.
+    whole classroom. And a code that's already in use on a network keeps working there, whatever someone else guesses.
 
     Attributes:
         joins: Counts the students of each class by their network.
@@ -125,15 +144,23 @@ class JoinLimits:
     def __init__(self, wrong_codes: str, counters: Counters) -> None:
         self._wrong_codes = RateLimit("too_many_guesses", wrong_codes, counters)
         self._refusals = Counters(counters.clock)
-        self.joins = counters
+        self.joins = self._codes_in_use = counters
         self._lock = threading.Lock()
+
+    def note_use(self, address: str, code: str) -> None:
+        """Remember for a day that a teacher or a student on this network has the code."""
+        self._codes_in_use.incr(f"code/{as_typed(code)}/{network(address)}", DAY_MS // 1000)
+
+    def check_guess(self, address: str, code: str) -> None:
+        """Raise Refused("too_many_guesses") if a network may try no more new codes."""
+        if not self._codes_in_use.get(f"code/{as_typed(code)}/{network(address)}"):
+            self._wrong_codes.check(network(address))
 
     @contextmanager
     def attempt(self, address: str) -> Iterator[None]:
         """Let people join one after another, with pauses for everyone else. So hundreds of bots don't delay a class."""
         who = network(address)
         try:
-            self._wrong_codes.check(who)
             with self._lock:
                 try:
                     yield
@@ -168,7 +195,7 @@ def _set_up(site: Site) -> None:
         return site.pool.result(lambda: job, visitor.get(), is_short=not isinstance(job, CheckLesson))
 
     store = site.monitored(SqlClassStore(site.store))
-    classes = Classes(store, site[Rooms], lessons.get, run_job, wall_ms, settings.unload_after_s)
+    classes = Classes(store, site[Rooms], lessons.get, run_job, wall_ms, settings.unload_after_s, site.time_slice)
     site.add(classes)
     lessons.finders.append(classes.own_lesson)
     site.add(ClassSockets(site, classes))
@@ -183,17 +210,27 @@ def retention_rules(settings: ServerSettings, classes: Classes) -> list[Retentio
     """Return the rules for deleting classes."""
 
     def delete(class_ids: list[str]) -> int:
-        unused = [class_id for class_id in class_ids if class_id not in classes.loaded]
-        for class_id in unused:
-            classes.delete(class_id)
-        return len(unused)
+        with classes.storage() as store:
+            expired = [class_id for class_id in class_ids if class_id not in classes.loaded]
+            for class_id in expired:
+                store.mark_deleted(class_id)
+        for class_id in expired:
+            classes.store.delete_class(class_id, classes.step)
+        return len(expired)
 
-    days, lock = settings.keep_classes_days, classes.rooms.lock
-    contents = [snake_case(event.__name__) for event in (MemberJoined, ChapterSaved)]
-    empty = partial(classes.store.unused_classes, without=contents)
+    def unused(before_ms: int, without: Iterable[str] = ()) -> list[str]:
+        with classes.storage() as store:
+            return store.unused_classes(before_ms, without)
+
+    # Deleting a class takes long, so it only holds the lock for each of its steps.
+    days, lock = settings.keep_classes_days, nullcontext()
+    contents = [snake_case(event.__name__) for event in (MemberJoined, ChapterSaved, Assigned, PlatformConnected)]
+    empty = partial(unused, without=contents)
     return [
-        RetentionRule("classes", days, classes.store.unused_classes, delete, 1, lock),
+        RetentionRule("classes", days, unused, delete, 1, lock),
         RetentionRule("empty_classes", min(days, KEEP_EMPTY_DAYS), empty, delete, 1, lock),
+        # No class was last used in 1970, so these are only the interrupted deletions, even if classes stay forever.
+        RetentionRule("half_deleted_classes", 1, lambda _: unused(0), delete, 1, lock),
     ]
 
 
@@ -221,13 +258,30 @@ def allowed(class_id: str, action: str) -> Access:
     access = classes.tokens.read(bearer_token())
     if access.class_id != class_id:
         raise Refused("bad_token", "token")
-    # A class whose rooms are from another engine can't continue, but it can be read, exported, and deleted.
-    if class_id in classes.loaded or not classes.has_other_engine(class_id):
+    access = current(access, classes.preload(class_id).state)
+    classes.allow(access, action)
+    # Becoming the owner is a write. Results can still be read if the disk is full.
+    with suppress(StoreFailed):
         classes.row(class_id)
         classes.use(class_id)
-    access = current(access, classes.state(class_id))
-    classes.allow(access, action)
     return access
+
+
+def _with_cookie(response: Response, class_id: str, role: Role, token: str) -> Response:
+    """Add a copy of a token, for when the browser loses its ``localStorage``.
+
+    Safari deletes what scripts have stored after a week without a visit, but not a cookie that the server has set. Only
+    the pages' scripts read it. The server never accepts it as a token, so another site's request gains nothing by it.
+    """
+    settings = site().settings
+    name, path = f"{COOKIE_PREFIX}{class_id}.{role}", f"{settings.path}/"
+    is_secure = request.is_secure or (settings.site or "").startswith("https://")
+    response.set_cookie(name, token, COOKIE_LIFETIME, path=path, secure=is_secure, samesite="Lax")
+    # Browsers send the oldest first.
+    others = [other for other in request.cookies if other.startswith(COOKIE_PREFIX) and other != name]
+    if len(others) >= COOKIES_MAX:
+        response.delete_cookie(others[0], path=path)
+    return response
 
 
 def class_page(name: str, class_id: str, boot: Mapping[str, Any] = {}, **values: Any) -> str:
@@ -237,7 +291,7 @@ def class_page(name: str, class_id: str, boot: Mapping[str, Any] = {}, **values:
 
 
 def chapter_title(chapter_id: str, chapter: Chapter) -> str:
-    return chapter.title or current_language().words[f"chapter.{chapter_id}.topic"]
+    return chapter.title or current_language().words.get(f"chapter.{chapter_id}.topic", chapter_id)
 
 
 def item_title(item: Item) -> str:
@@ -334,12 +388,18 @@ def create() -> Response:
 
     If the site has accounts, the class belongs to the one that is signed in, and the answer names it.
     """
-    title, classes = body(CreateClass).title, site()[Classes]
+    form, classes = body(CreateClass), site()[Classes]
     account = require_account() if Accounts in site() else None
-    row, token = classes.create(title, site().settings.worker)
+    copied: list[Chapter] = []
+    if form.copy_of:
+        source = classes.access(form.copy_of)
+        classes.allow(source, "manage")
+        copied += classes.state(source.class_id).own_chapters.values()
+    row, token = classes.create(form.title, site().settings.worker, copied)
+    site()[JoinLimits].note_use(request.remote_addr or "", row.code or "")
     data = {"class_id": row.id, "code": row.code, "token": token}
     if account is None:
-        return responses.json(data)
+        return _with_cookie(responses.json(data), row.id, "teacher", token)
     try:
         accounts().store.add_class(account.id, row.id)
     except Refused:
@@ -358,6 +418,7 @@ def listed() -> Response:
 def _listed(token: str) -> dict[str, Any]:
     """Describe the class that a token gives access to, or say why the token doesn't work."""
     classes = site()[Classes]
+    classes.rooms.yield_control()
     try:
         access = classes.access(token)
         classes.allow(access, "manage")
@@ -367,13 +428,25 @@ def _listed(token: str) -> dict[str, Any]:
     return {"id": access.class_id, "title": state.title, "members": len(state.students)}
 
 
+@feature.post("/classes/<class_id>/cookie")
+def remember(class_id: str) -> Response:
+    """Store the request's token in a cookie."""
+    access = allowed(class_id, "remember")
+    return _with_cookie(responses.json(Done()), class_id, access.role, bearer_token())
+
+
 @feature.get("/classes/<class_id>")
 def summary(class_id: str) -> Response:
     """Return a class for its teachers: its door, and its chapters with their assignments."""
     access, classes, days = allowed(class_id, "manage"), site()[Classes], site().settings.keep_classes_days
     classroom = classes.read(class_id)
     state = classroom.state
-    is_empty = not (state.members or state.saves)
+    site()[JoinLimits].note_use(request.remote_addr or "", classroom.row.code or "")
+    # The link may have been replaced while this request was waiting. Then it mustn't get the new one.
+    check(access, state)
+    is_empty = not (state.members or state.known_items or state.platform)
+    next_access = Access(class_id, "teacher", token_id=state.token_id, next_id=new_token_id())
+    deleted = {name: saved[-1].chapter.title for name, saved in state.versions.items() if name not in state.chapters}
     return responses.json(
         {
             "title": state.title,
@@ -384,7 +457,9 @@ def summary(class_id: str) -> Response:
             "door": state.door,
             "waiting": classroom.waiting.requests,
             "platform": state.platform and state.platform.title,
-            "projector": classes.tokens.sign(structs.replace(access, role="viewer")),
+            "projector": classes.tokens.issue(class_id, state, "viewer"),
+            "next_token": classes.tokens.sign(next_access),
+            "deleted_chapters": deleted,
             "kept_days": min(days, KEEP_EMPTY_DAYS) if is_empty else days,
             "chapters": [_chapter_summary(state, chapter_id) for chapter_id in list(state.chapters)],
         }
@@ -392,28 +467,28 @@ def summary(class_id: str) -> Response:
 
 
 def _chapter_summary(state: ClassState, chapter_id: str) -> dict[str, Any]:
-    chapter, assignment, assigned = (
-        state.chapters[chapter_id],
-        state.assignments.get(chapter_id),
-        state.assigned(chapter_id),
-    )
-    items = [
-        {
+    """Describe a chapter. Its ``items`` are for the live class. Those that are ``assigned`` can differ."""
+    chapter, assignment = state.chapters[chapter_id], state.assignments.get(chapter_id)
+    assignable, optional = state.assignable(chapter_id, chapter)
+
+    def described(item: Item) -> dict[str, Any]:
+        return {
             "key": item.key,
             "kind": item.kind,
             "title": item_title(item),
             "notes": item.notes,
-            "is_optional": chapters.is_optional(chapter_id, item),
-            "is_assigned": assigned.get(item.key) is item,
+            "is_optional": item.key in optional,
             "is_graded": item.is_graded,
         }
-        for item in chapter.items
-    ]
+
     return {
         "id": chapter_id,
         "title": chapter_title(chapter_id, chapter),
         "number": [*BUILT_IN].index(chapter_id) + 1 if chapter_id in BUILT_IN else None,
-        "items": items,
+        "items": [described(item) for item in chapter.items],
+        "assigned": [described(item) for item in state.assigned(chapter_id).values()],
+        "extras": [described(item) for key, item in assignable.items() if key in optional],
+        "saved_ms": [version.saved_ms for version in state.versions.get(chapter_id, ())],
         "is_live": state.live.chapter == chapter_id,
         "progress": state.progress.get(chapter_id),
         "due_ms": assignment and assignment.due_ms,
@@ -437,9 +512,7 @@ def live_item(class_id: str) -> Response:
     allowed(class_id, "item")
     if (item := site()[Classes].state(class_id).live.item) is None:
         raise Refused("unknown_item")
-    challenge = isinstance(item, chapters.ChallengeItem) and (item.custom or {}) | msgspec.to_builtins(
-        challenge_of(item)
-    )
+    challenge = public_challenge(item) if isinstance(item, chapters.ChallengeItem) else None
     picture = item.picture if isinstance(item, chapters.QuestionItem) else None
     return responses.json(
         {
@@ -447,7 +520,7 @@ def live_item(class_id: str) -> Response:
             "title": item_title(item),
             "path": item.path,
             "picture": picture,
-            "challenge": challenge or None,
+            "challenge": challenge,
         }
     )
 
@@ -459,8 +532,18 @@ def live_item(class_id: str) -> Response:
 @costs(Cost.OWN_LIMIT)
 def find() -> Response:
     """Return the ID of the class with this join code. Any worker can answer; joining needs the class's own worker."""
-    with site()[JoinLimits].attempt(request.remote_addr or ""):
-        return responses.json({"class_id": site()[Classes].by_code(body(FindClass).code)})
+    limits = site()[JoinLimits]
+    with limits.attempt(request.remote_addr or ""):
+        return responses.json({"class_id": _class_with(body(FindClass).code)})
+
+
+def _class_with(code: str) -> str:
+    """Return the ID of the class with this join code, unless the network has guessed too often. Raises Refused."""
+    limits, source = site()[JoinLimits], request.remote_addr or ""
+    limits.check_guess(source, code)
+    class_id = site()[Classes].by_code(code)
+    limits.note_use(source, code)
+    return class_id
 
 
 @feature.post("/classes/<class_id>/members")
@@ -469,13 +552,19 @@ def add_member(class_id: str) -> Response:
     """Join the class. Returns the student's access token."""
     limits, classes, source = site()[JoinLimits], site()[Classes], network(request.remote_addr or "")
     with limits.attempt(request.remote_addr or ""):
-        form, counter = body(JoinClass), f"joins/{class_id}/{source}"
-        if classes.by_code(form.code) != class_id:
+        form = body(JoinClass)
+        if _class_with(form.code) != class_id:
             raise Refused("unknown_code", "code")
+    # Not during an attempt, because the students of all other classes would wait.
+    state = classes.preload(class_id).state
+    with limits.attempt(request.remote_addr or ""):
+        counter, members_before = f"joins/{class_id}/{state.door_changes}/{source}", len(state.members)
         is_flood = limits.joins.get(counter) >= JOINS_PER_NETWORK
-        token = classes.join(class_id, JoinRequest(form.name, form.returning, form.ticket, source, is_flood))
-        limits.joins.incr(counter, DAY_MS // 1000)
-    return responses.json({"class_id": class_id, "token": token})
+        joining = JoinRequest(form.name, form.returning, form.ticket, source, is_flood, form.idempotency_key)
+        token = classes.join(class_id, joining)
+        limits.joins.incr(counter, DAY_MS // 1000, len(state.members) - members_before)
+    joined = responses.json({"class_id": class_id, "title": state.title, "token": token})
+    return _with_cookie(joined, class_id, "student", token)
 
 
 # A teacher's own chapters
@@ -484,9 +573,13 @@ def add_member(class_id: str) -> Response:
 @feature.get("/classes/<class_id>/chapters/<chapter_id>")
 @costs(Cost.LARGE)
 def chapter_file(class_id: str, chapter_id: str) -> Response:
-    """Return a chapter as in its file."""
-    allowed(class_id, "manage")
-    chapter = site()[Classes].state(class_id).chapter(chapter_id)
+    """Return a chapter as in its file, by default its latest version."""
+    state = _managed(class_id).state(class_id)
+    chapter = state.chapter(chapter_id)
+    if version := arguments(ChapterArguments).version:
+        if version > len(state.versions.get(chapter_id, ())):
+            raise Refused("unknown_chapter", "version")
+        chapter = state.versions[chapter_id][version - 1].chapter
     return responses.json(structs.replace(chapter, title=chapter_title(chapter_id, chapter)))
 
 
@@ -494,10 +587,11 @@ def chapter_file(class_id: str, chapter_id: str) -> Response:
 @feature.post("/classes/<class_id>/chapters/<chapter_id>")
 @costs(Cost.CREATES)
 def save_chapter(class_id: str, chapter_id: str | None = None) -> Response:
-    """Check a chapter, and add it to the class or replace one. Returns its ID."""
+    """Check a chapter, and add it to the class or replace one, unless its ``version`` is stale. Returns its ID."""
     access, classes = allowed(class_id, "manage"), site()[Classes]
-    chapter = checked(body(Chapter), class_id, site()[Library].get, classes.run_job)
-    return responses.json({"id": classes.save_chapter(access, chapter_id, chapter)})
+    version = arguments(ChapterArguments).version
+    chapter = checked(body(Chapter), site()[Library].get, classes.run_job)
+    return responses.json({"id": classes.save_chapter(access, chapter_id, chapter, version)})
 
 
 @feature.post("/classes/<class_id>/lesson")
@@ -520,37 +614,49 @@ def pack_sandbox(class_id: str) -> Response:
         if row.realm not in (None, class_id):
             raise Refused("other_class", "room")
         # The ID of a room lets anyone change it, and chapters are shared.
-        packed = pack(structs.replace(detached(row), id="chapter", realm=None), entries)
+        packed = pack(structs.replace(detached(row), id="chapter", realm=None), entries, rooms.yield_control)
     if packed is None or len(packed) > PACKED_MAX:
         raise Refused("large_cluster", "room")
-    return responses.json({"packed": packed, "title": scenario_summary(scenario_of(row.scenario))["title"]})
+    return responses.json({"packed": packed, "title": scenario_summary(setup_of(row).scenario)["title"]})
 
 
 # Export and delete
 
 
 @feature.get("/classes/<class_id>/export")
-@costs(Cost.LONG | Cost.LARGE)
+@costs(Cost.LARGE)
 def export(class_id: str) -> Response:
-    """Export the class as one JSON object, which is streamed room by room."""
-    with _managed(class_id).storage() as store:
-        head = {
-            "quorumscope_class": EXPORT_VERSION,
-            "class": site()[Classes].row(class_id),
-            "log": [log_line(entry) for entry in store.class_entries(class_id)],
-        }
-        exported = _exported(head, site()[Rooms], store.class_rooms(class_id))
-    return _file(Response(exported, mimetype="application/json"), class_id, "class.json")
+    """Export the class as one JSON object, which is streamed."""
+    classes = _managed(class_id)
+    response = Response(_exported(classes, class_id), mimetype="application/json")
+    streaming = ExitStack()
+    streaming.enter_context(classes.scanning(class_id))
+    response.call_on_close(streaming.close)
+    return _file(response, class_id, "class.json")
 
 
-def _exported(head: dict[str, Any], logs: Rooms, rows: list[tuple[RoomRow, str]]) -> Iterator[bytes]:
-    yield msgspec.json.encode(head)[:-1] + b',"rooms":['
-    for place, (row, created_at) in enumerate(rows):
-        log = [log_line(entry) for entry in logs.log(row.id)[1]]
-        exported = msgspec.to_builtins(row) | {"created_at": created_at, "log": log}
+def _exported(classes: Classes, class_id: str) -> Iterator[bytes]:
+    head = {"quorumscope_class": EXPORT_VERSION, "class": classes.row(class_id)}
+    yield msgspec.json.encode(head)[:-1] + b',"log":['
+    log, separator = read_log(classes.store, class_id, classes.step), b""
+    while lines := [log_line(entry) for entry in islice(log, EVENTS_AT_ONCE)]:
+        yield separator + msgspec.json.encode(lines)[1:-1]
+        separator = b","
+    yield b'],"rooms":['
+    for place, (row, entries) in enumerate(_room_logs(classes, class_id)):
+        with classes.step() as store:
+            created_at = store.room_created_at(row.id)
+        exported = msgspec.to_builtins(row) | {"created_at": created_at, "log": [log_line(entry) for entry in entries]}
         yield (b",\n" if place else b"\n") + msgspec.json.encode(exported)
-        logs.yield_control()
     yield b"]}\n"
+
+
+def _room_logs(classes: Classes, class_id: str) -> Iterator[tuple[RoomRow, list[Entry]]]:
+    with classes.step() as store:
+        room_ids = store.class_room_ids(class_id)
+    for room_id in room_ids:
+        yield classes.rooms.log(room_id)
+        classes.time_slice()
 
 
 @feature.delete("/classes/<class_id>")
@@ -564,26 +670,23 @@ def delete(class_id: str) -> Response:
 
 
 @feature.get("/classes/<class_id>/members/<member>")
-@costs(Cost.LONG | Cost.LARGE)
+@costs(Cost.LARGE)
 def export_student(class_id: str, member: str) -> Response:
     """Export everything that the class stores about a student."""
-    with _managed(class_id).storage() as store:
-        data = StudentData(read_log(store.class_entries(class_id)), member)
-        rooms = [row.id for row, _ in store.class_rooms(class_id)]
-    exported = data.export(class_id, ((room, site()[Rooms].log(room)[1]) for room in rooms))
+    classes = _managed(class_id)
+    with classes.scanning(class_id):
+        state = classes.preload(class_id).state
+        data = StudentData(state, read_log(classes.store, class_id, classes.step), member)
+        exported = data.export(class_id, ((row.id, entries) for row, entries in _room_logs(classes, class_id)))
     return _file(responses.json(exported), class_id, f"{member}.json")
 
 
 @feature.delete("/classes/<class_id>/members/<member>")
 def delete_student(class_id: str, member: str) -> Response:
     """Remove a student, and permanently delete their data. Results that the class has seen don't change."""
-    classes, rooms = _managed(class_id), site()[Rooms]
-    steps = erase_student(classes.store, site().monitored(site().store), class_id, member)
-    is_done = False
-    while not is_done:
-        with classes.storage():
-            is_done = next(steps, True) is True
-        rooms.yield_control()
+    classes, logs = _managed(class_id), site().monitored(site().store)
+    with classes.scanning(class_id):
+        erase_student(classes.store, logs, class_id, classes.preload(class_id).state, member, classes.step)
     classes.reload(class_id)
     return responses.json({"deleted": member})
 
@@ -603,12 +706,18 @@ def _file(response: Response, class_id: str, kind: str) -> Response:
 @feature.get("/account/classes")
 def account_classes() -> Response:
     """Return the account and a teacher's token for each of its classes, newest first."""
-    known, row, tokens = accounts(), require_account(), site()[Classes].tokens
-    classes = [
-        {"id": class_id, "token": tokens.sign(Access(class_id, "teacher", None, generation))}
-        for class_id, generation in known.store.classes_of(row.id)
-    ]
-    return responses.json({"account": {"id": row.id, "name": row.name}, "classes": classes})
+    known, row, classes = accounts(), require_account(), site()[Classes]
+    listed_classes = []
+    for class_id in known.store.classes_of(row.id):
+        try:
+            state = classes.preload(class_id).state
+        except Refused as error:
+            if error.code not in ("class_outdated", "unknown_class"):
+                raise
+        else:
+            listed_classes.append({"id": class_id, "token": classes.tokens.issue(class_id, state, "teacher")})
+        classes.time_slice()
+    return responses.json({"account": {"id": row.id, "name": row.name}, "classes": listed_classes})
 
 
 @feature.post("/classes/<class_id>/account")

@@ -18,8 +18,11 @@ from sqlalchemy import select
 
 from engine.model.outcomes import Refused
 from webapp.accounts.accounts import INVITED_DAYS, RESET_DAYS, create_link_token
-from webapp.classroom.personal_data import ClassLog, StudentData, erase_student, read_log
-from webapp.classroom.state import fold
+from webapp.classroom.access import TOKEN_SECRET, Tokens
+from webapp.classroom.admission import as_typed, new_token_id, replace_links
+from webapp.classroom.events import LinkReplaced, read_event
+from webapp.classroom.personal_data import StudentData, erase_student, read_log
+from webapp.classroom.state import ClassState, fold
 from webapp.cli.console import fail, settings_or_fail
 from webapp.i18n.catalog import counted, sentence
 from webapp.i18n.text_validation import lookalike_key
@@ -27,6 +30,7 @@ from webapp.server.limits.retention import DAY_MS, wall_ms
 from webapp.settings import ServerSettings, settings_file
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.backup import BackupError, NotEmpty, read_backup, write_backup
+from webapp.store.ballast import spare_space
 from webapp.store.log_file import write_log
 from webapp.store.log_store import ClassRow, RoomInfo, StoreFailed
 from webapp.store.opening import database_file, open_database
@@ -54,7 +58,7 @@ def open_stores() -> Iterator[Stores]:
     """Open the site's database. If there is none, or it can't be opened, exit with an error message."""
     settings = settings_or_fail()
     try:
-        with closing(open_database(settings, create=False)) as database:
+        with spare_space(settings.data_dir), closing(open_database(settings, create=False)) as database:
             rooms = SqlLogStore(database)
             yield Stores(settings, rooms, SqlClassStore(rooms), AccountStore(database))
     except NoDatabase:
@@ -209,10 +213,37 @@ def show_class(class_id: str, as_json: bool) -> None:
     """Show a class's details, without its members' names."""
     with open_stores() as stores:
         facts = _class_facts(stores.classes, _class_row(stores.classes, class_id))
-        log = _class_log(stores.classes, class_id)
-    state = fold(event for _, event in log)
-    facts |= {"title": state.title, "members": len(state.members), "polls": len(state.polls), "events": len(log)}
+        state = _class_state(stores.classes, class_id)
+    facts |= {"title": state.title, "members": len(state.members), "polls": len(state.polls), "events": state.seq}
     print_facts(facts, as_json)
+
+
+@classes.command("link")
+@click.argument("id_or_code", metavar="CLASS")
+@click.option("--student", metavar="STUDENT", help="Print this student's link instead: a name, or an ID such as m3.")
+@click.option("--replace", is_flag=True, help="Make a new link. The old one stops working.")
+def class_link(id_or_code: str, student: str | None, replace: bool) -> None:
+    """Print a class's link for teachers. CLASS is its ID or its join code.
+
+    Anyone with the link can read and change the whole class, so check who is asking.
+    """
+    with open_stores() as stores:
+        store = stores.classes
+        class_id = (store.class_by_code(as_typed(id_or_code)) or _class_row(store, id_or_code)).id
+        state = _class_state(store, class_id)
+        member = None
+        if student is not None:
+            found = state.named(student) or state.members[state.merged(_member(state, student))]
+            if found.removed:
+                fail(f"{student} was removed from the class. A teacher can bring them back.", code=1)
+            member = found.id
+        if replace:
+            replaced = replace_links(state, member) if member else [LinkReplaced(new_token_id())]
+            store.append_as_operator(class_id, [msgspec.json.encode(event).decode() for event in replaced])
+            state = _class_state(store, class_id)
+        page, role = ("class", "student") if member else ("teach", "teacher")
+        token = Tokens(store.secret(TOKEN_SECRET)).issue(class_id, state, role, member)
+        click.echo(f"{stores.settings.address}/{page}/{class_id}#{role}={token}")
 
 
 @classes.command("delete")
@@ -236,9 +267,9 @@ def delete_classes(ids: tuple[str, ...], yes: bool) -> None:
 def export_student(class_id: str, student: str) -> None:
     """Print everything that a class stores about a student, as JSON. STUDENT is a name, or an ID such as m3."""
     with open_stores() as stores:
-        log = _class_log(stores.classes, class_id)
-        data = StudentData(log, _member(log, student))
-        rooms = [row.id for row, _ in stores.classes.class_rooms(class_id)]
+        state = _class_state(stores.classes, class_id)
+        data = StudentData(state, read_log(stores.classes, class_id), _member(state, student))
+        rooms = stores.classes.class_room_ids(class_id)
         click.echo(msgspec.json.encode(data.export(class_id, ((room, stores.rooms.entries(room)) for room in rooms))))
 
 
@@ -252,17 +283,17 @@ def delete_student(class_id: str, student: str, yes: bool) -> None:
     Results that the class has seen don't change.
     """
     with open_stores() as stores:
-        member = _member(_class_log(stores.classes, class_id), student)
+        state = _class_state(stores.classes, class_id)
+        member = _member(state, student)
         if not yes:
             click.confirm(f"Permanently delete the data of {student} ({member})?", abort=True)
-        for _ in erase_student(stores.classes, stores.rooms, class_id, member):
-            pass
+        erase_student(stores.classes, stores.rooms, class_id, state, member)
     click.echo(f"Deleted the data of {member}")
 
 
-def _member(log: ClassLog, student: str) -> str:
+def _member(state: ClassState, student: str) -> str:
     """Return the ID of a student. If several had the name, that's the latest one."""
-    members, normalized = fold(event for _, event in log).members.values(), lookalike_key(student)
+    members, normalized = state.members.values(), lookalike_key(student)
     found = [member.id for member in members if student == member.id or normalized == lookalike_key(member.name)]
     return found[-1] if found else fail(f"the class has no student {student}", code=1)
 
@@ -271,9 +302,11 @@ def _class_row(store: SqlClassStore, class_id: str) -> ClassRow:
     return store.class_row(class_id) or fail(f"there is no class {class_id}", code=1)
 
 
-def _class_log(store: SqlClassStore, class_id: str) -> ClassLog:
+def _class_state(store: SqlClassStore, class_id: str) -> ClassState:
+    if _class_row(store, class_id).is_deleted:
+        fail(f"the deletion of this class was interrupted. To finish it: quorumscope classes delete {class_id}", code=1)
     try:
-        return read_log(store.class_entries(_class_row(store, class_id).id))
+        return fold(read_event(entry.event) for entry in read_log(store, class_id))
     except Refused:
         fail(f"the class {class_id} is from another version of Quorumscope, so you can only delete all of it", code=1)
 

@@ -23,26 +23,32 @@ from msgspec import Struct
 from sqlalchemy import select
 
 from webapp import __version__
+from webapp.cli.upgrade import upgrade_effects
+from webapp.lessons.experiment import BrokenLesson
 from webapp.paths import lab_runtime
 from webapp.server import DOCTOR, SOCKETS
 from webapp.server.logs import changed_settings
 from webapp.server.monitoring import SECRET, Diagnosis, Fault, doctor_signer
 from webapp.settings import SETTINGS, ServerSettings, SettingError, read_settings, settings_file
+from webapp.store.ballast import spare_space
 from webapp.store.database import Database, sqlite_url
 from webapp.store.log_store import StoreFailed
 from webapp.store.opening import database_file, existing_file
-from webapp.store.schema import REVISION, NoDatabase, TooOld, has_tables
+from webapp.store.schema import REVISION, NoDatabase, OtherTables, has_tables
+from webapp.store.sql_store import SqlLogStore
 from webapp.store.tables import secrets
 
 
 class Finding(Struct, frozen=True):
     """The result of a check, as a sentence. For a problem, it also says what to do."""
 
-    state: Literal["OK", "PROBLEM", "UNKNOWN"]
+    state: Literal["OK", "NOTE", "PROBLEM", "UNKNOWN"]
     sentence: str
 
 
 ok = partial(Finding, "OK")
+# Nothing is broken, but people will notice a difference.
+note = partial(Finding, "NOTE")
 problem = partial(Finding, "PROBLEM")
 # The check wasn't possible. This says nothing about the site.
 unknown = partial(Finding, "UNKNOWN")
@@ -62,6 +68,8 @@ def doctor() -> None:
     """Check the site, and say how to fix what's wrong.
 
     Run it as root on the server's computer, while the server is running. The exit code is 1 if something is broken.
+
+    Before an upgrade, run the new version's doctor. It changes nothing, and lists what the upgrade will affect.
     """
     broken = False
     for finding in _findings():
@@ -80,8 +88,11 @@ def _findings() -> Iterator[Finding]:
     yield check_lab()
     if not settings.database_url:
         yield from check_files(settings)
-    finding, secret = check_database(settings)
-    yield finding
+    with spare_space(settings.data_dir):
+        finding, secret = check_database(settings)
+        yield finding
+        if finding.state == "OK":
+            yield from check_upgrade(settings)
     if settings.redis_url:
         yield check_redis(settings.redis_url)
     yield from check_server(settings, secret)
@@ -177,11 +188,24 @@ def check_database(settings: ServerSettings) -> tuple[Finding, bytes | None]:
             # This fails if the database is read-only.
             with database.transaction() as connection:
                 secret = connection.scalar(select(secrets.c.secret).where(secrets.c.name == SECRET))
-    except TooOld as error:
+    except OtherTables as error:
         return problem(f"Can't use the database: {error}."), None
     except StoreFailed as error:
         return problem(f"Can't use the database: {error}. Correct that, or restore a backup."), None
     return ok(f"The database works, and has the tables of this version ({REVISION})."), secret
+
+
+def check_upgrade(settings: ServerSettings) -> list[Finding]:
+    """Say what this version changes for the stored runs and classes."""
+    url = settings.database_url or sqlite_url(database_file(settings))
+    try:
+        with closing(Database(url, read_only=True)) as database:
+            notes = [note(effect) for effect in upgrade_effects(SqlLogStore(database), settings.lessons)]
+    except BrokenLesson as broken:
+        return [problem(f"The server can't start with the lesson {broken.problems[0]}. Correct it.")]
+    except StoreFailed as error:
+        return [unknown(f"Can't check the runs and classes: {error}")]
+    return notes or [ok("All runs are from this engine version, and the site has every assigned item.")]
 
 
 def check_redis(url: str) -> Finding:

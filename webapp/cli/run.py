@@ -39,7 +39,7 @@ from engine.scenarios.presets import PRESETS
 from engine.simulation import SEED_MAX
 from webapp.cli.console import Progress, fail, loads_protocols, settings_or_fail
 from webapp.histories.shiviz import write_shiviz
-from webapp.histories.verdicts import aligned, run_rows, violation_sentence
+from webapp.histories.verdicts import aligned, note_sentence, run_rows, violation_sentence
 from webapp.i18n.catalog import counted, explain, narrate, sentence
 from webapp.mycluster.assessment import Assessment, assess
 from webapp.mycluster.cluster import Choices, set_up
@@ -110,6 +110,8 @@ def run(
                         sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")
             else:
                 print_run(changes)
+        for note in played.notes:
+            click.echo(f"quorumscope: {what}: {note_sentence(note)}", err=True)
     except Refused as refused:
         fail(f"{what}: {explain(refused)}")
     except msgspec.ValidationError as error:

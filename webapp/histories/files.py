@@ -38,12 +38,14 @@ def read_room_log(log: IO[bytes], name: str, work_max: int | None = None) -> Fou
     """
     # Other files don't need rooms, which take longer to import than most histories take to check.
     from webapp.rooms import replay
+    from webapp.rooms.run import Run
 
     try:
         row, entries = read_log(log, name)
     except LogFileError as error:
         return error.line, HistoryError("not_a_log", "", reason=error.reason)
     with replay.blaming_lines(entries) as numbered:
-        batches = replay.run_of(row, numbered, work_max=work_max)
+        run = Run(row)
+        batches = replay.run_of(row, numbered, run=run, work_max=work_max)
         operations = from_changes(change for changes, _ in batches for change in changes)
-    return 1, with_operations(History(name, operations, unit="us"))
+    return 1, with_operations(History(name, operations, unit="us", notes=run.notes))

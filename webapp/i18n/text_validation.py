@@ -22,6 +22,8 @@ _BLANK = set("\u034f\u115f\u1160\u17b4\u17b5\u180b\u180c\u180d\u180f\u2800\u3164
 
 # Joins two emoji.
 _JOINER = "\u200d"
+# Persian and the scripts of South Asia need these to spell words. In other scripts, they'd only be invisible.
+_SPELLING_JOINER = re.compile("(?<=[\u0620-\u0dff])[\u200c\u200d](?=[\u0620-\u0dff])")
 # The categories of emoji, their skin colors, and the mark that makes a symbol an emoji.
 _EMOJI = ("So", "Sk", "Mn")
 
@@ -29,10 +31,11 @@ _EMOJI = ("So", "Sk", "Mn")
 _LOOKALIKES = str.maketrans(
     "авекмнорстухѕіјԁԛԝһӏαβεζηικμνορτυχϲϳ",
     "abekmhopctyxsijdqwhlabezhikmnoptyxcj",
+    "\u200c\u200d",
 )
 
 # Allowed between the letters of a name.
-_JOINERS = set(" .-_'’·")
+_JOINERS = set(" .,،-_'’·・\u200c\u200d")
 
 # In characters of its URL. That's a file of 75 kB.
 PICTURE_MAX = 100_000
@@ -113,6 +116,7 @@ def _hidden(text: str) -> Iterator[bool]:
         )
         # Control and format characters can hide text or change its direction.
         is_control = category[0] == "C" and not character.isspace() and not joins_emoji
+        is_control = is_control and not _SPELLING_JOINER.match(text, place)
         yield is_control or character in _BLANK or marks > MARKS_MAX
 
 

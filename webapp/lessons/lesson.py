@@ -275,6 +275,7 @@ class Lesson:
         self.context = f"lesson.{self.slug}"
         # The result of ``measure``, once it's known. Anyone can send files, so showing them must never run them.
         self.measured: dict[str, str] | None = {} if files else None
+        self._is_uploaded = files is not None
 
     @cached_property
     def scenario(self) -> Scenario:
@@ -329,8 +330,10 @@ class Lesson:
         return found
 
     @cached_property
-    def first_frame(self) -> dict[str, Any]:
+    def first_frame(self) -> dict[str, Any] | None:
         """The cluster at the first step, for the page to show before it has a room."""
+        if self._is_uploaded:
+            return None  # Its preparation could block the server for seconds.
         return first_frame(self.opening(self.experiment.steps[0].id, show=False))
 
     def opening(self, step: str, *, show: bool) -> RoomStart:

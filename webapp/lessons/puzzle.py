@@ -1,7 +1,10 @@
 """Judge an attempt at a lesson's puzzle from its log alone. Pure."""
 
-from msgspec import Struct
+from collections.abc import Iterator
 
+from msgspec import Struct, ValidationError
+
+from engine import Scenario
 from engine.model.changes import ClusterState, GoalState
 from engine.model.commands import COMMANDS, Command, Configure, combined
 from engine.model.outcomes import Refused
@@ -11,7 +14,7 @@ from webapp.lessons.lesson import PATIENCE_S, Lesson
 from webapp.rooms.commands import COMMAND_DECODER
 from webapp.rooms.replay import blaming_lines
 from webapp.rooms.run import WORK_MAX, Run
-from webapp.rooms.scenarios import scenario_of, text_of
+from webapp.rooms.scenarios import is_from_other_engine, scenario_of, setup_of, text_of
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 
@@ -39,22 +42,30 @@ class Puzzle(Struct, frozen=True):
     patience_us: Us
 
     def judge(self, row: RoomRow, entries: list[Entry]) -> Attempt:
-        """Replay a log. This can take seconds, so call it in a job.
+        """Play a log's moves on the puzzle as it is today. This can take seconds, so call it in a job.
+
+        The log's own goals and cluster never run, so a forged one gains nothing.
 
         Raises:
             Refused: It's about another cluster (other_cluster), breaks the rules (forbidden_action), or can't be
                 replayed.
         """
-        scenario = scenario_of(row.scenario, row.engine_version)
-        if scenario == scenario_of(self.solution):
+        scenario, current = setup_of(row).scenario, scenario_of(self.start.scenario)
+        if _cluster(scenario) == _cluster(scenario_of(self.solution)):
             return Attempt(False, 0)
-        if (scenario, row.seed) != (scenario_of(self.start.scenario), self.start.seed):
+        # Another engine may have needed another seed, or other settings, for the same puzzle.
+        if not is_from_other_engine(row) and (_cluster(scenario), row.seed) != (_cluster(current), self.start.seed):
             raise Refused("other_cluster", "log")
+        moves = list(_moves(row, entries))
+        if moves and (scenario != current or is_from_other_engine(row)):
+            # The puzzle may begin later than it did.
+            delay_us = max(0, self.start.clock_us - moves[0][0])
+            moves = [(at_us + delay_us, command) for at_us, command in moves]
+        return self._play(moves)
+
+    def _play(self, moves: list[tuple[Us, Command]]) -> Attempt:
         run, actions = Run(self.start), list[Entry]()
-        with blaming_lines(entries) as lines:
-            commands = [(entry.at_us, COMMAND_DECODER.decode(entry.command)) for entry in lines]
-        # The clock's commands and a comparison change nothing in the cluster.
-        for at_us, command in (one for one in commands if isinstance(one[1], COMMANDS)):
+        for at_us, command in moves:
             if self._is_solved_by(run, at_us):
                 break
             change = _without_current(command, run)
@@ -79,6 +90,26 @@ class Puzzle(Struct, frozen=True):
                 raise Refused("too_long", max=WORK_MAX)
         goals = {one.id: one.fields.done_us for one in run.first.present() if isinstance(one.fields, GoalState)}
         return all(goals[task] is not None for task in self.tasks)
+
+
+def _cluster(scenario: Scenario) -> object:
+    """Return what a learner works with. A lesson's texts, goals, and pace can change during an attempt."""
+    return scenario.nodes, scenario.clients, scenario.settings, [step.command for step in scenario.script]
+
+
+def _moves(row: RoomRow, entries: list[Entry]) -> Iterator[tuple[Us, Command]]:
+    """Yield the commands to the cluster. Those of another engine end before the first that this one doesn't know."""
+    with blaming_lines(entries) as lines:
+        for entry in lines:
+            try:
+                command = COMMAND_DECODER.decode(entry.command)
+            except ValidationError:
+                if is_from_other_engine(row):
+                    return
+                raise
+            # The clock's commands and a comparison change nothing in the cluster.
+            if isinstance(command, COMMANDS):
+                yield entry.at_us, command
 
 
 def _without_current(command: object, run: Run) -> object:

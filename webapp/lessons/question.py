@@ -206,7 +206,7 @@ def ask_next(
     Raises:
         Refused: The cluster doesn't accept the operation, or there's no_outcome soon enough.
     """
-    cluster = fork(paused)
+    cluster = fork(paused, yield_control)
     simulation, present, until_work = cluster.simulation, cluster.present(), cluster.work + AHEAD_WORK_MAX
     at_us = simulation.now_us
     simulation.apply(operation)

@@ -11,6 +11,7 @@ import msgspec
 from msgspec import Meta, Struct, structs
 
 from engine import SCENARIOS, Scripted
+from engine.checks.history import Note
 from engine.cluster import declared_settings
 from engine.model.changes import ClusterState, GoalState, HintState, MessageState, OperationState
 from engine.model.commands import Configure, combined
@@ -21,9 +22,9 @@ from engine.simulation import SEED_MAX
 from webapp.i18n.catalog import explain
 from webapp.i18n.text_validation import mark_hidden
 from webapp.rooms.commands import SPEED_DEFAULT, Speed
-from webapp.rooms.replay import replay, replay_strictly, unpack
+from webapp.rooms.replay import adopted, pack, replay, replay_strictly, unpack
 from webapp.rooms.run import WORK_MAX, Run
-from webapp.rooms.scenarios import entries_of, row_of, scenario_of, text_of, with_settings
+from webapp.rooms.scenarios import entries_of, is_from_other_engine, row_of, scenario_of, text_of, with_settings
 from webapp.store.log_store import Entry, RoomRow
 
 ACTIONS = ("write", "read", "crash", "partition", "gossip", "w", "r")
@@ -160,6 +161,22 @@ class EmbedRequest(Struct, frozen=True, forbid_unknown_fields=True):
     moves: Annotated[tuple[Scripted, ...], Meta(max_length=MOVES_MAX)] = ()
 
 
+def for_this_engine(options: EmbedOptions) -> tuple[EmbedOptions, list[Note]]:
+    """Replace a run from another engine with a copy that readers can continue, and return its notes. Raises Refused."""
+    if not options.run or options.scenario:
+        return options, []
+    row, entries = _unpacked(options.run)
+    if not is_from_other_engine(row):
+        return options, []
+    run = replay_strictly(row, entries)
+    return structs.replace(options, run=pack(*adopted(row, entries, run))), run.notes
+
+
+def _unpacked(run: str) -> tuple[RoomRow, list[Entry]]:
+    # Authors may paste the whole link.
+    return unpack(run.strip().rpartition("#")[2])
+
+
 def embed_log(options: EmbedOptions, moves: tuple[Scripted, ...] = ()) -> tuple[RoomRow, list[Entry]]:
     """Return the log of an embedded cluster. After a move, it lasts until the cluster has settled.
 
@@ -187,8 +204,7 @@ def embed_log(options: EmbedOptions, moves: tuple[Scripted, ...] = ()) -> tuple[
 def _authors_log(options: EmbedOptions) -> tuple[RoomRow, list[Entry]]:
     entries: list[Entry] = []
     if options.run and not options.scenario:
-        # Authors may paste the whole link.
-        row, entries = unpack(options.run.strip().rpartition("#")[2])
+        row, entries = _unpacked(options.run)
     elif options.scenario and not options.run:
         row = row_of(options.scenario, options.seed)
     else:
@@ -197,7 +213,7 @@ def _authors_log(options: EmbedOptions) -> tuple[RoomRow, list[Entry]]:
     if options.to_ms is not None:
         end_us = min(end_us, round(options.to_ms * MS))
     if options.can_act or options.settings or options.goal:
-        scenario = scenario_of(row.scenario, row.engine_version)
+        scenario = scenario_of(row.scenario)
         scenario = structs.replace(
             with_settings(scenario, parse_settings(options.settings.split())),
             script=tuple(step for step in scenario.script if step.at_us <= end_us),

@@ -108,7 +108,11 @@ def embed_history(call: ApiCall, _: Arguments) -> JobStream:
 @costs(Cost.LONG | Cost.LARGE)
 def log_file(call: ApiCall, query: UntilArguments, room: str) -> Attachment:
     """Return a room's log for ``quorumscope run``."""
-    return Attachment(f"{room}.log.jsonl", b"".join(write_log(*_log(call, room, query.until, "download"))))
+    lines = []
+    for line in write_log(*_log(call, room, query.until, "download")):
+        lines.append(line)
+        call.parts[Rooms].yield_control()
+    return Attachment(f"{room}.log.jsonl", b"".join(lines))
 
 
 @endpoints.route("GET", "/r/<room>/operations.jsonl", UntilArguments)
@@ -148,10 +152,10 @@ def staleness(call: ApiCall, query: StalenessArguments) -> JobStream:
 
 def _log(call: ApiCall, room: str, until_us: Us | None = None, action: str = "history") -> tuple[RoomRow, list[Entry]]:
     """Return a room and its log, up to a time or until now. Raises Refused if the request has no access to it."""
-    row, entries = call.parts[Rooms].log(room, until_us)
-    if row.realm is not None:
+    rooms = call.parts[Rooms]
+    if (row := rooms.row(room)).realm is not None:
         call.policy.check_log(row, action, call.token)
-    return row, entries
+    return rooms.log(room, until_us)
 
 
 def _is_short(call: ApiCall, room: str) -> bool:

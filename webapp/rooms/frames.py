@@ -2,18 +2,23 @@
 
 from msgspec import Struct
 
+from engine.checks.history import Note
 from engine.model.changes import Change
 from engine.model.units import Us
 from webapp.rooms.commands import Pace
 
 
 class Joined(Struct, frozen=True):
-    """The answer to `open`, `join`, `resync`, `fork`, `copy`, `unpack`, and `lesson`."""
+    """The answer to `open`, `join`, `resync`, `fork`, `copy`, `unpack`, and `lesson`.
+
+    A run from another engine version has `notes`.
+    """
 
     room: str
     scenario: str
     title: str
     seed: int
+    notes: list[Note] = []
     accepted: bool = True
 
 
@@ -35,7 +40,7 @@ class Frame(Struct, frozen=True):
     - `seq`: The number of log entries so far.
     - `comparison`: The changes in the comparison cluster, or null if there is none. After a null, the first frame
       starts its whole history, which the next frames may continue. If the comparison cluster is replaced, there is a
-      frame with null in between.
+      frame with null in between. A keyframe replaces a very long history.
     """
 
     room: str

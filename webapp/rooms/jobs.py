@@ -11,7 +11,7 @@ from engine.model.guarantees import Guarantee
 from engine.model.outcomes import Refused
 from engine.pbs import cells, checked, staleness
 from webapp.rooms import replay
-from webapp.rooms.embed import EmbedRequest, embed_log, parse_options
+from webapp.rooms.embed import EmbedRequest, embed_log, for_this_engine, parse_options
 from webapp.rooms.replay import blaming_lines, pack, unpack
 from webapp.rooms.run import WORK_MAX, Run
 from webapp.server.jobs import Answer, Emit, Job
@@ -49,12 +49,12 @@ class StreamEmbed(Job, frozen=True):
     request: EmbedRequest
 
     def run(self, emit: Emit) -> Answer:
-        options = parse_options(self.request.options)
+        options, notes = for_this_engine(parse_options(self.request.options))
         row, entries = embed_log(options, self.request.moves)
         with blaming_lines(entries) as numbered:
             ending = _replay(row, numbered, emit, WORK_MAX)
         is_built_in = row.scenario == options.scenario and not entries
-        return ending | {"options": options, "packed": None if is_built_in else pack(row, entries)}
+        return ending | {"options": options, "notes": notes, "packed": None if is_built_in else pack(row, entries)}
 
 
 class ExportOperations(Job, frozen=True):
@@ -168,6 +168,7 @@ def _replay(row: RoomRow, entries: Iterable[Entry], emit: Emit, work_max: int | 
         "scenario": run.scenario.name,
         "title": run.scenario.title,
         "seed": run.first.simulation.seed,
+        "notes": run.notes,
     }
 
 

@@ -8,7 +8,7 @@ import secrets
 import threading
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import partial
 from weakref import WeakValueDictionary
@@ -18,18 +18,22 @@ import msgspec
 from engine import ENGINE_VERSION
 from engine.model.outcomes import Refused
 from engine.model.units import Us
-from webapp.rooms.commands import Compare, RoomCommand
+from webapp.rooms.commands import Compare, Pause, RoomCommand
 from webapp.rooms.frames import Accepted, Digest, Frame, Joined
 from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
 from webapp.rooms.replay import CommonPrefix, never_yield, replay, replay_stored
 from webapp.rooms.room import CHANGES_PER_TICK, Quotas, Room, Tenant
 from webapp.rooms.run import Run, comparison_for
-from webapp.rooms.scenarios import RoomStart, built_in, check_engine
+from webapp.rooms.scenarios import RoomStart, built_in, is_from_other_engine
 from webapp.server.listeners import Listeners
 from webapp.store.log_store import Entry, LogStore, RoomRow, SeqTaken, StoreFailed
 
 # Limit for the rooms in a branch tree. All of it is sent whenever one of its rooms is created or renamed.
 BRANCHES_MAX = 100
+
+# Read or store this many entries of a log at a time, and let others have the lock in between.
+ENTRIES_PER_READ = 500
+ENTRIES_PER_WRITE = 100
 
 # If a moment has more changes than this, show it in parts.
 MOMENT_MAX = 4 * CHANGES_PER_TICK
@@ -84,7 +88,7 @@ class Rooms:
     yield_control: Callable[[], None] = never_yield
     yield_now: Callable[[], None] = never_yield
     quotas: Quotas = field(default_factory=Quotas, kw_only=True)
-    lock: "threading.RLock" = field(default_factory=threading.RLock, kw_only=True)
+    lock: AbstractContextManager[object] = field(default_factory=threading.RLock, kw_only=True)
 
     def __post_init__(self) -> None:
         self.on_lost: Listeners[[list[str]]] = Listeners()
@@ -117,13 +121,30 @@ class Rooms:
 
     def create(self, row: RoomRow, entries: Iterable[Entry] = (), run: Run | None = None) -> None:
         """Store a new room with its log. With ``run``, a replay of the log, the room is also loaded. Raises Refused."""
-        with self.lock:
-            tenant = self.quotas.tenant(row)
-            if row.parent is not None and len(self.store.branch_tree(row.tree_id)) >= BRANCHES_MAX:
-                raise Refused("too_many_branches", max=BRANCHES_MAX)
-            self.store.create(row, entries, claim=run is not None)
+        log = list(entries)
+        # A branch is listed before its log is complete, but no one must load it yet.
+        with self._loading.setdefault(row.id, threading.Lock()):
+            with self.lock:
+                tenant = self.quotas.tenant(row)
+                if row.parent is not None and len(self.store.branch_tree(row.tree_id)) >= BRANCHES_MAX:
+                    raise Refused("too_many_branches", max=BRANCHES_MAX)
+                self.store.create(row, log[:ENTRIES_PER_WRITE], claim=run is not None)
+            self._store_rest(row.id, log[ENTRIES_PER_WRITE:])
             if run is not None:
-                self.owned[row.id] = Room(row, run, self.store, self.clock(), tenant)
+                with self.lock:
+                    self.owned[row.id] = Room(row, run, self.store, self.clock(), tenant)
+
+    def _store_rest(self, room_id: str, entries: list[Entry]) -> None:
+        """Complete the log of a new room. If that fails, delete the room."""
+        try:
+            for start in range(0, len(entries), ENTRIES_PER_WRITE):
+                self.yield_control()
+                with self.lock:
+                    self.store.extend(room_id, entries[start : start + ENTRIES_PER_WRITE])
+        except BaseException:
+            with self.lock, suppress(StoreFailed):
+                self.store.discard(room_id)
+            raise
 
     # Read rooms
 
@@ -137,8 +158,16 @@ class Rooms:
 
     def log(self, room_id: str, until_us: Us | None = None) -> tuple[RoomRow, list[Entry]]:
         """Return a room or recording and its log, up to a time or until now. Raises Refused."""
-        with self.lock:
-            row, entries = self.row(room_id), self.store.entries(room_id)
+        entries: list[Entry] = []
+        while True:
+            with self.lock:
+                page = self.store.entries(room_id, after_seq=len(entries), limit=ENTRIES_PER_READ)
+                entries += page
+                if len(page) < ENTRIES_PER_READ:
+                    # Under the same lock as the last entries, so that the clock fits them.
+                    row = self.row(room_id)
+                    break
+            self.yield_control()
         if until_us is None or until_us >= row.clock_us:
             return row, entries
         return msgspec.structs.replace(row, clock_us=until_us), [each for each in entries if each.at_us <= until_us]
@@ -173,6 +202,13 @@ class Rooms:
         with self._locked(room_id) as room:
             return room.run
 
+    def is_read_only(self, room_id: str) -> bool:
+        """Return True if another engine made a room. Only a branch or a copy can continue it. Raises Refused."""
+        with self.lock:
+            room = self.owned.get(room_id)
+            row = room.row if room else self.store.room(room_id)
+        return row is not None and is_from_other_engine(row)
+
     def digest(self, room_id: str) -> Digest:
         with self._between_moments(room_id) as room:
             return Digest(room.run.digest(), room.run.seq, room.now_us)
@@ -200,8 +236,6 @@ class Rooms:
     def _claim(self, room_id: str) -> Room:
         """Take ownership of a room, and only then read its log. A recording has no owner."""
         row = self.row(room_id)
-        # Check this first, because a claim would change the row, and count as a use.
-        check_engine(row.engine_version)
         tenant = self.quotas.tenant(row)
         # A page gives up before a very long log has loaded, and tries again. So that must not stop the replay.
         with self.quotas.turn(can_stop=False):
@@ -210,6 +244,11 @@ class Rooms:
 
     def _replayed(self, room_id: str, tenant: Tenant) -> Room:
         row, entries = self.log(room_id)
+        if is_from_other_engine(row):
+            run = replay_stored(row, entries, self.yield_control)
+            # Its clock is stored, too, and so it has to stay where it is.
+            run.pace = run.pace.after(Pause())
+            return Room(row, run, self.store, self.clock(), tenant)
         # Only a realm has many copies of one room. Elsewhere, it isn't worth the memory.
         prefix = self._prefixes.setdefault((row.realm, row.scenario, row.seed), CommonPrefix()) if row.realm else None
         run = (prefix.replay if prefix else replay_stored)(row, entries, self.yield_control)
@@ -321,7 +360,7 @@ class Rooms:
             self.publish_changes(room)
             enter(room.keyframe())
             scenario = room.run.scenario
-            return Joined(room_id, scenario.name, scenario.title, room.row.seed)
+            return Joined(room_id, scenario.name, scenario.title, room.row.seed, room.run.notes)
 
     def publish_changes(self, room: Room) -> None:
         """Send what's new to all viewers. Needs the lock."""
@@ -332,6 +371,8 @@ class Rooms:
 
     def submit(self, room_id: str, actor: str, command: RoomCommand) -> Accepted:
         """Run a command in a room. Raises Refused."""
+        if self.is_read_only(room_id):
+            raise Refused("is_recording", "room")
         run = comparison = None
         if isinstance(command, Compare):
             # Create the comparison cluster while the room and all others continue.
@@ -453,6 +494,6 @@ def _pause_at_stop(room: Room, wall_s: float) -> bool:
     """Pause a room if it has reached a stop. Return False if that couldn't be stored."""
     try:
         room.pause_at_stop(wall_s)
-    except (Refused, SeqTaken, StoreFailed):
+    except (Refused, SeqTaken):
         return False
     return True

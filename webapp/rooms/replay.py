@@ -12,6 +12,8 @@ from typing import Any
 import msgspec
 from msgspec import structs
 
+from engine import ENGINE_VERSION
+from engine.checks.history import Note
 from engine.kernel.copying import fork
 from engine.model.changes import Change
 from engine.model.outcomes import Refused, invalid
@@ -21,7 +23,7 @@ from webapp.i18n.text_validation import each_text, mark_hidden
 from webapp.rooms.commands import COMMAND_DECODER
 from webapp.rooms.frames import Frame
 from webapp.rooms.run import LOG_MAX, WORK_MAX, Comparison, Run
-from webapp.rooms.scenarios import TEXT_MAX, RoomStart
+from webapp.rooms.scenarios import TEXT_MAX, RoomStart, is_from_other_engine, text_of
 from webapp.store.log_file import LogFileError, read_log, write_log
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
@@ -108,9 +110,9 @@ class CommonPrefix:
         common = [one for one, _ in takewhile(lambda pair: eq(*pair), zip(entries, previous[0], strict=False))]
         if len(common) > len(prefix):
             until_us = min(_next_us(*each, len(common)) for each in (log, previous))
-            run = replay_stored(room, common[len(prefix) :], yield_control, until_us, run and fork(run))
+            run = replay_stored(room, common[len(prefix) :], yield_control, until_us, run and fork(run, yield_control))
             prefix, self._kept = common, (common, run)
-        return replay_stored(room, entries[len(prefix) :], yield_control, run=run and fork(run))
+        return replay_stored(room, entries[len(prefix) :], yield_control, run=run and fork(run, yield_control))
 
 
 def _next_us(entries: list[Entry], clock_us: Us, seq: int) -> Us:
@@ -169,13 +171,38 @@ def stream(
 
 
 def _steps(run: Run, room: RoomRow, entries: Iterable[Entry], until_us: Us | None, present_only: bool) -> Iterator[int]:
-    """Play all log entries, then continue to the end of the run."""
+    """Play all log entries, then continue to the end of the run.
+
+    A run from another engine ends at the first command that no longer applies, with a note.
+    """
+    cutoff_us = run.cutoff_us
     for entry in entries:
         if until_us is not None and entry.at_us > until_us:
             break
-        yield from run.play(entry, present_only=present_only)
+        if cutoff_us is not None and entry.at_us >= cutoff_us:
+            until_us = cutoff_us
+            break
+        try:
+            yield from run.play(entry, present_only=present_only)
+        except (Refused, msgspec.ValidationError):
+            if not is_from_other_engine(room):
+                raise
+            until_us = cutoff_us = entry.at_us
+            break
         yield 0
-    yield from run.advance(max(room.clock_us, run.now_us) if until_us is None else until_us, in_step=False)
+    end_us = max(room.clock_us, run.now_us) if until_us is None else until_us
+    if cutoff_us is not None and cutoff_us <= end_us:
+        end_us = cutoff_us
+        run.notes.append(Note("stopped_early"))
+    yield from run.advance(end_us, in_step=False)
+
+
+def adopted(room: RoomRow, entries: list[Entry], run: Run) -> tuple[RoomRow, list[Entry]]:
+    """Return a log of this engine for a replayed ``run``, so that a copy can continue it."""
+    if not is_from_other_engine(room):
+        return room, entries
+    row = structs.replace(room, engine_version=ENGINE_VERSION, scenario=text_of(run.scenario), clock_us=run.now_us)
+    return row, entries[: run.seq]
 
 
 def _bound(run: Run, work_max: int | None) -> None:
@@ -195,17 +222,21 @@ PACKED_MAX = 10 * LINK_MAX
 UNPACKED_BYTES_MAX = 1_000_000
 
 # These refusals concern the whole log. All others are about one of its lines.
-_OF_THE_WHOLE = frozenset({"other_engine", "unknown_scenario", "too_long"})
+_OF_THE_WHOLE = frozenset({"unknown_scenario", "too_long"})
 # These are about the server.
 _OF_THE_SERVER = frozenset({"busy", "canceled", "took_too_long"})
 
 
-def pack(room: RoomRow, entries: Iterable[Entry]) -> str | None:
+def pack(room: RoomRow, entries: Iterable[Entry], yield_control: Callable[[], None] = never_yield) -> str | None:
     """Pack a log. Return None if it's too large for ``unpack``."""
-    log = b"".join(write_log(room, entries))
-    if len(log) > UNPACKED_BYTES_MAX:
-        return None
-    return base64.urlsafe_b64encode(zlib.compress(log, 9)).rstrip(b"=").decode()
+    compressor, compressed, size = zlib.compressobj(9), bytearray(), 0
+    for line in write_log(room, entries):
+        size += len(line)
+        if size > UNPACKED_BYTES_MAX:
+            return None
+        compressed += compressor.compress(line)
+        yield_control()
+    return base64.urlsafe_b64encode(compressed + compressor.flush()).rstrip(b"=").decode()
 
 
 def unpack(packed: str, yield_control: Callable[[], None] = never_yield) -> tuple[RoomRow, list[Entry]]:
@@ -252,7 +283,7 @@ def replay_strictly(
     """Replay an unpacked log.
 
     Raises:
-        Refused: bad_log with the line, too_long, other_engine, or unknown_scenario.
+        Refused: bad_log with the line, too_long, or unknown_scenario.
     """
     with blaming_lines(entries) as numbered:
         return replay(room, numbered, until_us=until_us, yield_control=yield_control, work_max=WORK_MAX)

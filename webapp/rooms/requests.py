@@ -25,7 +25,7 @@ Name: TypeAlias = Annotated[str, Meta(min_length=1, max_length=40, pattern=r"\S"
 
 
 register_status(404, "unknown_room", "unknown_scenario")
-register_status(409, "other_engine", "log_outdated", "moved")
+register_status(409, "log_outdated", "moved")
 register_status(503, "memory_full")
 
 
@@ -43,7 +43,10 @@ class Join(SocketRequest, frozen=True):
 
 
 class SendCommand(SocketRequest, frozen=True):
-    """Event `command`: send a command to the current room."""
+    """Event `command`: send a command to the current room.
+
+    A room from another engine version stays as it is. The command starts a branch, and the answer is that of `fork`.
+    """
 
     command: RoomCommand
 
@@ -228,6 +231,8 @@ class RoomRequests(ABC, Generic[V]):
             # In a realm, the others may have moved on to another room.
             raise Refused("not_in_a_room" if realm is None else "not_your_room")
         match request:
+            case SendCommand(command) if self.rooms.is_read_only(room):
+                return self.answer(viewer, Fork(self.rooms.row(room).clock_us, command))
             case SendCommand(command):
                 return self.rooms.submit(room, viewer.actor, command)
             case Resync():

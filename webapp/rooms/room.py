@@ -28,6 +28,8 @@ CHANGES_PER_TICK = 1_000
 
 # Limit for changes per frame in the history of a comparison cluster.
 COMPARISON_CHANGES_MAX = 2_000
+# Sending a longer history would keep others waiting. Viewers get a keyframe instead, and a job replays the history.
+COMPARISON_HISTORY_MAX = 30_000
 
 # If nothing is scheduled, the clock runs on for this many seconds of wall-clock time, and then rests until the next
 # command. That leaves a gap between two operations, but doesn't fill the run with a viewer's reading time.
@@ -204,6 +206,8 @@ class Room(Loaded):
         before, self._published, self._published_comparison = self._published_comparison, status, self.run.comparison
         if comparison is None:
             return [self._next(changes, None)]
+        if before is not self.run.comparison and len(comparison) > COMPARISON_HISTORY_MAX:
+            return [self._next(changes, None), self.keyframe()]
         frames = [self._next([], None)] if before is not None and before is not self.run.comparison else []
         for start in range(0, max(1, len(comparison)), COMPARISON_CHANGES_MAX):
             frames.append(self._next(changes, comparison[start : start + COMPARISON_CHANGES_MAX]))

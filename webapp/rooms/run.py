@@ -2,6 +2,7 @@
 
 import logging
 import math
+import textwrap
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from typing import TypeVar
@@ -10,12 +11,14 @@ import msgspec
 from msgspec import structs
 
 from engine import Scenario, Scripted, Simulation
+from engine.checks.history import Note, clipped
 from engine.checks.monitored import SLICE, MonitoredCluster
 from engine.model.changes import Change, MessageState, NoteState
-from engine.model.commands import Command, Configure, combined
+from engine.model.commands import Command, Configure, OperationCommand, combined
 from engine.model.outcomes import ProtocolError, Refused
 from engine.model.settings import named
 from engine.model.units import HOUR, MS, Us
+from webapp.i18n.text_validation import mark_hidden
 from webapp.rooms.commands import (
     COMMAND_DECODER,
     SPEED_DEFAULT,
@@ -29,7 +32,7 @@ from webapp.rooms.commands import (
     Step,
     Stop,
 )
-from webapp.rooms.scenarios import scenario_of, with_settings
+from webapp.rooms.scenarios import is_from_other_engine, setup_of, with_settings
 from webapp.server.jobs.plugins import SOURCES, where
 from webapp.store.log_store import Entry, RoomRow
 
@@ -39,11 +42,17 @@ HORIZON_US = HOUR // 6
 # A log of this length replays in a few seconds. No one clicks this often in one room.
 LOG_MAX = 20_000
 
+# Limit for the keys that a room's commands name. A keyframe has every node's record of each, and is sent in one piece.
+KEYS_MAX = 300
+
 # Limit for the cost of a log from an unknown user, or of a comparison cluster: about a second of processor time.
 WORK_MAX = 300_000
 
 # How often a new comparison cluster catches up while the room continues, before its command waits for the rest.
 CATCH_UPS = 3
+
+# The characters for the names in a note, which can come from any link.
+NAMES_MAX = 100
 
 # At a stop, the clock runs on until a message has come this far. At their sender, messages would cover each other.
 SPREAD = 0.4
@@ -166,6 +175,7 @@ class Run:
     """The clusters and the pace of a room.
 
     ``comparison`` is the comparison cluster. ``work`` is the cost of all clusters so far (see MonitoredCluster).
+    If the log is from another engine, ``notes`` say what that means, and ``cutoff_us`` is as in its ``Setup``.
     ``stops`` are those that the clock still has to make (see SetStops).
     """
 
@@ -173,9 +183,15 @@ class Run:
         """Create the run of a room before its first command. ``settings`` replace those of the scenario.
 
         Raises:
-            Refused: other_engine, unknown_scenario, or a problem with the scenario or the settings.
+            Refused: unknown_scenario, or a problem with the scenario or the settings.
         """
-        scenario = with_settings(scenario_of(room.scenario, room.engine_version), settings or Configure())
+        setup = setup_of(room)
+        self.cutoff_us = setup.cutoff_us
+        self.notes = [Note("other_engine")] if is_from_other_engine(room) else []
+        if setup.left_out:
+            names = textwrap.shorten(", ".join(map(clipped, setup.left_out)), NAMES_MAX, placeholder=" …")
+            self.notes.append(Note("left_out", {"names": mark_hidden(names)}))
+        scenario = with_settings(setup.scenario, settings or Configure())
         self.first = MonitoredCluster(_simulation(scenario, room.seed))
         self.comparison: Comparison | None = None
         # At the usual speed, a message would take most of a minute to cross an ocean.
@@ -183,6 +199,8 @@ class Run:
         self.stops: tuple[Stop, ...] = ()
         self.work = 0
         self._past: list[tuple[Us, RoomCommand, Route | None]] = []
+        script = (step.command for step in scenario.script)
+        self._keys = {command.key for command in script if isinstance(command, OperationCommand)}
         self._postponed: Comparison | None = None
 
     @property
@@ -243,6 +261,8 @@ class Run:
         self._check(command)
         if not isinstance(command, PaceCommand | Compare):
             self.first.simulation.check(command)
+        if isinstance(command, OperationCommand) and command.key not in self._keys:
+            self.check_keys(added=1)
         if self.seq >= LOG_MAX:
             raise Refused("log_full", max=LOG_MAX)
         comparison = comparison or comparison_for(self, command, lambda: None)
@@ -259,6 +279,11 @@ class Run:
                 break
         self._execute(at_us, command, comparison)
         return entry
+
+    def check_keys(self, added: int = 0) -> None:
+        """Raise Refused("too_many_keys") if the run has too many keys for a room."""
+        if len(self._keys) + added > KEYS_MAX:
+            raise Refused("too_many_keys", "key", max=KEYS_MAX)
 
     # Time
 
@@ -396,6 +421,8 @@ class Run:
             self.comparison = comparison
         else:
             self.first.simulation.apply(command)
+            if isinstance(command, OperationCommand):
+                self._keys.add(command.key)
             if self.comparison is not None:
                 self.comparison.follow(command, message_route)
         self._past.append((at_us, command, message_route))
@@ -428,6 +455,7 @@ def comparison_for(run: Run, command: RoomCommand, yield_control: Callable[[], N
 
 def last_comparison(entries: Sequence[Entry]) -> Compare | None:
     """Return the comparison at the end of a log, or None."""
-    commands = (COMMAND_DECODER.decode(entry.command) for entry in reversed(entries))
+    # Decoding all of a long log would keep others waiting.
+    commands = (COMMAND_DECODER.decode(entry.command) for entry in reversed(entries) if '"compare"' in entry.command)
     last = next((command for command in commands if isinstance(command, Compare)), Compare())
     return None if last.settings is None else last

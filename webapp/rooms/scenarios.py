@@ -1,7 +1,9 @@
 """How a room starts. Its scenario is stored as the name of a built-in one, or as the JSON of any other."""
 
 from collections.abc import Iterable
-from typing import Annotated, TypeAlias
+from contextlib import suppress
+from itertools import takewhile
+from typing import Annotated, Any, TypeAlias
 
 import msgspec
 from msgspec import Meta, Struct, structs
@@ -35,19 +37,71 @@ class ByValue(Scenario, frozen=True, kw_only=True, omit_defaults=True, forbid_un
     script: Annotated[tuple[Scripted, ...], Meta(max_length=SCRIPT_MAX)] = ()
 
 
-def check_engine(version: int) -> None:
-    """Raise Refused("other_engine") for the log of another engine version. It could lead to another run here."""
-    if version != ENGINE_VERSION:
-        raise Refused("other_engine", made=version, here=ENGINE_VERSION)
+def is_from_other_engine(row: RoomRow) -> bool:
+    """Return True if a log may lead to another run here. It's replayed as far as it applies, and never continued."""
+    return row.engine_version != ENGINE_VERSION
 
 
-def scenario_of(text: str, engine_version: int = ENGINE_VERSION) -> Scenario:
+def scenario_of(text: str) -> Scenario:
     """Return the scenario for a text from ``text_of``.
 
-    Raises Refused: other_engine, unknown_scenario, or invalid with the field that is wrong.
+    Raises Refused: unknown_scenario, or invalid with the field that is wrong.
     """
-    check_engine(engine_version)
     return _decoded(text) if text.lstrip().startswith("{") else built_in(text)
+
+
+class Setup(Struct, frozen=True):
+    """A log's scenario, as far as this engine knows its parts.
+
+    Attributes:
+        left_out: The names of the settings and fields that no longer apply.
+        cutoff_us: The time of the script's first command that no longer applies. The script ends before it.
+    """
+
+    scenario: Scenario
+    left_out: tuple[str, ...] = ()
+    cutoff_us: Us | None = None
+
+
+def setup_of(row: RoomRow) -> Setup:
+    """Return how a log begins. Only one from another engine can have unknown parts. Raises like ``scenario_of``."""
+    try:
+        return Setup(scenario_of(row.scenario))
+    except Refused:
+        if is_from_other_engine(row) and len(row.scenario) <= TEXT_MAX:
+            with suppress(msgspec.DecodeError, UnicodeEncodeError, RecursionError):
+                return _known_parts(msgspec.json.decode(row.scenario, type=dict[str, Any]))
+        raise
+
+
+class _AnyStep(Struct):
+    at_us: Annotated[Us, Meta(ge=0, le=2**53 - 1)]
+    command: Any
+
+
+def _known_parts(fields: dict[str, Any]) -> Setup:
+    settings = msgspec.convert(fields.pop("settings", {}), dict[str, Any])
+    known_settings = {name: value for name, value in settings.items() if _fits({name: value}, Configure)}
+
+    steps = msgspec.convert(fields.pop("script", []), list[_AnyStep])
+    steps.sort(key=lambda step: step.at_us)
+    script = list(takewhile(lambda step: _fits(structs.asdict(step), Scripted), steps))
+    cutoff_us = steps[len(script)].at_us if len(script) < len(steps) else None
+
+    # Goals and measures only observe a run, and they may name the parts that are gone.
+    fields |= {"goals": [], "measures": []}
+    known_fields = {name: value for name, value in fields.items() if name in Scenario.__struct_fields__}
+    text = msgspec.json.encode(known_fields | {"settings": known_settings, "script": script}).decode()
+    left_out = (settings.keys() - known_settings.keys()) | (fields.keys() - known_fields.keys())
+    return Setup(_decoded(text), tuple(sorted(left_out)), cutoff_us)
+
+
+def _fits(value: object, shape: type[Struct]) -> bool:
+    try:
+        msgspec.convert(value, shape)
+    except msgspec.ValidationError:
+        return False
+    return True
 
 
 def built_in(name: str) -> Scenario:

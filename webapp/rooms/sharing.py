@@ -8,9 +8,9 @@ from engine.model.units import Us
 from webapp.rooms.commands import Pause, RoomCommand, RunClock
 from webapp.rooms.frames import Branch, Branches, Shared
 from webapp.rooms.registry import Rooms, new_id
-from webapp.rooms.replay import LINK_MAX, pack, replay_stored, replay_strictly, unpack
+from webapp.rooms.replay import LINK_MAX, adopted, pack, replay_stored, replay_strictly, unpack
 from webapp.rooms.run import WORK_MAX, Run, comparison_for, last_comparison
-from webapp.rooms.scenarios import check_engine
+from webapp.rooms.scenarios import is_from_other_engine
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 # A lower limit than for unpacking, because that counts the cost a little differently.
@@ -58,8 +58,14 @@ class Sharing:
             at_us = min(at_us, row.clock_us)
             past = [entry for entry in entries if entry.at_us <= at_us]
             run = replay_stored(row, past, self._rooms.yield_control, at_us)
+            if is_from_other_engine(row):
+                row, past = adopted(row, past, run)
+                at_us = run.now_us
+                # Its viewers have seen it paused.
+                if run.pace.running:
+                    past.append(self._log(run, actor, Pause()))
             # If the room has a comparison, the branch keeps it, even if it began after the time of the branch.
-            if (compared := last_comparison(entries)) is not None and last_comparison(past) != compared:
+            elif (compared := last_comparison(entries)) is not None and last_comparison(past) != compared:
                 past.append(self._log(run, actor, compared))
             if command is not None:
                 past.append(self._log(run, actor, command))
@@ -91,7 +97,7 @@ class Sharing:
     def share(self, room_id: str, at_us: Us | None) -> Shared:
         """Share a room's run up to a time, as a packed log or as a recording. Raises Refused."""
         row, entries, run = self._replay(room_id, at_us)
-        packed = pack(row, entries) if run.work <= PACKED_WORK_MAX else None
+        packed = pack(row, entries, self._rooms.yield_control) if run.work <= PACKED_WORK_MAX else None
         stored = None
         if packed is None or len(packed) > self._link_max:
             packed, stored = None, new_id(room_id)
@@ -100,7 +106,6 @@ class Sharing:
 
     def store_recording(self, recording_id: str, row: RoomRow, entries: list[Entry]) -> None:
         """Store a recording that everyone can copy and no one can change. Raises Refused."""
-        check_engine(row.engine_version)
         self._rooms.create(structs.replace(row, id=recording_id, is_recording=True), entries)
 
     def copy(self, room_id: str, at_us: Us | None, actor: str, realm: str | None = None, *, shard: str = "") -> str:
@@ -117,13 +122,15 @@ class Sharing:
     def checkpoint(self, room_id: str, at_us: Us, seq: int | None, realm: str) -> Checkpoint:
         """Return the state of a room at a time and log entry, as a start for a realm's rooms. Raises Refused."""
         row, entries, run = self._replay(room_id, at_us, seq)
+        row, entries = adopted(row, entries, run)
         row = structs.replace(row, realm=realm)
         return Checkpoint(row, entries, run)
 
     def open_checkpoint(self, checkpoint: Checkpoint) -> str:
         """Create a room that continues from there, with the same pace, and return its ID. Raises Refused."""
         # A fork is much cheaper than another replay of the log.
-        return self._create(checkpoint.row, checkpoint.entries, fork(checkpoint.run))
+        run = fork(checkpoint.run, self._rooms.yield_control)
+        return self._create(checkpoint.row, checkpoint.entries, run)
 
     def unpack(self, packed: str, actor: str, realm: str | None = None, *, shard: str = "") -> str:
         """Create a paused room from the log in a link, and return its ID. Raises Refused."""
@@ -131,6 +138,7 @@ class Sharing:
             row, entries = unpack(packed, self._rooms.yield_control)
             row = structs.replace(row, realm=realm)
             run = replay_strictly(row, entries, self._rooms.yield_control)
+            run.check_keys()
             return self._create_paused(row, entries, run, actor, shard)
 
     def _replay(self, room_id: str, at_us: Us | None, seq: int | None = None) -> tuple[RoomRow, list[Entry], Run]:
@@ -141,6 +149,7 @@ class Sharing:
             return row, entries, replay_stored(row, entries, self._rooms.yield_control)
 
     def _create_paused(self, row: RoomRow, entries: list[Entry], run: Run, actor: str, shard: str) -> str:
+        row, entries = adopted(row, entries, run)
         if run.pace.running:
             entries = [*entries, run.apply(actor, Pause())]
         return self._create(row, entries, run, shard)

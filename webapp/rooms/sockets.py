@@ -10,18 +10,18 @@ import secrets
 from bisect import bisect_left
 from collections import deque
 from collections.abc import Iterable
-from functools import partial
 from itertools import cycle
 from typing import Any
 
 from engineio.packet import MESSAGE, Packet
-from msgspec import Struct
+from msgspec import Struct, structs
 from socketio.packet import EVENT
 
 from engine.model.outcomes import Refused
 from webapp.rooms import requests
 from webapp.rooms.frames import Frame, Joined
 from webapp.rooms.registry import Rooms
+from webapp.server.limits.scheduling import WAITING_MAX, FairQueue, Sender, visitor
 from webapp.server.listeners import Listeners
 from webapp.server.monitoring import Metrics
 from webapp.server.policy import Policy
@@ -37,6 +37,11 @@ BACKLOG_BYTES = 4_000_000
 # Ask a viewer how far it has read after this many frames or bytes. An answer costs as much as a dozen frames.
 POLL_FRAMES = 150
 POLL_BYTES = 1_000_000
+
+# A keyframe is encoded and sent in one piece. So those with more entities than this take turns, and each further
+# entity first leaves others a few times as long as it costs.
+SMALL_KEYFRAME_MAX = 500
+WAIT_PER_ENTITY_S = 0.000_015
 
 
 class Viewer(Connection, requests.Requester):
@@ -228,6 +233,7 @@ class RoomSockets(requests.RoomRequests[Viewer]):
         self.on_move: Listeners[[Viewer, str, bool]] = Listeners()
         self._policy: Policy[Viewer] = site.policy
         self._site = site
+        self._large_keyframes = FairQueue(places=1, waiting_max=WAITING_MAX)
         self._accepted = site.metrics.counter("requests_accepted", "Accepted Socket.IO requests.")
         site.metrics.gauge("viewers", "Connections that watch a room.", self._count_viewers)
         for request in requests.ROOM_REQUESTS.values():
@@ -246,10 +252,28 @@ class RoomSockets(requests.RoomRequests[Viewer]):
             self._site.limits.count_created(viewer.address)
         if isinstance(request, requests.Join):
             viewer.check_shard(request.room)
+            if self.rooms.is_loaded(request.room) or not self.rooms.row(request.room).is_recording:
+                self._wait_for_keyframe(request.room)
+        if isinstance(request, requests.Resync) and viewer.room is not None:
+            self._wait_for_keyframe(viewer.room)
         answer = super().answer(viewer, request)
+        # Only afterward, because a peek must not take a room from another process.
+        if isinstance(request, requests.Peek) and self.rooms.is_loaded(request.room):
+            self._wait_for_keyframe(request.room)
         if isinstance(request, requests.SendCommand):
             self._accepted.inc()
         return answer
+
+    def _wait_for_keyframe(self, room: str) -> None:
+        """Load a room, and wait until the server has time to send its keyframe. Raises Refused."""
+        entities = sum(len(cluster.simulation.snapshot()) for cluster in self.rooms.current_run(room).clusters)
+        if entities <= SMALL_KEYFRAME_MAX:
+            return
+        turn = self._large_keyframes.wait(structs.replace(visitor.get() or Sender(), group=room))
+        try:
+            self._site.socketio.sleep((entities - SMALL_KEYFRAME_MAX) * WAIT_PER_ENTITY_S)
+        finally:
+            self._large_keyframes.end(turn)
 
     def send(self, rooms: list[str], event: str, value: Struct) -> None:
         message = EncodedEvent(event, value)
@@ -281,7 +305,7 @@ class RoomSockets(requests.RoomRequests[Viewer]):
 
     def _on_seen(self, viewer: Viewer, seen: requests.Seen) -> Done:
         if self.feeds.seen(viewer, seen.epoch, seen.number) and viewer.room is not None:
-            self.rooms.resync(viewer.room, partial(self.subscribe, viewer))
+            self.answer(viewer, requests.Resync())
         return Done()
 
     def _on_lost(self, rooms: Iterable[str]) -> None:

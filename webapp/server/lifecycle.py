@@ -9,12 +9,14 @@ import signal
 import time
 from collections.abc import Callable
 
+from engine import ENGINE_VERSION
 from webapp.server import logs
 from webapp.server.feature import CreateApp
 from webapp.server.http.connections import Connections, RequestTracker, below_path
 from webapp.server.site import Site
 from webapp.server.transport.backend import CONNECTIONS_MAX, Backend, CannotServe, listen
 from webapp.settings import ServerSettings, local_origin
+from webapp.store.ballast import keep_ballast, spare_space
 from webapp.store.log_store import StoreFailed
 
 # How often to check whether the server got a signal to stop.
@@ -53,10 +55,15 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
             reason = "the port is in use. Stop the program that uses it, or set PORT to another one."
         raise CannotServe(f"cannot listen on {settings.host}:{settings.port}: {reason}") from None
     try:
-        app, site = create_app(settings, settings.async_mode)
+        with spare_space(settings.data_dir):
+            app, site = create_app(settings, settings.async_mode)
+        if old_runs := site.store.count_other_engines(ENGINE_VERSION):
+            logs.emit(_log, "other_engine", runs=old_runs)
     except StoreFailed as error:
         where = "the database" if settings.database_url else f"the data directory {settings.data_dir}"
         raise CannotServe(f"cannot use {where}: {error}") from error
+    if not settings.database_url:
+        keep_ballast(settings.data_dir)
     site.start()
     # Everything created so far stays in memory, so exclude it from garbage collection.
     gc.collect()

@@ -1,7 +1,6 @@
 """A running site: the server's own parts, those that the features add, and access to them during a request."""
 
 import logging
-import threading
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
@@ -12,11 +11,11 @@ from msgspec import Struct
 
 from engine.model.outcomes import Refused
 from webapp.server.endpoints import Parts, parse_json, parse_query
-from webapp.server.jobs.pool import RESERVED_WAITING_MAX, Pool
+from webapp.server.jobs.pool import RESERVED_WAITING_MAX, JobLimits, Pool
 from webapp.server.limits.rates import Limits
 from webapp.server.limits.resources import StorageLimits
 from webapp.server.limits.retention import Retention
-from webapp.server.limits.scheduling import LongWork, TimeSlice
+from webapp.server.limits.scheduling import FairLock, LongWork, TimeSlice
 from webapp.server.monitoring import SECRET, Health, Metrics, StoreMonitor, decorated, doctor_signer
 from webapp.server.policy import Policy
 from webapp.server.transport.sockets import Connection, Sockets
@@ -75,7 +74,7 @@ class Site(Parts):
         self.metrics = Metrics()
         self.store = SqlLogStore(open_database(settings))
         # Only one thread at a time may use the database.
-        self.lock = threading.RLock()
+        self.lock = FairLock()
         self._store_monitor = StoreMonitor(self.metrics)
         self.secret = SqlClassStore(self.store).secret
         self.limits = Limits(settings)
@@ -84,7 +83,8 @@ class Site(Parts):
         self.time_slice = TimeSlice(self.socketio.sleep, time.monotonic)
         self.long_work = LongWork(self.time_slice)
         self.pool = Pool()
-        self.reserved_pool = Pool(children=1, waiting_max=RESERVED_WAITING_MAX)
+        # With a lower priority, these jobs would take ten times as long whenever they share a core with long work.
+        self.reserved_pool = Pool(children=1, waiting_max=RESERVED_WAITING_MAX, limits=JobLimits(niceness=0))
         self.health = Health(self._check_store, time.monotonic)
         self.doctor = doctor_signer(self.secret(SECRET))
         self.retention = Retention(self.socketio.sleep)

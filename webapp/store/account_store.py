@@ -8,8 +8,7 @@ from sqlalchemy.exc import IntegrityError
 
 from engine.model.outcomes import Refused
 from webapp.store.database import Database
-from webapp.store.sql_store import is_of_type
-from webapp.store.tables import account_classes, accounts, class_log, classes, invitations
+from webapp.store.tables import account_classes, accounts, classes, invitations
 
 
 class AccountRow(Struct, frozen=True):
@@ -126,15 +125,12 @@ class AccountStore:
                 if connection.execute(owner).scalar() != account_id:
                     raise Refused("class_has_account") from None
 
-    def classes_of(self, account_id: str) -> list[tuple[str, int]]:
-        """Return the account's classes, the newest first, and how often each one's link was replaced."""
-        replaced = func.count().filter(is_of_type("link_replaced"))
-        return self._database.fetch_all(
-            select(classes.c.id, replaced)
+    def classes_of(self, account_id: str) -> list[str]:
+        """Return the account's classes, the newest first."""
+        return self._database.fetch_column(
+            select(classes.c.id)
             .join(account_classes, account_classes.c["class"] == classes.c.id)
-            .join(class_log, class_log.c["class"] == classes.c.id)
             .where(account_classes.c.account == account_id)
-            .group_by(classes.c.id, classes.c.created_at)
             .order_by(classes.c.created_at.desc(), classes.c.id)
         )
 

@@ -84,8 +84,6 @@ def read_backup(database: Database, lines: Iterable[bytes]) -> dict[str, int]:
     header = reader.next(BackupHeader, "not the header of a backup")
     if header.quorumscope_backup != FORMAT:
         raise reader.error(f"backup format {header.quorumscope_backup} is not supported, only format {FORMAT}")
-    if header.schema < REVISION:
-        raise reader.error("the backup is from Quorumscope 0.7.0 or earlier, and this version can't read it")
     if header.schema != REVISION:
         raise reader.error(f"the backup has schema {header.schema}, but this version needs {REVISION}")
     with closing(Database(database.url, long_timeouts=True)) as slow, slow.transaction() as connection:

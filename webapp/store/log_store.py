@@ -1,7 +1,8 @@
 """The rows and errors of the stores, and what rooms need from theirs. Rooms also run without SQLAlchemy."""
 
-from collections.abc import Iterable, Mapping
-from typing import Protocol
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import AbstractContextManager
+from typing import Protocol, TypeAlias
 
 from msgspec import Struct, field
 
@@ -58,12 +59,24 @@ class RoomInfo(Struct, frozen=True):
     owner: str | None
 
 
+# While a class is being deleted, its code is this and its ID. No one can type that.
+DELETED = "deleted "
+
+Step: TypeAlias = Callable[[], AbstractContextManager[object]]
+"""Surrounds each short use of the store. A server holds its lock inside, and lets others run afterward."""
+
+
 class ClassRow(Struct, frozen=True):
     """A class. ``code`` is None once it has ended, so that another class can have it."""
 
     id: str
     code: str | None
     created_at: str = ""
+
+    @property
+    def is_deleted(self) -> bool:
+        """Whether its deletion has begun. No one may read what's left of its log: revoked links would work again."""
+        return self.code == DELETED + self.id
 
 
 class ClassEntry(Struct, frozen=True):
@@ -133,9 +146,15 @@ class LogStore(OwnerStore, Protocol):
     def create(self, room: RoomRow, entries: Iterable[Entry] = (), *, claim: bool = False) -> None:
         """Store a new room with the beginning of its log, all or nothing. With ``claim``, this process owns it."""
 
+    def extend(self, room_id: str, entries: Iterable[Entry]) -> None:
+        """Store more of the log of a new room, which no one uses yet."""
+
+    def discard(self, room_id: str) -> None:
+        """Delete a new room whose log couldn't be completed."""
+
     def room(self, room_id: str) -> RoomRow | None: ...
 
-    def entries(self, room_id: str) -> list[Entry]: ...
+    def entries(self, room_id: str, after_seq: int = 0, limit: int | None = None) -> list[Entry]: ...
 
     def branch_tree(self, root: str) -> list[tuple[RoomRow, int]]:
         """Return the rooms of a branch tree, the oldest first, and the length of each log."""

@@ -12,7 +12,6 @@ from webapp.store.database import Database
 from webapp.store.log_store import StoreFailed
 from webapp.store.tables import metadata
 
-# Versions up to 0.7.0 had the earlier ones.
 REVISION = "0009"
 
 # The lock that a process holds while it creates the tables.
@@ -23,13 +22,13 @@ class NoDatabase(StoreFailed):
     """The database doesn't exist, or it's empty."""
 
 
-class TooOld(StoreFailed):
-    """The database has an earlier revision."""
+class OtherTables(StoreFailed):
+    """The database has another revision."""
 
-    def __init__(self) -> None:
+    def __init__(self, found: str) -> None:
         super().__init__(
-            "it's from Quorumscope 0.7.0 or earlier, and this version can't migrate it. Nothing was changed. To start a"
-            " new site, set QUORUMSCOPE_DATA to a new folder, or DATABASE_URL to an empty database"
+            f"it's from another version of Quorumscope (schema {found}, not {REVISION}). Nothing was changed. Use that"
+            " version, or set QUORUMSCOPE_DATA to a new folder, or DATABASE_URL to an empty database"
         )
 
 
@@ -47,15 +46,12 @@ def _has_tables(connection: Connection) -> bool:
     tables = inspect(connection).get_table_names()
     # Every version looks for the revision under this name, so that each can refuse the databases of the others.
     if "alembic_version" not in tables:
-        # The earliest versions had no table for the revision.
         if "rooms" in tables:
-            raise TooOld
+            raise OtherTables("unknown")
         return False
     found: str = connection.exec_driver_sql("SELECT version_num FROM alembic_version").scalar_one()
-    if found < REVISION:
-        raise TooOld
     if found != REVISION:
-        raise StoreFailed(f"it's from a newer version of Quorumscope (schema {found}, not {REVISION})")
+        raise OtherTables(found)
     return True
 
 

@@ -1,9 +1,10 @@
 """Store rooms, classes, and their logs in SQLite or PostgreSQL."""
 
+import itertools
 import secrets
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from datetime import UTC, datetime
 from typing import Any, TypeAlias, TypeVar
 
@@ -17,12 +18,31 @@ from sqlalchemy.types import BigInteger
 from engine.model.units import Us
 from webapp.store import tables
 from webapp.store.database import BATCH, ConnectionBroke, Database, read_in_batches
-from webapp.store.log_store import ClassEntry, ClassRow, CodeTaken, Entry, RoomInfo, RoomRow, SeqTaken
+from webapp.store.log_store import (
+    DELETED,
+    ClassEntry,
+    ClassRow,
+    CodeTaken,
+    DiskFull,
+    Entry,
+    RoomInfo,
+    RoomRow,
+    SeqTaken,
+    Step,
+)
 from webapp.store.tables import SafeText, class_log, class_replays, classes, log, replaced_codes, rooms
 
 # How often a process marks its rooms and classes as used. If an owner hasn't done that for a day, it no longer exists.
 _USED_EVERY_MS = 3_600_000
 _OWNER_GONE_MS = 24 * _USED_EVERY_MS
+
+# Deleting this many rooms with this many entries each takes a few milliseconds.
+_ROOMS_AT_ONCE = 25
+_SHORT_LOG = 50
+
+# One saved chapter can be this large.
+_CHARACTERS_AT_ONCE = 1_000_000
+_REWRITES_AT_ONCE = 100
 
 T = TypeVar("T")
 E = TypeVar("E", Entry, ClassEntry)
@@ -110,6 +130,14 @@ class SqlLogStore(SqlOwnership):
             if rows := [{"room": room.id} | structs.asdict(entry) for entry in entries]:
                 connection.execute(insert(log), rows)
 
+    def extend(self, room_id: str, entries: Iterable[Entry]) -> None:
+        with self.database.transaction() as connection:
+            connection.execute(insert(log), [{"room": room_id} | structs.asdict(entry) for entry in entries])
+
+    def discard(self, room_id: str) -> None:
+        with self.database.transaction() as connection:
+            _drop_rooms(connection, [room_id])
+
     def room(self, room_id: str) -> RoomRow | None:
         found = self.database.fetch_all(_ROOM.where(rooms.c.id == room_id))
         return _room_of(found[0]) if found else None
@@ -121,8 +149,9 @@ class SqlLogStore(SqlOwnership):
     def rename(self, room_id: str, name: str) -> None:
         self.database.execute(update(rooms).where(rooms.c.id == room_id).values(name=name))
 
-    def entries(self, room_id: str) -> list[Entry]:
-        return [Entry(*row) for row in self.database.fetch_all(_ENTRIES.where(log.c.room == room_id))]
+    def entries(self, room_id: str, after_seq: int = 0, limit: int | None = None) -> list[Entry]:
+        page = _ENTRIES.where(log.c.room == room_id, log.c.seq > after_seq).limit(limit)
+        return [Entry(*row) for row in self.database.fetch_all(page)]
 
     def append(self, room_id: str, entry: Entry) -> None:
         fields = {f"{field}_": value for field, value in structs.asdict(entry).items()}
@@ -151,6 +180,10 @@ class SqlLogStore(SqlOwnership):
         for row in read_in_batches(self.database.fetch_all, infos, rooms.c.created_ns, rooms.c.id):
             yield RoomInfo(_room_of(row), row.created_at, row.used_ms, row.entries, row.owner)
 
+    def count_other_engines(self, version: int) -> int:
+        """Return how many rooms and recordings aren't from this engine version."""
+        return self.database.fetch_value(select(func.count()).where(rooms.c.engine_version != version))
+
     def delete_rooms(self, room_ids: Iterable[str]) -> None:
         """Delete rooms and their logs permanently. Their branches stay, as roots of their own trees."""
         with self.database.transaction() as connection:
@@ -158,21 +191,27 @@ class SqlLogStore(SqlOwnership):
                 _drop_rooms(connection, ids)
         self.database.erase_deleted()
 
-    def rewrite(self, room_id: str, change: Callable[[Entry], Entry], rename: Callable[[str], str]) -> None:
+    def rewrite(
+        self, room_id: str, change: Callable[[Entry], Entry], rename: Callable[[str], str], step: Step = nullcontext
+    ) -> None:
         """Change the entries of a room's log and the room's name, for example to erase data.
 
         If something has changed, no process owns the room afterwards.
         """
-        with self.database.transaction() as connection:
-            row = rooms.c.id == room_id
-            name = connection.execute(select(rooms.c.name).where(row).with_for_update()).scalar()
-            entries = [Entry(*found) for found in connection.execute(_ENTRIES.where(log.c.room == room_id))]
-            changed = [change(entry) for entry in entries]
-            if (changed, name and rename(name)) == (entries, name):
+        row = rooms.c.id == room_id
+        for after_seq in itertools.count(0, _REWRITES_AT_ONCE):
+            batch = _ENTRIES.where(log.c.room == room_id, log.c.seq > after_seq).limit(_REWRITES_AT_ONCE)
+            with step(), self.database.transaction() as connection:
+                name = connection.execute(select(rooms.c.name).where(row).with_for_update()).scalar()
+                new_name = rename(name) if name and after_seq == 0 else name
+                entries = [Entry(*found) for found in connection.execute(batch)]
+                changed = [change(entry) for entry in entries]
+                if (changed, new_name) != (entries, name):
+                    connection.execute(update(rooms).where(row).values(owner=None, name=new_name))
+                    _erase_leftovers(connection, [room_id])
+                    _replace_entries(connection, log.c.room, room_id, entries, changed)
+            if len(entries) < _REWRITES_AT_ONCE:
                 return
-            connection.execute(update(rooms).where(row).values(owner=None, name=name and rename(name)))
-            _erase_leftovers(connection, [room_id])
-            _replace_entries(connection, log.c.room, room_id, entries, changed)
 
     def unused(self, before_ms: int, *, is_recording: bool) -> list[str]:
         """Return the unused rooms, or recordings, that belong to no class.
@@ -252,33 +291,53 @@ class SqlClassStore(SqlOwnership):
         """Return the classes whose log has an event of this type. This reads all logs."""
         return self.database.fetch_column(select(class_log.c["class"]).where(is_of_type(event_type)).distinct())
 
-    def class_entries(self, class_id: str) -> list[ClassEntry]:
-        found = self.database.fetch_all(_CLASS_LOG.where(class_log.c["class"] == class_id))
-        return [ClassEntry(*row) for row in found]
+    def class_length(self, class_id: str) -> int:
+        return self.database.fetch_value(_class_length(class_id))
+
+    def class_entries(self, class_id: str, after: int = 0, count: int | None = None) -> list[ClassEntry]:
+        """Return the entries that follow the seq ``after``: all, or up to ``count`` of them, and fewer large ones."""
+        seq, size = class_log.c.seq, func.length(class_log.c.event)
+        follows = (class_log.c["class"] == class_id) & (seq > after)
+        entries = _CLASS_LOG.where(follows)
+        if count is not None:
+            size_before = (func.sum(size).over(order_by=seq) - size).label("size_before")
+            batch = select(seq, size_before).where(follows, seq <= after + count).subquery()
+            last_seq = select(func.max(batch.c.seq)).where(batch.c.size_before < _CHARACTERS_AT_ONCE)
+            entries = entries.where(seq <= last_seq.scalar_subquery())
+        return [ClassEntry(*row) for row in self.database.fetch_all(entries)]
 
     def append_to_class(self, class_id: str, entries: Sequence[ClassEntry]) -> None:
         """Append entries, all or nothing. Raises SeqTaken like ``append``."""
-        last = select(func.coalesce(func.max(class_log.c.seq), 0)).where(class_log.c["class"] == class_id)
+        last = _class_length(class_id)
         with self.database.transaction() as connection:
             owner = connection.execute(_lock(class_id)).scalar()
             if owner != self.owner or entries[0].seq != connection.execute(last).scalar_one() + 1:
                 raise SeqTaken(f"seq {entries[0].seq} of class {class_id} is not the next one, or it is another's")
             connection.execute(insert(class_log), [{"class": class_id} | structs.asdict(entry) for entry in entries])
 
-    def rewrite_class(self, class_id: str, change: Callable[[list[ClassEntry]], list[ClassEntry]]) -> None:
-        """Change the log of a class, for example to erase data. No process owns the class afterwards."""
+    def append_as_operator(self, class_id: str, events: Iterable[str]) -> None:
+        """Append events without owning the class. Its owner loses it, and so reads them."""
         with self.database.transaction() as connection:
             connection.execute(update(classes).where(classes.c.id == class_id).values(owner=None))
-            found = connection.execute(_CLASS_LOG.where(class_log.c["class"] == class_id))
-            entries = [ClassEntry(*row) for row in found]
-            _replace_entries(connection, class_log.c["class"], class_id, entries, change(entries))
-        self.database.erase_deleted()
+            length = connection.execute(_class_length(class_id)).scalar_one()
+            is_last = (class_log.c["class"] == class_id) & (class_log.c.seq == length)
+            last = connection.execute(select(class_log).where(is_last)).one()._asdict()
+            for seq, event in enumerate(events, length + 1):
+                fields = {"seq": seq, "wall_ms": self.now_ms(), "actor": "teacher", "event": event}
+                connection.execute(insert(class_log), last | fields)
 
-    def class_rooms(self, class_id: str) -> list[tuple[RoomRow, str]]:
-        """Return the rooms of a class, and when each was created."""
-        of_class = _ROOM.add_columns(rooms.c.created_at).where(rooms.c.class_id == class_id)
-        found = self.database.fetch_all(of_class.order_by(rooms.c.created_ns, rooms.c.id))
-        return [(_room_of(row), row.created_at) for row in found]
+    def rewrite_class(self, class_id: str, changed: list[ClassEntry]) -> None:
+        """Replace some entries of a class's log, all or nothing."""
+        with self.database.transaction() as connection:
+            _replace_entries(connection, class_log.c["class"], class_id, [], changed)
+
+    def class_room_ids(self, class_id: str) -> list[str]:
+        """Return the rooms of a class, the oldest first. A term can have many thousands."""
+        of_class = select(rooms.c.id).where(rooms.c.class_id == class_id)
+        return self.database.fetch_column(of_class.order_by(rooms.c.created_ns, rooms.c.id))
+
+    def room_created_at(self, room_id: str) -> str | None:
+        return self.database.fetch_value(select(rooms.c.created_at).where(rooms.c.id == room_id))
 
     def class_extent(self, class_id: str) -> Extent:
         last = select(func.max(class_log.c.wall_ms)).where(class_log.c["class"] == class_id)
@@ -295,13 +354,62 @@ class SqlClassStore(SqlOwnership):
         now_ms, keeps = self.now_ms(), or_(class_log.c.wall_ms >= before_ms, *map(is_of_type, without))
         events = select(class_log.c.seq).where(class_log.c["class"] == classes.c.id, keeps)
         used_rooms = select(rooms.c.id).where(rooms.c.class_id == classes.c.id, _in_use(before_ms, now_ms))
-        unused = select(classes.c.id).where(
-            classes.c.used_ms < before_ms, ~_has_owner(classes, now_ms), ~events.exists(), ~used_rooms.exists()
-        )
+        is_idle = (classes.c.used_ms < before_ms) & ~_has_owner(classes, now_ms)
+        is_half_deleted = classes.c.code.startswith(DELETED)
+        unused = select(classes.c.id).where(is_half_deleted | (is_idle & ~events.exists() & ~used_rooms.exists()))
         return self.database.fetch_column(unused.order_by(classes.c.created_ns, classes.c.id))
 
-    def delete_class(self, class_id: str) -> None:
-        """Delete a class permanently, with its log, its rooms, and their logs."""
+    def mark_deleted(self, class_id: str) -> None:
+        """Close a class for good. From now on, it counts as unused, so an interrupted deletion is finished later."""
+        marked = update(classes).where(classes.c.id == class_id).values(owner=None, code=DELETED + class_id)
+        try:
+            self.database.execute(marked)
+        except DiskFull:
+            self.database.erase_deleted()
+            self.database.execute(marked)
+
+    def delete_class(self, class_id: str, step: Step = nullcontext) -> None:
+        """Delete a class permanently, with its log, its rooms, and their logs.
+
+        That happens in pieces. One transaction would hold up everyone, and need as much free space as the class has.
+        """
+        with step():
+            self.mark_deleted(class_id)
+            length = self.class_length(class_id)
+            found = self.database.fetch_all(select(rooms.c.id, _ENTRY_COUNT).where(rooms.c.class_id == class_id))
+        self._delete_log(class_log.c["class"], class_id, length, step)
+        for room in found:
+            if room.entries > _SHORT_LOG:
+                self._delete_log(log.c.room, room.id, room.entries, step)
+        self._in_pieces(_drop_rooms, [room.id for room in found], _ROOMS_AT_ONCE, step)
+        with step():
+            self.database.erase_deleted()
+            self._delete_rest(class_id)
+
+    def _delete_log(self, column: Column[str], name: str, length: int, step: Step) -> None:
+        def drop(connection: Connection, seqs: list[int]) -> None:
+            connection.execute(delete(column.table).where(column == name, column.table.c.seq >= min(seqs)))
+
+        self._in_pieces(drop, range(length, 0, -1), BATCH, step)
+
+    def _in_pieces(
+        self, drop: Callable[[Connection, list[T]], None], items: Sequence[T], most: int, step: Step
+    ) -> None:
+        """Delete up to ``most`` items in each transaction, and fewer if the disk has no room for that."""
+        size = most
+        while items:
+            with step():
+                try:
+                    with self.database.transaction() as connection:
+                        drop(connection, list(items[:size]))
+                    items, size = items[size:], min(most, 2 * size)
+                except DiskFull:
+                    if size == 1:
+                        raise
+                    size //= 2
+                    self.database.erase_deleted()
+
+    def _delete_rest(self, class_id: str) -> None:
         with self.database.transaction() as connection:
             # Lock the row of the class first, so that no one adds to the class in the meantime.
             connection.execute(_lock(class_id))
@@ -316,6 +424,10 @@ class SqlClassStore(SqlOwnership):
 def is_of_type(event_type: str) -> ColumnElement[bool]:
     """Select the entries of class logs that have this type of event."""
     return class_log.c.event.startswith(f'{{"type":"{event_type}"', autoescape=True)
+
+
+def _class_length(class_id: str) -> Select[Any]:
+    return select(func.coalesce(func.max(class_log.c.seq), 0)).where(class_log.c["class"] == class_id)
 
 
 def _lock(class_id: str) -> Select[Any]:
@@ -357,7 +469,7 @@ def _batches(items: Iterable[T]) -> Iterator[list[T]]:
 
 
 def _erase_leftovers(connection: Connection, ids: list[str]) -> None:
-    """Erase what a database from 1.0 has cached about rooms. It has their data, and its foreign key blocks deletes."""
+    """Erase rooms from a cache that some sites of 2.0 still have. Its foreign key would block deletes."""
     if inspect(connection).has_table("snapshots"):
         cache = Table("snapshots", MetaData(), Column("room", SafeText))
         connection.execute(delete(cache).where(cache.c.room.in_(ids)))

@@ -79,7 +79,7 @@ classes = _table(
     Column("used_ms", Int64, nullable=False),
 )
 
-# Only classes of version 1.0 have rows here and in class_replays. Without the tables, its backups wouldn't restore.
+# Nothing adds rows here or to class_replays anymore. The databases and backups of 2.0 have both tables.
 replaced_codes = _table(
     "replaced_codes",
     Column("code", SafeText, primary_key=True),

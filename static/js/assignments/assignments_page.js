@@ -1,14 +1,10 @@
 /**
  * A student's page of a class: their assignments with their receipts, and the way into a live class.
  *
- * @import { Result } from "./hand_in.js"
- * @typedef {{ key: string, kind: string, title: string, path: string, is_graded: boolean }} Item
- * @typedef {{ chapter: string, title: string, due_ms: number, items: Item[], results: Record<string, Result> }} Assignment
- * @typedef {{ title: string, name: string, student_id: string, may_set_id: boolean, is_taught: boolean, now_ms: number,
- *   assignments: Assignment[] }} Sheet
+ * @import { Assignment, Item, Sheet } from "./hand_in.js"
  */
 import { html, nothing } from "lit";
-import { forgetToken, openWithLink } from "../classroom/access_tokens.js";
+import { forgetToken, openWithLink, renewCookie } from "../classroom/access_tokens.js";
 import { button, copyField, Dialog, onFields } from "../classroom/forms.js";
 import { fileName, moment, reasonOf } from "../classroom/requests.js";
 import { byId, download, setText } from "../lib/dom.js";
@@ -16,25 +12,36 @@ import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { sharedUrlOf, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { addressFor, handInWaiting, resultText, studentRequests } from "./hand_in.js";
+import { addressFor, adoptSolutions, forgetSolutions, handInWaiting, resultText, studentRequests } from "./hand_in.js";
 
 /** How often to ask whether the class has gone live. */
 const LIVE_MS = 20_000;
 
 const { class_id: id, limits } = startReadingPage();
 const dialog = new Dialog();
+/** The token that this page has last seen working. */
+let workingToken = "";
 
 async function load() {
   await openWithLink(id, "student", "assignments");
   const requests = studentRequests(id);
   const sheet = await requests.ask("assignments");
-  if (!("error" in sheet)) return draw(sheet);
+  if (!("error" in sheet)) {
+    if (workingToken !== requests.token) {
+      workingToken = requests.token;
+      adoptSolutions(requests, sheet.name);
+      sendWaiting();
+      await renewCookie(id, "student");
+    }
+    return draw(sheet);
+  }
   // Without a connection, what is on screen is still the best that the page has.
   if (sheet.error === null && byId("assignments").childElementCount) return;
-  if (["removed", "unknown_class"].includes(sheet.error?.code)) forgetToken(id, requests.token);
+  // A removed student keeps their token, because the teacher can bring them back.
+  if (sheet.error?.code === "unknown_class") forgetToken(id, requests.token);
   show(
     html`<p class="lead">${requests.token ? reasonOf(sheet) : t("assignment.join_first")}</p>
-      <p><a class="button primary" href=${urlOf("join")}>${t("join.title")}</a></p>`,
+      <p class="row"><a class="button primary" href=${urlOf("join")}>${t("join.title")}</a>${requests.token ? signOutButton() : nothing}</p>`,
     byId("assignments"),
   );
 }
@@ -50,10 +57,35 @@ function draw(sheet) {
   const live = urlOf(`class/${id}/live`);
   setText(byId("class-title"), sheet.title);
   show(
-    html`${sheet.is_taught ? html`<p class="card live-now"><b>${t("assignment.live")}</b><a class="button primary" href=${live}>${t("assignment.join_live")}</a></p>` : nothing}
+    html`${identity(sheet)}
+      ${sheet.is_taught ? html`<p class="card notice"><b>${t("assignment.live")}</b><a class="button primary" href=${live}>${t("assignment.join_live")}</a></p>` : nothing}
       ${sorted.length ? sorted.map((one) => card(one, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}${about(sheet)}`,
     byId("assignments"),
   );
+}
+
+function signOutButton() {
+  const signOut = () => {
+    forgetToken(id, studentRequests(id).token);
+    forgetSolutions();
+    location.assign(urlOf("join"));
+  };
+  const ask = () => dialog.confirm(t("assignment.sign_out"), t("assignment.sign_out_about"), signOut);
+  return button(`${t("assignment.sign_out")}…`, ask, "link-button");
+}
+
+/** Who is working here, and which other devices say that they're the same student. @param {Sheet} sheet */
+function identity({ name, is_unconfirmed, claimants }) {
+  const requests = studentRequests(id);
+  const claim = (/** @type {Sheet["claimants"][number]} */ other) => {
+    const answer = (/** @type {boolean} */ is_same) => () =>
+      requests.do({ type: "answer_claim", member: other.id, is_same }).then(load);
+    return html`<div class="card notice"><p>${t("assignment.claim", { name: other.name, at: moment(other.joined_ms) })}</p>
+      ${button(t("assignment.claim_yes"), answer(true))}${button(t("assignment.claim_no"), answer(false))}</div>`;
+  };
+  return html`<p id="working-as"><b>${t("assignment.working_as", { name })}</b>
+      ${signOutButton()}</p>
+    ${is_unconfirmed ? html`<p class="card notice">${t("assignment.unconfirmed")}</p>` : nothing}${claimants.map(claim)}`;
 }
 
 /** @param {Assignment} assignment @param {number} now_ms */
@@ -71,8 +103,11 @@ function card({ chapter, title, due_ms, items, results }, now_ms) {
     const receipt = result
       ? ` · ${t("assignment.receipt", { receipt: result.receipt, at: moment(result.at_ms) })}`
       : "";
-    return html`<li><div><b>${item.title}</b><small>${t(`item.${kind}`)}${receipt}</small></div>
-      ${result ? html`<span class="result" data-word=${result.is_late ? "late" : result.word}>${resultText(result)}</span>` : nothing}
+    const saveCode = () => studentRequests(id).save(`assignments/${chapter}/${key}`, fileName(item.title, "code.py"));
+    const code =
+      kind === "exercise" && result ? html` · ${button(t("assignment.code"), saveCode, "link-button")}` : nothing;
+    return html`<li><div><b>${item.title}</b><small>${t(`item.${kind}`)}${receipt}${code}</small></div>
+      ${result ? html`<span class="result" data-word=${result.is_late && !result.is_counted ? "late" : result.word}>${resultText(result)}</span>` : nothing}
       <a class=${item === next ? "button primary" : "button"} href=${address}
         aria-label="${t(result ? "assignment.open" : "assignment.start")}: ${item.title}">${t(result ? "assignment.open" : "assignment.start")}</a></li>`;
   };
@@ -101,29 +136,26 @@ function about({ title, name, student_id, may_set_id, assignments }) {
     );
     download(new Blob([[title, `${name} ${student_id}`, ...lines, ""].join("\n")]), fileName(title, "receipts.txt"));
   };
-  // On a shared computer, the join link would open this student's page for the next one.
-  const signOut = () =>
-    dialog.confirm(t("assignment.sign_out"), t("assignment.sign_out_about"), () => {
-      forgetToken(id, requests.token);
-      location.assign(urlOf("join"));
-    });
   const idForm = html`<form class="form-field" @submit=${onFields(saveId)}><label for="student-id">${t("assignment.your_id")}</label>
     <div class="copy-row"><input id="student-id" name="id" required maxlength=${limits.student_id} autocomplete="off">
     <button class="button">${t("class.save")}</button></div><small>${t("assignment.id_about")}</small></form>`;
   return html`<section class="card form">
     <h2>${name} <span class="soft">${student_id}</span></h2>${may_set_id ? idForm : nothing}
     ${copyField("own-link", t("assignment.own_link"), sharedUrlOf(`class/${id}#student=${requests.token}`), t("assignment.own_link_about"))}
-    <p class="row">${button(t("assignment.receipts"), saveReceipts)}${button(`${t("assignment.sign_out")}…`, signOut, "quiet")}</p>
+    <p class="row">${button(t("assignment.receipts"), saveReceipts)}</p>
   </section>`;
 }
 
-handInWaiting(
-  () => setText(byId("assignments-note"), t("hand_in.delayed")),
-  () => {
-    setText(byId("assignments-note"), "");
-    void load();
-  },
-);
+function sendWaiting() {
+  handInWaiting(
+    () => setText(byId("assignments-note"), t("hand_in.delayed")),
+    () => {
+      setText(byId("assignments-note"), "");
+      void load();
+    },
+  );
+}
+
 // The student comes back from an item, or has done one in another tab.
 for (const event of ["pageshow", "hashchange", "focus"]) addEventListener(event, load);
 setInterval(() => document.hidden || load(), LIVE_MS);

@@ -5,22 +5,27 @@
  * @import { ClassCommand } from "../wire.js"
  * @import { Result } from "./hand_in.js"
  * @typedef {{ id: string, name: string, student_id: string, joined_ms: number, is_linked: boolean, attended: number[],
- *   results: Record<string, Record<string, Result>> }} Student
+ *   claims: string | null, results: Record<string, Record<string, Result>> }} Student
+ * @typedef {{ id: string, name: string, joined_ms: number, into: string | null }} RemovedStudent
  * @typedef {{ class_id: string, has_lti: boolean, limits: Record<string, number> }} Boot
  * @typedef {{ boot: Boot, requests: ClassRequests, summary: ClassSummary, students: Student[],
- *   removed: { id: string, name: string }[], load(): Promise<void>, send(command: ClassCommand): Promise<void> }} Page
+ *   removed: RemovedStudent[], draw(): void, load(): Promise<void>, send(command: ClassCommand): Promise<void> }} Page
  */
 import { html, live, nothing } from "lit";
-import { forgetToken, storeToken } from "../classroom/access_tokens.js";
+import { createClass, forgetToken, noteLinkSaved, renewCookie, storeToken } from "../classroom/access_tokens.js";
 import { waitingList } from "../classroom/door.js";
 import { button, copyField, Dialog, onFields } from "../classroom/forms.js";
 import { day, fileName, moment } from "../classroom/requests.js";
+import { download, oneAtATime } from "../lib/dom.js";
 import { table } from "../lib/templates.js";
-import { sharedUrlOf, urlOf } from "../lib/urls.js";
+import { forOtherDevices, sharedUrlOf, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { resultText } from "./hand_in.js";
 
 const MINUTE_MS = 60_000;
+
+/** @param {Result} result */
+const canBeCounted = ({ is_late, word }) => is_late && word !== "wrong";
 
 export class ClassDialogs {
   /** @param {Page} page */
@@ -32,10 +37,6 @@ export class ClassDialogs {
   /** Close the dialog after a request, unless it fails. @param {string} path @param {string} method @param {object} [body] */
   async submit(path, method, body) {
     const answer = await this.dialog.settle(this.page.requests.ask(path, method, body));
-    if (answer?.token) {
-      this.page.requests.token = answer.token;
-      storeToken(this.page.requests.id, "teacher", answer.token);
-    }
     await this.page.load();
     return answer;
   }
@@ -54,36 +55,94 @@ export class ClassDialogs {
     );
   }
 
+  get teacherLink() {
+    const { id, token } = this.page.requests;
+    return urlOf(`teach/${id}#teacher=${token}`);
+  }
+
+  /** On a shared laptop, only localhost lasts for a term. Other computers need today's address. */
+  linkFields() {
+    const shared = forOtherDevices(this.teacherLink);
+    return html`${copyField("teacher-link", t("class.link"), this.teacherLink, t("class.link_about"))}
+      ${shared === this.teacherLink ? nothing : copyField("shared-link", t("class.link_shared"), shared)}`;
+  }
+
+  saveLink() {
+    const { dialog, page } = this;
+    const done = () => {
+      noteLinkSaved(page.requests);
+      dialog.box.close();
+      page.draw();
+    };
+    const save = () => {
+      download(new Blob([`${page.summary.title}\n${this.teacherLink}\n`]), fileName(page.summary.title, "link.txt"));
+      done();
+    };
+    dialog.open(
+      t("class.save_link_open"),
+      () => html`${this.linkFields()}
+        <p class="row">${button(t("class.link_download"), save, "primary")}${button(t("class.link_saved"), done)}</p>`,
+    );
+  }
+
+  /** The new token is stored before the old one stops working, so a lost answer can't lock the teacher out. */
+  async replaceLink() {
+    const { requests } = this.page;
+    const summary = await requests.ask();
+    const { next_token } = summary;
+    if (!next_token) return this.dialog.settle(summary);
+    requests.token = next_token;
+    storeToken(requests.id, "teacher", next_token);
+    await renewCookie(requests.id, "teacher");
+    if (await this.send({ type: "replace_link", next_token })) this.settings();
+  }
+
+  nextTerm() {
+    const { requests, boot } = this.page;
+    const create = oneAtATime(async (/** @type {FormData} */ fields) => {
+      const created = await createClass(String(fields.get("title")), requests.token);
+      const answer = created && (await this.dialog.settle(created));
+      if (answer) location.assign(urlOf(`teach/${answer.id}`));
+    });
+    this.dialog.open(
+      t("class.next_term"),
+      () => html`<form class="form" @submit=${onFields(create)}><p>${t("class.next_term_about")}</p>
+        <label class="form-field">${t("teach.name")}<input name="title" required maxlength=${boot.limits.title}></label>
+        <p><button class="button primary">${t("teach.create")}</button></p></form>`,
+    );
+  }
+
   settings() {
     const { dialog, page } = this;
     const { requests, summary, boot } = page;
     const { id } = requests;
     const rename = (/** @type {FormData} */ fields) =>
       this.send({ type: "rename_class", title: String(fields.get("title")) });
-    const replace = () =>
-      dialog.confirm(
-        t("class.replace"),
-        t("class.replace_about"),
-        async () => (await this.send({ type: "replace_link" })) && this.settings(),
-      );
+    const replace = () => dialog.confirm(t("class.replace"), t("class.replace_about"), () => this.replaceLink());
     const remove = () =>
       dialog.confirm(t("class.delete"), t("class.delete_about", { title: summary.title }), async () => {
         if (!(await dialog.settle(requests.ask("", "DELETE")))) return;
         forgetToken(id);
         location.replace(urlOf("teach"));
       });
+    const deleted = Object.entries(summary.deleted_chapters).map(
+      ([chapter, title]) => html`<li><span>${t("results.deleted_chapter", { title })}</span>
+        ${button(t("results.bring_back"), () => this.send({ type: "restore_chapter", chapter }), "small")}</li>`,
+    );
     const platform = summary.platform ? t("lti.connected", { title: summary.platform }) : t("lti.how");
     dialog.open(
       t("class.settings_title"),
       () => html`<form class="form-field" @submit=${onFields(rename)}><label for="class-name">${t("teach.name")}</label>
           <div class="copy-row"><input id="class-name" name="title" required maxlength=${boot.limits.title} value=${summary.title}>
           <button class="button">${t("class.save")}</button></div></form>
-        ${copyField("teacher-link", t("class.link"), urlOf(`teach/${id}#teacher=${requests.token}`), t("class.link_about"))}
+        ${this.linkFields()}
         ${copyField("projector-link", t("class.projector_link"), sharedUrlOf(`class/${id}/projector#viewer=${summary.projector}`), t("class.projector_about"))}
         <p>${button(`${t("class.replace")}…`, replace)}</p>
+        ${deleted.length ? html`<ul class="people section">${deleted}</ul>` : nothing}
         ${boot.has_lti ? html`<p class="section">${platform}</p>` : nothing}
         <p class="section soft">${t("class.kept", {}, summary.kept_days)}</p>
-        <p class="row">${button(t("class.export"), () => requests.save("export", fileName(summary.title, "class.json")))}
+        <p class="row">${button(`${t("class.next_term")}…`, () => this.nextTerm())}
+          ${button(t("class.export"), () => requests.save("export", fileName(summary.title, "class.json")))}
           ${button(`${t("class.delete")}…`, remove, "danger")}</p>`,
     );
   }
@@ -96,29 +155,31 @@ export class ClassDialogs {
   }
 
   /** @param {ChapterSummary} chapter */
-  assignment({ id, title, items, due_ms, number }) {
+  assignment({ id, title, assigned, extras, due_ms, number }) {
     const { boot, requests } = this.page;
     const due = new Date(due_ms ?? 0);
     const local = new Date(due.getTime() - due.getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16);
-    const save = (/** @type {FormData} */ fields) =>
-      this.send({
-        type: "assign",
-        chapter: id,
-        // A deadline of 23:59 includes that minute.
-        due_ms: new Date(String(fields.get("due"))).getTime() + MINUTE_MS - 1,
-        extras: fields.getAll("extra").map(String),
-      });
-    const extras = items.filter(({ is_optional }) => is_optional);
-    const extra = (/** @type {(typeof items)[number]} */ one) => html`<label class="check">
-      <input type="checkbox" name="extra" value=${one.key} ?checked=${one.is_assigned}>${t(`item.titled.${one.kind}`, { title: one.title })}</label>`;
-    const count = (/** @type {string} */ kind) => items.filter((one) => one.is_assigned && one.kind === kind).length;
+    const save = (/** @type {FormData} */ fields) => {
+      const typed = String(fields.get("due"));
+      // A deadline of 23:59 includes that minute.
+      const chosen_ms = new Date(typed).getTime() + MINUTE_MS - 1;
+      const assign = () =>
+        this.send({ type: "assign", chapter: id, due_ms: chosen_ms, extras: fields.getAll("extra").map(String) });
+      if (typed === local || chosen_ms > this.page.summary.now_ms) void assign();
+      else this.dialog.confirm(t("assignment.past"), t("assignment.past_about", { at: moment(chosen_ms) }), assign);
+    };
+    const assignedKeys = new Set(assigned.map(({ key }) => key));
+    const extra = (/** @type {(typeof extras)[number]} */ item) => html`<label class="check">
+      <input type="checkbox" name="extra" value=${item.key} ?checked=${assignedKeys.has(item.key)}>${t(`item.${item.kind}`)}: ${item.title}</label>`;
+    const count = (/** @type {string} */ kind) => assigned.filter((item) => item.kind === kind).length;
     this.dialog.open(
       t("assignment.of", { title }),
       () => html`<form class="form" @submit=${onFields(save)}>
         <p>${t("assignment.has", { lessons: count("lesson"), questions: count("question") })}</p>
         <label class="form-field">${t("assignment.deadline")}<input name="due" type="datetime-local" required value=${local}>
           <small>${t("assignment.deadline_about")} ${number || !count("question") ? "" : t("assignment.own_questions")}</small></label>
-        ${extras.length ? html`<fieldset><legend>${t("assignment.extras")}</legend>${extras.map(extra)}</fieldset>` : nothing}
+        ${this.lateWork(id)}
+        ${extras.length ? html`<fieldset><legend>${t(number ? "assignment.extras" : "assignment.own_extras")}</legend>${extras.map(extra)}</fieldset>` : nothing}
         ${boot.has_lti ? copyField("lti-parameter", t("lti.parameter"), `chapter=${requests.id}.${id}`, t("lti.parameter_about")) : nothing}
         <p class="row"><button class="button primary">${t("class.save")}</button>
           ${button(t("assignment.withdraw"), () => this.send({ type: "assign", chapter: id, due_ms: null }))}
@@ -127,18 +188,60 @@ export class ClassDialogs {
     );
   }
 
+  /** The buttons that count all late work of an assignment, or undo that. @param {string} chapter */
+  lateWork(chapter) {
+    const late = this.page.students
+      .flatMap(({ results }) => Object.values(results[chapter] ?? {}))
+      .filter(canBeCounted);
+    const change = (/** @type {string} */ code, /** @type {boolean} */ counts) => {
+      const receipts = late.filter(({ is_counted }) => is_counted !== counts).map(({ receipt }) => receipt);
+      const send = () => this.page.send({ type: "count_late_work", chapter, receipts, counts });
+      return receipts.length ? button(t(code, {}, receipts.length), send) : nothing;
+    };
+    return late.length
+      ? html`<p class="row">${change("results.count_all", true)}${change("results.uncount_all", false)}</p>`
+      : nothing;
+  }
+
+  /** Return a row for each of a student's hand-ins. @param {string} member */
+  handIns(member) {
+    const { page } = this;
+    const results = page.students.find(({ id }) => id === member)?.results ?? {};
+    return page.summary.chapters.flatMap(({ id: chapter, title: chapterTitle, assigned }) =>
+      assigned.flatMap(({ key, title }) => {
+        const result = results[chapter]?.[key];
+        if (!result) return [];
+        const { receipt, is_counted } = result;
+        const toggle = () => page.send({ type: "count_late_work", chapter, receipts: [receipt], counts: !is_counted });
+        const change = html`<br>${button(t(is_counted ? "results.uncount" : "results.count"), toggle, "link-button")}`;
+        return [
+          [
+            `${chapterTitle}: ${title}`,
+            html`${resultText(result)}${canBeCounted(result) ? change : nothing}`,
+            moment(result.at_ms),
+            receipt,
+          ],
+        ];
+      }),
+    );
+  }
+
   /** @param {Student} student */
   async student(student) {
     const { dialog, page } = this;
-    const { requests, summary, boot } = page;
-    const { id, name, student_id, attended, results } = student;
+    const { requests, boot } = page;
+    const { id, name, student_id, attended } = student;
     const { answers = [], token } = await requests.ask(`members/${id}/results`);
-    const handIns = summary.chapters.flatMap((chapter) =>
-      chapter.items.flatMap(({ key, title, is_assigned }) => {
-        const result = is_assigned && results[chapter.id]?.[key];
-        return result ? [[title, resultText(result), moment(result.at_ms), result.receipt]] : [];
-      }),
-    );
+    const replaceLink = () =>
+      dialog.confirm(t("results.replace_link"), t("results.replace_link_about", { name }), async () => {
+        if (await this.send({ type: "replace_member_link", member: id })) await this.student(student);
+      });
+    const merged = page.removed
+      .filter(({ into }) => into === id)
+      .map(
+        (other) => html`<li><span>${t("results.merged", { name: other.name, at: moment(other.joined_ms) })}</span>
+        ${button(t("results.separate"), () => this.send({ type: "restore_member", member: other.id }), "small")}</li>`,
+      );
     const votes = answers.map(
       (/** @type {{ title: string | null, is_right: boolean | null, at_ms: number }} */ one) => [
         one.title ?? t("item.sandbox"),
@@ -160,14 +263,16 @@ export class ClassDialogs {
       });
     dialog.open(
       name,
-      () => html`${list("results.hand_ins", "results.hand_ins_none", handIns)}${list("results.votes", "results.votes_none", votes)}
+      () => html`${list("results.hand_ins", "results.hand_ins_none", this.handIns(id))}${list("results.votes", "results.votes_none", votes)}
         <p>${t("results.came", { days: attended.map(day).join(", ") }, attended.length)} ${student.is_linked ? t("lti.student") : ""}</p>
         <form class="form-row section" @submit=${onFields(edit)}>
           <label class="form-field">${t("results.name")}<input name="name" required maxlength=${boot.limits.name} value=${name}></label>
           <label class="form-field">${t("results.student_id")}<input name="id" maxlength=${boot.limits.student_id} value=${student_id}></label>
           <button class="button">${t("class.save")}</button></form>
         ${token ? copyField("student-link", t("results.their_link"), sharedUrlOf(`class/${requests.id}#student=${token}`)) : nothing}
-        <p class="row">${page.students.length > 1 ? button(`${t("results.merge")}…`, () => this.merge(student)) : nothing}
+        ${merged.length ? html`<ul class="people">${merged}</ul>` : nothing}
+        <p class="row">${button(`${t("results.replace_link")}…`, replaceLink)}
+          ${page.students.length > 1 ? button(`${t("results.merge")}…`, () => this.merge(student)) : nothing}
           ${button(t("results.export"), () => requests.save(`members/${id}`, fileName(name, "data.json")))}
           ${button(`${t("results.erase")}…`, () => this.erase(student), "danger")}</p>`,
     );
@@ -175,7 +280,9 @@ export class ClassDialogs {
 
   /** @param {{ id: string, name: string }} student */
   erase({ id, name }) {
-    this.dialog.confirm(t("results.erase"), t("results.erase_about", { name }), () =>
+    const devices = this.page.students.filter(({ claims }) => claims === id).map((other) => other.name);
+    const warning = devices.length ? ` ${t("results.erase_devices", { names: devices.join("; ") })}` : "";
+    this.dialog.confirm(t("results.erase"), t("results.erase_about", { name }) + warning, () =>
       this.submit(`members/${id}`, "DELETE"),
     );
   }
@@ -196,6 +303,42 @@ export class ClassDialogs {
           ${others.map((one) => html`<option value=${one.id}>${one.name} ${one.student_id}</option>`)}</select></label>
         <p>${t("results.merge_about")}</p><p><button class="button primary">${t("results.merge")}</button></p></form>`,
     );
+  }
+
+  /** The students who say that they've joined before. */
+  claims() {
+    const { page } = this;
+    const row = (/** @type {Student} */ { id, name, joined_ms, claims }) => {
+      const earlier = page.students.find((student) => student.id === claims)?.name ?? "";
+      const answer = (/** @type {boolean} */ is_same) => () => page.send({ type: "answer_claim", member: id, is_same });
+      return html`<li><span>${t("results.claim", { name, earlier, at: moment(joined_ms) })}</span>
+        ${button(t("results.claim_yes"), answer(true), "small")}${button(t("results.claim_no"), answer(false), "quiet")}</li>`;
+    };
+    this.dialog.open(t("results.claims_check"), () => {
+      const rows = page.students.filter(({ claims }) => claims).map(row);
+      return html`<p>${t(rows.length ? "results.claims_about" : "results.claims_none")}</p><ul class="people">${rows}</ul>`;
+    });
+  }
+
+  removed() {
+    const row = (/** @type {RemovedStudent} */ student) => html`<li><span>${student.name}</span>
+      ${button(t("results.bring_back"), () => this.bringBack(student), "small")}
+      ${button(`${t("results.erase")}…`, () => this.erase(student), "quiet")}</li>`;
+    this.dialog.open(
+      t("results.removed"),
+      () => html`<ul class="people">${this.page.removed.filter(({ into }) => !into).map(row)}</ul>`,
+    );
+  }
+
+  /** @param {RemovedStudent} student */
+  async bringBack({ id, name }) {
+    const rejoined = this.page.students.find((other) => other.name.toLowerCase() === name.toLowerCase());
+    if (!(await this.send({ type: "restore_member", member: id }))) return;
+    if (rejoined)
+      this.dialog.confirm(t("results.merge"), t("results.rejoined", { name }), () =>
+        this.send({ type: "merge_members", member: id, into: rejoined.id }),
+      );
+    else if (this.page.removed.some(({ into }) => !into)) this.removed();
   }
 
   /** Remove several students. The latest to join come first. */
@@ -222,17 +365,13 @@ export class ClassDialogs {
       ({ attended, results, is_linked }) =>
         !is_linked && !attended.length && !Object.values(results).flatMap(Object.keys).length,
     );
-    const { removed } = this.page;
-    const gone = (/** @type {(typeof removed)[number]} */ one) =>
-      html`<li><span>${one.name}</span>${button(`${t("results.erase")}…`, () => this.erase(one), "quiet")}</li>`;
     const remove = () => chosen.size && this.send({ type: "remove_members", members: [...chosen] });
     dialog.open(
       t("results.remove"),
       () => html`<p>${t("results.remove_about")}</p>
         <p class="row">${button(t("results.select_idle", {}, idle.length), () => choose(idle, true))}
           ${button(t("results.remove_count", {}, chosen.size), remove, "danger")}</p>
-        <ul class="people">${students.map(row)}</ul>
-        ${removed.length ? html`<details class="more"><summary>${t("results.removed")}</summary><ul class="people">${removed.map(gone)}</ul></details>` : nothing}`,
+        <ul class="people">${students.map(row)}</ul>`,
     );
   }
 }

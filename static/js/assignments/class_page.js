@@ -3,11 +3,11 @@
  *
  * @import { ChapterSummary, ClassSummary, ItemSummary } from "../classroom/requests.js"
  * @import { ClassCommand } from "../wire.js"
- * @import { Boot, Student } from "./class_dialogs.js"
+ * @import { Boot, RemovedStudent, Student } from "./class_dialogs.js"
  * @import { Result } from "./hand_in.js"
  */
 import { html, nothing, repeat } from "lit";
-import { openWithLink, tokenFor } from "../classroom/access_tokens.js";
+import { isLinkSaved, loadAccountTokens, openWithLink, renewCookie, tokenFor } from "../classroom/access_tokens.js";
 import { copyLinkButton, doorChoice, loopbackWarning } from "../classroom/door.js";
 import { button } from "../classroom/forms.js";
 import { ClassRequests, day, fileName, isTaught, reasonOf } from "../classroom/requests.js";
@@ -38,7 +38,7 @@ class ClassPage {
     this.summary = /** @type {ClassSummary} */ (/** @type {unknown} */ (null));
     /** @type {Student[]} */
     this.students = [];
-    /** Students who were removed, but whose data is still stored. @type {{ id: string, name: string }[]} */
+    /** Students who can be brought back. @type {RemovedStudent[]} */
     this.removed = [];
     /** The number of the class's events that the results include, and when they were loaded. */
     this.loaded = { seq: 0, ms: -Infinity };
@@ -49,13 +49,14 @@ class ClassPage {
   /** @param {boolean} [isEager] whether the teacher is waiting for a change */
   async load(isEager = true) {
     const summary = await this.requests.ask();
-    const problem = "error" in summary && (this.requests.token ? reasonOf(summary) : t("class.no_token"));
+    const problem =
+      "error" in summary && (this.requests.token ? reasonOf(summary) : t("class.no_token", { id: this.requests.id }));
     setText(byId("class-problem"), problem || "");
     if (problem) return;
     this.summary = summary;
     if (summary.seq !== this.loaded.seq && (isEager || summary.now_ms - this.loaded.ms > RESULTS_MS)) {
       const { seq, students, removed } = await this.requests.ask("results");
-      if (students && seq >= this.loaded.seq)
+      if (students && summary.now_ms >= this.loaded.ms)
         [this.students, this.removed, this.loaded] = [students, removed, { seq, ms: summary.now_ms }];
     }
     this.draw();
@@ -102,6 +103,7 @@ class ClassPage {
           ${this.door()}
         </div>
         ${loopbackWarning()}
+        ${this.notices()}
         <section class="card class-grid"><div class="grid-box" role="region" tabindex="0" aria-label=${t("results.title")}><table>
           <thead><tr><td><a href=${urlOf(`teach/${this.requests.id}/chapter`)}>+ ${t("class.add_chapter")}</a></td>
             ${chapters.map((one) => this.heading(one))}</tr></thead>
@@ -118,6 +120,19 @@ class ClassPage {
       byId("class"),
     );
     dialogs.dialog.draw();
+  }
+
+  notices() {
+    const { dialogs } = this;
+    const notice = (/** @type {string} */ text, /** @type {string} */ label, /** @type {() => void} */ open) =>
+      html`<p class="card notice"><span>${text}</span>${button(`${label}…`, open)}</p>`;
+    const claims = this.students.filter((student) => student.claims).length;
+    return [
+      isLinkSaved(this.requests)
+        ? nothing
+        : notice(t("class.save_link"), t("class.save_link_open"), () => dialogs.saveLink()),
+      claims ? notice(t("results.claims", {}, claims), t("results.claims_check"), () => dialogs.claims()) : nothing,
+    ];
   }
 
   door() {
@@ -165,8 +180,8 @@ class ClassPage {
   }
 
   /** @param {ChapterSummary} chapter */
-  finished({ id, items, due_ms }) {
-    const tasks = items.filter(hasMark);
+  finished({ id, assigned, due_ms }) {
+    const tasks = assigned.filter(hasMark);
     const done = this.students.filter(({ results }) => tasks.every(({ key }) => results[id]?.[key])).length;
     return due_ms === null || !this.students.length ? "" : t("results.finished", { done, all: this.students.length });
   }
@@ -187,15 +202,14 @@ class ClassPage {
 
   footer() {
     const { requests, summary } = this;
-    const hasCode = summary.chapters.some(({ items }) =>
-      items.some((one) => one.is_assigned && one.kind === "exercise"),
-    );
+    const hasCode = summary.chapters.some(({ assigned }) => assigned.some(({ kind }) => kind === "exercise"));
     const key = (/** @type {string} */ kind, /** @type {string} */ word, /** @type {string} */ code) =>
       html`<span><i class="mark" data-kind=${kind} data-word=${word}></i> ${t(code)}</span>`;
     return html`<div class="grid-key">
       ${key("lesson", "solved", "results.key.solved")}${key("question", "solved", "results.key.right")}
       ${key("question", "wrong", "results.key.wrong")}${key("lesson", "late", "results.key.late")}${key("lesson", "open", "results.key.open")}
       <p>${t("results.rules")}</p>
+      ${this.removed.some(({ into }) => !into) ? button(`${t("results.removed")}…`, () => this.dialogs.removed(), "quiet") : nothing}
       ${button(`${t("results.remove")}…`, () => this.dialogs.removal(), "quiet")}
       ${hasCode ? button(t("results.code"), () => requests.save("code.zip", fileName(summary.title, "code.zip"))) : nothing}
       ${button(t("results.csv"), () => requests.save(`results.csv?decimal=${DECIMAL}`, fileName(summary.title, "results.csv")))}
@@ -204,28 +218,30 @@ class ClassPage {
 }
 
 /** @param {ItemSummary} item */
-const hasMark = ({ is_assigned, is_graded, kind }) => is_assigned && (is_graded || kind === "exercise");
+const hasMark = ({ is_graded, kind }) => is_graded || kind === "exercise";
 
 /** @param {Result[]} results */
 const pointsOf = (results) => results.reduce((sum, { points }) => sum + points, 0);
 
 /** @param {Student} student @param {ChapterSummary} chapter */
-function marks({ results }, { id, items, due_ms }) {
+function marks({ results }, { id, assigned, due_ms }) {
   const own = results[id] ?? {};
   const mark = (/** @type {ItemSummary} */ { key, kind, title }) => {
     const result = own[key];
-    const word = result?.is_late && result.word !== "wrong" ? "late" : (result?.word ?? "open");
+    const word = result?.is_late && !result.is_counted && result.word !== "wrong" ? "late" : (result?.word ?? "open");
     return html`<i class="mark" role="img" data-kind=${kind} data-word=${word} title="${title}: ${resultText(result)}"></i>`;
   };
   return due_ms === null
     ? nothing
-    : html`<div class="marks-row"><span>${items.filter(hasMark).map(mark)}</span>${pointsOf(Object.values(own))}</div>`;
+    : html`<div class="marks-row"><span>${assigned.filter(hasMark).map(mark)}</span>${pointsOf(Object.values(own))}</div>`;
 }
 
 const boot = startReadingPage();
 await openWithLink(boot.class_id, "teacher", "");
+if (boot.accounts?.signed_in) await loadAccountTokens();
 const page = new ClassPage(boot);
 await page.load();
+if (page.summary) void renewCookie(boot.class_id, "teacher");
 // After the editor, show the teacher's own chapters. They come last.
 if (location.hash === "#own") {
   document.querySelector(".class-grid th:last-child")?.scrollIntoView({ block: "nearest" });

@@ -1,22 +1,38 @@
 /**
- * Hand in an item of an assignment. A proof waits in this browser until the server has answered, so a restart or a
+ * Hand in work, on whichever page it was done. A proof waits in this browser until the server has answered, so a restart or a
  * reload loses none. Each is sent on its own, so one that fails never holds up another.
  *
- * @typedef {{ word: string, points: number, is_late: boolean, receipt: string, at_ms: number }} Result
- * @typedef {{ receipt?: string | null, result?: Result | null, error?: { sentence: string } }} Answer
+ * @typedef {{ word: string, points: number, is_late: boolean, is_counted: boolean, receipt: string, at_ms: number }} Result
+ * @typedef {{ receipt?: string | null, result?: Result | null, error?: { code: string, sentence: string } }} Answer
+ * @typedef {{ key: string, kind: string, title: string, path: string, is_graded: boolean }} Item
+ * @typedef {{ chapter: string, title: string, due_ms: number, items: Item[], results: Record<string, Result> }} Assignment
+ * @typedef {{ title: string, name: string, student_id: string, may_set_id: boolean, is_taught: boolean, now_ms: number,
+ *   is_unconfirmed: boolean, claimants: { id: string, name: string, joined_ms: number }[],
+ *   assignments: Assignment[] }} Sheet
+ * @typedef {{ key: string, proof: object, name: string, sentTo: string[] }} Solution `name` is its student's, or ""
+ *   before they've joined a class. `sentTo` has the ends of tokens
+ * @typedef {{ id: string, token: string, sheet: Sheet | null }} JoinedClass without a sheet if the server didn't send one
  */
-import { tokenFor } from "../classroom/access_tokens.js";
+import { ending, tokenFor } from "../classroom/access_tokens.js";
 import { ClassRequests, mayRetry } from "../classroom/requests.js";
 import { useAssignment } from "../lib/assignment.js";
 import { createElement, setText, toast } from "../lib/dom.js";
-import { readList, writeStored } from "../lib/storage.js";
-import { urlOf } from "../lib/urls.js";
+import { engine } from "../lib/http.js";
+import { classesAs } from "../lib/known_classes.js";
+import { readList, readStored, writeStored } from "../lib/storage.js";
+import { currentPath, urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 
 const WAITING = "quorumscope.hand-ins";
+/** Stores the latest solution to each of the site's items, for a class that the learner joins later. */
+const SOLUTIONS = "quorumscope.solutions";
+/** Stores who was last working here, for when the server no longer says it. */
+const LAST_NAME = "quorumscope.student";
 const RETRY_MS = 2000;
-/** An item of an assignment in an address: its class, its chapter, and its key. */
-const ITEM = /^([\w-]{1,32})\/(\w{1,40})\/([\w-]{1,80})$/;
+/** An item: its class, its chapter, and its key. Without a chapter, it counts wherever it's assigned. */
+const ITEM = /^([\w-]{1,32})\/(\w{0,40})\/([\w-]{1,80})$/;
+/** The page of one of the site's own lessons or challenges. */
+const SITE_ITEM = /^(lesson|challenge)s\/(?!own-)([\w-]+)$/;
 
 /** @param {string} id the class */
 export const studentRequests = (id) => new ClassRequests(id, tokenFor(id, "student") ?? "");
@@ -31,12 +47,12 @@ export function addressFor(path, item) {
 /** @param {Result | null | undefined} result */
 export function resultText(result) {
   const text = t(`hand_in.result.${result?.word ?? "open"}`);
-  return result?.is_late ? t("hand_in.late", { result: text }) : text;
+  return result?.is_late ? t(result.is_counted ? "hand_in.counted" : "hand_in.late", { result: text }) : text;
 }
 
 /**
  * Send a proof until the server answers it. It keeps its author's token, because a computer can be shared.
- * @param {string} item @param {object} proof @param {string} token @param {() => void} onDelay
+ * @param {string} item @param {object} proof @param {string} token @param {() => void} [onDelay]
  * @returns {Promise<Answer>}
  */
 export async function handIn(item, proof, token, onDelay) {
@@ -50,19 +66,20 @@ export async function handIn(item, proof, token, onDelay) {
   writeStored(WAITING, JSON.stringify([...others().filter((other) => !isOlder(other)), entry]));
   const isStored = readList(WAITING).includes(entry);
   const [, id = "", chapter, key] = item.match(ITEM) ?? [];
+  const path = chapter ? `assignments/${chapter}/${key}` : `solutions/${key}`;
   for (let tries = 1; ; tries++) {
-    const answer = await new ClassRequests(id, token).ask(`assignments/${chapter}/${key}`, "POST", { proof });
+    const answer = await new ClassRequests(id, token).ask(path, "POST", { proof });
     if (!mayRetry(answer, tries)) {
       writeStored(WAITING, JSON.stringify(others()));
       return answer;
     }
-    onDelay();
+    onDelay?.();
     await new Promise((done) => setTimeout(done, RETRY_MS));
     if (isStored && "passes" in proof && !readList(WAITING).includes(entry)) return {};
   }
 }
 
-/** Send what earlier pages couldn't. @param {() => void} onDelay @param {() => void} [onAnswer] */
+/** Send what earlier pages couldn't. @param {() => void} [onDelay] @param {() => void} [onAnswer] */
 export function handInWaiting(onDelay, onAnswer) {
   for (const entry of readList(WAITING)) {
     const [item, proof, token] = JSON.parse(entry);
@@ -73,39 +90,163 @@ export function handInWaiting(onDelay, onAnswer) {
   }
 }
 
-/** If the address names an item, open it as the page's assignment, and link back to the others from the header. */
-export async function openAssignment() {
-  const [item, id = "", chapter, key = ""] = new URLSearchParams(location.search).get("assignment")?.match(ITEM) ?? [];
-  if (!item) return;
-  const link = createElement("a", "button assignment-link");
-  const status = createElement("span");
-  link.href = urlOf(`class/${id}`);
-  link.append(t("hand_in.back"), status);
-  document.querySelector(".bar-items")?.prepend(link);
-  document.body.dataset.assignment = item;
-  // A lesson's own links to the next one would leave the assignment.
-  const onward = Object.assign(createElement("a", "button primary", t("hand_in.onward")), { href: link.href });
-  document.getElementById("lesson-ahead")?.replaceChildren(onward);
-  const requests = studentRequests(id);
-  const sheet = await requests.ask("assignments");
-  if (sheet.error) toast(sheet.error.sentence);
-  const own = sheet.assignments?.find((/** @type {{ chapter: string }} */ one) => one.chapter === chapter);
-  const showResult = (/** @type {Result | null | undefined} */ result) => {
-    setText(status, resultText(result));
-    link.classList.toggle("primary", Boolean(result) && result?.word !== "not_passing");
-  };
-  const onDelay = () => {
-    setText(status, t("hand_in.sending"));
-    toast(t("hand_in.delayed"));
-  };
-  showResult(own?.results[key]);
-  handInWaiting(onDelay);
-  useAssignment({
-    async handIn(proof) {
-      const { receipt, result, error } = await handIn(item, proof, requests.token, onDelay);
-      if (result !== undefined) showResult(result);
-      if (error) setText(status, t("hand_in.refused"));
-      if (error || receipt) toast(error?.sentence ?? t("hand_in.received", { result: resultText(result) }));
-    },
+/**
+ * Queue what a student has solved here before they had this token. A computer can be shared, so the name must fit.
+ * @param {{ id: string, token: string }} joined @param {string} name
+ */
+export function adoptSolutions({ id, token }, name) {
+  writeStored(LAST_NAME, name);
+  for (const solution of /** @type {Solution[]} */ (readList(SOLUTIONS))) {
+    const isTheirs = !solution.name || solution.name.toLowerCase() === name.toLowerCase();
+    if (!isTheirs || solution.sentTo.includes(ending(token))) continue;
+    const entry = JSON.stringify([`${id}//${solution.key}`, solution.proof, token]);
+    writeStored(WAITING, JSON.stringify([...readList(WAITING), entry]));
+    keepSolution({ ...solution, name, sentTo: [...solution.sentTo, ending(token)] });
+  }
+}
+
+/** @param {Solution} solution */
+function keepSolution(solution) {
+  writeStored(SOLUTIONS, JSON.stringify([...readList(SOLUTIONS).filter(({ key }) => key !== solution.key), solution]));
+}
+
+export function forgetSolutions() {
+  writeStored(SOLUTIONS, null);
+  writeStored(LAST_NAME, null);
+}
+
+/** Return the classes that this browser is in as a student. @returns {Promise<JoinedClass[]>} */
+export async function joinedClasses() {
+  const loading = classesAs("student").map(async ({ id, token }) => {
+    const answer = await new ClassRequests(id, token).ask("assignments");
+    if (!("error" in answer)) return [{ id, token, sheet: answer }];
+    // A student whose link no longer works must find that out when they hand in.
+    return ["unknown_class", "bad_token"].includes(answer.error?.code) ? [] : [{ id, token, sheet: null }];
   });
+  return (await Promise.all(loading)).flat();
+}
+
+/** Return all items that are assigned in these classes. @param {JoinedClass[]} classes */
+export function assignedItems(classes) {
+  return classes.flatMap((joined) =>
+    (joined.sheet?.assignments ?? []).flatMap(({ chapter, due_ms, items, results }) =>
+      items.map((item) => ({ ...item, joined, chapter, due_ms, result: results[item.key] })),
+    ),
+  );
+}
+
+/** Return the item that the address names, if the student came from their assignments. */
+function namedItem() {
+  const [, id, chapter = "", key = ""] = new URLSearchParams(location.search).get("assignment")?.match(ITEM) ?? [];
+  return id ? { id, chapter, key } : null;
+}
+
+/** Hand in what's solved on this page. If it's assigned, link to the other items from the header. */
+export async function openAssignment() {
+  if (engine) return;
+  const page = new PageAssignment(await joinedClasses());
+  useAssignment(page);
+  page.show();
+  handInWaiting();
+}
+
+class PageAssignment {
+  /** @param {JoinedClass[]} classes */
+  constructor(classes) {
+    this.classes = classes;
+    this.link = createElement("a", "button assignment-link");
+    this.status = createElement("span");
+  }
+
+  /** The assigned items that this page shows now. The lab changes its address without loading again. */
+  get items() {
+    const named = namedItem();
+    const paths = [currentPath(), currentPath() + location.hash];
+    return assignedItems(this.classes).filter(
+      ({ joined, chapter, key, path }) =>
+        paths.includes(path) || (joined.id === named?.id && chapter === named.chapter && key === named.key),
+    );
+  }
+
+  get isAssigned() {
+    return this.items.length > 0 || namedItem() !== null;
+  }
+
+  show() {
+    const named = namedItem();
+    const [item] = this.items;
+    const id = named?.id ?? item?.joined.id;
+    if (!id) return;
+    this.link.href = urlOf(`class/${id}`);
+    this.link.append(t("hand_in.back"), this.status);
+    document.querySelector(".bar-items")?.prepend(this.link);
+    document.body.dataset.assignment = named ? "named" : "";
+    this.showResult(item?.result);
+    if (!named) return;
+    if (!this.classes.some((joined) => joined.id === id)) toast(t("assignment.join_first"));
+    // A lesson's own links to the next one would leave the assignment.
+    const onward = Object.assign(createElement("a", "button primary", t("hand_in.onward")), { href: this.link.href });
+    document.getElementById("lesson-ahead")?.replaceChildren(onward);
+  }
+
+  /** @param {Result | null | undefined} result */
+  showResult(result) {
+    setText(this.status, resultText(result));
+    this.link.classList.toggle("primary", Boolean(result) && result?.word !== "not_passing");
+  }
+
+  /** @param {Record<string, unknown>} proof */
+  async handIn(proof) {
+    // Someone may have joined or signed out in another tab.
+    const tokens = classesAs("student").map(({ token }) => token);
+    if (tokens.join() !== this.classes.map(({ token }) => token).join()) this.classes = await joinedClasses();
+
+    const [, kind, name] = currentPath().match(SITE_ITEM) ?? [];
+    if (kind) await this.handInEverywhere(`${kind}-${name}`, proof);
+    else await this.handInAssigned(proof);
+  }
+
+  /** @param {string} key @param {object} proof */
+  async handInEverywhere(key, proof) {
+    const [first] = this.classes;
+    const name = first ? (first.sheet?.name ?? readStored(LAST_NAME) ?? first.id) : "";
+    /** @type {Solution} */
+    const solution = { key, proof, name, sentTo: [] };
+    keepSolution(solution);
+    const sending = this.classes.map(async (joined) => {
+      // After an error, the page of the assignments tries again.
+      if (await this.send(joined, "", key, proof)) return;
+      solution.sentTo.push(ending(joined.token));
+      keepSolution(solution);
+    });
+    await Promise.all(sending);
+  }
+
+  /** @param {object} proof */
+  async handInAssigned(proof) {
+    /** @type {{ joined: JoinedClass, chapter: string, key: string }[]} */
+    const targets = this.items;
+    const named = namedItem();
+    // The server says why it doesn't count.
+    if (named && !targets.length) targets.push({ ...named, joined: { ...studentRequests(named.id), sheet: null } });
+    await Promise.all(targets.map(({ joined, chapter, key }) => this.send(joined, chapter, key, proof)));
+  }
+
+  /** @param {JoinedClass} joined @param {string} chapter @param {string} key @param {object} proof */
+  async send({ id, token, sheet }, chapter, key, proof) {
+    const onDelay = () => {
+      setText(this.status, t("hand_in.sending"));
+      toast(t("hand_in.delayed"));
+    };
+    const { receipt, result, error } = await handIn(`${id}/${chapter}/${key}`, proof, token, onDelay);
+    if (error) {
+      setText(this.status, t("hand_in.refused"));
+      toast(error.sentence);
+    } else if (receipt && result) {
+      this.showResult(result);
+      const facts = { result: resultText(result), name: sheet?.name ?? "" };
+      toast(t(sheet ? "hand_in.received_for" : "hand_in.received", facts));
+    }
+    return error;
+  }
 }

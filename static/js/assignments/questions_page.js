@@ -1,7 +1,7 @@
 /**
  * The questions of an assignment, starting with the one in the fragment. The first answer to each counts.
  *
- * @import { Assignment } from "./assignments_page.js"
+ * @import { Assignment } from "./hand_in.js"
  */
 import { reasonOf } from "../classroom/requests.js";
 import { startQuestions } from "../course/questions.js";

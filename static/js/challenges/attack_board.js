@@ -14,7 +14,7 @@ import { reads } from "../model/operations.js";
 import { Timeline } from "../model/timeline.js";
 import { sentenceText } from "../rooms/analysis/walkthrough.js";
 import { clusterChips, pips, stepText } from "./labels.js";
-import { judge } from "./model.js";
+import { judge, parOf } from "./model.js";
 
 /** How many faults the learner may use beyond par. */
 const SPARE_FAULTS = 2;
@@ -25,7 +25,7 @@ export class AttackBoard {
   constructor(game, challenge) {
     this.game = game;
     this.challenge = challenge;
-    this.budget = challenge.best.length + SPARE_FAULTS;
+    this.budget = parOf(challenge) + SPARE_FAULTS;
     /** The faults for each choice point so far. The last one is on screen. @type {Fault[][]} */
     this.picks = [[]];
     /** @type {AttackResult | null} */
@@ -51,9 +51,9 @@ export class AttackBoard {
     const all = this.point?.options ?? [];
     const has = (/** @type {Fault[]} */ faults, /** @type {string} */ variant) =>
       faults.some((fault) => this.variant(fault) === variant);
-    return has(all, "delay_end") && !has(this.challenge.best, "delay")
-      ? all.filter((fault) => this.variant(fault) !== "delay")
-      : all;
+    const { best, needs_delay } = this.challenge;
+    const needsDelay = best ? has(best, "delay") : needs_delay;
+    return has(all, "delay_end") && !needsDelay ? all.filter((fault) => this.variant(fault) !== "delay") : all;
   }
 
   get at_us() {
@@ -176,7 +176,7 @@ export class AttackBoard {
         aria-label=${label}><strong aria-hidden="true">${label}</strong>${options.filter((option) => labelOf(option) === label).map(button)}</div>`;
     const used = this.picks.flat().length;
     return html`<div class="challenge-options">${[...new Set(this.options.map(labelOf))].map(group)}</div>
-      <p class="row challenge-budget">${pips(budget, used, this.challenge.best.length)} <span class="soft"
+      <p class="row challenge-budget">${pips(budget, used, parOf(this.challenge))} <span class="soft"
         role="status">${t("challenges.left", {}, budget - used)}</span></p>
       <p class="row">
         <button class="button" type="button" aria-disabled=${!this.point || this.picks.length === 1}

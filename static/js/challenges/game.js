@@ -5,7 +5,7 @@
  */
 
 import { html, nothing } from "lit";
-import { assignment } from "../lib/assignment.js";
+import { assignment, isAssigned } from "../lib/assignment.js";
 import { createElement, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
@@ -37,8 +37,8 @@ export class Game {
   /** Show the challenge. Throws if the server refuses it. @param {Solution} [solution] from a link */
   async open(solution) {
     const { challenge } = this;
-    // Anyone can write a link, so its par has to be proven.
-    if (!challenge.slug && !(await judge(challenge, challenge.best)).won)
+    // Anyone can write a link, so its best solution has to be proven.
+    if (!challenge.slug && challenge.best && !(await judge(challenge, challenge.best)).won)
       throw new Error("the best solution doesn't win");
     await this.board.start();
     if (solution) await this.replay({ whose: "shared", solution, result: await judge(challenge, solution) });
@@ -64,7 +64,7 @@ export class Game {
     this.isReplaying = false;
     this.attempts.push(this.shown);
     this.compared = result.won ? [this.shown] : [];
-    void assignment?.handIn({ type: "solution", solution });
+    if (result.won) void assignment?.handIn({ type: "solution", solution });
     if (result.won) saveScore(this.challenge, result.score);
     this.draw();
     this.focus(".challenge-result");
@@ -81,8 +81,12 @@ export class Game {
     this.player.root.scrollIntoView({ block: "nearest" });
   }
 
+  get mayShowBest() {
+    return Boolean(this.challenge.best) && !isAssigned();
+  }
+
   async showBest() {
-    const solution = this.challenge.best;
+    const solution = this.challenge.best ?? [];
     /** @type {Attempt} */
     const best = { whose: "best", solution, result: await judge(this.challenge, solution) };
     this.compared = [...this.compared.filter(({ whose }) => whose !== "best"), best];
@@ -136,7 +140,7 @@ export class Game {
     const title = !won
       ? t(`challenges.result.lost.${challenge.kind}`)
       : t(over > 0 ? "challenges.result.over" : "challenges.result.par", {}, over);
-    const movesOn = onward && !assignment && won && this.attempts.some(({ result }) => result.won);
+    const movesOn = onward && !isAssigned() && won && this.attempts.some(({ result }) => result.won);
     return html`<div class="challenge-result" role="status" tabindex="-1" data-won=${won}>
         <h2><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${whose === "yours" || !won ? title : t(`challenges.whose.${whose}`)}</h2>
         <p>${(won && textOf(challenge, "takeaway")) || sentenceText(feedback)}</p>
@@ -158,8 +162,8 @@ export class Game {
     </div>`;
     return html`<div class="card">
       <div class="challenge-solutions">${this.compared.map(side)}</div>
-      ${this.compared.at(-1)?.whose === "best" || assignment ? nothing : this.button("challenges.compare", () => this.showBest())}
-      ${assignment ? nothing : linkField(t("challenges.share"), challengeLink(this.challenge, first.solution))}
+      ${this.compared.at(-1)?.whose === "best" || !this.mayShowBest ? nothing : this.button("challenges.compare", () => this.showBest())}
+      ${isAssigned() ? nothing : linkField(t("challenges.share"), challengeLink(this.challenge, first.solution))}
     </div>`;
   }
 
@@ -179,7 +183,7 @@ export class Game {
           : html`<p class="soft">${t("challenges.no_attempts")}</p>`
       }
       ${hint ? html`<details class="more"><summary>${t("challenges.hint")}</summary><p>${hint}</p></details>` : nothing}
-      ${attempts.length > 1 && !this.compared.length && !assignment ? this.button("challenges.reveal", () => this.showBest()) : nothing}
+      ${attempts.length > 1 && !this.compared.length && this.mayShowBest ? this.button("challenges.reveal", () => this.showBest()) : nothing}
     </div>`;
   }
 

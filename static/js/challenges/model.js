@@ -12,11 +12,12 @@
  * @typedef {{ kind: "availability", operation: string, crashes: number } | { kind: "safety", name: string }}
  *   Requirement
  *
- * @typedef {{ kind: "break", slug: string, space: Space, best: Fault[], title?: string, story?: string }}
+ * @typedef {{ kind: "break", slug: string, space: Space, best?: Fault[], par?: number, needs_delay?: boolean,
+ *   title?: string, story?: string }}
  *   BreakChallenge a teacher's challenge has its own texts, and an empty slug
  * @typedef {{ kind: "build", slug: string, fixed: Design, prices: Record<string, [Design[string], number][]>,
- *   requirements: Requirement[], best: Design }} BuildChallenge
- * @typedef {BreakChallenge | BuildChallenge} Challenge
+ *   requirements: Requirement[], best?: Design, par?: number }} BuildChallenge
+ * @typedef {BreakChallenge | BuildChallenge} Challenge in a class, it has its `par` instead of its `best` solution
  * @typedef {Fault[] | Design} Solution
  *
  * @typedef {{ won: boolean, score: number, feedback: Sentence, walkthrough: Walkthrough }} Result
@@ -79,6 +80,7 @@ export function priceOf({ prices }, design) {
 
 /** @param {Challenge} challenge */
 export function parOf(challenge) {
+  if (!challenge.best) return Number(challenge.par);
   return challenge.kind === "break" ? challenge.best.length : priceOf(challenge, challenge.best);
 }
 

@@ -5,34 +5,22 @@
  * A signed-in account brings the tokens of its classes. Signing out removes them, so the next person at this computer
  * can't use them.
  *
- * @typedef {"teacher" | "student" | "viewer"} Role
- * @typedef {{ title: string, tokens: Partial<Record<Role, string>> }} KnownClass
- *
+ * @import { Role } from "../lib/known_classes.js"
  * @typedef {{ id: string, name: string }} Account
  * @typedef {{ account: Account, classes: { id: string, token: string }[] }} AccountTokens
  */
 import { toast } from "../lib/dom.js";
 import { fetchAnswer, send } from "../lib/http.js";
-import { AFTER_SIGN_IN, readList, readStored, writeStored } from "../lib/storage.js";
+import { classesAs, knownClasses, storeClasses } from "../lib/known_classes.js";
+import { AFTER_SIGN_IN, readStored, writeStored } from "../lib/storage.js";
 import { urlOf } from "../lib/urls.js";
 import { ClassRequests } from "./requests.js";
 
-const CLASSES = "quorumscope.classes";
+/** Followed by a class's ID, it stores the end of the token whose link the teacher has saved. */
+const SAVED_LINK = "quorumscope.saved-link.";
 /** Stores which classes this browser got from which account. */
 const FROM_ACCOUNT = "quorumscope.account";
 const ROLES = /** @type {const} */ (["teacher", "student", "viewer"]);
-
-/** Return all classes, the newest first. @returns {Map<string, KnownClass>} */
-export function knownClasses() {
-  return new Map(readList(CLASSES).filter((entry) => typeof entry?.[0] === "string" && entry[1]?.tokens));
-}
-
-/** Return the classes that this browser can teach, the newest first. */
-export function taughtClasses() {
-  return [...knownClasses()].flatMap(([id, { title, tokens }]) =>
-    tokens.teacher ? { id, title, token: tokens.teacher } : [],
-  );
-}
 
 /** @param {string} id @param {Role} role @returns {string | null} */
 export function tokenFor(id, role) {
@@ -44,7 +32,7 @@ export function storeToken(id, role, token, title) {
   const all = knownClasses();
   const known = all.get(id) ?? { title: "", tokens: {} };
   all.delete(id);
-  write(new Map([[id, { title: title ?? known.title, tokens: { ...known.tokens, [role]: token } }], ...all]));
+  storeClasses(new Map([[id, { title: title ?? known.title, tokens: { ...known.tokens, [role]: token } }], ...all]));
 }
 
 /** @param {string} id @param {string} [token] default: all access tokens of the class */
@@ -54,7 +42,7 @@ export function forgetToken(id, token) {
   if (!known) return;
   for (const role of ROLES) if (known.tokens[role] === token) delete known.tokens[role];
   if (token === undefined || !Object.keys(known.tokens).length) all.delete(id);
-  write(all);
+  storeClasses(all);
 }
 
 /** Return the access token from the address (#teacher=…). Anyone can make such a link, so it may not be valid. @param {Role} role */
@@ -73,21 +61,42 @@ export async function openWithLink(id, role, path) {
   // Without an answer, a reload tries again.
   if (error !== null) history.replaceState(null, "", location.pathname + location.search);
   if (error) toast(error.sentence);
-  else if (title) storeToken(id, role, token, title);
+  if (!title) return;
+  storeToken(id, role, token, title);
+  if (role === "teacher") noteLinkSaved({ id, token });
 }
 
-/** @param {Map<string, KnownClass>} all */
-function write(all) {
-  writeStored(CLASSES, all.size ? JSON.stringify([...all]) : null);
+/**
+ * Have the server set or renew the cookie with this browser's token. An account's classes don't outlast its session.
+ * @param {string} id @param {Role} role
+ */
+export async function renewCookie(id, role) {
+  const token = tokenFor(id, role);
+  const isFromAccount = role === "teacher" && fromAccount().classes.includes(id);
+  if (token && !isFromAccount) await new ClassRequests(id, token).ask("cookie", "POST");
+}
+
+/** Enough of a token to tell it from others, but not to use it. @param {string} token */
+export const ending = (token) => token.slice(-6);
+
+/** Return true if the teacher can get back into a class without this browser. @param {ClassRequests} requests */
+export function isLinkSaved({ id, token }) {
+  return readStored(SAVED_LINK + id) === ending(token) || fromAccount().classes.includes(id);
+}
+
+/** @param {{ id: string, token: string }} link */
+export function noteLinkSaved({ id, token }) {
+  writeStored(SAVED_LINK + id, ending(token));
 }
 
 /**
  * Create a class. If the user has to sign in, do that first, then return to this page.
  * @param {string} title
+ * @param {string} [copy_of] a teacher's token for the class whose chapters it gets
  * @returns {Promise<{ id: string, token: string } | { error: { sentence: string } | null } | null>} null: signing in
  */
-export async function createClass(title) {
-  const answer = await send("classes", { title });
+export async function createClass(title, copy_of) {
+  const answer = await send("classes", { title, copy_of });
   if (answer.error?.code === "sign_in_first") {
     writeStored(AFTER_SIGN_IN, title, true);
     location.assign(urlOf(`account?then=${encodeURIComponent(location.pathname + location.search)}`));
@@ -144,12 +153,12 @@ export async function loadAccountTokens() {
 
 /** Fetch the titles that are missing. An account brings its classes without them. */
 export async function updateTitles() {
-  const untitled = taughtClasses().filter(({ title }) => !title);
+  const untitled = classesAs("teacher").filter(({ title }) => !title);
   const titles = await Promise.all(untitled.map(({ id, token }) => new ClassRequests(id, token).ask()));
   const all = knownClasses();
   for (const [place, { id }] of untitled.entries())
     Object.assign(all.get(id) ?? {}, { title: titles[place].title ?? "" });
-  write(all);
+  storeClasses(all);
 }
 
 /** Remove the account's access tokens when the user signs out. */

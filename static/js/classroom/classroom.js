@@ -2,7 +2,7 @@
  * What all live screens start with: the access token, the class, and an app that shows the class's room.
  *
  * @import { App, Boot } from "../app.js"
- * @import { Role } from "./access_tokens.js"
+ * @import { Role } from "../lib/known_classes.js"
  *
  * @typedef {{ label: string, go: (() => unknown) | null }} Move a button of the teacher's; go null: wait
  */
@@ -10,7 +10,7 @@
 import { urlOf } from "../lib/urls.js";
 import { Classroom } from "../model/classroom.js";
 import { openPage } from "../page.js";
-import { storeToken, tokenFor, tokenInAddress } from "./access_tokens.js";
+import { renewCookie, storeToken, tokenFor, tokenInAddress } from "./access_tokens.js";
 import { ClassRequests } from "./requests.js";
 
 /** Delay before an item that didn't arrive is requested again. */
@@ -28,12 +28,15 @@ export function openClass(boot, role) {
   let brought = tokenInAddress(role);
   const token = brought ?? tokenFor(id, role);
   if (token === null) return null;
+  // Not at every lesson, because hundreds of students open its page at the same moment.
+  if (!brought && !boot.lesson) void renewCookie(id, role);
   const classroom = new Classroom(id, token, boot.audience === true && role === "viewer");
   // Store a token from the address only after it has opened this class. Otherwise it could replace a valid one.
   classroom.on(["class", "own_view"], () => {
     const { classView, ownView } = classroom;
     if (!brought || classView?.id !== id || ownView?.role !== role) return;
     storeToken(id, role, token, classView.title);
+    void renewCookie(id, role);
     history.replaceState(null, "", location.pathname + location.search);
     brought = null;
   });

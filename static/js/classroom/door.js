@@ -49,15 +49,13 @@ export function loopbackWarning() {
 export function waitingList(waiting, send) {
   const answer = (/** @type {readonly PendingJoin[]} */ some, /** @type {boolean} */ admit) => () =>
     send({ type: "admit", numbers: some.map(({ number }) => number), admit });
-  // Someone who asks for a student's name gets their results, so the teacher looks at each of those.
-  const newcomers = waiting.filter(({ member }) => member === null);
   const row = (/** @type {PendingJoin} */ one) => html`<li>
-    <span><b>${one.name}</b> <span class="soft">${t(one.member ? "door.returning" : "door.number", { number: one.number })}</span></span>
+    <span><b>${one.name}</b> <span class="soft">${t("door.number", { number: one.number })}</span></span>
     ${button(t("door.admit"), answer([one], true), "small")}${button(t("door.decline"), answer([one], false), "quiet")}
   </li>`;
-  const all = html`<p class="row">${button(t("door.admit_all", {}, newcomers.length), answer(newcomers, true))}
+  const all = html`<p class="row">${button(t("door.admit_all", {}, waiting.length), answer(waiting, true))}
     ${button(t("door.decline_all"), answer(waiting, false), "quiet")}</p>`;
-  return html`${newcomers.length > 1 ? all : nothing}<ul class="people">${waiting.map(row)}</ul>`;
+  return html`${waiting.length > 1 ? all : nothing}<ul class="people">${waiting.map(row)}</ul>`;
 }
 
 /** How to join, in letters that the last row can read. @param {{ code: string, has_platform: boolean, here: number }} view */

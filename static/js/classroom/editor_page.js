@@ -18,7 +18,7 @@ import { tokenFor } from "./access_tokens.js";
 import { button, Dialog, onFields } from "./forms.js";
 import { OwnLesson } from "./own_lesson.js";
 import { pictureFields } from "./picture_field.js";
-import { ClassRequests, chapterName, DRAFT, fileName, reasonOf, storedDraft } from "./requests.js";
+import { ClassRequests, chapterName, DRAFT, fileName, moment, reasonOf, storedDraft } from "./requests.js";
 
 /** @type {{ class_id: string, limits: Record<string, number>, catalog: { item: Item, title: string }[], skeleton: { html: string, yaml: string } }} */
 const boot = startReadingPage();
@@ -31,6 +31,12 @@ const classPage = urlOf(`teach/${boot.class_id}`);
 /** @type {Chapter} */
 let chapter = { quorumscope_chapter: 1, title: "", items: [] };
 let saved = JSON.stringify(chapter);
+/** When each version of the chapter was saved. @type {number[]} */
+let saved_ms = [];
+/** The version that saving replaces, counted from 1. */
+let version = 0;
+/** The latest version, while an earlier one is on screen. @type {Chapter | null} */
+let edited = null;
 /** The chapters that a new one can start from. @type {ChapterSummary[]} */
 let others = [];
 /** The item whose fields are shown. @type {Item | undefined} */
@@ -73,8 +79,10 @@ async function startFrom(request) {
 }
 
 const save = oneAtATime(async () => {
-  const answer = await requests.ask(id ? `chapters/${id}` : "chapters", "POST", chapter);
+  const answer = await requests.ask(id ? `chapters/${id}?version=${version}` : "chapters", "POST", chapter);
   if (!("error" in answer)) return leave();
+  // Otherwise, a reload would bring the stale draft back.
+  if (answer.error?.code === "stale_chapter") writeStored(DRAFT, null, true);
   const place = Number(answer.error?.field?.match(/^items\[(\d+)\]/)?.[1] ?? -1);
   opened = chapter.items[place];
   problem = opened ? t("editor.problem", { number: place + 1, sentence: reasonOf(answer) }) : reasonOf(answer);
@@ -83,7 +91,7 @@ const save = oneAtATime(async () => {
 
 /** The chapter is still here when the teacher comes back from the sandbox. */
 function keepDraft() {
-  const draft = JSON.stringify({ classId: boot.class_id, id, chapter });
+  const draft = JSON.stringify({ classId: boot.class_id, id, version, chapter });
   writeStored(DRAFT, draft, true);
   if (readStored(DRAFT, true) === draft) saved = JSON.stringify(chapter);
 }
@@ -212,6 +220,28 @@ function start() {
     <label class="form-field">${t("editor.import")}<input type="file" accept=".json" @change=${read}></label></div>`;
 }
 
+/** The choice of an earlier version, to undo an edit. */
+function versions() {
+  if (!id || saved_ms.length < 2) return nothing;
+  const choose = async (/** @type {{ target: HTMLSelectElement }} */ { target }) => {
+    const chosen = Number(target.value);
+    // Looking at an earlier version doesn't lose what was typed.
+    edited ??= chapter;
+    if (chosen < saved_ms.length) return startFrom(requests.ask(`chapters/${id}?version=${chosen}`));
+    [chapter, edited] = [edited, null];
+    draw();
+  };
+  const option = (/** @type {number} */ at_ms, /** @type {number} */ place) =>
+    html`<option value=${place + 1}>${t("editor.version", { number: place + 1, at: moment(at_ms) })}</option>`;
+  return html`<label class="form-field versions">${t("editor.versions")}
+    <select @change=${choose}>${saved_ms.map(option).reverse()}</select></label>`;
+}
+
+function note() {
+  if (edited) return t("editor.old_version");
+  return others.find((other) => other.id === id)?.due_ms ? t("editor.assigned") : "";
+}
+
 function draw() {
   const rename = (/** @type {{ target: HTMLInputElement }} */ { target }) => (chapter.title = target.value);
   const share = () => download(new Blob([JSON.stringify(chapter, null, 2)]), fileName(chapter.title, "chapter.json"));
@@ -226,7 +256,8 @@ function draw() {
         <label class="form-field">${t("editor.title")}${keyed(chapter, name)}</label>
         <button class="button primary">${t("editor.save")}</button>
         ${button(t("editor.export"), share)}${id ? button(`${t("editor.delete")}…`, remove, "quiet") : nothing}
-        <p class="problem" role="alert">${problem || (others.find((one) => one.id === id)?.due_ms ? t("editor.assigned") : "")}</p>
+        ${versions()}
+        <p class=${problem ? "problem" : "soft"} role="alert">${problem || note()}</p>
       </form>
       ${chapter.items.length ? html`<ol class="editor-items">${repeat(chapter.items, (item) => item, row)}</ol>` : start()}
       ${sources()}`,
@@ -238,12 +269,14 @@ addEventListener("beforeunload", (event) => JSON.stringify(chapter) !== saved &&
 const summary = await requests.ask();
 if ("error" in summary) location.replace(classPage);
 others = summary.chapters ?? [];
+saved_ms = others.find((other) => other.id === id)?.saved_ms ?? [];
+version = saved_ms.length;
 if (id) await startFrom(requests.ask(`chapters/${id}`));
 // Saving must not replace a chapter that has failed to load.
 if (id && problem) id = "";
 saved = JSON.stringify(chapter);
 const draft = storedDraft();
-if (draft?.classId === boot.class_id && draft.id === id) chapter = draft.chapter;
+if (draft?.classId === boot.class_id && draft.id === id) ({ chapter, version = version } = draft);
 draw();
 try {
   const item = JSON.parse(fragment.get("add") ?? "null");

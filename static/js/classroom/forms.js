@@ -63,7 +63,7 @@ export class Dialog {
     show(html`${this.content()}<p class="problem" role="alert">${this.problem}</p>`, byId("class-dialog-body"));
   }
 
-  /** Close the dialog if a request succeeds, or else show why not. @param {Promise<any>} request */
+  /** Close the dialog if a request succeeds, or else show why not. @param {any} request or its answer */
   async settle(request) {
     const answer = await request;
     this.problem = "error" in answer ? (answer.error?.sentence ?? t("class.no_answer")) : "";
@@ -72,7 +72,7 @@ export class Dialog {
     return this.problem ? null : answer;
   }
 
-  /** Ask before something that can't be undone. @param {string} title @param {string} text @param {() => unknown} act */
+  /** Ask before something drastic. @param {string} title @param {string} text @param {() => unknown} act */
   confirm(title, text, act) {
     this.open(
       title,

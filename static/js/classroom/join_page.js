@@ -1,12 +1,16 @@
 /** The page for joining a class with a code and a name. */
 import { html, render } from "lit";
+import { adoptSolutions, studentRequests } from "../assignments/hand_in.js";
 import { byId, onClick, onSubmit, setText } from "../lib/dom.js";
 import { send } from "../lib/http.js";
+import { classesAs } from "../lib/known_classes.js";
 import { readStored, writeStored } from "../lib/storage.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { knownClasses, storeToken, tokenFor } from "./access_tokens.js";
+import { storeToken } from "./access_tokens.js";
+import { button } from "./forms.js";
+import { mayRetry } from "./requests.js";
 
 /** How many of the classes that this browser is already in to list, the newest first. */
 const KNOWN_SHOWN = 3;
@@ -16,6 +20,8 @@ const ASK_EVERY_MS = 2000;
 const FOR_NEWCOMERS = new Set(["name_taken", "door_closed", "class_full"]);
 /** Stores the request at the door, so that a reload keeps its number. */
 const WAITING = "quorumscope.waiting";
+/** Stores a random key until the student is in. If an answer gets lost, the next request gets the same one. */
+const IDEMPOTENCY_KEY = "quorumscope.joining";
 
 /** @typedef {{ code: string, name: string, returning: boolean, ticket?: string }} JoinRequest */
 
@@ -26,6 +32,9 @@ const code = byId("join-code", HTMLInputElement);
 const name = byId("join-name", HTMLInputElement);
 const again = byId("join-again", HTMLButtonElement);
 let isAsking = false;
+/** The class in which the visitor has said that they aren't the student who this browser knows. */
+let newPersonIn = "";
+const idempotency_key = readStored(IDEMPOTENCY_KEY, true) ?? crypto.getRandomValues(new Uint32Array(5)).join("-");
 
 onSubmit(form, () => join(false));
 again.addEventListener("click", () => void join(true));
@@ -46,20 +55,50 @@ offerKnown();
 (code.value ? name : code).focus();
 void resume();
 
-/** Continue to wait after a reload. Or return to the class, if the student has scanned its code again. */
+/** Continue to wait after a reload. Or offer the way back, if the student has scanned its code again. */
 async function resume() {
   /** @type {[string, JoinRequest] | null} */
   const waiting = JSON.parse(readStored(WAITING, true) ?? "null");
-  const hasJoined = [...knownClasses().values()].some(({ tokens }) => tokens.student);
+  const hasJoined = classesAs("student").length > 0;
   const found =
     code.value && (waiting || hasJoined) ? (await send("classes/find", { code: code.value })).class_id : waiting?.[0];
   if (!found || isAsking) return;
-  if (tokenFor(found, "student")) enter(found);
-  else if (waiting && waiting[0] === found) {
+  if (waiting && waiting[0] === found) {
     isAsking = true;
     ({ code: code.value, name: name.value } = waiting[1]);
-    await ask(...waiting);
+    return ask(...waiting);
   }
+  const known = await knownStudent(found);
+  if (known.name && !isAsking && !name.value) askWho(found, known.name, "");
+}
+
+/** Return the `name` under which this browser is in a class, or an `error`. @param {string} id */
+async function knownStudent(id) {
+  const requests = studentRequests(id);
+  return requests.token && id !== newPersonIn ? requests.ask("assignments") : {};
+}
+
+/** A computer can be shared. @param {string} id @param {string} known @param {string} typed the name, or "" */
+function askWho(id, known, typed) {
+  const box = byId("join-who");
+  const joinAsOther = () => {
+    newPersonIn = id;
+    isAsking = false;
+    box.hidden = true;
+    form.hidden = false;
+    name.focus();
+    if (typed) void join(false);
+  };
+  render(
+    html`<h2 id="join-who-title">${t(typed ? "join.who" : "join.who_known", { known, name: typed })}</h2>
+      ${button(t("join.continue_as", { name: known }), () => enter(id), typed ? "" : "primary")}
+      ${button(t(typed ? "join.as" : "join.as_other", { name: typed }), joinAsOther, typed ? "primary" : "")}`,
+    box,
+  );
+  form.hidden = true;
+  byId("join-known").hidden = true;
+  box.hidden = false;
+  box.focus();
 }
 
 /** @param {boolean} returning whether the student has joined under this name on another device */
@@ -73,8 +112,12 @@ async function join(returning) {
   isAsking = true;
   setText(byId("join-problem"), "");
   const found = await send("classes/find", { code: code.value });
-  if ("error" in found) refuse(found.error);
-  else if (tokenFor(found.class_id, "student")) enter(found.class_id);
+  if ("error" in found) return refuse(found.error);
+  const typed = name.value.trim();
+  const known = await knownStudent(found.class_id);
+  if (mayRetry(known, 1)) refuse(known.error);
+  else if (known.name?.toLowerCase() === typed.toLowerCase()) enter(found.class_id);
+  else if (known.name) askWho(found.class_id, known.name, typed);
   else await ask(found.class_id, { code: code.value, name: name.value, returning });
 }
 
@@ -84,9 +127,12 @@ async function join(returning) {
  * @param {JoinRequest} request
  */
 async function ask(id, request) {
-  const { token, error, number, ticket = request.ticket } = await send(`classes/${id}/members`, request);
+  writeStored(IDEMPOTENCY_KEY, idempotency_key, true);
+  const answer = await send(`classes/${id}/members`, { ...request, idempotency_key });
+  const { token, error, number, ticket = request.ticket } = answer;
   if (token) {
-    storeToken(id, "student", token);
+    storeToken(id, "student", token, answer.title);
+    adoptSolutions({ id, token }, request.name.trim());
     enter(id);
   } else if (error || !ticket) refuse(error);
   else {
@@ -99,6 +145,7 @@ async function ask(id, request) {
 
 /** Replace this page, or the Back button would lead into the class again. @param {string} id */
 function enter(id) {
+  writeStored(IDEMPOTENCY_KEY, null, true);
   writeStored(WAITING, null, true);
   location.replace(urlOf(`class/${id}/live#joined`));
 }
@@ -106,7 +153,7 @@ function enter(id) {
 /** @param {number} number @param {JoinRequest} request */
 function showWaiting(number, request) {
   setText(byId("join-number"), String(number));
-  setText(byId("join-how"), t(request.returning ? "join.confirm" : "join.wait", { name: request.name }));
+  setText(byId("join-how"), t("join.wait", { name: request.name }));
   if (form.hidden) return;
   form.hidden = true;
   const box = byId("join-waiting");
@@ -147,9 +194,9 @@ function judge(field, problem) {
 }
 
 function offerKnown() {
-  const known = [...knownClasses()].filter(([, { tokens }]) => tokens.student).slice(0, KNOWN_SHOWN);
+  const known = classesAs("student").slice(0, KNOWN_SHOWN);
   byId("join-known").hidden = !known.length;
-  const item = (/** @type {[string, { title: string }]} */ [id, { title }]) =>
-    html`<li><a href=${urlOf(`class/${id}/live#joined`)}>${t("join.back_to", { title: title || id })}</a></li>`;
+  const item = (/** @type {{ id: string, title: string }} */ { id, title }) =>
+    html`<li><a href=${urlOf(`class/${id}/live#joined`)}>${t("join.back_to", { title: title || t("class.title") })}</a></li>`;
   render(known.map(item), byId("join-known-list"));
 }

@@ -5,18 +5,20 @@
  * @import { ClassCommand, PendingJoin, SetDoor } from "../wire.js"
  *
  * @typedef {{ url: string, alt: string }} Picture
- * @typedef {{ kind: string, name?: string, title?: string, notes?: string, packed?: string, operation?: NextOperation,
+ * @typedef {{ kind: string, id?: string, name?: string, title?: string, notes?: string, packed?: string, operation?: NextOperation,
  *   picture?: Picture | null, files?: { html: string, yaml: string }, file?: string,
  *   custom?: Record<string, any> }} Item
  * @typedef {{ quorumscope_chapter: 1, title: string, items: Item[] }} Chapter
  *
- * @typedef {{ key: string, kind: string, title: string, notes: string, is_optional: boolean, is_assigned: boolean,
+ * @typedef {{ key: string, kind: string, title: string, notes: string, is_optional: boolean,
  *   is_graded: boolean }} ItemSummary
  * @typedef {{ id: string, title: string, number: number | null, items: ItemSummary[], due_ms: number | null, is_live: boolean,
+ *   assigned: ItemSummary[], extras: ItemSummary[], saved_ms: number[],
  *   progress: { place: number, step: string | null, at_ms: number } | null }} ChapterSummary
  *   `number` is null for a teacher's own
  * @typedef {{ title: string, seq: number, now_ms: number, has_live_sandbox: boolean,
- *   code: string, door: SetDoor["door"], waiting: PendingJoin[],
+ *   code: string, door: SetDoor["door"], waiting: PendingJoin[], next_token: string,
+ *   deleted_chapters: Record<string, string>,
  *   platform: string | null, projector: string, kept_days: number, chapters: ChapterSummary[] }} ClassSummary
  */
 import { download, toast } from "../lib/dom.js";
@@ -117,5 +119,5 @@ export const isTaught = ({ kind, is_optional }) => !(kind === "exercise" && is_o
 /** The name under which a tab stores the chapter that its teacher has left for the sandbox. */
 export const DRAFT = "quorumscope.draft";
 
-/** @returns {{ classId: string, id: string, chapter: Chapter } | null} */
+/** @returns {{ classId: string, id: string, version: number, chapter: Chapter } | null} */
 export const storedDraft = () => JSON.parse(readStored(DRAFT, true) ?? "null");

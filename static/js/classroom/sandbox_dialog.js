@@ -7,10 +7,11 @@
 import { html } from "lit";
 import { nextQuestions } from "../course/story.js";
 import { oneAtATime } from "../lib/dom.js";
+import { classesAs } from "../lib/known_classes.js";
 import { loadStyles } from "../lib/styles.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { createClass, loadAccountTokens, popPendingTitle, taughtClasses, updateTitles } from "./access_tokens.js";
+import { createClass, loadAccountTokens, popPendingTitle, updateTitles } from "./access_tokens.js";
 import { button, Dialog, onFields } from "./forms.js";
 import { ClassRequests, storedDraft } from "./requests.js";
 
@@ -45,12 +46,12 @@ export class SandboxDialog {
     await Promise.all([this.styles, hasSignedIn && loadAccountTokens()]);
     await updateTitles();
     this.dialog.open(t("teach.sandbox"), () => this.form());
-    await this.choose(storedDraft()?.classId ?? taughtClasses()[0]?.id);
+    await this.choose(storedDraft()?.classId ?? classesAs("teacher")[0]?.id);
   }
 
   /** @param {string | undefined} id */
   async choose(id) {
-    const known = taughtClasses().find((one) => one.id === id);
+    const known = classesAs("teacher").find((one) => one.id === id);
     const requests = known && new ClassRequests(known.id, known.token);
     this.requests = requests;
     const { chapters = [] } = (await requests?.ask()) ?? {};
@@ -93,7 +94,7 @@ export class SandboxDialog {
     const fresh = { id: "", title: (isDraft && !draft?.id && draft?.chapter.title) || t("teach.new_chapter") };
     return html`<label class="form-field">${t("class.title")}
         <select @change=${(/** @type {{ target: HTMLSelectElement }} */ { target }) => this.choose(target.value)}>
-          ${options([...taughtClasses(), { id: "", title: t("teach.new_class") }], this.requests?.id ?? "")}</select></label>
+          ${options([...classesAs("teacher"), { id: "", title: t("teach.new_class") }], this.requests?.id ?? "")}</select></label>
       <p class="row">${button(t("class.teach_live"), teach, "primary")}<span class="soft">${t("teach.sandbox_live")}</span></p>
       <form class="form section" @submit=${onFields(add)}>
         <h3>${t("teach.sandbox_add")}</h3>

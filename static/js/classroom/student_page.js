@@ -1,6 +1,9 @@
 /** A student's live screen. */
 
+import { handIn, handInWaiting } from "../assignments/hand_in.js";
+import { useAssignment } from "../lib/assignment.js";
 import { readBoot } from "../lib/boot.js";
+import { toast } from "../lib/dom.js";
 import { urlOf } from "../lib/urls.js";
 import { parts } from "../parts.js";
 import { Stages } from "../rooms/views.js";
@@ -18,9 +21,20 @@ if (opened) {
   turnToLessons("class", app, classroom);
   new AssignedRoom(app, classroom);
   new Permissions(app, classroom);
+  handInWaiting();
+  useAssignment({
+    isAssigned: true,
+    async handIn(proof) {
+      const view = classroom.classView;
+      // Otherwise, it's the teacher's solution.
+      if (view?.mode !== "solo" || !view.item) return;
+      const { error } = await handIn(`${view.id}//${view.item.key}`, proof, requests.token);
+      if (error) toast(error.sentence);
+    },
+  });
   app.start([
     ...parts(app).map((part) => (part instanceof Stages ? new PhoneStage(app, part) : part)),
-    new StudentScreen(app, classroom, requests).following,
+    new StudentScreen(app, classroom).following,
     ...(boot.lesson ? [new LiveLesson(app, classroom, boot.lesson)] : []),
   ]);
 } else location.replace(urlOf(`class/${boot.class_id}`));

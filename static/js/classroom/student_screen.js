@@ -4,10 +4,8 @@
  * @import { App } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, OwnView, PollView, Vote } from "../wire.js"
- * @import { ClassRequests } from "./requests.js"
  */
 import { html, live, nothing } from "lit";
-import { useAssignment } from "../lib/assignment.js";
 import { byId, createElement, onClick, setText, toast } from "../lib/dom.js";
 import { loadStyles } from "../lib/styles.js";
 import { show } from "../lib/templates.js";
@@ -17,7 +15,7 @@ import { phone, replayTitle } from "./be_the_node.js";
 import { hasNoCluster, isBeforeStart, scoreBars } from "./cover.js";
 import { button } from "./forms.js";
 import { isVoting, pollTexts, reason, setting, votes } from "./poll.js";
-import { mayRetry, TEMPORARY } from "./requests.js";
+import { TEMPORARY } from "./requests.js";
 import { Following } from "./shared_view.js";
 
 /** Delay before a vote or a solution that got no answer is sent again. */
@@ -26,11 +24,10 @@ const RETRY_MS = 2000;
 const NOT_YET = new Set([...TEMPORARY, "not_in_class"]);
 
 export class StudentScreen {
-  /** @param {App} app @param {Classroom} classroom @param {ClassRequests} requests */
-  constructor(app, classroom, requests) {
+  /** @param {App} app @param {Classroom} classroom */
+  constructor(app, classroom) {
     this.app = app;
     this.classroom = classroom;
-    this.requests = requests;
     this.home = urlOf(`class/${classroom.id}`);
     this.following = new Following(app, classroom, () => this.show());
     /** The vote that the server hasn't confirmed yet. @type {Vote | null} */
@@ -47,15 +44,6 @@ export class StudentScreen {
       classroom.accessError?.code === "merged" ? location.reload() : location.replace(this.home),
     );
     onClick("hand", () => classroom.do({ type: "raise_hand", up: !classroom.ownView?.hand }));
-    useAssignment({ handIn: (proof) => this.solve(classroom.classView?.item?.key, proof) });
-  }
-
-  /** @param {string | undefined} key @param {object} proof */
-  async solve(key, proof, tries = 1) {
-    if (this.classroom.classView?.mode !== "solo") return;
-    const { error } = await this.requests.ask(`solutions/${key}`, "POST", { proof });
-    if (mayRetry({ error }, tries)) setTimeout(() => this.solve(key, proof, tries + 1), RETRY_MS);
-    else if (error && error.code !== "not_now") toast(error.sentence);
   }
 
   /** @param {Vote} vote */

@@ -3,11 +3,12 @@
 import { html, nothing } from "lit";
 import { byId, onSubmit, setText, whileDisabled } from "../lib/dom.js";
 import { send } from "../lib/http.js";
+import { classesAs } from "../lib/known_classes.js";
 import { show } from "../lib/templates.js";
 import { startReadingPage } from "../lib/theme.js";
 import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
-import { AccountClasses, createClass, forgetToken, popPendingTitle, taughtClasses } from "./access_tokens.js";
+import { AccountClasses, createClass, forgetToken, popPendingTitle } from "./access_tokens.js";
 import { button } from "./forms.js";
 import { ClassRequests, reasonOf } from "./requests.js";
 
@@ -30,7 +31,7 @@ onSubmit(byId("teach-new"), async () => {
 
 async function load() {
   await account.load();
-  const known = taughtClasses().slice(0, TOKENS_MAX);
+  const known = classesAs("teacher").slice(0, TOKENS_MAX);
   const listed = known.length ? await send("classes/mine", { tokens: known.map(({ token }) => token) }) : [];
   if (!Array.isArray(listed)) return setText(problem, reasonOf(listed));
   const row = (/** @type {(typeof known)[number]} */ { id, title, token }, /** @type {number} */ place) => {

@@ -1,4 +1,5 @@
 /** A chapter's page, or the page of all rules. */
+import { followAssignments } from "../assignments/due.js";
 import { followProgress, markMilestones } from "../lessons/milestones.js";
 import { Progress } from "../lessons/progress.js";
 import { byId, copy } from "../lib/dom.js";
@@ -7,7 +8,15 @@ import { forOtherDevices } from "../lib/urls.js";
 
 startReadingPage();
 const progress = Progress.load();
-followProgress(progress, () => markMilestones(progress));
+/** @type {Map<string, boolean>} */
+let handedIn = new Map();
+const draw = () => markMilestones(progress, handedIn);
+followProgress(progress, draw);
+if (document.getElementById("due"))
+  followAssignments((loaded) => {
+    handedIn = loaded;
+    draw();
+  });
 
 document.getElementById("print")?.addEventListener("click", () => print());
 if (document.getElementById("address")) {

@@ -3,6 +3,8 @@
  *
  * @import { RecentRoom } from "../lib/storage.js"
  */
+import { followAssignments } from "../assignments/due.js";
+import { forgetSolutions } from "../assignments/hand_in.js";
 import { exportScores, importScores } from "../challenges/scores.js";
 import { followProgress, markMilestones } from "../lessons/milestones.js";
 import { Progress, ProgressError } from "../lessons/progress.js";
@@ -21,14 +23,16 @@ const backup = () => import("../local/backup.js");
 
 startReadingPage();
 const progress = Progress.load();
+/** @type {Map<string, boolean>} */
+let handedIn = new Map();
 
 function draw() {
-  const next = markMilestones(progress);
+  const next = markMilestones(progress, handedIn);
   const link = next?.querySelector("a") ?? byId("rules", HTMLAnchorElement);
   const [done, all] = ["[data-state=done]", ""].map(
     (which) => document.querySelectorAll(`[data-lesson]${which}`).length,
   );
-  const isNew = progress.lessons.size === 0;
+  const isNew = progress.lessons.size === 0 && !done;
   byId("go", HTMLAnchorElement).href = link.href;
   setText(byId("go-label"), t(isNew ? "course.start" : "course.continue"));
   setText(byId("go-title"), next?.dataset.name ?? link.text);
@@ -84,6 +88,7 @@ async function importProgress(file) {
 
 function resetProgress() {
   for (const slug of [...progress.lessons.keys()]) progress.reset(slug);
+  forgetSolutions();
   report(t("course.was_reset"));
 }
 
@@ -104,3 +109,7 @@ byId("progress-import", HTMLButtonElement).addEventListener("click", () => file.
 startDialog("progress", "progress-open");
 byId("saved").hidden = false;
 followProgress(progress, draw);
+followAssignments((loaded) => {
+  handedIn = loaded;
+  draw();
+});

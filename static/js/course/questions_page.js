@@ -1,15 +1,23 @@
 /** The three questions that end a chapter. Each learner gets their own numbers. */
+import { assignedItems, joinedClasses } from "../assignments/hand_in.js";
 import { markMilestones } from "../lessons/milestones.js";
 import { Progress } from "../lessons/progress.js";
 import { byId, onClick, setText } from "../lib/dom.js";
 import { fetchAnswer } from "../lib/http.js";
 import { startReadingPage } from "../lib/theme.js";
+import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { startQuestions } from "./questions.js";
 
 /** @type {{ id: string, kinds: string[] }} */
 const { id, kinds } = startReadingPage().questions;
 const progress = Progress.load();
+
+// The server tells anyone the answers to these numbers. Only those of the assignment can give a point.
+const due = assignedItems(await joinedClasses()).find(
+  ({ key, result }) => !result && kinds.some((kind) => key === `question-${kind}`),
+);
+if (due) location.replace(urlOf(`class/${due.joined.id}/questions/${due.chapter}#${due.key}`));
 
 /** The progress has the learner's seed, and "right" or "wrong" for each question's number. */
 const answers = () => progress.lesson(id).answers;

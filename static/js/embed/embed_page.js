@@ -11,6 +11,7 @@ import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { Playhead } from "../model/playhead.js";
 import { Selection } from "../model/selection.js";
+import { showRunNotes } from "../rooms/run_notes.js";
 import { Stages } from "../rooms/views.js";
 import { givenOptions, loadEmbeddedRun } from "./embedded_run.js";
 import { followColors, notifyHost, untilVisible } from "./host.js";
@@ -25,6 +26,7 @@ const main = byId("embed", HTMLElement);
 async function start() {
   await untilVisible();
   const embedded = await loadEmbeddedRun(boot, []);
+  showRunNotes(embedded.ending.notes);
   const { view } = embedded.options;
   main.dataset.view = view;
   byId("stages", HTMLElement).hidden = view === "spacetime";

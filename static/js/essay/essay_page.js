@@ -1,6 +1,8 @@
 /** The essay. Its first figure comes with the page, and the others follow in one file. */
 import { byId, createElement, setText } from "../lib/dom.js";
+import { classesAs } from "../lib/known_classes.js";
 import { startReadingPage } from "../lib/theme.js";
+import { urlOf } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { Figure } from "./figure.js";
 import { startRealHistory } from "./real_history.js";
@@ -11,6 +13,7 @@ const rootOf = (/** @type {string} */ name) =>
   /** @type {HTMLElement} */ (document.querySelector(`[data-figure=${name}]`));
 
 new Figure(rootOf("opening"), boot.opening).addStage();
+linkToClass();
 requestAnimationFrame(() =>
   setTimeout(() => {
     startContents();
@@ -18,6 +21,15 @@ requestAnimationFrame(() =>
     void startFigures();
   }),
 );
+
+/** A student who has joined a class comes here for its assignments. */
+function linkToClass() {
+  const [joined] = classesAs("student");
+  if (!joined) return;
+  const note = byId("essay-class");
+  note.querySelector("a")?.setAttribute("href", urlOf(`class/${joined.id}`));
+  note.hidden = false;
+}
 
 async function startFigures() {
   try {

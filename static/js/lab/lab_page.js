@@ -7,7 +7,7 @@
 
 import { html } from "lit";
 import { openAssignment } from "../assignments/hand_in.js";
-import { assignment } from "../lib/assignment.js";
+import { isAssigned } from "../lib/assignment.js";
 import { closePops, startDialog } from "../lib/dialogs.js";
 import { byId, copy, download, hasModifier, onClick, setText, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
@@ -31,6 +31,8 @@ const course = boot.course.map((/** @type {Exercise} */ one) => ({
 }));
 await openAssignment();
 const bench = new Workbench(course);
+/** The exercise that the page was opened with. */
+let firstKey = "";
 await follow(true);
 startButtons();
 startMenu();
@@ -49,11 +51,11 @@ async function follow(isFirst = false) {
   if (href !== location.href) return follow(isFirst);
   const unsolved = course.find(({ key }) => new SavedCode(key).passed === null);
   const exercise = linked ?? named ?? unsolved ?? /** @type {Exercise} */ (course[0]);
-  if (isFirst && assignment) bench.assigned = (named ?? linked)?.key ?? "";
+  if (isFirst) firstKey = (named ?? linked)?.key ?? "";
   const url = new URL(linked || named ? href : urlOf(`lab/${exercise.name}`) + location.search + hash);
   if (!link) url.hash = "";
   // Otherwise, a reload would make this exercise the assigned one.
-  if (exercise.key !== bench.assigned) url.searchParams.delete("assignment");
+  if (exercise.key !== firstKey) url.searchParams.delete("assignment");
   history.replaceState(null, "", url);
   const isOpen = !isFirst && exercise.file === bench.exercise.file && exercise.key === bench.exercise.key;
   if (!isOpen || link?.work || bench.isShared) void bench.open(isOpen ? bench.exercise : exercise, link?.work ?? null);
@@ -75,7 +77,9 @@ function startButtons() {
   onClick("break", () => (bench.request ? bench.sandbox.stop() : start("check")));
   onClick("stop", () => bench.sandbox.stop());
   onClick("run", () => start("run"));
-  onClick("hand-in", () => bench.handIn());
+  // On a new device, the untouched code would replace what the student has handed in before.
+  const isUntouched = () => bench.editor.code === bench.exercise.start;
+  onClick("hand-in", () => (isUntouched() ? toast(t("hand_in.untouched")) : bench.handIn()));
   onClick("hint", () => bench.nextHint());
   onClick("show-checks", () => bench.toggleChecks());
   onClick("code-tab", () => bench.showTab("code"));
@@ -117,7 +121,7 @@ function startMenu() {
   });
   startPicker("upload", "file", (code) => bench.replace(code));
   startPicker("open-exercise", "exercise-file", async (file) => go("lab", await pack(file, null)));
-  byId("open-exercise").hidden = Boolean(assignment);
+  byId("open-exercise").hidden = isAssigned();
 }
 
 /** @param {string} button @param {string} input @param {(code: string) => unknown} use */

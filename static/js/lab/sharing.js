@@ -42,8 +42,6 @@ export async function unpack(fragment) {
   const { exercise, source, charts, recording } = JSON.parse(text);
   const file = readSource(exercise ?? "");
   if (file && source === undefined) return { file, work: null };
-  // A link of version 1.0 has no charts, and other sentences for a wrong answer. Its code still opens.
-  const isOld = !charts && /^(check|exercise\.(read|problem))\.(?!too_long)/.test(recording?.problem?.code);
-  const run = { charts: readCharts(charts ?? []), recording: recording && !isOld ? readRecording(recording) : null };
+  const run = { charts: readCharts(charts ?? []), recording: recording ? readRecording(recording) : null };
   return { file, work: { source: readSource(source), ...run } };
 }

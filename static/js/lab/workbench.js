@@ -8,7 +8,7 @@
  */
 
 import { html, nothing } from "lit";
-import { assignment } from "../lib/assignment.js";
+import { assignment, isAssigned } from "../lib/assignment.js";
 import { byId, setText } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
@@ -22,8 +22,6 @@ import { showTask } from "./task.js";
 import { Theater } from "./theater.js";
 
 export class Workbench {
-  /** The key of the exercise that the page's assignment is for, or "". */
-  assigned = "";
   /** Whether the editor shows the code of a link. That's read-only, and is never saved. */
   isShared = false;
   isCatchingUp = false;
@@ -146,8 +144,7 @@ export class Workbench {
 
   /** Hand in code, if the exercise is assigned. */
   handIn(source = this.editor.code) {
-    if (this.exercise.key === this.assigned)
-      void assignment?.handIn({ type: "code", source, passes: source === this.saved.passed });
+    if (isAssigned()) void assignment?.handIn({ type: "code", source, passes: source === this.saved.passed });
   }
 
   /** Show one more hint, or after the last one, none. */
@@ -312,8 +309,8 @@ export class Workbench {
 
     for (const id of ["break", "run", "hand-in", "upload", "earlier", "start-over"])
       byId(id, HTMLButtonElement).disabled = !exercise.title;
-    byId("hand-in").hidden = exercise.key !== this.assigned;
-    byId("solution").hidden = Boolean(assignment) || !exercise.solution;
+    byId("hand-in").hidden = !isAssigned();
+    byId("solution").hidden = isAssigned() || !exercise.solution;
     byId("break").toggleAttribute("data-busy", isBusy);
     setText(byId("break-label"), t(isBusy ? "exercise.stop" : "exercise.break"));
     const hint = hintsShown ? (hintsShown < this.#hints().length ? "next" : "hide") : "first";

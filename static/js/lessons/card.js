@@ -5,7 +5,7 @@
  * @import { App, LessonStep } from "../app.js"
  * @import { Course } from "./course.js"
  */
-import { assignment } from "../lib/assignment.js";
+import { isAssigned } from "../lib/assignment.js";
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { CoachView } from "./coach_view.js";
@@ -141,7 +141,9 @@ export class Card {
     const isOvertaken =
       steps.slice(place + 1).some(({ tasks }) => tasks.some((task) => course.met.has(task))) && place < course.reached;
     const prediction = !isDone ? "lesson.choose" : course.isLocked(place) ? "lesson.chosen" : "lesson.may_change";
-    const solved = step.kind === "puzzle" && course.known.finished && !isDone ? t("lesson.solved_before") : "";
+    // In an assignment, the class knows that. Someone else may have used this browser.
+    const wasSolved = course.known.finished && !isAssigned();
+    const solved = step.kind === "puzzle" && wasSolved && !isDone ? t("lesson.solved_before") : "";
     const note =
       step.kind === "predict" ? t(prediction) : isOvertaken && !step.select ? t("lesson.looking_back") : solved;
     setText(this.note, note);
@@ -200,7 +202,7 @@ class Help {
   show() {
     const { step, place, known } = this.course;
     this.row.hidden = step.tasks.length === 0 || this.course.isWaiting;
-    this.solution.hidden = step.kind !== "puzzle" || Boolean(assignment);
+    this.solution.hidden = step.kind !== "puzzle" || isAssigned();
     for (const [i, hints] of this.hints.entries()) {
       const shown = known.hints[this.course.steps[i]?.id ?? ""] ?? 0;
       for (const [number, hint] of hints.entries()) hint.hidden = number >= shown;

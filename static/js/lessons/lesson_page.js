@@ -23,7 +23,8 @@ if (location.hash === PUZZLE_HASH) course.goTo(course.steps.length - 1);
 else course.goTo(course.placeOf(location.hash.slice(1)) ?? course.place);
 // A puzzle always starts from the beginning, because the page doesn't store how many actions were used.
 const room = course.step.kind === "puzzle" ? null : course.known.room;
-const where = { ...boot, room, waits: !room && course.place === 0, study: { slug: course.slug, step: course.step.id } };
+const waits = Boolean(boot.first_frame) && !room && course.place === 0;
+const where = { ...boot, room, waits, study: { slug: course.slug, step: course.step.id } };
 
 const app = openPage(boot, where, (_, { room }) => course.enter(room));
 course.onChange(() => (where.study.step = course.step.id));

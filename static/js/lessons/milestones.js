@@ -8,11 +8,14 @@ import { t } from "../lib/words.js";
  * Mark each lesson and each chapter's questions on the page as done or not, and one of them as the next. That's the
  * unfinished one that the learner worked on last, or else the first unfinished one after their latest success.
  * Solved challenges get a check mark, too.
- * @param {Progress} progress @returns {HTMLElement | undefined} the next one
+ * @param {Progress} progress
+ * @param {Map<string, boolean>} handedIn for what's assigned, the class decides. It knows all of a student's devices
+ * @returns {HTMLElement | undefined} the next one
  */
-export function markMilestones(progress) {
+export function markMilestones(progress, handedIn = new Map()) {
   const all = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-progress]")]);
-  const isDone = (/** @type {HTMLElement} */ one) => progress.lesson(one.dataset.progress ?? "").finished;
+  const isDone = (/** @type {HTMLElement} */ { dataset: { progress: id = "" } }) =>
+    handedIn.get(id) ?? progress.lesson(id).finished;
   const course = all.filter((one) => !("own" in one.dataset));
   const latest = [...progress.lessons.keys()].flatMap((id) => course.filter((one) => one.dataset.progress === id));
   const from = Math.max(0, course.indexOf(/** @type {HTMLElement} */ (latest.at(-1))));

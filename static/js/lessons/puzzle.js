@@ -80,7 +80,7 @@ export class Puzzle {
     course.notify();
   }
 
-  /** Hand in the room's log once, in an assignment or a live class. */
+  /** Hand in the room's log once. */
   async handIn() {
     const { room } = this.app.run;
     if (!assignment || this.handedIn === room) return;

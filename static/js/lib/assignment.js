@@ -1,10 +1,10 @@
 /**
- * What a page hands its attempts to, in an assignment (assignments/hand_in.js) or a live class. The server judges them.
- * Lessons, challenges, and the lab offer no solution then.
+ * What a page hands its solutions to: the learner's classes (assignments/hand_in.js), or the live class.
  *
  * @typedef {object} Assignment
+ * @property {boolean} isAssigned whether what's on screen gives a point. The page offers no solution then
  * @property {(proof: Record<string, unknown>) => Promise<void>} handIn takes a proof of
- *   webapp/assignments/hand_ins.py. It's done once the server has answered
+ *   webapp/assignments/hand_ins.py, which the server judges. It's done once the server has answered
  */
 
 /** @type {Assignment | null} */
@@ -14,3 +14,5 @@ export let assignment = null;
 export function useAssignment(opened) {
   assignment = opened;
 }
+
+export const isAssigned = () => assignment?.isAssigned ?? false;

@@ -34,7 +34,7 @@ export function fetchFrom(path, request) {
   url.searchParams.set("lang", document.documentElement.lang);
   return fetch(
     url.href,
-    token === null ? request : { ...request, headers: { ...request?.headers, Authorization: `Bearer ${token}` } },
+    token === null ? request : { ...request, headers: { Authorization: `Bearer ${token}`, ...request?.headers } },
   );
 }
 

@@ -1,7 +1,7 @@
 /**
  * Load a run's history, which the server streams as lines of JSON, into a timeline.
  *
- * @import { Frame, Pace } from "../wire.js"
+ * @import { Frame, Note, Pace } from "../wire.js"
  *
  * @typedef {object} Ending the last line of a history
  * @property {true} done
@@ -11,6 +11,7 @@
  * @property {string} scenario
  * @property {string} title
  * @property {number} seed
+ * @property {Note[]} notes
  */
 import { fetchFrom } from "../lib/http.js";
 import { Timeline } from "./timeline.js";

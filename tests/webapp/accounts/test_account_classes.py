@@ -3,7 +3,6 @@
 from flask import Flask
 
 from tests.support.accounts import MakeSite, Person
-from webapp.classroom.access import Access
 from webapp.classroom.registry import Classes
 
 
@@ -75,7 +74,7 @@ def test_a_class_from_this_browser_can_be_added_to_the_account(make_site: MakeSi
     before = Person(make_site(tmp_path, accounts="none")).start_class()
     site = make_site(tmp_path)
     path, known = f"/classes/{before['class_id']}/account", site.extensions["site"][Classes]
-    viewer = known.tokens.sign(Access(before["class_id"], "viewer"))
+    viewer = known.tokens.issue(before["class_id"], known.state(before["class_id"]), "viewer")
     visitor, mine = Person(site), Person(site).enter("Adopter")
     assert visitor.ask(path, "POST", before["token"]).json["error"]["code"] == "sign_in_first"
     assert mine.ask(path, "POST").json["error"]["code"] == "not_in_class"

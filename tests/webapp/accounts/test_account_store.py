@@ -5,13 +5,11 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from msgspec import json
 
 from engine.model.outcomes import Refused
-from webapp.classroom.events import ClassNamed, LinkReplaced
 from webapp.store.account_store import AccountRow, AccountStore
 from webapp.store.database import Database
-from webapp.store.log_store import ClassEntry, ClassRow
+from webapp.store.log_store import ClassRow
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
 
@@ -110,14 +108,8 @@ def test_only_one_of_two_people_can_use_an_invitation(tmp_path: Path, database: 
 
 def test_a_class_has_one_account_until_it_is_deleted(store: AccountStore, database: Database) -> None:
     classes = SqlClassStore(SqlLogStore(database))
-    for class_id, replaced in (("x", 2), ("y", 0)):
+    for class_id in "xy":
         classes.create_class(ClassRow(class_id, class_id * 6))
-        classes.claim(class_id)
-        events = [ClassNamed('{"type":"link_replaced"}'), *[LinkReplaced()] * replaced]
-        stored_events = [json.encode(event).decode() for event in events]
-        classes.append_to_class(
-            class_id, [ClassEntry(n, n, "teacher", "r", 0, one) for n, one in enumerate(stored_events, 1)]
-        )
     store.add_account(ADA, "ada")
     store.add_account(GRACE, "grace")
     store.add_class("1", "x")
@@ -125,11 +117,11 @@ def test_a_class_has_one_account_until_it_is_deleted(store: AccountStore, databa
     store.add_class("1", "y")
     with pytest.raises(Refused, match="class_has_account"):
         store.add_class("2", "x")
-    assert dict(store.classes_of("1")) == {"x": 2, "y": 0}
+    assert set(store.classes_of("1")) == {"x", "y"}
     assert store.classes_of("2") == []
     assert [classes for _, classes in store.all_accounts()] == [2, 0]
     classes.delete_class("y")
-    assert store.classes_of("1") == [("x", 2)]
+    assert store.classes_of("1") == ["x"]
     store.invite("reset", 100, "1")
     store.delete_account("1")
     assert store.account("1") is None

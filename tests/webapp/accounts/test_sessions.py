@@ -22,7 +22,7 @@ def cookie(person: Person) -> str | None:
     return None if found is None else found.value
 
 
-def test_without_accounts_there_are_no_cookies_links_or_pages(make_site: MakeSite) -> None:
+def test_without_accounts_there_are_no_sessions_links_or_pages(make_site: MakeSite) -> None:
     visitor = Person(make_site(accounts="none"))
     for path in ("/", "/teach", "/course", "/join", "/account", "/account/classes", "/account/sign-up"):
         answer = visitor.get(path)
@@ -31,7 +31,8 @@ def test_without_accounts_there_are_no_cookies_links_or_pages(make_site: MakeSit
         assert 'href="/account' not in answer.text, path
     started = visitor.ask("/classes", "POST", title="Monday")
     assert started.status_code == 200
-    assert not started.headers.getlist("Set-Cookie")
+    (cookie,) = started.headers.getlist("Set-Cookie")
+    assert cookie.startswith(f"quorumscope_class.{started.json['class_id']}.teacher=")
     assert visitor.ask(f"/classes/{started.json['class_id']}/account", "POST", started.json["token"]).status_code == 404
 
 

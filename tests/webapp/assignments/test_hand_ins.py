@@ -3,7 +3,9 @@
 import csv
 import io
 import re
+from base64 import b64decode
 from typing import Any
+from urllib.parse import unquote
 from zipfile import ZipFile
 
 import msgspec
@@ -91,11 +93,32 @@ def test_the_results_have_what_the_students_did(server: Server) -> None:
     assert known.ask("GET", "assignments", token=link)["name"] == "Ben"
 
 
+def from_old_engine(proof: dict[str, str]) -> dict[str, str]:
+    return proof | {"log": re.sub(r'"engine_version":\d+', '"engine_version":1', proof["log"], count=1)}
+
+
+def test_moves_from_an_earlier_version_of_a_puzzle_are_judged_on_the_current_one(server: Server) -> None:
+    work = Assigned(server)
+    reworded = structs.replace(START, scenario=structs.replace(START.scenario, name="old", title="Old", goals=()))
+    earlier_steps = [(at_us - STEPS[0][0], command) for at_us, command in STEPS]
+    # Its own script solves this one.
+    solved_already = structs.replace(puzzle(show=True)[0].scenario, clients=("A", "B", "C", "D"))
+    attempts = [
+        (log_proof(reworded, STEPS), True),
+        (log_proof(reworded, earlier_steps), True),
+        (from_old_engine(log_proof(structs.replace(START, seed=99), STEPS)), True),
+        (log_proof(reworded, STEPS[:-1]), False),
+        (from_old_engine(log_proof(structs.replace(START, scenario=solved_already), [])), False),
+    ]
+    for number, (proof, is_solved) in enumerate(attempts):
+        answer = work.hand_in(work.known.join(f"Student {number}"), LESSON, proof)
+        assert (answer["receipt"] is not None) == is_solved, number
+
+
 def test_forged_results_get_no_credit(server: Server) -> None:
     work = Assigned(server)
     eve, _ = map(work.known.join, ("Eve", "Ada"))
     easier = structs.replace(START, scenario=with_settings(START.scenario, Configure(read_repair="blocking")))
-    old_engine = re.sub(r'"engine_version": ?\d+', '"engine_version":1', SOLVED["log"], count=1)
     last_us = STEPS[-1][0]
     reads = [(last_us - 9 + number, Read("B", "x")) for number in range(9)]
     for key, proof, expected in (
@@ -105,7 +128,7 @@ def test_forged_results_get_no_credit(server: Server) -> None:
         (LESSON, log_proof(*puzzle("fail-is-not-undone")), "other_cluster"),
         (LESSON, log_proof(easier, STEPS), "other_cluster"),
         (LESSON, log_proof(structs.replace(START, seed=99), STEPS), "other_cluster"),
-        (LESSON, SOLVED | {"log": old_engine}, "other_engine"),
+        (LESSON, from_old_engine(log_proof(easier, [(last_us, Gossip())])), "forbidden_action"),
         (LESSON, log_proof(START, [(STEPS[0][0], Configure(w=1, r=1)), *STEPS]), "forbidden_action"),
         (LESSON, log_proof(START, [STEPS[0], (last_us, Gossip())]), "forbidden_action"),
         (LESSON, log_proof(START, [(0, STEPS[0][1]), *STEPS[1:]]), "forbidden_action"),
@@ -165,3 +188,15 @@ def test_the_answer_to_a_teachers_question_stays_hidden_until_the_deadline(serve
     assert known.ask("GET", path, token=tokens["fail"])["answer"]["right"] == "ok"
     sheets = [known.ask("GET", "assignments", token=token)["assignments"][0] for token in tokens.values()]
     assert [sheet["results"][key]["points"] for sheet in sheets] == [1, 0]
+
+
+def test_students_get_the_par_of_a_challenge_but_not_its_solution(server: Server) -> None:
+    custom = {"kind": "challenge", "custom": msgspec.to_builtins(BREAK[0])}
+    known = Assigned(server, [ITEMS[1], ITEMS[2], custom]).known
+    ada = known.join("Ada")
+    link = known.ask("GET", "assignments", token=ada)["assignments"][0]["items"][-1]["path"]
+    sent = [msgspec.json.decode(b64decode(unquote(link.partition("=")[2])))]
+    for place in range(3):
+        known.do("go_to_item", chapter=CHAPTER, place=place)
+        sent.append(known.ask("GET", "item", token=ada)["challenge"])
+    assert all(challenge["par"] > 0 and "best" not in challenge for challenge in sent)

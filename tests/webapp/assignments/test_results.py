@@ -6,6 +6,7 @@ from typing import Any
 from zipfile import ZipFile
 
 import pytest
+from msgspec import structs
 
 from engine.model.commands import Write
 from engine.model.outcomes import Refused
@@ -17,7 +18,7 @@ from webapp.challenges.catalog import BREAK
 from webapp.classroom import commands as c
 from webapp.classroom import events
 from webapp.classroom.access import Access
-from webapp.classroom.personal_data import erase_student
+from webapp.classroom.admission import JoinRequest
 from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import row_of
@@ -85,10 +86,76 @@ def test_an_answer_stays_shown_if_its_only_reader_is_erased(hall: Hall) -> None:
     hall.wait(61)
     assign(hall, 3_600)
     hall.hand_in(dev, chapter, item.key, RIGHT)
-    list(erase_student(hall.classes.store, hall.site.store, hall.id, ada.actor))
+    hall.erase(ada.actor)
     hall.restart()
     assert hall.state.members[ada.actor].hand_ins == {}
     assert found(hall, dev)[item.key].points == 0
+
+
+def test_an_answer_that_the_live_class_has_seen_gives_no_more_points(hall: Hall) -> None:
+    (ada, dev), chapter = hall.fill(2), hall.save(OWN)
+    assign(hall, 60)
+    (key,) = hall.state.assigned(chapter)
+    hall.hand_in(ada, chapter, key, RIGHT)
+    hall.teach(c.GoToItem(chapter, 0), c.AdvanceQuestion("running"))
+    hall.wait()
+    hall.hand_in(dev, chapter, key, RIGHT)
+    assert [found(hall, student)[key].points for student in (ada, dev)] == [1, 0]
+
+
+@pytest.mark.parametrize(("students", "kinds"), [(1, ["challenge"]), (0, ["question", "challenge"])])
+def test_a_question_is_not_assigned_after_students_saw_it_live(hall: Hall, students: int, kinds: list[str]) -> None:
+    hall.fill(students)
+    hall.teach(c.GoToItem(hall.save(OWN, ITEMS[1]), 0), c.AdvanceQuestion("answered"))
+    assign(hall, 60)
+    assert [item.kind for item in hall.state.assigned("c1").values()] == kinds
+
+
+def test_points_and_votes_outlast_an_operation_that_the_engine_no_longer_has(hall: Hall) -> None:
+    ada, chapter = hall.join("Ada"), hall.save(OWN)
+    assign(hall, 60)
+    (key,) = hall.state.assigned(chapter)
+    hall.hand_in(ada, chapter, key, RIGHT)
+    hall.teach(c.GoToItem(chapter, 0))
+    hall.do(ada, c.Vote(1, 0))
+    hall.teach(c.AdvanceQuestion("answered"))
+    older = [structs.replace(entry, event=entry.event.replace('"type":"write"', '"type":"put"')) for entry in hall.log]
+    hall.classes.store.rewrite_class(hall.id, older)
+    hall.restart()
+    table = results.results_csv(hall.state, {chapter: ""}, lambda item: item.kind, "point", ENGLISH)
+    assert table.splitlines()[1] == "Ada,,1,1,Solved,0,1,1"
+
+
+def test_a_student_cannot_try_each_answer_on_another_device_and_confirm_the_right_one(hall: Hall) -> None:
+    eli, chapter = hall.join("Eli"), hall.save(OWN)
+    assign(hall, 60)
+    (key,) = hall.state.assigned(chapter)
+    for choice in ("fail", "ok"):
+        device = hall.classes.access(hall.classes.join(hall.id, JoinRequest("Eli", returning=True)))
+        hall.hand_in(device, chapter, key, RIGHT | {"choice": choice})
+    hall.do(eli, c.AnswerClaim("m2", is_same=False))
+    assert hall.refused(eli, c.AnswerClaim("m3", is_same=True)) == "rival_answers"
+    hall.teach(c.AnswerClaim("m3", is_same=True))
+
+
+def test_a_live_solution_counts_even_if_it_arrives_after_the_class_has_moved_on(hall: Hall) -> None:
+    ada, chapter = hall.join("Ada"), hall.save({"kind": "challenge", "custom": BREAK[0]})
+    key = hall.state.chapters[chapter].items[0].key
+    hall.teach(c.GoToItem(chapter, 0), c.EndLive())
+    hall.hand_ins.solve(ada, key, SolutionProof(BREAK[0].best))
+    assign(hall, 60)
+    assert found(hall, ada)[key].points == 1
+
+
+def test_an_assignment_from_version_2_comes_back_with_all_its_items(hall: Hall) -> None:
+    ada, chapter = hall.join("Ada"), hall.save(OWN, ITEMS[1])
+    hall.classes.record(hall.id, "teacher", [events.Assigned(chapter, 2**41)])
+    key, _ = hall.state.assigned(chapter)
+    hall.hand_in(ada, chapter, key, RIGHT)
+    hall.teach(c.GoToItem(chapter, 0), c.AdvanceQuestion("answered"))
+    for seconds in (None, 60):
+        assign(hall, seconds)
+    assert found(hall, ada)[key].points == 1
 
 
 def test_a_deadline_that_moves_in_time_costs_no_points(hall: Hall) -> None:
@@ -189,7 +256,7 @@ def test_a_merged_student_has_both_links_and_all_results_but_no_second_try(hall:
     assert hall.refused(hall.teacher, c.MergeMembers("m3", "m1")) == "unknown_member"
     assert hall.out == [("m1", "merged"), ("m2", "merged")]
     hall.restart()
-    assert hall.classes.access(hall.classes.tokens.sign(spare)) == third
+    assert hall.classes.access(hall.classes.tokens.sign(spare)).member == third.member
     assert {key: one.word for key, one in found(hall, third).items()} == {ATTACK: "solved", QUESTION: "wrong"}
     assert hall.hand_ins.question(third, chapter, QUESTION)[0]["card"] == cards[0]
     assert ([one.student_id for one in hall.state.students], hall.state.users) == (["1001"], {"user": "m3"})

@@ -1,20 +1,18 @@
 """Only its members can read anything from a class. What a class shares is public."""
 
-import re
-from collections.abc import Callable
-from pathlib import Path
-from typing import Any
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing, contextmanager
+from functools import partial
 
 import pytest
-from msgspec import structs
 
-from tests.support.assignments import ATTACK, BEST_ATTACK, CHAPTER, QUESTION, Assigned
-from tests.support.classroom import Person, call, chapter_of, code_of, new_class
+from tests.support.accounts import PASSWORD
+from tests.support.classroom import Person, call, code_of, new_class
+from tests.support.fixtures import serve
 from tests.support.jobs import wait_until
+from tests.support.routes import FOR_STUDENTS, FullClass, FullSite, class_commands, reaches_a_class
 from tests.support.server import Server
-from webapp.app import create_app
-from webapp.classroom.commands import CLASS_COMMANDS
-from webapp.settings import ServerSettings
+from webapp.server.requests import http_status
 
 Make = Callable[..., Person]
 
@@ -188,105 +186,229 @@ def test_viewers_see_only_the_class_cluster(server: Server, person: Make, rooms:
     assert code_of(viewer.enter_class(rooms["viewer"])) == "revoked"
 
 
-# The endpoints that need no token. Pages have no data, and the rest check a code, a list of tokens, or an account.
-OPEN = {"POST /classes", "POST /classes/mine", "POST /classes/find", "POST members", "GET /account/classes"}
-OPEN_PAGES = ("GET /teach", "GET /class/", "GET /join")
+def routes(method: str, rules: str) -> set[str]:
+    return {f"{method} {rule}" for rule in rules.split()}
 
-# All other endpoints and commands are only for teachers.
-FOR_EVERYONE = {"GET item"}
-FOR_STUDENTS = {
-    "GET assignments", "GET assignments/<chapter>/<key>", "POST assignments/<chapter>/<key>", "POST solutions/<key>",
-    "set_student_id", "request_place", "vote", "raise_hand", "answer_message",
-}  # fmt: skip
+
+# Each route of a site is in exactly one of the following sets.
+
+PUBLIC = routes("GET", """
+    / /challenges /challenges/<slug> /course /course/<name> /course/<name>/questions /course/rules /docs/
+    /docs/<path:path> /doctor /embed /embed/quorum-scope.js /embed/scenario/<name> /examples /glossary /guarantees
+    /guarantees/counterexample /healthz /incidents/<name> /incidents/<name>/fix /join /lab /lab/<name> /linearizability
+    /metrics /my-cluster /privacy /python /python/<version>/<name> /question /question/answer /readyz /robots.txt /run
+    /sandbox /scenario/<name> /scenarios/<name>/history /search /sitemap.xml /static/<version>/<path:filename>
+    /words/<version>/<language>/<path:script>.js /lti/jwks /lti/login /account/sign-up /account/new-password
+    /account/oidc /account/oidc/callback /network
+""") | routes("POST", """
+    /challenges/attack /challenges/design /embed-history /history /linearizability/check /my-cluster/assess /search
+    /lti/login
+""") | {"GET /account/<any('password', 'sign-out', 'sign-out-everywhere', 'delete'):_form>"}  # fmt: skip
+
+# Anyone can open these, and their scripts then need a token.
+PAGES = routes("GET", """
+    /account /teach /teach/<class_id> /teach/<class_id>/chapter /teach/<class_id>/live /teach/<class_id>/live/<slug>
+    /class/<class_id> /class/<class_id>/live /class/<class_id>/live/<slug> /class/<class_id>/projector
+    /class/<class_id>/questions/<chapter> /join/<code> /join/<code>/qr.svg /r/<room_id> /run/<run_id> /embed/<room_id>
+    /lessons/<slug> /lessons/<slug>/prose /embed/lessons/<slug>
+""")  # fmt: skip
+
+OF_ROOMS = routes("GET", """
+    /r/<room>/history /r/<room>/inspect /r/<room>/log.jsonl /r/<room>/operations.jsonl /r/<room>/ring /staleness
+""")  # fmt: skip
+
+FOR_TEACHERS = routes("GET", """
+    /classes/<class_id> /classes/<class_id>/chapters/<chapter_id> /classes/<class_id>/code.zip
+    /classes/<class_id>/export /classes/<class_id>/lti /classes/<class_id>/members/<member>
+    /classes/<class_id>/members/<member>/results /classes/<class_id>/results /classes/<class_id>/results.csv
+""") | routes("POST", """
+    /classes/<class_id>/account /classes/<class_id>/chapters /classes/<class_id>/chapters/<chapter_id>
+    /classes/<class_id>/commands /classes/<class_id>/lesson /classes/<class_id>/lti /classes/<class_id>/sandbox
+""") | routes("DELETE", "/classes/<class_id> /classes/<class_id>/members/<member>")  # fmt: skip
+
+ACCOUNT_FORMS = routes("POST", """
+    /account /account/delete /account/new-password /account/password /account/sign-out /account/sign-out-everywhere
+    /account/sign-up
+""")  # fmt: skip
+
+STUDENTS_ROUTES = FOR_STUDENTS - class_commands().keys()
+FOR_MEMBERS = {"GET /classes/<class_id>/item", "POST /classes/<class_id>/cookie"}
+WITH_TOKEN_IN_BODY = routes("POST", "/classes /classes/mine")
+WITH_CODE = routes("POST", "/classes/find /classes/<class_id>/members")
+WITH_LAUNCH = routes("POST", "/lti/launch /class/<class_id>/lti")
+WITH_SESSION = {"GET /account/classes"}
+
 ROLE_ERRORS = {"teacher": "students_only", "student": "teachers_only", "viewer": "viewers_cannot_act"}
 
-# A valid value for each field that a command requires.
-FIELDS: dict[str, Any] = {
-    "title": "Mine", "door": "closed", "numbers": [100], "member": "m1", "into": "m3", "members": ["m1"], "name": "Eve",
-    "student_id": "1", "chapter": CHAPTER, "due_ms": 1, "place": 0, "mode": "watch", "room": "nosuchroom",
-    "phase": "running", "number": 1, "choice": 0, "up": True, "reply": "correct",
-}  # fmt: skip
 
-
-class Guarded:
-    """A live class with an assignment, and tokens for it.
+class Guarded(FullClass):
+    """A class with tokens of all kinds.
 
     Attributes:
         valid: A token for each role.
         invalid: The error code for each token that gives no access by HTTP.
+        cookies: Those that the site sets for the valid tokens, and the teacher's session.
     """
 
-    def __init__(self, server: Server) -> None:
-        self.known = known = Assigned(server).known
-        student, removed, _ = map(known.join, ("Anna", "Ben", "Cleo"))
-        known.do("remove_members", members=["m2"])
-        revoked = known.token, known.projector
-        known.token = known.do("replace_link")["token"]
-        known.do("go_to_item", chapter=CHAPTER, place=1)
-        self.other = other = new_class(server)
-        self.foreign = other.token, other.projector, other.join("Anna")
-        self.valid = {"teacher": known.token, "student": student, "viewer": known.projector}
-        self.invalid = {"": "not_in_class", removed: "removed"} | dict.fromkeys(revoked, "revoked")
-        self.invalid |= dict.fromkeys((*self.foreign, known.token[:-4] + "AAAA"), "bad_token")
+    def __init__(self, site: FullSite, server: Server) -> None:
+        super().__init__(site, server, site.sign_up("Grace"))
+        known = self.known
+        # Someone says that they're Annabel. They're the student who tries everything, even to confirm that.
+        claimant = self.send("POST /classes/<class_id>/members", "").json()["token"]
+        replaced, merged, removed, erased = map(known.join, ("Ben", "Benjamin", "Cleo", "Dev"))
+        known.do("merge_members", member="m4", into="m3")
+        known.do("replace_member_link", member="m3")
+        known.do("remove_members", members=["m5"])
+        known.ask("DELETE", "members/m6")
+        revoked = known.token, known.projector, known.ask("GET")["next_token"]
+        known.token = known.do("replace_link", next_token=known.ask("GET")["next_token"])["token"]
+        self.other = other = FullClass(site, server, site.sign_up("Mallory"))
+        self.foreign = other.known.token, other.known.projector, other.student
+        self.valid = {"teacher": known.token, "student": claimant, "viewer": known.projector}
+        self.invalid = {
+            "": "not_in_class",
+            **dict.fromkeys((removed, erased), "removed"),
+            **dict.fromkeys((replaced, merged), "unknown_student"),
+            **dict.fromkeys(revoked, "revoked"),
+            **dict.fromkeys((*self.foreign, known.token[:-4] + "AAAA"), "bad_token"),
+        }
+        self.cookies = dict(self.session)
+        for token in self.valid.values():
+            self.cookies |= self.send("POST /classes/<class_id>/cookie", token).cookies.get_dict()
+        assert {*self.cookies.values()} > {*self.valid.values()}
 
     def refusals(self, action: str) -> dict[str, str]:
         """Return the error code for each token that may not do this."""
+        if action in OF_ROOMS:
+            return self.invalid | dict.fromkeys(self.foreign, "not_in_class")
         allowed = {"student" if action in FOR_STUDENTS else "teacher"}
-        others = () if action in FOR_EVERYONE else self.valid.keys() - allowed
-        return self.invalid | {self.valid[role]: ROLE_ERRORS[role] for role in others}
+        others = () if action in FOR_MEMBERS else self.valid.keys() - allowed
+        errors = ROLE_ERRORS | ({"student": "no_claim"} if action == "answer_claim" else {})
+        return self.invalid | {self.valid[role]: errors[role] for role in others}
 
-    def contents(self) -> object:
+    @contextmanager
+    def unchanged(self) -> Iterator[None]:
+        before = self._contents()
+        yield
+        assert self._contents() == before
+
+    def _contents(self) -> object:
         exported = self.known.ask("GET", "export")
-        return exported["log"], [room["log"] for room in exported["rooms"]]
+        account = self.send("GET /account/classes", "", cookies=self.session).json()
+        return exported["log"], [room["log"] for room in exported["rooms"]], account
 
 
-def test_every_endpoint_refuses_everyone_who_may_not_use_it(server: Server, tmp_path: Path) -> None:
-    app, site = create_app(ServerSettings(data_dir=tmp_path), "threading")
-    site.close()
-    endpoints = {
-        f"{method} {re.sub('^/classes/<class_id>/?', '', rule.rule)}"
-        for rule in app.url_map.iter_rules()
-        if rule.endpoint.startswith(("classroom.", "assignments.")) or "<class_id>" in rule.rule
-        for method in (rule.methods or set()) - {"HEAD", "OPTIONS"}
-    }
-    assert endpoints > OPEN | FOR_EVERYONE | {action for action in FOR_STUDENTS if " " in action}
-    guarded = Guarded(server)
-    before = guarded.contents()
-    bodies = {"commands": {"command": {"type": "end_live"}}, "chapters": chapter_of(), "chapters/c1": chapter_of()}
-    for endpoint in sorted(one for one in endpoints - OPEN if not one.startswith(OPEN_PAGES)):
-        method, path = endpoint.split(" ")
-        values = {"chapter": CHAPTER, "chapter_id": CHAPTER, "member": "m1"}
-        values["key"] = QUESTION if method == "GET" else ATTACK
-        path = path.replace("<", "{").replace(">", "}").format_map(values)
-        body = bodies.get(path, {"proof": BEST_ATTACK}) if method == "POST" else None
-        for token, code in guarded.refusals(endpoint).items():
-            answer = guarded.known.call(method, path, body, token)
-            if path == "account":
-                assert answer.status == 404, "this site has no accounts"
-            else:
-                assert (answer.status, answer.error["code"]) == (403, code), endpoint
-    assert guarded.contents() == before
+@pytest.fixture(scope="module")
+def guarded(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Guarded]:
+    site = FullSite(tmp_path_factory.mktemp("site"))
+    for server in serve(site.folder / "data", **site.settings):
+        yield Guarded(site, server)
 
 
-def test_every_command_refuses_everyone_who_may_not_send_it(server: Server, person: Make) -> None:
-    guarded = Guarded(server)
-    # A connection whose token was refused is in no class. The others are in their own.
-    lines = {token: person() for token in (*guarded.invalid, *guarded.valid.values())}
-    for token, line in lines.items():
-        answer = line.enter_class(token) if token else {"accepted": False, "error": {"code": "not_in_class"}}
-        assert token in (*guarded.valid.values(), *guarded.foreign) or code_of(answer) == guarded.invalid[token]
-    wait_until(lambda: guarded.known.ask("GET", "results")["students"][0]["attended"])
-    before = guarded.contents()
-    for command in CLASS_COMMANDS:
-        kind = str(command.__struct_config__.tag)
-        values = FIELDS | {"step": "guess" if kind == "go_to_step" else 0}
-        fields = {one.name: values[one.name] for one in structs.fields(command) if one.required}
-        for token, code in guarded.refusals(kind).items():
-            answer = guarded.known.call("POST", "commands", {"command": {"type": kind, **fields}}, token)
-            assert (answer.status, answer.error["code"]) == (403, code), kind
-            if token not in guarded.foreign:
-                assert lines[token].refused(kind, **fields) == ("not_in_class" if token in guarded.invalid else code)
-            elif kind != "replace_link":
-                lines[token].asks(kind, **fields)
-    assert guarded.contents() == before
-    assert not lines[guarded.valid["student"]].own["hand"]
+def test_every_route_has_a_rule(guarded: Guarded) -> None:
+    provider = {f"QUORUMSCOPE_OIDC_{name}": "https://id.example" for name in ("ISSUER", "CLIENT_ID", "CLIENT_SECRET")}
+    found = guarded.site.routes() | guarded.site.routes(QUORUMSCOPE_ACCOUNTS="oidc", **provider)
+    of_classes = [*PAGES, *OF_ROOMS, *FOR_TEACHERS, *STUDENTS_ROUTES, *FOR_MEMBERS]
+    of_classes += [*WITH_TOKEN_IN_BODY, *WITH_CODE, *WITH_LAUNCH, *WITH_SESSION]
+    assert sorted(found) == sorted([*PUBLIC, *ACCOUNT_FORMS, *of_classes])
+    # The benchmark of a large class measures these.
+    assert set(filter(reaches_a_class, found)) == {*of_classes}
+
+
+def test_every_route_refuses_everyone_who_may_not_use_it_whatever_their_cookies(guarded: Guarded) -> None:
+    with guarded.unchanged():
+        for route in sorted(OF_ROOMS | FOR_TEACHERS | STUDENTS_ROUTES | FOR_MEMBERS):
+            for token, code in guarded.refusals(route).items():
+                answer = guarded.send(route, token, cookies=guarded.cookies)
+                assert answer.status_code == 403, (route, code)
+                assert answer.json()["error"]["code"] == code, route
+
+
+def test_no_page_has_anything_private_whatever_the_cookies(guarded: Guarded) -> None:
+    with guarded.unchanged():
+        for route in sorted(PAGES):
+            answer = guarded.send(route, "", cookies=guarded.cookies)
+            assert answer.ok, route
+            for private in ("Annabel", "Secret", *guarded.valid.values()):
+                assert private not in f"{answer.headers} {answer.text}", route
+            assert guarded.known.code not in answer.text or "<code>" in route
+
+
+def test_only_a_teacher_can_list_or_copy_a_class(guarded: Guarded) -> None:
+    with guarded.unchanged():
+        for token, code in guarded.refusals("POST /classes").items():
+            if token not in ("", *guarded.foreign):
+                copied = guarded.send("POST /classes", token, cookies=guarded.cookies).json()
+                [listed] = guarded.send("POST /classes/mine", "", json={"tokens": [token]}).json()
+                assert copied["error"]["code"] == listed["error"]["code"] == code
+    assert guarded.send("POST /classes/mine", "", json={"tokens": []}, cookies=guarded.cookies).json() == []
+
+
+def test_joining_needs_the_code_of_that_class(guarded: Guarded) -> None:
+    with guarded.unchanged():
+        for route in WITH_CODE:
+            form = {"code": guarded.other.known.code, "name": "Eve"} if "members" in route else {"code": "AAAAAA"}
+            assert guarded.send(route, "", json=form, cookies=guarded.cookies).json()["error"]["code"] == "unknown_code"
+
+
+def test_an_account_needs_its_session_and_its_own_forms(guarded: Guarded) -> None:
+    with guarded.unchanged():
+        for route in (*WITH_SESSION, "POST /classes", "POST /classes/<class_id>/account"):
+            assert guarded.send(route, guarded.known.token).json()["error"]["code"] == "sign_in_first"
+        for route in WITH_SESSION:
+            assert guarded.known.id in guarded.send(route, "", cookies=guarded.session).text
+            assert guarded.known.id not in guarded.send(route, "", cookies=guarded.cookies | guarded.other.session).text
+        form = {"name": "Grace", "password": PASSWORD, "new": f"new {PASSWORD}"}
+        for route in ACCOUNT_FORMS:
+            answer = guarded.send(route, "", data=form, cookies=guarded.cookies)
+            assert answer.status_code == http_status("stale_form"), route
+
+
+def test_a_launch_needs_the_platforms_signature_its_browser_and_the_teachers_consent(guarded: Guarded) -> None:
+    site, class_id, enter = guarded.site, guarded.known.id, "POST /class/<class_id>/lti"
+    with guarded.unchanged():
+        assert guarded.send(enter, "", **site.launch(class_id, "Learner")).json()["error"]["code"] == "not_connected"
+        offer = guarded.send(enter, "", **site.launch(class_id, "Instructor"))
+        assert offer.headers["location"] == f"/teach/{class_id}"
+        connect = partial(guarded.send, "POST /classes/<class_id>/lti", cookies=offer.cookies.get_dict())
+        assert connect("").status_code == 403
+    assert connect(guarded.known.token).ok
+    used, forged, stolen = (site.launch(class_id, "Learner") for _ in range(3))
+    assert "#student=" in guarded.send(enter, "", **used).headers["location"]
+    forged["data"]["id_token"] = forged["data"]["id_token"][:-8] + "AAAAAAAA"
+    stolen["cookies"] = guarded.cookies
+    with guarded.unchanged():
+        assert guarded.send("POST /lti/launch", "", **forged).headers["location"] == f"/class/{class_id}/lti"
+        for launch in (used, forged, stolen, site.launch(guarded.other.known.id, "Learner"), {}):
+            assert guarded.send(enter, "", **launch).json()["error"]["code"] == "bad_launch"
+
+
+def test_every_command_refuses_everyone_who_may_not_send_it(guarded: Guarded) -> None:
+    with ExitStack() as stack:
+        # A connection whose token was refused is in no class. The others are in their own.
+        tokens = (*guarded.invalid, *guarded.valid.values())
+        lines = {token: stack.enter_context(closing(Person(guarded.known.server))) for token in tokens}
+        for token in filter(None, tokens):
+            entered = lines[token].enter_class(token)
+            assert token in (*guarded.valid.values(), *guarded.foreign) or code_of(entered) == guarded.invalid[token]
+        wait_until(lambda: any(row["attended"] for row in guarded.known.ask("GET", "results")["students"]))
+        stack.enter_context(guarded.unchanged())
+        for kind, fields in class_commands().items():
+            for token, code in guarded.refusals(kind).items():
+                answer = guarded.known.call("POST", "commands", {"command": {"type": kind, **fields}}, token)
+                assert (answer.status, answer.error["code"]) == (400 if code == "no_claim" else 403, code), kind
+                if token not in guarded.foreign:
+                    expected = "not_in_class" if token in guarded.invalid else code
+                    assert lines[token].refused(kind, **fields) == expected
+                elif kind != "replace_link":
+                    lines[token].asks(kind, **fields)
+        assert not lines[guarded.valid["student"]].own["hand"]
+
+
+def test_replacing_a_students_link_disconnects_them(server: Server, person: Make) -> None:
+    known = new_class(server)
+    student = person(known.join("Anna"))
+    known.do("replace_member_link", member="m1")
+    student.until(lambda: bool(student.access_errors))
+    assert student.refused("raise_hand", up=True) == "not_in_class"
+    assert person(known.ask("GET", "members/m1/results")["token"]).own["name"] == "Anna"

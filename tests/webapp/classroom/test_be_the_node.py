@@ -14,7 +14,6 @@ from webapp.classroom import commands as c
 from webapp.classroom.access import Access
 from webapp.classroom.be_the_node import MESSAGES
 from webapp.classroom.events import Reply
-from webapp.classroom.personal_data import erase_student
 
 
 class Game:
@@ -136,7 +135,7 @@ def test_a_run_survives_a_restart_and_the_erasure_of_a_student(hall: Hall) -> No
     before = game.node(2)
     hall.restart()
     assert game.node(2) == before
-    list(erase_student(hall.classes.store, hall.site.store, hall.id, "m1"))
+    hall.erase("m1")
     hall.restart()
     assert (game.node(2).nodes, game.node(2).names[0]) == (before.nodes, None)
     game.tap(game.students[2], "correct")

@@ -20,6 +20,7 @@ from webapp.classroom import commands as c
 from webapp.classroom import registry
 from webapp.classroom.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX
 from webapp.classroom.checking import NOTES_MAX, PICTURES_MAX
+from webapp.classroom.editing import OWN_CHAPTERS_MAX
 from webapp.i18n.text_validation import PICTURE_MAX, picture
 from webapp.lab.exercises import FILE_MAX
 from webapp.rooms.replay import pack
@@ -107,15 +108,16 @@ def test_checking_a_chapter_has_limits(known: Class) -> None:
 
 
 def test_the_chapters_of_a_class_cannot_fill_the_disk(hall: Hall, monkeypatch: pytest.MonkeyPatch) -> None:
-    chapters = [hall.save(POLL) for _ in range(registry.OWN_CHAPTERS_MAX)]
+    chapters = [hall.save(POLL) for _ in range(OWN_CHAPTERS_MAX)]
     with pytest.raises(Refused, match="too_many_chapters"):
         hall.save(POLL)
     monkeypatch.setattr(registry, "TEACHER_MEGABYTES_MAX", 1)
     large = POLL | {"picture": PICTURE | {"url": url("png", PNG + bytes(60_000))}}
-    for _ in range(2):
-        hall.save(*[large] * 7, chapter_id=chapters[0])
+    for notes in ("First", "Second"):
+        hall.save(*[large | {"notes": notes}] * 7, chapter_id=chapters[0])
     # A deleted chapter stays in the log.
-    hall.restart().do(hall.teacher, c.DeleteChapter(chapters[0]))
+    hall.restart()
+    hall.teach(c.DeleteChapter(chapters[0]))
     with pytest.raises(Refused, match="chapters_full"):
         hall.save(POLL)
 

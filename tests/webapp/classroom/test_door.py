@@ -10,7 +10,9 @@ from tests.support.school import SANDBOX, Hall
 from webapp.app import create_app
 from webapp.classroom import commands as c
 from webapp.classroom import events, registry, views
+from webapp.classroom.access import Access
 from webapp.classroom.admission import DEVICES_MAX, EXPIRES_AFTER_S, OPEN_MAX, JoinRequest, MustWait
+from webapp.classroom.handlers import NAMES_MAX
 from webapp.classroom.registry import EVENTS_OF_MEMBER_MAX, LOG_OF_TEACHERS, Classes
 from webapp.server.limits.retention import DAY_MS, Retention, wall_ms
 from webapp.settings import ServerSettings
@@ -29,27 +31,42 @@ def admitted(hall: Hall, name: str, wait: MustWait, *, returning: bool = False) 
     return hall.classes.access(hall.classes.join(hall.id, JoinRequest(name, returning, wait.ticket))).actor
 
 
-def test_only_the_admitted_device_gets_a_name_back_even_through_a_closed_door(hall: Hall) -> None:
-    anna = hall.join("Anna")
+def returns(hall: Hall, name: str) -> Access:
+    return hall.classes.access(hall.classes.join(hall.id, JoinRequest(name, returning=True)))
+
+
+def test_a_few_new_devices_get_through_a_closed_door_but_not_into_the_earlier_record(hall: Hall) -> None:
+    anna, ben = hall.join("Anna"), hall.join("Ben")
     hall.teach(c.SetDoor("closed"))
     assert hall.sees(anna).code == ""
-    thief, laptop = waits(hall, "Anna", returning=True), waits(hall, "ANNA", returning=True)
-    assert admitted(hall, "ANNA", laptop, returning=True) == anna.actor
-    assert waits(hall, "Anna", returning=True, ticket=thief.ticket).number == thief.number
-    waits(hall, "Anna", returning=True, ticket=laptop.ticket)
-    hall.teach(c.Admit((thief.number,), admit=False))
-    for request, code in (
-        (JoinRequest("Anna", True, thief.ticket), "not_admitted"),
-        (JoinRequest("Bo"), "door_closed"),
-    ):
-        with pytest.raises(Refused, match=code):
-            hall.classes.join(hall.id, request)
+    thief, laptop, *_ = [returns(hall, "Anna") for _ in range(DEVICES_MAX)]
+    assert [hall.sees(device, "own_view").name for device in (thief, laptop)] == ["Anna 2", "Anna 3"]
+    for name in ("Anna", "Anna 2"):
+        waits(hall, name, returning=True)
+    with pytest.raises(Refused, match="door_closed"):
+        returns(hall, "Bo")
+
+    for other in (thief, laptop, ben):
+        assert hall.refused(other, c.AnswerClaim(thief.actor, is_same=True)) == "no_claim"
+    hall.do(anna, c.AnswerClaim(thief.actor, is_same=False))
+    hall.do(anna, c.AnswerClaim(laptop.actor, is_same=True))
+    assert [hall.state.merged(device.actor) for device in (thief, laptop)] == [thief.actor, anna.actor]
+    assert hall.state.members[thief.actor].removed
+
+
+def test_someone_who_was_removed_from_a_lecture_cannot_return_under_a_classmates_name(hall: Hall) -> None:
+    hall.join("Anna")
+    hall.teach(SANDBOX, c.RemoveMembers((hall.join("Troll").actor,)))
+    wait = waits(hall, "Anna", returning=True)
+    hall.teach(c.Admit((wait.number,), admit=False))
+    with pytest.raises(Refused, match="not_admitted"):
+        hall.classes.join(hall.id, JoinRequest("Anna", True, wait.ticket))
 
 
 @pytest.mark.parametrize(("name", "returning"), [("Anna", True), ("Someone", False)])
 def test_a_ticket_works_only_for_the_name_that_was_admitted(hall: Hall, name: str, returning: bool) -> None:
     hall.join("Anna")
-    hall.teach(c.SetDoor("ask"))
+    hall.teach(SANDBOX, c.SetDoor("ask"))
     wait = waits(hall, "Dana")
     hall.teach(c.Admit((wait.number,)))
     waits(hall, name, returning=returning, ticket=wait.ticket)
@@ -57,7 +74,7 @@ def test_a_ticket_works_only_for_the_name_that_was_admitted(hall: Hall, name: st
 
 def test_a_flood_at_the_door_stores_nothing_and_pushes_no_one_else_away(hall: Hall) -> None:
     hall.join("Anna")
-    hall.teach(c.SetDoor("ask"))
+    hall.teach(SANDBOX, c.SetDoor("ask"))
     log, early = hall.log, waits(hall, "Ben", network="campus")
     for number in range(2 * c.WAITING_MAX):
         waits(hall, f"Bot {number}", network="bots")
@@ -66,7 +83,6 @@ def test_a_flood_at_the_door_stores_nothing_and_pushes_no_one_else_away(hall: Ha
     late = waits(hall, "Cleo", network="home")
     waiting = hall.sees(hall.teacher, "roster").waiting
     assert len({one.number for one in waiting}) == len(waiting) == c.WAITING_MAX
-    assert [one.name for one in waiting].count("Anna") == DEVICES_MAX
     assert hall.log == log
     assert [admitted(hall, "Ben", early), admitted(hall, "Cleo", late)] == ["m2", "m3"]
     hall.wait(EXPIRES_AFTER_S)
@@ -110,7 +126,14 @@ def test_one_network_can_only_send_so_many_through_an_open_door(
     wait = joins("Yan", "2001:db8::1")[1]
     site[Classes].read(one.id).waiting.answer([int(wait["number"])], True)
     assert joins("Yan", "2001:db8::1", ticket=wait["ticket"])[0] == 200
+    site[Classes].record(one.id, "teacher", [events.DoorSet("ask"), events.DoorSet("open")])
+    assert joins("Xia", "2001:db8::1")[0] == 200
     site.close()
+
+
+def test_a_live_lecture_hall_is_not_a_flood(hall: Hall) -> None:
+    hall.teach(SANDBOX)
+    assert hall.classes.join(hall.id, JoinRequest("Anna", is_flood=True))
 
 
 def test_students_cannot_fill_the_log_for_others(hall: Hall, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -134,10 +157,12 @@ def test_students_cannot_fill_the_log_for_others(hall: Hall, monkeypatch: pytest
     hall.do(anna, c.Vote(1, 1))
 
 
-def test_a_class_without_students_or_chapters_is_deleted_after_a_few_weeks(hall: Hall) -> None:
+def test_a_class_with_nothing_in_it_is_deleted_after_a_few_weeks(hall: Hall) -> None:
     hall.save({"kind": "be_the_node"})
     empty, attended = hall.open()[0], hall.open()[0]
     hall.classes.join(attended, JoinRequest("Anna"))
+    assigned, teacher, _ = hall.open()
+    hall.classes.do(teacher, c.Assign("replication", 2**41))
     hall.classes.close()
     hall.site.rooms.owned.unload(hall.site.rooms.owned)
 
@@ -147,8 +172,8 @@ def test_a_class_without_students_or_chapters_is_deleted_after_a_few_weeks(hall:
         retention.sweep()
         return {row.id for row in hall.classes.store.all_classes()}
 
-    assert left_after(views.KEEP_EMPTY_DAYS - 1) == {hall.id, empty, attended}
-    assert left_after(views.KEEP_EMPTY_DAYS + 1) == {hall.id, attended}
+    assert left_after(views.KEEP_EMPTY_DAYS - 1) == {hall.id, empty, attended, assigned}
+    assert left_after(views.KEEP_EMPTY_DAYS + 1) == {hall.id, attended, assigned}
     assert left_after(ServerSettings().keep_classes_days + 1) == set()
 
 
@@ -165,3 +190,31 @@ def test_an_id_is_unique_and_only_a_teacher_can_change_it(hall: Hall) -> None:
     hall.teach(c.EditMember(anna.actor, "Anna", ""))
     hall.do(ben, c.SetStudentId("s1001"))
     assert [one.student_id for one in hall.state.students] == ["", "s1001", ""]
+
+
+def test_a_student_has_a_limited_number_of_names_and_never_that_of_an_erased_one(hall: Hall) -> None:
+    with pytest.raises(Refused, match="name_taken"):
+        hall.join("student-1")
+    hall.fill(2)
+    hall.classes.record(hall.id, "teacher", [events.MemberEdited("m1", str(n), "") for n in range(NAMES_MAX - 1)])
+    for command in (c.EditMember("m1", "Anna", ""), c.MergeMembers("m1", "m2")):
+        assert hall.refused(hall.teacher, command) == "too_many_names"
+
+
+def test_a_new_device_is_not_confirmed_into_the_wrong_half_of_a_merge(hall: Hall) -> None:
+    eli, fay = hall.join("Eli"), hall.join("Fay")
+    confirmation = c.AnswerClaim(returns(hall, "Fay").actor, is_same=True)
+    hall.teach(c.MergeMembers(fay.actor, eli.actor))
+    assert hall.refused(eli, confirmation) == "no_claim"
+    hall.teach(c.RestoreMember(fay.actor), confirmation)
+    assert hall.state.merged(confirmation.member) == fay.actor
+
+
+@pytest.mark.parametrize("author", range(3))
+def test_a_student_id_stays_with_its_author_when_merges_are_undone(hall: Hall, author: int) -> None:
+    tokens = [hall.classes.join(hall.id, JoinRequest(name)) for name in ("Eli", "Fay", "Gus")]
+    hall.teach(c.MergeMembers("m1", "m2"), c.MergeMembers("m2", "m3"))
+    hall.classes.do(hall.classes.access(tokens[author]), c.SetStudentId("4711"))
+    assert [(student.name, student.student_id) for student in hall.state.students] == [("Gus", "4711")]
+    hall.teach(c.RestoreMember("m2"), c.RestoreMember("m1"))
+    assert [place for place, student in enumerate(hall.state.students) if student.student_id] == [author]

@@ -35,7 +35,7 @@ def down(hall: Hall, room: str) -> list[str]:
 
 
 def solves(hall: Hall, student: Access, key: str, proof: object) -> bool:
-    return hall.hand_ins.solve_live(student, key, msgspec.convert(proof, Proof))
+    return hall.hand_ins.solve(student, key, msgspec.convert(proof, Proof)) is not None
 
 
 @pytest.mark.parametrize("chapter", BUILT_IN)
@@ -147,10 +147,11 @@ def test_the_class_sees_the_first_of_the_best_solutions(hall: Hall) -> None:
     shown, until_us = fork(hall.run), unpack(best.walkthrough.packed or "")[0].clock_us
     list(shown.advance(until_us))
     assert any(one.kind == "stale_read" for one in shown.first.present())
-    for key in (ATTACK, LESSON):
-        with pytest.raises(Refused, match="not_now"):
-            solves(hall, anna, key, BEST_ATTACK)
-    assert not any(member.hand_ins for member in hall.state.members.values())
+    # Once the class has seen the best solution, its scores are final.
+    assert solves(hall, anna, ATTACK, BEST_ATTACK)
+    assert hall.sees(anna).scores == [(best.score, 1)]
+    with pytest.raises(Refused, match="wrong_proof"):
+        solves(hall, anna, LESSON, BEST_ATTACK)
 
 
 def test_a_live_puzzle_is_judged_by_its_log(hall: Hall) -> None:

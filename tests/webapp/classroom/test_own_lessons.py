@@ -138,7 +138,7 @@ def test_it_works_live_and_in_an_assignment_until_the_class_is_deleted(server: S
     assert work.hand_in(token, short["key"], log_proof(opening, steps))["error"]["code"] == "wrong_proof"
 
     known.do("go_to_item", chapter="c1", place=0, step="puzzle")
-    assert known.ask("POST", f"solutions/{mine['key']}", {"proof": log_proof(opening, steps)}, token) == {"won": True}
+    assert known.ask("POST", f"solutions/{mine['key']}", {"proof": log_proof(opening, steps)}, token)["won"]
     assert "A majority is enough" in call(server, "GET", f"class/{known.id}/live/{slug}").text
     assert all(slug not in call(server, "GET", path).text for path in ("course", f"teach/{known.id}/chapter"))
     assert call(server, "GET", f"lessons/{slug}").status == 200

@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+from contextlib import nullcontext
 from typing import Any
 
 import msgspec
@@ -15,8 +16,8 @@ from tests.support.classroom import Class, Person, call, code_of, new_class, pos
 from tests.support.school import SANDBOX, Hall
 from tests.support.server import CONSOLE, Server
 from webapp.classroom import commands as c
-from webapp.classroom.access import Access
-from webapp.classroom.personal_data import StudentData, erase_student, read_log
+from webapp.classroom.personal_data import StudentData, erase_student
+from webapp.rooms.replay import pack, unpack
 from webapp.store.log_store import ClassEntry, ClassRow
 from webapp.store.opening import open_file
 from webapp.store.sql_store import SqlClassStore, SqlLogStore
@@ -55,14 +56,14 @@ def busy(hall: Hall) -> Hall:
 
 @pytest.mark.parametrize("member", ["m1", "m3"])
 def test_a_student_is_exported_and_erased_with_both_of_their_names(busy: Hall, member: str) -> None:
-    rooms = [row.id for row, _ in busy.classes.store.class_rooms(busy.id)]
+    rooms = busy.classes.store.class_room_ids(busy.id)
     logs = ((room, busy.site.rooms.log(room)[1]) for room in rooms)
-    exported = msgspec.json.encode(StudentData(read_log(busy.log), member).export(busy.id, logs)).decode()
+    exported = msgspec.json.encode(StudentData(busy.state, busy.log, member).export(busy.id, logs)).decode()
     assert [text for text in (*TYPED, "Kim", "kiwi", "hello") if text in exported] == [*TYPED]
 
     copies = dict(busy.state.live.copies)
     for _ in range(2):
-        list(erase_student(busy.classes.store, busy.site.store, busy.id, member))
+        busy.erase(member)
     left = stored(busy)
     assert [text for text in (*TYPED, "WEISSMÜLLER", copies["m1"], copies["m3"]) if text.encode() in left] == []
     busy.restart()
@@ -73,7 +74,7 @@ def test_a_student_is_exported_and_erased_with_both_of_their_names(busy: Hall, m
     assert [value for value in written if value] == ["student-1", "hello student-1"]
     for gone in ("m1", "m3"):
         with pytest.raises(Refused, match="removed"):
-            busy.classes.access(busy.classes.tokens.sign(Access(busy.id, "student", gone)))
+            busy.classes.access(busy.classes.tokens.issue(busy.id, busy.state, "student", gone))
     busy.teach(c.GoToItem("c1", len(ITEMS)))
     assert busy.sees(busy.viewer).poll.text.startswith("student-1 ")
 
@@ -84,10 +85,56 @@ def test_a_value_that_a_student_wrote_is_also_erased_from_the_choices_of_a_quest
     hall.site.rooms.submit(hall.place(anna), anna.actor, Write("A", "x", "call 555 0123"))
     hall.teach(c.AskQuestion(Read("B", "x")))
     assert "call 555 0123" in hall.sees(anna).poll.choices
-    list(erase_student(hall.classes.store, hall.site.store, hall.id, "m1"))
+    hall.erase("m1")
     assert b"555 0123" not in stored(hall)
     hall.restart()
     assert "student-1" in hall.sees(hall.viewer).poll.choices
+
+
+def test_a_students_value_is_erased_from_a_chapters_sandbox_and_others_keep_their_points(hall: Hall) -> None:
+    anna, ben = hall.fill(2)
+    hall.teach(SANDBOX, c.SetMode("together"))
+    hall.site.rooms.submit(hall.place(anna), anna.actor, Write("A", "x", "call 555 0123"))
+    row, entries = hall.site.rooms.log(hall.state.stage)
+    packed = pack(msgspec.structs.replace(row, clock_us=row.clock_us + 500_000), entries)
+    question = {"kind": "question", "packed": packed, "operation": Read("B", "x")}
+    chapter = hall.save({"kind": "sandbox", "packed": packed}, question)
+    hall.teach(c.Assign(chapter, 2**41))
+    (key,) = hall.state.assigned(chapter)
+    hall.hand_in(ben, chapter, key, {"type": "choice", "choice": "call 555 0123"})
+    hall.erase(anna.actor)
+    assert b"555 0123" not in stored(hall)
+    hall.restart()
+    for item in hall.state.chapters[chapter].items:
+        assert "555 0123" not in str(unpack(msgspec.to_builtins(item)["packed"]))
+    (answered,) = hall.hand_ins.earlier(ben, chapter, key)
+    right = hall.hand_ins.question(ben, chapter, key)[0]["answer"]["right"]
+    assert (answered.outcome, answered.answer, right) == ("solved", "student-1", "student-1")
+    assert hall.refused(hall.teacher, c.RestoreMember(anna.actor)) == "unknown_member"
+
+
+# The erasure has 13 steps.
+@pytest.mark.parametrize("steps", range(13))
+def test_an_interrupted_erasure_can_be_finished(hall: Hall, steps: int) -> None:
+    anna = hall.join("Zerberine")
+    hall.teach(SANDBOX, c.SetMode("together"))
+    hall.site.rooms.submit(hall.place(anna), anna.actor, Write("A", "x", "call 555 0123"))
+    hall.teach(c.AskQuestion(Read("B", "x")))
+    allowed = [nullcontext()] * steps
+    with pytest.raises(IndexError):
+        erase_student(hall.classes.store, hall.site.store, hall.id, hall.state, "m1", allowed.pop)
+    hall.restart()
+    hall.erase("m1")
+    assert [text for text in (b"555 0123", b"Zerberine") if text in stored(hall)] == []
+
+
+def test_a_worker_that_has_only_read_the_class_forgets_an_erased_student(hall: Hall) -> None:
+    hall.join("Anna")
+    reader = hall.restart()
+    assert reader.state(hall.id).members["m1"].name == "Anna"
+    hall.restart()
+    hall.erase("m1")
+    assert reader.state(hall.id).members["m1"].name == "student-1"
 
 
 def test_a_deleted_class_is_erased_from_the_file(busy: Hall) -> None:
@@ -124,10 +171,10 @@ def test_a_class_of_version_1_0_is_refused_and_the_operator_can_delete_it(server
     room = new_class(server).ask("GET", "export")["rooms"][0]["id"]
     store.create_class(ClassRow(old.id, old.code))
     opened = json.dumps({"type": "class_opened", "title": "Old", "room": room})
-    store.rewrite_class(old.id, lambda _: [ClassEntry(1, 1, "owner", room, 0, opened)])
+    store.rewrite_class(old.id, [ClassEntry(1, 1, "owner", room, 0, opened)])
     signer = URLSafeSerializer(store.secret("class tokens"), salt="class")
     logs.close()
-    for holder in (["o", 0], ["a", 0], ["v", 0], ["m", "m1"]):
+    for holder in (["v", 0], ["m", "m1"]):
         token = str(signer.dumps([old.id, *holder]))
         assert old.call("GET", token=token).error["code"] == "class_outdated"
         assert mine(server, token)[0]["error"]["code"] == "class_outdated"

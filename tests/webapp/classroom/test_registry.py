@@ -44,7 +44,7 @@ def test_what_cannot_be_stored_does_not_happen(hall: Hall, monkeypatch: pytest.M
         for act in (lambda: hall.join("Ben"), hall.open):
             with pytest.raises(StoreFailed):
                 act()
-        patched.setattr(SqlClassStore, "delete_class", fails)
+        patched.setattr(SqlClassStore, "mark_deleted", fails)
         with pytest.raises(StoreFailed):
             hall.classes.delete(hall.id)
     assert (hall.classes.read(hall.id).overview(hall.teacher), hall.out, hall.site.count("classes")) == (before, [], 1)
@@ -153,7 +153,7 @@ def test_a_class_that_is_deleted_during_the_copy_leaves_no_room(hall: Hall, anna
 
 
 def test_a_link_that_is_revoked_during_a_request_changes_nothing(hall: Hall) -> None:
-    revoke = once(lambda: hall.classes.record(hall.id, "teacher", [LinkReplaced()]))
+    revoke = once(lambda: hall.classes.record(hall.id, "teacher", [LinkReplaced("new")]))
     hall.site.rooms.yield_control = revoke
     with pytest.raises(Refused, match="revoked"):
         hall.teach(c.GoToItem("replication", 9))
@@ -208,8 +208,8 @@ class Entering:
 
     def enter_while(self, act: Callable[[], object]) -> None:
         """Run a function after the token has been checked."""
-        read, meanwhile = self.classes.access, once(act)
-        self.classes.access = lambda token: (read(token), meanwhile())[0]
+        use, meanwhile = self.classes.use, once(act)
+        self.classes.use = lambda class_id: (meanwhile(), use(class_id))[1]
         self.line.emit("enter", {"token": self.token})
 
 

@@ -32,6 +32,9 @@ from webapp.server.requests import parse
         ("มานี", "มานี"),
         ("O'Neill-Smith Jr.", "O'Neill-Smith Jr."),
         ("R2 D2", "R2 D2"),
+        ("García Márquez, Gabriel José de la Concordia", "García Márquez, Gabriel José de la Concordia"),
+        ("علی\u200cرضا", "علی\u200cرضا"),
+        ("ශ්\u200dරී", "ශ්\u200dරී"),
     ],
 )
 def test_names_can_use_any_script(typed: str, shown: str) -> None:
@@ -46,8 +49,9 @@ def test_names_can_use_any_script(typed: str, shown: str) -> None:
         ("...", "empty_text"),
         ("- - -", "empty_text"),
         ("a" * (NAME_MAX + 1), "long_text"),
-        ("\ufdfa\ufdfa", "long_text"),
+        ("\ufdfa" * 4, "long_text"),
         ("An\u200bna", "hidden_text"),
+        ("An\u200cna", "hidden_text"),
         ("An\u00adna", "hidden_text"),
         ("\u202eannA", "hidden_text"),
         ("Anna\u2066x\u2069", "hidden_text"),
@@ -146,7 +150,7 @@ def accesses(hall: Hall) -> list[Access]:
     """One valid access of each kind."""
     class_id, teacher, _ = hall.open()
     student = hall.classes.access(hall.classes.join(class_id, admission.JoinRequest("Anna")))
-    return [teacher, Access(class_id, "viewer"), student]
+    return [teacher, Access(class_id, "viewer", token_id=teacher.token_id), student]
 
 
 def test_tokens_give_the_access_they_were_made_for(hall: Hall) -> None:

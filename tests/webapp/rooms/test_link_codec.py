@@ -84,7 +84,7 @@ def test_an_invalid_log_is_refused_with_the_line(site: Site, text: str, line: in
 @pytest.mark.parametrize(
     ("text", "code"),
     [
-        (log(engine_version=1), "other_engine"),
+        (log({"type": "configure", "gossip_every_us": 1}, clock_us=2**53 - 1, engine_version=1), "too_long"),
         (log(scenario="no-such"), "unknown_scenario"),
         (packed(b"x" * (UNPACKED_BYTES_MAX + 1)), "too_long"),
         (log({"type": "configure", "gossip_every_us": 1}, clock_us=2**53 - 1), "too_long"),
@@ -92,7 +92,7 @@ def test_an_invalid_log_is_refused_with_the_line(site: Site, text: str, line: in
     ],
     ids=["other engine", "unknown scenario", "large", "much for ever", "much in the second"],
 )
-def test_logs_that_are_too_long_or_from_another_engine_are_refused(
+def test_logs_that_are_too_long_or_have_no_scenario_are_refused(
     site: Site, monkeypatch: pytest.MonkeyPatch, text: str, code: str
 ) -> None:
     monkeypatch.setattr("webapp.rooms.replay.WORK_MAX", 10_000)
@@ -155,7 +155,7 @@ def test_random_damage_is_refused_or_harmless(site: Site) -> None:
         except Refused as refused:
             codes.add(refused.code)
     assert "bad_log" in codes
-    assert codes <= {"bad_log", "too_long", "other_engine", "unknown_scenario"}
+    assert codes <= {"bad_log", "too_long", "unknown_scenario"}
 
 
 def test_over_the_network(client: Callable[..., Client]) -> None:

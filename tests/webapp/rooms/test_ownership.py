@@ -233,6 +233,6 @@ def test_acting_in_a_class_takes_it_and_reading_does_not(tmp_path: Path) -> None
     assert "m1" in here.classes.state(class_id).members
     there.classes.join(class_id, JoinRequest("Ben"))
     log = here.classes.store.class_entries(class_id)
-    assert [entry.seq for entry in log] == [1, 2, 3, 4]
+    assert [entry.seq for entry in log] == [1, 2, 3, 4, 5]
     here.close()
     there.close()

@@ -58,7 +58,7 @@ def test_a_log_from_elsewhere_names_no_member_of_the_class(site: Site) -> None:
         classes.create_class(ClassRow(class_id, class_id))
 
     def actors(class_id: str) -> set[str]:
-        return {entry.actor for row, _ in classes.class_rooms(class_id) for entry in site.store.entries(row.id)}
+        return {entry.actor for room in classes.class_room_ids(class_id) for entry in site.store.entries(room)}
 
     room = site.rooms.open("five-masters", 1, "one")
     for actor in ("m1", "teacher"):

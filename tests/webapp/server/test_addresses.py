@@ -2,7 +2,6 @@
 
 from tests.support.http_client import fetch
 from tests.support.server import UNLIMITED, Server
-from tests.support.stability import lines
 
 SETTINGS = UNLIMITED
 
@@ -11,13 +10,25 @@ deleted-row-returns flickering-row old-tombstone same-timestamp overtaken-write 
 counted-twice unsettled-transaction hint-window more-copies hanging-replica two-copies failed-write missed-write
 each-quorum far-coordinator two-zones manual-failover stale-leader
 """
-CHALLENGES = [line.split()[1] for line in lines("names.txt") if line.startswith("challenge ")]
+CHALLENGES = """
+slow_mail two_against_four wrong_clock own_post double_count amnesia beyond_repair undead two_captains understudies
+refresh double_vision coup unfinished_business sticky now_you_see_it perfect_crime one_spare front_page night_shift
+fire_drill succession never_say_no two_shores no_way_back last_ticket
+"""
+SCENARIOS = """
+five-nodes five-masters smallest-quorums just-misses overlap one-random-node slow-node failed-write-surfaces
+same-write-again new-old-inversion write-back partition one-way-cut wiped-node coordinator-dies sleeping-node
+read-repair hinted-handoff hint-lost sloppy-quorum rumor merkle-tree second-round ask-first written-twice written-once
+skewed-clock siblings same-coordinator leader-dies semi-synchronous split-brain stale-follower frozen-node election
+three-of-eight node-joins node-leaves deleted-value-returns three-datacenters sticky-client last-seat
+last-seat-with-paxos cart-siblings dynamo cassandra riak
+"""
 
 
 def test_every_challenge_incident_and_scenario_still_leads_to_a_page(server: Server) -> None:
-    paths = [f"/challenges/{slug}" for slug in CHALLENGES]
+    paths = [f"/challenges/{slug}" for slug in CHALLENGES.split()]
     paths += [f"/incidents/{name}{run}" for name in INCIDENTS.split() for run in ("", "/fix")]
-    paths += [f"/scenario/{line.split()[0]}" for line in lines("scenarios.txt")]
+    paths += [f"/scenario/{name}" for name in SCENARIOS.split()]
     assert len(paths) == 26 + 2 * 20 + 47
     lost = []
     for path in ("/challenges", "/incidents", *paths):

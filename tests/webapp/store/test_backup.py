@@ -16,7 +16,7 @@ from engine import ENGINE_VERSION
 from engine.model.commands import Crash, Gossip, Restart, Write
 from tests.support.server import CONSOLE
 from tests.support.services import Postgres
-from tests.support.store import NUMBERS, SAMPLES, TOO_OLD, class_entry
+from tests.support.store import NUMBERS, class_entry
 from webapp.cli import main
 from webapp.cli.admin import unpack
 from webapp.rooms.replay import replay
@@ -178,8 +178,9 @@ def test_an_incomplete_backup_is_refused_and_nothing_is_restored(whole: bytes, t
     assert read_backup(database, unpack(io.BytesIO(gzip.compress(whole))))["rooms"] == 1
 
 
-def test_a_backup_of_version_0_7_0_is_refused(database: Database) -> None:
-    with (SAMPLES / "version_0.7.0.backup.jsonl").open("rb") as lines, pytest.raises(BackupError, match=TOO_OLD):
+def test_a_backup_with_other_tables_is_refused(database: Database) -> None:
+    lines = [b'{"quorumscope_backup":1,"schema":"0008"}\n']
+    with pytest.raises(BackupError, match="has schema 0008"):
         read_backup(database, lines)
     assert list(SqlLogStore(database).all_rooms()) == []
 

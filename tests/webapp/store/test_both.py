@@ -197,7 +197,6 @@ def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, cl
         branch = room(f"{name}-copy", realm=name, root=f"{name}-stage", parent=f"{name}-stage", forked_us=0)
         logs.create(branch, [entry(1, actor="m1"), entry(2, actor="m1")])
         logs.create(room(f"{name}-recording", realm=name, is_recording=True), [entry(1, "heal")])
-        # As in a class of version 1.0.
         logs.database.execute(insert(class_replays).values({"id": name, "class": name, "outline": "", "created_ns": 0}))
         logs.database.execute(insert(replaced_codes).values({"code": name, "class": name}))
         classes.claim(name)
@@ -207,12 +206,12 @@ def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, cl
         connection.execute(insert(accounts), account)
         connection.execute(insert(account_classes), [{"account": "a1", "class": name} for name in ("kept", "c")])
     assert classes.class_extent("c") == Extent(90, rooms=2, runs=1)
-    assert [len(logs.entries(row.id)) for row, _ in classes.class_rooms("c")] == [2, 2, 1]
+    assert [len(logs.entries(room)) for room in classes.class_room_ids("c")] == [2, 2, 1]
     secret = classes.secret("class tokens")
     classes.delete_class("c")
     classes.delete_class("nowhere")
     assert classes.class_row("c") is None
-    assert (classes.class_rooms("c"), classes.class_entries("c")) == ([], [])
+    assert (classes.class_room_ids("c"), classes.class_entries("c")) == ([], [])
     assert [each.row.realm for each in logs.all_rooms()] == ["kept"] * 3
     for table in (account_classes, class_replays, replaced_codes):
         assert logs.database.fetch_column(select(table.c["class"])) == ["kept"]
@@ -255,7 +254,7 @@ def test_a_restored_backup_equals_the_original(empty: Empty, logs: SqlLogStore, 
         read_backup(again, list(write_backup(logs.database)))
 
 
-def test_the_snapshots_of_1_0_stay_until_their_room_is_deleted_or_erased(database: Database) -> None:
+def test_old_snapshots_stay_until_their_room_is_deleted_or_erased(database: Database) -> None:
     logs = SqlLogStore(database)
     database.execute(text("CREATE TABLE snapshots (room TEXT PRIMARY KEY REFERENCES rooms (id), state TEXT)"))
     for name in ("kept", "deleted", "erased"):

@@ -1,5 +1,6 @@
 """With a full or read-only disk, or a kill during an upgrade, nothing is lost, and the error is clear."""
 
+import gzip
 import json
 import os
 import resource
@@ -10,12 +11,14 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
-from contextlib import suppress
+from contextlib import closing, suppress
 from pathlib import Path
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 
+from tests.support.classroom import new_class, post
 from tests.support.clients import Raw
 from tests.support.http_client import fetch
 from tests.support.server import ANSWER_WITHIN_S, CONSOLE, Server
@@ -37,13 +40,13 @@ def unmount(folder: Path) -> None:
 
 
 class NoSpace:
-    """A disk of 6 MB that another file fills up."""
+    """A small disk that another file fills up."""
 
     code, fault = "disk_full", "disk_full"
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, megabytes: int = 6) -> None:
         self.folder = folder
-        if not mounted(folder, "-t", "tmpfs", "-o", "size=6m", "tmpfs"):
+        if not mounted(folder, "-t", "tmpfs", "-o", f"size={megabytes}m", "tmpfs"):
             pytest.skip("you may not mount a disk. To run them, use a privileged container")
 
     def fill(self, _server: Server, leave: int = 0) -> None:
@@ -147,6 +150,46 @@ def test_with_a_full_disk_commands_are_refused_until_there_is_space(disk: Any, t
                 digest["digest"],
                 digest["seq"],
             )
+
+
+def add_large_class(classes: SqlClassStore, logs: SqlLogStore) -> None:
+    """Add a class that's much larger than the ballast, with some events of a megabyte."""
+    classes.create_class(ClassRow("large", "LARGE"))
+    classes.claim("large")
+    for number in range(20):
+        logs.create(room(f"copy{number}", realm="large"), [entry(seq, "quetzal") for seq in range(1, 500)])
+    texts = ["quetzal" * 20] * 10_000 + ["quetzal" * 150_000] * 4
+    classes.append_to_class("large", [replace(class_entry(seq), event=text) for seq, text in enumerate(texts, 1)])
+    logs.database.erase_deleted()
+
+
+@pytest.mark.deploy
+@needs_linux
+@pytest.mark.parametrize("state", ["running", "stopped", "killed"])
+def test_if_another_program_fills_the_disk_you_can_read_and_delete_classes(tmp_path: Path, state: str) -> None:
+    data = tmp_path / "data"
+    with closing(NoSpace(tmp_path, megabytes=30)) as disk, Server(data, QUORUMSCOPE_DISK_RESERVE="2") as server:
+
+        def run(*arguments: str) -> bytes:
+            disk.fill(server)
+            return subprocess.check_output([CONSOLE, *arguments], env=server.environment)
+
+        with closing(SqlLogStore(open_file(data / "rooms.sqlite3"))) as logs:
+            add_large_class(SqlClassStore(logs), logs)
+        kept, small = new_class(server), new_class(server)
+        if state == "stopped":
+            server.stop()
+        elif state == "killed":
+            server.kill()
+        assert b"quetzal" in gzip.decompress(run("backup", "-"))
+        run("classes", "delete", "--yes", "large")
+        run("classes", "delete", "--yes", small.id)
+        assert [listed["id"] for listed in json.loads(run("classes", "list", "--json"))] == [kept.id]
+        assert not any(b"quetzal" in file.read_bytes() for file in data.iterdir())
+        disk.fill(server)
+        if not server.is_running:
+            server.start()
+        assert post(server, "classes/find", {"code": kept.code}) == {"class_id": kept.id}
 
 
 def bound_by_modes(command: list[str]) -> list[str]:

@@ -9,7 +9,7 @@ import pytest
 from click.testing import CliRunner
 from sqlalchemy import inspect
 
-from tests.support.store import SAMPLES, TOO_OLD
+from tests.support.store import SAMPLES
 from webapp.app import create_app
 from webapp.cli import main
 from webapp.settings import ServerSettings
@@ -18,6 +18,8 @@ from webapp.store.log_store import StoreFailed
 from webapp.store.opening import open_file
 from webapp.store.schema import REVISION, ensure_tables
 from webapp.store.tables import metadata
+
+REFUSAL = "from another version of Quorumscope"
 
 COMMANDS = [
     "backup -",
@@ -36,45 +38,46 @@ def files(folder: Path) -> dict[str, bytes]:
 
 
 def old_site(tmp_path: Path, state: str, change: str = "") -> Path:
-    """Return a data folder of version 0.7.0, whose server was ``stopped`` or ``killed``, or a ``dumped`` database."""
+    """Return a data folder of another revision, whose server was ``stopped`` or ``killed``, or a ``dumped`` one."""
     folder = tmp_path / "old"
     folder.mkdir()
     with closing(sqlite3.connect(folder / "rooms.sqlite3")) as db:
         if state != "dumped":
             db.execute("PRAGMA journal_mode = WAL")
-        db.executescript((SAMPLES / "version_0.7.0.sql").read_text() + change)
+        db.executescript((SAMPLES / f"revision_{REVISION}.sql").read_text())
+        db.executescript(f"UPDATE alembic_version SET version_num = '0008'; {change}")
         if state == "killed":
             return shutil.copytree(folder, tmp_path / "killed?#% site")
     return folder
 
 
 @pytest.mark.parametrize("state", ["stopped", "killed", "dumped"])
-def test_every_command_refuses_a_database_of_0_7_0_and_changes_no_byte(tmp_path: Path, state: str) -> None:
+def test_every_command_refuses_a_database_of_another_revision_and_changes_no_byte(tmp_path: Path, state: str) -> None:
     folder = old_site(tmp_path, state)
     before = files(folder)
     assert ("rooms.sqlite3-wal" in before) == (state == "killed")
     for command in COMMANDS:
         done = CliRunner().invoke(main, command.split(), input="", env={"QUORUMSCOPE_DATA": str(folder), "PORT": "0"})
-        assert (done.exit_code != 0, TOO_OLD in done.output) == (True, True), (command, done.output)
+        assert (done.exit_code != 0, REFUSAL in done.output) == (True, True), (command, done.output)
         assert files(folder) == before, command
-    with pytest.raises(StoreFailed, match=TOO_OLD):
+    with pytest.raises(StoreFailed, match=REFUSAL):
         create_app(ServerSettings(data_dir=folder), "threading")
     assert files(folder) == before
 
 
-def test_a_database_from_before_the_table_of_revisions_is_too_old(tmp_path: Path) -> None:
-    folder = old_site(tmp_path, "stopped", "DROP TABLE alembic_version; PRAGMA user_version = 3;")
+def test_a_database_without_a_revision_is_refused(tmp_path: Path) -> None:
+    folder = old_site(tmp_path, "stopped", "DROP TABLE alembic_version;")
     before = files(folder)
-    with pytest.raises(StoreFailed, match=TOO_OLD):
+    with pytest.raises(StoreFailed, match=REFUSAL):
         open_file(folder / "rooms.sqlite3")
     assert files(folder) == before
 
 
 def test_all_revisions_of_older_and_newer_versions_are_refused(database: Database) -> None:
-    for found, reason in [*((f"{old:04}", TOO_OLD) for old in range(1, 9)), ("0999", "from a newer version")]:
+    for found in ("0001", "0008", "0999"):
         with database.connect() as connection:
             connection.exec_driver_sql(f"UPDATE alembic_version SET version_num = '{found}'")
-            with pytest.raises(StoreFailed, match=reason):
+            with pytest.raises(StoreFailed, match=REFUSAL):
                 ensure_tables(database)
             assert connection.exec_driver_sql("SELECT * FROM alembic_version").all() == [(found,)]
 

@@ -78,8 +78,10 @@ class GradeSender:
     def _send(self, class_id: str, schedule: _Schedule) -> bool:
         """Send a class's waiting grades, and schedule its next deadline. Return False if some still wait."""
         with self.classes.storage() as store:
-            if store.class_row(class_id) is None or self.classes.has_other_engine(class_id):
+            if store.class_row(class_id) is None:
                 return True
+        self.classes.preload(class_id)
+        with self.classes.storage() as store:
             state, now_ms = self.classes.state(class_id), self.classes.wall_ms()
             is_ours = class_id in self.classes.loaded or class_id.startswith(self.worker)
             if not is_ours and store.owner_of(class_id):

@@ -2,7 +2,6 @@
 
 import unicodedata
 from contextlib import suppress
-from itertools import count
 from typing import Annotated, Literal
 
 from msgspec import Meta, Struct, field
@@ -63,7 +62,7 @@ def sign_in(state: ClassState, launch: Launch) -> tuple[str, list[events.Event]]
     """Return the student of a launch, and the events to record. The door doesn't matter. Raises Refused."""
     new: list[events.Event] = []
     if (member := state.users.get(launch.sub)) is None:
-        joined = admission.newcomer(state, _free_name(state, launch.name or ""))
+        joined = admission.newcomer(state, _valid_name(launch.name or ""), admission.new_token_id())
         member, known = joined.member, Member(joined.member, joined.name, 0)
         new += [joined, events.MemberLinked(member, launch.sub)]
     elif (known := state.members[member]).removed:
@@ -80,14 +79,12 @@ def sign_in(state: ClassState, launch: Launch) -> tuple[str, list[events.Event]]
     return member, new
 
 
-def _free_name(state: ClassState, given: str) -> str:
-    """Return a valid name that's close to the given one, with a number if someone else has it."""
+def _valid_name(given: str) -> str:
+    """Return a valid name that's close to the given one."""
+    with suppress(Refused):
+        return name(given, NAME_MAX)
     letters = unicodedata.normalize("NFKC", given[: 4 * NAME_MAX])
     kept = "".join(one if unicodedata.category(one)[0] in "LMN" or one in ".-'’" else " " for one in letters)
-    try:
-        valid = name(" ".join(kept.split())[:NAME_MAX], NAME_MAX)
-    except Refused:
-        valid = "Student"
-    endings = (f" {number}" if number > 1 else "" for number in count(1))
-    names = (valid[: NAME_MAX - len(ending)].rstrip() + ending for ending in endings)
-    return next(one for one in names if state.named(one) is None)
+    with suppress(Refused):
+        return name(" ".join(kept.split())[:NAME_MAX], NAME_MAX)
+    return "Student"

@@ -16,7 +16,6 @@ from engine.model.outcomes import Refused
 from webapp.assignments.lti.grades import GradeSender
 from webapp.assignments.lti.launches import CLAIM, sign_in
 from webapp.assignments.lti.platforms import Platforms, refused_launch
-from webapp.classroom.access import Access
 from webapp.classroom.commands import TITLE_MAX
 from webapp.classroom.events import DoorSet, Launched, PlatformConnected
 from webapp.classroom.registry import Classes
@@ -140,6 +139,7 @@ def enter(class_id: str) -> Response:
     if target != class_id or (nonce := _cookie(f"lti-{request.form.get('state')}")) is None:
         raise refused_launch("cookie")
     course, claims = site()[Platforms].verify(request.form["id_token"])
+    classes.preload(class_id)
     with classes.storage():
         classes.use(class_id)
         state = classes.state(class_id)
@@ -158,7 +158,8 @@ def enter(class_id: str) -> Response:
             raise Refused("not_connected")
         member, new = sign_in(state, claims)
         classes.record(class_id, member, [launched, *new])
-    token = classes.tokens.sign(Access(class_id, "student", member))
+    # If a merge is undone, this token mustn't stay with the other student.
+    token = classes.tokens.issue(class_id, state, "student", state.users_before_merges[claims.sub])
     return redirect(f"{url_for('assignments.student_page', class_id=class_id)}#student={token}", 303)
 
 

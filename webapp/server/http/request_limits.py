@@ -14,7 +14,7 @@ from webapp.server import BUFFER, HAS_LEFT, MONITORING, SOCKETS
 from webapp.server.endpoints import Cost
 from webapp.server.http import responses
 from webapp.server.limits.rates import network
-from webapp.server.limits.scheduling import Sender, visitor
+from webapp.server.limits.scheduling import Entrance, Sender, visitor
 from webapp.server.site import Site, bearer_token
 
 
@@ -24,6 +24,7 @@ def limit_requests(app: Flask, site: Site) -> WSGIApplication:
     Its sockets must already be in place. Behind a proxy, the client's address must be restored before this runs.
     """
     inner = app.wsgi_app
+    entrance = Entrance(site.socketio.sleep)
 
     def limit_open(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         """Limit open requests, including WebSockets, and new sessions of clients that use long polling."""
@@ -54,7 +55,7 @@ def limit_requests(app: Flask, site: Site) -> WSGIApplication:
         address = request.remote_addr or ""
         # Requests of a very different size are in different groups, so a drawing doesn't wait for 200 large histories.
         group = f"{request.path} {(request.content_length or 0).bit_length() // 3}"
-        visitor.set(Sender(network(address), group, request.environ.get(HAS_LEFT, lambda: False)))
+        entrance.enter(Sender(network(address), group, request.environ.get(HAS_LEFT, lambda: False)))
         if Cost.OWN_LIMIT not in cost():
             site.limits.count_request(address, site.policy.holder(token) if (token := bearer_token()) else "")
         if Cost.CREATES in cost():

@@ -26,6 +26,9 @@ from webapp.server.site import site
 # While ``webapp.static_site`` renders a page, the WSGI environment has what the templates need under this name.
 SERVERLESS = "quorumscope.serverless"
 
+# Compressing this much takes about a millisecond.
+PIECE_BYTES = 50_000
+
 
 def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, **values: Any) -> str:
     """Render templates/NAME.html with these values. Browsers load its script and its texts in parallel.
@@ -111,6 +114,19 @@ def retry_after(refused: Refused) -> dict[str, str]:
 
 def json(value: object) -> Response:
     return Response(msgspec.json.encode(value), mimetype="application/json")
+
+
+def large_json(value: object) -> Response:
+    """Return megabytes of JSON, and let other tasks run while it's compressed."""
+    response = json(value)
+    if request.accept_encodings.quality("gzip") > 0:
+        content, zipped = response.get_data(), []
+        for piece in _zipped(content[start : start + PIECE_BYTES] for start in range(0, len(content), PIECE_BYTES)):
+            zipped.append(piece)
+            site().time_slice()
+        response.set_data(b"".join(zipped))
+        response.headers["Content-Encoding"] = "gzip"
+    return response
 
 
 def download(response: Response, filename: str) -> Response:

@@ -53,6 +53,8 @@ class JobLimits(Struct, frozen=True):
     processor_s: int = PROCESSOR_S_MAX
     megabytes: int = MEGABYTES_MAX
     line_megabytes: int = LINE_MEGABYTES_MAX
+    # A lower priority than the server's, because frames are more urgent.
+    niceness: int = 10
 
 
 class Child:
@@ -63,7 +65,7 @@ class Child:
         self._limits = limits
         theirs, lifeline = os.pipe()
         self._lifeline = os.fdopen(lifeline, "wb")
-        arguments = map(str, (theirs, limits.megabytes, limits.processor_s))
+        arguments = map(str, (theirs, limits.megabytes, limits.processor_s, limits.niceness))
         try:
             self.process = subprocess.Popen(
                 # -P keeps modules in the current folder from replacing installed ones.

@@ -23,17 +23,14 @@ from webapp.server.jobs import Answer, last_line
 from webapp.server.jobs.plugins import run_source
 from webapp.server.jobs.pool import OUT_OF_MEMORY
 
-# A lower priority than the server's, because frames are more urgent.
-_NICENESS = 10
 
-
-def main(lifeline: int, megabytes: int, processor_s: int) -> None:
+def main(lifeline: int, megabytes: int, processor_s: int, niceness: int) -> None:
     """Run jobs until the other end of the pipe ``lifeline`` closes. The server never writes to it."""
     _end_with_server(lifeline)
     # Ctrl+C also reaches this process, but the server decides when it ends.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(signal.SIGXCPU, signal.SIG_DFL)
-    os.nice(_NICENESS)
+    os.nice(niceness)
     _limit(resource.RLIMIT_CORE, 0)
     _limit(resource.RLIMIT_AS, megabytes * 1_000_000)
     # Redirect all other output, so that the pipe only contains answers.

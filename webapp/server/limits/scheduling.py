@@ -8,8 +8,9 @@ import threading
 import time
 from collections import Counter, OrderedDict, deque
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
+from weakref import WeakValueDictionary
 
 from msgspec import Struct
 
@@ -35,6 +36,9 @@ PROCESSOR_S_MAX = 30.0
 
 # Yield to other tasks after working for this long. A slice of work takes about as long again at most.
 STRETCH_S = 0.001
+
+# The pause between the requests of a burst. Another request has several steps, and needn't wait before each of them.
+BURST_PAUSE_S = 0.002
 
 
 class Sender(Struct, frozen=True):
@@ -155,6 +159,58 @@ class FairQueue:
 
 # The sender of the request that this task answers. The server's own tasks have no visitor, and never wait.
 visitor: ContextVar[Sender | None] = ContextVar("visitor", default=None)
+
+
+class _GroupLocks:
+    """A lock for each group of similar requests, as long as someone needs it."""
+
+    def __init__(self) -> None:
+        self._locks: WeakValueDictionary[tuple[str, str], threading.Lock] = WeakValueDictionary()
+
+    def of(self, sender: Sender) -> "threading.Lock":
+        key = sender.address, sender.group
+        return self._locks.get(key) or self._locks.setdefault(key, threading.Lock())
+
+
+class FairLock:
+    """A reentrant lock. Of a hundred similar requests that need it, another one waits for two at most."""
+
+    def __init__(self) -> None:
+        self._lock = threading.Lock()
+        self._groups = _GroupLocks()
+        self._owner: int | None = None
+        self._depth = 0
+
+    def __enter__(self) -> None:
+        if self._owner != threading.get_ident():
+            sender = visitor.get()
+            with self._groups.of(sender) if sender else nullcontext():
+                self._lock.acquire()
+            self._owner = threading.get_ident()
+        self._depth += 1
+
+    def __exit__(self, *_: object) -> None:
+        self._depth -= 1
+        if self._depth == 0:
+            self._owner = None
+            self._lock.release()
+
+
+class Entrance:
+    """Lets similar requests begin one by one. Otherwise, a hundred short ones would run like a single long one."""
+
+    def __init__(self, sleep: Callable[[float], object], burst_pause_s: float = BURST_PAUSE_S) -> None:
+        self._sleep = sleep
+        self._burst_pause_s = burst_pause_s
+        self._groups = _GroupLocks()
+
+    def enter(self, sender: Sender) -> None:
+        """Let all other tasks run, and then make this sender the current ``visitor``."""
+        lock = self._groups.of(sender)
+        pause_s = self._burst_pause_s if lock.locked() else 0
+        with lock:
+            self._sleep(pause_s)
+        visitor.set(sender)
 
 
 class TimeSlice:

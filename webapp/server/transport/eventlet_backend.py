@@ -87,15 +87,18 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
 class _Listener:
     """A listener for eventlet's server.
 
-    If there are too many open files, it waits, because the server would stop. It also pauses after each new connection.
+    If there are too many open files, it waits, because the server would stop. It also pauses between new connections.
     """
 
     def __init__(self, listener: Any) -> None:
         self._listener = listener
+        self._accepted = 0
 
     def accept(self) -> Any:
-        # Let the stream continue between new connections.
-        eventlet.sleep(0)
+        # Let the stream continue, but not each time: the last of a burst would wait until the others are answered.
+        self._accepted += 1
+        if self._accepted % EVENTS_PER_POLL == 0:
+            eventlet.sleep(0)
         while True:
             try:
                 return self._listener.accept()

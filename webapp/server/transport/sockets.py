@@ -17,7 +17,7 @@ from webapp.i18n.catalog import ENGLISH, Language
 from webapp.i18n.languages import current_language
 from webapp.server import HAS_LEFT
 from webapp.server.limits.rates import Limits, network
-from webapp.server.limits.scheduling import Sender, visitor
+from webapp.server.limits.scheduling import Entrance, Sender, visitor
 from webapp.server.listeners import Listeners
 from webapp.server.monitoring import Metrics
 from webapp.server.policy import Handler, Policy
@@ -130,6 +130,8 @@ class Sockets:
         # One handler for all events, so that even unknown ones get an answer. Don't use Flask-SocketIO's handlers: they
         # create a Flask request for each event, which takes longer than most answers and needs garbage collection.
         socketio.server.on("*", self._on_any)
+        # With pauses, the votes of a large class would take seconds.
+        self._entrance = Entrance(socketio.sleep, burst_pause_s=0)
         self._size = 0
         self._watch_packets()
 
@@ -216,7 +218,6 @@ class Sockets:
     def _answer(self, event: str, sid: str, args: tuple[Any, ...]) -> Struct:
         connection = self.connections.get(sid)
         if connection is not None:
-            visitor.set(Sender(network(connection.address), f"{connection.realm} {event}", connection.has_left))
             address = None if event in self.replies else connection.address
             self._limits.count_event(sid, address, self._size, self._holder(connection, event, args))
             if connection.waiting > WAITING_MAX:
@@ -227,6 +228,13 @@ class Sockets:
         if connection is None or event not in self.requests:
             raise Refused("unknown_event", events=", ".join(self.requests))
         parsed = parse(self.requests[event], args)
+        sender = Sender(network(connection.address), f"{connection.realm} {event}", connection.has_left)
+        if event in self.replies:
+            visitor.set(sender)
+        else:
+            self._entrance.enter(sender)
+        if sid not in self.connections:
+            raise Refused("canceled")
         handle = self._handlers[type(parsed)]
         if connection.realm is None:
             return handle(connection, parsed)

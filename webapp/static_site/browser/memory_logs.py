@@ -36,6 +36,13 @@ class MemoryLogStore:
         self.saved[room.id] = SavedRoom(room, list(entries))
         self.changed.add(room.id)
 
+    def extend(self, room_id: str, entries: Iterable[Entry]) -> None:
+        self.saved[room_id].entries.extend(entries)
+
+    def discard(self, room_id: str) -> None:
+        del self.saved[room_id]
+        self.changed.discard(room_id)
+
     def append(self, room_id: str, entry: Entry) -> None:
         if entry.seq != len(self.saved[room_id].entries) + 1:
             raise SeqTaken
@@ -52,8 +59,8 @@ class MemoryLogStore:
     def room(self, room_id: str) -> RoomRow | None:
         return self.saved[room_id].row if room_id in self.saved else None
 
-    def entries(self, room_id: str) -> list[Entry]:
-        return list(self.saved[room_id].entries)
+    def entries(self, room_id: str, after_seq: int = 0, limit: int | None = None) -> list[Entry]:
+        return self.saved[room_id].entries[after_seq:][:limit] if room_id in self.saved else []
 
     def branch_tree(self, root: str) -> list[tuple[RoomRow, int]]:
         rooms = sorted(self.saved.values(), key=lambda saved: saved.created_s)

@@ -48,6 +48,7 @@ def test_a_history_ends_with_the_digest_of_the_run(pool: Pool) -> None:
     assert {line["comparison"] for line in lines} == {None}
     assert max(len(line["changes"]) for line in lines) <= 500
     assert last == {
+        "notes": [],
         "done": True,
         "digest": replay.replay(ROW, ENTRIES).digest(),
         "at_us": 900_000,
@@ -105,7 +106,7 @@ def _operations() -> list[dict[str, Any]]:
         (PredictStaleness("NONE", 3, 1, 1, 10), "unknown_latency", "latency"),
         (PredictStaleness("EVEN", 3, 4, 1, 10), "out_of_range", "r"),
         (StreamHistory(msgspec.structs.replace(ROW, scenario="none"), []), "unknown_scenario", "scenario"),
-        (StreamHistory(msgspec.structs.replace(ROW, engine_version=1), []), "other_engine", None),
+        (StreamHistory(msgspec.structs.replace(ROW, scenario="gone"), []), "unknown_scenario", "scenario"),
         (StreamHistory(ROW, [Entry(1, 0, "a", '{"type":"crash","node":"n9"}')]), "unknown_node", "node"),
         (StreamHistory(ROW, [Entry(1, 0, "a", '{"type":"dance"}')]), "invalid", "type"),
     ],

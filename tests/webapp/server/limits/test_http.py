@@ -305,6 +305,16 @@ def test_join_codes_cannot_be_guessed_for_long(network: Callable[[], Network]) -
     assert guesser.request("POST", "/classes/find", right).status == 200
 
 
+def test_wrong_codes_do_not_keep_a_lecture_hall_out_of_its_class(network: Callable[[], Network]) -> None:
+    hall = network()
+    created = json.loads(hall.request("POST", "/classes", {"title": "Quorums"}).content)
+    guesses = [hall.request("POST", "/classes/find", {"code": "XXXXXX"}).status for _ in range(4)]
+    assert guesses == [404, 404, 404, 429]
+    right = {"code": created["code"].lower()}
+    assert hall.request("POST", "/classes/find", right).status == 200
+    assert hall.request("POST", f"/classes/{created['class_id']}/members", right | {"name": "Ada"}).status == 200
+
+
 def test_one_address_cannot_take_all_processes(server: Server, network: Callable[[], Network]) -> None:
     here, elsewhere = network(), network()
     with contextlib.ExitStack() as open_lines:

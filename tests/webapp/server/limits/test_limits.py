@@ -113,6 +113,7 @@ def test_connections_and_requests_count_until_they_end(clock: Clock) -> None:
 
 def join(limits: JoinLimits, address: str, error: Refused | None = None) -> None:
     with limits.attempt(address):
+        limits.check_guess(address, "CDFGHJ")
         if error is not None:
             raise error
 

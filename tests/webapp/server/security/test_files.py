@@ -13,6 +13,7 @@ from tools.programs import needs_root, program
 from webapp.store.opening import open_file
 
 DATABASE = ("rooms.sqlite3", "rooms.sqlite3-wal", "rooms.sqlite3-shm")
+FILES = (*DATABASE, "ballast")
 
 
 def mode(path: Path) -> int:
@@ -45,14 +46,14 @@ def test_only_its_owner_can_read_a_new_database(tmp_path: Path) -> None:
     server = Server(tmp_path / "new" / "data")
     server.command = ["sh", "-c", f"umask 0; rm -r {server.data_dir}; exec {shlex.join(server.command)}"]
     with server:
-        assert {path.name: mode(path) for path in server.data_dir.iterdir()} == dict.fromkeys(DATABASE, 0o600)
+        assert {path.name: mode(path) for path in server.data_dir.iterdir()} == dict.fromkeys(FILES, 0o600)
         assert mode(server.data_dir) == 0o700
         assert "database_" not in server.errors.replace(str(tmp_path), "")
 
 
 def test_a_readable_database_is_protected_at_the_start_and_logged(old: Path) -> None:
     with Server(old) as server:
-        assert {path.name: mode(path) for path in old.iterdir()} == dict.fromkeys(DATABASE, 0o600)
+        assert {path.name: mode(path) for path in old.iterdir()} == dict.fromkeys(FILES, 0o600)
         assert f"info database_protected file={old / 'rooms.sqlite3'} mode=0644\n" in server.errors
         # The folder's owner may use it for other things, too.
         assert mode(old) == 0o755

@@ -119,7 +119,7 @@ def run_job(job: Job) -> Answer:
 
 
 def read_chapter(text: str) -> None:
-    checked(parse_json(text.encode(), Chapter), "class", built_in().get, run_job)
+    checked(parse_json(text.encode(), Chapter), built_in().get, run_job)
 
 
 READERS: dict[str, tuple[Any, Callable[[str], None]]] = {

@@ -81,7 +81,7 @@ def forged(school: School) -> Iterator[str]:
     yield from (teacher + "A", f"{teacher}.{teacher}", teacher.replace(".", ".."), f".{teacher}", "x" * TOKEN_MAX)
     # Sign with another site's secret, with none, or for another purpose.
     for secret in (b"", b"another site's secret", b"class", b"\0" * 32):
-        yield Tokens(secret).sign(Access(here, "teacher", None, 1))
+        yield Tokens(secret).sign(Access(here, "teacher", None, "1"))
     yield str(URLSafeSerializer("dev").dumps([here, "t", 1]))
     yield base64.urlsafe_b64encode(json.dumps([here, "t", 1]).encode()).decode()
 

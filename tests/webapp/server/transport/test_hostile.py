@@ -184,7 +184,7 @@ def _commands() -> Iterator[str]:
             if kind not in MAY_BE_LEFT_OUT:
                 yield json.dumps({"type": kind} | {other: v for other, v in fields.items() if other != name})
             bad = (*NOT_STRINGS, '""', f'"{MEGABYTE[:10_000]}"') if isinstance(value, str) else NO_NUMBERS
-            for text in bad:
+            for text in (text for text in bad if text != json.dumps(value)):
                 # For optional fields, null means "missing".
                 if text not in ("null", "{}") or kind not in MAY_BE_LEFT_OUT:
                     start = json.dumps({"type": kind} | {other: v for other, v in fields.items() if other != name})

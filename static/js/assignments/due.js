@@ -1,0 +1,65 @@
+/**
+ * What's due, on the pages of the course.
+ *
+ * @import { JoinedClass } from "./hand_in.js"
+ */
+import { day } from "../classroom/requests.js";
+import { byId, createElement } from "../lib/dom.js";
+import { urlOf } from "../lib/urls.js";
+import { t } from "../lib/words.js";
+import { assignedItems, handInWaiting, joinedClasses } from "./hand_in.js";
+
+/**
+ * Show the student's classes, now and whenever they come back to this page.
+ * @param {(handedIn: Map<string, boolean>) => void} onLoad gets whether each assigned milestone is done, by its ID
+ */
+export function followAssignments(onLoad) {
+  const load = async () => {
+    const classes = await joinedClasses();
+    byId("due").replaceChildren(...classes.flatMap(classCard));
+    onLoad(markDue(classes));
+  };
+  handInWaiting(undefined, load);
+  addEventListener("pageshow", ({ persisted }) => persisted && load());
+  addEventListener("focus", load);
+  void load();
+}
+
+/** @param {JoinedClass} joined */
+function classCard({ id, sheet }) {
+  if (!sheet) return [];
+  const text = createElement("div");
+  text.append(createElement("b", "", `${sheet.title} · ${sheet.name}`));
+  const open = sheet.assignments.filter(({ due_ms }) => due_ms >= sheet.now_ms).sort((a, b) => a.due_ms - b.due_ms);
+  for (const { title, due_ms, items, results } of open) {
+    const left = items.filter(({ key, kind, is_graded }) => (is_graded || kind === "exercise") && !results[key]);
+    const facts = [title, t("assignment.due", { at: day(due_ms) }), t("assignment.left", {}, left.length)];
+    text.append(createElement("p", "", facts.join(" · ")));
+  }
+  const link = Object.assign(createElement("a", "button", t("assignment.all")), { href: urlOf(`class/${id}`) });
+  const card = createElement("div", "card");
+  card.append(text, link);
+  return card;
+}
+
+/** Add the deadline to each milestone that's still to do. @param {JoinedClass[]} classes */
+function markDue(classes) {
+  const items = assignedItems(classes).sort((a, b) => a.due_ms - b.due_ms);
+  /** @type {Map<string, boolean>} */
+  const handedIn = new Map();
+  for (const milestone of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll("[data-progress]"))) {
+    const id = milestone.dataset.progress ?? "";
+    const own = items.filter(({ kind, key, chapter, is_graded }) =>
+      kind === "question" ? id === `questions-${chapter}` : is_graded && key === `lesson-${id}`,
+    );
+    const left = own.filter(({ result }) => !result);
+    const upcoming = left.find(({ due_ms, joined }) => due_ms >= (joined.sheet?.now_ms ?? 0));
+    const next = upcoming ?? left.at(-1);
+    milestone.querySelector(".due-date")?.remove();
+    if (own.length) handedIn.set(id, !next);
+    if (!next) continue;
+    const code = upcoming ? "assignment.due" : "assignment.was_due";
+    milestone.querySelector("a")?.append(createElement("span", "due-date", t(code, { at: day(next.due_ms) })));
+  }
+  return handedIn;
+}

@@ -1,0 +1,9 @@
+/** The line above a run that another version has made. */
+import { byId, setText } from "../lib/dom.js";
+import { joinSentences, t } from "../lib/words.js";
+
+/** @param {import("../wire.js").Note[]} notes */
+export function showRunNotes(notes = []) {
+  const sentences = notes.map(({ code, facts }) => t(`check.note.${code}`, facts));
+  setText(byId("run-notes", HTMLElement), joinSentences(sentences));
+}

@@ -1,0 +1,188 @@
+"""What happens in browsers during a term: lost storage, lost answers, new devices, and a teacher's slips."""
+
+import re
+
+import pytest
+from playwright.sync_api import Page, Route, expect
+
+from tests.support.assignments import ATTACK, BEST_ATTACK, Assigned
+from tests.support.browser.lecture_hall import (
+    check_pages,
+    dialog,
+    knock,
+    open_assignments,
+    open_grid,
+    press,
+    solve_slow_mail,
+)
+from tests.support.browser.pages import Open
+from tests.support.classroom import new_class
+from tests.support.server import Server
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+
+def lose_storage(page: Page) -> None:
+    page.evaluate("localStorage.clear(); sessionStorage.clear()")
+    page.reload()
+
+
+def lose_answer(route: Route) -> None:
+    route.fetch()
+    route.abort()
+
+
+def test_a_teacher_keeps_the_class_without_storage_or_an_answer(server: Server, open_page: Open) -> None:
+    page = open_page(f"{server.address}teach", ready=lambda page: press(page, "Create class"))
+    press(page, "Save link…")
+    with page.expect_download() as saved:
+        press(page, "Download link")
+    expect(page.locator(".notice")).to_have_count(0)
+    colleague = open_page(saved.value.path().read_text().split()[-1], ready=bool)
+    expect(colleague.locator(".class-grid")).to_be_visible()
+    lose_storage(page)
+
+    press(page, "Class settings…")
+    press(page, "Replace both links…")
+    page.route(re.compile("/commands"), lose_answer)
+    press(page, "Replace both links")
+    expect(dialog(page)).to_contain_text("The server didn’t answer")
+    expect(colleague.locator("#class-problem")).to_contain_text("has been replaced")
+    page.goto(f"{server.address}teach")
+    lose_storage(page)
+    page.get_by_role("link", name="My class").click()
+    expect(page.locator(".notice")).to_contain_text("Save your link")
+
+
+def test_two_students_share_a_computer(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
+    week = Assigned(server)
+    page = open_assignments(open_page, week.known, week.known.join("Eli"))
+    lose_storage(page)
+    expect(page.locator("#working-as")).to_contain_text("Eli")
+    page.goto(f"{server.address}join")
+    page.locator("#join-code:focus").fill(week.known.code)
+    page.fill("#join-name", "Fay")
+    press(page, "Join")
+    expect(page.locator("#join-who")).to_contain_text("Continue as Eli, or join as Fay?")
+    check_pages(subtests, "who", page)
+    page.route(re.compile("/members"), lose_answer, times=1)
+    press(page, "Join as Fay")
+    expect(page.locator("#join-problem")).to_contain_text("didn’t answer")
+    press(page, "Join")
+    expect(page.locator("#working-as")).to_contain_text("Fay")
+    assert list(week.results()) == ["Eli", "Fay"]
+    lose_storage(page)
+    expect(page.locator("#working-as")).to_contain_text("Fay")
+
+    press(page, "Sign out…")
+    with page.expect_navigation():
+        press(dialog(page), "Sign out")
+    assert page.context.cookies() == []
+    page.goto(f"{server.address}class/{week.known.id}")
+    expect(page.locator("#assignments")).to_contain_text("hasn’t joined")
+
+
+def test_a_solution_follows_its_student_to_a_new_link_or_class_but_no_one_else(server: Server, open_page: Open) -> None:
+    first, second = Assigned(server), Assigned(server)
+    page = open_assignments(open_page, first.known, first.known.join("Eli"))
+    page.goto(f"{server.address}challenges/slow_mail")
+    page.wait_for_selector(".assignment-link")
+    first.known.do("replace_member_link", member="m1")
+    solve_slow_mail(page)
+    expect(page.locator(".assignment-link span")).to_have_text("Not accepted")
+    for week, name, token in (
+        (second, "Fay", second.known.join("Fay")),
+        (first, "Eli", first.known.ask("GET", "members/m1/results")["token"]),
+        (second, "Eli", second.known.join("Eli")),
+    ):
+        page.goto(f"{server.address}class/{week.known.id}#student={token}")
+        expect(page.locator("#working-as")).to_contain_text(name)
+        expect(page.locator(".result")).to_have_count(int(name == "Eli"))
+    assert second.results()["Fay"] == {}
+
+
+@pytest.mark.parametrize("confirmer", ["student", "teacher"])
+def test_a_new_device_sees_earlier_work_once_it_is_confirmed(
+    server: Server, open_page: Open, subtests: pytest.Subtests, confirmer: str
+) -> None:
+    week = Assigned(server)
+    token = week.known.join("Cam")
+    week.hand_in(token, ATTACK, BEST_ATTACK)
+    laptop = knock(open_page, week.known, "Cam")
+    press(laptop, "I’ve joined before")
+    expect(laptop.locator(".notice")).to_contain_text("You can start now")
+    expect(laptop.locator(".result")).to_have_count(0)
+    if confirmer == "student":
+        page, label = open_assignments(open_page, week.known, token), "Yes, that was me"
+    else:
+        page, label = open_grid(open_page, week.known), "Merge"
+        press(page, "Check new devices…")
+    check_pages(subtests, "claim", page, scheme="dark")
+    press(page, label)
+    expect(page.locator(".notice")).to_have_count(0)
+    laptop.reload()
+    expect(laptop.locator(".result")).to_have_text("Solved")
+
+
+def test_a_teacher_undoes_a_removal_a_merge_and_a_wrong_date(server: Server, open_page: Open) -> None:
+    week = Assigned(server)
+    cam, dev = week.known.join("Cam"), week.known.join("Dev")
+    week.hand_in(cam, ATTACK, BEST_ATTACK)
+    phone = open_assignments(open_page, week.known, cam)
+    week.known.do("remove_members", members=["m1"])
+    phone.reload()
+    expect(phone.locator("#assignments")).to_contain_text("has removed you")
+    page = open_grid(open_page, week.known)
+    press(page, "Removed students…")
+    press(page, "Bring back")
+    expect(page.locator(".student")).to_have_text(["Cam 1", "Dev 0"])
+    phone.reload()
+    expect(phone.locator(".result")).to_have_text("Solved")
+
+    week.known.do("merge_members", member="m1", into="m2")
+    page.reload()
+    press(page, "Dev 1")
+    press(page, "Separate again")
+    expect(page.locator(".student")).to_have_text(["Cam 1", "Dev 0"])
+
+    page.get_by_role("button", name="Due").click()
+    page.get_by_label("Deadline").fill("2020-01-01T12:00")
+    press(dialog(page), "Save")
+    press(page, "End it now")
+    expect(page.get_by_role("button", name="Was due")).to_be_visible()
+    week.hand_in(dev, ATTACK, BEST_ATTACK)
+    page.reload()
+    press(page, "Dev 0")
+    press(page, "Count it anyway")
+    expect(page.locator(".student")).to_have_text(["Cam 1", "Dev 1"])
+    press(page, "Don’t count it")
+    expect(page.locator(".student")).to_have_text(["Cam 1", "Dev 0"])
+
+
+def test_a_chapter_survives_two_tabs_an_edit_its_deletion_and_the_term(server: Server, open_page: Open) -> None:
+    known = new_class(server)
+    known.add_chapter({"kind": "be_the_node"})
+    page, other = (open_grid(open_page, known) for _ in range(2))
+    for tab, title in ((page, "Typo"), (other, "Stale")):
+        tab.get_by_role("link", name="Week 3").click()
+        tab.wait_for_selector(".editor-items")
+        tab.fill("#chapter-title", title)
+    press(page, "Save chapter")
+    page.get_by_role("link", name="Typo").click()
+    press(other, "Save chapter")
+    expect(other.locator(".editor-head .problem")).to_contain_text("Nothing was saved")
+
+    page.locator(".versions select").select_option("1")
+    expect(page.locator("#chapter-title")).to_have_value("Week 3")
+    press(page, "Save chapter")
+    page.get_by_role("link", name="Week 3").click()
+    press(page, "Delete chapter…")
+    press(page, "Delete chapter")
+    press(page, "Class settings…")
+    press(page, "Bring back")
+    press(page, "Class settings…")
+    press(page, "Copy for next term…")
+    page.get_by_label("Class name").fill("Spring")
+    press(page, "Create class")
+    expect(page.get_by_role("heading", name="Spring")).to_be_visible()
+    expect(page.get_by_role("link", name="Week 3")).to_be_visible()

@@ -1,0 +1,72 @@
+"""A large room is stored, read, copied, and sent in parts. tests/bench/large_rooms.py measures the delays."""
+
+import pytest
+
+from engine import ENGINE_VERSION, Scripted
+from engine.kernel.copying import fork
+from engine.model.commands import Configure, Write
+from engine.model.outcomes import Refused
+from engine.model.units import MS
+from tests.support.rooms import Site
+from webapp.rooms.commands import Compare
+from webapp.rooms.registry import ENTRIES_PER_READ, ENTRIES_PER_WRITE, Rooms
+from webapp.rooms.replay import pack, replay
+from webapp.rooms.run import KEYS_MAX
+from webapp.rooms.scenarios import entries_of
+from webapp.store.log_store import Entry, RoomRow
+
+ROOM = RoomRow("large", ENGINE_VERSION, "five-masters", 1)
+
+
+def writes(keys: int) -> list[Entry]:
+    return entries_of(Scripted(number * 20 * MS, Write("A", f"key{number}", "pear")) for number in range(keys))
+
+
+def test_a_long_log_is_stored_in_parts(site: Site) -> None:
+    stored: list[int] = []
+    log = writes(2 * ENTRIES_PER_WRITE + 1)
+    Rooms(site.store, print, float, lambda: stored.append(site.count("log"))).create(ROOM, log)
+    assert stored == [ENTRIES_PER_WRITE, 2 * ENTRIES_PER_WRITE]
+    assert site.store.entries(ROOM.id) == log
+
+
+def test_a_room_whose_log_is_cut_short_is_deleted(site: Site) -> None:
+    def leave() -> None:
+        raise Refused("canceled")
+
+    with pytest.raises(Refused):
+        Rooms(site.store, print, float, leave).create(ROOM, writes(ENTRIES_PER_WRITE + 1))
+    assert (site.count("rooms"), site.count("log")) == (0, 0)
+
+
+def test_a_log_that_grows_while_it_is_read_fits_its_clock(site: Site) -> None:
+    log = writes(ENTRIES_PER_READ + 2)
+    site.store.create(ROOM, log[:-1], claim=True)
+    row, entries = Rooms(site.store, print, float, lambda: site.store.append(ROOM.id, log[-1])).log(ROOM.id)
+    assert (row.clock_us, entries) == (log[-1].at_us, log)
+
+
+def test_copying_a_run_yields_more_often_the_larger_it_is() -> None:
+    yields: list[int] = []
+    for keys in (1, KEYS_MAX):
+        run = replay(ROOM, writes(keys))
+        assert fork(run, lambda keys=keys: yields.append(keys)).present() == run.present()
+    assert yields.count(KEYS_MAX) > 2 * yields.count(1)
+
+
+def test_neither_a_command_nor_a_link_adds_too_many_keys_but_a_stored_room_keeps_them(site: Site) -> None:
+    room = site.sharing.unpack(pack(ROOM, writes(KEYS_MAX)) or "", "learner")
+    with pytest.raises(Refused) as command:
+        site.rooms.submit(room, "learner", Write("A", "another", "plum"))
+    with pytest.raises(Refused) as link:
+        site.sharing.unpack(pack(ROOM, writes(KEYS_MAX + 1)) or "", "learner")
+    assert command.value.code == link.value.code == "too_many_keys"
+    site.store.create(ROOM, writes(KEYS_MAX + 1))
+    assert site.rooms.submit(ROOM.id, "learner", Write("A", "key0", "plum")).seq == KEYS_MAX + 2
+
+
+def test_a_keyframe_replaces_the_long_history_of_a_comparison(site: Site) -> None:
+    site.store.create(ROOM, writes(2 * KEYS_MAX))
+    site.rooms.submit(ROOM.id, "learner", Compare(Configure(w=1)))
+    (frame,) = (frame for frame in site.frames if frame.comparison)
+    assert frame.is_keyframe

@@ -1,0 +1,102 @@
+"""Save a teacher's own chapter, so that its items keep their points and their addresses. Pure."""
+
+from hashlib import sha256
+
+from msgspec import structs
+
+from engine.model.outcomes import Refused
+from webapp.classroom import events
+from webapp.classroom.chapters import Chapter, ExerciseItem, Item, LessonItem
+from webapp.classroom.events import Event
+from webapp.classroom.own_lessons import slug_in
+from webapp.classroom.state import ClassState
+
+OWN_CHAPTERS_MAX = 30
+
+
+def save(state: ClassState, class_id: str, chapter_id: str, checked: Chapter, version: int | None) -> list[Event]:
+    """Return the events that save a chapter, or none if it hasn't changed. Raises Refused.
+
+    Args:
+        version: The version that the teacher has edited, counted from 1. None replaces any.
+    """
+    items = _with_ids(state, chapter_id, checked.items)
+    chapter = structs.replace(checked, items=tuple(_with_slug(state, class_id, chapter_id, item) for item in items))
+    if chapter_id not in state.chapters:
+        check_room_for_chapter(state)
+        return [events.ChapterSaved(chapter_id, chapter)]
+    if chapter == state.chapters[chapter_id]:
+        return []
+    if version not in (None, len(state.versions[chapter_id])):
+        raise Refused("stale_chapter", "version")
+
+    saved: list[Event] = [events.ChapterSaved(chapter_id, chapter)]
+    if assignment := state.assignments.get(chapter_id):
+        keys = state.keys_to_assign(chapter_id, chapter, None)
+        saved.append(events.Assigned(chapter_id, assignment.due_ms, keys=keys))
+    taught = state.live.item
+    if state.live.chapter == chapter_id and isinstance(taught, LessonItem):
+        edited = chapter.find(taught.key, 0)
+        if edited and edited.content != taught.content:
+            # The class cluster belongs to the old experiment.
+            saved.append(events.LiveChanged(True, chapter_id))
+    return saved
+
+
+def check_room_for_chapter(state: ClassState) -> None:
+    if len(state.own_chapters) >= OWN_CHAPTERS_MAX:
+        raise Refused("too_many_chapters", max=OWN_CHAPTERS_MAX)
+
+
+def _with_ids(state: ClassState, chapter_id: str, items: tuple[Item, ...]) -> list[Item]:
+    """Give each of the teacher's own items an ID that no different item has."""
+    known = state.known_items.get(chapter_id, {})
+    named = {item.key for item in items if item.id}
+    unnamed = [item for key, item in reversed(known.items()) if item.id and key not in named]
+    contents = [item.content for item in items]
+    taken: dict[str, Item] = {}
+
+    def fits(item: Item, is_new: bool) -> bool:
+        if item.key in taken:
+            return taken[item.key].content == item.content
+        if is_new:
+            return item.key not in known and item.key not in named
+        # A lesson that loses its puzzle is another item, so that the old one keeps its points.
+        return item.is_graded or not known.get(item.key, item).is_graded
+
+    def with_id(item: Item) -> Item:
+        if not item.content:
+            return structs.replace(item, id="")
+        earlier_id = item.id or _earlier_id(item, unnamed, contents)
+        item = structs.replace(item, id=earlier_id or item.content_hash)
+        while not fits(item, is_new=item.id != earlier_id):
+            item = structs.replace(item, id=sha256(item.id.encode()).hexdigest()[:16])
+        taken[item.key] = item
+        return item
+
+    return [with_id(item) for item in items]
+
+
+def _earlier_id(item: Item, candidates: list[Item], saved_contents: list[object]) -> str:
+    """Recognize an item that was added again, or comes from a file without IDs. Return "" for a new one."""
+    of_kind = [other for other in candidates if other.kind == item.kind]
+    for other in of_kind:
+        if other.content == item.content:
+            return other.id
+    # Only these two always have a title.
+    if isinstance(item, LessonItem | ExerciseItem):
+        for other in of_kind:
+            if other.title == item.title and other.content not in saved_contents:
+                return other.id
+    return ""
+
+
+def _with_slug(state: ClassState, class_id: str, chapter_id: str, item: Item) -> Item:
+    if not (isinstance(item, LessonItem) and item.files):
+        return item
+    earlier = state.known_items.get(chapter_id, {}).get(item.key)
+    # In version 2.0, copies of a lesson in several chapters had the same slug.
+    copies = (items.get(item.key) for other_id, items in state.known_items.items() if other_id != chapter_id)
+    if earlier and not any(copy and copy.name == earlier.name for copy in copies):
+        return structs.replace(item, name=earlier.name)
+    return structs.replace(item, name=slug_in(class_id, chapter_id, item.key))
