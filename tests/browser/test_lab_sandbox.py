@@ -23,6 +23,7 @@ def page(browser: Browser, server: Server) -> Iterator[Page]:
         yield page
 
 
+@pytest.mark.serial
 @pytest.mark.parametrize("part", HOSTILE_PARTS)
 def test_the_lab_starts_once_python_is_built_and_nothing_gets_out(server: Server, page: Page, part: str) -> None:
     page.route("**/python", lambda route: route.fulfill(json={"folder": None}))

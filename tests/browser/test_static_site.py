@@ -425,6 +425,7 @@ def test_an_incident_plays_without_a_server(host: StaticHost, open_page: Open) -
     watch_a_deleted_value_return(page, is_patient=False)
 
 
+@pytest.mark.serial
 @pytest.mark.parametrize("part", HOSTILE_PARTS)
 def test_nothing_gets_out_of_the_lab_and_it_works_offline(folder: Path, browser: Browser, part: str) -> None:
     # This page isn't watched, because the browser reports everything that it blocks.
