@@ -1,4 +1,4 @@
-"""A newcomer can take in webapp/ at a glance. pyproject.toml has the rules for who may import what."""
+"""A newcomer can take in webapp/ at a glance. tests/import_rules.toml has the rules for who may import what."""
 
 import tomllib
 from graphlib import TopologicalSorter
@@ -30,7 +30,7 @@ def between(imports: dict[str, set[str]], depth: int) -> dict[str, set[str]]:
 
 
 def test_every_package_is_in_a_layer() -> None:
-    contracts = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["importlinter"]["contracts"]
+    contracts = tomllib.loads((ROOT / "tests" / "import_rules.toml").read_text())["tool"]["importlinter"]["contracts"]
     (contract,) = [one for one in contracts if one["id"] == "webapp-layers"]
     assert contract["exhaustive"]
     # With a colon, the members of a layer could import each other, which would hide more layers.
