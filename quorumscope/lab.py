@@ -3,8 +3,8 @@
 import os
 from pathlib import Path
 
-from engine.lab.api import Client, Failed, Message, Node, Timeout
-from engine.lab.exercise import Check, Hint, LongRuns
+from engine.lab.runtime.api import Client, Failed, Message, Node, Timeout
+from engine.lab.runtime.exercise import Check, Hint, LongRuns
 from webapp.lab.feedback import Report, report_on
 
 __all__ = ["Check", "Client", "Failed", "Hint", "LongRuns", "Message", "Node", "Report", "Timeout", "check"]

@@ -7,16 +7,16 @@ from typing import Literal
 
 from msgspec import Struct, structs
 
-from engine.lab.cause import Cause, alternatives
-from engine.lab.chart import Chart, failing_chart, passing_chart, shown_moments
-from engine.lab.cluster import Cost, costs
-from engine.lab.data import Mistake, encodable
-from engine.lab.exercise import Check, Hint, LongRuns, Rubric
-from engine.lab.goals import Problem, problem_of
-from engine.lab.program import Program
-from engine.lab.recording import Recording, record_failure
-from engine.lab.run import Run
-from engine.lab.search import Result, examine
+from engine.lab.explain.cause import Cause, alternatives
+from engine.lab.explain.chart import RunChart, failing_chart, passing_chart, shown_moments
+from engine.lab.explain.recording import Recording, record_failure
+from engine.lab.runtime.data import Mistake, encodable
+from engine.lab.runtime.exercise import Check, Hint, LongRuns, Rubric
+from engine.lab.runtime.goals import LabProblem, problem_of
+from engine.lab.runtime.process_group import OperationCost, costs
+from engine.lab.runtime.program import Program
+from engine.lab.search.examine import CheckResult, examine
+from engine.lab.search.run import ScheduledRun
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
 
@@ -51,14 +51,14 @@ class Findings(Struct, frozen=True, kw_only=True):
     """
 
     checks: tuple[Check | LongRuns, ...] = ()
-    results: tuple[Result, ...] = ()
-    problem: Problem | None = None
-    charts: tuple[Chart, ...] = ()
+    results: tuple[CheckResult, ...] = ()
+    problem: LabProblem | None = None
+    charts: tuple[RunChart, ...] = ()
     recording: Recording | None = None
     hint: Sentence | None = None
     more_hints: tuple[Sentence, ...] = ()
-    costs: tuple[Cost, ...] = ()
-    best: tuple[Cost, ...] = ()
+    costs: tuple[OperationCost, ...] = ()
+    best: tuple[OperationCost, ...] = ()
 
     @property
     def word(self) -> Literal["ok", "violated", "unknown"]:
@@ -69,7 +69,7 @@ class Findings(Struct, frozen=True, kw_only=True):
         return "ok" if is_complete and all(result.word == "ok" for result in self.results) else "unknown"
 
     @property
-    def failed(self) -> Result | None:
+    def failed(self) -> CheckResult | None:
         """The result with the run that fails."""
         return next((result for result in self.results if result.run), None)
 
@@ -102,14 +102,14 @@ def investigate(source: str, file: str, on_progress: Callable[[Findings, int], N
         return structs.replace(findings, problem=problem_of(mistake))
 
 
-def _best(rubric: Rubric) -> tuple[Cost, ...]:
+def _best(rubric: Rubric) -> tuple[OperationCost, ...]:
     """A solution that is missing or broken is no fault of the learner's."""
     with suppress(Mistake):
         return (*costs(Program(rubric.solution), rubric),)
     return ()
 
 
-def _explained(findings: Findings, result: Result, run: Run) -> Findings:
+def _explained(findings: Findings, result: CheckResult, run: ScheduledRun) -> Findings:
     moments = shown_moments(run)
     passing = [*alternatives(run, moments)]
     cause = Cause(run, [one for one in moments if one.row] if run.settles_at is not None else moments, passing)
@@ -129,7 +129,7 @@ def _explained(findings: Findings, result: Result, run: Run) -> Findings:
     )
 
 
-def outcome_of(result: Result) -> Sentence:
+def outcome_of(result: CheckResult) -> Sentence:
     """Say how a check has ended, and on what evidence."""
     word = "every_order" if result.states else result.word
     return Sentence(f"exercise.result.{word}", {"runs": f"{result.runs:,}", "states": f"{result.states:,}"})
@@ -151,7 +151,7 @@ def bounds_of(check: Check | LongRuns) -> Iterator[Sentence]:
     yield from (Sentence("exercise.bounds.may_wait", {"method": method}) for method in dict.fromkeys(check.may_wait))
 
 
-def _hints(run: Run, check: str, cause: str) -> Iterator[Sentence]:
+def _hints(run: ScheduledRun, check: str, cause: str) -> Iterator[Sentence]:
     assert run.problem is not None
     *_, group, kind = run.problem.code.split(".")
     true_of_it = {check, "stuck" if kind == "endless" else kind, cause, *run.faults.values()}
@@ -174,7 +174,7 @@ def _hints(run: Run, check: str, cause: str) -> Iterator[Sentence]:
         yield Sentence("exercise.hint.general")
 
 
-def _slip_in(run: Run, problem: Problem) -> str | None:
+def _slip_in(run: ScheduledRun, problem: LabProblem) -> str | None:
     """Name the hint for a common slip, for which an exercise's own hints would point the wrong way."""
     if problem.code == "exercise.mistake.exception":
         return next((name for name, text in _EXCEPTIONS.items() if re.match(text, str(problem.facts["reason"]))), None)

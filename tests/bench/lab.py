@@ -11,11 +11,11 @@ import time
 from collections import Counter
 from collections.abc import Iterator
 
-from engine.lab.data import Mistake
-from engine.lab.exercise import Rubric
 from engine.lab.findings import investigate
-from engine.lab.program import Program
-from engine.lab.search import examine
+from engine.lab.runtime.data import Mistake
+from engine.lab.runtime.exercise import Rubric
+from engine.lab.runtime.program import Program
+from engine.lab.search.examine import examine
 from webapp.lab.exercises import Exercise, exercises
 
 REPLACEMENTS = {

@@ -21,10 +21,10 @@ from urllib.parse import urlencode
 import click
 import msgspec
 
-from engine.lab.data import Mistake
-from engine.lab.exercise import Rubric
 from engine.lab.findings import Findings, outcome_of
-from engine.lab.goals import problem_of
+from engine.lab.runtime.data import Mistake
+from engine.lab.runtime.exercise import Rubric
+from engine.lab.runtime.goals import problem_of
 from webapp.assignments.results import safe_cell
 from webapp.cli.console import fail
 from webapp.i18n.catalog import sentence

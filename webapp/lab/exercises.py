@@ -1,4 +1,4 @@
-"""What can be known about an exercise without running its file. ``engine.lab.exercise`` runs it, but no server may."""
+"""What can be known about an exercise without running its file. ``engine.lab`` runs it, but no server may."""
 
 import ast
 import re

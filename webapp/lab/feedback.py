@@ -6,10 +6,10 @@ from pathlib import Path
 
 from msgspec import structs
 
-from engine.lab.chart import Chart, Row
+from engine.lab.explain.chart import Row, RunChart
+from engine.lab.explain.narration import Label
 from engine.lab.findings import Findings, bounds_of, investigate, outcome_of
-from engine.lab.narration import Label
-from engine.lab.search import Result
+from engine.lab.search.examine import CheckResult
 from engine.model.sentence import Sentence
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lab.exercises import Exercise, exercises, read_exercise
@@ -57,7 +57,7 @@ class Report(Findings, frozen=True, kw_only=True):
         if len(steps) > hints:
             yield sentence("exercise.more_hints", {"count": hints + 1})
 
-    def _chart(self, chart: Chart, has_details: bool) -> Iterator[str]:
+    def _chart(self, chart: RunChart, has_details: bool) -> Iterator[str]:
         yield text_of(chart.title).removesuffix(".") + (f". {text_of(chart.origin)}:" if chart.origin else ":")
         for number, row in enumerate(chart.rows, 1):
             yield f"{number:4}. {_line_for(row)}"
@@ -146,6 +146,6 @@ def report_on(
     return Report(source=source, exercise=exercise, **structs.asdict(findings))
 
 
-def line_of(result: Result) -> str:
+def line_of(result: CheckResult) -> str:
     """Return a check's result, and below it what was tried."""
     return f"{result.check.name}: {text_of(outcome_of(result))}\n  " + " ".join(map(text_of, bounds_of(result.check)))

@@ -43,7 +43,7 @@ def save_imported(folder: str) -> None:
 
 
 def compile_lab() -> None:
-    from engine.lab.modules import MODULES
+    from engine.lab.runtime.modules import MODULES
 
     for name in ("webapp.static_site.browser.lab", *MODULES, *IMPORTED_LATE):
         __import__(name)

@@ -24,7 +24,7 @@ import { describerOf, timelineOf } from "./picture.js";
 
 /** How long a millisecond of the run takes on screen. That's about the time of one message. */
 const HOP_MS = { live: 900, failure: 1500 };
-/** A step ends this long after its event, when its messages are well on their way. As in engine/lab/recording.py. */
+/** A step ends this long after its event, with its messages in flight. As in engine/lab/explain/recording.py. */
 const REST_US = 650;
 /** The caption describes up to this many moments that happen at the same time. */
 const TOGETHER_MAX = 10;

@@ -7,9 +7,9 @@ import msgspec
 import pytest
 
 from engine.cluster import PROTOCOLS
-from engine.lab.data import shown
-from engine.lab.narration import Label, label_of
-from engine.lab.recording import MOMENTS_MAX, Recording
+from engine.lab.explain.narration import Label, label_of
+from engine.lab.explain.recording import MOMENTS_MAX, Recording
+from engine.lab.runtime.data import shown
 from engine.model.changes import MessageState
 from tests.support.lab_protocols import MUTATIONS, PRIMARY_BACKUP, solution
 from webapp.lab.exercises import exercises

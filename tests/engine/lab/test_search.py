@@ -4,13 +4,13 @@ from collections import deque
 
 import pytest
 
-from engine.lab.exercise import Check, Rubric, invokes_of
 from engine.lab.findings import investigate
-from engine.lab.process import Event
-from engine.lab.program import Program
-from engine.lab.run import Chance, Run
-from engine.lab.scheduler import Scheduler
-from engine.lab.states import Processes, StateSpace, appended
+from engine.lab.runtime.exercise import Check, Rubric, invokes_of
+from engine.lab.runtime.process import Event
+from engine.lab.runtime.program import Program
+from engine.lab.search.run import Chance, ScheduledRun
+from engine.lab.search.scheduler import Scheduler
+from engine.lab.search.states import Processes, StateSpace, appended
 from tests.support.lab_protocols import ABD, MUTATIONS, PRIMARY_BACKUP, exercise_with, outcomes, solution
 from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on
@@ -36,7 +36,7 @@ def _histories(source: str, check: Check, drops_late_requests: bool) -> set[tupl
 
 def _random_history(program: Program, check: Check, seed: int) -> tuple[Event, ...]:
     """Deliver single messages, without tables."""
-    run = Run(program, Rubric(exercises()["restarts"].file), check)
+    run = ScheduledRun(program, Rubric(exercises()["restarts"].file), check)
     Scheduler(run, invokes_of(check.operations), Chance(seed, "test"), may_overtake=False).explore(100)
     history: tuple[Event, ...] = ()
     for event in (one for cause, outputs in run.handled for one in (cause, *outputs)):
@@ -70,7 +70,7 @@ def test_the_reductions_lose_no_history(name: str, check: Check) -> None:
 
 def test_a_late_request_that_only_matters_later_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     # The first write's request changes nothing while its value is there. It does after the second write.
-    monkeypatch.setattr("engine.lab.search.RUNS_MIN", 0)
+    monkeypatch.setattr("engine.lab.search.examine.RUNS_MIN", 0)
     check = f"Check('late', {TWO_WRITES}, nodes=1, faults=['duplicate'])"
     [result] = investigate(solution("one-node"), exercise_with(check)).results
     assert result.run and result.runs == 0

@@ -5,10 +5,10 @@ from textwrap import indent
 
 import pytest
 
-from engine.lab.data import Payload
 from engine.lab.findings import investigate
-from engine.lab.process import Event, Process
-from engine.lab.program import Program
+from engine.lab.runtime.data import Payload
+from engine.lab.runtime.process import Event, Process
+from engine.lab.runtime.program import Program
 from tests.support.lab_protocols import ABD, FAST_READS, exercise_with, outcomes, solution, with_store
 from webapp.lab.feedback import report_on
 
@@ -233,7 +233,7 @@ def test_a_fault_that_does_not_happen_is_no_reason_to_give_up() -> None:
 
 
 def test_a_call_can_time_out_before_the_next_operation_starts(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("engine.lab.search.RUNS_MIN", 0)
+    monkeypatch.setattr("engine.lab.search.examine.RUNS_MIN", 0)
     write = "try:\n    await self.ask('n1', Put(key, value), timeout=True)\nexcept Timeout:\n    return\n"
     source = solution("one-node", '        await self.ask("n1", Put(key, value))\n', indent(write, " " * 8))
     check = "Check('lost', ['A write x apple', 'B read x'], nodes=1, faults=['loss'], may_wait=['read'])"

@@ -5,12 +5,12 @@ from collections.abc import Callable
 import msgspec
 from msgspec import Struct
 
-from engine.lab.data import Mistake
-from engine.lab.exercise import LongRuns, Rubric
+from engine.lab.explain.recording import TimedCommand, record_live
 from engine.lab.findings import Findings, bounds_of, investigate, outcome_of
-from engine.lab.goals import problem_of
-from engine.lab.program import Program
-from engine.lab.recording import Move, record_live
+from engine.lab.runtime.data import Mistake
+from engine.lab.runtime.exercise import LongRuns, Rubric
+from engine.lab.runtime.goals import problem_of
+from engine.lab.runtime.program import Program
 from webapp.lab.exercises import read_exercise
 
 
@@ -26,7 +26,7 @@ class CheckRequest(Struct, tag="check"):
 class RunRequest(Struct, tag="run"):
     source: str
     file: str
-    moves: list[Move]
+    moves: list[TimedCommand]
 
 
 def answer(request: str, progress: Callable[[str], None]) -> str:

@@ -7,8 +7,8 @@ from functools import partial
 from types import SimpleNamespace
 from typing import Any
 
-from engine.lab import api
-from engine.lab.data import Mistake
+from engine.lab.runtime import api
+from engine.lab.runtime.data import Mistake
 
 MODULES = (
     *("__future__", "abc", "bisect", "collections", "contextlib", "copy", "dataclasses", "enum", "functools"),

@@ -6,16 +6,16 @@ from typing import Any
 
 from msgspec import Struct
 
-from engine.lab.data import Mistake, encodable, mentions, shown
-from engine.lab.exercise import Check, Fault, Rubric, invokes_of
-from engine.lab.goals import History, Operation, Problem, Undecided, judge, problem_of, values_in
-from engine.lab.process import Event, Process
-from engine.lab.program import Program
+from engine.lab.runtime.data import Mistake, encodable, mentions, shown
+from engine.lab.runtime.exercise import Check, Fault, Rubric, invokes_of
+from engine.lab.runtime.goals import ClientHistory, ClientOperation, LabProblem, Undecided, judge, problem_of, values_in
+from engine.lab.runtime.process import Event, Process
+from engine.lab.runtime.program import Program
 
 MESSAGES_MAX = 1_000
 
 
-class Step(Struct, frozen=True):
+class ProcessStep(Struct, frozen=True):
     """A process handles one event, or the replies of a quorum.
 
     Attributes:
@@ -47,7 +47,7 @@ class RunView:
         notes: A dict that lasts for the run.
     """
 
-    def __init__(self, cluster: "Cluster") -> None:
+    def __init__(self, cluster: "ProcessGroup") -> None:
         self._cluster = cluster
         self.notes: dict[Any, Any] = {}
 
@@ -62,7 +62,7 @@ class RunView:
         return sorted(self._cluster.down)
 
     @property
-    def operations(self) -> list[Operation]:
+    def operations(self) -> list[ClientOperation]:
         """Those that have started, in their order."""
         return list(self._cluster.history.operations.values())
 
@@ -81,7 +81,7 @@ class RunView:
         ]
 
 
-class Cluster:
+class ProcessGroup:
     """Creating one raises Mistake if a process can't start.
 
     Attributes:
@@ -94,9 +94,9 @@ class Cluster:
         self.processes: dict[str, Process] = {}
         self.printed_at_start: dict[str, list[str]] = {}
         self.down: set[str] = set()
-        self.history = History()
+        self.history = ClientHistory()
         self.handled: list[tuple[Event, list[Event]]] = []
-        self.problem: Problem | None = None
+        self.problem: LabProblem | None = None
         self.had_fault = False
         self.view = RunView(self)
         for name in self.nodes:
@@ -142,12 +142,12 @@ class Cluster:
             self.problem = self._broken_invariant()
         return outputs
 
-    def step(self, event: Event, fault: Fault | None = None) -> Step:
+    def step(self, event: Event, fault: Fault | None = None) -> ProcessStep:
         """Handle an event, and describe what has happened. That's much slower."""
         process = self.process(event.target)
         before, self.program.printed = shown(process.disk), []
         outputs, disk = self.handle(event), shown(process.disk)
-        return Step(fault, (event,), (*outputs,), (*self.program.printed,), None if disk == before else disk)
+        return ProcessStep(fault, (event,), (*outputs,), (*self.program.printed,), None if disk == before else disk)
 
     @property
     def written(self) -> list[str]:
@@ -162,7 +162,7 @@ class Cluster:
                 held = values_in(self.processes[node].disk.get(one.key), held)
             one.replaces = (*held,)
 
-    def _broken_invariant(self) -> Problem | None:
+    def _broken_invariant(self) -> LabProblem | None:
         for invariant in self.rubric.invariants:
             try:
                 if (result := invariant(self.view)) is not None and not result:
@@ -170,7 +170,7 @@ class Cluster:
             except AssertionError as error:
                 text = encodable(str(error))[:300]
                 missing = next((value for value in self.written if mentions(text, value)), "")
-                return Problem(
+                return LabProblem(
                     "exercise.problem.invariant", {"name": invariant.__name__, "text": text}, missing=missing
                 )
             except Exception as error:
@@ -178,7 +178,7 @@ class Cluster:
         return None
 
 
-class Cost(Struct, frozen=True):
+class OperationCost(Struct, frozen=True):
     """What an operation takes if nothing fails or overlaps.
 
     ``round_trips`` is half of the longest chain of messages before it returns, rounded up. ``messages`` counts all
@@ -190,12 +190,12 @@ class Cost(Struct, frozen=True):
     messages: int
 
 
-def costs(program: Program, rubric: Rubric) -> Iterable[Cost]:
+def costs(program: Program, rubric: Rubric) -> Iterable[OperationCost]:
     """Return the cost of each kind of operation in the first check, unless it needs a timer or a timeout to end.
 
     The clients take turns, and each operation starts after all messages have arrived, in the order of their sending.
     """
-    cluster, found = Cluster(program, rubric, rubric.first), dict[str, Cost]()
+    cluster, found = ProcessGroup(program, rubric, rubric.first), dict[str, OperationCost]()
     for invoke in invokes_of(rubric.first.operations):
         queue, hops, messages = deque([(invoke, 0)]), 0, 0
         awaited: set[tuple[str, int]] = set()
@@ -215,5 +215,5 @@ def costs(program: Program, rubric: Rubric) -> Iterable[Cost]:
         if cluster.history.open or cluster.problem:
             break
         method = invoke.payload.value[0]
-        found.setdefault(method, Cost(method, (hops + 1) // 2, messages))
+        found.setdefault(method, OperationCost(method, (hops + 1) // 2, messages))
     return found.values()

@@ -9,10 +9,10 @@ from functools import cache
 from types import CoroutineType
 from typing import Any, Literal, NamedTuple, TypeAlias
 
-from engine.lab.api import Actor, Failed, Message, Timeout
-from engine.lab.data import Mistake, Opaque, Payload, mutables_in, text_of
-from engine.lab.modules import AnyOf, CancelledError
-from engine.lab.program import FILENAME, Program
+from engine.lab.runtime.api import Actor, Failed, Message, Timeout
+from engine.lab.runtime.data import Mistake, Opaque, Payload, mutables_in, text_of
+from engine.lab.runtime.modules import AnyOf, CancelledError
+from engine.lab.runtime.program import FILENAME, Program
 
 WIRING = ("_process", "name", "nodes", "peers", "majority")
 NOTHING = Payload(None)

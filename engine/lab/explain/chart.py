@@ -7,13 +7,13 @@ from typing import Literal
 
 from msgspec import Struct
 
-from engine.lab.cause import Alternative, Cause, Mark
-from engine.lab.data import mentions
-from engine.lab.goals import values_in
-from engine.lab.narration import Label, label_of, sentences_of, short
-from engine.lab.process import Event
-from engine.lab.run import Run
-from engine.lab.trace import Moment, Place, texts_of, trace
+from engine.lab.explain.cause import Alternative, Cause, Mark
+from engine.lab.explain.narration import Label, label_of, sentences_of, short
+from engine.lab.explain.trace import Moment, Place, texts_of, trace
+from engine.lab.runtime.data import mentions
+from engine.lab.runtime.goals import values_in
+from engine.lab.runtime.process import Event
+from engine.lab.search.run import ScheduledRun
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
 
@@ -25,7 +25,7 @@ LINES_MAX = 200
 SETTLING_ROWS_MAX = 8
 
 
-class Reply(Struct, frozen=True):
+class RowReply(Struct, frozen=True):
     """Without a ``label``, it's an acknowledgment."""
 
     node: str
@@ -38,7 +38,7 @@ class End(Struct, frozen=True):
     word: Literal["ok", "wrong", "unknown"]
 
 
-class Cell(Struct, frozen=True):
+class StateCell(Struct, frozen=True):
     """What a node has in a place, from this row on. ``label`` has its value and what has changed, and ``text`` all."""
 
     node: str
@@ -62,18 +62,18 @@ class Row(Struct, frozen=True, kw_only=True):
 
     text: Sentence
     detail: Sentence | None
-    replies: tuple[Reply, ...]
+    replies: tuple[RowReply, ...]
     caller: str
     end: End | None
     is_key: bool
     sent_in: int
     target: str
     lines: tuple[int, ...]
-    cells: tuple[Cell, ...]
+    cells: tuple[StateCell, ...]
     details: tuple[Sentence, ...]
 
 
-class Chart(Struct, frozen=True, kw_only=True):
+class RunChart(Struct, frozen=True, kw_only=True):
     """A run that fails, or one like it that ``passes``. ``origin`` says what it was shrunk from."""
 
     name: Sentence
@@ -86,7 +86,7 @@ class Chart(Struct, frozen=True, kw_only=True):
     rows: tuple[Row, ...]
 
 
-def shown_moments(run: Run) -> Sequence[Moment]:
+def shown_moments(run: ScheduledRun) -> Sequence[Moment]:
     """Trace a run. Of the rows in which it settles, only keep the first few that lead somewhere."""
     moments = trace(run)
     if run.settles_at is not None and run.rubric.goal == "convergence":
@@ -106,7 +106,7 @@ def shown_moments(run: Run) -> Sequence[Moment]:
     return moments
 
 
-def failing_chart(run: Run, moments: Sequence[Moment], cause: Cause, operations: int) -> Chart:
+def failing_chart(run: ScheduledRun, moments: Sequence[Moment], cause: Cause, operations: int) -> RunChart:
     """Draw a failure, which had this many ``operations`` before it was shrunk."""
     assert run.problem is not None
     count, rows = len(run.history.operations), tuple(_rows(run, moments, cause))
@@ -115,7 +115,7 @@ def failing_chart(run: Run, moments: Sequence[Moment], cause: Cause, operations:
     )
     if len(rows) > ROWS_MAX:
         origin, rows = Sentence("exercise.chart.cut", {"count": len(rows), "shown": ROWS_MAX}), rows[:ROWS_MAX]
-    return Chart(
+    return RunChart(
         name=Sentence("exercise.chart.failing"),
         passes=False,
         title=Sentence(run.problem.code, {name: _short(fact) for name, fact in run.problem.facts.items()}),
@@ -127,7 +127,7 @@ def failing_chart(run: Run, moments: Sequence[Moment], cause: Cause, operations:
     )
 
 
-def passing_chart(failure: Run, row: int, alternative: Alternative) -> Chart:
+def passing_chart(failure: ScheduledRun, row: int, alternative: Alternative) -> RunChart:
     """Draw a run that differs from the failure in this row."""
     run, number = alternative.run, failure.problem.operation if failure.problem else None
     title = Sentence("exercise.chart.passing")
@@ -138,14 +138,14 @@ def passing_chart(failure: Run, row: int, alternative: Alternative) -> Chart:
         f"exercise.chart.why.{alternative.name.code.rpartition('.')[2]}", alternative.name.facts | {"row": row}
     )
     rows = tuple(_rows(run, trace(run), None))[:ROWS_MAX]
-    return Chart(name=alternative.name, passes=True, title=title, why=(why,), nodes=run.nodes, rows=rows)
+    return RunChart(name=alternative.name, passes=True, title=title, why=(why,), nodes=run.nodes, rows=rows)
 
 
 def _short(fact: Fact) -> Fact:
     return short(fact) if isinstance(fact, str) else fact
 
 
-def _rows(run: Run, moments: Sequence[Moment], cause: Cause | None) -> Iterator[Row]:
+def _rows(run: ScheduledRun, moments: Sequence[Moment], cause: Cause | None) -> Iterator[Row]:
     # What a node has from the start shows in the first row.
     states = {node: texts_of(process) for node, process in run.again().processes.items()}
     drawn: dict[str, dict[Place, str]] = {node: {} for node in run.nodes}
@@ -190,7 +190,9 @@ def _sent_in(moment: Moment, moments: Sequence[Moment]) -> int:
     return first.row if first.row == row + 1 and first.action.kind == "request" else row
 
 
-def _heading(run: Run, row: list[Moment], sent_in: int, keys: Collection[str]) -> tuple[Sentence, Sentence | None]:
+def _heading(
+    run: ScheduledRun, row: list[Moment], sent_in: int, keys: Collection[str]
+) -> tuple[Sentence, Sentence | None]:
     """Return what a row is about, and a remark."""
     first = row[0]
     action, kind = first.action, str(first.action.kind)
@@ -222,16 +224,16 @@ def _heading(run: Run, row: list[Moment], sent_in: int, keys: Collection[str]) -
     return Sentence(f"exercise.row.{kind}", facts), Sentence(f"exercise.row.{remark}", facts) if remark else None
 
 
-def _reply(run: Run, moment: Moment, decides: bool, keys: Collection[str]) -> Reply:
+def _reply(run: ScheduledRun, moment: Moment, decides: bool, keys: Collection[str]) -> RowReply:
     if moment.event.is_acknowledgment:
-        return Reply(moment.action.source, None, False)
+        return RowReply(moment.action.source, None, False)
     data = moment.event.payload.value
     # A record without a value is usually a placeholder. The row's details have all of it.
     is_empty = isinstance(data, tuple) and None in data and not values_in(data, run.written)
-    return Reply(moment.action.source, label_of(None if is_empty else data, run.written, keys), decides)
+    return RowReply(moment.action.source, label_of(None if is_empty else data, run.written, keys), decides)
 
 
-def _end(run: Run, event: Event) -> End:
+def _end(run: ScheduledRun, event: Event) -> End:
     one = run.history.operations[event.call]
     is_wrong = run.problem is not None and run.problem.operation == one.number
     facts: dict[str, Fact] = {"method": one.method, "value": short(str(one.result))}
@@ -242,8 +244,13 @@ def _end(run: Run, event: Event) -> End:
 
 
 def _cells(
-    run: Run, node: str, row: list[Moment], old: Mapping[Place, str], new: Mapping[Place, str], cause: Cause | None
-) -> Iterator[Cell]:
+    run: ScheduledRun,
+    node: str,
+    row: list[Moment],
+    old: Mapping[Place, str],
+    new: Mapping[Place, str],
+    cause: Cause | None,
+) -> Iterator[StateCell]:
     kinds = {one.action.kind for one in row if one.actor == node}
     is_blamed = bool(cause and cause.blamed and cause.blamed.actor == node and cause.blamed.row == row[0].row)
     keys = {one.key for one in run.history.operations.values()}
@@ -252,13 +259,13 @@ def _cells(
             {at: text for at, text in one.items() if at.is_on_disk == (name == "disk")} for one in (old, new)
         )
         if "crash" in kinds:
-            yield Cell(node, name, Label("", ""), "", "down", False)
+            yield StateCell(node, name, Label("", ""), "", "down", False)
         elif before and not after and "restart" in kinds:
-            yield Cell(node, name, Label("", ""), "", "wiped", is_blamed)
+            yield StateCell(node, name, Label("", ""), "", "wiped", is_blamed)
         elif before != after or (is_blamed and after):
             changed = {at: text for at, text in after.items() if before.get(at) != text} or after
             text = "\n".join(f"{at} = {text}" for at, text in after.items())
-            yield Cell(
+            yield StateCell(
                 node,
                 name,
                 _label(changed, after, run.written, keys, cause.value if cause else ""),

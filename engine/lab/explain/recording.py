@@ -7,16 +7,16 @@ from typing import Annotated, Literal
 
 from msgspec import Meta, Struct, structs
 
-from engine.lab import trace
-from engine.lab.adapter import STRATEGY, Adapter
-from engine.lab.cluster import Cluster, Step
-from engine.lab.data import Mistake, shown
-from engine.lab.exercise import Rubric
-from engine.lab.goals import Problem, Undecided
-from engine.lab.narration import Label, label_of, sentences_of, short
-from engine.lab.process import Event
-from engine.lab.program import Program
-from engine.lab.run import Run
+from engine.lab.explain.adapter import STRATEGY, Adapter
+from engine.lab.explain.narration import Label, label_of, sentences_of, short
+from engine.lab.explain.trace import Moment
+from engine.lab.runtime.data import Mistake, shown
+from engine.lab.runtime.exercise import Rubric
+from engine.lab.runtime.goals import LabProblem, Undecided
+from engine.lab.runtime.process import Event
+from engine.lab.runtime.process_group import ProcessGroup, ProcessStep
+from engine.lab.runtime.program import Program
+from engine.lab.search.run import ScheduledRun
 from engine.model import commands
 from engine.model.changes import Change, MessageState
 from engine.model.outcomes import Refused
@@ -35,7 +35,7 @@ WAITS_AFTER_US = 650
 DISK_ENTRIES_MAX = 8
 
 
-class Move(Struct, frozen=True, forbid_unknown_fields=True):
+class TimedCommand(Struct, frozen=True, forbid_unknown_fields=True):
     """What a learner does in a live run, and when."""
 
     at_us: Annotated[Us, Meta(ge=0, le=2**40)]
@@ -63,14 +63,14 @@ class Contents(Struct, frozen=True):
     line: int
 
 
-class Entry(Struct, frozen=True):
+class DiskEntry(Struct, frozen=True):
     """An entry of a disk. ``name`` is empty if it's the only key of the run."""
 
     name: str
     label: Label
 
 
-class Reply(Struct, frozen=True):
+class ReplyView(Struct, frozen=True):
     node: str
     label: Label
 
@@ -88,17 +88,17 @@ class ActorView(Struct):
 
     id: str
     disk: str = ""
-    entries: tuple[Entry, ...] = ()
+    entries: tuple[DiskEntry, ...] = ()
     waits_at: int = 0
     need: int = 0
     operation: str = ""
     is_pending: bool = False
     value: Label | None = None
-    replies: tuple[Reply, ...] = ()
+    replies: tuple[ReplyView, ...] = ()
     printed: tuple[str, ...] = ()
 
 
-class Moment(Struct, frozen=True):
+class Keyframe(Struct, frozen=True):
     """Something happens to ``actor``, whose code gets to ``line``, or to none with 0. ``actors`` are from afterward."""
 
     at_us: Us
@@ -124,17 +124,17 @@ class Recording(Struct, frozen=True):
     operations: tuple[str, ...]
     changes: list[Change]
     messages: list[Contents]
-    moments: list[Moment]
-    problem: Problem | None
+    moments: list[Keyframe]
+    problem: LabProblem | None
 
 
-def record_live(program: Program, rubric: Rubric, moves: Iterable[Move]) -> Recording:
+def record_live(program: Program, rubric: Rubric, moves: Iterable[TimedCommand]) -> Recording:
     """Run the cluster of an exercise until nothing moves, or something is wrong. Refused moves are skipped.
 
     Raises Mistake if a process can't start.
     """
     program.on_call = rubric.on_call
-    recorder = _Recorder(Cluster(program, rubric, rubric.first), ("A", "B"), {"x"}, TIMEOUT_US)
+    recorder = _Recorder(ProcessGroup(program, rubric, rubric.first), ("A", "B"), {"x"}, TIMEOUT_US)
     with recorder.adapter.registered(), suppress(Undecided):
         recorder.start("UNIFORM")
         for move in sorted(moves, key=lambda move: move.at_us):
@@ -145,7 +145,7 @@ def record_live(program: Program, rubric: Rubric, moves: Iterable[Move]) -> Reco
     return recorder.recording("live", recorder.run.problem or recorder.cutoff, rubric.methods)
 
 
-def record_failure(run: Run, moments: Sequence[trace.Moment]) -> Recording | None:
+def record_failure(run: ScheduledRun, moments: Sequence[Moment]) -> Recording | None:
     """Show the moments of a failure that have a row. Return None if the stage can't, as with too many messages."""
     last = max(index for index, one in enumerate(moments) if one.row)
     steps = [*_with_quorums([one.step for one in moments[: last + 1]])]
@@ -153,7 +153,7 @@ def record_failure(run: Run, moments: Sequence[trace.Moment]) -> Recording | Non
         return None
     operations = run.history.operations.values()
     clients, keys = sorted({one.client for one in operations}), {one.key for one in operations}
-    recorder = _Recorder(Cluster(run.program, run.rubric, run.check, run.seed), clients or ["A"], keys, None)
+    recorder = _Recorder(ProcessGroup(run.program, run.rubric, run.check, run.seed), clients or ["A"], keys, None)
     assert run.problem is not None
     with recorder.adapter.registered(), suppress(Mistake, Refused):
         recorder.start("EVEN")
@@ -164,11 +164,11 @@ def record_failure(run: Run, moments: Sequence[trace.Moment]) -> Recording | Non
     return None
 
 
-def _call_of(step: Step) -> tuple[str, str, int]:
+def _call_of(step: ProcessStep) -> tuple[str, str, int]:
     return step.events[0].kind, step.events[0].target, step.events[0].call
 
 
-def _with_quorums(steps: Sequence[Step]) -> Iterable[Step]:
+def _with_quorums(steps: Sequence[ProcessStep]) -> Iterable[ProcessStep]:
     """Let the replies of a quorum arrive in one step."""
     events: tuple[Event, ...] = ()
     for step, following in zip_longest(steps, steps[1:]):
@@ -182,12 +182,12 @@ def _with_quorums(steps: Sequence[Step]) -> Iterable[Step]:
 
 
 class _Recorder:
-    def __init__(self, run: Cluster, clients: Sequence[str], keys: set[str], timeout_us: Us | None) -> None:
+    def __init__(self, run: ProcessGroup, clients: Sequence[str], keys: set[str], timeout_us: Us | None) -> None:
         self.run, self._clients, self._keys = run, (*clients,), keys
         # A learner can cause any fault, and a failure has been judged already.
         run.had_fault = True
         self.adapter = Adapter(self.run, self._on_step, timeout_us)
-        self.moments: list[Moment] = []
+        self.moments: list[Keyframe] = []
         self._changes: list[Change] = []
         self._messages: dict[str, MessageState] = {}
         self._views = {name: ActorView(name) for name in (*run.nodes, *clients)}
@@ -201,7 +201,7 @@ class _Recorder:
         self._add_moment("", 0, ())
 
     def recording(
-        self, kind: Literal["live", "short"], problem: Problem | None, operations: Iterable[str]
+        self, kind: Literal["live", "short"], problem: LabProblem | None, operations: Iterable[str]
     ) -> Recording:
         messages = [self._contents(name) for name in self._take_changes()]
         changes = [one for one in self._changes if one.kind != "message" or one.id in self._messages]
@@ -211,9 +211,9 @@ class _Recorder:
     # Live runs
 
     @property
-    def cutoff(self) -> Problem | None:
+    def cutoff(self) -> LabProblem | None:
         is_long = len(self.moments) >= MOMENTS_MAX or len(self.adapter.sent) >= MESSAGES_MAX
-        return Problem("exercise.problem.too_long") if is_long else None
+        return LabProblem("exercise.problem.too_long") if is_long else None
 
     @property
     def is_over(self) -> bool:
@@ -226,7 +226,7 @@ class _Recorder:
                 break
             simulation.run_until(next_us)
 
-    def command(self, move: Move) -> None:
+    def command(self, move: TimedCommand) -> None:
         command = move.command
         self._simulation.run_until(move.at_us)
         with suppress(Refused):
@@ -242,7 +242,7 @@ class _Recorder:
 
     # Failures
 
-    def enact(self, step: Step, repeated: set[Event]) -> None:
+    def enact(self, step: ProcessStep, repeated: set[Event]) -> None:
         """Let one step happen, and hold all other messages. Those that are ``repeated`` later leave a copy behind."""
         simulation, event, before = self._simulation, step.events[0], len(self.moments)
         end_us = simulation.now_us + MS
@@ -324,7 +324,7 @@ class _Recorder:
     def _label(self, data: object) -> Label:
         return label_of(data, self.run.written, self._keys)
 
-    def _on_step(self, step: Step) -> None:
+    def _on_step(self, step: ProcessStep) -> None:
         event = step.events[0]
         name, view = event.target, self._views[event.target]
         if event.kind == "invoke":
@@ -332,7 +332,7 @@ class _Recorder:
             view.is_pending, view.replies, view.value = True, (), Label(value[0], "") if value else None
         elif event.kind == "reply" and view.is_pending and event.call == self._calls.get(name):
             others = [reply for reply in view.replies if reply.node != event.source]
-            view.replies = (*others, Reply(event.source, self._message_label(event)))
+            view.replies = (*others, ReplyView(event.source, self._message_label(event)))
         for output in step.outputs:
             if output.kind == "return":
                 view.is_pending = False
@@ -349,9 +349,9 @@ class _Recorder:
             view.printed = (printed if name == actor else ()) if self.moments else (*self.run.printed_at_start[name],)
             if process.is_node and actor in (name, ""):
                 view.disk, entries = short(shown(process.disk)), list(process.disk.items())[:DISK_ENTRIES_MAX]
-                view.entries = tuple(Entry(self._name_of(key), self._label(data)) for key, data in entries)
+                view.entries = tuple(DiskEntry(self._name_of(key), self._label(data)) for key, data in entries)
         views = tuple(structs.replace(view) for view in self._views.values())
-        self.moments.append(Moment(self._simulation.now_us, actor, line, (*sentences,), views))
+        self.moments.append(Keyframe(self._simulation.now_us, actor, line, (*sentences,), views))
 
     def _name_of(self, key: object) -> str:
         return "" if {key} == self._keys else short(key if isinstance(key, str) else shown(key))

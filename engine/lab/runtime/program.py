@@ -11,9 +11,9 @@ from traceback import walk_tb
 from types import BuiltinMethodType, CellType, FunctionType, MethodType
 from typing import Any, TypeVar
 
-from engine.lab import api
-from engine.lab.data import COLLECTIONS, PLAIN, Mistake, Opaque, Payload, encodable, packed
-from engine.lab.modules import Modules
+from engine.lab.runtime import api
+from engine.lab.runtime.data import COLLECTIONS, LEARNER_MODULE, PLAIN, Mistake, Opaque, Payload, encodable, packed
+from engine.lab.runtime.modules import Modules
 
 FILENAME = "<protocol>"
 # How many turns of loops and calls one step can take. Unlike a time, this limit is the same on every computer.
@@ -154,7 +154,7 @@ class Program:
             "__import__": self.modules.load,
         }
         # Dataclasses look up the module of their class, so it has to be one that exists.
-        self._names: dict[str, Any] = {"__name__": __package__, "__builtins__": vars(builtins) | own}
+        self._names: dict[str, Any] = {"__name__": LEARNER_MODULE, "__builtins__": vars(builtins) | own}
         self._names |= {"_charge_": self._charge, "_return_": self._return, "_unwind_": _unwind}
         try:
             tree = ast.parse(source, FILENAME)
@@ -175,7 +175,9 @@ class Program:
             line, reason = getattr(error, "lineno", None) or 0, getattr(error, "msg", str(error))
             raise Mistake("syntax", line, reason=reason) from None
         self.run(exec, code, self._names)
-        self._classes = [one for one in self._names.values() if isinstance(one, type) and one.__module__ == __package__]
+        self._classes = [
+            one for one in self._names.values() if isinstance(one, type) and one.__module__ == LEARNER_MODULE
+        ]
         self.node, self.client = self._last(api.Node), self._last(api.Client)
         self._assigned_at = {
             node.id: node.lineno
@@ -278,10 +280,10 @@ class Program:
         elif isinstance(value, COLLECTIONS):
             parts = value
         elif isinstance(value, type):
-            parts = _public(vars(value)).values() if value.__module__ == __package__ else ()
+            parts = _public(vars(value)).values() if value.__module__ == LEARNER_MODULE else ()
         elif isinstance(value, Iterator):
             raise Mistake("shared_iterator", self._assigned_at.get(name, 0), name=name)
-        elif type(value).__module__ == __package__:
+        elif type(value).__module__ == LEARNER_MODULE:
             # This moves its attributes into a dict, where they stay.
             getattr(value, "__dict__", None)
             parts = gc.get_referents(value)

@@ -9,9 +9,9 @@ from collections import defaultdict
 from collections.abc import Sequence
 from itertools import groupby
 
-from engine.lab.exercise import Check, Goal, LongRuns, Rubric
-from engine.lab.process import Event
-from engine.lab.run import Action, Chance, Run
+from engine.lab.runtime.exercise import Check, Goal, LongRuns, Rubric
+from engine.lab.runtime.process import Event
+from engine.lab.search.run import Action, Chance, ScheduledRun
 
 # These have colors on the page.
 VALUES = ("apple", "plum", "mango", "pear", "berry", "cocoa", "lemon", "fig", "peach", "kiwi")
@@ -74,7 +74,7 @@ class Scheduler:
         may_overtake: Whether an operation can start before an earlier one of a client that is busy.
     """
 
-    def __init__(self, run: Run, invokes: Sequence[Event], chance: Chance, *, may_overtake: bool) -> None:
+    def __init__(self, run: ScheduledRun, invokes: Sequence[Event], chance: Chance, *, may_overtake: bool) -> None:
         self.run, self.invokes, self.chance, self.may_overtake = run, list(invokes), chance, may_overtake
         pick, faults = chance.pick, run.check.faults
         # For each type of message, how often a call stalls.
@@ -98,11 +98,11 @@ class Scheduler:
         self._held = list(run.in_flight)
         self._root = max((one.root for one in run.actions), default=0) + 1000
 
-    def complete(self) -> Run:
+    def complete(self) -> ScheduledRun:
         """Explore, and then let the run settle. Can raise Undecided."""
         return self.explore(STEPS_PER_OPERATION * len(self.invokes)).settle()
 
-    def explore(self, steps: int) -> Run:
+    def explore(self, steps: int) -> ScheduledRun:
         """Continue until all operations have ended, nothing can happen, or the steps are used up."""
         run, number, history = self.run, self.chance.number, self.run.history
         total, misses = sum(self._weights.values()), 0

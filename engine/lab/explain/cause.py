@@ -11,11 +11,11 @@ from itertools import takewhile
 
 from msgspec import Struct
 
-from engine.lab.data import mentions
-from engine.lab.goals import Undecided
-from engine.lab.narration import brief
-from engine.lab.run import Action, Run
-from engine.lab.trace import LINES_MAX, Change, Moment, Place, trace
+from engine.lab.explain.narration import brief
+from engine.lab.explain.trace import LINES_MAX, Moment, Place, PlaceChange, trace
+from engine.lab.runtime.data import mentions
+from engine.lab.runtime.goals import Undecided
+from engine.lab.search.run import Action, ScheduledRun
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
 
@@ -35,14 +35,14 @@ class Alternative(Struct, frozen=True):
 
     name: Sentence
     index: int
-    run: Run
+    run: ScheduledRun
 
 
-def alternatives(run: Run, moments: Sequence[Moment]) -> Iterator[Alternative]:
+def alternatives(run: ScheduledRun, moments: Sequence[Moment]) -> Iterator[Alternative]:
     """Yield the small changes that make a run pass. They only count if the same operations still end."""
     actions, ended = run.actions, {one.number for one in run.history.operations.values() if one.end}
 
-    def passing(changed: list[Action]) -> Run | None:
+    def passing(changed: list[Action]) -> ScheduledRun | None:
         with suppress(Undecided):
             other = run.again().play(changed).finish()
             if not other.problem and ended <= {n for n, one in other.history.operations.items() if one.end}:
@@ -72,7 +72,7 @@ class Cause:
         blamed: The moment in which a node has lost the value, or hasn't taken it.
     """
 
-    def __init__(self, run: Run, moments: Sequence[Moment], passing: Sequence[Alternative]) -> None:
+    def __init__(self, run: ScheduledRun, moments: Sequence[Moment], passing: Sequence[Alternative]) -> None:
         assert run.problem is not None
         self.run, self.problem, self.moments, self.passing = run, run.problem, moments, passing
         self.value = run.problem.missing
@@ -135,7 +135,7 @@ class Cause:
     def _holds(self, state: Mapping[Place, str]) -> bool:
         return any(map(self._has, state.values()))
 
-    def _is_loss(self, change: Change) -> bool:
+    def _is_loss(self, change: PlaceChange) -> bool:
         return self._has(change.old) and not self._has(change.new)
 
     def _name(self, text: str) -> str:

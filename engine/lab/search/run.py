@@ -4,12 +4,12 @@ from collections.abc import Iterable, Sequence
 from typing import Literal, NamedTuple, TypeVar
 
 from engine.kernel.rng import Streams
-from engine.lab.cluster import Cluster
-from engine.lab.data import Mistake, Payload
-from engine.lab.exercise import Check, Fault, Rubric
-from engine.lab.goals import Problem, Undecided, judge_disks, problem_of
-from engine.lab.process import NOTHING, Event
-from engine.lab.program import Program
+from engine.lab.runtime.data import Mistake, Payload
+from engine.lab.runtime.exercise import Check, Fault, Rubric
+from engine.lab.runtime.goals import LabProblem, Undecided, judge_disks, problem_of
+from engine.lab.runtime.process import NOTHING, Event
+from engine.lab.runtime.process_group import ProcessGroup
+from engine.lab.runtime.program import Program
 from engine.model.changes import Fact
 
 T = TypeVar("T")
@@ -73,7 +73,7 @@ class Action(NamedTuple):
         )
 
 
-class Run(Cluster):
+class ScheduledRun(ProcessGroup):
     """A cluster with its network. The caller chooses each action, within the bounds of the check.
 
     Attributes:
@@ -94,9 +94,9 @@ class Run(Cluster):
         self._calls: dict[tuple[str, int], tuple[int, int, str]] = {}
         self._sent_at: dict[tuple[int, int], int] = {}
 
-    def again(self, check: Check | None = None) -> "Run":
+    def again(self, check: Check | None = None) -> "ScheduledRun":
         """Return a run that starts in the same way."""
-        return Run(self.program, self.rubric, check or self.check, self.seed)
+        return ScheduledRun(self.program, self.rubric, check or self.check, self.seed)
 
     def take(self, action: Action) -> list[Action] | None:
         """Take an action, and return those that it makes possible. Return None if it's impossible or does nothing."""
@@ -177,7 +177,7 @@ class Run(Cluster):
             one.root == timeout.root and one.kind != "timeout" and self.is_awaited(one) for one in self.in_flight
         )
 
-    def play(self, actions: Sequence[Action]) -> "Run":
+    def play(self, actions: Sequence[Action]) -> "ScheduledRun":
         """Take the actions that are possible, up to a problem. For a message that wasn't sent, a similar one does."""
         named = set(actions)
         for action in actions:
@@ -204,7 +204,7 @@ class Run(Cluster):
 
     # The end of a run
 
-    def finish(self, steps: int = FINISH_STEPS) -> "Run":
+    def finish(self, steps: int = FINISH_STEPS) -> "ScheduledRun":
         """Let the operations end in few steps: only deliver what someone waits for, the newest first."""
         for _ in range(steps):
             if self.problem or not self.history.pending:
@@ -215,7 +215,7 @@ class Run(Cluster):
                 break
         return self
 
-    def settle(self, patience: int = PATIENCE) -> "Run":
+    def settle(self, patience: int = PATIENCE) -> "ScheduledRun":
         """Give everything its time, without more faults or operations, and judge the end. Can raise Undecided."""
         start, chance = len(self.actions), Chance(self.seed, "settling")
         waiting, idle, next_timer, timers = self.finish().history.pending, 0, TIMER_EVERY, 0
@@ -273,7 +273,7 @@ class Run(Cluster):
         found = found or next(iter(later), None)
         return found is not None and self.take(found) is not None
 
-    def _judge_disks(self) -> Problem | None:
+    def _judge_disks(self) -> LabProblem | None:
         disks = {node: self.processes[node].disk for node in self.nodes if node not in self.down}
         self.program.work += len(disks)
         try:
@@ -281,11 +281,11 @@ class Run(Cluster):
         except Mistake as mistake:
             return problem_of(mistake)
 
-    def _judge_end(self, *, is_quiet: bool) -> Problem | None:
+    def _judge_end(self, *, is_quiet: bool) -> LabProblem | None:
         for one in self.history.pending:
             if one.method not in self.check.may_wait:
                 calls = [*self.processes[one.client].calls.values()]
                 facts: dict[str, Fact] = {"client": one.client, "method": one.method}
                 code = "exercise.problem.stuck" if is_quiet else "exercise.problem.endless"
-                return Problem(code, facts, line=calls[-1].line if calls else 0, operation=one.number)
+                return LabProblem(code, facts, line=calls[-1].line if calls else 0, operation=one.number)
         return self._judge_disks() if self.rubric.goal == "convergence" else None

@@ -7,11 +7,11 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct
 
-from engine.lab.cluster import Step
-from engine.lab.data import shown
-from engine.lab.process import WIRING, Event, Process
-from engine.lab.program import FILENAME, without_collecting_garbage
-from engine.lab.run import Action, Run
+from engine.lab.runtime.data import shown
+from engine.lab.runtime.process import WIRING, Event, Process
+from engine.lab.runtime.process_group import ProcessStep
+from engine.lab.runtime.program import FILENAME, without_collecting_garbage
+from engine.lab.search.run import Action, ScheduledRun
 
 # Of the actions that let a run settle, only the first ones are shown.
 SETTLING_MAX = 150
@@ -33,7 +33,7 @@ class Place(NamedTuple):
         return self.attribute == "disk"
 
 
-class Change(NamedTuple):
+class PlaceChange(NamedTuple):
     """A line, or none with 0, has changed the text of a place. An empty text means that it doesn't exist."""
 
     line: int
@@ -53,11 +53,11 @@ class Moment(Struct):
     action: Action
     row: int
     sent_at: int
-    step: Step
+    step: ProcessStep
     before: dict[Place, str]
     after: dict[Place, str]
     lines: list[tuple[int, dict[str, str]]]
-    changes: list[Change]
+    changes: list[PlaceChange]
 
     @property
     def event(self) -> Event:
@@ -86,7 +86,7 @@ class _Watcher:
     def __init__(self, process: Process) -> None:
         self.process, self.state, self.line = process, texts_of(process), 0
         self.lines: list[tuple[int, dict[str, str]]] = []
-        self.changes: list[Change] = []
+        self.changes: list[PlaceChange] = []
 
     def __call__(self, frame: FrameType, kind: str, _: object) -> Any:
         code = frame.f_code
@@ -106,14 +106,14 @@ class _Watcher:
     def compare(self) -> None:
         old, self.state = self.state, texts_of(self.process)
         self.changes += [
-            Change(self.line, place, old.get(place, ""), self.state.get(place, ""))
+            PlaceChange(self.line, place, old.get(place, ""), self.state.get(place, ""))
             for place in old | self.state
             if old.get(place) != self.state.get(place)
         ]
 
 
 @without_collecting_garbage()
-def trace(run: Run) -> Sequence[Moment]:
+def trace(run: ScheduledRun) -> Sequence[Moment]:
     """Return the moments of a run, from a replay on fresh processes."""
     replay, moments = run.again(), []
     count = len(run.actions) if run.settles_at is None else run.settles_at + SETTLING_MAX
@@ -123,7 +123,7 @@ def trace(run: Run) -> Sequence[Moment]:
         before, debugger = watcher.state, sys.gettrace()
         sys.settrace(watcher)
         try:
-            step = Step(fault, (event,)) if fault == "loss" else replay.step(event, fault)
+            step = ProcessStep(fault, (event,)) if fault == "loss" else replay.step(event, fault)
         finally:
             sys.settrace(debugger)
         watcher.compare()

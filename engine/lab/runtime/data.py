@@ -9,9 +9,11 @@ from enum import Enum
 from functools import partial
 from typing import Any
 
-from engine.lab.api import Actor, Message
+from engine.lab.runtime.api import Actor, Message
 from engine.model.changes import Fact
 
+# The ``__name__`` in a learner's code. Dataclasses look up the module of their class, so it has to be one that exists.
+LEARNER_MODULE = "engine.lab"
 PLAIN = (str, int, float, bytes, range, Enum, type(None))
 COLLECTIONS = (list, tuple, set, frozenset, deque)
 _DEPTH_SHOWN = 8
@@ -121,7 +123,7 @@ def encodable(text: str) -> str:
 
 def fields_of(value: Any) -> dict[str, Any]:
     """Return the attributes of an object of the learner's. Raises Mistake for any other."""
-    if type(value).__module__ in (__package__, "types") and not isinstance(value, Actor):
+    if type(value).__module__ in (LEARNER_MODULE, "types") and not isinstance(value, Actor):
         if hasattr(value, "__dict__"):
             return dict(vars(value))
         slots = [name for kind in type(value).__mro__ for name in getattr(kind, "__slots__", ())]

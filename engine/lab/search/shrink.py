@@ -6,12 +6,12 @@ from itertools import groupby
 
 from msgspec import structs
 
-from engine.lab.data import Payload
-from engine.lab.exercise import Check
-from engine.lab.goals import Undecided
-from engine.lab.process import Event
-from engine.lab.run import Action, Chance, Run
-from engine.lab.scheduler import VALUES, Scheduler
+from engine.lab.runtime.data import Payload
+from engine.lab.runtime.exercise import Check
+from engine.lab.runtime.goals import Undecided
+from engine.lab.runtime.process import Event
+from engine.lab.search.run import Action, Chance, ScheduledRun
+from engine.lab.search.scheduler import VALUES, Scheduler
 
 # In steps. A run that has few rows after deleting gets no more work, so that a beginner's first failure shows quickly.
 BUDGET = 150_000
@@ -21,17 +21,17 @@ ROWS_GOOD_ENOUGH = 6
 SHORT_PATIENCE = 150
 
 
-def chosen(run: Run) -> list[Action]:
+def chosen(run: ScheduledRun) -> list[Action]:
     """Return the actions that lead to a run's problem. If that's about its end, the others follow from these."""
     return run.actions[: run.settles_at]
 
 
-def _cost(run: Run) -> tuple[int, ...]:
+def _cost(run: ScheduledRun) -> tuple[int, ...]:
     count = len(chosen(run))
     return len(run.nodes), run.rows()[count - 1] if count else 0, len(run.faults), count
 
 
-def _kind(run: Run) -> str:
+def _kind(run: ScheduledRun) -> str:
     """One wrong read is as good as another."""
     code = run.problem.code if run.problem else ""
     return "read" if code.startswith("exercise.read.") else code
@@ -40,12 +40,12 @@ def _kind(run: Run) -> str:
 class Shrinker:
     """Finds a run with the same kind of problem and fewer rows. Each candidate runs on fresh processes."""
 
-    def __init__(self, run: Run, sizes: Sequence[int]) -> None:
+    def __init__(self, run: ScheduledRun, sizes: Sequence[int]) -> None:
         self.best, self.cost, self.sizes = run, _cost(run), sizes
         self._kind, self._settles = _kind(run), run.settles_at is not None
         self._stop = run.program.work + BUDGET
 
-    def shrink(self) -> Run:
+    def shrink(self) -> ScheduledRun:
         self._delete()
         self._sort()
         chance, program = Chance(0, "shrinking"), self.best.program
@@ -66,7 +66,7 @@ class Shrinker:
     def _is_large(self) -> bool:
         return len(self.best.nodes) > min(self.sizes)
 
-    def _fails(self, run: Run) -> bool:
+    def _fails(self, run: ScheduledRun) -> bool:
         if not run.problem:
             run.settle(SHORT_PATIENCE) if self._settles else run.finish(12)
         return _kind(run) == self._kind
@@ -134,7 +134,7 @@ class Shrinker:
             if other.cost <= self.cost:
                 self.best, self.cost = other.best, other.cost
 
-    def _with_new_ending(self, check: Check, start: list[Action], gone: set[int], chance: Chance) -> Run:
+    def _with_new_ending(self, check: Check, start: list[Action], gone: set[int], chance: Chance) -> ScheduledRun:
         run = self.best.again(check).play(start)
         invokes = [
             Event("invoke", one.source, one.target, one.root, one.operation)

@@ -8,15 +8,15 @@ from typing import Literal, TypeAlias
 
 from msgspec import Struct
 
-from engine.lab.data import Mistake, Opaque
-from engine.lab.exercise import Check, LongRuns, Rubric, invokes_of
-from engine.lab.goals import Undecided
-from engine.lab.process import Event
-from engine.lab.program import Program, without_collecting_garbage
-from engine.lab.run import Action, Chance, Run
-from engine.lab.scheduler import Scheduler, check_for
-from engine.lab.shrink import Shrinker, chosen
-from engine.lab.states import Move, OverBudget, Processes, State, StateSpace
+from engine.lab.runtime.data import Mistake, Opaque
+from engine.lab.runtime.exercise import Check, LongRuns, Rubric, invokes_of
+from engine.lab.runtime.goals import Undecided
+from engine.lab.runtime.process import Event
+from engine.lab.runtime.program import Program, without_collecting_garbage
+from engine.lab.search.run import Action, Chance, ScheduledRun
+from engine.lab.search.scheduler import Scheduler, check_for
+from engine.lab.search.shrink import Shrinker, chosen
+from engine.lab.search.states import Move, OutOfSteps, Processes, State, StateSpace
 
 # A check needs this many runs for a verdict. It can take the second number of steps for them, even on a small budget.
 RUNS_MIN = 20
@@ -31,7 +31,7 @@ _Filter: TypeAlias = Callable[[StateSpace, State, list[Move], Move], list[Move]]
 """Gets the moves from a state, and the one that has led there. Returns those to try."""
 
 
-class Result(Struct, frozen=True):
+class CheckResult(Struct, frozen=True):
     """The answer for one check.
 
     Attributes:
@@ -46,11 +46,11 @@ class Result(Struct, frozen=True):
     word: Literal["ok", "violated", "unknown"]
     runs: int
     states: int = 0
-    run: Run | None = None
+    run: ScheduledRun | None = None
     operations: int = 0
 
 
-def examine(program: Program, rubric: Rubric, check: Check | LongRuns, seed: int = 0) -> Result:
+def examine(program: Program, rubric: Rubric, check: Check | LongRuns, seed: int = 0) -> CheckResult:
     """Run one check. The same code and seed always get the same result.
 
     Raises Mistake if a process can't start, the processes share data, or a failure doesn't happen again in a replay.
@@ -62,7 +62,7 @@ def examine(program: Program, rubric: Rubric, check: Check | LongRuns, seed: int
     if not failure and isinstance(check, Check):
         steps //= RANDOM_SHARE
         if _has_few_orders(program, rubric):
-            with suppress(OverBudget, Opaque, Undecided):
+            with suppress(OutOfSteps, Opaque, Undecided):
                 states, failure = _in_every_order(program, rubric, check)
                 steps = check.steps // RANDOM_SHARE_AFTER_SEARCH
     if not (failure or states) and sampler.ended >= RUNS_MIN:
@@ -70,15 +70,15 @@ def examine(program: Program, rubric: Rubric, check: Check | LongRuns, seed: int
     program.check_shared()
     if failure is None:
         is_enough = sampler.ended >= max(RUNS_MIN, ENDED_PER_UNDECIDED * sampler.undecided)
-        return Result(check, "ok" if states or is_enough else "unknown", sampler.ended, states)
+        return CheckResult(check, "ok" if states or is_enough else "unknown", sampler.ended, states)
     sizes = check.nodes if isinstance(check, LongRuns) else [check.nodes]
     confirmed = _confirmed(Shrinker(failure, sizes).shrink()) or _confirmed(failure)
     if confirmed is None:
         raise Mistake("not_repeatable")
-    return Result(check, "violated", sampler.ended, 0, confirmed, len(failure.history.operations))
+    return CheckResult(check, "violated", sampler.ended, 0, confirmed, len(failure.history.operations))
 
 
-def _confirmed(failure: Run) -> Run | None:
+def _confirmed(failure: ScheduledRun) -> ScheduledRun | None:
     """Replay exactly the same actions on fresh processes. Return None if they don't have the same problem."""
     with suppress(Undecided):
         run = failure.again()
@@ -98,13 +98,13 @@ class _Sampler:
         self.ended = self.undecided = 0
         self._chance, self._seeds = Chance(seed, check.name), count(seed * 1_000_000)
 
-    def sample(self, steps: int) -> Run | None:
+    def sample(self, steps: int) -> ScheduledRun | None:
         """Run for this many steps, and until there are RUNS_MIN runs. Return the first one that fails."""
         program, check, start = self.program, self.check, self.program.work
         while program.work < start + (steps if self.ended >= RUNS_MIN else max(check.steps, STEPS_FOR_RUNS_MIN)):
             seed = next(self._seeds)
             bounds = check if isinstance(check, Check) else check_for(check, self.rubric, seed, self._chance)
-            run = Run(program, self.rubric, bounds, seed)
+            run = ScheduledRun(program, self.rubric, bounds, seed)
             try:
                 Scheduler(run, invokes_of(bounds.operations), self._chance, may_overtake=bounds is not check).complete()
             except Undecided:
@@ -129,7 +129,7 @@ def _has_few_orders(program: Program, rubric: Rubric) -> bool:
 
 
 @without_collecting_garbage()
-def _in_every_order(program: Program, rubric: Rubric, check: Check) -> tuple[int, Run | None]:
+def _in_every_order(program: Program, rubric: Rubric, check: Check) -> tuple[int, ScheduledRun | None]:
     """Return how many states there are, or 0 if some orders were left out, and the first run that fails."""
     processes, kept = Processes(program, check.node_names, check.steps), set[Event]()
 
@@ -145,7 +145,7 @@ def _in_every_order(program: Program, rubric: Rubric, check: Check) -> tuple[int
     for keep, growth in ((_one_at_a_time, 6), (_prompt, 20), (None, 0)):
         states, moves = search(keep)
         if moves is not None:
-            return 0, _followed(Run(program, rubric, check), moves)
+            return 0, _followed(ScheduledRun(program, rubric, check), moves)
         if states * growth > check.steps:
             return 0, None
     return states, None
@@ -206,7 +206,7 @@ def _breadth_first(space: StateSpace, keep: _Filter | None) -> tuple[int, list[M
     return len(parents), None
 
 
-def _followed(run: Run, moves: Sequence[Move]) -> Run:
+def _followed(run: ScheduledRun, moves: Sequence[Move]) -> ScheduledRun:
     """Make the moves of the tables in a run, which then has to fail."""
     for root, (fault, event) in enumerate(((move.fault, one) for move in moves for one in move.events), 1000):
         if event.kind in ("invoke", "restart", "crash"):

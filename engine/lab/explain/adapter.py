@@ -16,9 +16,9 @@ from engine.cluster import (
     handles,
     register_protocol,
 )
-from engine.lab.cluster import Cluster, Step
-from engine.lab.data import Payload
-from engine.lab.process import Event
+from engine.lab.runtime.data import Payload
+from engine.lab.runtime.process import Event
+from engine.lab.runtime.process_group import ProcessGroup, ProcessStep
 from engine.model.commands import OperationCommand
 from engine.model.outcomes import Refused
 from engine.model.units import Us
@@ -50,7 +50,7 @@ class Adapter:
         sent: All requests and replies so far.
     """
 
-    def __init__(self, run: Cluster, on_step: Callable[[Step], None], timeout_us: Us | None) -> None:
+    def __init__(self, run: ProcessGroup, on_step: Callable[[ProcessStep], None], timeout_us: Us | None) -> None:
         self.run, self.on_step, self.timeout_us = run, on_step, timeout_us
         self.sent: list[Event] = []
         self.roles: dict[str, ProcessRole] = {}

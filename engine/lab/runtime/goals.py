@@ -7,14 +7,14 @@ from typing import Any
 from msgspec import Struct
 
 from engine import checks
-from engine.lab.data import Mistake, encodable, mentions, shown, text_of
-from engine.lab.exercise import Check, Goal
-from engine.lab.process import Event, Outcome
+from engine.lab.runtime.data import Mistake, encodable, mentions, shown, text_of
+from engine.lab.runtime.exercise import Check, Goal
+from engine.lab.runtime.process import Event, Outcome
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
 
 
-class Problem(Sentence, frozen=True):
+class LabProblem(Sentence, frozen=True):
     """The flaw of a run.
 
     Attributes:
@@ -30,11 +30,11 @@ class Problem(Sentence, frozen=True):
     proof: int | None = None
 
 
-def problem_of(mistake: Mistake) -> Problem:
-    return Problem(f"exercise.mistake.{mistake.code}", mistake.facts, line=mistake.line)
+def problem_of(mistake: Mistake) -> LabProblem:
+    return LabProblem(f"exercise.mistake.{mistake.code}", mistake.facts, line=mistake.line)
 
 
-class Operation(Struct):
+class ClientOperation(Struct):
     """An operation of a client. ``start`` and ``end`` count the events of its history.
 
     Attributes:
@@ -56,7 +56,7 @@ class Operation(Struct):
     replaces: tuple[str, ...] = ()
 
 
-class History:
+class ClientHistory:
     """The operations of a run.
 
     Attributes:
@@ -65,18 +65,18 @@ class History:
     """
 
     def __init__(self, events: Iterable[Event] = ()) -> None:
-        self.operations: dict[int, Operation] = {}
-        self.open: dict[str, Operation] = {}
+        self.operations: dict[int, ClientOperation] = {}
+        self.open: dict[str, ClientOperation] = {}
         self._now = 0
         for event in events:
             self.add(event)
 
-    def add(self, event: Event) -> Operation:
+    def add(self, event: Event) -> ClientOperation:
         """Add an ``invoke`` or a ``return``."""
         self._now += 1
         if event.kind == "invoke":
             method, key, *value = event.payload.value
-            one = Operation(event.call, event.source, method, key, value[0] if value else None, self._now)
+            one = ClientOperation(event.call, event.source, method, key, value[0] if value else None, self._now)
             self.operations[one.number] = self.open[one.client] = one
             return one
         one, result = self.operations[event.call], event.payload.value
@@ -88,7 +88,7 @@ class History:
         return one
 
     @property
-    def pending(self) -> list[Operation]:
+    def pending(self) -> list[ClientOperation]:
         return [one for one in self.open.values() if one.outcome == "pending"]
 
     def has_retired(self, client: str) -> bool:
@@ -104,7 +104,9 @@ class History:
         return overlap == "writes" and "read" not in methods
 
 
-def judge(goal: Goal, check: Check, history: History, last: Operation, *, had_fault: bool) -> Problem | None:
+def judge(
+    goal: Goal, check: Check, history: ClientHistory, last: ClientOperation, *, had_fault: bool
+) -> LabProblem | None:
     """Return what is wrong right after an operation has ended.
 
     Args:
@@ -113,7 +115,7 @@ def judge(goal: Goal, check: Check, history: History, last: Operation, *, had_fa
     others = [one for one in history.operations.values() if one.key == last.key and one is not last]
     if last.outcome != "ok" and not (had_fault or last.method in check.may_wait or _has_rival(goal, others, last)):
         facts: dict[str, Fact] = {"client": last.client, "method": last.method}
-        return Problem("exercise.problem.gives_up", facts, line=last.line, operation=last.number)
+        return LabProblem("exercise.problem.gives_up", facts, line=last.line, operation=last.number)
     if goal == "agreement":
         return _disagreement(others, last)
     if goal == "linearizability" and (last.method, last.outcome) in (("read", "ok"), ("write", "fail")):
@@ -121,7 +123,7 @@ def judge(goal: Goal, check: Check, history: History, last: Operation, *, had_fa
     return None
 
 
-def _has_rival(goal: Goal, others: list[Operation], last: Operation) -> bool:
+def _has_rival(goal: Goal, others: list[ClientOperation], last: ClientOperation) -> bool:
     # An earlier proposer can have left a higher ballot behind.
     rivals = [one for one in others if one.client != last.client]
     return any(
@@ -141,7 +143,7 @@ class Undecided(Exception):
     """A run has no verdict, because judging or ending it would take too long."""
 
 
-def _wrong_read(operations: list[Operation]) -> Problem | None:
+def _wrong_read(operations: list[ClientOperation]) -> LabProblem | None:
     counted = [one for one in operations if one.outcome == "ok" or (one.method == "write" and one.outcome != "fail")]
     witness = _witness(
         tuple(
@@ -156,33 +158,33 @@ def _wrong_read(operations: list[Operation]) -> Problem | None:
     where: dict[str, Any] = {"line": read.line, "operation": read.number}
     if read.result is not None and all(one.value != read.result for one in counted):
         has_failed = any(one.value == read.result for one in operations)
-        return Problem("exercise.read.failed" if has_failed else "exercise.read.unwritten", facts, **where)
+        return LabProblem("exercise.read.failed" if has_failed else "exercise.read.unwritten", facts, **where)
     earlier = [one for one in counted if (_end_of(one) or read.start) < read.start]
     earlier = [one for one in earlier if (one.value or one.result) not in (None, read.result)]
     if not earlier:
-        return Problem("exercise.read.no_order", facts, **where)
+        return LabProblem("exercise.read.no_order", facts, **where)
     proof = max(earlier, key=lambda one: (one.number in witness, one.end))
     missing = str(proof.value or proof.result)
     code = "exercise.read.stale" if proof.value else "exercise.read.went_back"
     facts |= {"other": proof.client, "other_value": missing}
-    return Problem(code, facts, missing=missing, proof=proof.number, **where)
+    return LabProblem(code, facts, missing=missing, proof=proof.number, **where)
 
 
-def _end_of(operation: Operation) -> int | None:
+def _end_of(operation: ClientOperation) -> int | None:
     return operation.end if operation.outcome == "ok" else None
 
 
-def _disagreement(others: list[Operation], last: Operation) -> Problem | None:
+def _disagreement(others: list[ClientOperation], last: ClientOperation) -> LabProblem | None:
     if last.result is None:
         return None
     facts: dict[str, Fact] = {"client": last.client, "value": last.result}
     where: dict[str, Any] = {"line": last.line, "operation": last.number}
     if all(one.value != last.result for one in (*others, last)):
-        return Problem("exercise.problem.not_proposed", facts, **where)
+        return LabProblem("exercise.problem.not_proposed", facts, **where)
     for one in others:
         if one.result is not None and one.result != last.result:
             facts |= {"other": one.client, "other_value": one.result}
-            return Problem("exercise.problem.two_decisions", facts, missing=one.result, proof=one.number, **where)
+            return LabProblem("exercise.problem.two_decisions", facts, missing=one.result, proof=one.number, **where)
     return None
 
 
@@ -192,7 +194,7 @@ def values_in(data: object, values: Iterable[str | None]) -> list[str]:
     return [value for value in dict.fromkeys(values) if value and mentions(text, value)]
 
 
-def judge_disks(history: History, disks: Mapping[str, dict[Any, Any]]) -> Problem | None:
+def judge_disks(history: ClientHistory, disks: Mapping[str, dict[Any, Any]]) -> LabProblem | None:
     """Return why the disks of the nodes that are up haven't converged on the newest writes.
 
     A write is outdated if its client has written again, or if all nodes had it when another write started. An entry
@@ -211,7 +213,7 @@ def judge_disks(history: History, disks: Mapping[str, dict[Any, Any]]) -> Proble
             facts: dict[str, Fact] = {"node": first, "value": names[first], "peer": node, "other_value": names[node]}
             missing = [one.value for one in writes if (one.value in held[first]) != (one.value in held[node])]
             facts["key"] = key if len(keys) > 1 else ""
-            return Problem("exercise.problem.diverged", facts, missing=str(missing[-1]) if missing else "")
+            return LabProblem("exercise.problem.diverged", facts, missing=str(missing[-1]) if missing else "")
         done = [one for one in writes if one.outcome == "ok"]
         newest = [
             one
@@ -231,5 +233,5 @@ def judge_disks(history: History, disks: Mapping[str, dict[Any, Any]]) -> Proble
                 "other": lost[-1].client,
                 "other_value": missing,
             }
-            return Problem("exercise.problem.outdated", facts, missing=missing)
+            return LabProblem("exercise.problem.outdated", facts, missing=missing)
     return None

@@ -14,11 +14,11 @@ from functools import partial
 from itertools import combinations
 from typing import Any, NamedTuple, TypeAlias
 
-from engine.lab.data import Mistake
-from engine.lab.exercise import Check, Fault, Goal, invokes_of
-from engine.lab.goals import History, judge
-from engine.lab.process import Event, Process
-from engine.lab.program import Program
+from engine.lab.runtime.data import Mistake
+from engine.lab.runtime.exercise import Check, Fault, Goal, invokes_of
+from engine.lab.runtime.goals import ClientHistory, judge
+from engine.lab.runtime.process import Event, Process
+from engine.lab.runtime.program import Program
 
 # A step of a random run takes about as long as visiting this many states, or a third as long as a step here.
 STATES_PER_STEP = 4
@@ -27,7 +27,7 @@ STEP_COST = 3
 CallId: TypeAlias = tuple[str, int]
 
 
-class OverBudget(Exception):
+class OutOfSteps(Exception):
     """The search has taken too many steps."""
 
 
@@ -66,7 +66,7 @@ class Processes:
     def _spend(self, work: int) -> None:
         self.program.spend(work)
         if self.program.work > self._stop or self._steps_left < 0:
-            raise OverBudget
+            raise OutOfSteps
 
     def first(self, name: str) -> ProcessState:
         return self._state_of(Process(self.program, name, self.nodes, is_comparable=True), ())
@@ -111,7 +111,7 @@ class Move(NamedTuple):
     place: int
     events: tuple[Event, ...]
     fault: Fault | None
-    after: "Local"
+    after: "ProcessWithInbox"
     effects: tuple[tuple[int, int], ...] = ()
     history: tuple[int, ...] = ()
     asks: CallId | None = None
@@ -131,7 +131,7 @@ class Moves(NamedTuple):
     timeouts: list[Move]
 
 
-class Local:
+class ProcessWithInbox:
     """A process with the messages that are on their way to it. No one waits for the ``late`` ones anymore.
 
     ``state`` is None if the node stays down. Equal ones are the same object, so that they're quick to compare.
@@ -141,12 +141,12 @@ class Local:
 
     def __init__(self, state: ProcessState | None, inbox: tuple[int, ...], late: frozenset[int]) -> None:
         self.state, self.inbox, self.late = state, inbox, late
-        self.affected: dict[int, Local] = {}
+        self.affected: dict[int, ProcessWithInbox] = {}
         self.invokes: dict[int, Move] = {}
         self.moves: Moves | None = None
 
 
-class Progress:
+class HistoryState:
     """The ``invoke`` and ``return`` events of a run, with what follows from them. Equal ones are the same object."""
 
     __slots__ = ("events", "following", "is_complete", "is_waiting", "is_wrong", "latest", "needs_fault", "startable")
@@ -158,7 +158,7 @@ class Progress:
         # If an operation has given up, the run is only right after a fault.
         self.is_wrong = self.needs_fault = False
         self.is_waiting, self.is_complete = any(waiting), not startable and not waiting
-        self.following: dict[int, Progress] = {}
+        self.following: dict[int, HistoryState] = {}
 
 
 def appended(events: tuple[Event, ...], event: Event) -> tuple[Event, ...]:
@@ -195,11 +195,11 @@ class StateSpace:
         self._places = {name: place for place, name in enumerate(actors)}
         self._numbers: dict[Event | CallId, int] = {}
         self._numbered: list[Any] = []
-        self._locals: dict[Hashable, Local] = {}
-        self._progress: dict[tuple[Event, ...], Progress] = {}
+        self._locals: dict[Hashable, ProcessWithInbox] = {}
+        self._progress: dict[tuple[Event, ...], HistoryState] = {}
         # In their order, so that the work is the same in every search.
         self._dropped: defaultdict[Event, dict[ProcessState, None]] = defaultdict(dict)
-        self._down = Local(None, (), frozenset())
+        self._down = ProcessWithInbox(None, (), frozenset())
         first = [self._local(processes.first(name), (), frozenset()) for name in actors]
         self.first: State = (*first, self._progress_of(()), check.faults_max if check.faults else 0)
 
@@ -281,9 +281,9 @@ class StateSpace:
 
     # Histories
 
-    def _progress_of(self, events: tuple[Event, ...]) -> Progress:
+    def _progress_of(self, events: tuple[Event, ...]) -> HistoryState:
         if events not in self._progress:
-            history = History(events)
+            history = ClientHistory(events)
             left = [one for one in self._invokes if one.call not in history.operations]
             first = [one for one in left if not history.has_retired(one.source)][:1]
             startable = [
@@ -292,11 +292,11 @@ class StateSpace:
                 if history.allows(one, self.check.overlap)
             ]
             waiting = [one.method not in self.check.may_wait for one in history.pending]
-            self._progress[events] = Progress(events, startable, waiting)
+            self._progress[events] = HistoryState(events, startable, waiting)
         return self._progress[events]
 
-    def _follow(self, progress: Progress, number: int) -> Progress:
-        event, history = self._numbered[number], History(progress.events)
+    def _follow(self, progress: HistoryState, number: int) -> HistoryState:
+        event, history = self._numbered[number], ClientHistory(progress.events)
         after = progress.following[number] = self._progress_of(appended(progress.events, event))
         if event.kind == "return":
             judged = partial(judge, self.goal, self.check, history, history.add(event))
@@ -306,11 +306,11 @@ class StateSpace:
 
     # One process
 
-    def _local(self, state: ProcessState, inbox: tuple[int, ...], late: frozenset[int]) -> Local:
+    def _local(self, state: ProcessState, inbox: tuple[int, ...], late: frozenset[int]) -> ProcessWithInbox:
         inbox = tuple(sorted(number for number in inbox if self._matters(state, number, number in late)))
         key = state, inbox, late.intersection(inbox)
         if key not in self._locals:
-            self._locals[key] = Local(*key)
+            self._locals[key] = ProcessWithInbox(*key)
         return self._locals[key]
 
     def _matters(self, state: ProcessState, number: int, is_late: bool) -> bool:
@@ -322,7 +322,7 @@ class StateSpace:
         self._dropped[message][state] = None
         return False
 
-    def _affect(self, local: Local, effect: int) -> Local:
+    def _affect(self, local: ProcessWithInbox, effect: int) -> ProcessWithInbox:
         after = local
         if local.state and isinstance(self._numbered[effect], Event):
             after = self._local(local.state, (*local.inbox, effect), local.late)
@@ -334,11 +334,11 @@ class StateSpace:
         local.affected[effect] = after
         return after
 
-    def _invoke(self, local: Local, number: int) -> Move:
+    def _invoke(self, local: ProcessWithInbox, number: int) -> Move:
         local.invokes[number] = self._move(local, (self._numbered[number],))
         return local.invokes[number]
 
-    def _moves_of(self, local: Local) -> Moves:
+    def _moves_of(self, local: ProcessWithInbox) -> Moves:
         moves = Moves([], [], [])
         if state := local.state:
             name = state.name
@@ -360,7 +360,7 @@ class StateSpace:
                 some for some in combinations(sorted(replies), need) if len({one.source for one in some}) == need
             )
 
-    def _faults(self, local: Local, moves: Moves, fault: Fault) -> Iterator[Move]:
+    def _faults(self, local: ProcessWithInbox, moves: Moves, fault: Fault) -> Iterator[Move]:
         assert local.state is not None
         name, nodes = local.state.name, self.processes.nodes
         if fault == "timeout":
@@ -385,7 +385,7 @@ class StateSpace:
                 left.remove(self._numbers[event])
         return tuple(left)
 
-    def _move(self, local: Local, events: tuple[Event, ...], fault: Fault | None = None) -> Move:
+    def _move(self, local: ProcessWithInbox, events: tuple[Event, ...], fault: Fault | None = None) -> Move:
         before = state = local.state
         assert before is not None and state is not None
         place, outputs = self._places[state.name], []

@@ -11,9 +11,9 @@ from typing import Any, Literal, TypeAlias, TypeVar, get_args
 
 from msgspec import Struct, structs
 
-from engine.lab.data import Mistake, Payload, encodable
-from engine.lab.modules import API, Modules
-from engine.lab.process import Event
+from engine.lab.runtime.data import LEARNER_MODULE, Mistake, Payload, encodable
+from engine.lab.runtime.modules import API, Modules
+from engine.lab.runtime.process import Event
 
 FILENAME = "<exercise>"
 CHECKS_MAX = 20
@@ -177,7 +177,7 @@ class Rubric:
     def __init__(self, file: str) -> None:
         self.modules = Modules(lambda _: None, API | {"Check": Check, "Hint": Hint, "LongRuns": LongRuns})
         own = {"__import__": self.modules.load, "print": lambda *_, **__: None}
-        self._names: dict[str, Any] = {"__name__": __package__, "__builtins__": vars(builtins) | own}
+        self._names: dict[str, Any] = {"__name__": LEARNER_MODULE, "__builtins__": vars(builtins) | own}
         self.run(self._load, file)
 
     def _load(self, file: str) -> None:

@@ -5,10 +5,10 @@ from itertools import groupby
 
 from msgspec import Struct
 
-from engine.lab.api import Message
-from engine.lab.cluster import Step
-from engine.lab.data import encodable, shown
-from engine.lab.goals import values_in
+from engine.lab.runtime.api import Message
+from engine.lab.runtime.data import encodable, shown
+from engine.lab.runtime.goals import values_in
+from engine.lab.runtime.process_group import ProcessStep
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
 
@@ -55,7 +55,7 @@ def brief(text: str) -> str:
     return short(text, BRIEF_MAX)
 
 
-def sentences_of(step: Step) -> Iterator[Sentence]:
+def sentences_of(step: ProcessStep) -> Iterator[Sentence]:
     """Yield what happens in a step. A reply gets its sentence when it arrives."""
 
     def says(code: str, **facts: Fact) -> Sentence:
