@@ -697,14 +697,14 @@ export interface PollView {
   readonly card: QuestionCard | null;
   readonly choices: readonly string[];
   readonly votes: number;
-  readonly tally: Tally | null;
+  readonly tally: VoteCounts | null;
   readonly why: Sentence | null;
 }
 
 /**
  * How many students made each choice in the end, and in the first of two votes. `right` is a choice's position.
  */
-export interface Tally {
+export interface VoteCounts {
   readonly counts: number[];
   readonly first_counts: number[] | null;
   readonly right: number | null;
@@ -786,7 +786,7 @@ export interface TeacherView {
  */
 export interface Roster {
   readonly rows: RosterRow[];
-  readonly tally: Tally | null;
+  readonly tally: VoteCounts | null;
   readonly best: string | null;
   readonly waiting: PendingJoin[];
 }

@@ -12,7 +12,7 @@ from webapp import __version__
 from webapp.app import FEATURES
 from webapp.assignments.views import CsvArguments, HandIn
 from webapp.classroom import views
-from webapp.classroom.chapters import Chapter
+from webapp.classroom.chapters import ClassChapter
 from webapp.classroom.requests import InClass
 from webapp.lessons.lesson import LessonFiles
 from webapp.rooms.embed import EmbedRequest
@@ -78,9 +78,9 @@ ENDPOINTS: tuple[Endpoint, ...] = (
     _in_class("get", ""),
     _in_class("post", "/commands", InClass),
     _in_class("get", "/item"),
-    _in_class("post", "/chapters", Chapter),
+    _in_class("post", "/chapters", ClassChapter),
     _in_class("get", "/chapters/<chapter_id>"),
-    _in_class("post", "/chapters/<chapter_id>", Chapter),
+    _in_class("post", "/chapters/<chapter_id>", ClassChapter),
     _in_class("post", "/lesson", LessonFiles),
     _in_class("post", "/sandbox", views.Sandbox),
     _in_class("get", "/assignments"),

@@ -13,7 +13,7 @@ from tests.support.rooms import Site
 from webapp.assignments.hand_ins import HandIns, Proof
 from webapp.classroom.access import Access
 from webapp.classroom.admission import JoinRequest
-from webapp.classroom.chapters import Chapter
+from webapp.classroom.chapters import ClassChapter
 from webapp.classroom.checking import checked
 from webapp.classroom.commands import ClassCommand, GoToItem, RequestPlace
 from webapp.classroom.events import HandedIn
@@ -155,7 +155,7 @@ class Hall(School):
 
     def save(self, *items: dict[str, Any], chapter_id: str | None = None) -> str:
         """Check and save a teacher's own chapter, and return its ID."""
-        given = msgspec.json.decode(msgspec.json.encode(chapter_of(*items)), type=Chapter)
+        given = msgspec.json.decode(msgspec.json.encode(chapter_of(*items)), type=ClassChapter)
         return self.classes.save_chapter(self.teacher, chapter_id, checked(given, LESSONS.get, run_job))
 
     def hand_in(self, student: Access, chapter: str, key: str, proof: object) -> HandedIn | None:

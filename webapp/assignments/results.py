@@ -28,7 +28,7 @@ _FORMULA_START = re.compile(r'(^|[,;])(?="*[-=+@\t\r\n＝＋－＠])')
 _CONVERTED = re.compile(r"\d+([-/:]\d+)+|0\d+")
 
 
-class Result(Struct, frozen=True):
+class ItemResult(Struct, frozen=True):
     """How a student did in one item. Until they may know whether their answer is right, it's only ``answered``.
 
     Attributes:
@@ -53,7 +53,7 @@ def is_hidden(state: ClassState, chapter: str, item: Item, now_ms: int) -> bool:
 
 def results(
     state: ClassState, member: Member, chapter: str, items: Mapping[str, Item], now_ms: int | None = None
-) -> dict[str, Result]:
+) -> dict[str, ItemResult]:
     """Return a student's results in a chapter's assigned items, by their keys. Those without a hand-in are left out.
 
     With ``now_ms``, return what the student may know at that time.
@@ -65,7 +65,7 @@ def results(
             counts = _counts(state, chapter, hand_in)
             word = "answered" if now_ms is not None and is_hidden(state, chapter, item, now_ms) else hand_in.outcome
             earned = int(word == "solved" and counts)
-            found[key] = Result(word, earned, is_late, is_late and counts, hand_in.receipt, hand_in.at_ms)
+            found[key] = ItemResult(word, earned, is_late, is_late and counts, hand_in.receipt, hand_in.at_ms)
     return found
 
 
@@ -91,7 +91,7 @@ def decisive(state: ClassState, member: Member, chapter: str, key: str) -> Hande
     return max(hand_ins, key=lambda code: (code.outcome == "self_reported", counts(code), code.at_ms))
 
 
-def points(found: Mapping[str, Result]) -> int:
+def points(found: Mapping[str, ItemResult]) -> int:
     return sum(result.points for result in found.values())
 
 
@@ -141,7 +141,7 @@ def results_csv(
     def say(code: str, **facts: str | int) -> str:
         return safe_cell(sentence(code, facts, words))
 
-    def in_words(result: Result) -> str:
+    def in_words(result: ItemResult) -> str:
         text = say(f"hand_in.result.{result.word}")
         if result.is_late:
             return say("hand_in.counted" if result.is_counted else "hand_in.late", result=text)

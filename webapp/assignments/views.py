@@ -143,7 +143,7 @@ def solve(class_id: str, key: str) -> Response:
     access = allowed(class_id, "hand_in")
     stored = site()[HandIns].solve(access, key, body(HandIn).proof)
     state = site()[Classes].state(class_id)
-    found: list[results.Result] = []
+    found: list[results.ItemResult] = []
     for chapter, items in results.assigned(state).items():
         if key in items:
             found += results.results(state, state.members[access.actor], chapter, {key: items[key]}).values()

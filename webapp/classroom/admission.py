@@ -53,7 +53,7 @@ class MustWait(Exception):
         self.number = number
 
 
-class _Entry(Struct):
+class _WaitingPerson(Struct):
     request: PendingJoin
     network: str
     asked_s: float = 0.0
@@ -64,7 +64,7 @@ class WaitingRoom:
     """The requests to join one class. Times are seconds on the caller's clock."""
 
     def __init__(self) -> None:
-        self._entries: dict[str, _Entry] = {}
+        self._entries: dict[str, _WaitingPerson] = {}
 
     @property
     def requests(self) -> list[PendingJoin]:
@@ -84,7 +84,7 @@ class WaitingRoom:
             self._make_room()
             number = secrets.choice(list(_NUMBERS - {other.request.number for other in self._entries.values()}))
             ticket = secrets.token_urlsafe(16)
-            entry = self._entries[ticket] = _Entry(PendingJoin(number, name), network)
+            entry = self._entries[ticket] = _WaitingPerson(PendingJoin(number, name), network)
         entry.asked_s = now_s
         if entry.is_admitted is None:
             raise MustWait(ticket, entry.request.number)

@@ -22,7 +22,7 @@ PACKED_MAX = 20_000
 Packed: TypeAlias = Annotated[str, Meta(max_length=PACKED_MAX, pattern=r"^[A-Za-z0-9_-]*\Z")]
 
 
-class Picture(Struct, frozen=True, forbid_unknown_fields=True):
+class QuestionPicture(Struct, frozen=True, forbid_unknown_fields=True):
     """A ``data:`` URL, and what the picture shows."""
 
     url: str
@@ -113,7 +113,7 @@ class QuestionItem(_Item, frozen=True, tag="question"):
     packed: Packed = ""
     # Not one of the engine's types, so that the class still loads when those change.
     operation: dict[str, Any] | None = None
-    picture: Picture | None = None
+    picture: QuestionPicture | None = None
 
     @property
     def next_operation(self) -> NextOperation:
@@ -187,14 +187,14 @@ class BeTheNodeItem(_Item, frozen=True, tag="be_the_node"):
 Item: TypeAlias = LessonItem | SandboxItem | QuestionItem | ChallengeItem | ExerciseItem | BeTheNodeItem
 
 
-class Chapter(Struct, frozen=True, forbid_unknown_fields=True):
+class ClassChapter(Struct, frozen=True, forbid_unknown_fields=True):
     """A chapter, as in its file. ``quorumscope_chapter`` is the version of the format."""
 
     quorumscope_chapter: Literal[1]
     title: str
     items: Annotated[tuple[Item, ...], Meta(max_length=ITEMS_MAX)]
 
-    def with_ids(self) -> "Chapter":
+    def with_ids(self) -> "ClassChapter":
         """Return the chapter with an ID for each of the teacher's own items. Those from version 2.0 have none."""
         items = (structs.replace(item, id=item.id or item.content_hash) for item in self.items)
         return structs.replace(self, items=tuple(items))
@@ -204,7 +204,7 @@ class Chapter(Struct, frozen=True, forbid_unknown_fields=True):
         return next((item for item in (*self.items[place:], *self.items) if item.key == key), None)
 
 
-def _built_in(chapter: outline.Chapter) -> Chapter:
+def _built_in(chapter: outline.Chapter) -> ClassChapter:
     items = (
         *(LessonItem(name=entry.slug) for entry in chapter.lessons),
         SandboxItem(name=chapter.sandbox),
@@ -213,7 +213,7 @@ def _built_in(chapter: outline.Chapter) -> Chapter:
         *(QuestionItem(name=name) for name in chapter.questions),
         *(ExerciseItem(name=name) for entry in chapter.lessons for name in entry.exercises),
     )
-    return Chapter(1, "", items)
+    return ClassChapter(1, "", items)
 
 
 BUILT_IN = {chapter.name: _built_in(chapter) for chapter in outline.OUTLINE.chapters}

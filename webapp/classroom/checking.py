@@ -8,7 +8,7 @@ from msgspec import structs
 from engine import SCENARIOS
 from engine.model.outcomes import Refused
 from webapp.classroom import chapters
-from webapp.classroom.chapters import PACKED_MAX, Chapter, Item
+from webapp.classroom.chapters import PACKED_MAX, ClassChapter, Item
 from webapp.classroom.commands import QUESTION_MAX, TITLE_MAX
 from webapp.classroom.jobs import JudgeChallenge, PoseQuestion, ReadExercise, ReplaySandbox
 from webapp.classroom.own_lessons import CheckLesson
@@ -27,7 +27,7 @@ OWN_LESSONS_MAX = 5
 CHAPTER_WORK_MAX = 3 * WORK_MAX
 
 
-def checked(given: Chapter, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> Chapter:
+def checked(given: ClassChapter, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> ClassChapter:
     """Return the chapter with clean texts. Raises Refused, with a field like ``items[2].title``."""
     title, items, work = line(given.title, "title", TITLE_MAX), [], 0
     if sum(getattr(item, "files", None) is not None for item in given.items) > OWN_LESSONS_MAX:
@@ -51,7 +51,7 @@ def checked(given: Chapter, lesson: Callable[[str], Lesson], run: Callable[[Job]
             items.append(_with_clean_texts(checked_item(item, lesson, counted)))
         except Refused as refused:
             raise Refused(refused.code, f"items[{place}].{refused.field or 'packed'}", **refused.facts) from None
-    return Chapter(1, title, tuple(items))
+    return ClassChapter(1, title, tuple(items))
 
 
 def checked_item(item: Item, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> Item:
@@ -101,7 +101,7 @@ def _with_clean_texts(item: Item) -> Item:
         if not given.alt.strip():
             raise Refused("no_alt_text", "alt")
         alt = line(given.alt, "alt", QUESTION_MAX)
-        item = structs.replace(item, picture=chapters.Picture(picture(given.url, "picture"), alt))
+        item = structs.replace(item, picture=chapters.QuestionPicture(picture(given.url, "picture"), alt))
     if len(item.notes) > NOTES_MAX:
         raise Refused("long_text", "notes", max=NOTES_MAX)
     notes = "\n".join(clean(one, "notes") for one in item.notes.strip().splitlines())

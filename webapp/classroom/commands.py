@@ -25,20 +25,22 @@ _Number: TypeAlias = Annotated[int, Meta(ge=0, le=1_000_000)]
 _StudentId: TypeAlias = Annotated[str, Meta(max_length=4 * STUDENT_ID_MAX)]
 
 
-class _Command(Struct, frozen=True, tag_field="type", tag=snake_case, forbid_unknown_fields=True, omit_defaults=True):
+class _ClassCommand(
+    Struct, frozen=True, tag_field="type", tag=snake_case, forbid_unknown_fields=True, omit_defaults=True
+):
     pass
 
 
 # For teachers
 
 
-class RenameClass(_Command, frozen=True):
+class RenameClass(_ClassCommand, frozen=True):
     """Rename the class."""
 
     title: Annotated[str, Meta(max_length=4 * TITLE_MAX)]
 
 
-class ReplaceLink(_Command, frozen=True):
+class ReplaceLink(_ClassCommand, frozen=True):
     """Revoke the links for teachers and projectors, including yours. The answer has the new token for teachers.
 
     An answer can get lost, so first store the `next_token` from the class's summary. It works before and afterward.
@@ -47,26 +49,26 @@ class ReplaceLink(_Command, frozen=True):
     next_token: Annotated[str, Meta(max_length=TOKEN_MAX)] = ""
 
 
-class ReplaceMemberLink(_Command, frozen=True):
+class ReplaceMemberLink(_ClassCommand, frozen=True):
     """Revoke a student's links on all their devices, and make a new one."""
 
     member: MemberId
 
 
-class SetDoor(_Command, frozen=True):
+class SetDoor(_ClassCommand, frozen=True):
     """Let new students in (`open`), make them wait for you (`ask`), or keep them out (`closed`)."""
 
     door: Door
 
 
-class Admit(_Command, frozen=True):
+class Admit(_ClassCommand, frozen=True):
     """Let in the people at the door who have these `numbers`. If `admit` is false, decline their requests."""
 
     numbers: Annotated[tuple[_Number, ...], Meta(max_length=WAITING_MAX)]
     admit: bool = True
 
 
-class EditMember(_Command, frozen=True):
+class EditMember(_ClassCommand, frozen=True):
     """Change a student's name and ID. Both must be unique. The ID may be empty."""
 
     member: MemberId
@@ -74,26 +76,26 @@ class EditMember(_Command, frozen=True):
     student_id: _StudentId
 
 
-class RemoveMembers(_Command, frozen=True):
+class RemoveMembers(_ClassCommand, frozen=True):
     """Remove students. Their links stop working. An open door changes to `ask`, so that they cannot just come back."""
 
     members: Annotated[tuple[MemberId, ...], Meta(max_length=MEMBERS_MAX)]
 
 
-class MergeMembers(_Command, frozen=True):
+class MergeMembers(_ClassCommand, frozen=True):
     """Make one student of two. The one named by `into` stays, and gets the other's results, link, and missing ID."""
 
     member: MemberId
     into: MemberId
 
 
-class RestoreMember(_Command, frozen=True):
+class RestoreMember(_ClassCommand, frozen=True):
     """Undo a student's removal or merge. If their name is taken by now, it gets a number. A taken ID is cleared."""
 
     member: MemberId
 
 
-class AnswerClaim(_Command, frozen=True):
+class AnswerClaim(_ClassCommand, frozen=True):
     """Say whether a `member` is the student who they say they are. If so, the two are merged.
 
     That student can send this, too.
@@ -103,7 +105,7 @@ class AnswerClaim(_Command, frozen=True):
     is_same: bool
 
 
-class CountLateWork(_Command, frozen=True):
+class CountLateWork(_ClassCommand, frozen=True):
     """Count the hand-ins with these `receipts` in a chapter's assignment although they are late, or undo that."""
 
     chapter: Key
@@ -111,19 +113,19 @@ class CountLateWork(_Command, frozen=True):
     counts: bool = True
 
 
-class RestoreChapter(_Command, frozen=True):
+class RestoreChapter(_ClassCommand, frozen=True):
     """Bring back a deleted chapter, with its assignment."""
 
     chapter: Key
 
 
-class DeleteChapter(_Command, frozen=True):
+class DeleteChapter(_ClassCommand, frozen=True):
     """Delete one of your own chapters, with its assignment."""
 
     chapter: Key
 
 
-class Assign(_Command, frozen=True):
+class Assign(_ClassCommand, frozen=True):
     """Assign a chapter, or change its assignment.
 
     - `due_ms`: The deadline in ms since 1970. Null withdraws the assignment, but its hand-ins stay stored.
@@ -138,18 +140,18 @@ class Assign(_Command, frozen=True):
 # For teachers, live
 
 
-class StartLive(_Command, frozen=True):
+class StartLive(_ClassCommand, frozen=True):
     """Go live with a `chapter`, or else with a copy of the sandbox in a `room`."""
 
     chapter: Key | None = None
     room: RoomId | None = None
 
 
-class EndLive(_Command, frozen=True):
+class EndLive(_ClassCommand, frozen=True):
     """End the live class. Each chapter remembers where it stopped."""
 
 
-class GoToItem(_Command, frozen=True):
+class GoToItem(_ClassCommand, frozen=True):
     """Start an item of a chapter, counted from 0. A lesson can begin at a later `step`.
 
     After a detour, the chapter still continues where it stopped before. With `after`, nothing happens unless that is
@@ -163,25 +165,25 @@ class GoToItem(_Command, frozen=True):
     after: _Number | None = None
 
 
-class GoToStep(_Command, frozen=True):
+class GoToStep(_ClassCommand, frozen=True):
     """Go to a step of the current lesson. A prediction becomes a question, and students try a puzzle."""
 
     step: Key
 
 
-class SetMode(_Command, frozen=True):
+class SetMode(_ClassCommand, frozen=True):
     """Let students `watch`, try on their own copies (`solo`), or work `together` as clients of the class cluster."""
 
     mode: Mode
 
 
-class SetStage(_Command, frozen=True):
+class SetStage(_ClassCommand, frozen=True):
     """Let everyone watch another room of the class, such as a student's copy."""
 
     room: RoomId
 
 
-class ShareView(_Command, frozen=True):
+class ShareView(_ClassCommand, frozen=True):
     """Share where you are looking, so that students can follow. Latecomers get the latest position.
 
     - `at_us`: The moment in the past, or null for live.
@@ -201,7 +203,7 @@ class ShareView(_Command, frozen=True):
     shows_code: bool = False
 
 
-class AskQuestion(_Command, frozen=True):
+class AskQuestion(_ClassCommand, frozen=True):
     """Pause the class cluster, and ask how this `operation` will end. A copy runs ahead to find the right answer.
 
     Without one, ask a `text` with the choices A to D. It has no right answer.
@@ -211,7 +213,7 @@ class AskQuestion(_Command, frozen=True):
     text: Annotated[str, Meta(max_length=4 * QUESTION_MAX)] = ""
 
 
-class AdvanceQuestion(_Command, frozen=True):
+class AdvanceQuestion(_ClassCommand, frozen=True):
     """Take the question to a later `phase`. Nothing happens if it is already there, or has another `number`.
 
     After `voting` come `voting_again`, `running` (everyone sees the votes), `answered`, and `closed`. You can skip any.
@@ -221,19 +223,19 @@ class AdvanceQuestion(_Command, frozen=True):
     number: _Number | None = None
 
 
-class AdvanceActivity(_Command, frozen=True):
+class AdvanceActivity(_ClassCommand, frozen=True):
     """Go on from this `step` of Be the node. If nodes are still deciding, the algorithm answers for them instead."""
 
     step: _Number
 
 
-class ShowRun(_Command, frozen=True):
+class ShowRun(_ClassCommand, frozen=True):
     """Replay a challenge's best solution. In Be the node, replay the run of a `group`, or that of the algorithm (0)."""
 
     group: _Number = 0
 
 
-class LowerHand(_Command, frozen=True):
+class LowerHand(_ClassCommand, frozen=True):
     """Lower a student's hand."""
 
     member: MemberId
@@ -242,30 +244,30 @@ class LowerHand(_Command, frozen=True):
 # For students
 
 
-class SetStudentId(_Command, frozen=True):
+class SetStudentId(_ClassCommand, frozen=True):
     """Set your student ID. After that, only a teacher can change it."""
 
     student_id: _StudentId
 
 
-class RequestPlace(_Command, frozen=True):
+class RequestPlace(_ClassCommand, frozen=True):
     """Get a place to try: a copy of the class cluster, or a client in it."""
 
 
-class Vote(_Command, frozen=True):
+class Vote(_ClassCommand, frozen=True):
     """Choose an answer, counted from 0, to the question with this `number`. You can change it until the vote ends."""
 
     number: _Number
     choice: _Number
 
 
-class RaiseHand(_Command, frozen=True):
+class RaiseHand(_ClassCommand, frozen=True):
     """Raise or lower your hand."""
 
     up: bool
 
 
-class AnswerMessage(_Command, frozen=True):
+class AnswerMessage(_ClassCommand, frozen=True):
     """Handle the message of this `step` in Be the node. Sending the same answer again changes nothing."""
 
     step: _Number
@@ -279,7 +281,7 @@ ClassCommand: TypeAlias = (
     | AdvanceActivity | ShowRun | LowerHand | SetStudentId | RequestPlace | Vote | RaiseHand | AnswerMessage
 )  # fmt: skip
 
-CLASS_COMMANDS: tuple[type[_Command], ...] = get_args(ClassCommand)
+CLASS_COMMANDS: tuple[type[_ClassCommand], ...] = get_args(ClassCommand)
 
 
 def creates_room(command: ClassCommand) -> bool:

@@ -6,7 +6,7 @@ from msgspec import structs
 
 from engine.model.outcomes import Refused
 from webapp.classroom import events
-from webapp.classroom.chapters import Chapter, ExerciseItem, Item, LessonItem
+from webapp.classroom.chapters import ClassChapter, ExerciseItem, Item, LessonItem
 from webapp.classroom.events import Event
 from webapp.classroom.own_lessons import slug_in
 from webapp.classroom.state import ClassState
@@ -14,7 +14,7 @@ from webapp.classroom.state import ClassState
 OWN_CHAPTERS_MAX = 30
 
 
-def save(state: ClassState, class_id: str, chapter_id: str, checked: Chapter, version: int | None) -> list[Event]:
+def save(state: ClassState, class_id: str, chapter_id: str, checked: ClassChapter, version: int | None) -> list[Event]:
     """Return the events that save a chapter, or none if it hasn't changed. Raises Refused.
 
     Args:

@@ -13,7 +13,7 @@ from engine.model.commands import Misbehavior
 from engine.model.outcomes import Refused
 from engine.model.sentence import Sentence
 from engine.model.units import Us
-from webapp.classroom.chapters import Chapter
+from webapp.classroom.chapters import ClassChapter
 from webapp.lessons.question import NextOperation, QuestionCard
 
 Door: TypeAlias = Literal["open", "ask", "closed"]
@@ -60,7 +60,7 @@ class ChapterSaved(_Event, frozen=True):
     """A teacher's own chapter has new content, or was deleted (None)."""
 
     chapter: str
-    content: Chapter | None
+    content: ClassChapter | None
 
 
 class MemberJoined(_Event, frozen=True):

@@ -18,7 +18,7 @@ from webapp.lessons.question import QuestionCard, StoryEvent
 Role: TypeAlias = Literal["teacher", "student", "viewer"]
 
 
-class Tally(Struct, frozen=True):
+class VoteCounts(Struct, frozen=True):
     """How many students made each choice in the end, and in the first of two votes. `right` is a choice's position."""
 
     counts: list[int]
@@ -41,7 +41,7 @@ class PollView(Struct, frozen=True):
     card: QuestionCard | None
     choices: tuple[str, ...]
     votes: int
-    tally: Tally | None
+    tally: VoteCounts | None
     why: Sentence | None
 
 
@@ -135,7 +135,7 @@ class Roster(Struct, frozen=True):
     """
 
     rows: list[RosterRow]
-    tally: Tally | None
+    tally: VoteCounts | None
     best: str | None
     waiting: list[PendingJoin]
 
@@ -148,7 +148,7 @@ class TeacherView(Struct, frozen=True):
 
 
 CLASS_VIEWS: tuple[type[Struct], ...] = (
-    ClassView, ItemView, PollView, Tally, QuestionCard, StoryEvent, Sentence, OwnView, TeacherView, Roster, RosterRow,
+    ClassView, ItemView, PollView, VoteCounts, QuestionCard, StoryEvent, Sentence, OwnView, TeacherView, Roster, RosterRow,
     PendingJoin, ActivityView, NodeView, IncomingMessage, OperationResult, Versioned, ShownSolution,
 )  # fmt: skip
 
@@ -187,12 +187,12 @@ def _poll_view(poll: Poll) -> PollView:
     return PollView(poll.number, poll.phase, asked.text, asked.step, asked.card, asked.choices, votes, tally, why)
 
 
-def _tally(poll: Poll, right: int | None) -> Tally:
+def _tally(poll: Poll, right: int | None) -> VoteCounts:
     def counts(vote: dict[str, int]) -> list[int]:
         found = Counter(vote.values())
         return [found[choice] for choice in range(len(poll.asked.choices))]
 
-    return Tally(counts(poll.choices), counts(poll.votes[0]) if len(poll.votes) > 1 else None, right)
+    return VoteCounts(counts(poll.choices), counts(poll.votes[0]) if len(poll.votes) > 1 else None, right)
 
 
 def own_view(state: ClassState, role: Role, member: str | None, hands: Collection[str]) -> OwnView:

@@ -24,7 +24,7 @@ from engine.model.outcomes import Refused
 from webapp.classroom import admission, commands, editing, events
 from webapp.classroom.access import TOKEN_SECRET, Access, Tokens, allow, check, current
 from webapp.classroom.admission import new_token_id
-from webapp.classroom.chapters import Chapter, LessonItem
+from webapp.classroom.chapters import ClassChapter, LessonItem
 from webapp.classroom.classroom import Classroom
 from webapp.classroom.commands import TITLE_MAX, ClassCommand
 from webapp.classroom.events import Event, read_event
@@ -110,7 +110,7 @@ class Classes:
 
     # Create and find
 
-    def create(self, title: str, shard: str = "", chapters: Iterable[Chapter] = ()) -> tuple[ClassRow, str]:
+    def create(self, title: str, shard: str = "", chapters: Iterable[ClassChapter] = ()) -> tuple[ClassRow, str]:
         """Create a class with copies of these chapters. Returns it with its teachers' token. Raises Refused."""
         title = line(title, "title", TITLE_MAX)
         class_id = new_id(shard)
@@ -361,7 +361,9 @@ class Classes:
             self.record(access.class_id, access.actor, [events.LinkReplaced(token_id)])
             return self.tokens.issue(access.class_id, state, "teacher")
 
-    def save_chapter(self, access: Access, chapter_id: str | None, checked: Chapter, version: int | None = None) -> str:
+    def save_chapter(
+        self, access: Access, chapter_id: str | None, checked: ClassChapter, version: int | None = None
+    ) -> str:
         """Replace a ``version`` of a teacher's own chapter, or add one (None). Return its ID. Raises Refused."""
         with self.rooms.lock:
             self.allow(access, "manage")

@@ -12,7 +12,7 @@ from webapp.classroom.chapters import (
     BUILT_IN,
     BeTheNodeItem,
     ChallengeItem,
-    Chapter,
+    ClassChapter,
     ExerciseItem,
     Item,
     QuestionItem,
@@ -151,7 +151,7 @@ class Live(Struct):
         return "watch" if isinstance(self.item, ChallengeItem) else self.mode
 
 
-class Progress(Struct, frozen=True):
+class Bookmark(Struct, frozen=True):
     """Where and when the class stopped in a chapter."""
 
     place: int
@@ -160,7 +160,7 @@ class Progress(Struct, frozen=True):
 
 
 class ChapterVersion(Struct, frozen=True):
-    chapter: Chapter
+    chapter: ClassChapter
     saved_ms: int
 
 
@@ -210,7 +210,7 @@ class ClassState:
         # In the tokens of teachers and projectors.
         self.token_id = "0"
         self.members: dict[str, Member] = {}
-        self.chapters: dict[str, Chapter] = dict(BUILT_IN)
+        self.chapters: dict[str, ClassChapter] = dict(BUILT_IN)
         self.saves = 0
         # Each save of a teacher's own chapter, even of a deleted one.
         self.versions: dict[str, list[ChapterVersion]] = {}
@@ -218,7 +218,7 @@ class ClassState:
         self.known_items: dict[str, dict[str, Item]] = {}
         self.stage = ""
         self.live = Live()
-        self.progress: dict[str, Progress] = {}
+        self.progress: dict[str, Bookmark] = {}
         self.polls: list[Poll] = []
         self.assignments: dict[str, Assignment] = {}
         # The assignments that were withdrawn, and those of deleted chapters.
@@ -244,7 +244,7 @@ class ClassState:
         return [member for member in self.members.values() if not member.removed]
 
     @property
-    def own_chapters(self) -> dict[str, Chapter]:
+    def own_chapters(self) -> dict[str, ClassChapter]:
         return {chapter_id: chapter for chapter_id, chapter in self.chapters.items() if chapter_id in self.versions}
 
     def claimed_by(self, member: Member) -> Member | None:
@@ -297,7 +297,7 @@ class ClassState:
         """Return True if a student has no ID yet, and doesn't come from a platform."""
         return not member.student_id and member.id not in self.users.values()
 
-    def chapter(self, chapter_id: str) -> Chapter:
+    def chapter(self, chapter_id: str) -> ClassChapter:
         """Raises Refused("unknown_chapter")."""
         if chapter_id not in self.chapters:
             raise Refused("unknown_chapter", "chapter")
@@ -311,7 +311,7 @@ class ClassState:
             return {item.key: item for item in self.chapters[chapter_id].items if item.can_be_assigned}
         return {key: self.known_items[chapter_id][key] for key in assignment.keys}
 
-    def assignable(self, chapter_id: str, chapter: Chapter) -> tuple[dict[str, Item], set[str]]:
+    def assignable(self, chapter_id: str, chapter: ClassChapter) -> tuple[dict[str, Item], set[str]]:
         """Return the items that a chapter's assignment can have, and the keys of those that the teacher may leave out.
 
         Of the course, these are challenges and exercises. Its lessons and questions stay as they were first assigned.
@@ -331,7 +331,7 @@ class ClassState:
     def _has_work(self, chapter_id: str, key: str) -> bool:
         return (chapter_id, key) in self.answered or (ANY_CHAPTER, key) in self.answered
 
-    def keys_to_assign(self, chapter_id: str, chapter: Chapter, extras: Collection[str] | None) -> tuple[str, ...]:
+    def keys_to_assign(self, chapter_id: str, chapter: ClassChapter, extras: Collection[str] | None) -> tuple[str, ...]:
         """Return the items of an assignment with these extras, or with those that it had (None). Raises Refused."""
         items, optional = self.assignable(chapter_id, chapter)
         withdrawn = self.withdrawn.get(chapter_id)
@@ -421,10 +421,10 @@ class ClassState:
                 activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
                 self.live = Live(True, chapter_id, self.seq, place, item, activity=activity)
                 if not is_detour:
-                    self.progress[chapter_id] = Progress(place, None, wall_ms)
+                    self.progress[chapter_id] = Bookmark(place, None, wall_ms)
             case events.StepChanged(step):
                 live.step, live.origin, live.solutions = step, None, {}
-                self.progress[live.chapter or ""] = Progress(live.place, step, wall_ms)
+                self.progress[live.chapter or ""] = Bookmark(live.place, step, wall_ms)
             case events.StageChanged(room, run, solution):
                 self.stage, live.run, live.solution, live.clients = room, run, solution, {}
                 if live.poll and live.poll.asked.until_us is not None:
@@ -456,7 +456,7 @@ class ClassState:
             case events.ActivityAdvanced() | events.GroupJoined() | events.MessageAnswered() if live.activity:
                 live.activity.apply(event)
 
-    def _save(self, chapter_id: str, content: Chapter | None, wall_ms: int) -> None:
+    def _save(self, chapter_id: str, content: ClassChapter | None, wall_ms: int) -> None:
         self.saves += 1
         self._note_shown(chapter_id, wall_ms)
         if content is None:
@@ -491,7 +491,7 @@ class ClassState:
         known.update({key: course_item(key) for key in keys or () if key not in known})
         if chapter_id not in self.chapters:
             # The course no longer has this chapter, but the class keeps it.
-            self.chapters[chapter_id] = Chapter(1, "", tuple(known.values()))
+            self.chapters[chapter_id] = ClassChapter(1, "", tuple(known.values()))
 
     def _hand_in(self, event: HandedIn) -> None:
         item = event.chapter, event.key

@@ -25,7 +25,7 @@ from webapp.accounts.views import accounts, require_account, with_account
 from webapp.classroom import chapters, commands
 from webapp.classroom.access import Access, check, current
 from webapp.classroom.admission import JoinRequest, MustWait, as_typed, new_token_id
-from webapp.classroom.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, Chapter, Item
+from webapp.classroom.chapters import BUILT_IN, ITEMS_MAX, PACKED_MAX, ClassChapter, Item
 from webapp.classroom.checking import NOTES_MAX, checked
 from webapp.classroom.commands import NAME_MAX, TITLE_MAX, TOKEN_MAX
 from webapp.classroom.events import Assigned, ChapterSaved, MemberJoined, PlatformConnected, snake_case
@@ -290,7 +290,7 @@ def class_page(name: str, class_id: str, boot: Mapping[str, Any] = {}, **values:
     return page(name, {**boot, "class_id": class_id, "limits": LIMITS}, class_id=class_id, **values)
 
 
-def chapter_title(chapter_id: str, chapter: Chapter) -> str:
+def chapter_title(chapter_id: str, chapter: ClassChapter) -> str:
     return chapter.title or current_language().words.get(f"chapter.{chapter_id}.topic", chapter_id)
 
 
@@ -390,7 +390,7 @@ def create() -> Response:
     """
     form, classes = body(CreateClass), site()[Classes]
     account = require_account() if Accounts in site() else None
-    copied: list[Chapter] = []
+    copied: list[ClassChapter] = []
     if form.copy_of:
         source = classes.access(form.copy_of)
         classes.allow(source, "manage")
@@ -590,7 +590,7 @@ def save_chapter(class_id: str, chapter_id: str | None = None) -> Response:
     """Check a chapter, and add it to the class or replace one, unless its ``version`` is stale. Returns its ID."""
     access, classes = allowed(class_id, "manage"), site()[Classes]
     version = arguments(ChapterArguments).version
-    chapter = checked(body(Chapter), site()[Library].get, classes.run_job)
+    chapter = checked(body(ClassChapter), site()[Library].get, classes.run_job)
     return responses.json({"id": classes.save_chapter(access, chapter_id, chapter, version)})
 
 

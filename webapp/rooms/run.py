@@ -175,7 +175,7 @@ class Run:
     """The clusters and the pace of a room.
 
     ``comparison`` is the comparison cluster. ``work`` is the cost of all clusters so far (see MonitoredCluster).
-    If the log is from another engine, ``notes`` say what that means, and ``cutoff_us`` is as in its ``Setup``.
+    If the log is from another engine, ``notes`` say what that means, and ``cutoff_us`` is as in its ``LogSetup``.
     ``stops`` are those that the clock still has to make (see SetStops).
     """
 

@@ -50,7 +50,7 @@ def scenario_of(text: str) -> Scenario:
     return _decoded(text) if text.lstrip().startswith("{") else built_in(text)
 
 
-class Setup(Struct, frozen=True):
+class LogSetup(Struct, frozen=True):
     """A log's scenario, as far as this engine knows its parts.
 
     Attributes:
@@ -63,10 +63,10 @@ class Setup(Struct, frozen=True):
     cutoff_us: Us | None = None
 
 
-def setup_of(row: RoomRow) -> Setup:
+def setup_of(row: RoomRow) -> LogSetup:
     """Return how a log begins. Only one from another engine can have unknown parts. Raises like ``scenario_of``."""
     try:
-        return Setup(scenario_of(row.scenario))
+        return LogSetup(scenario_of(row.scenario))
     except Refused:
         if is_from_other_engine(row) and len(row.scenario) <= TEXT_MAX:
             with suppress(msgspec.DecodeError, UnicodeEncodeError, RecursionError):
@@ -79,7 +79,7 @@ class _AnyStep(Struct):
     command: Any
 
 
-def _known_parts(fields: dict[str, Any]) -> Setup:
+def _known_parts(fields: dict[str, Any]) -> LogSetup:
     settings = msgspec.convert(fields.pop("settings", {}), dict[str, Any])
     known_settings = {name: value for name, value in settings.items() if _fits({name: value}, Configure)}
 
@@ -93,7 +93,7 @@ def _known_parts(fields: dict[str, Any]) -> Setup:
     known_fields = {name: value for name, value in fields.items() if name in Scenario.__struct_fields__}
     text = msgspec.json.encode(known_fields | {"settings": known_settings, "script": script}).decode()
     left_out = (settings.keys() - known_settings.keys()) | (fields.keys() - known_fields.keys())
-    return Setup(_decoded(text), tuple(sorted(left_out)), cutoff_us)
+    return LogSetup(_decoded(text), tuple(sorted(left_out)), cutoff_us)
 
 
 def _fits(value: object, shape: type[Struct]) -> bool:

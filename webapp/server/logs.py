@@ -29,7 +29,7 @@ _OURS = ("webapp", "engine")
 def configure(style: LogStyle) -> None:
     """Log everything to standard error in this style."""
     handler = logging.StreamHandler(sys.stderr)
-    handler.setFormatter(_Json() if style == "json" else _Plain())
+    handler.setFormatter(_JsonFormatter() if style == "json" else _PlainFormatter())
     logging.basicConfig(level=logging.ERROR, handlers=[handler], force=True)
     for name in _OURS:
         logging.getLogger(name).setLevel(logging.INFO)
@@ -98,12 +98,12 @@ def _traceback(error: BaseException) -> Iterator[str]:
     yield f"{type(error).__name__}: {message}\n" if message else f"{type(error).__name__}\n"
 
 
-class _Json(logging.Formatter):
+class _JsonFormatter(logging.Formatter):
     def format(self, record: logging.LogRecord) -> str:
         return msgspec.json.encode(_fields(record), enc_hook=str).decode()
 
 
-class _Plain(logging.Formatter):
+class _PlainFormatter(logging.Formatter):
     def format(self, record: logging.LogRecord) -> str:
         fields = _fields(record)
         trace = fields.pop("traceback", None)
@@ -119,4 +119,4 @@ def _quoted(text: str) -> str:
 def format_warnings() -> None:
     """Give warnings the plain format, in commands that don't call ``configure``."""
     if logging.lastResort is not None:
-        logging.lastResort.setFormatter(_Plain())
+        logging.lastResort.setFormatter(_PlainFormatter())

@@ -80,7 +80,7 @@ def read_backup(database: Database, lines: Iterable[bytes]) -> dict[str, int]:
 
     Raises BackupError, NotEmpty, or StoreFailed.
     """
-    reader = _Reader(lines)
+    reader = _BackupReader(lines)
     header = reader.next(BackupHeader, "not the header of a backup")
     if header.quorumscope_backup != FORMAT:
         raise reader.error(f"backup format {header.quorumscope_backup} is not supported, only format {FORMAT}")
@@ -99,7 +99,7 @@ def read_backup(database: Database, lines: Iterable[bytes]) -> dict[str, int]:
         return _restore(connection, reader)
 
 
-def _restore(connection: Connection, reader: "_Reader") -> dict[str, int]:
+def _restore(connection: Connection, reader: "_BackupReader") -> dict[str, int]:
     counts: dict[str, int] = {}
     for table in BACKED_UP:
         header = reader.next(TableHeader, f"expected the table {table.name}")
@@ -126,7 +126,7 @@ def _restore(connection: Connection, reader: "_Reader") -> dict[str, int]:
     return counts
 
 
-def _rows(reader: "_Reader", table: Table) -> Iterator[dict[str, Any]]:
+def _rows(reader: "_BackupReader", table: Table) -> Iterator[dict[str, Any]]:
     """Read the rows of a table, up to the header of the next one."""
     columns = list(table.columns)
     while reader.next_line.startswith(b"["):
@@ -136,7 +136,7 @@ def _rows(reader: "_Reader", table: Table) -> Iterator[dict[str, Any]]:
         yield {column.name: _decode(value, column, reader) for column, value in zip(columns, row, strict=True)}
 
 
-def _decode(value: Any, column: Any, reader: "_Reader") -> Any:
+def _decode(value: Any, column: Any, reader: "_BackupReader") -> Any:
     if value is None and column.nullable:
         return None
     if isinstance(column.type, LargeBinary):
@@ -152,7 +152,7 @@ def _decode(value: Any, column: Any, reader: "_Reader") -> Any:
     return value
 
 
-class _Reader:
+class _BackupReader:
     """The lines of a backup. ``next_line`` is the next one, or empty at the end."""
 
     def __init__(self, lines: Iterable[bytes]) -> None:

@@ -2,7 +2,7 @@
  * A live question and its votes, as all screens show them.
  *
  * @import { Classroom } from "../model/classroom.js"
- * @import { PollView, Tally } from "../wire.js"
+ * @import { PollView, VoteCounts } from "../wire.js"
  */
 import { html, nothing } from "lit";
 import { settings, story, textOf } from "../course/story.js";
@@ -53,7 +53,7 @@ export function bars(labels, { counts, first_counts, right }, noteOn = () => "")
   return html`<ol class="votes">${labels.map(bar)}</ol>`;
 }
 
-/** @param {readonly string[]} labels @param {Tally} tally @param {number | null} [own] a student's choice */
+/** @param {readonly string[]} labels @param {VoteCounts} tally @param {number | null} [own] a student's choice */
 export function votes(labels, tally, own = null) {
   const marks = (/** @type {number} */ place) => [
     place === tally.right && t("poll.right"),

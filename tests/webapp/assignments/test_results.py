@@ -35,7 +35,7 @@ def assign(hall: Hall, seconds: int | None) -> None:
     hall.teach(c.Assign("c1", None if seconds is None else hall.now_ms() + 1000 * seconds))
 
 
-def found(hall: Hall, student: Access) -> dict[str, results.Result]:
+def found(hall: Hall, student: Access) -> dict[str, results.ItemResult]:
     return results.results(hall.state, hall.state.members[student.actor], "c1", hall.state.assigned("c1"))
 
 

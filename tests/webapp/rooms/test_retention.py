@@ -11,7 +11,7 @@ from engine.model.outcomes import Refused
 from tests.support.school import School
 from webapp.classroom import views as class_views
 from webapp.classroom.admission import JoinRequest
-from webapp.classroom.chapters import Chapter
+from webapp.classroom.chapters import ClassChapter
 from webapp.rooms.ownership import UNLOAD_AFTER_S
 from webapp.rooms.views import ROOMS_AT_ONCE, retention_rules
 from webapp.server.limits.retention import DAY_MS, Retention
@@ -87,7 +87,7 @@ def test_a_class_without_students_or_its_own_chapters_is_deleted_after_a_month(h
     classes = house.school.classes
     house.new_class()
     prepared, token = classes.create("Next term")
-    classes.save_chapter(classes.access(token), None, Chapter(1, "Week 3", ()))
+    classes.save_chapter(classes.access(token), None, ClassChapter(1, "Week 3", ()))
     kept = {prepared.id, house.new_class("Anna")}
     house.pass_days(30)
     assert house.retention().sweep() == {}

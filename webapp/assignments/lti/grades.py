@@ -29,7 +29,7 @@ _log = logging.getLogger(__name__)
 
 
 @dataclass
-class _Schedule:
+class _NextCheck:
     """When to look at a class again: after its event ``seq``, or at ``due_ms``."""
 
     seq: int = 0
@@ -44,17 +44,17 @@ class GradeSender:
     classes: Classes
     platforms: Platforms
     worker: str
-    _schedules: dict[str, _Schedule] = field(default_factory=dict)
+    _schedules: dict[str, _NextCheck] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         with self.classes.storage() as store:
-            self._schedules = {one: _Schedule() for one in store.classes_with(snake_case(PlatformConnected.__name__))}
+            self._schedules = {one: _NextCheck() for one in store.classes_with(snake_case(PlatformConnected.__name__))}
 
     def tick(self) -> None:
         """Notice changes. A class may have left the memory again by the time a slow platform has answered."""
         for class_id, classroom in list(self.classes.loaded.items()):
             if classroom.state.platform:
-                schedule = self._schedules.setdefault(class_id, _Schedule())
+                schedule = self._schedules.setdefault(class_id, _NextCheck())
                 if schedule.seq != classroom.state.seq:
                     schedule.seq, schedule.due_ms = classroom.state.seq, 0
 
@@ -75,7 +75,7 @@ class GradeSender:
                 schedule.pause_ms = RETRY_MIN_MS if is_done else min(2 * schedule.pause_ms, RETRY_MAX_MS)
             time.sleep(ROUND_S)
 
-    def _send(self, class_id: str, schedule: _Schedule) -> bool:
+    def _send(self, class_id: str, schedule: _NextCheck) -> bool:
         """Send a class's waiting grades, and schedule its next deadline. Return False if some still wait."""
         with self.classes.storage() as store:
             if store.class_row(class_id) is None:

@@ -39,7 +39,7 @@ class _File(Struct, frozen=True, forbid_unknown_fields=True):
     platform: list[Platform]
 
 
-class _Session(requests.Session):
+class _SessionWithTimeout(requests.Session):
     """The library sets no timeout."""
 
     def request(self, *args: Any, **options: Any) -> requests.Response:
@@ -94,7 +94,9 @@ class Platforms:
         """Check that a platform has signed this for us. The caller must check its nonce. Raises Refused."""
         # The library keeps nonces in the browser's session, where a replay brings them along.
         request = FlaskRequest(cookies={}, session={}, request_data={"id_token": id_token}, request_is_secure=True)
-        message = FlaskMessageLaunch(request, self.config, requests_session=_Session()).set_auto_validation(False)
+        message = FlaskMessageLaunch(request, self.config, requests_session=_SessionWithTimeout()).set_auto_validation(
+            False
+        )
         # The library checks the audience itself. A platform's clock may be a second ahead of ours.
         message.set_jwt_verify_options({"verify_aud": False, "verify_iat": False, "require": ["exp"]})
         step = "format"
@@ -117,12 +119,14 @@ class Platforms:
 
     def fetch_keys(self, platform: Platform) -> jwt.PyJWKSet:
         """Return a platform's public keys. Raises an error if it has none."""
-        answer = _Session().get(platform.key_set_url)
+        answer = _SessionWithTimeout().get(platform.key_set_url)
         answer.raise_for_status()
         return jwt.PyJWKSet.from_dict(answer.json())
 
     def grade_service(self, course: PlatformCourse | Platform) -> AssignmentsGradesService:
         """Get an access token from a platform, and return a service that uses it."""
-        connector = _Connector(self.config.find_registration_by_params(course.issuer, course.client_id), _Session())
+        connector = _Connector(
+            self.config.find_registration_by_params(course.issuer, course.client_id), _SessionWithTimeout()
+        )
         connector.get_access_token([SCORE_SCOPE])
         return AssignmentsGradesService(connector, {"scope": [SCORE_SCOPE]})

@@ -17,7 +17,7 @@ Emit: TypeAlias = Callable[[Answer], None]
 DONE, ERROR = b'{"done"', b'{"error"'
 
 
-class Failure(Struct, frozen=True):
+class JobFailure(Struct, frozen=True):
     """The reason why a job failed. The caller translates it."""
 
     code: str
@@ -29,7 +29,7 @@ def refusal_in(line: bytes) -> Refused | None:
     """Return the error in a line of a job's output, or None."""
     if not line.startswith(ERROR):
         return None
-    error = msgspec.json.decode(line, type=dict[str, Failure])["error"]
+    error = msgspec.json.decode(line, type=dict[str, JobFailure])["error"]
     return Refused(error.code, error.field, **error.facts)
 
 
@@ -70,4 +70,4 @@ def last_line(line: bytes, emit: Emit) -> Answer:
     except Exception:
         traceback.print_exc()
         refused = Refused("internal")
-    return {"error": Failure(refused.code, refused.facts, refused.field)}
+    return {"error": JobFailure(refused.code, refused.facts, refused.field)}

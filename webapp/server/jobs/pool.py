@@ -15,7 +15,7 @@ import msgspec
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
-from webapp.server.jobs import DONE, ERROR, Answer, Failure, Job, first
+from webapp.server.jobs import DONE, ERROR, Answer, Job, JobFailure, first
 from webapp.server.jobs.plugins import SOURCES
 from webapp.server.limits.scheduling import CHECK_EVERY_S, FairQueue, Sender, Turn
 
@@ -61,7 +61,7 @@ class Child:
     """A child process. It runs one job at a time. ``stopped`` says why the server has killed it."""
 
     def __init__(self, limits: JobLimits) -> None:
-        self.stopped: Failure | None = None
+        self.stopped: JobFailure | None = None
         self._limits = limits
         theirs, lifeline = os.pipe()
         self._lifeline = os.fdopen(lifeline, "wb")
@@ -91,24 +91,24 @@ class Child:
         while (line := self._out.readline(bytes_max)).endswith(b"\n"):
             yield line
         if len(line) == bytes_max:
-            self.stop(Failure("too_much_memory", {"megabytes": self._limits.line_megabytes}))
+            self.stop(JobFailure("too_much_memory", {"megabytes": self._limits.line_megabytes}))
 
-    def stop(self, reason: Failure | None = None) -> None:
+    def stop(self, reason: JobFailure | None = None) -> None:
         self.stopped = self.stopped or reason
         with contextlib.suppress(ProcessLookupError):
             self.process.kill()
 
-    def failure(self) -> Failure:
+    def failure(self) -> JobFailure:
         """Wait for the process to end, and return why its output has ended early."""
         code = self.process.wait()
         if self.stopped:
             return self.stopped
         if code == OUT_OF_MEMORY:
-            return Failure("too_much_memory", {"megabytes": self._limits.megabytes})
+            return JobFailure("too_much_memory", {"megabytes": self._limits.megabytes})
         if code == -signal.SIGXCPU:
-            return Failure("took_too_long", {"seconds": str(self._limits.processor_s)})
+            return JobFailure("took_too_long", {"seconds": str(self._limits.processor_s)})
         _log.error("a child process ended during a job, with code %d", code)
-        return Failure("internal", {})
+        return JobFailure("internal", {})
 
     def end(self) -> None:
         """Kill the process, and clean up."""
@@ -211,12 +211,12 @@ class Pool:
         until_s = time.monotonic() + self._limits.wall_s
         while not is_over.wait(CHECK_EVERY_S):
             if (is_late := time.monotonic() >= until_s) or turn.visitor.has_left():
-                too_long = Failure("took_too_long", {"seconds": f"{self._limits.wall_s:g}"})
+                too_long = JobFailure("took_too_long", {"seconds": f"{self._limits.wall_s:g}"})
                 with self._lock:
                     # The job may have just ended. Then the process already belongs to someone else.
                     if is_over.is_set():
                         return
-                    child.stop(too_long if is_late else Failure("canceled", {}))
+                    child.stop(too_long if is_late else JobFailure("canceled", {}))
                     # The client may never read the rest. Don't let others wait for that.
                     self._working.discard(child)
                 queue.end(turn)
@@ -243,6 +243,6 @@ class Pool:
             idle, self._idle = self._idle, []
             for child in self._working:
                 # This ends the output, and then the reader cleans up.
-                child.stop(Failure("busy", {}))
+                child.stop(JobFailure("busy", {}))
         for child in idle:
             child.end()

@@ -58,7 +58,7 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
     """The ``Backend`` for eventlet. It also sets up direct writes to WebSockets."""
     _connect_directly(socketio)
 
-    class Handler(eventlet.wsgi.HttpProtocol):
+    class EventletHandler(eventlet.wsgi.HttpProtocol):
         def __init__(self, connection: Any, server: Any) -> None:
             address, socket, _ = connection
             with opened(address, socket):
@@ -72,7 +72,7 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
         eventlet.wsgi.server,
         _Listener(listener),
         app,
-        protocol=Handler,
+        protocol=EventletHandler,
         # Its log messages contain IP addresses.
         log=logging.getLogger("eventlet.wsgi"),
         log_output=False,
@@ -163,7 +163,7 @@ def _unmasked(data: bytes, mask: Sequence[int], length: int | None = None, offse
     return (int.from_bytes(part) ^ int.from_bytes(masks[: len(part)])).to_bytes(len(part))
 
 
-class _Message(RFC6455WebSocket.Message):
+class _LimitedWebSocketMessage(RFC6455WebSocket.Message):
     """A message with a size limit. The library only limits each of its frames, and there can be any number of them."""
 
     def __init__(self, environ: WSGIEnvironment, *args: Any, **options: Any) -> None:
@@ -200,7 +200,7 @@ def _connect_directly(socketio: SocketIO) -> None:
             def handle(websocket: Any) -> Any:
                 if isinstance(websocket, RFC6455WebSocket):
                     eio_socket.direct = _DirectSocket(websocket)
-                    websocket.Message = partial(_Message, websocket.environ)
+                    websocket.Message = partial(_LimitedWebSocketMessage, websocket.environ)
                 return handler(websocket)
 
             super().__init__(handle, server)

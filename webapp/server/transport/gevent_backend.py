@@ -31,7 +31,7 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
     eio = socketio.server.eio
     eio._async = {**eio._async, "websocket": _WebSocket}
 
-    class Handler(gevent.pywsgi.WSGIHandler):
+    class GeventHandler(gevent.pywsgi.WSGIHandler):
         def get_environ(self) -> WSGIEnvironment:
             return super().get_environ() | {_SOCKET: self.socket}
 
@@ -53,7 +53,7 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
                 super().handle(socket, address)
 
     # The library's log messages contain IP addresses.
-    server = Server(listener, app, handler_class=Handler, log=None, error_log=None)
+    server = Server(listener, app, handler_class=GeventHandler, log=None, error_log=None)
     server.start()
     return server.close
 

@@ -21,7 +21,7 @@ from engine.model.outcomes import Refused
 from tests.support.invalid_messages import ODD
 from webapp.challenges.catalog import BREAK
 from webapp.challenges.jobs import PlayAttack
-from webapp.classroom.chapters import Chapter
+from webapp.classroom.chapters import ClassChapter
 from webapp.classroom.checking import checked
 from webapp.i18n import text_validation
 from webapp.lessons.lesson import built_in
@@ -119,7 +119,7 @@ def run_job(job: Job) -> Answer:
 
 
 def read_chapter(text: str) -> None:
-    checked(parse_json(text.encode(), Chapter), built_in().get, run_job)
+    checked(parse_json(text.encode(), ClassChapter), built_in().get, run_job)
 
 
 READERS: dict[str, tuple[Any, Callable[[str], None]]] = {
