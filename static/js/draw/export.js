@@ -57,13 +57,13 @@ const FONT = await fetch(document.querySelector("link[as=font]")?.getAttribute("
 // An export draws each picture only once.
 await loadFurtherMarks();
 
-/** @typedef {{ text: string, width: number, height: number }} Picture */
+/** @typedef {{ text: string, width: number, height: number }} SvgImage */
 
 /**
  * Return the drawing as it looks now, with its background.
  * @param {SVGSVGElement} svg a drawing in the page
  * @param {Caption} caption
- * @returns {Picture}
+ * @returns {SvgImage}
  */
 function standalone(svg, caption) {
   const { width } = svg.viewBox.baseVal;
@@ -144,7 +144,7 @@ function computedColor(token) {
 }
 
 /**
- * @param {Picture} picture
+ * @param {SvgImage} picture
  * @param {number} [scale] pixels per unit of the drawing
  * @returns {Promise<HTMLCanvasElement>}
  */
@@ -199,7 +199,7 @@ export class OffscreenStage {
     this.stage = new Stage(this.box, null);
   }
 
-  /** @param {number} at_us @param {boolean} isMoving @returns {Picture} */
+  /** @param {number} at_us @param {boolean} isMoving @returns {SvgImage} */
   at(at_us, isMoving) {
     const { timeline, selection } = this;
     const scene = sceneAt(timeline, at_us, this.key);
@@ -215,7 +215,7 @@ export class OffscreenStage {
   }
 }
 
-/** Return the last part of a run as a space-time diagram, with its caption. @param {Shown} shown @returns {Promise<Picture>} */
+/** Return the last part of a run as a space-time diagram, with its caption. @param {Shown} shown @returns {Promise<SvgImage>} */
 export async function spacetimePicture(shown) {
   const [{ drawAll }] = await Promise.all([import("./spacetime/diagram.js"), loadStyles("spacetime")]);
   const { timeline, at_us } = shown;
@@ -229,7 +229,7 @@ export async function spacetimePicture(shown) {
   }
 }
 
-/** Download a picture. @param {Picture} picture @param {string} name @param {string} format "svg" or "png" */
+/** Download a picture. @param {SvgImage} picture @param {string} name @param {string} format "svg" or "png" */
 export async function save(picture, name, format) {
   const blob =
     format === "svg" ? new Blob([picture.text], { type: "image/svg+xml" }) : await png(await raster(picture));

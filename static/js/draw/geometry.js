@@ -5,7 +5,7 @@
  * the clients' cards. Paths stay in the first and third, so they can't touch a third node or card. If nodes handle the
  * clients' operations, the lane ends at a tier of coordinators' cards, and a second, short lane leads on to the clients.
  *
- * @import { Datacenter, Side } from "../model/picture_types.js"
+ * @import { DatacenterView, PartitionSide } from "../model/picture_types.js"
  *
  * @typedef {{ x: number, y: number }} Point
  * @typedef {{ x: number, y: number, width: number, height: number }} Box
@@ -33,7 +33,7 @@
  * @property {Place[]} nodes
  * @property {Place[]} cards
  * @property {Tier | null} tier
- * @property {(Box & Datacenter)[]} columns the labels of the data centers
+ * @property {(Box & DatacenterView)[]} columns the labels of the data centers
  * @property {number} padding around their nodes and cards
  * @property {number} ceiling where the arcs begin
  * @property {number} top where the nodes begin
@@ -362,7 +362,7 @@ export function arrowhead(route, { detail }) {
  * Return the lines between the sides of a partition. Each runs between two nodes. If every client is on a side, it goes
  * on through the lane and between the cards. Data centers keep their order, so a side can be in several pieces. Then
  * the lines leave the arcs open, which connect those.
- * @param {Layout} layout @param {Side[]} sides @returns {{ x: number, y: number, lane: Route | null }[]} y: its top
+ * @param {Layout} layout @param {PartitionSide[]} sides @returns {{ x: number, y: number, lane: Route | null }[]} y: its top
  */
 export function cutsOf(layout, sides) {
   const [nodes = [], cards = []] = [layout.nodes, layout.cards].map((row) =>
@@ -396,7 +396,7 @@ export function cutsOf(layout, sides) {
 
 /**
  * Return how far a message gets on a link that's cut: to the first line that it meets, or else halfway.
- * @param {Layout} layout @param {Side[]} sides @param {Route} route
+ * @param {Layout} layout @param {PartitionSide[]} sides @param {Route} route
  */
 export function cutAt(layout, sides, route) {
   const meets = cutsOf(layout, sides).flatMap(({ x, lane: line }) => {

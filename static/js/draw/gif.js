@@ -2,7 +2,7 @@
  * Export a part of a run as a GIF. Each frame is drawn from the timeline, not recorded from the screen. So the result
  * is the same on any machine, however slow.
  *
- * @import { Frame } from "../model/idle.js"
+ * @import { AnimationFrame } from "../model/idle.js"
  * @import { Timeline } from "../model/timeline.js"
  */
 import { applyPalette, GIFEncoder, quantize } from "gifenc";
@@ -18,7 +18,7 @@ const HOLD_MS = 2000;
 /**
  * @param {Timeline} timeline
  * @param {string} key
- * @param {Frame[]} frames
+ * @param {AnimationFrame[]} frames
  * @param {(part: number) => void} onProgress
  * @param {() => boolean} shouldContinue
  * @returns {Promise<Blob | null>} null: canceled

@@ -6,7 +6,7 @@
  * Messages move in every frame. So this code doesn't read from the page, and changes only what has moved. If there are
  * too many, it draws them together.
  *
- * @import { Flight, Version } from "../model/timeline.js"
+ * @import { Flight, EntityVersion } from "../model/timeline.js"
  * @import { Value } from "../model/values.js"
  * @import { MessageState } from "../wire.js"
  * @import { Box, Layout, Point, Route } from "./geometry.js"
@@ -24,9 +24,9 @@
  * @property {number} part how far it is
  * @property {Point} at
  * @property {number} round the last frame that contained it
- * @property {Drawn | null} drawn null: drawn with many others
+ * @property {DotView | null} drawn null: drawn with many others
  *
- * @typedef {object} Drawn
+ * @typedef {object} DotView
  * @property {SVGGElement} element
  * @property {{ group: SVGGElement, behind: SVGPathElement, end: Point } | null} path
  * @property {string} look what the element contains
@@ -216,7 +216,7 @@ export class Messages {
     const up = layout.socketHeight / 2;
     const cards = (layout.tier?.cards ?? []).map((card) => ({ ...card, y: card.y - up, height: card.height + up }));
     for (const [i, dot] of dots.entries()) {
-      const [drawn, label] = [/** @type {Drawn} */ (dot.drawn), labels[i]];
+      const [drawn, label] = [/** @type {DotView} */ (dot.drawn), labels[i]];
       /** @type {string} */
       let look = String(looks[i]);
       if (label) {
@@ -264,7 +264,7 @@ export class Messages {
     return dot.drawn;
   }
 
-  /** @param {Dot} dot @param {Drawn} drawn @param {Layout} layout */
+  /** @param {Dot} dot @param {DotView} drawn @param {Layout} layout */
   showPath({ id, route, reach, color }, drawn, layout) {
     const group = this.paths.appendChild(
       mark("g", { class: `trail ${route.band}`, "data-path": id, "data-color": color }),
@@ -277,7 +277,7 @@ export class Messages {
 
   /**
    * Update everything but the position, if it has changed.
-   * @param {Dot} dot @param {Drawn} drawn @param {string} look @param {boolean} isSelected @param {Drawing} drawing
+   * @param {Dot} dot @param {DotView} drawn @param {string} look @param {boolean} isSelected @param {Drawing} drawing
    */
   describe(dot, drawn, look, isSelected, { layout, isPicture }) {
     const { type, source, target, sent_us, due_us, fate, role } = dot.state;
@@ -470,7 +470,7 @@ function nearest(dots, away, most) {
   return found;
 }
 
-/** Return the version at a moment. Most messages have only one. @param {Version[]} versions @param {number} at_us */
+/** Return the version at a moment. Most messages have only one. @param {EntityVersion[]} versions @param {number} at_us */
 function versionAt(versions, at_us) {
   const [first, second] = versions;
   if (first && first.at_us <= at_us && (!second || second.at_us > at_us)) return first;

@@ -2,7 +2,7 @@
  * The run that the player shows. It has no room: after each of the reader's commands, the engine replays it with all of
  * them (webapp/rooms/embed.py).
  *
- * @import { Ending } from "../model/history.js"
+ * @import { HistoryEnd } from "../model/history.js"
  * @import { Timeline } from "../model/timeline.js"
  * @import { RoomCommand } from "../wire.js"
  *
@@ -15,7 +15,7 @@
  * @typedef {object} EmbeddedRun
  * @property {Timeline} timeline
  * @property {Timeline | null} comparison
- * @property {Ending} ending
+ * @property {HistoryEnd} ending
  * @property {Options} options
  * @property {Move[]} moves
  * @property {number} from_us
@@ -61,7 +61,7 @@ export async function loadEmbeddedRun(source, moves) {
     seed,
     packed,
     options = source.embed,
-  } = /** @type {Ending & { packed?: string | null, options?: Options }} */ (found.ending);
+  } = /** @type {HistoryEnd & { packed?: string | null, options?: Options }} */ (found.ending);
   const to_us = moves.length || options.to === null ? at_us : Math.min(at_us, options.to * 1000);
   const copy = source.room ? `run/${source.room}` : packed ? `run#${packed}` : `scenario/${scenario}?seed=${seed}`;
   return { ...found, options, moves, from_us: Math.min(options.from * 1000, to_us), to_us, copy };

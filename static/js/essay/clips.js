@@ -4,26 +4,26 @@
  * @import { Change } from "../wire.js"
  *
  * @typedef {Record<string, string | number | string[]>} ClipFacts
- * @typedef {{ until_us: number, ms: number, say: string, facts?: ClipFacts, operation?: string }} Step
+ * @typedef {{ until_us: number, ms: number, say: string, facts?: ClipFacts, operation?: string }} ClipStep
  * @typedef {{ move: string, label: string, facts?: ClipFacts, is_primary?: boolean }} Button
  *
  * @typedef {object} Clip
  * @property {number} [parent]
  * @property {object} [header] of its log, if it has no parent
- * @property {[Step, ...Step[]]} steps
+ * @property {[ClipStep, ...ClipStep[]]} steps
  * @property {Button[]} buttons
  * @property {Record<string, number[]>} next
  * @property {[at_us: number, command: object][]} log
  * @property {[at_us: number, kind: string, id: string, differing: object | null, removed?: string[]][]} changes
  *
  * @typedef {{ clips: [Clip, ...Clip[]], clients: string, has_quorums: boolean, hides_late: boolean, lists_reads: boolean,
- *   hides_versions: boolean, is_menu: boolean }} Recording
+ *   hides_versions: boolean, is_menu: boolean }} ClipRecording
  */
 import { toBase64 } from "../lib/base64.js";
 import { Timeline } from "../model/timeline.js";
 
 export class Clips {
-  /** @param {Recording} recording */
+  /** @param {ClipRecording} recording */
   constructor({ clips }) {
     this.all = clips;
     /** The last fields of each entity, and of each kind. @type {Record<string, object>} */

@@ -7,7 +7,7 @@ import { t } from "../lib/words.js";
 import { Figure } from "./figure.js";
 import { startRealHistory } from "./real_history.js";
 
-/** @type {{ opening: import("./clips.js").Recording }} */
+/** @type {{ opening: import("./clips.js").ClipRecording }} */
 const boot = startReadingPage();
 const rootOf = (/** @type {string} */ name) =>
   /** @type {HTMLElement} */ (document.querySelector(`[data-figure=${name}]`));

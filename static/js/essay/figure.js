@@ -4,7 +4,7 @@
  *
  * @import { Operation, Picture, Reply } from "../model/picture_types.js"
  * @import { Value } from "../model/values.js"
- * @import { Button, Clip, ClipFacts, Recording } from "./clips.js"
+ * @import { Button, Clip, ClipFacts, ClipRecording } from "./clips.js"
  */
 import { html, nothing } from "lit";
 import { Stage } from "../draw/stage.js";
@@ -26,7 +26,7 @@ import { Clips, endOf, momentOf } from "./clips.js";
 const READS_MAX = 3;
 
 export class Figure {
-  /** @param {HTMLElement} root @param {Recording} recording */
+  /** @param {HTMLElement} root @param {ClipRecording} recording */
   constructor(root, recording) {
     this.root = root;
     this.recording = recording;

@@ -1,7 +1,7 @@
 /**
  * Everything around the timelines: the verdict, the tools for the selected bar, and the list of histories.
  *
- * @import { Bar, Chart, Verdict } from "./chart.js"
+ * @import { Bar, HistoryChart, HistoryVerdict } from "./chart.js"
  * @import { Editor } from "./editor.js"
  */
 import { html, live, nothing } from "lit";
@@ -48,7 +48,7 @@ export function answer(editor) {
 /**
  * Say what the verdict leaves out. This comes first, so that no one has to scroll to it.
  * @param {Editor} editor
- * @param {Verdict} verdict
+ * @param {HistoryVerdict} verdict
  */
 function warnings({ sheet }, { notes }) {
   const texts = notes
@@ -58,7 +58,7 @@ function warnings({ sheet }, { notes }) {
   return texts.map((text) => html`<p class="problem">${text}</p>`);
 }
 
-/** @param {Verdict} verdict */
+/** @param {HistoryVerdict} verdict */
 function covered({ coverage: { operations, failed, unanswered } }) {
   const some = [
     failed ? t("history.covered_failed", {}, failed) : "",
@@ -75,7 +75,7 @@ export function remark(editor) {
   return editor.verdict?.arrows.length && !editor.isAsking ? otherInitial(editor, editor.verdict) : nothing;
 }
 
-/** Offer the initial value that would explain a violation. @param {Editor} editor @param {Verdict} verdict */
+/** Offer the initial value that would explain a violation. @param {Editor} editor @param {HistoryVerdict} verdict */
 function otherInitial(editor, { notes }) {
   const facts = notes.find(({ code }) => code === "other_initial")?.facts;
   if (!facts) return nothing;
@@ -85,7 +85,7 @@ function otherInitial(editor, { notes }) {
   }</p>`;
 }
 
-/** @param {Chart} chart @param {Verdict} verdict */
+/** @param {HistoryChart} chart @param {HistoryVerdict} verdict */
 function reason(chart, { order, code, facts }) {
   if (!order.length) return html`<p>${t(`check.${code}`, facts)}</p>`;
   const step = (/** @type {Bar} */ bar) =>
@@ -153,7 +153,7 @@ function about({ chart, selected, verdict, isAsking }) {
 export function choices(editor) {
   const { guesses, guessFirst, examples, choices: all } = editor;
   const results = all.flatMap(({ id }) => guesses.get(id) ?? []);
-  const mark = (/** @type {Chart} */ chart) => {
+  const mark = (/** @type {HistoryChart} */ chart) => {
     const guess = guesses.get(chart.id);
     if (guess) return html`<small>${t(guess.isRight ? "history.was_right" : "history.was_wrong")}</small>`;
     const word = !guessFirst && all !== examples && editor.checker.verdict(chart)?.word;
@@ -161,12 +161,12 @@ export function choices(editor) {
       ? html`<b role="img" data-word=${word} aria-label=${t(`history.mark.${word}`)}>${SIGNS[word]}</b>`
       : nothing;
   };
-  const open = (/** @type {Chart} */ chart) => {
+  const open = (/** @type {HistoryChart} */ chart) => {
     editor.open(chart);
     // On a phone, the choices are below the picture.
     document.getElementById("answer")?.scrollIntoView({ block: "nearest" });
   };
-  const choice = (/** @type {Chart} */ chart, /** @type {number} */ index) =>
+  const choice = (/** @type {HistoryChart} */ chart, /** @type {number} */ index) =>
     html`<li><button type="button" aria-current=${chart.id === editor.chart.id} @click=${() => open(chart)}>
       ${thumbnail(chart)}<span>${chart.name || t("history.number", { number: index + 1 })}</span> ${mark(chart)}
     </button></li>`;

@@ -6,12 +6,12 @@
  * @typedef {{ lane: number, kind: string, key: string, value: string, expected: string, start: number, end: number |
  *   null, source: string }} Bar
  * @typedef {{ operations: number, failed: number, unanswered: number }} Coverage
- * @typedef {{ code: string, facts: Facts }} Note
+ * @typedef {{ code: string, facts: Facts }} ChartNote
  * @typedef {{ word: "ok" | "violated" | "unknown", code: string, facts: Facts, witness: number[], arrows: number[][],
- *   order: number[], violated: string[], coverage: Coverage, notes: Note[] }} Verdict
+ *   order: number[], violated: string[], coverage: Coverage, notes: ChartNote[] }} HistoryVerdict
  * @typedef {"whole" | "start" | "end"} Grip the part of a bar that moves
  *
- * @typedef {object} Chart
+ * @typedef {object} HistoryChart
  * @property {symbol} id stays the same when the chart is edited
  * @property {string} name
  * @property {string[]} lanes
@@ -19,7 +19,7 @@
  * @property {number} columns the right edge. A bar that reaches it has no end
  * @property {number} omitted
  * @property {boolean} is_drawable
- * @property {Verdict | null} verdict null after an edit: the checker has the new one
+ * @property {HistoryVerdict | null} verdict null after an edit: the checker has the new one
  */
 import { clientName } from "../lib/words.js";
 import { typeOf, writes } from "../model/operations.js";
@@ -33,8 +33,8 @@ export const NEW_WIDTH = 6;
 
 /**
  * Complete a chart from the server. Without one, return an empty chart.
- * @param {Partial<Chart>} [known]
- * @returns {Chart}
+ * @param {Partial<HistoryChart>} [known]
+ * @returns {HistoryChart}
  */
 export function newChart(known = {}) {
   const { bars = [] } = known;
@@ -52,7 +52,7 @@ export function newChart(known = {}) {
   };
 }
 
-/** Return a chart as a text drawing, without its title. @param {Chart} chart */
+/** Return a chart as a text drawing, without its title. @param {HistoryChart} chart */
 export function drawingOf({ lanes, bars }) {
   const margin = Math.max(...bars.map(({ lane }) => lanes[lane].length)) + 2;
   /** @type {string[]} */
@@ -66,7 +66,7 @@ export function drawingOf({ lanes, bars }) {
   return rows.map((row) => `${row}\n`).join("");
 }
 
-/** Return charts as one text. Empty ones are left out. @param {Chart[]} charts */
+/** Return charts as one text. Empty ones are left out. @param {HistoryChart[]} charts */
 export function textOf(charts) {
   const drawn = charts.filter(({ bars }) => bars.length);
   return drawn
@@ -76,10 +76,10 @@ export function textOf(charts) {
 
 /**
  * Add, replace, or remove a bar. The lane after the last one belongs to a new client.
- * @param {Chart} chart
+ * @param {HistoryChart} chart
  * @param {Bar | null} old
  * @param {Bar | null} bar
- * @returns {Chart}
+ * @returns {HistoryChart}
  */
 export function replaced(chart, old, bar) {
   const bars = [...chart.bars.filter((one) => one !== old), ...(bar ? [bar] : [])];
@@ -96,7 +96,7 @@ function newClient(lanes) {
 
 /**
  * Return a write for an empty chart, and otherwise a read of the latest write.
- * @param {Chart} chart
+ * @param {HistoryChart} chart
  * @param {number} lane
  * @param {number} start
  * @returns {Bar}
@@ -127,7 +127,7 @@ function leastWidth({ key, value }) {
 
 /**
  * Whether a chart has room for a bar in place of the old one. A client does one thing at a time.
- * @param {Chart} chart
+ * @param {HistoryChart} chart
  * @param {Bar | null} old
  * @param {Bar} bar
  */
@@ -143,7 +143,7 @@ export function fits({ bars }, old, bar) {
 
 /**
  * Return everything that a bar can become if one part of it moves along its lane, from left to right.
- * @param {Chart} chart
+ * @param {HistoryChart} chart
  * @param {Bar | null} old the bar that it replaces
  * @param {Bar} bar
  * @param {Grip} grip
@@ -161,14 +161,14 @@ export function positions(chart, old, bar, grip) {
   return all.filter((one) => (one.end ?? one.start + leastWidth(one)) < chart.columns && fits(chart, old, one));
 }
 
-/** Return the column of the part that moves. @param {Chart} chart @param {Bar} bar @param {Grip} grip */
+/** Return the column of the part that moves. @param {HistoryChart} chart @param {Bar} bar @param {Grip} grip */
 export function columnOf({ columns }, { start, end }, grip) {
   return grip === "end" ? (end ?? columns) : grip === "start" || end === null ? start : (start + end) / 2;
 }
 
 /**
  * Return the position that's closest to a column, if there's any.
- * @param {Chart} chart
+ * @param {HistoryChart} chart
  * @param {Bar | null} old
  * @param {Bar} bar
  * @param {Grip} grip

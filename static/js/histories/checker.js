@@ -1,7 +1,7 @@
 /**
  * Ask the engine's checker for verdicts. The page never judges a history on its own.
  *
- * @import { Chart, Verdict } from "./chart.js"
+ * @import { HistoryChart, HistoryVerdict } from "./chart.js"
  */
 import { fetchAnswer } from "../lib/http.js";
 import { t } from "../lib/words.js";
@@ -13,7 +13,7 @@ const CACHED_MAX = 5000;
  * Check the histories in a text of any format.
  * @param {string} text
  * @param {string} [initial] the value that all keys begin with, as it was typed
- * @returns {Promise<{ charts: Chart[], problems: string[], error: string }>} problems: what's wrong with the text;
+ * @returns {Promise<{ charts: HistoryChart[], problems: string[], error: string }>} problems: what's wrong with the text;
  *   error: why the request failed, or ""
  */
 export async function check(text, initial = "") {
@@ -38,9 +38,9 @@ export class Checker {
   error = "";
   /** The value that all keys begin with. */
   initial = "";
-  /** @type {Map<string, Verdict | null>} by initial value and drawing */
+  /** @type {Map<string, HistoryVerdict | null>} by initial value and drawing */
   #verdicts = new Map();
-  /** @type {Chart[]} */
+  /** @type {HistoryChart[]} */
   #requested = [];
   #isBusy = false;
   #onAnswer;
@@ -50,14 +50,14 @@ export class Checker {
     this.#onAnswer = onAnswer;
   }
 
-  /** Return a chart's verdict, or null if it isn't known yet. @param {Chart} chart */
+  /** Return a chart's verdict, or null if it isn't known yet. @param {HistoryChart} chart */
   verdict(chart) {
     return chart.verdict ?? this.#verdicts.get(`${this.initial}\n${drawingOf(chart)}`) ?? null;
   }
 
   /**
    * Get the verdicts on these charts in one request. It replaces any request that hasn't been sent yet.
-   * @param {Chart[]} charts
+   * @param {HistoryChart[]} charts
    */
   async request(charts) {
     this.#requested = charts;

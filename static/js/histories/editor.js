@@ -1,12 +1,12 @@
 /**
  * The state of the page: a text, its charts, the selected bar, and the learner's guesses.
  *
- * @import { Bar, Chart, Grip } from "./chart.js"
+ * @import { Bar, HistoryChart, Grip } from "./chart.js"
  *
  * @typedef {object} Sheet what Undo restores
  * @property {string} text
  * @property {string} initial the value that all keys begin with, as it was typed, or ""
- * @property {Chart[]} charts none if the text can't be read
+ * @property {HistoryChart[]} charts none if the text can't be read
  * @property {number} number the index of the chart on screen
  * @property {string[]} problems what's wrong with the text
  * @property {string} error why the text wasn't checked, or ""
@@ -27,18 +27,18 @@ export class Editor {
   past = [];
   /** @type {Sheet[]} */
   future = [];
-  /** @type {Chart[]} */
+  /** @type {HistoryChart[]} */
   examples = [];
   /** @type {Bar | null} */
   selected = null;
   /** @type {Grip | null} the part of the selected bar that was last moved */
   grip = null;
-  /** @type {{ column: number, chart: Chart }[]} where that part can go, and the chart that results */
+  /** @type {{ column: number, chart: HistoryChart }[]} where that part can go, and the chart that results */
   alternatives = [];
   /** @type {{ text: string, initial: string } | null} the text that's being checked, and will replace the sheet */
   loading = null;
   guessFirst = false;
-  /** @type {Map<symbol, { chart: Chart, isRight: boolean }>} by the chart's ID */
+  /** @type {Map<symbol, { chart: HistoryChart, isRight: boolean }>} by the chart's ID */
   guesses = new Map();
 
   /** @param {() => void} onChange */
@@ -101,7 +101,7 @@ export class Editor {
     else this.select(this.selected, this.grip);
   }
 
-  /** Show one of the sheet's charts, or replace the sheet with another chart. @param {Chart} chart */
+  /** Show one of the sheet's charts, or replace the sheet with another chart. @param {HistoryChart} chart */
   open(chart) {
     const number = this.sheet.charts.indexOf(chart);
     if (number < 0) this.#commit(sheetOf([chart], 0, ""));
@@ -226,7 +226,7 @@ export class Editor {
   }
 }
 
-/** @param {Chart[]} charts @param {number} number @param {string} initial @returns {Sheet} */
+/** @param {HistoryChart[]} charts @param {number} number @param {string} initial @returns {Sheet} */
 function sheetOf(charts, number, initial) {
   return { text: textOf(charts), initial, charts, number, problems: [], error: "" };
 }

@@ -1,9 +1,9 @@
 /**
  * Draw and move bars with a mouse, a finger, or the keyboard.
  *
- * @import { Bar, Chart, Grip } from "./chart.js"
+ * @import { Bar, HistoryChart, Grip } from "./chart.js"
  * @import { Editor, Sheet } from "./editor.js"
- * @typedef {{ x: number, y: number, sheet: Sheet, chart: Chart, old: Bar | null, grip: Grip, lane: number,
+ * @typedef {{ x: number, y: number, sheet: Sheet, chart: HistoryChart, old: Bar | null, grip: Grip, lane: number,
  *   column: number }} Drag how it began
  */
 import { columnOf, NEW_WIDTH, nearest, newBar, positions } from "./chart.js";

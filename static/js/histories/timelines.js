@@ -2,7 +2,7 @@
  * Draw a chart: the bars, and the checker's proof. Values look as they do on the stage. Marks get their place from the CSS
  * properties `--from` and `--to` (columns) and `--row`.
  *
- * @import { Bar, Chart, Verdict } from "./chart.js"
+ * @import { Bar, HistoryChart, HistoryVerdict } from "./chart.js"
  * @import { Editor } from "./editor.js"
  */
 import { html, nothing, svg } from "lit";
@@ -53,7 +53,7 @@ export function timelines(editor) {
   </div>`;
 }
 
-/** @param {Chart} chart */
+/** @param {HistoryChart} chart */
 export function thumbnail({ bars, lanes, columns }) {
   return html`<svg viewBox="0 0 ${columns} ${Math.max(3, lanes.length)}" preserveAspectRatio="none" aria-hidden="true">
     ${bars.map(
@@ -64,13 +64,13 @@ export function thumbnail({ bars, lanes, columns }) {
   </svg>`;
 }
 
-/** Return what a bar says, such as "write 1". @param {Chart} chart @param {Bar} bar */
+/** Return what a bar says, such as "write 1". @param {HistoryChart} chart @param {Bar} bar */
 export function labelOf(chart, { kind, key, value, expected }) {
   const label = t(`history.kind.${kind}`, { value: valueName(value), expected: valueName(expected) });
   return keysOf(chart).length > 1 ? `${keyName(key)}: ${label}` : label;
 }
 
-/** Return what a bar says, with its value as a chip. @param {Chart} chart @param {Bar} bar */
+/** Return what a bar says, with its value as a chip. @param {HistoryChart} chart @param {Bar} bar */
 export function chipLabel(chart, bar) {
   const [before, after] = labelOf(chart, { ...bar, value: "\0" }).split("\0");
   return [before, chipOf(bar.value), after];
@@ -89,13 +89,13 @@ const valueName = (value) => value || t("history.nothing");
 /** @param {Pick<Bar, "kind">} bar */
 const isWriting = ({ kind }) => (isOperation(kind) ? writes(kind) : ["append", "put", "maybe"].includes(kind));
 
-/** @param {Chart} chart */
+/** @param {HistoryChart} chart */
 const keysOf = ({ bars }) => (bars.length ? [...new Set(bars.map(({ key }) => key))].sort() : ["x"]);
 
 /** @param {number} row @param {number} from */
 const at = (row, from, to = from) => `--row: ${row}; --from: ${from}; --to: ${to}`;
 
-/** @param {Editor} editor @param {Verdict | null} verdict @param {Bar} bar @param {number} index */
+/** @param {Editor} editor @param {HistoryVerdict | null} verdict @param {Bar} bar @param {number} index */
 function barButton({ chart, selected, isEditable }, verdict, bar, index) {
   const { lane, start, end } = bar;
   const label = labelOf(chart, bar);
@@ -119,8 +119,8 @@ function barButton({ chart, selected, isEditable }, verdict, bar, index) {
 
 /**
  * Draw when each operation takes effect, and what a single copy has in between.
- * @param {Chart} chart
- * @param {Verdict} verdict
+ * @param {HistoryChart} chart
+ * @param {HistoryVerdict} verdict
  * @param {string[]} copies the keys that have a row
  * @param {number} firstRow
  */
@@ -164,7 +164,7 @@ function pointsOf(bars, columns) {
   );
 }
 
-/** @param {Chart} chart @param {Verdict} verdict @param {number} rows */
+/** @param {HistoryChart} chart @param {HistoryVerdict} verdict @param {number} rows */
 function arrows({ bars, columns }, verdict, rows) {
   const pairs = verdict.arrows.map((pair) => pair.map((index) => bars[index]));
   const x = (/** @type {number | null} */ column) => `${(100 * Number(column)) / columns}%`;
@@ -193,7 +193,7 @@ function arrows({ bars, columns }, verdict, rows) {
 /** Show below the selected bar which verdict each of its positions gets. @param {Editor} editor */
 function strip({ chart, selected, grip, alternatives, checker }) {
   if (!selected || !grip) return nothing;
-  const cell = (/** @type {{ column: number, chart: Chart }} */ one) =>
+  const cell = (/** @type {{ column: number, chart: HistoryChart }} */ one) =>
     html`<i class="chart-strip" data-word=${checker.verdict(one.chart)?.word ?? ""}
       .style=${at(selected.lane, one.column - 0.5, one.column + 0.5)}></i>`;
   return html`${alternatives.map(cell)}<i class="chart-here"

@@ -13,7 +13,7 @@
  * @property {boolean} can_change_members
  * @property {boolean} has_compare_and_set
  *
- * @typedef {{ strategy?: string, versions?: string, datatype?: string, merge?: string } | null | undefined} Settings those of a cluster, or some of them
+ * @typedef {{ strategy?: string, versions?: string, datatype?: string, merge?: string } | null | undefined} SomeSettings those of a cluster, or some of them
  */
 
 /** The default comes first. @type {Protocol[]} */
@@ -24,7 +24,7 @@ export function useProtocols(all) {
   protocols.splice(0, protocols.length, ...all);
 }
 
-/** @param {Settings} cluster */
+/** @param {SomeSettings} cluster */
 export function protocolOf(cluster) {
   return /** @type {Protocol} */ (protocols.find(({ name }) => name === cluster?.strategy) ?? protocols[0]);
 }
@@ -32,7 +32,7 @@ export function protocolOf(cluster) {
 /**
  * Return true if a setting has an effect in this cluster. Without `n`, every node stores every key. Without `w` or `r`,
  * there's no such quorum.
- * @param {Settings} cluster @param {string} setting
+ * @param {SomeSettings} cluster @param {string} setting
  */
 export function uses(cluster, setting) {
   return protocolOf(cluster).settings.includes(setting);
@@ -59,7 +59,7 @@ export function configure(changes) {
   return { type: "configure", ...command };
 }
 
-/** Return true if consistency levels say how many replicas an operation needs. @param {Settings} cluster */
+/** Return true if consistency levels say how many replicas an operation needs. @param {SomeSettings} cluster */
 export function hasLevels(cluster) {
   return uses(cluster, "write_level");
 }
@@ -74,35 +74,35 @@ export function purges(cluster) {
   return cluster.tombstone_gc !== "never" && uses(cluster, "tombstone_gc");
 }
 
-/** Return which of n, w, and r have an effect. @param {Settings} cluster */
+/** Return which of n, w, and r have an effect. @param {SomeSettings} cluster */
 export function quorumsOf(cluster) {
   return /** @type {const} */ (["n", "w", "r"]).filter((name) => uses(cluster, name));
 }
 
 /**
  * Return how many replies a read waits for. If reads ask one replica, it's 1, whatever r is.
- * @param {Settings & { r: number, read_from?: string }} cluster
+ * @param {SomeSettings & { r: number, read_from?: string }} cluster
  */
 export function readQuorumOf(cluster) {
   return cluster.read_from === "one" && uses(cluster, "read_from") ? 1 : cluster.r;
 }
 
-/** Return true if a leader waits until w nodes have a write, including itself. @param {Settings} cluster */
+/** Return true if a leader waits until w nodes have a write, including itself. @param {SomeSettings} cluster */
 export function hasLeaderQuorum(cluster) {
   return protocolOf(cluster).has_leader && uses(cluster, "w");
 }
 
-/** Return true if a key can have several concurrent values, whose versions have no order. @param {Settings} cluster */
+/** Return true if a key can have several concurrent values, whose versions have no order. @param {SomeSettings} cluster */
 export function hasSiblings(cluster) {
   return cluster?.versions === "vector" && uses(cluster, "versions");
 }
 
-/** Return true if the keys hold counters or sets. @param {Settings} cluster */
+/** Return true if the keys hold counters or sets. @param {SomeSettings} cluster */
 export function merges(cluster) {
   return (cluster?.datatype ?? "register") !== "register";
 }
 
-/** Return true if a change of a counter or a set sends only its own part, not the whole value. @param {Settings} cluster */
+/** Return true if a change of a counter or a set sends only its own part, not the whole value. @param {SomeSettings} cluster */
 export function sendsParts(cluster) {
   return merges(cluster) && hasSiblings(cluster) && cluster?.merge !== "siblings";
 }

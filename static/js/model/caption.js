@@ -5,7 +5,7 @@
  * @import { Facts } from "../lib/words.js"
  * @import { NoteState } from "../wire.js"
  * @import { NodeCard, Operation, Picture } from "./picture_types.js"
- * @import { News } from "./tombstones.js"
+ * @import { TombstoneNews } from "./tombstones.js"
  * @import { Value } from "./values.js"
  *
  * @typedef {object} Caption
@@ -13,7 +13,7 @@
  * @property {string} detail
  * @property {string | null} staleRead the stale read that it describes
  *
- * @typedef {object} Setting where a caption is shown
+ * @typedef {object} CaptionOptions where a caption is shown
  * @property {string} [start] the detail before anything has happened
  * @property {boolean} [suggests] whether the user is free to press Gossip, Read one, and Pause, so that it may suggest them
  */
@@ -56,7 +56,7 @@ const DETOURS = new Set([
 /**
  * Return the caption of a moment.
  * @param {Picture} picture
- * @param {Setting} [setting]
+ * @param {CaptionOptions} [setting]
  * @returns {Caption}
  */
 export function captionOf(picture, { start = "", suggests = false } = {}) {
@@ -542,7 +542,7 @@ function merged(cluster, { wrong, values }, repairs) {
   return [`caption.${code}`, [t(`caption.${wrong.code}.detail`, facts), rule], facts];
 }
 
-/** @param {Picture} picture @param {News} news */
+/** @param {Picture} picture @param {TombstoneNews} news */
 function aboutNews({ nodes, key, hasKeys }, news) {
   const values = nodes.find(({ id }) => id === news.nodes[0])?.values.slice(-1);
   const holders = idsOf(nodes, (node) => node.values.some(({ text }) => text !== TOMBSTONE));

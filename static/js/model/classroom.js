@@ -3,7 +3,7 @@
  *
  * @import { ClassCommand, ClassView, Error as Refusal, OwnView, Roster, TeacherView } from "../wire.js"
  *
- * @typedef {"class" | "own_view" | "teacher_view" | "roster" | "item" | "access_ended"} News
+ * @typedef {"class" | "own_view" | "teacher_view" | "roster" | "item" | "access_ended"} ClassUpdate
  * @typedef {{ key: string, title: string, path: string, picture: { url: string, alt: string } | null,
  *   challenge: any }} ItemDetails
  *
@@ -37,7 +37,7 @@ export class Classroom {
     this.item = null;
     /** Why the page was removed from the class; null: it wasn't. @type {Refusal | null} */
     this.accessError = null;
-    /** @type {{ kinds: News[], listener: (what: News) => void }[]} */
+    /** @type {{ kinds: ClassUpdate[], listener: (what: ClassUpdate) => void }[]} */
     this.listeners = [];
   }
 
@@ -53,7 +53,7 @@ export class Classroom {
     return Boolean(poll?.card) && poll?.phase !== "answered";
   }
 
-  /** @param {News} what @param {any} value */
+  /** @param {ClassUpdate} what @param {any} value */
   receive(what, value) {
     if (what === "class") this.classView = value;
     else if (what === "own_view") this.ownView = value;
@@ -64,7 +64,7 @@ export class Classroom {
     for (const { kinds, listener } of this.listeners) if (kinds.includes(what)) listener(what);
   }
 
-  /** @param {News[]} kinds @param {(what: News) => void} listener */
+  /** @param {ClassUpdate[]} kinds @param {(what: ClassUpdate) => void} listener */
   on(kinds, listener) {
     this.listeners.push({ kinds, listener });
   }

@@ -3,7 +3,7 @@
  *
  * @import { LinkState, NodeState, OperationState } from "../wire.js"
  * @import { Thing } from "./selection.js"
- * @import { Line, Timeline } from "./timeline.js"
+ * @import { LogLine, Timeline } from "./timeline.js"
  */
 import { hasLeaderQuorum } from "../lib/protocols.js";
 import { clientName, dataText, noteText, sampleText, t, textOr } from "../lib/words.js";
@@ -99,7 +99,7 @@ export function staleText(timeline, id, at_us) {
 /** The notes that report what a read returned. */
 const RESULTS = new Set(["read_ok", "read_empty", "read_siblings", "result_ok", "result_empty"]);
 
-/** @param {Timeline} timeline @param {Line} line */
+/** @param {Timeline} timeline @param {LogLine} line */
 export function lineText(timeline, line) {
   const { code, facts } = line.note;
   const cluster = timeline.at("cluster", "cluster", line.at_us);

@@ -2,10 +2,10 @@
  * What a moment is about: the event that the caption tells, and that the stage marks.
  *
  * @import { NoteState } from "../wire.js"
- * @import { Line, Timeline } from "./timeline.js"
+ * @import { LogLine, Timeline } from "./timeline.js"
  *
  * @typedef {object} Focus
- * @property {Line | null} line the latest note that matters; null: nothing has happened yet
+ * @property {LogLine | null} line the latest note that matters; null: nothing has happened yet
  * @property {NoteState[]} notes those of the same operation, gossip round, or node, up to that one
  * @property {boolean} isGossiping whether they're about a gossip round that hasn't ended
  */
@@ -49,8 +49,8 @@ export const isGossip = (name) =>
  */
 export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 } = {}) {
   const lines = timeline.notesBy(at_us, SEARCHED).filter((line) => line.at_us >= prepared_us);
-  const isByHand = (/** @type {Line} */ line) => !timeline.at("cluster", "cluster", line.at_us)?.gossip_every_us;
-  /** @param {Line} line @param {number} i */
+  const isByHand = (/** @type {LogLine} */ line) => !timeline.at("cluster", "cluster", line.at_us)?.gossip_every_us;
+  /** @param {LogLine} line @param {number} i */
   const matters = (line, i) => {
     const { code, facts } = line.note;
     const before = lines[i - 1]?.at_us === line.at_us ? lines[i - 1]?.note : undefined;
@@ -73,7 +73,7 @@ export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 }
   return { line, notes: round.map(({ note }) => note), isGossiping: isRunning(timeline, round, at_us) };
 }
 
-/** Return the lines of the last gossip round. @param {Line[]} lines */
+/** Return the lines of the last gossip round. @param {LogLine[]} lines */
 function roundOf(lines) {
   const start = lines.findLast(
     ({ note: { code } }, i) => MOVES.has(code) || (ASKS.has(code) && lines[i - 1]?.note.code !== "gossip_refused"),
@@ -83,7 +83,7 @@ function roundOf(lines) {
 
 /**
  * Return true if a message of a round is in flight. Each one is sent when a node asks, or when the last one arrives.
- * @param {Timeline} timeline @param {Line[]} round @param {number} at_us
+ * @param {Timeline} timeline @param {LogLine[]} round @param {number} at_us
  */
 function isRunning(timeline, round, at_us) {
   const turns = new Set(round.map(({ at_us, note }) => `${note.facts.node} ${at_us}`));

@@ -3,7 +3,7 @@
  *
  * @import { Frame, Note, Pace } from "../wire.js"
  *
- * @typedef {object} Ending the last line of a history
+ * @typedef {object} HistoryEnd the last line of a history
  * @property {true} done
  * @property {string} digest
  * @property {number} at_us
@@ -50,7 +50,7 @@ export async function* lines(path, request) {
  * @param {string} path
  * @param {RequestInit} [request]
  * @param {() => boolean} [shouldContinue] checked between lines
- * @returns {Promise<{ timeline: Timeline, comparison: Timeline | null, ending: Ending } | null>} null: canceled or
+ * @returns {Promise<{ timeline: Timeline, comparison: Timeline | null, ending: HistoryEnd } | null>} null: canceled or
  *   incomplete
  */
 export async function history(path, request, shouldContinue = () => true) {

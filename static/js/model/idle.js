@@ -3,7 +3,7 @@
  *
  * @import { Timeline } from "./timeline.js"
  *
- * @typedef {{ at_us: number, isStill: boolean }} Frame of an animation. A still one lasts until the next event
+ * @typedef {{ at_us: number, isStill: boolean }} AnimationFrame of an animation. A still one lasts until the next event
  */
 /** While no message moves, show this much viewing time after an event and before the next one, and skip the rest. */
 const IDLE_US = 2_000_000;
@@ -38,7 +38,7 @@ export function afterIdleTime({ timeline, other }, { from_us, now_us, to_us, spe
  * @param {Timeline} timeline @param {number} to_us
  */
 export function framesOf(timeline, to_us) {
-  /** @type {Frame[]} */
+  /** @type {AnimationFrame[]} */
   const frames = [];
   for (let at_us = Math.floor(to_us); at_us >= timeline.from_us; ) {
     const flights_us = movingAt(timeline, at_us).map(({ sent_us, due_us }) => due_us - sent_us);

@@ -13,7 +13,7 @@ import { versionLabel } from "./values.js";
  * Say how many replicas have answered, and how many are needed.
  * @param {OperationState} state @param {QuorumRequest} request
  */
-export function count({ type }, { outcome, round, have, needed, level, steps }) {
+export function countText({ type }, { outcome, round, have, needed, level, steps }) {
   if (steps) return steps.map((step) => t(`card.step.${step}`)).join(" → ");
   const asked = typeOf(type).compares ? "replies" : "versions";
   const phase = writes(type) ? (round === 0 ? asked : "acks") : round > 1 ? "written_back" : "replies";
@@ -24,7 +24,7 @@ export function count({ type }, { outcome, round, have, needed, level, steps }) 
 }
 
 /** Name the level, the coordinator, and how many attempts the operation took. @param {OperationState} state */
-export function through({ via, attempt, level }) {
+export function routeText({ via, attempt, level }) {
   const parts = [level, via && t("operation.via", { node: via }), attempt > 1 && t("operation.attempt", { attempt })];
   return parts.filter(Boolean).join(" · ");
 }
@@ -34,7 +34,7 @@ export function through({ via, attempt, level }) {
  * @param {OperationState} state @param {QuorumRequest} request @param {string | null} winner @param {number} copies
  * @param {ClusterState} cluster
  */
-export function means(state, request, winner, copies, cluster) {
+export function meaningText(state, request, winner, copies, cluster) {
   const { type, outcome } = state;
   if (request.code === "unavailable") return "";
   if (isUnsent(state, request)) return t("operation.unsent", { type });
@@ -57,7 +57,7 @@ function isUnsent({ outcome }, { by, round }) {
 }
 
 /** Explain the outcome. Obvious ones have no text. @param {OperationState} state @param {QuorumRequest} request */
-export function reason(state, request) {
+export function outcomeExplanation(state, request) {
   const kind = writes(state.type) && !isUnsent(state, request) ? "write" : "read";
   const code = [`outcome.${state.code}_${kind}`, `outcome.${state.code}`].find(hasText);
   return code ? t(code) : "";
@@ -78,7 +78,7 @@ function found(state, winner, cluster) {
  * @param {number | null} trips
  * @param {boolean} isLed whether the cluster has a leader, which sends writes in its log
  */
-export function cost(state, messages, trips, isLed) {
+export function costText(state, messages, trips, isLed) {
   const parts = [];
   if (messages !== null)
     parts.push(t(isLed && writes(state.type) ? "cost.messages_led" : "cost.messages", {}, messages));
@@ -88,7 +88,7 @@ export function cost(state, messages, trips, isLed) {
 }
 
 /** @param {Answer | undefined} answer @param {ClusterState} cluster */
-export function sign(answer, cluster) {
+export function answerSign(answer, cluster) {
   if (!answer) return "";
   if (answer.reply_kind === "value")
     return answer.version ? ` ${versionLabel(answer.version, cluster) || answer.value}` : " –";
@@ -96,7 +96,7 @@ export function sign(answer, cluster) {
 }
 
 /** @param {string} node @param {Answer | undefined} answer @param {ClusterState} cluster */
-export function describe(node, answer, cluster) {
+export function answerText(node, answer, cluster) {
   const reply_kind = !answer ? "none" : answer.reply_kind === "value" && !answer.version ? "empty" : answer.reply_kind;
   return t(`operation.answer.${reply_kind}`, {
     node,

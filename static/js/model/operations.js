@@ -8,7 +8,7 @@ import { OPERATION_TYPES } from "./operation_types.js";
 
 /** @typedef {OperationState["type"]} OperationKind */
 /** @typedef {Partial<Pick<ClusterState, "datatype">>} Typed */
-/** @typedef {Extract<RoomCommand, { type: OperationKind }> & { value?: string }} Change */
+/** @typedef {Extract<RoomCommand, { type: OperationKind }> & { value?: string }} ChangeCommand */
 
 /** The value that a delete stores: see engine/model/operations.py. */
 export const TOMBSTONE = "∅";
@@ -28,7 +28,7 @@ export const changesIn = (cluster) => kindsFor(cluster, true);
  */
 export const changeCommands = (cluster, client, key, value) =>
   changesIn(cluster).map(
-    (type) => /** @type {Change} */ ({ type, client, key, ...(cluster.datatype !== "counter" && { value }) }),
+    (type) => /** @type {ChangeCommand} */ ({ type, client, key, ...(cluster.datatype !== "counter" && { value }) }),
   );
 
 /** Return the operations that have no button in each client's row. @param {ClusterState} cluster */

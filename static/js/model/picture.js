@@ -6,7 +6,7 @@
  * @import { QuorumRequest } from "./quorums.js"
  * @import { Scene, SceneNode } from "./scene.js"
  * @import { Value } from "./values.js"
- * @import { Area, ClientCard, Datacenter, Ends, NodeCard, Operation, Picture, Reply, Shown, Side, Trail } from "./picture_types.js"
+ * @import { Area, ClientCard, DatacenterView, Ends, NodeCard, Operation, Picture, Reply, Shown, PartitionSide, Trail } from "./picture_types.js"
  */
 import { hasLevels, hasSiblings, leads, merges, protocolOf, uses } from "../lib/protocols.js";
 import { clientName } from "../lib/words.js";
@@ -524,7 +524,7 @@ function trailsOf(
 
 /**
  * Return the parts of the network, if every node is in one. A client is only on a side if it reaches no other.
- * @param {Shown} shown @returns {Side[]}
+ * @param {Shown} shown @returns {PartitionSide[]}
  */
 function sidesOf({ scene, hidesThreshold }) {
   const { nodes, clients, cluster } = scene;
@@ -567,7 +567,7 @@ export function homeOf({ datacenters }, id) {
 /**
  * Put the members of each data center next to each other. In it, do the same for each side, so that one line can divide
  * them, and then for each rack.
- * @template {{ id: string }} T @param {T[]} cards @param {Side[]} sides @param {ClusterState} cluster
+ * @template {{ id: string }} T @param {T[]} cards @param {PartitionSide[]} sides @param {ClusterState} cluster
  */
 function inPlace(cards, sides, cluster) {
   const racks = cluster.datacenters.flatMap((one) => one.racks);
@@ -579,8 +579,8 @@ function inPlace(cards, sides, cluster) {
 }
 
 /**
- * @param {ClusterState} cluster @param {NodeCard[]} nodes @param {ClientCard[]} clients @param {Side[]} sides
- * @returns {Datacenter[]}
+ * @param {ClusterState} cluster @param {NodeCard[]} nodes @param {ClientCard[]} clients @param {PartitionSide[]} sides
+ * @returns {DatacenterView[]}
  */
 function datacentersOf(cluster, nodes, clients, sides) {
   return cluster.datacenters.map(({ name, n }, i) => {

@@ -4,8 +4,8 @@
  * @import { ClusterState, MessageState, NoteState, OperationState, VerdictState, Version } from "../wire.js"
  * @import { Scene, SceneNode } from "./scene.js"
  * @import { Selection } from "./selection.js"
- * @import { Line, Timeline } from "./timeline.js"
- * @import { News } from "./tombstones.js"
+ * @import { LogLine, Timeline } from "./timeline.js"
+ * @import { TombstoneNews } from "./tombstones.js"
  * @import { Value } from "./values.js"
  *
  * @typedef {object} Shown a moment on screen
@@ -32,18 +32,18 @@
  *   operation's value. Each key counts its own ballots. The default is the key on screen.
  * @property {{ winner: Value, loser: Value, rule: string, writer: string } | null} tie two values on the nodes that
  *   have the same version, and what decides between them
- * @property {Datacenter[]} datacenters from left to right; []: all nodes are in one place
- * @property {Line | null} line the latest note that matters; null: nothing has happened, or an operation is selected
+ * @property {DatacenterView[]} datacenters from left to right; []: all nodes are in one place
+ * @property {LogLine | null} line the latest note that matters; null: nothing has happened, or an operation is selected
  * @property {NoteState[]} notes those of the same operation, gossip round, or node, up to that line
  * @property {boolean} isGossiping whether they're about a gossip round that hasn't ended
- * @property {News | null} news what has just become of a tombstone or a value with a TTL
+ * @property {TombstoneNews | null} news what has just become of a tombstone or a value with a TTL
  * @property {Operation | null} operation the one that the moment is about. It's on its client's card
  * @property {Area[]} areas the operation's quorum. Before a read's, that of the write which it returned or missed
  * @property {string[]} shared the nodes in both areas
  * @property {Trail[]} trails
  * @property {{ source: string, target: string, value: Value } | null} transfer a value that gossip is carrying now
  * @property {string[]} agreeing two nodes that are gossiping now, and have the same values; []: there are none
- * @property {Side[]} sides from left to right; []: no line divides the nodes
+ * @property {PartitionSide[]} sides from left to right; []: no line divides the nodes
  * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
  * @property {boolean} hidesThreshold
  * @property {(text: string, version: Version | null, isSibling?: boolean) => Value} toValue
@@ -128,9 +128,9 @@
  * @typedef {Pick<MessageState, "source" | "target" | "operation" | "role">} Ends what decides the path of a message
  * @typedef {Ends & { value: Value | null, lostAt: number | null }} Trail the path of a message that has ended;
  *   lostAt: how far it got, from 0 to 1; null: it arrived
- * @typedef {{ name: string, n: number, nodes: string[], clients: string[], isCutOff: boolean }} Datacenter n: its
+ * @typedef {{ name: string, n: number, nodes: string[], clients: string[], isCutOff: boolean }} DatacenterView n: its
  *   copies of each key; isCutOff: its nodes reach each other, but no others
- * @typedef {{ nodes: string[], clients: string[], up: number, canWrite: boolean | null }} Side a part of the network
+ * @typedef {{ nodes: string[], clients: string[], up: number, canWrite: boolean | null }} PartitionSide a part of the network
  *   that no message leaves; canWrite: whether enough of its nodes are up; null: it depends on more than that
  * @typedef {object} Contents what a message says
  * @property {Value | null} value what it carries

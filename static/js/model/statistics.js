@@ -17,9 +17,9 @@
  * @property {number} reads OK reads
  * @property {number} reads_us the sum of their latencies
  *
- * @typedef {{ at_us: number, outcome: "ok" | "fail" | "unknown", sums: Sums }} Ending an operation that has ended
+ * @typedef {{ at_us: number, outcome: "ok" | "fail" | "unknown", sums: Sums }} EndedOperation an operation that has ended
  *
- * @typedef {object} Tally
+ * @typedef {object} RunTotals
  * @property {number} messages sent
  * @property {number} ok
  * @property {number} fail
@@ -27,7 +27,7 @@
  * @property {number | null} write_us mean latency of an OK write
  * @property {number | null} read_us of an OK read
  *
- * @typedef {{ sent: number[], requests: number[] }} Sent when its messages were sent, and which of them are requests
+ * @typedef {{ sent: number[], requests: number[] }} SendTimes when its messages were sent, and which of them are requests
  *   from the client to a node
  */
 import { protocolOf, uses } from "../lib/protocols.js";
@@ -44,11 +44,11 @@ class Tallies {
     this.timeline = timeline;
     /** When messages were sent, in order. @type {number[]} */
     this.sent = [];
-    /** The same for each operation. @type {Map<string, Sent>} */
+    /** The same for each operation. @type {Map<string, SendTimes>} */
     this.sentFor = new Map();
     /** @type {WeakSet<Flight>} */
     this.counted = new WeakSet();
-    /** In the order in which they ended. @type {Ending[]} */
+    /** In the order in which they ended. @type {EndedOperation[]} */
     this.endings = [];
     /** The operations that have ended. @type {Set<string>} */
     this.ended = new Set();
@@ -105,7 +105,7 @@ class Tallies {
     this.endings.push({ at_us, outcome, sums });
   }
 
-  /** @param {number} at_us @returns {Tally} */
+  /** @param {number} at_us @returns {RunTotals} */
   by(at_us) {
     const ended = countUntil(this.endings, at_us, (ending) => ending.at_us);
     const { ok, fail, unknown, writes, writes_us, reads, reads_us } = this.endings[ended - 1]?.sums ?? NONE;

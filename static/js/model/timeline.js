@@ -7,15 +7,15 @@
  *
  * @import { Change, MessageState, NoteState, OperationState, States } from "../wire.js"
  *
- * @typedef {{ at_us: number, fields: any }} Version
+ * @typedef {{ at_us: number, fields: any }} EntityVersion
  *
  * @typedef {object} Flight a message from when it's sent until it ends
  * @property {string} id
- * @property {Version[]} versions
+ * @property {EntityVersion[]} versions
  * @property {number} from_us when it first appeared
  * @property {number} until_us when it ended; Infinity: still in flight
  *
- * @typedef {{ id: string, at_us: number, note: NoteState }} Line
+ * @typedef {{ id: string, at_us: number, note: NoteState }} LogLine
  */
 /** The most changes to store. That's enough for a little over 10,000 messages. */
 export const CHANGES_MAX = 60_000;
@@ -31,11 +31,11 @@ export class Timeline {
   }
 
   clear() {
-    /** @type {Map<string, Map<string, Version[]>>} */
+    /** @type {Map<string, Map<string, EntityVersion[]>>} */
     this.kinds = new Map();
     /** All times at which something changed, in order. @type {number[]} */
     this.moments = [];
-    /** @type {Line[]} */
+    /** @type {LogLine[]} */
     this.notes = [];
     /** @type {Flight[]} in the order sent */
     this.flights = [];
@@ -101,7 +101,7 @@ export class Timeline {
     if (change.kind === "operation" && change.fields) this.turn(change.id, versions, change.fields);
   }
 
-  /** @param {string} id @param {Version[]} versions @param {number} at_us @param {MessageState | null} state */
+  /** @param {string} id @param {EntityVersion[]} versions @param {number} at_us @param {MessageState | null} state */
   follow(id, versions, at_us, state) {
     let place = this.flightOf.get(id);
     if (place === undefined) {
@@ -125,7 +125,7 @@ export class Timeline {
     this.ends[block] = end;
   }
 
-  /** @param {string} id @param {Version[]} versions @param {OperationState} state */
+  /** @param {string} id @param {EntityVersion[]} versions @param {OperationState} state */
   turn(id, versions, state) {
     if (versions.length === 1) {
       this.invoked.push(id);
@@ -219,7 +219,7 @@ export class Timeline {
 
   /**
    * Return all versions of an entity, in time order.
-   * @param {keyof States} kind @param {string} id @returns {readonly Version[]}
+   * @param {keyof States} kind @param {string} id @returns {readonly EntityVersion[]}
    */
   versions(kind, id) {
     return this.kinds.get(kind)?.get(id) ?? [];
@@ -277,7 +277,7 @@ export class Timeline {
       for (const [id, versions] of entities) {
         const firstRetained = countUntil(versions, at_us, (version) => version.at_us) - 1;
         if (firstRetained > 0) versions.splice(0, firstRetained);
-        const only = /** @type {Version} */ (versions[0]);
+        const only = /** @type {EntityVersion} */ (versions[0]);
         if (versions.length === 1 && only.at_us <= at_us && isOver(kind, only.fields)) entities.delete(id);
       }
     }
@@ -304,13 +304,13 @@ function isOver(kind, state) {
   return (kind === "operation" || kind === "coordination") && state.outcome !== "pending";
 }
 
-/** @param {readonly Version[]} versions @param {number} at_us */
+/** @param {readonly EntityVersion[]} versions @param {number} at_us */
 function lastAt(versions, at_us) {
   const last = versions.length - 1;
   // Most calls ask for the current state.
-  if (last < 0 || /** @type {Version} */ (versions[last]).at_us <= at_us) return versions[last]?.fields ?? null;
+  if (last < 0 || /** @type {EntityVersion} */ (versions[last]).at_us <= at_us) return versions[last]?.fields ?? null;
   const count = countUntil(versions, at_us, (version) => version.at_us);
-  return count ? /** @type {Version} */ (versions[count - 1]).fields : null;
+  return count ? /** @type {EntityVersion} */ (versions[count - 1]).fields : null;
 }
 
 /**

@@ -5,8 +5,8 @@
  * @import { Scene, SceneNode } from "./scene.js"
  * @import { Timeline } from "./timeline.js"
  *
- * @typedef {{ timeline: Timeline, scene: Scene }} Moment
- * @typedef {{ code: "purged" | "expired" | "value_returns", nodes: string[], value: string }} News
+ * @typedef {{ timeline: Timeline, scene: Scene }} SceneInRun
+ * @typedef {{ code: "purged" | "expired" | "value_returns", nodes: string[], value: string }} TombstoneNews
  */
 import { purges } from "../lib/protocols.js";
 import { DAY_US, milliseconds, t } from "../lib/words.js";
@@ -40,7 +40,7 @@ export function timeLeft({ record, state }, { cluster, at_us }) {
   ];
 }
 
-/** Return true if a purge took a node's last record of the key. @param {string} id @param {Moment} moment */
+/** Return true if a purge took a node's last record of the key. @param {string} id @param {SceneInRun} moment */
 export function hasPurged(id, { timeline, scene: { cluster, key, at_us } }) {
   if (!purges(cluster)) return false;
   const [before, gone] = timeline
@@ -67,7 +67,7 @@ const purgesAt = (id, when_us, timeline) =>
     .notesBy(when_us, SEARCHED)
     .some(({ at_us, note }) => at_us === when_us && note.code === "purged" && note.facts.node === id);
 
-/** Return true if a tombstone has replaced a record's value on some node. @param {RecordState} record @param {Moment} moment */
+/** Return true if a tombstone has replaced a record's value on some node. @param {RecordState} record @param {SceneInRun} moment */
 export function wasDeleted(record, { timeline, scene: { cluster, nodes, at_us } }) {
   if (record.value === TOMBSTONE || !purges(cluster)) return false;
   return nodes.some(({ id }) => {
@@ -84,7 +84,7 @@ export function wasDeleted(record, { timeline, scene: { cluster, nodes, at_us } 
 /**
  * Return the purge, expiry, or returning value that a moment is about. The repair or gossip that brings a value back
  * takes a while, but the value stays the news.
- * @param {Timeline} timeline @param {Scene} scene @returns {News | null}
+ * @param {Timeline} timeline @param {Scene} scene @returns {TombstoneNews | null}
  */
 export function newsOf(timeline, { at_us, key, nodes }) {
   const notes = timeline.notesBy(at_us, SEARCHED).map(({ note }) => note);

@@ -13,10 +13,10 @@
  * @property {number} at_us
  * @property {number} part 0 at its source, 1 at its target
  *
- * @typedef {"delivered" | "refused" | "lost" | "held" | "in_flight"} Ending
- * @typedef {{ turns: Turn[], ending: Ending }} Course
+ * @typedef {"delivered" | "refused" | "lost" | "held" | "in_flight"} MessageFate
+ * @typedef {{ turns: Turn[], ending: MessageFate }} Trajectory
  *
- * @typedef {object} Event an event on a lane
+ * @typedef {object} LaneEvent an event on a lane
  * @property {string} lane
  * @property {"state" | "invoke" | "receive" | "respond" | "send"} kind
  * @property {string} id the ID of the message, operation, or actor
@@ -89,7 +89,7 @@ export function sent(flight) {
  * Return a message's path. It's level while the message is held. A message in flight is drawn up to its due time.
  * @param {Flight} flight
  * @param {number} now_us where a level piece without an end stops
- * @returns {Course}
+ * @returns {Trajectory}
  */
 export function courseOf(flight, now_us) {
   let state = sent(flight);
@@ -124,12 +124,12 @@ const FIRST_SEARCH_US = 2000;
  * @param {Pick<Lane, "id" | "kind">} lane
  * @param {number} from_us
  * @param {number} to_us
- * @returns {Event[]} the events from one moment to another, including both
+ * @returns {LaneEvent[]} the events from one moment to another, including both
  */
 export function eventsOn(timeline, { id: lane, kind }, from_us, to_us) {
-  /** @type {Event[]} */
+  /** @type {LaneEvent[]} */
   const found = [];
-  const add = (/** @type {Event["kind"]} */ what, /** @type {string} */ id, /** @type {number | null} */ at_us) => {
+  const add = (/** @type {LaneEvent["kind"]} */ what, /** @type {string} */ id, /** @type {number | null} */ at_us) => {
     if (at_us !== null && at_us >= from_us && at_us <= to_us) found.push({ lane, kind: what, id, at_us });
   };
   for (const { at_us } of timeline.versions(kind, lane)) add("state", lane, at_us);
@@ -152,7 +152,7 @@ export function eventsOn(timeline, { id: lane, kind }, from_us, to_us) {
 
 /**
  * Return the next event on the lane or, if `step` is -1, the previous one; null: there is none.
- * @param {Timeline} timeline @param {Lane} lane @param {Event} event @param {1 | -1} step @returns {Event | null}
+ * @param {Timeline} timeline @param {Lane} lane @param {LaneEvent} event @param {1 | -1} step @returns {LaneEvent | null}
  */
 export function beside(timeline, lane, { kind, id, at_us }, step) {
   const isAll = (/** @type {number} */ span_us) => (step > 0 ? at_us + span_us >= timeline.until_us : span_us >= at_us);
@@ -167,12 +167,12 @@ export function beside(timeline, lane, { kind, id, at_us }, step) {
 
 /**
  * Return the event on a lane that's nearest to a moment, or null if the lane has none.
- * @param {Timeline} timeline @param {Lane} lane @param {number} at_us @returns {Event | null}
+ * @param {Timeline} timeline @param {Lane} lane @param {number} at_us @returns {LaneEvent | null}
  */
 export function nearest(timeline, lane, at_us) {
   for (let span_us = FIRST_SEARCH_US; ; span_us *= 8) {
     const events = eventsOn(timeline, lane, at_us - span_us, at_us + span_us);
-    const off = (/** @type {Event} */ event) => Math.abs(event.at_us - at_us);
+    const off = (/** @type {LaneEvent} */ event) => Math.abs(event.at_us - at_us);
     if (events.length) return events.reduce((best, event) => (off(event) < off(best) ? event : best));
     if (span_us >= at_us && at_us + span_us >= timeline.until_us) return null;
   }

@@ -4,8 +4,8 @@
  *
  * @import { Shown } from "../../model/picture_types.js"
  * @import { Timeline } from "../../model/timeline.js"
- * @import { Event, Past } from "./causality.js"
- * @import { Lanes, Window } from "./layout.js"
+ * @import { LaneEvent, Past } from "./causality.js"
+ * @import { Lanes, Viewport } from "./layout.js"
  */
 import { clientName, t } from "../../lib/words.js";
 import { ballotsIn } from "../../model/coordinators.js";
@@ -45,9 +45,9 @@ export class Diagram {
     this.operations = new OperationMarks(next());
     /** @type {Lanes} */
     this.lanes = layLanes(timeline, new Map(), 0, 0);
-    /** @type {Event | null} */
+    /** @type {LaneEvent | null} */
     this.traced = null;
-    /** @type {{ event: Event, past: Past } | null} */
+    /** @type {{ event: LaneEvent, past: Past } | null} */
     this.known = null;
   }
 
@@ -59,7 +59,7 @@ export class Diagram {
     return this.lanes;
   }
 
-  /** @param {Shown} shown @param {Pick<Window, "scale" | "from" | "to" | "visibleFrom" | "now_us">} viewport */
+  /** @param {Shown} shown @param {Pick<Viewport, "scale" | "from" | "to" | "visibleFrom" | "now_us">} viewport */
   draw(shown, viewport) {
     const { lanes, timeline } = this;
     const { scale, from, to } = viewport;
@@ -84,7 +84,7 @@ export class Diagram {
     if (this.traced) this.light();
   }
 
-  /** Highlight what happened before an event, and dim the rest; null: show everything. @param {Event | null} event */
+  /** Highlight what happened before an event, and dim the rest; null: show everything. @param {LaneEvent | null} event */
   trace(event) {
     if (event === this.traced) return;
     this.traced = event;
@@ -94,7 +94,7 @@ export class Diagram {
   }
 
   light() {
-    const event = /** @type {Event} */ (this.traced);
+    const event = /** @type {LaneEvent} */ (this.traced);
     if (this.known?.event !== event) this.known = { event, past: pastOf(this.timeline, event.lane, event.at_us) };
     const { past } = this.known;
     for (const element of /** @type {NodeListOf<SVGGElement>} */ (this.layer.querySelectorAll(".st-message, .st-op"))) {

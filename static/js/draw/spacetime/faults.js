@@ -5,7 +5,7 @@
  * @import { Timeline } from "../../model/timeline.js"
  * @import { LinkState, NodeState, RecordState } from "../../wire.js"
  * @import { Box } from "../geometry.js"
- * @import { Lane, Window } from "./layout.js"
+ * @import { Lane, Viewport } from "./layout.js"
  *
  * @typedef {[tag: "path" | "rect" | "text", attributes: Record<string, string | number>, text?: string]} Shape
  *
@@ -45,7 +45,7 @@ export class ConditionMarks {
     this.known = { count: 0, cuts: [] };
   }
 
-  /** Return where the words between the lanes are. @param {Window} window @returns {Box[]} */
+  /** Return where the words between the lanes are. @param {Viewport} window @returns {Box[]} */
   draw(window) {
     const shapes = window.lanes.list.flatMap((lane) => this.lane(lane, window));
     for (const { from, to, y, text } of window.cuts) {
@@ -69,7 +69,7 @@ export class ConditionMarks {
       .map(([, { x, y }, text = ""]) => ({ x: +x, y: +y - SIZE, width: widthOf(text, 600) * SIZE, height: SIZE + 3 }));
   }
 
-  /** Return the lines of the cuts. @param {Omit<Window, "cuts">} window */
+  /** Return the lines of the cuts. @param {Omit<Viewport, "cuts">} window */
   cuts(window) {
     const { timeline } = window;
     const count = timeline.ids("link").reduce((sum, id) => sum + timeline.versions("link", id).length, 0);
@@ -77,7 +77,7 @@ export class ConditionMarks {
     return this.known.cuts.flatMap((cut) => linesOf(cut, window));
   }
 
-  /** @param {Lane} lane @param {Window} window @returns {Shape[]} */
+  /** @param {Lane} lane @param {Viewport} window @returns {Shape[]} */
   lane({ id, kind, y, half }, window) {
     const { timeline, picture } = window;
     /** @param {(state: NodeState) => string} labelOf */
@@ -149,7 +149,7 @@ const word = (name, x, y, text) => ["text", { class: `st-word ${name}`, x: px(x 
 
 /**
  * Return where the text of a time span starts, so that it stays visible as long as the span.
- * @param {number} from @param {number} to @param {Window} window
+ * @param {number} from @param {number} to @param {Viewport} window
  */
 export function start(from, to, { visibleFrom }) {
   return to > visibleFrom + 50 ? Math.max(from, visibleFrom + 4) : from;
@@ -159,7 +159,7 @@ export function start(from, to, { visibleFrom }) {
  * Return the time spans in the window in which an actor's state gives the same text.
  * @param {readonly { at_us: number, fields: any }[]} versions
  * @param {(state: any) => string} labelOf "": nothing to show
- * @param {Window} window
+ * @param {Viewport} window
  */
 function spansOf(versions, labelOf, { scale, from, to, now_us }) {
   /** @type {{ from: number, to: number, label: string, state: any, open: boolean }[]} */
@@ -174,7 +174,7 @@ function spansOf(versions, labelOf, { scale, from, to, now_us }) {
   return spans.filter((span) => span.label && span.from <= to && span.from <= scale.x(now_us));
 }
 
-/** Return a line for each gap between two lanes that a cut runs through. @param {Cut} cut @param {Omit<Window, "cuts">} window */
+/** Return a line for each gap between two lanes that a cut runs through. @param {Cut} cut @param {Omit<Viewport, "cuts">} window */
 function linesOf({ from_us, to_us, groups, links }, window) {
   const { scale, lanes, now_us } = window;
   const [from, to] = [Math.max(window.from, scale.x(from_us)), Math.min(window.to, scale.x(Math.min(to_us, now_us)))];

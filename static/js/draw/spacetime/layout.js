@@ -23,7 +23,7 @@
  * @property {number} bottom
  * @property {string} key identifies the layout: if it's the same, so are the lanes
  *
- * @typedef {object} Window what to draw, and where
+ * @typedef {object} Viewport what to draw, and where
  * @property {TimeScale} scale
  * @property {Lanes} lanes
  * @property {number} from the left edge, in pixels of the scale

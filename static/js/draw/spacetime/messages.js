@@ -7,8 +7,8 @@
  * @import { Flight } from "../../model/timeline.js"
  * @import { MessageState } from "../../wire.js"
  * @import { Box, Point } from "../geometry.js"
- * @import { Ending } from "./causality.js"
- * @import { Window } from "./layout.js"
+ * @import { MessageFate } from "./causality.js"
+ * @import { Viewport } from "./layout.js"
  */
 import { nothing, svg } from "lit";
 import { clientName, t } from "../../lib/words.js";
@@ -42,7 +42,7 @@ export class MessageMarks {
     this.lanes = "";
   }
 
-  /** @param {Flight[]} flights @param {Window} window @param {Box[]} taken what labels must not cover */
+  /** @param {Flight[]} flights @param {Viewport} window @param {Box[]} taken what labels must not cover */
   draw(flights, window, taken) {
     const few = flights.length <= HAIRS;
     const drawn = flights.filter((flight) => few || isSelected(flight, window.selected));
@@ -80,7 +80,7 @@ export class MessageMarks {
     );
   }
 
-  /** @param {Flight} flight @param {Contents} contents @param {boolean} isLate @param {Window} window */
+  /** @param {Flight} flight @param {Contents} contents @param {boolean} isLate @param {Viewport} window */
   line(flight, { value, about }, isLate, window) {
     const state = sent(flight);
     const selected = isSelected(flight, window.selected);
@@ -111,7 +111,7 @@ export class MessageMarks {
   /**
    * Put a label on a message's line, between two lanes, and return whether there was room. It goes where it hides the
    * fewest other lines.
-   * @param {Flight} flight @param {Contents} contents @param {Window} window @param {Box[]} taken
+   * @param {Flight} flight @param {Contents} contents @param {Viewport} window @param {Box[]} taken
    * @param {(flight: Flight) => Point[][]} othersThan returns the other lines
    */
   label(flight, { value, about, text, verdict }, window, taken, othersThan) {
@@ -143,13 +143,13 @@ function lastDue(flight) {
   return /** @type {MessageState} */ (flight.versions[flight.versions.length - 1].fields).due_us;
 }
 
-/** @param {Flight} flight @param {Window["selected"]} selected */
+/** @param {Flight} flight @param {Viewport["selected"]} selected */
 function isSelected(flight, selected) {
   if (selected?.kind === "message") return selected.id === flight.id;
   return selected?.kind === "operation" && sent(flight).operation === selected.id;
 }
 
-/** Return true if a reply arrived after the operation had ended for its target. @param {Flight} flight @param {Window} window */
+/** Return true if a reply arrived after the operation had ended for its target. @param {Flight} flight @param {Viewport} window */
 function cameLate(flight, { timeline }) {
   const { operation, role, target } = sent(flight);
   if (role !== "reply" || !operation || flight.until_us === Infinity) return false;
@@ -159,7 +159,7 @@ function cameLate(flight, { timeline }) {
   return request !== null && request.outcome !== "pending";
 }
 
-/** Return the corners of a message's line, from the edge of one lane to that of another. @param {Flight} flight @param {Window} window */
+/** Return the corners of a message's line, from the edge of one lane to that of another. @param {Flight} flight @param {Viewport} window */
 function pathOf(flight, { lanes, scale, now_us, timeline, cuts }) {
   const { turns, ending } = courseOf(flight, now_us);
   const [source, target] = [lanes.of.get(sent(flight).source), lanes.of.get(sent(flight).target)];
@@ -177,7 +177,7 @@ function pathOf(flight, { lanes, scale, now_us, timeline, cuts }) {
   return { points, ending };
 }
 
-/** Return where a line has room for a label between two lanes, starting near its source. @param {Point[]} points @param {Window} window */
+/** Return where a line has room for a label between two lanes, starting near its source. @param {Point[]} points @param {Viewport} window */
 function spotsOn([from, to], { lanes }) {
   if (!from || !to) return [];
   const levels = lanes.list.slice(0, -1).flatMap(({ y, half, gap }) => {
@@ -213,7 +213,7 @@ function way(points, toItself) {
 
 /**
  * Draw the end of a line: an arrowhead whose tip touches the lane at the exact moment, or what has stopped the message.
- * @param {Point[]} points @param {Ending} ending @param {boolean} toItself
+ * @param {Point[]} points @param {MessageFate} ending @param {boolean} toItself
  */
 function endMark(points, ending, toItself) {
   const [before, end] = points.slice(-2);
@@ -230,7 +230,7 @@ function endMark(points, ending, toItself) {
     ${icon("icon", ending === "held" ? ICONS.pause : ICONS.no, stop, 10)}</g>`;
 }
 
-/** Draw all lines as one path. @param {Flight[]} flights @param {Window} window */
+/** Draw all lines as one path. @param {Flight[]} flights @param {Viewport} window */
 function hairs(flights, window) {
   const lines = flights.map((one) => way(pathOf(one, window).points, sent(one).source === sent(one).target));
   return [mark("path", { class: "st-hair", d: lines.join("") })];
@@ -238,7 +238,7 @@ function hairs(flights, window) {
 
 /**
  * Draw bars on each lane: messages sent go up, and messages that ended go down.
- * @param {Flight[]} flights @param {Window} window
+ * @param {Flight[]} flights @param {Viewport} window
  */
 function crowd(flights, window) {
   const { lanes, scale, from, to } = window;

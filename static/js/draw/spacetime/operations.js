@@ -2,13 +2,13 @@
  * Operations as boxes on their client's lane, from invocation to response, with the value and the verdict of the
  * client's card. Those that prove a violation have a red frame, and a bracket says what's wrong.
  *
- * @import { Timeline, Version } from "../../model/timeline.js"
+ * @import { Timeline, EntityVersion } from "../../model/timeline.js"
  * @import { OperationState } from "../../wire.js"
- * @import { Lane, Window } from "./layout.js"
+ * @import { Lane, Viewport } from "./layout.js"
  *
- * @typedef {object} Box
+ * @typedef {object} OperationBox
  * @property {string} id
- * @property {readonly Version[]} versions
+ * @property {readonly EntityVersion[]} versions
  * @property {number} from_us
  * @property {number} row the row among operations of the same client that overlap
  */
@@ -39,9 +39,9 @@ export class Boxes {
     this.timeline = timeline;
     this.count = 0;
     this.first = "";
-    /** By client and row, in order of invocation. @type {Map<string, Box[][]>} */
+    /** By client and row, in order of invocation. @type {Map<string, OperationBox[][]>} */
     this.rows = new Map();
-    /** @type {Map<string, Box>} */
+    /** @type {Map<string, OperationBox>} */
     this.of = new Map();
   }
 
@@ -65,7 +65,7 @@ export class Boxes {
     const state = stateOf(versions);
     const rows = this.rows.get(state.client) ?? [];
     this.rows.set(state.client, rows);
-    let row = rows.findIndex((boxes) => endOf(/** @type {Box} */ (boxes.at(-1)).versions) <= state.invoked_us);
+    let row = rows.findIndex((boxes) => endOf(/** @type {OperationBox} */ (boxes.at(-1)).versions) <= state.invoked_us);
     if (row < 0) row = Math.min(rows.length, ROWS_MAX - 1);
     rows[row] ??= [];
     const box = { id, versions, from_us: state.invoked_us, row };
@@ -80,7 +80,7 @@ export class Boxes {
 
   /**
    * Return the boxes of a row that are visible between two moments.
-   * @param {Box[]} boxes @param {number} from_us @param {number} to_us
+   * @param {OperationBox[]} boxes @param {number} from_us @param {number} to_us
    */
   between(boxes, from_us, to_us) {
     const end = countUntil(boxes, to_us, (box) => box.from_us);
@@ -96,7 +96,7 @@ export class OperationMarks {
     this.marks = new Marks(layer);
   }
 
-  /** @param {Boxes} boxes @param {Window} window */
+  /** @param {Boxes} boxes @param {Viewport} window */
   draw(boxes, window) {
     const { scale, from, to, violation } = window;
     const [from_us, to_us] = [scale.time(from), scale.time(to)];
@@ -115,7 +115,7 @@ export class OperationMarks {
     this.marks.end();
   }
 
-  /** @param {Box} box @param {boolean} isProof @param {number} retry where it's first sent again; 0: never @param {Window} window */
+  /** @param {OperationBox} box @param {boolean} isProof @param {number} retry where it's first sent again; 0: never @param {Viewport} window */
   box(box, isProof, retry, window) {
     const { timeline, selected, picture } = window;
     const { id } = box;
@@ -167,7 +167,7 @@ export class OperationMarks {
 
   /**
    * Name a violation next to the operation that commits it. A line comes from the one that had ended before.
-   * @param {Box} offender @param {Box | undefined} earlier @param {Window} window
+   * @param {OperationBox} offender @param {OperationBox | undefined} earlier @param {Viewport} window
    */
   bracket(offender, earlier, window) {
     const lane = laneOf(offender, window);
@@ -192,10 +192,10 @@ export class OperationMarks {
   }
 }
 
-/** @param {Box} box @param {Window} window */
+/** @param {OperationBox} box @param {Viewport} window */
 const laneOf = ({ versions }, { lanes }) => /** @type {Lane} */ (lanes.of.get(stateOf(versions).client));
 
-/** Return where a box is. @param {Box} box @param {Window} window */
+/** Return where a box is. @param {OperationBox} box @param {Viewport} window */
 function frameOf(box, window) {
   const { y, half, outward } = laneOf(box, window);
   const x = window.scale.x(box.from_us);
@@ -203,12 +203,12 @@ function frameOf(box, window) {
   return { x, y: y - half + outward * box.row * (2 * half + ROW_GAP), width: Math.max(3, right - x), height: 2 * half };
 }
 
-/** @param {readonly Version[]} versions @returns {OperationState} */
+/** @param {readonly EntityVersion[]} versions @returns {OperationState} */
 function stateOf(versions) {
-  return /** @type {Version} */ (versions[versions.length - 1]).fields;
+  return /** @type {EntityVersion} */ (versions[versions.length - 1]).fields;
 }
 
-/** @param {readonly Version[]} versions */
+/** @param {readonly EntityVersion[]} versions */
 function endOf(versions) {
   return stateOf(versions).responded_us ?? Infinity;
 }

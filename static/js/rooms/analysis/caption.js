@@ -2,7 +2,7 @@
  * The caption above the stage.
  *
  * @import { View } from "../../app.js"
- * @import { Caption, Setting } from "../../model/caption.js"
+ * @import { Caption, CaptionOptions } from "../../model/caption.js"
  */
 import { html } from "lit";
 import { valueChip } from "../../draw/values.js";
@@ -14,7 +14,7 @@ import { sideNames } from "./comparison_titles.js";
 
 /**
  * Return the caption of what's on screen: one cluster, or two.
- * @param {View} view @param {Setting} [setting]
+ * @param {View} view @param {CaptionOptions} [setting]
  */
 export function captionIn(view, setting) {
   const first = captionOf(pictureOf(view.side ? { ...view, ...view.other } : view), setting);

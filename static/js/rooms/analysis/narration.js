@@ -3,7 +3,7 @@
  *
  * @import { App, Part, View } from "../../app.js"
  * @import { Caption } from "../../model/caption.js"
- * @import { Line, Timeline } from "../../model/timeline.js"
+ * @import { LogLine, Timeline } from "../../model/timeline.js"
  */
 import { html, repeat } from "lit";
 import { byId, isFolded } from "../../lib/dom.js";
@@ -32,9 +32,9 @@ export class Narration {
     /** What the page says before anything has happened. */
     this.start = this.caption.textContent ?? "";
     this.announcements = new Announcements(app);
-    /** The messages in the list. @type {Line[]} */
+    /** The messages in the list. @type {LogLine[]} */
     this.shown = [];
-    /** The only one in the tab order. Arrow keys move to the others. @type {Line | undefined} */
+    /** The only one in the tab order. Arrow keys move to the others. @type {LogLine | undefined} */
     this.current = undefined;
     this.list.addEventListener("keydown", (event) => this.press(event));
   }
@@ -64,12 +64,12 @@ export class Narration {
     this.announcements.announce();
   }
 
-  /** @param {Line[]} lines */
+  /** @param {LogLine[]} lines */
   drawLines(lines) {
     this.shown = lines;
     if (!this.current || !lines.includes(this.current)) this.current = lines.at(-1);
     const item = (
-      /** @type {Line} */ line,
+      /** @type {LogLine} */ line,
     ) => html`<li class=${DETAILS.has(line.note.code) ? "detail" : "main"} data-at-us=${line.at_us}>
       <button class="line" type="button" tabindex=${line === this.current ? 0 : -1}
         @click=${() => this.go(line)}><span class="when">${milliseconds(line.at_us)}</span> <span
@@ -80,7 +80,7 @@ export class Narration {
     );
   }
 
-  /** Go to a message's moment. @param {Line} line */
+  /** Go to a message's moment. @param {LogLine} line */
   go(line) {
     this.current = line;
     this.drawLines(this.shown);

@@ -13,7 +13,15 @@ import { hasLeaderQuorum } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { t } from "../../lib/words.js";
 import { outcomeName, outcomeOf, staleText, what } from "../../model/descriptions.js";
-import { cost, count, describe, means, reason, sign, through } from "../../model/operation_descriptions.js";
+import {
+  answerSign,
+  answerText,
+  costText,
+  countText,
+  meaningText,
+  outcomeExplanation,
+  routeText,
+} from "../../model/operation_descriptions.js";
 import { holds, reads } from "../../model/operations.js";
 import { pictureOf } from "../../model/picture.js";
 import { inOrder, isCounted, requestOf, winnerOf } from "../../model/quorums.js";
@@ -59,8 +67,8 @@ export class OperationCards {
     const request = requestOf(timeline, id, state, at_us);
     const winner = winnerOf(state, request);
     const isSelected = selection.is("operation", id);
-    const counts = isCounted(state, request, cluster) ? count(state, request) : "";
-    const price = cost(
+    const counts = isCounted(state, request, cluster) ? countText(state, request) : "";
+    const price = costText(
       state,
       messagesOf(timeline, id, state, at_us),
       roundTrips(timeline, id, state, request, cluster, at_us),
@@ -83,14 +91,14 @@ export class OperationCards {
           : ""
       }
       <div class="meter"><span class="answers">${answers(view, state, request, winner)}</span><span class="count">${counts}</span></div>
-      <p class="through">${through(state)}</p>
+      <p class="through">${routeText(state)}</p>
       <ul class="siblings">${
         siblings.length > 1
           ? siblings.map((one) => html`<li>${valueChip(toValue(one.value, one.version, true))}</li>`)
           : ""
       }</ul>
-      <p class="means">${means(state, request, winner, scene.records.filter((record) => holds(record, id, state)).length, cluster)}</p>
-      <p class="reason">${reason(state, request)}</p>
+      <p class="means">${meaningText(state, request, winner, scene.records.filter((record) => holds(record, id, state)).length, cluster)}</p>
+      <p class="reason">${outcomeExplanation(state, request)}</p>
       <p class="cost">${price}</p>
     </li>`;
   }
@@ -117,9 +125,9 @@ function answers(view, { type, value }, { asked, answers, round }, winner) {
     const answer =
       (reads(type) ? own.find(({ reply_kind }) => reply_kind === "value") : undefined) ??
       own.findLast((one) => one.round === round);
-    const text = describe(node, answer, view.scene.cluster);
+    const text = answerText(node, answer, view.scene.cluster);
     const held = answer?.reply_kind === "ack" ? value : answer?.value;
     return html`<span class="answer ${answer?.reply_kind ?? "none"} ${winner === node ? "winner" : ""}" role="img"
-      data-color=${colorOf(held ? pictureOf(view).toValue(held, null) : null)} title=${text} aria-label=${text}>${node}${sign(answer, view.scene.cluster)}</span>`;
+      data-color=${colorOf(held ? pictureOf(view).toValue(held, null) : null)} title=${text} aria-label=${text}>${node}${answerSign(answer, view.scene.cluster)}</span>`;
   });
 }

@@ -12,7 +12,7 @@ import { byId } from "../../lib/dom.js";
 import { leads, merges, protocolOf } from "../../lib/protocols.js";
 import { clientName, t } from "../../lib/words.js";
 import { foundBy, staleText, what } from "../../model/descriptions.js";
-import { reason } from "../../model/operation_descriptions.js";
+import { outcomeExplanation } from "../../model/operation_descriptions.js";
 import { reads, typeOf, writes } from "../../model/operations.js";
 import { pictureOf } from "../../model/picture.js";
 import {
@@ -94,7 +94,7 @@ export class Why {
  * @param {Pair | undefined} pair
  */
 function ownOutcome({ timeline, at_us }, id, state, pair) {
-  if (reads(state.type)) return [reason(state, requestOf(timeline, id, state, at_us))];
+  if (reads(state.type)) return [outcomeExplanation(state, requestOf(timeline, id, state, at_us))];
   return [
     typeOf(state.type).is_basic ? "" : t(`operation.${state.type}.about`),
     ...explainWrite(timeline, id, state, at_us),

@@ -5,13 +5,13 @@
  * the scrolling.
  *
  * @import { App, Part, View } from "../../app.js"
- * @import { Event } from "../../draw/spacetime/causality.js"
+ * @import { LaneEvent } from "../../draw/spacetime/causality.js"
  * @import { Lane } from "../../draw/spacetime/layout.js"
  * @import { Kind, Thing } from "../../model/selection.js"
  * @import { Flight, Timeline } from "../../model/timeline.js"
  * @import { OperationState } from "../../wire.js"
  *
- * @typedef {[diagram: Diagram, event: Event]} Spot an event, and which of two diagrams it's in
+ * @typedef {[diagram: Diagram, event: LaneEvent]} Spot an event, and which of two diagrams it's in
  */
 import { html, nothing, render } from "lit";
 import { beside, courseOf, eventsOn, isDelivered, nearest, sent } from "../../draw/spacetime/causality.js";
