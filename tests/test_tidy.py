@@ -12,10 +12,12 @@ from tests.support.catalog import note_facts, refusal_codes
 from tools import codegen
 from tools.socket_events import ALL_REFUSALS
 from webapp.i18n.catalog import ENGLISH
+from webapp.paths import CONTENT, TEMPLATES
 from webapp.server.requests import STATUSES
 
 JS = ROOT / "static" / "js"
 SCRIPTS = list(JS.rglob("*.js"))
+HTML = [*TEMPLATES.rglob("*.html"), *CONTENT.rglob("*.html")]
 PYTHON = [path for folder in ("engine", "quorumscope", "webapp") for path in (ROOT / folder).rglob("*.py")]
 
 # The end of a code that picks a variant of a text: by the value of a fact, or by a count.
@@ -44,8 +46,8 @@ STILTED = {
 
 def test_the_text_is_plain_english() -> None:
     """Read it out loud. If you'd never say it that way, write it the way you would."""
-    pages = [*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md"), *(ROOT / "templates").rglob("*.html")]
-    words = (ROOT / "static" / "words" / "en").glob("*.json")
+    pages = [*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md"), *HTML]
+    words = (CONTENT / "words" / "en").glob("*.json")
     hits = []
     for path in (*pages, *words, *PYTHON, *SCRIPTS, *(ROOT / "tests").rglob("*.py")):
         text = re.sub(r"def test_\w+", lambda name: name[0].replace("_", " "), path.read_text().lower())
@@ -95,11 +97,7 @@ def _named_strategies(text: str) -> list[str]:
 
 def test_code_asks_a_protocol_what_it_has() -> None:
     """A comparison with a name treats an operator's protocol like some other one. Choosing a strategy is fine."""
-    paths = [
-        path
-        for path in (*PYTHON, *SCRIPTS, *(ROOT / "templates").rglob("*.html"))
-        if ROOT / "engine" / "protocols" not in path.parents
-    ]
+    paths = [path for path in (*PYTHON, *SCRIPTS, *HTML) if ROOT / "engine" / "protocols" not in path.parents]
     assert [f"{path}: {hit}" for path in paths for hit in _named_strategies(path.read_text())] == []
     assert [path.name for path in SCRIPTS if re.search(r'role [=!]== "leader"', path.read_text())] == ["protocols.js"]
     for wrong in (
@@ -191,13 +189,13 @@ def test_styles_use_the_tokens_for_space_type_and_breakpoints() -> None:
 
 def test_the_site_works_below_a_path() -> None:
     """Let ``url_for`` build URLs in Python and templates, and static/js/lib/urls.js in scripts."""
-    pages, styles = (ROOT / "templates").rglob("*.html"), (ROOT / "static" / "css").glob("*.css")
+    styles = (ROOT / "static" / "css").glob("*.css")
     absolute = r"""(?<!key === )(?<!keyshortcuts=)["'`]/(?![/*>])|\blocation\.(?:origin|host)\b"""
     hits = [
         f"{path}: {line.strip()[:100]}"
         for paths, pattern in (
             ([path for path in SCRIPTS if path.name != "urls.js"], absolute),
-            (pages, absolute),
+            (HTML, absolute),
             (styles, r"url\([\"']?/"),
             (PYTHON, r"""(redirect\(|href=|set_cookie\(.*path=)f?["']/"""),
         )
@@ -210,9 +208,18 @@ def test_the_site_works_below_a_path() -> None:
 
 def test_a_form_that_needs_a_script_does_nothing_before_it_is_loaded() -> None:
     """Otherwise, pressing Enter early reloads the page, and what the user typed is lost."""
-    for page in (ROOT / "templates").rglob("*.html"):
+    for page in HTML:
         for form in re.findall(r"<form\b[^>]*", page.read_text()):
             assert re.search(r'method="(post|dialog)"', form), f"{page}: {form}"
+
+
+def test_the_folder_of_templates_has_only_jinja() -> None:
+    """The course belongs in webapp/content. A part without any Jinja counts if a template includes it."""
+    files = [path for path in TEMPLATES.rglob("[!.]*") if path.is_file()]
+    texts = {path.relative_to(TEMPLATES).as_posix(): path.read_text() for path in files}
+    included = re.findall(r"""include ["'](.+?)["']""", "".join(texts.values()))
+    plain = [name for name, text in texts.items() if not re.search(r"\{[{%]", text)]
+    assert [name for name in plain if name not in included] == []
 
 
 def test_generated_files_are_up_to_date() -> None:
@@ -237,7 +244,7 @@ def test_every_code_has_a_message() -> None:
 def test_the_catalog_has_exactly_the_messages_that_are_used() -> None:
     words = ENGLISH.words
     scripts = "\n".join(path.read_text() for path in SCRIPTS)
-    templates = "\n".join(path.read_text() for path in (ROOT / "templates").rglob("*.html"))
+    templates = "\n".join(path.read_text() for path in HTML)
     python = "\n".join(path.read_text() for path in PYTHON)
     in_templates = re.findall(r"(?:words\[|\bt\()'([\w.]+)'[\],)]", templates)
     used = set(in_templates)

@@ -238,7 +238,7 @@ def measured() -> str:
 
 
 FILES = {
-    "templates/lessons/measured.json": measured,
+    "webapp/content/lessons/measured.json": measured,
     "static/js/wire.d.ts": types,
     "static/js/model/operation_types.js": operations,
     "static/essay/opening.json": figures.first_file,

@@ -7,6 +7,8 @@ _ROOT = _HERE if (_HERE / "static").is_dir() else _HERE.parent
 
 STATIC = _ROOT / "static"
 TEMPLATES = _ROOT / "templates"
+# The course and all texts. They are always inside the package.
+CONTENT = _HERE / "content"
 # The documentation site, once it's built (mkdocs.yml).
 DOCS = _ROOT / "dist" / "docs"
 # Has one folder, with the bundled scripts and style sheets (webapp/bundles.py). Only a checkout has the bundler.

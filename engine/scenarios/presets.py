@@ -1,4 +1,7 @@
-"""The settings of well-known systems, and a cluster of each. static/words/en/mycluster.json says what we simplify."""
+"""The settings of well-known systems, and a cluster of each.
+
+webapp/content/words/en/mycluster.json says what we simplify.
+"""
 
 from msgspec.structs import replace
 

@@ -279,7 +279,7 @@ def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) ->
     expect(page.locator("#costs").get_by_role("row", name="Messages for a read")).to_have_text(re.compile(r"2\s*2$"))
     check_accessible(page)
     press(page, "Run")
-    expect(page.locator("#theater").get_by_role("button", name="Write").first).to_be_visible()
+    expect(page.locator("#player").get_by_role("button", name="Write").first).to_be_visible()
 
     page.get_by_role("link", name="Lab", exact=True).click()
     expect(page.get_by_role("heading", level=1)).to_have_text(SECOND.title)
@@ -313,8 +313,8 @@ def test_a_shared_run_shows_on_a_phone_without_python(server: Server, open_page:
     expect(phone.locator(".chart-row").last).to_be_in_viewport(ratio=0.99)
     check_accessible(phone)
     press(phone, "Stage")
-    expect(phone.locator("#theater g.node")).to_have_count(3)
-    expect(phone.locator(".theater-problem")).to_be_in_viewport()
+    expect(phone.locator("#player g.node")).to_have_count(3)
+    expect(phone.locator(".player-problem")).to_be_in_viewport()
     check_accessible(phone)
     press(phone, "Code")
     expect(phone.locator("#notices")).to_contain_text("wasn’t checked here")
@@ -327,8 +327,8 @@ def test_a_live_run_with_the_keyboard_and_hasty_clicks(server: Server, open_page
     page = open_page(f"{server.address}lab/write-to-all", ready=has_editor)
     type_code(page, SECOND.solution.replace("(Node):\n", "(Node):\n    def start(self):\n        print(self.name)\n"))
     press(page, "Run")
-    expect(page.locator(".theater-printed")).to_have_text(["n1", "n2", "n3"])
-    write, caption = page.locator("[data-do=write]").first, page.locator(".theater-step")
+    expect(page.locator(".player-printed")).to_have_text(["n1", "n2", "n3"])
+    write, caption = page.locator("[data-do=write]").first, page.locator(".player-step")
     # All in one task, so that Python can't answer in between.
     write.evaluate("button => { button.click(); button.click() }")
     expect(caption).not_to_contain_text("Your protocol is running")
@@ -342,7 +342,7 @@ def test_a_live_run_with_the_keyboard_and_hasty_clicks(server: Server, open_page
     check_accessible(page)
     page.keyboard.press("Enter")
     expect(caption).to_contain_text("Ada’s write ends")
-    expect(page.locator(".theater-bar button").first).to_be_focused()
+    expect(page.locator(".player-bar button").first).to_be_focused()
 
     # A move that was stopped doesn't come back with a later one.
     page.get_by_role("slider").fill("1")
@@ -372,7 +372,7 @@ def test_a_card_only_takes_the_blame_that_is_its_own(server: Server, open_page: 
     forged = {"code": "exercise.step.disk", "facts": {"disk": "\0`a" * 50}}
     recording["moments"] = [recording["moments"][-1] | {"sentences": [forged]}] * 300
     page.evaluate("hash => location.hash = hash", fragment({"source": source, "recording": recording}))
-    expect(page.locator(".theater-step code")).to_have_count(10)
+    expect(page.locator(".player-step code")).to_have_count(10)
     expect(page.locator("g[data-client=A]")).to_have_attribute("data-outcome", "pending")
 
 
@@ -401,7 +401,7 @@ def test_the_shell_opens_a_failing_run(open_page: Open, tmp_path: Path) -> None:
             expect(page.get_by_role("heading", level=1)).to_have_text(SECOND.title)
             expect(page.locator(".chart-head b")).to_have_count(3)
             press(page, "Stage")
-            expect(page.locator("#theater g.node")).to_have_count(3)
+            expect(page.locator("#player g.node")).to_have_count(3)
         finally:
             shell.send_signal(signal.SIGINT)
         assert shell.wait(30) == 1

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { openPage, until } from "../support/page/page.js";
 
 const read = (/** @type {string} */ path) => readFileSync(new URL(path, import.meta.url), "utf8");
-const WORDS = JSON.parse(read("../../static/words/en/faq.json"));
+const WORDS = JSON.parse(read("../../webapp/content/words/en/faq.json"));
 const QUESTIONS = [...read("../support/data/questions.txt").matchAll(/^([\w -]*)([!:]) (.*)/gm)].map(
   ([, names, mark, text]) => ({ answers: names.match(/\S+/g)?.map((name) => WORDS[`faq.${name}.asks`]), mark, text }),
 );

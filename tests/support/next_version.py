@@ -13,7 +13,7 @@ class NextVersion:
     Example::
 
         later = NextVersion(tmp_path / "later").with_new_engine()
-        later.replace("templates/course/course.yaml", "challenges: [slow_mail]", "challenges: []")
+        later.replace("webapp/content/course.yaml", "challenges: [slow_mail]", "challenges: []")
         with Server(data_dir, **later.settings) as server: ...
     """
 

@@ -1,6 +1,6 @@
 """The word catalog: sentences by code. All other code uses only codes and facts.
 
-The English sentences are in static/words/en, and webapp.i18n adds other languages. In the browser,
+The English sentences are in webapp/content/words/en, and webapp.i18n adds other languages. In the browser,
 static/js/lib/words.js does the same as this module.
 """
 
@@ -15,14 +15,14 @@ from msgspec import Struct
 from engine.cluster import PROTOCOLS
 from engine.model.outcomes import Refused
 from engine.model.units import DAY, HOUR
-from webapp.paths import STATIC
+from webapp.paths import CONTENT
 
 Facts = Mapping[str, str | int]
 
 # The URL parameter that chooses a language.
 LANG = "lang"
 
-ENGLISH_FILES = STATIC / "words" / "en"
+ENGLISH_FILES = CONTENT / "words" / "en"
 
 
 def merged(folder: Path) -> dict[str, str]:

@@ -17,7 +17,7 @@ from babel.messages.pofile import PoFileError, read_po
 from msgspec import Struct
 
 from webapp.i18n.catalog import ENGLISH, Language, form_code
-from webapp.paths import PARSED_TRANSLATIONS
+from webapp.paths import CONTENT, PARSED_TRANSLATIONS
 from webapp.settings import TRANSLATION
 
 # A text, or its plural forms.
@@ -118,7 +118,7 @@ def _marks(text: str) -> Iterator[str]:
 
 
 # The built-in translations.
-TRANSLATIONS = Path(__file__).parent
+TRANSLATIONS = CONTENT / "words"
 
 _TAG = re.compile(r"[a-z]{2,3}(?:[-_][A-Za-z0-9]{2,8})*")
 

@@ -10,7 +10,7 @@ from engine.model.settings import Count, named
 from engine.model.units import MS
 from engine.scenarios.presets import CASSANDRA
 from webapp.lessons.experiment import Cue, Ms, read_yaml
-from webapp.paths import TEMPLATES
+from webapp.paths import CONTENT
 
 SEED = 1
 
@@ -83,7 +83,7 @@ class Incident(Report, frozen=True, kw_only=True):
         )
 
 
-INCIDENTS = {path.stem: read_yaml(path, Incident)[0] for path in sorted((TEMPLATES / "incidents").glob("*.yaml"))}
+INCIDENTS = {path.stem: read_yaml(path, Incident)[0] for path in sorted((CONTENT / "incidents").glob("*.yaml"))}
 RUNS = {name: one.runs(name) for name, one in INCIDENTS.items()}
 """The run of each incident, and that of its fix. Their texts are translated like those of any scenario."""
 

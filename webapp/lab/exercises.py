@@ -8,7 +8,7 @@ from textwrap import fill
 
 from msgspec import Struct, structs
 
-from webapp.paths import TEMPLATES
+from webapp.paths import CONTENT
 
 # A learner's file begins with this, and the name or the path of its exercise.
 HEADER = "# Exercise: "
@@ -75,7 +75,7 @@ def exercises() -> dict[str, Exercise]:
     """Return the course's exercises by name, in their order. One without a START continues from the one before."""
     found: dict[str, Exercise] = {}
     previous = ""
-    for path in sorted((TEMPLATES / "lab" / "exercises").glob("*.py")):
+    for path in sorted((CONTENT / "exercises").glob("*.py")):
         exercise = read_exercise(path.read_text(encoding="utf-8"), path.stem.partition("-")[2])
         found[exercise.name] = structs.replace(exercise, start=exercise.start or previous)
         previous = exercise.solution

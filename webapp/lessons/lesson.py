@@ -41,7 +41,7 @@ from webapp.lessons.experiment import (
 )
 from webapp.lessons.outline import NUMBERS
 from webapp.lessons.prose import Prose
-from webapp.paths import TEMPLATES
+from webapp.paths import CONTENT
 from webapp.rooms.commands import SetStops
 from webapp.rooms.replay import first_frame
 from webapp.rooms.run import WORK_MAX, Run
@@ -62,7 +62,7 @@ SLUG_MAX = 64
 
 _NAME = re.compile(r"(?P<number>\d\d)-(?P<slug>[a-z][a-z0-9]*(?:-[a-z0-9]+)*)")
 
-SHIPPED = TEMPLATES / "lessons"
+SHIPPED = CONTENT / "lessons"
 # ``Lesson.measure`` of the built-in lessons. A run can take half a second, and would block the server for that long.
 MEASURED = SHIPPED / "measured.json"
 

@@ -5,7 +5,7 @@ from typing import Literal, TypeAlias
 from msgspec import Struct
 
 from webapp.lessons.experiment import read_yaml
-from webapp.paths import TEMPLATES
+from webapp.paths import CONTENT
 
 ExtraKind: TypeAlias = Literal["challenges", "incidents", "exercises"]
 
@@ -44,7 +44,7 @@ class _Answers(Struct):
     answers: dict[str, str]
 
 
-OUTLINE = read_yaml(TEMPLATES / "course" / "course.yaml", Outline)[0]
+OUTLINE = read_yaml(CONTENT / "course.yaml", Outline)[0]
 
 NUMBERS = {
     entry.slug: f"{chapter_number}.{number}"
@@ -53,7 +53,7 @@ NUMBERS = {
 }
 """The number of each lesson by its slug, such as ``5.1``, in the order of the course."""
 
-ANSWERS = read_yaml(TEMPLATES / "course" / "answers.yaml", _Answers)[0].answers
+ANSWERS = read_yaml(CONTENT / "answers.yaml", _Answers)[0].answers
 """The slug of each short answer's lesson."""
 
 

@@ -1,7 +1,7 @@
 """A question: a paused cluster, what happens next, and choices. The run supplies the right answer.
 
 The course makes one from a ``RoomStart``. Each of its commands and settings needs a sentence in
-static/words/en/question.json. A teacher makes one from any cluster and its next operation.
+webapp/content/words/en/question.json. A teacher makes one from any cluster and its next operation.
 """
 
 import math

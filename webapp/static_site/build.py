@@ -102,7 +102,7 @@ def prepare_content(lessons: Library, languages: Iterable[Language]) -> tuple[Fi
         titles = {one.title: language.title(one.name, one.title) for one in scenarios}
         book = Phrasebook(_words(language), [language.category(count) for count in range(200)], titles)
         translations[language_file(language.code)] = encode(book)
-    data |= {CONTENTS: encode([*data, *translations]), "static/words/en/all.json": encode(_words(ENGLISH))}
+    data |= {CONTENTS: encode([*data, *translations]), "webapp/content/words/en/all.json": encode(_words(ENGLISH))}
     return data, translations
 
 
@@ -135,7 +135,7 @@ def _static_folder() -> str:
 
 def _static_files() -> Files:
     """Return the bundles, and the files that have none. Only a contributor needs the sources, and their maps."""
-    files, unused = assets.files(), ("js/", "css/", "words/", "vendor/")
+    files, unused = assets.files(), ("js/", "css/", "vendor/")
     names = [name for name in files if not name.startswith(unused) and not name.endswith(".map")]
     names.append(f"vendor/{LICENSES}")
     return {name: _SOURCE_MAP.sub(b"", files[name].read_bytes()) for name in names}

@@ -16,10 +16,10 @@ import { readDescription, readReport, sentence, withCode } from "./answers.js";
 import { ChartView } from "./chart.js";
 import { costsTable, hasPassed, listOf, summaryOf } from "./checks.js";
 import { CodeEditor } from "./editor.js";
+import { RunPlayer } from "./player.js";
 import { Sandbox } from "./sandbox.js";
 import { SavedCode, unsaved } from "./saved_code.js";
 import { showTask } from "./task.js";
-import { Theater } from "./theater.js";
 
 export class Workbench {
   /** Whether the editor shows the code of a link. That's read-only, and is never saved. */
@@ -50,7 +50,7 @@ export class Workbench {
     this.sandbox = new Sandbox();
     this.editor = new CodeEditor(byId("code"), { onEdit: () => this.#edited() });
     this.chart = new ChartView(byId("chart"), (marks) => this.#mark(marks));
-    this.theater = new Theater(byId("theater"), {
+    this.player = new RunPlayer(byId("player"), {
       onMarks: (marks) => this.#mark(marks),
       run: (moves) => this.#report({ type: "run", source: this.shown?.source ?? "", moves }),
     });
@@ -65,7 +65,7 @@ export class Workbench {
   get work() {
     const source = this.editor.code;
     if (this.shown?.source !== source) return { source, charts: [], recording: null };
-    return { ...this.shown, recording: this.theater.recording ?? this.shown.recording };
+    return { ...this.shown, recording: this.player.recording ?? this.shown.recording };
   }
 
   /**
@@ -247,7 +247,7 @@ export class Workbench {
   #clear(tab) {
     this.shown = this.view = null;
     this.problem = "";
-    this.theater.clear();
+    this.player.clear();
     this.showTab(tab);
     this.draw();
   }
@@ -268,11 +268,11 @@ export class Workbench {
     const { source = "", recording } = this.shown ?? {};
     this.view = view;
     this.showsChecks = false;
-    this.theater.clear();
-    // The theater has to be visible to measure itself.
+    this.player.clear();
+    // The player has to be visible to measure itself.
     this.draw();
     if (view !== "stage") this.chart.show(view, source);
-    else if (recording) this.theater.show(recording, isLive);
+    else if (recording) this.player.show(recording, isLive);
     this.draw();
   }
 
@@ -303,7 +303,7 @@ export class Workbench {
     byId("no-run").hidden = showsRun || hasChecks;
     setText(byId("no-run"), t(`exercise.empty.${this.problem ? "problem" : isBusy ? "busy" : "idle"}`));
     byId("chart").hidden = !showsRun || view === "stage";
-    byId("theater").hidden = !showsRun || view !== "stage";
+    byId("player").hidden = !showsRun || view !== "stage";
     byId("views").hidden = !showsRun || !this.shown?.charts.length;
     show(this.#views(), byId("views"));
 
@@ -321,7 +321,7 @@ export class Workbench {
   /** @param {boolean} isStale */
   #status(isStale) {
     const { checked, shown, view } = this;
-    const isLive = view === "stage" && this.theater.isLive;
+    const isLive = view === "stage" && this.player.isLive;
     if (isStale && !isLive) return t("exercise.status.stale");
     if (view && shown?.source !== this.editor.code) return t("exercise.status.old_run");
     if (view && this.isShared && !checked && !isLive) return t("exercise.status.shared");

@@ -6,7 +6,8 @@
  */
 import { readFileSync } from "node:fs";
 
-const words = (name) => JSON.parse(readFileSync(new URL(`../../../static/words/en/${name}.json`, import.meta.url)));
+const words = (name) =>
+  JSON.parse(readFileSync(new URL(`../../../webapp/content/words/en/${name}.json`, import.meta.url)));
 const WORDS = {
   ...words("notes"),
   ...words("why"),

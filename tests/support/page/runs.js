@@ -12,7 +12,7 @@ import { useProtocols } from "../../../static/js/lib/protocols.js";
 import { useWords } from "../../../static/js/lib/words.js";
 import { Timeline } from "../../../static/js/model/timeline.js";
 
-const WORDS = join(import.meta.dirname, "../../../static/words/en");
+const WORDS = join(import.meta.dirname, "../../../webapp/content/words/en");
 
 const DESCRIBE = "import json, webapp.server.jobs.plugins as p; print(json.dumps(p.described_protocols()))";
 useProtocols(

@@ -154,8 +154,8 @@ class Story:
     def the_engine_and_the_course_change(self) -> None:
         term, later = self.term, NextVersion(self.folder / "later").with_new_engine()
         moved, before = "      - {slug: read-by-majority, challenges: [slow_mail]}\n", "      - {slug: one-random-node}"
-        later.replace("templates/course/course.yaml", moved, "")
-        later.replace("templates/course/course.yaml", before, moved + before)
+        later.replace("webapp/content/course.yaml", moved, "")
+        later.replace("webapp/content/course.yaml", before, moved + before)
         self.server.stop()
         self.server = self.stack.enter_context(Server(self.server.data_dir, **self.settings, **later.settings))
         self.check()

@@ -27,7 +27,7 @@ def test_doctor_lists_the_effects_and_changes_nothing(tmp_path: Path) -> None:
     before = database.read_bytes()
     later = NextVersion(tmp_path / "later").with_new_engine()
     later.replace("webapp/rooms/commands.py", 'tag="pause"', 'tag="wait"')
-    later.replace("webapp/challenges/catalog.py", '"slow_mail"', '"late_mail"')
+    later.replace("webapp/content/challenges.py", '"slow_mail"', '"late_mail"')
     notes = doctors_notes(tmp_path, later)
     expected = [
         "item 8 of the chapter c1 no longer applies",

@@ -29,17 +29,17 @@ const REST_US = 650;
 /** The caption describes up to this many moments that happen at the same time. */
 const TOGETHER_MAX = 10;
 
-export class Theater {
+export class RunPlayer {
   /**
    * @param {HTMLElement} card
    * @param {{ onMarks: (marks: LineMark[]) => void, run: (moves: Move[]) => Promise<Report | null> }} page
    */
   constructor(card, page) {
     this.page = page;
-    this.caption = createElement("div", "theater-caption");
+    this.caption = createElement("div", "player-caption");
     this.box = createElement("div", "stage");
-    this.notes = createElement("div", "theater-notes");
-    this.bar = createElement("div", "theater-bar");
+    this.notes = createElement("div", "player-notes");
+    this.bar = createElement("div", "player-bar");
     card.append(this.caption, this.box, this.bar);
     this.selection = new Selection();
     this.stage = new Stage(this.box, {
@@ -235,8 +235,8 @@ export class Theater {
     const headline = sentences.find(({ code }) => code === "exercise.step.returns") ?? sentences[0];
     const showsProblem = problem && (kind !== "live" || moments.at(-1) === all.at(-1));
     const start = `exercise.theater.start.${kind === "live" && !this.isLive ? "shared" : kind}`;
-    return html`${showsProblem ? html`<p class="theater-problem">${withCode(withLine(problem))}</p>` : nothing}
-      <p class="theater-step" aria-live="polite" tabindex="0"><b>${headline ? withData(headline) : t(start)}</b>
+    return html`${showsProblem ? html`<p class="player-problem">${withCode(withLine(problem))}</p>` : nothing}
+      <p class="player-step" aria-live="polite" tabindex="0"><b>${headline ? withData(headline) : t(start)}</b>
         ${sentences.map((one) => (one === headline ? nothing : html`${withData(one)} `))}
         ${headline ? nothing : t(`${start}_more`)}</p>`;
   }
@@ -250,7 +250,7 @@ export class Theater {
     return html`${button(play, () => this.toggle(), !last)}
       <input type="range" max=${last} .value=${String(step)} aria-label=${t("exercise.theater.steps")} aria-valuetext=${where}
         @input=${(/** @type {{ target: HTMLInputElement }} */ { target }) => this.seek(rests[Number(target.value)] ?? 0)}>
-      <span class="theater-where">${where}</span>
+      <span class="player-where">${where}</span>
       ${button("back", () => this.back(), !step, "‹")}${button("forward", () => this.forward(), at_us >= this.end_us, "›")}
       ${isLive && has_timer ? button("timers", () => this.act({ type: "gossip" })) : nothing}
       ${isLive && isCut ? button("heal", () => this.act({ type: "partition", groups: [] })) : nothing}`;
@@ -266,7 +266,7 @@ export class Theater {
       const box = { left: x, top: y - (isClient ? 18 : 4), "max-width": width };
       const [left, top, most] = Object.entries(box).map(([name, units]) => style(name, `${units * times}px`));
       return printed.length
-        ? html`<pre class="theater-printed" data-actor=${id} tabindex="0" ${left} ${top} ${most}>${printed.join("\n")}</pre>`
+        ? html`<pre class="player-printed" data-actor=${id} tabindex="0" ${left} ${top} ${most}>${printed.join("\n")}</pre>`
         : nothing;
     });
   }
@@ -277,7 +277,7 @@ export class Theater {
     const view = moment.actors.find((one) => one.id === id);
     const [state, contents] = [this.timeline.at("message", id, this.at_us), messages.find((one) => one.id === id)];
     const panel = (/** @type {string} */ code, /** @type {any} */ facts, /** @type {unknown} */ buttons) =>
-      html`<div class="theater-details"><p role="status">${withData({ code, facts })}</p>${this.isLive ? buttons : nothing}</div>`;
+      html`<div class="player-details"><p role="status">${withData({ code, facts })}</p>${this.isLive ? buttons : nothing}</div>`;
     if (view) {
       const groups = [[id], actors.filter((other) => other !== id)];
       const cutOff = button("cut_off", () => this.act({ type: "partition", groups }));

@@ -1,4 +1,4 @@
-# The short answers on the page “Questions and terms”, each with its lesson. Their texts are in static/words/en/faq.json:
+# The short answers on the page “Questions and terms”, each with its lesson. Their texts are in words/en/faq.json:
 # `faq.<name>.asks`, `.answer` (three sentences), and `.also` (other words for the question, only for the search).
 answers:
   leaderless: five-masters

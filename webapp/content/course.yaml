@@ -1,4 +1,4 @@
-# The course. Every list reads this file. The chapters' texts are `chapter.<name>.*` in static/words/en/course.json.
+# The course. Every list reads this file. The chapters' texts are `chapter.<name>.*` in words/en/course.json.
 #
 # A lesson's challenges, incidents, and lab exercises are optional. `questions` names three functions in
 # webapp/course/question_kinds.py. Only a live class has the `sandbox` and `be_the_node`.
