@@ -17,7 +17,7 @@ from tests.support.ledger import Homework, Ledger, Record, Work
 from webapp.challenges.catalog import BREAK
 from webapp.classroom.own_lessons import parsed
 from webapp.lessons.lesson import LessonFiles, cue_us
-from webapp.lessons.outline import Chapter
+from webapp.lessons.outline import CourseChapter
 from webapp.rooms.replay import pack
 from webapp.rooms.scenarios import row_of
 
@@ -73,7 +73,7 @@ class Term:
         issued: Every token that a student ever had, even before a restore.
     """
 
-    def __init__(self, send: Send, now_ms: Callable[[], int], course: Iterable[Chapter]) -> None:
+    def __init__(self, send: Send, now_ms: Callable[[], int], course: Iterable[CourseChapter]) -> None:
         self.send = send
         self.now_ms = now_ms
         self.course = list(course)

@@ -38,7 +38,7 @@ Facts: TypeAlias = dict[str, str | int | list[str]]
 S = TypeVar("S")
 
 
-class Step(Struct, omit_defaults=True):
+class ClipStep(Struct, omit_defaults=True):
     """A part of a clip, with the caption ``essay.SAY`` and its ``.detail``. The stage marks the ``operation``."""
 
     until_us: Us
@@ -80,7 +80,7 @@ class Clip:
         self.parent = parent
         self.log: list[tuple[Us, Command]] = []
         self.changes: list[Change] = []
-        self.steps: list[Step] = []
+        self.steps: list[ClipStep] = []
         self.buttons: list[Button] = []
         self.next: dict[str, list[Clip]] = {}
         self._caption: tuple[str, Facts] | None = None
@@ -142,7 +142,7 @@ class Clip:
     def pause(self, ms: int = READING_MS) -> Self:
         if self._caption:
             self.steps = [step for step in self.steps if step.ms or step.until_us != self.run.now_us]
-            self.steps.append(Step(self.run.now_us, ms, *self._caption, self.operation))
+            self.steps.append(ClipStep(self.run.now_us, ms, *self._caption, self.operation))
         return self
 
     def wait(self, time_us: Us, ms: int | None = None) -> Self:
@@ -150,7 +150,7 @@ class Clip:
         self.changes += self.run.drain()[0]
         if self._caption:
             ms = round(time_us / MS * HOP_MS) if ms is None else ms
-            self.steps.append(Step(self.run.now_us, ms, *self._caption, self.operation))
+            self.steps.append(ClipStep(self.run.now_us, ms, *self._caption, self.operation))
         return self
 
     def do(self, *commands: Command) -> Self:

@@ -291,7 +291,7 @@ class BuildChallenge(Struct, frozen=True, tag_field="kind", tag="build"):
         return sum(dict(self.prices[name])[value] for name, value in design.items())
 
 
-class Judgment(Struct, frozen=True):
+class DesignResult(Struct, frozen=True):
     """How a design did. ``score`` is its price, and it ``met`` this many requirements before one failed.
 
     The ``walkthrough`` shows that failure, or the cluster at work.
@@ -304,12 +304,12 @@ class Judgment(Struct, frozen=True):
     met: int
 
 
-def judge_design(challenge: BuildChallenge, design: Design) -> Judgment:
+def judge_design(challenge: BuildChallenge, design: Design) -> DesignResult:
     """Test a design against each requirement in order. Raises Refused if it isn't offered, or its settings conflict."""
     price, cluster = challenge.price(design), cluster_of({**challenge.fixed, **design})
     for met, requirement in enumerate(challenge.requirements):
         if failure := requirement.refute(cluster):
-            return Judgment(False, price, failure.steps[-1].sentences[0], failure, met)
+            return DesignResult(False, price, failure.steps[-1].sentences[0], failure, met)
     # Show it with the crashes that it was built for.
     down = {one.operation: one.crashes for one in challenge.requirements if isinstance(one, Availability)}
     space = structs.replace(cluster, operations=(_WRITE, _READ))
@@ -317,4 +317,4 @@ def judge_design(challenge: BuildChallenge, design: Design) -> Judgment:
     faults += [InjectedFault("crash", f"n{space.nodes - place}", 1) for place in range(down.get("read", 0))]
     holds = Sentence("challenges.holds")
     at_work = Playthrough(space, tuple(faults)).walkthrough(holds)
-    return Judgment(True, price, holds, at_work, len(challenge.requirements))
+    return DesignResult(True, price, holds, at_work, len(challenge.requirements))

@@ -204,7 +204,7 @@ class ClassChapter(Struct, frozen=True, forbid_unknown_fields=True):
         return next((item for item in (*self.items[place:], *self.items) if item.key == key), None)
 
 
-def _built_in(chapter: outline.Chapter) -> ClassChapter:
+def _built_in(chapter: outline.CourseChapter) -> ClassChapter:
     items = (
         *(LessonItem(name=entry.slug) for entry in chapter.lessons),
         SandboxItem(name=chapter.sandbox),

@@ -28,7 +28,7 @@ from webapp.course.question_kinds import draw
 from webapp.i18n.text_validation import line
 from webapp.lessons.experiment import UNSURE, BrokenLesson
 from webapp.lessons.lesson import Lesson
-from webapp.lessons.question import Answer, NextOperation, QuestionCard, ask_next
+from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
 from webapp.rooms.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock
 from webapp.rooms.registry import Rooms
 from webapp.rooms.scenarios import RoomStart
@@ -412,7 +412,7 @@ def _source(state: ClassState) -> object:
     return live.started, live.step, live.mode, live.origin if live.mode == "solo" else state.stage
 
 
-def _asked(card: QuestionCard, answer: Answer) -> QuestionAsked:
+def _asked(card: QuestionCard, answer: RightAnswer) -> QuestionAsked:
     """Return the event for a question about the class cluster. That shows its own state, so the card needs none."""
     choices = tuple(choice for choice, _ in card.choices)
     right, bare = choices.index(answer.right), structs.replace(card, changes=[])

@@ -12,7 +12,7 @@ from pathlib import Path
 from msgspec import json, structs
 
 from webapp.lessons.checking import check
-from webapp.lessons.experiment import BrokenLesson, Problem
+from webapp.lessons.experiment import BrokenLesson, LessonProblem
 from webapp.lessons.lesson import Lesson, LessonFiles
 from webapp.server.jobs import Answer, Emit, Job
 
@@ -62,7 +62,7 @@ class CheckLesson(Job, frozen=True):
         return {"problems": named, "lesson": summary}
 
 
-def _excesses(lesson: Lesson) -> Iterator[Problem]:
+def _excesses(lesson: Lesson) -> Iterator[LessonProblem]:
     """Yield what would keep the server's own process busy whenever it shows the lesson."""
     prose, experiment = lesson.prose, lesson.experiment
     if len(json.encode(experiment)) > EXPERIMENT_MAX:

@@ -12,7 +12,7 @@ from engine.checks import History, HistoryError, Verdict
 from engine.checks.formats import Found, parse_value
 from engine.checks.history import WriteId, op_json
 from engine.model.outcomes import Refused
-from webapp.cli.console import Progress, loads_protocols
+from webapp.cli.console import ProgressBar, loads_protocols
 from webapp.histories import verdicts
 from webapp.histories.files import read_file
 from webapp.i18n.catalog import explain, sentence
@@ -64,7 +64,7 @@ def check(files: tuple[str, ...], initial: str, as_json: bool, exit_code: bool) 
     Exit status: 0, or 2 if something couldn't be read. The other histories are still checked.
     """
     status = 0
-    with Progress("Checking", sum(Path(file).stat().st_size for file in files if file != STDIN)) as progress:
+    with ProgressBar("Checking", sum(Path(file).stat().st_size for file in files if file != STDIN)) as progress:
         for file in files:
             try:
                 for line, history in _histories(file, parse_value(initial), progress):
@@ -118,7 +118,7 @@ def _reason(verdict: Verdict) -> str:
     return sentence(f"check.{verdict.code}", verdict.facts)
 
 
-def _histories(file: str, initial: WriteId | None, progress: Progress) -> Iterator[Found]:
+def _histories(file: str, initial: WriteId | None, progress: ProgressBar) -> Iterator[Found]:
     """Yield the histories in a file. Raises Refused like ``read_file``."""
     done = 0
     # ``sys.stdin`` may be in text mode.

@@ -72,7 +72,7 @@ loads_protocols = protocol_files(
 )
 
 
-class Progress(ExitStack):
+class ProgressBar(ExitStack):
     """A progress bar on standard error. It only appears if that's a terminal, and if the command takes a while."""
 
     def __init__(self, label: str, length: int) -> None:

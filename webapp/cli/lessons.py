@@ -7,7 +7,7 @@ import click
 
 from webapp.cli.console import fail
 from webapp.lessons import checking
-from webapp.lessons.experiment import BrokenLesson, Problem
+from webapp.lessons.experiment import BrokenLesson, LessonProblem
 from webapp.lessons.lesson import SHIPPED, Lesson, lesson_files, number_and_slug
 
 _FOLDER = click.Path(file_okay=False, path_type=Path)
@@ -54,7 +54,7 @@ def check(paths: tuple[Path, ...]) -> None:
     files = [file for path in paths or (SHIPPED,) for file in (lesson_files(path) if path.is_dir() else [path])]
     if not files:
         fail("no lessons found. A lesson has two files, NN-slug.html and NN-slug.yaml.")
-    problems: list[Problem] = []
+    problems: list[LessonProblem] = []
     for file in files:
         try:
             lesson = Lesson(file)

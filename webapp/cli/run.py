@@ -37,7 +37,7 @@ from engine.model.settings import NODES_MAX, named
 from engine.model.values import ReadLevel, WriteLevel
 from engine.scenarios.presets import PRESETS
 from engine.simulation import SEED_MAX
-from webapp.cli.console import Progress, fail, loads_protocols, settings_or_fail
+from webapp.cli.console import ProgressBar, fail, loads_protocols, settings_or_fail
 from webapp.histories.shiviz import write_shiviz
 from webapp.histories.verdicts import aligned, note_sentence, run_rows, violation_sentence
 from webapp.i18n.catalog import counted, explain, narrate, sentence
@@ -93,7 +93,7 @@ def run(
     until_us = None if until is None else round(until * 1000)
     try:
         played = Run(row, settings_from(settings))
-        with Progress("Running", len(entries)) as progress:
+        with ProgressBar("Running", len(entries)) as progress:
             counted_entries = progress.over(entries)
             changes = replay.stream(row, counted_entries, until_us, played)
             if digest:
@@ -267,7 +267,7 @@ def find(
     )
     site = settings_or_fail().address
     try:
-        with Progress("Searching", max_runs) as progress:
+        with ProgressBar("Searching", max_runs) as progress:
             results = progress.over(search(space, max_faults, max_runs))
             result = next(result for result in results if result.status != "searching")
     except Refused as refused:

@@ -8,7 +8,7 @@ import msgspec
 from engine.kernel.latency import PROFILES
 from engine.model.outcomes import Refused
 from engine.pbs import staleness as measure
-from webapp.cli.console import Progress, fail
+from webapp.cli.console import ProgressBar, fail
 from webapp.i18n.catalog import explain
 
 
@@ -50,7 +50,7 @@ def staleness(profile: str, n: int, r: int, w: int, trials: int, at: str, seed: 
     except ValueError:
         fail(f"--at {at!r}: expected numbers of milliseconds, separated by commas")
     try:
-        with Progress("Trials", trials) as progress:
+        with ProgressBar("Trials", trials) as progress:
             found = measure(profile, n=n, r=r, w=w, trials=trials, seed=seed, at_ms=times, progress=progress.advance)
     except Refused as refused:
         option = {"at_ms": "--at", "n": "-n", "r": "-r", "w": "-w"}.get(refused.field or "", f"--{refused.field}")

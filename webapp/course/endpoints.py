@@ -6,7 +6,7 @@ from msgspec import Meta
 
 from engine.model.outcomes import Refused
 from webapp.course.question_kinds import KINDS, Drawn, draw
-from webapp.lessons.question import Answer, QuestionCard
+from webapp.lessons.question import QuestionCard, RightAnswer
 from webapp.rooms.registry import Rooms
 from webapp.server.endpoints import ApiCall, Arguments, Cost, Endpoints, costs
 
@@ -35,6 +35,6 @@ def question(call: ApiCall, query: QuestionArguments) -> QuestionCard:
 
 @endpoints.route("GET", "/question/answer", QuestionArguments)
 @costs(Cost.LONG)
-def answer(call: ApiCall, query: QuestionArguments) -> Answer:
+def answer(call: ApiCall, query: QuestionArguments) -> RightAnswer:
     """Return a question's answer, and the run that shows it."""
     return _drawn(call, query).answer

@@ -24,10 +24,10 @@ from engine.model.units import DAY, MS
 from webapp.i18n.catalog import rounded
 from webapp.lessons.question import (
     KEY,
-    Answer,
     FinishedRun,
     Question,
     QuestionCard,
+    RightAnswer,
     StoryEvent,
     answer_of,
     ask,
@@ -52,11 +52,11 @@ class Drawn(Struct, frozen=True):
         return replace(card, then=(StoryEvent(None, self.summary),)) if self.summary else card
 
     @property
-    def answer(self) -> Answer:
+    def answer(self) -> RightAnswer:
         return answer_of(self.question, self.why)
 
 
-class Draft(random.Random):
+class QuestionBuilder(random.Random):
     """The random numbers, the two values, and the script of a question."""
 
     def __init__(self, seed: str) -> None:
@@ -128,10 +128,10 @@ def names(nodes: Iterable[str]) -> str:
     return ", ".join(nodes)
 
 
-KINDS: dict[str, Callable[[Draft], Drawn | None]] = {}
+KINDS: dict[str, Callable[[QuestionBuilder], Drawn | None]] = {}
 
 
-def kind(make: Callable[[Draft], Drawn | None]) -> Callable[[Draft], Drawn | None]:
+def kind(make: Callable[[QuestionBuilder], Drawn | None]) -> Callable[[QuestionBuilder], Drawn | None]:
     """Register a kind of question under its function's name, which course.yaml uses."""
     KINDS[make.__name__] = make
     return make
@@ -140,7 +140,7 @@ def kind(make: Callable[[Draft], Drawn | None]) -> Callable[[Draft], Drawn | Non
 def draw(name: str, seed: int, yield_control: Callable[[], None] = lambda: None) -> Drawn:
     """Return a question of a kind. ``yield_control`` is called between runs, to let other tasks run."""
     for attempt in range(DRAFTS_MAX):
-        drawn = KINDS[name](Draft(f"{name} {seed} {attempt}"))
+        drawn = KINDS[name](QuestionBuilder(f"{name} {seed} {attempt}"))
         yield_control()
         if drawn:
             return drawn
@@ -151,7 +151,7 @@ def draw(name: str, seed: int, yield_control: Callable[[], None] = lambda: None)
 
 
 @kind
-def newest_reply(draft: Draft) -> Drawn:
+def newest_reply(draft: QuestionBuilder) -> Drawn:
     """Ask what a read returns if few nodes have the latest version, and exactly these nodes reply."""
     nodes = draft.nodes_with_old(3, 5)
     down = draft.some(nodes, len(nodes) // 2, len(nodes) - 1)
@@ -169,7 +169,7 @@ def newest_reply(draft: Draft) -> Drawn:
 
 
 @kind
-def after_restart(draft: Draft) -> Drawn:
+def after_restart(draft: QuestionBuilder) -> Drawn:
     """Ask what a node stores after it missed a write. Gossip or a read may have helped."""
     nodes = draft.nodes_with_old(3, 4, 5)
     node, event = draft.choice(nodes), draft.choice(("nothing", "read", "repair", "pull"))
@@ -188,7 +188,7 @@ def after_restart(draft: Draft) -> Drawn:
 
 
 @kind
-def after_ok(draft: Draft) -> Drawn:
+def after_ok(draft: QuestionBuilder) -> Drawn:
     """Ask about a read of nodes that were down for a write. It may ask a majority, or fewer."""
     nodes = draft.nodes_with_old(5, 5, 7)
     n, w = len(nodes), len(nodes) // 2 + 1
@@ -209,7 +209,7 @@ def after_ok(draft: Draft) -> Drawn:
 
 
 @kind
-def slow_nodes(draft: Draft) -> Drawn:
+def slow_nodes(draft: QuestionBuilder) -> Drawn:
     """Ask how long an operation takes if some nodes are slow or very slow."""
     nodes = draft.nodes_with_old(4, 5, 6, 7)
     factors = (1, draft.randint(2, 4), draft.randint(6, 10))
@@ -226,7 +226,7 @@ def slow_nodes(draft: Draft) -> Drawn:
 
 
 @kind
-def stale_reads(draft: Draft) -> Drawn:
+def stale_reads(draft: QuestionBuilder) -> Drawn:
     """Ask how many of three reads are stale, while a write that was OK is still in flight to the reader's nodes."""
     nodes = draft.nodes_with_old(3)
     w, r = draft.choice(((1, 1), (1, 1), (1, 2), (2, 1), (2, 2)))
@@ -245,7 +245,7 @@ def stale_reads(draft: Draft) -> Drawn:
 
 
 @kind
-def crashes(draft: Draft) -> Drawn:
+def crashes(draft: QuestionBuilder) -> Drawn:
     """Ask how many nodes can crash before reads or writes fail."""
     nodes = draft.nodes_with_old(3, 4, 5, 6, 7)
     n = len(nodes)
@@ -264,7 +264,7 @@ def crashes(draft: Draft) -> Drawn:
 
 
 @kind
-def after_fail(draft: Draft) -> Drawn:
+def after_fail(draft: QuestionBuilder) -> Drawn:
     """Ask what a client reads after a write failed, its nodes came back, and others crashed."""
     nodes = draft.nodes_with_old(3, 4, 5)
     w = len(nodes) // 2 + 1
@@ -283,7 +283,7 @@ def after_fail(draft: Draft) -> Drawn:
 
 
 @kind
-def copies(draft: Draft) -> Drawn:
+def copies(draft: QuestionBuilder) -> Drawn:
     """Ask how many nodes have a value in the end, whatever outcome the client saw. Some acknowledgments are lost."""
     nodes = draft.nodes_with_old(3, 4, 5, 6)
     n = len(nodes)
@@ -299,7 +299,7 @@ def copies(draft: Draft) -> Drawn:
 
 
 @kind
-def coordinator_crashes(draft: Draft) -> Drawn:
+def coordinator_crashes(draft: QuestionBuilder) -> Drawn:
     """Ask about a write whose coordinator crashes before, during, or after the operation."""
     nodes = draft.nodes(3, 4, 5)
     via = draft.choice(nodes)
@@ -323,7 +323,7 @@ def coordinator_crashes(draft: Draft) -> Drawn:
 
 
 @kind
-def two_clocks(draft: Draft) -> Drawn:
+def two_clocks(draft: QuestionBuilder) -> Drawn:
     """Ask which value wins if wall clocks decide, and one of them may be wrong."""
     a_ms, b_ms = draft.choice(((56, 62), (62, 56)))
     draft.at(51, commands.Skew(draft.choice("AB"), draft.choice((-40, -2, 2, 40, 40)) * MS))
@@ -337,7 +337,7 @@ def two_clocks(draft: Draft) -> Drawn:
 
 
 @kind
-def after_delete(draft: Draft) -> Drawn:
+def after_delete(draft: QuestionBuilder) -> Drawn:
     """Ask what a node stores in the end if it missed a delete. The repair may come after the grace period."""
     nodes = draft.nodes_with_old(3, 4, 5)
     node, is_wiped = draft.choice(nodes), draft.random() < 0.25
@@ -355,7 +355,7 @@ def after_delete(draft: Draft) -> Drawn:
 
 
 @kind
-def shared_cart(draft: Draft) -> Drawn:
+def shared_cart(draft: QuestionBuilder) -> Drawn:
     """Ask whether a removed item is back after another client has added one, with or without reading first."""
     merge, reads_first = draft.choice(("siblings", "siblings", "crdt", "lww")), draft.random() < 0.3
     draft.at(0, commands.AddItem("A", KEY, draft.old))
@@ -376,7 +376,7 @@ def shared_cart(draft: Draft) -> Drawn:
 
 
 @kind
-def second_read(draft: Draft) -> Drawn:
+def second_read(draft: QuestionBuilder) -> Drawn:
     """Ask what a second read returns, while a write is in progress and a first read has already seen it."""
     nodes = draft.nodes_with_old(3)
     reached, other, third = draft.sample(nodes, 3)
@@ -396,7 +396,7 @@ def second_read(draft: Draft) -> Drawn:
 
 
 @kind
-def with_session(draft: Draft) -> Drawn:
+def with_session(draft: QuestionBuilder) -> Drawn:
     """Ask what a client with a session reads, if only one node has the latest write, and that node may be down."""
     nodes = draft.nodes_with_old(3, 4)
     holder, client = draft.choice(nodes), draft.choice("ABB")
@@ -419,7 +419,7 @@ def with_session(draft: Draft) -> Drawn:
 
 
 @kind
-def last_seat(draft: Draft) -> Drawn:
+def last_seat(draft: QuestionBuilder) -> Drawn:
     """Ask whose compare-and-set is applied, with quorums alone or with Paxos. Only without Paxos, they may overlap."""
     has_paxos = draft.random() < 0.4
     first, second = draft.sample("AB", 2)
@@ -435,7 +435,7 @@ def last_seat(draft: Draft) -> Drawn:
 
 
 @kind
-def across_partition(draft: Draft) -> Drawn | None:
+def across_partition(draft: QuestionBuilder) -> Drawn | None:
     """Ask about a read on the other side of a network partition, with or without a sloppy quorum."""
     nodes = draft.nodes_with_old(5)
     sloppy, heals = draft.random() < 0.75, draft.random() < 0.4
@@ -458,7 +458,7 @@ def across_partition(draft: Draft) -> Drawn | None:
 
 
 @kind
-def gossip_rounds(draft: Draft) -> Drawn | None:
+def gossip_rounds(draft: QuestionBuilder) -> Drawn | None:
     """Ask how many nodes gossip reaches if no node hears the news twice."""
     nodes = draft.nodes(16)
     fanout, rounds = draft.choice(((1, 2), (1, 3), (1, 3), (2, 2), (2, 2)))
@@ -477,7 +477,7 @@ def gossip_rounds(draft: Draft) -> Drawn | None:
 
 
 @kind
-def across_datacenters(draft: Draft) -> Drawn:
+def across_datacenters(draft: QuestionBuilder) -> Drawn:
     """Ask what a client reads after a write in another data center, while one of three data centers is cut off."""
     nodes = draft.nodes_with_old(9)
     datacenters = lay_out({"Virginia": 3, "Frankfurt": 3, "Tokyo": 3})

@@ -12,7 +12,7 @@ from webapp.i18n.languages import current_language
 from webapp.incidents.catalog import INCIDENTS, RUNS
 from webapp.lab.exercises import exercises
 from webapp.lessons.lesson import Lesson, Library
-from webapp.lessons.outline import NUMBERS, OUTLINE, Chapter, Entry, ExtraKind, lesson_before
+from webapp.lessons.outline import NUMBERS, OUTLINE, CourseChapter, CourseLesson, ExtraKind, lesson_before
 from webapp.lessons.rendering import plain_translation
 from webapp.lessons.views import lesson_summary
 from webapp.rooms.views import scenario_summary
@@ -39,7 +39,7 @@ def own_lessons() -> list[dict[str, Any]]:
     return [linked(lesson) for lesson in site()[Library] if lesson.slug not in NUMBERS]
 
 
-def chapter_summary(chapter: Chapter) -> dict[str, Any]:
+def chapter_summary(chapter: CourseChapter) -> dict[str, Any]:
     """Return a chapter. Its ``questions`` have an ``id``, under which browsers store the progress in them."""
     words, name = current_language().words, chapter.name
     lessons = [linked(site()[Library].get(entry.slug)) | {"extras": _extras(entry)} for entry in chapter.lessons]
@@ -61,7 +61,7 @@ def linked(lesson: Lesson) -> dict[str, Any]:
     return lesson_summary(lesson) | {"url": url_for("lessons.lesson", slug=lesson.slug), "rule": rule}
 
 
-def _extras(entry: Entry) -> list[dict[str, str]]:
+def _extras(entry: CourseLesson) -> list[dict[str, str]]:
     """Return a lesson's challenges and incidents, and one link for all of its exercises."""
     language = current_language()
     found = []
@@ -84,11 +84,11 @@ def _extras(entry: Entry) -> list[dict[str, str]]:
     return [dict(zip(("kind", "name", "title", "detail", "about", "url"), one, strict=True)) for one in found]
 
 
-def _named(name: str) -> Chapter:
+def _named(name: str) -> CourseChapter:
     return next((chapter for chapter in OUTLINE.chapters if chapter.name == name), None) or abort(404)
 
 
-def _after(chapter: Chapter) -> dict[str, Any] | None:
+def _after(chapter: CourseChapter) -> dict[str, Any] | None:
     return next(map(chapter_summary, OUTLINE.chapters[OUTLINE.chapters.index(chapter) + 1 :]), None)
 
 

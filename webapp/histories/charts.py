@@ -75,7 +75,7 @@ class ChartVerdict(Struct, frozen=True):
     notes: list[Note]
 
 
-class Chart(Struct, frozen=True):
+class HistoryChart(Struct, frozen=True):
     """A history as the page shows it.
 
     Attributes:
@@ -105,7 +105,7 @@ class Unreadable(Struct, frozen=True):
     count: int = 1
 
 
-def charts_of(text: str, initial: WriteId | None = None) -> tuple[list[Chart], list[Unreadable]]:
+def charts_of(text: str, initial: WriteId | None = None) -> tuple[list[HistoryChart], list[Unreadable]]:
     """Check the first HISTORIES_MAX histories in a text, in any format of ``quorumscope check``.
 
     All of their keys share the search budget that the command has for each key. They begin with ``initial``, if it
@@ -132,7 +132,7 @@ def charts_of(text: str, initial: WriteId | None = None) -> tuple[list[Chart], l
     return [_chart(history, BUDGET // max(1, keys), initial) for history in histories], problems[:HISTORIES_MAX]
 
 
-def _chart(history: History, budget: int, initial: WriteId | None) -> Chart:
+def _chart(history: History, budget: int, initial: WriteId | None) -> HistoryChart:
     judgment = judge(history, budget)
     verdict = judgment.verdict
     witness = _visible(witness_of(history, verdict), initial)
@@ -148,7 +148,7 @@ def _chart(history: History, budget: int, initial: WriteId | None) -> Chart:
     omitted = len(everything) - len(shown)
     fits = all((end or start + _width(op)) <= COLUMNS_MAX for op, (start, end) in spans.items())
     kinds: dict[Operation, Kind | Literal["failed"]] = {op: "failed" if op in failed else op.kind for op in shown}
-    return Chart(
+    return HistoryChart(
         # A drawing without a title is named after its line, which only helps on the command line.
         name=re.sub(r"^line \d+$", "", " ".join(str(history.id).split())),
         lanes=[clipped(lane[0].client) for lane in lanes],

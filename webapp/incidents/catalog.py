@@ -20,7 +20,7 @@ _CASSANDRA = structs.replace(
 )
 
 
-class Fix(Struct, frozen=True, forbid_unknown_fields=True):
+class Remedy(Struct, frozen=True, forbid_unknown_fields=True):
     """What goes differently with the fix. A command in its ``script`` replaces the incident's at the same time."""
 
     title: str
@@ -29,12 +29,12 @@ class Fix(Struct, frozen=True, forbid_unknown_fields=True):
     script: tuple[Cue, ...] = ()
 
 
-class Report(Struct, frozen=True, forbid_unknown_fields=True):
+class IncidentSource(Struct, frozen=True, forbid_unknown_fields=True):
     system: str
     source: Annotated[str, Meta(pattern="^https://")]
 
 
-class Incident(Report, frozen=True, kw_only=True):
+class Incident(IncidentSource, frozen=True, kw_only=True):
     """An incident's file: a public report, its run, and its fix.
 
     Attributes:
@@ -50,13 +50,13 @@ class Incident(Report, frozen=True, kw_only=True):
     report: str
     steps: tuple[str, ...] = ()
     text: str = ""
-    also: dict[str, Report] = {}
+    also: dict[str, IncidentSource] = {}
     nodes: Count = 3
     preset: Literal["cassandra"] | None = None
     settings: Configure = Configure()
     script: Annotated[tuple[Cue, ...], Meta(min_length=1)]
     ends_after_ms: Ms = 6
-    fix: Fix
+    fix: Remedy
 
     def runs(self, name: str) -> tuple[Scenario, Scenario]:
         fix = self.fix

@@ -17,7 +17,7 @@ from engine.model.goals import problems as pattern_problems
 from engine.model.outcomes import Refused
 from engine.model.units import Us
 from webapp.i18n.catalog import explain
-from webapp.lessons.experiment import CONTROLS, UNSURE, Experiment, LessonStep, Problem
+from webapp.lessons.experiment import CONTROLS, UNSURE, Experiment, LessonProblem, LessonStep
 from webapp.lessons.lesson import Lesson, RefusedCue, ScriptRun, StepResults, begins_us, shown
 from webapp.lessons.prose import CONDITIONAL, TERMS, Element
 from webapp.rooms.scenarios import text_of
@@ -38,7 +38,7 @@ _SEEN_MAX = 8
 Found: TypeAlias = Iterator[tuple[str, str]]
 
 
-def check(lesson: Lesson) -> list[Problem]:
+def check(lesson: Lesson) -> list[LessonProblem]:
     """Return all problems and warnings of a lesson, sorted by line. Only a valid experiment can be run."""
     problems = [*_mismatches(lesson), *wording_problems(lesson), *_unexplained_numbers(lesson)]
     found = [*_patterns(lesson)] or [*_refusals(lesson)]
@@ -57,16 +57,16 @@ def check(lesson: Lesson) -> list[Problem]:
     return sorted([*problems, *_located(lesson, found)])
 
 
-def blocking_problems(lesson: Lesson) -> list[Problem]:
+def blocking_problems(lesson: Lesson) -> list[LessonProblem]:
     """Return the problems that keep a lesson from being shown, such as files that don't match or invalid commands."""
     return sorted([*_mismatches(lesson), *_located(lesson, [*_patterns(lesson)] or _refusals(lesson))])
 
 
-def _mismatches(lesson: Lesson) -> list[Problem]:
+def _mismatches(lesson: Lesson) -> list[LessonProblem]:
     return [*lesson.prose.problems, *_located(lesson, _shape(lesson)), *reference_problems(lesson)]
 
 
-def _located(lesson: Lesson, found: Iterable[tuple[str, str]]) -> list[Problem]:
+def _located(lesson: Lesson, found: Iterable[tuple[str, str]]) -> list[LessonProblem]:
     return [lesson.yaml.problem(path, reason) for path, reason in found]
 
 
@@ -232,7 +232,7 @@ def _shortfall(goal: Goal, run: ScriptRun, end: StepResults) -> str:
     )
 
 
-def _failed_preparation(lesson: Lesson) -> Iterator[Problem]:
+def _failed_preparation(lesson: Lesson) -> Iterator[LessonProblem]:
     """Warn about prepared operations that don't end with OK. Authors rarely want that, and no step would show it."""
     for state in operations_in(lesson.run.changes).values():
         if state.invoked_us < lesson.run.results[0].at_us and state.outcome != "ok":
@@ -340,7 +340,7 @@ _NUMBER = re.compile(rf"(?<![\w.])(?:\d+(?:\.\d+)?|{'|'.join(WORDS)})(?![\w])", 
 _WRITTEN = etree.XPath(".//text()[not(ancestor::code or ancestor::cite or parent::q-number or parent::q-run)]")
 
 
-def wording_problems(lesson: Lesson) -> Iterator[Problem]:
+def wording_problems(lesson: Lesson) -> Iterator[LessonProblem]:
     """Yield warnings if the text isn't easy to follow."""
     prose = lesson.prose
     for block in prose.blocks():
@@ -376,7 +376,7 @@ def _sentences(block: Element) -> list[str]:
     return [text for text in _END.split(uncited.strip()) if text]
 
 
-def reference_problems(lesson: Lesson) -> Iterator[Problem]:
+def reference_problems(lesson: Lesson) -> Iterator[LessonProblem]:
     """Check that everything that the text refers to exists, and that each choice has feedback."""
     prose, experiment = lesson.prose, lesson.experiment
     measures = {measure.id for measure in experiment.measures}
@@ -408,7 +408,7 @@ def reference_problems(lesson: Lesson) -> Iterator[Problem]:
             yield lesson.yaml.problem(f"$.steps[{place}].choices", reason)
 
 
-def _unexplained_numbers(lesson: Lesson) -> Iterator[Problem]:
+def _unexplained_numbers(lesson: Lesson) -> Iterator[LessonProblem]:
     """Yield warnings unless ``stated`` has exactly the numbers in the text."""
     stated = lesson.experiment.stated
     used = set()

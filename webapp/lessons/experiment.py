@@ -22,7 +22,7 @@ from webapp.rooms.commands import SPEED_DEFAULT, Speed, Stop
 _S = TypeVar("_S")
 
 
-class Problem(Struct, frozen=True, order=True):
+class LessonProblem(Struct, frozen=True, order=True):
     """A problem. ``file`` is a name without its folder, and ``line`` counts from 1. A warning stops nothing."""
 
     file: str
@@ -37,7 +37,7 @@ class Problem(Struct, frozen=True, order=True):
 class BrokenLesson(Exception):
     """A lesson that can't be used. ``problems`` has everything that's wrong with it."""
 
-    def __init__(self, *problems: Problem) -> None:
+    def __init__(self, *problems: LessonProblem) -> None:
         super().__init__("\n".join(map(str, problems)))
         self.problems = problems
 
@@ -100,7 +100,7 @@ class YamlFile(Struct, frozen=True):
             reason, _, where = message.partition(" - at `$")
             raise BrokenLesson(self.problem(path + where.rstrip("`"), reason)) from None
 
-    def problem(self, path: str, reason: str) -> Problem:
+    def problem(self, path: str, reason: str) -> LessonProblem:
         """Return a problem with its line.
 
         Args:
@@ -111,12 +111,12 @@ class YamlFile(Struct, frozen=True):
             if part not in (parts := _parts(node)):
                 break
             start, node = parts[part]
-        return Problem(self.name, start.start_mark.line + 1 if start else 1, reason)
+        return LessonProblem(self.name, start.start_mark.line + 1 if start else 1, reason)
 
     def _parse(self) -> Node | None:
         if found := _REFUSED.search(self.text):
             line = self.text.count("\n", 0, found.start()) + 1
-            raise BrokenLesson(Problem(self.name, line, f"found the character U+{ord(found[0]):04X}"))
+            raise BrokenLesson(LessonProblem(self.name, line, f"found the character U+{ord(found[0]):04X}"))
         try:
             return _Loader(self.text).get_single_node()
         except MarkedYAMLError as error:
@@ -125,10 +125,10 @@ class YamlFile(Struct, frozen=True):
             line = min(mark.line, self.text.count("\n")) + 1 if mark else 1
             # Include where the problem started, because a missing bracket is only noticed much later.
             start = f"{error.context} (line {error.context_mark.line + 1}), " if error.context_mark else ""
-            raise BrokenLesson(Problem(self.name, line, f"{start}{error.problem}")) from None
+            raise BrokenLesson(LessonProblem(self.name, line, f"{start}{error.problem}")) from None
 
     def _broken(self, node: Node, reason: str) -> BrokenLesson:
-        return BrokenLesson(Problem(self.name, node.start_mark.line + 1, reason))
+        return BrokenLesson(LessonProblem(self.name, node.start_mark.line + 1, reason))
 
     def _value(self, node: ScalarNode | SequenceNode | MappingNode, budget: Iterator[int], level: int) -> Any:
         if next(budget, None) is None:
@@ -213,7 +213,7 @@ class _Part(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     pass
 
 
-class Setup(_Part, frozen=True, kw_only=True):
+class LessonCluster(_Part, frozen=True, kw_only=True):
     """The lesson's cluster at the start.
 
     The commands in ``prepared`` have run before, one after another. ``comparison`` has a comparison cluster's settings.
@@ -286,7 +286,7 @@ class LessonStep(_Part, frozen=True, kw_only=True):
     lasts_ms: Ms = 0
     stops: bool = False
     near: tuple[NearMiss, ...] = ()
-    scenario: Setup | None = None
+    scenario: LessonCluster | None = None
     speed: Speed | None = None
     allowed: tuple[dict[str, Scalar | tuple[Scalar | tuple[str, ...], ...]], ...] = ()
     actions: Annotated[int, Meta(ge=0, le=20)] = 0
@@ -321,7 +321,7 @@ class Experiment(_Part, frozen=True, kw_only=True):
         hides_quorums: Whether the picture leaves out the quorums' areas, because no lesson has explained them yet.
     """
 
-    scenario: Setup = Setup()
+    scenario: LessonCluster = LessonCluster()
     seed: Annotated[int, Meta(ge=0, le=2**53 - 1)] = 1
     speed: Speed = SPEED_DEFAULT
     steps: Annotated[tuple[LessonStep, ...], Meta(min_length=1, max_length=STEPS_MAX)]
@@ -400,10 +400,10 @@ def read_text(path: Path) -> str:
     try:
         return path.read_text(encoding="utf-8")
     except OSError as error:
-        raise BrokenLesson(Problem(path.name, 1, f"cannot be read: {error.strerror}.")) from None
+        raise BrokenLesson(LessonProblem(path.name, 1, f"cannot be read: {error.strerror}.")) from None
     except UnicodeDecodeError as error:
         line = error.object.count(b"\n", 0, error.start) + 1
-        raise BrokenLesson(Problem(path.name, line, f"is not UTF-8: {error.reason}")) from None
+        raise BrokenLesson(LessonProblem(path.name, line, f"is not UTF-8: {error.reason}")) from None
 
 
 def read_yaml(path: Path, kind: type[_S]) -> tuple[_S, YamlFile]:

@@ -32,9 +32,9 @@ from webapp.lessons.experiment import (
     BrokenLesson,
     Cue,
     Experiment,
+    LessonCluster,
+    LessonProblem,
     LessonStep,
-    Problem,
-    Setup,
     YamlFile,
     experiment_in,
     read_text,
@@ -116,7 +116,7 @@ class ScriptRun(Struct, frozen=True):
     comparison: "ScriptRun | None" = None
 
 
-def preparation(setup: Setup) -> tuple[tuple[Scripted, ...], Us]:
+def preparation(setup: LessonCluster) -> tuple[tuple[Scripted, ...], Us]:
     """Return the script that prepares a cluster, and the time when it's ready."""
     script, at_us = [], 0
     for command in setup.prepared:
@@ -259,7 +259,7 @@ class Lesson:
         self.number = NUMBERS.get(self.slug, "★")
         html, yaml = path.with_suffix(".html"), path.with_suffix(".yaml")
         self.yaml = YamlFile(yaml.name, files.yaml if files else read_text(yaml))
-        problems: tuple[Problem, ...] = ()
+        problems: tuple[LessonProblem, ...] = ()
         try:
             self.prose = Prose(html.name, files.html if files else read_text(html))
         except BrokenLesson as broken:
@@ -363,10 +363,10 @@ def number_and_slug(name: str) -> tuple[int, str]:
     """Split a name like ``22-my-lesson`` into 22 and ``my-lesson``. Raises BrokenLesson."""
     named = _NAME.fullmatch(name)
     if named is None:
-        raise BrokenLesson(Problem(name, 1, "a lesson's name must be NN-slug, as in 22-my-lesson"))
+        raise BrokenLesson(LessonProblem(name, 1, "a lesson's name must be NN-slug, as in 22-my-lesson"))
     # /lessons/quiz is an address of version 1.0, and redirects.
     if len(named["slug"]) > SLUG_MAX or named["slug"] == "quiz":
-        raise BrokenLesson(Problem(name, 1, f"a slug can have up to {SLUG_MAX} characters, and can't be quiz"))
+        raise BrokenLesson(LessonProblem(name, 1, f"a slug can have up to {SLUG_MAX} characters, and can't be quiz"))
     return int(named["number"]), named["slug"]
 
 
@@ -384,7 +384,7 @@ class Library:
         """Add the folders' lessons to ``base``. Raises BrokenLesson if a file can't be read, or a slug is taken."""
         self._lessons = {lesson.slug: lesson for lesson in base}
         self.finders: list[Callable[[str], Lesson | None]] = []
-        problems: list[Problem] = []
+        problems: list[LessonProblem] = []
         for path in (path for folder in folders if folder for path in lesson_files(folder)):
             try:
                 lesson = Lesson(path)
@@ -393,7 +393,7 @@ class Library:
                 continue
             problems += lesson.prose.problems
             if lesson.slug in self._lessons:
-                problems.append(Problem(path.name, 1, f"another lesson has the slug {lesson.slug}"))
+                problems.append(LessonProblem(path.name, 1, f"another lesson has the slug {lesson.slug}"))
             self._lessons[lesson.slug] = lesson
         if problems:
             raise BrokenLesson(*problems)

@@ -10,7 +10,7 @@ from webapp.paths import CONTENT
 ExtraKind: TypeAlias = Literal["challenges", "incidents", "exercises"]
 
 
-class Entry(Struct, frozen=True, forbid_unknown_fields=True):
+class CourseLesson(Struct, frozen=True, forbid_unknown_fields=True):
     """A lesson, and the names of the optional things that build on it."""
 
     slug: str
@@ -19,14 +19,14 @@ class Entry(Struct, frozen=True, forbid_unknown_fields=True):
     exercises: tuple[str, ...] = ()
 
 
-class Chapter(Struct, frozen=True, forbid_unknown_fields=True):
+class CourseChapter(Struct, frozen=True, forbid_unknown_fields=True):
     """A chapter. ``name`` is in its address, ``questions`` has their kinds, and ``reading`` has authors by title.
 
     Taught live, it also has the starting point ``sandbox``, and maybe the activity Be the node.
     """
 
     name: str
-    lessons: tuple[Entry, ...]
+    lessons: tuple[CourseLesson, ...]
     questions: tuple[str, ...]
     reading: dict[str, str]
     sandbox: str
@@ -36,7 +36,7 @@ class Chapter(Struct, frozen=True, forbid_unknown_fields=True):
 class Outline(Struct, frozen=True, forbid_unknown_fields=True):
     """The file course.yaml. ``moved`` has earlier paths and their new ones, without the first slash."""
 
-    chapters: tuple[Chapter, ...]
+    chapters: tuple[CourseChapter, ...]
     moved: dict[str, str]
 
 

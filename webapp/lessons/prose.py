@@ -13,7 +13,7 @@ from lxml import etree
 from engine.model.outcomes import Refused
 from webapp.i18n.catalog import ENGLISH, explain
 from webapp.i18n.text_validation import picture
-from webapp.lessons.experiment import BrokenLesson, Problem
+from webapp.lessons.experiment import BrokenLesson, LessonProblem
 
 # lxml has no type hints.
 Element: TypeAlias = Any
@@ -66,7 +66,7 @@ class Prose:
         try:
             self.root: Element = etree.fromstring(text.encode(), parser)
         except etree.XMLSyntaxError as error:
-            raise BrokenLesson(Problem(self.file, error.lineno or 1, f"{error.msg}.")) from None
+            raise BrokenLesson(LessonProblem(self.file, error.lineno or 1, f"{error.msg}.")) from None
         self.problems = [problem for element in self.root.iter(etree.Element) for problem in self._misplaced(element)]
         if problems := list(self._malformed()):
             raise BrokenLesson(*problems, *self.problems)
@@ -75,13 +75,13 @@ class Prose:
         self.minutes = int(self.root.get("data-minutes", "5"))
         self.sections: dict[str, Element] = {section.get("id", ""): section for section in self.root[3:]}
 
-    def problem(self, element: Element, reason: str) -> Problem:
-        return Problem(self.file, element.sourceline or 1, reason)
+    def problem(self, element: Element, reason: str) -> LessonProblem:
+        return LessonProblem(self.file, element.sourceline or 1, reason)
 
-    def warning(self, element: Element, reason: str) -> Problem:
-        return Problem(self.file, element.sourceline or 1, reason, is_warning=True)
+    def warning(self, element: Element, reason: str) -> LessonProblem:
+        return LessonProblem(self.file, element.sourceline or 1, reason, is_warning=True)
 
-    def _malformed(self) -> Iterator[Problem]:
+    def _malformed(self) -> Iterator[LessonProblem]:
         root = self.root
         if root.getroottree().docinfo.doctype:
             yield self.problem(root, "a lesson can't have a <!DOCTYPE>")
@@ -97,7 +97,7 @@ class Prose:
         elif not plain(root[2]):
             yield self.problem(root[2], "name the lesson's topics, as in: Sloppy quorums, hinted handoff")
 
-    def _misplaced(self, element: Element) -> Iterator[Problem]:
+    def _misplaced(self, element: Element) -> Iterator[LessonProblem]:
         tag = str(element.tag)
         if tag not in BLOCKS | FRAMES | INLINE:
             yield self.problem(element, f"lessons can't contain <{tag}>")
@@ -131,7 +131,7 @@ class Prose:
         if tag in ("q-term", "q-number", "q-run", "q-goal") and not element.get("of"):
             yield self.problem(element, f"<{tag}> needs the attribute of")
 
-    def _bad_picture(self, image: Element) -> Iterator[Problem]:
+    def _bad_picture(self, image: Element) -> Iterator[LessonProblem]:
         if not image.get("alt"):
             yield self.problem(image, "<img> needs the attribute alt, which describes the picture")
         try:

@@ -18,7 +18,7 @@ from webapp.rooms.scenarios import is_from_other_engine, scenario_of, setup_of, 
 from webapp.store.log_store import NOBODY, Entry, RoomRow
 
 
-class Attempt(Struct, frozen=True):
+class PuzzleResult(Struct, frozen=True):
     """What a log achieves, and with how many actions."""
 
     is_solved: bool
@@ -41,7 +41,7 @@ class Puzzle(Struct, frozen=True):
     tasks: list[str]
     patience_us: Us
 
-    def judge(self, row: RoomRow, entries: list[Entry]) -> Attempt:
+    def judge(self, row: RoomRow, entries: list[Entry]) -> PuzzleResult:
         """Play a log's moves on the puzzle as it is today. This can take seconds, so call it in a job.
 
         The log's own goals and cluster never run, so a forged one gains nothing.
@@ -52,7 +52,7 @@ class Puzzle(Struct, frozen=True):
         """
         scenario, current = setup_of(row).scenario, scenario_of(self.start.scenario)
         if _cluster(scenario) == _cluster(scenario_of(self.solution)):
-            return Attempt(False, 0)
+            return PuzzleResult(False, 0)
         # Another engine may have needed another seed, or other settings, for the same puzzle.
         if not is_from_other_engine(row) and (_cluster(scenario), row.seed) != (_cluster(current), self.start.seed):
             raise Refused("other_cluster", "log")
@@ -63,7 +63,7 @@ class Puzzle(Struct, frozen=True):
             moves = [(at_us + delay_us, command) for at_us, command in moves]
         return self._play(moves)
 
-    def _play(self, moves: list[tuple[Us, Command]]) -> Attempt:
+    def _play(self, moves: list[tuple[Us, Command]]) -> PuzzleResult:
         run, actions = Run(self.start), list[Entry]()
         for at_us, command in moves:
             if self._is_solved_by(run, at_us):
@@ -75,7 +75,7 @@ class Puzzle(Struct, frozen=True):
                 raise Refused("forbidden_action", "log", max=self.actions)
             actions.append(run.apply(NOBODY, command))
         is_solved = self._is_solved_by(run, max(run.now_us, self.start.clock_us) + self.patience_us)
-        return Attempt(is_solved, len(actions))
+        return PuzzleResult(is_solved, len(actions))
 
     def _allows(self, command: object) -> bool:
         if not isinstance(command, Configure):

@@ -150,7 +150,7 @@ class QuestionCard(Struct, frozen=True, kw_only=True):
     choices: list[tuple[str, Sentence]]
 
 
-class Answer(Struct, frozen=True):
+class RightAnswer(Struct, frozen=True):
     """The ``right`` choice, why it is, and the run, which shows that at ``until_us``."""
 
     right: str
@@ -185,7 +185,7 @@ def card_of(question: Question) -> QuestionCard:
     )
 
 
-def answer_of(question: Question, why: Sentence) -> Answer:
+def answer_of(question: Question, why: Sentence) -> RightAnswer:
     run = question.run
     failed = [one for one in run.operations if one.outcome != "ok"]
     deciding = failed[0] if question.asks == "tolerated" and failed else run.last
@@ -195,12 +195,12 @@ def answer_of(question: Question, why: Sentence) -> Answer:
     decided_us = last_us if is_about_nodes else deciding.responded_us or last_us
     next_us = min(one.at_us for one in run.start.scenario.script if one.at_us > run.start.clock_us)
     end_us = run.start.scenario.script[-1].at_us if is_about_nodes else next_us
-    return Answer(question.right, why, run.changes, max(decided_us, end_us) + _MARGIN_US)
+    return RightAnswer(question.right, why, run.changes, max(decided_us, end_us) + _MARGIN_US)
 
 
 def ask_next(
     paused: MonitoredCluster, operation: NextOperation, yield_control: Callable[[], None] = lambda: None
-) -> tuple[QuestionCard, Answer]:
+) -> tuple[QuestionCard, RightAnswer]:
     """Ask how an operation would end if it started now. A copy of the cluster runs it.
 
     Raises:
@@ -237,7 +237,7 @@ def ask_next(
         choices=[(choice, _label(asks, choice)) for choice in choices],
     )
     run = sorted([*present, *changes], key=lambda change: change.at_us)
-    return card, Answer(right, None, run, simulation.now_us + _MARGIN_US)
+    return card, RightAnswer(right, None, run, simulation.now_us + _MARGIN_US)
 
 
 def _readable(present: list[Change], settings: ClusterState, key: str, right: str) -> list[str]:

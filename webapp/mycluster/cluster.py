@@ -16,7 +16,7 @@ from engine.model.units import DAY, MS, SECOND
 from engine.model.values import Level, ReadLevel, WriteLevel
 from engine.protocols.levels import block_for
 from engine.scenarios.presets import PRESETS, for_watching
-from webapp.mycluster.cql import Keyspace, Table, read_keyspace
+from webapp.mycluster.cql import CqlTable, Keyspace, read_keyspace
 from webapp.rooms.commands import SPEED_DEFAULT
 from webapp.rooms.scenarios import RoomStart
 
@@ -114,7 +114,7 @@ def _notes(keyspace: Keyspace) -> list[Sentence]:
     return [Sentence(f"mycluster.note.{code}", {"options": str(table), "unused": unused}) for code in codes]
 
 
-def _with_table(settings: Configure, table: Table) -> Configure:
+def _with_table(settings: Configure, table: CqlTable) -> Configure:
     mode = table.tombstone_gc
     return structs.replace(
         settings,

@@ -39,7 +39,7 @@ _LOCAL_OPTIONS = {
 }
 
 
-class Table(Struct):
+class CqlTable(Struct):
     """The options of a table that change its guarantees."""
 
     read_repair: str = "blocking"
@@ -65,15 +65,15 @@ class Keyspace(Struct, kw_only=True):
     name: str
     copies: dict[str, int] = {}
     racks: int = 0
-    tables: dict[str, Table] = {}
+    tables: dict[str, CqlTable] = {}
     unused: set[str] = set()
     statements: list[str] = []
     notes: set[str] = set()
 
     @property
-    def weakest(self) -> Table:
+    def weakest(self) -> CqlTable:
         """A table that only has the guarantees that all tables have."""
-        tables = [*self.tables.values()] or [Table()]
+        tables = [*self.tables.values()] or [CqlTable()]
         purges_first = min(tables, key=lambda one: (_GC_MODES.index(one.tombstone_gc), one.gc_grace_seconds))
         read_repair = min((one.read_repair for one in tables), key=_READ_REPAIRS.index)
         return structs.replace(purges_first, read_repair=read_repair)
@@ -97,14 +97,14 @@ _Map = dict[str, tuple[Token, list[Token]]]
 
 def read_keyspace(text: str) -> Keyspace:
     """Return the first keyspace in a text that isn't the system's, after all statements about it. Raises Refused."""
-    return _Reader(text).read()
+    return _SchemaParser(text).read()
 
 
 def _printable(text: str) -> str:
     return "".join(one if one.isprintable() else "�" for one in text[:60])
 
 
-class _Reader:
+class _SchemaParser:
     def __init__(self, text: str) -> None:
         self.text = text
         if len(text) > TEXT_MAX:
@@ -194,7 +194,7 @@ class _Reader:
             elif not head.has_if:
                 raise self.refusal("twice", head.name)
         weakest = keyspace.weakest
-        keyspace.statements += [f"ALTER TABLE any_table WITH {weakest};"] if weakest != Table() else []
+        keyspace.statements += [f"ALTER TABLE any_table WITH {weakest};"] if weakest != CqlTable() else []
         keyspace.notes |= {"tables_differ"} if any(one != weakest for one in keyspace.tables.values()) else set()
         keyspace.notes |= {"other_statements"} if unread else set()
         return keyspace
@@ -284,7 +284,7 @@ class _Reader:
             if not head.has_if:
                 raise self.refusal("twice", head.name)
         else:
-            table = keyspace.tables.setdefault(name, Table())
+            table = keyspace.tables.setdefault(name, CqlTable())
             if self.next.text == "(":
                 self.skip()
             elif self.accept("AS"):  # A view has the same options as a table, after its query.
@@ -294,7 +294,7 @@ class _Reader:
             if not self.has_ended and not changes_columns:
                 self.read_table_options(table, keyspace.unused)
 
-    def read_table_options(self, table: Table, unused: set[str]) -> None:
+    def read_table_options(self, table: CqlTable, unused: set[str]) -> None:
         for option in self.options():
             value = self.next
             if option.value == "read_repair":

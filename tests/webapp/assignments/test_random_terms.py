@@ -54,7 +54,7 @@ def run_once(job: Job) -> Any:
     return _answers[repr(job)]
 
 
-def set_course(course: Iterable[outline.Chapter]) -> None:
+def set_course(course: Iterable[outline.CourseChapter]) -> None:
     """Do what a new process does with course.yaml."""
     chapters.BUILT_IN.clear()
     chapters.BUILT_IN.update({chapter.name: chapters._built_in(chapter) for chapter in course})

@@ -11,13 +11,13 @@ from engine.checks import Operation, from_changes, to_json
 from engine.checks.linearizability.search import search
 from tests.support.brute_force import explained, is_linearization
 from tests.support.history_files import PICTURE
-from webapp.histories.charts import BARS_MAX, CONTEXT, HISTORIES_MAX, Chart, charts_of
+from webapp.histories.charts import BARS_MAX, CONTEXT, HISTORIES_MAX, HistoryChart, charts_of
 from webapp.rooms import replay
 from webapp.store.log_file import write_log
 from webapp.store.log_store import RoomRow
 
 
-def chart_of(history: list[Operation] | str) -> Chart:
+def chart_of(history: list[Operation] | str) -> HistoryChart:
     (chart,), problems = charts_of(history if isinstance(history, str) else to_json("it", history).decode())
     assert not problems
     return chart

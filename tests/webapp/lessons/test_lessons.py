@@ -11,7 +11,7 @@ from engine import Simulation
 from tests.support.lesson_transcripts import FOLDER, transcript, transcript_of
 from webapp.i18n.catalog import sentence
 from webapp.lessons.checking import check
-from webapp.lessons.experiment import Problem
+from webapp.lessons.experiment import LessonProblem
 from webapp.lessons.lesson import Lesson, begins_us, built_in
 from webapp.lessons.outline import NUMBERS
 from webapp.lessons.prose import TERMS, plain
@@ -32,7 +32,7 @@ EVERYDAY = frozenset(
 ALSO_CALLED = {"linearizable": "strong-consistency", "version-vector": "vector-clock"}
 
 
-def terms_problems(lessons: Iterable[Lesson]) -> Iterator[Problem]:
+def terms_problems(lessons: Iterable[Lesson]) -> Iterator[LessonProblem]:
     """Yield the terms that are used before a ``q-term`` explains them."""
     words = {term: sentence(f"term.{term}.word") for term in TERMS}
     known = set(EVERYDAY)

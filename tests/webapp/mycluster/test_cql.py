@@ -9,7 +9,7 @@ import pytest
 from engine.model.outcomes import Refused
 from webapp.i18n.catalog import explain
 from webapp.mycluster.cluster import Choices, set_up
-from webapp.mycluster.cql import TEXT_MAX, Table, read_keyspace
+from webapp.mycluster.cql import TEXT_MAX, CqlTable, read_keyspace
 
 CREATE = "CREATE KEYSPACE shop WITH replication = "
 SIMPLE = CREATE + "{'class': 'SimpleStrategy', 'replication_factor': 3}"
@@ -117,20 +117,20 @@ def test_statements_are_read(text: str, copies: dict[str, int], notes: set[str])
 @pytest.mark.parametrize(
     ("rest", "table"),
     [
-        ("CLUSTERING ORDER BY (a DESC) AND COMPACT STORAGE AND READ_REPAIR = 'none'", Table("none")),
-        ("comment = 'read_repair = NONE' AND gc_grace_seconds = '0'", Table(gc_grace_seconds=0)),
-        (f"{NONE} AND {REPAIR}; ALTER TABLE orders WITH read_repair = 'BLOCKING'", Table(tombstone_gc="repair")),
-        (f"{NONE}; ALTER TABLE \"Orders\" WITH read_repair = 'BLOCKING'", Table("none")),
-        (f"{NONE}; ALTER TABLE orders ALTER card MASKED WITH mask_default()", Table("none")),
-        (f"{NONE}; CREATE TABLE IF NOT EXISTS orders (id int)", Table("none")),
-        (f"{NONE}; DROP TABLE IF EXISTS orders", Table()),
-        (f"{NONE}; DROP KEYSPACE shop; {SIMPLE}", Table()),
-        (f"{NONE} AND {REPAIR}; CREATE TABLE carts (id int)", Table("none")),
-        (f"cdc = true; ALTER TABLE other.orders WITH {NONE}; USE other; ALTER TABLE orders WITH {NONE}", Table()),
-        (f'cdc = true; USE other;\ncqlsh -k shop -e "ALTER TABLE orders WITH {NONE}"', Table("none")),
+        ("CLUSTERING ORDER BY (a DESC) AND COMPACT STORAGE AND READ_REPAIR = 'none'", CqlTable("none")),
+        ("comment = 'read_repair = NONE' AND gc_grace_seconds = '0'", CqlTable(gc_grace_seconds=0)),
+        (f"{NONE} AND {REPAIR}; ALTER TABLE orders WITH read_repair = 'BLOCKING'", CqlTable(tombstone_gc="repair")),
+        (f"{NONE}; ALTER TABLE \"Orders\" WITH read_repair = 'BLOCKING'", CqlTable("none")),
+        (f"{NONE}; ALTER TABLE orders ALTER card MASKED WITH mask_default()", CqlTable("none")),
+        (f"{NONE}; CREATE TABLE IF NOT EXISTS orders (id int)", CqlTable("none")),
+        (f"{NONE}; DROP TABLE IF EXISTS orders", CqlTable()),
+        (f"{NONE}; DROP KEYSPACE shop; {SIMPLE}", CqlTable()),
+        (f"{NONE} AND {REPAIR}; CREATE TABLE carts (id int)", CqlTable("none")),
+        (f"cdc = true; ALTER TABLE other.orders WITH {NONE}; USE other; ALTER TABLE orders WITH {NONE}", CqlTable()),
+        (f'cdc = true; USE other;\ncqlsh -k shop -e "ALTER TABLE orders WITH {NONE}"', CqlTable("none")),
     ],
 )
-def test_the_weakest_options_of_the_tables_count(rest: str, table: Table) -> None:
+def test_the_weakest_options_of_the_tables_count(rest: str, table: CqlTable) -> None:
     keyspace = read_keyspace(TABLE + rest)
     link = "\n".join(keyspace.statements)
     assert keyspace.weakest == read_keyspace(link).weakest == table
