@@ -1,13 +1,11 @@
 """Teach a class live: the commands that affect both the class and its rooms."""
 
 import secrets
-import threading
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import lru_cache
-from weakref import WeakValueDictionary
 
 from msgspec import convert, json, structs
 
@@ -34,6 +32,7 @@ from webapp.rooms.registry import Rooms
 from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
 from webapp.server import jobs
+from webapp.server.locks import LocksByKey
 from webapp.server.requests import http_status
 
 # How many starting points of copies to keep in memory. Hundreds of students may start from the same one.
@@ -70,7 +69,9 @@ class Teaching:
         self._sharing = Sharing(self.rooms)
         self._checkpoint = lru_cache(CHECKPOINTS_MAX)(self._sharing.checkpoint)
         # For each class, one lock for its teachers and one for its students, so that each of them go one at a time.
-        self._turns: WeakValueDictionary[tuple[str, str], threading.Lock] = WeakValueDictionary()
+        self._commanding = LocksByKey()
+        # By class ID. Held while its cluster is being replaced after an upgrade.
+        self._renewing = LocksByKey()
 
     def do(self, access: Access, command: ClassCommand) -> None:
         """Carry out a command."""
@@ -78,7 +79,7 @@ class Teaching:
             self._decide(access, command)
             return
         self.renew_stage(access.class_id)
-        with self._turns.setdefault((access.class_id, access.role), threading.Lock()):
+        with self._commanding[access.class_id, access.role]:
             state = self.state_of(access.class_id)
             match command:
                 case commands.StartLive(chapter_id, room):
@@ -148,7 +149,7 @@ class Teaching:
 
         Students get new copies. An open question about the cluster ends, because its answer may be different now.
         """
-        with self._turns.setdefault((class_id, "upgrade"), threading.Lock()):
+        with self._renewing[class_id]:
             state = self.state_of(class_id)
             stage, live = state.stage, state.live
             if not self.rooms.is_read_only(stage):

@@ -148,8 +148,8 @@ class TeacherView(Struct, frozen=True):
 
 
 CLASS_VIEWS: tuple[type[Struct], ...] = (
-    ClassView, ItemView, PollView, VoteCounts, QuestionCard, StoryEvent, Sentence, OwnView, TeacherView, Roster, RosterRow,
-    PendingJoin, ActivityView, NodeView, IncomingMessage, OperationResult, Versioned, ShownSolution,
+    ClassView, ItemView, PollView, VoteCounts, QuestionCard, StoryEvent, Sentence, OwnView, TeacherView, Roster,
+    RosterRow, PendingJoin, ActivityView, NodeView, IncomingMessage, OperationResult, Versioned, ShownSolution,
 )  # fmt: skip
 
 

@@ -14,7 +14,6 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING
-from weakref import WeakValueDictionary
 
 import msgspec
 from msgspec import Struct
@@ -37,6 +36,7 @@ from webapp.rooms.ownership import UNLOAD_AFTER_S, Owned
 from webapp.rooms.registry import Rooms, new_id
 from webapp.server.jobs import Answer, Job
 from webapp.server.listeners import Listeners
+from webapp.server.locks import LocksByKey
 from webapp.store.log_store import ClassEntry, ClassRow, CodeTaken, SeqTaken
 
 if TYPE_CHECKING:
@@ -100,8 +100,8 @@ class Classes:
         self.loaded = Owned[Classroom](self.store, self.rooms.lock)
         # The classes that this process has read, perhaps only in part, but doesn't own.
         self._cached: dict[str, Classroom] = {}
-        self._preloading: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
-        self._scanning: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
+        self._preloading = LocksByKey()
+        self._scanning = LocksByKey()
         # However much long work there is, a hand-in waits for one step of it.
         self._stepping = threading.Lock()
         self.teaching = Teaching(
@@ -179,7 +179,7 @@ class Classes:
         Raises:
             Refused: busy.
         """
-        lock = self._scanning.setdefault(class_id, threading.Lock())
+        lock = self._scanning[class_id]
         if not lock.acquire(timeout=SCAN_WAIT_S):
             raise Refused("busy", retry_s=SCAN_WAIT_S)
         try:
@@ -197,7 +197,7 @@ class Classes:
 
     def preload(self, class_id: str) -> Classroom:
         """Return the class in order to read it, however long its log is. Call this without the lock. Raises Refused."""
-        with self._preloading.setdefault(class_id, threading.Lock()):
+        with self._preloading[class_id]:
             classroom = self._catch_up(class_id)
             while classroom is None:
                 with self.step():

@@ -26,6 +26,7 @@ from webapp.rooms.room import CHANGES_PER_TICK, Quotas, Room, Tenant
 from webapp.rooms.run import Run, comparison_for
 from webapp.rooms.scenarios import RoomStart, built_in, is_from_other_engine
 from webapp.server.listeners import Listeners
+from webapp.server.locks import LocksByKey
 from webapp.store.log_store import Entry, LogStore, RoomRow, SeqTaken, StoreFailed
 
 # Limit for the rooms in a branch tree. All of it is sent whenever one of its rooms is created or renamed.
@@ -93,8 +94,8 @@ class Rooms:
     def __post_init__(self) -> None:
         self.on_lost: Listeners[[list[str]]] = Listeners()
         self.owned = Owned[Room](self.store, self.lock)
-        # A lock for each room that is being loaded, as long as someone needs it.
-        self._loading: WeakValueDictionary[str, threading.Lock] = WeakValueDictionary()
+        # By room ID. Held while the room is being loaded or created.
+        self._loading = LocksByKey()
         # By realm, scenario, and seed, as long as one of these rooms is loaded.
         self._prefixes: WeakValueDictionary[tuple[str | None, str, int], CommonPrefix] = WeakValueDictionary()
 
@@ -123,7 +124,7 @@ class Rooms:
         """Store a new room with its log. With ``run``, a replay of the log, the room is also loaded. Raises Refused."""
         log = list(entries)
         # A branch is listed before its log is complete, but no one must load it yet.
-        with self._loading.setdefault(row.id, threading.Lock()):
+        with self._loading[row.id]:
             with self.lock:
                 tenant = self.quotas.tenant(row)
                 if row.parent is not None and len(self.store.branch_tree(row.tree_id)) >= BRANCHES_MAX:
@@ -227,7 +228,7 @@ class Rooms:
 
         Never call this under the lock. Other rooms need it while this one loads, and so does the thread that loads it.
         """
-        with self._loading.setdefault(room_id, threading.Lock()):
+        with self._loading[room_id]:
             if room_id not in self.owned:
                 room = self._claim(room_id)
                 with self.lock:
@@ -256,7 +257,7 @@ class Rooms:
 
     def _reload(self, room_id: str) -> None:
         """Reload a room after another process has added to its log, and show the new state to all viewers."""
-        loading = self._loading.setdefault(room_id, threading.Lock())
+        loading = self._loading[room_id]
         if not loading.acquire(blocking=False):
             return  # Another thread is already doing that.
         try:

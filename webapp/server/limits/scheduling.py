@@ -10,11 +10,11 @@ from collections import Counter, OrderedDict, deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
-from weakref import WeakValueDictionary
 
 from msgspec import Struct
 
 from engine.model.outcomes import Refused
+from webapp.server.locks import LocksByKey
 
 # An estimate, because no one knows when a job will end.
 RETRY_S = 2
@@ -161,30 +161,19 @@ class FairQueue:
 visitor: ContextVar[Sender | None] = ContextVar("visitor", default=None)
 
 
-class _GroupLocks:
-    """A lock for each group of similar requests, as long as someone needs it."""
-
-    def __init__(self) -> None:
-        self._locks: WeakValueDictionary[tuple[str, str], threading.Lock] = WeakValueDictionary()
-
-    def of(self, sender: Sender) -> "threading.Lock":
-        key = sender.address, sender.group
-        return self._locks.get(key) or self._locks.setdefault(key, threading.Lock())
-
-
 class FairLock:
     """A reentrant lock. Of a hundred similar requests that need it, another one waits for two at most."""
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
-        self._groups = _GroupLocks()
+        self._group_locks = LocksByKey()
         self._owner: int | None = None
         self._depth = 0
 
     def __enter__(self) -> None:
         if self._owner != threading.get_ident():
             sender = visitor.get()
-            with self._groups.of(sender) if sender else nullcontext():
+            with self._group_locks[sender.address, sender.group] if sender else nullcontext():
                 self._lock.acquire()
             self._owner = threading.get_ident()
         self._depth += 1
@@ -202,11 +191,11 @@ class Entrance:
     def __init__(self, sleep: Callable[[float], object], burst_pause_s: float = BURST_PAUSE_S) -> None:
         self._sleep = sleep
         self._burst_pause_s = burst_pause_s
-        self._groups = _GroupLocks()
+        self._group_locks = LocksByKey()
 
     def enter(self, sender: Sender) -> None:
         """Let all other tasks run, and then make this sender the current ``visitor``."""
-        lock = self._groups.of(sender)
+        lock = self._group_locks[sender.address, sender.group]
         pause_s = self._burst_pause_s if lock.locked() else 0
         with lock:
             self._sleep(pause_s)
