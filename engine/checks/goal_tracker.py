@@ -28,9 +28,9 @@ from engine.model.changes import (
     State,
 )
 from engine.model.goals import DERIVED, Bounds, EventKind, Goal, Measure, Pattern, Saw, Test, Where
-from engine.model.operations import reads, writes
+from engine.model.operations import writes
 from engine.model.scenario import Scenario
-from engine.model.units import Us
+from engine.model.units import MS, Us
 
 # Returns the current value of a field, given an entity's id and state.
 Read: TypeAlias = Callable[[str, Any], Any]
@@ -63,69 +63,93 @@ class Derived:
         needed = {"operation": needs_operations, "record": self._needs_copies, "cluster": self._needs_stale}
         # The kinds of entity that ``observe`` needs.
         self.kinds = {kind for kind, is_needed in needed.items() if is_needed}
-        self._ordered = True
+        self._is_ordered = True
         self._recorder = Recorder()
         # By key and value: the highest version of a write that has ended, or expired.
         self._newest: dict[tuple[str, object], Rank] = {}
         self._acknowledged: defaultdict[str, Acknowledged] = defaultdict(Acknowledged)
-        self._ranks: dict[str, Rank] = {}
+        # By the ID of a record: the writes whose values it has.
+        self._writes_in: dict[str, tuple[str, ...]] = {}
+        # By the ID of a read.
         self._stale: dict[str, int] = {}
         self._behind_ms: dict[str, float] = {}
         self._saw: dict[str, Saw] = {}
+        # By the ID of a write.
+        self._ranks: dict[str, Rank] = {}
         self._outcomes: dict[str, Saw] = {}
-        self._writes_in: dict[str, tuple[str, ...]] = {}
         self._copies: dict[str, int] = {}
         self._writes: dict[str, OperationState] = {}
 
     def observe(self, change: Change) -> Sequence[tuple[str, OperationState]]:
         """Add a change. Return the writes that are now on more or fewer nodes."""
-        fields = change.fields
-        for kind, op in self._recorder.observe(change) if self._needs_stale else ():
+        if self._needs_stale:
+            self._update_newest(change)
+        state = change.fields
+        if isinstance(state, OperationState):
+            effect = state.effect
+            if writes(effect.type):
+                self._observe_write(change.id, effect)
+            elif effect.outcome == "ok":
+                self._observe_read(change.id, effect)
+        elif change.kind == "record":
+            return self._observe_record(change.id, state)
+        elif isinstance(state, ClusterState):
+            self._is_ordered = not has_siblings(state) and state.datatype == "register"
+        return ()
+
+    def _update_newest(self, change: Change) -> None:
+        """Note the versions of the writes that end or expire with a change. An expiry has the version of its write."""
+        for kind, op in self._recorder.observe(change):
             if op.expires or (op.writes and kind in ("ok", "info")):
                 rank = self._ranks.get(str(op.expires), rank_of(op.version))
                 self._newest[op.key, op.value] = max(rank, self._newest.get((op.key, op.value), LOWEST))
-        if isinstance(fields, OperationState):
-            self._operation(change.id, fields.effect)
-        elif change.kind == "record":
-            return self._record(change.id, fields)
-        elif isinstance(fields, ClusterState):
-            self._ordered = not has_siblings(fields) and fields.datatype == "register"
-        return ()
 
-    def _operation(self, operation: str, state: OperationState) -> None:
-        if writes(state.type):
-            if self._needs_copies:
-                self._writes[operation] = state
-            self._outcomes[operation] = state.outcome
-            if self._needs_stale and state.outcome == "ok" and operation not in self._ranks:
-                rank = self._ranks[operation] = rank_of(state.version)
-                self._acknowledged[state.key].add(state.responded_us or 0, rank)
-        elif reads(state.type) and state.outcome == "ok" and len(state.siblings) < 2 and not state.parts:
-            if self._needs_saw and operation not in self._saw:
-                self._saw[operation] = "nothing" if state.write is None else self._outcomes.get(state.write, "unknown")
-            if self._needs_stale and self._ordered and operation not in self._stale:
-                # Clients only see values, so a read counts as the newest write of its value.
-                rank = max(rank_of(state.version), self._newest.get((state.key, state.value), LOWEST))
-                self._stale[operation], since_us = self._acknowledged[state.key].newer(rank, state.invoked_us)
-                self._behind_ms[operation] = (state.invoked_us - since_us) / 1000
+    def _observe_write(self, write_id: str, write: OperationState) -> None:
+        if self._needs_copies:
+            self._writes[write_id] = write
+        self._outcomes[write_id] = write.outcome
+        if self._needs_stale and write.outcome == "ok" and write_id not in self._ranks:
+            self._ranks[write_id] = rank_of(write.version)
+            self._acknowledged[write.key].add(write.responded_us or 0, self._ranks[write_id])
 
-    def _record(self, record: str, state: State | None) -> Sequence[tuple[str, OperationState]]:
-        before = self._writes_in.get(record, ())
-        versions = (state.parts or state.siblings or (state,)) if isinstance(state, RecordState) else ()
-        now = self._writes_in[record] = tuple(dict.fromkeys(version.write for version in versions))
-        changed = [write for write in (*before, *now) if (write in before) != (write in now)]
-        for write in changed:
-            self._copies[write] = self._copies.get(write, 0) + (1 if write in now else -1)
-        return [(write, self._writes[write]) for write in changed if write in self._writes]
+    def _observe_read(self, read_id: str, read: OperationState) -> None:
+        """Compute the fields of a read that is OK, if it returned a single write. Late replies don't change them."""
+        if len(read.siblings) > 1 or read.parts:
+            return
+        if self._needs_saw and read_id not in self._saw:
+            self._saw[read_id] = "nothing" if read.write is None else self._outcomes.get(read.write, "unknown")
+        if self._needs_stale and self._is_ordered and read_id not in self._stale:
+            # Clients only see values, so a read counts as the newest write of its value.
+            rank = max(rank_of(read.version), self._newest.get((read.key, read.value), LOWEST))
+            missed_count, first_missed_us = self._acknowledged[read.key].newer(rank, read.invoked_us)
+            self._stale[read_id] = missed_count
+            self._behind_ms[read_id] = (read.invoked_us - first_missed_us) / MS
+
+    def _observe_record(self, record_id: str, state: State | None) -> Sequence[tuple[str, OperationState]]:
+        """Count the copies after a node's record has changed or is gone. Return the writes that it lost or gained."""
+        siblings = (state.parts or state.siblings or (state,)) if isinstance(state, RecordState) else ()
+        old_writes = self._writes_in.get(record_id, ())
+        new_writes = tuple(dict.fromkeys(sibling.write for sibling in siblings))
+        self._writes_in[record_id] = new_writes
+
+        lost = [write for write in old_writes if write not in new_writes]
+        gained = [write for write in new_writes if write not in old_writes]
+        for write in lost:
+            self._copies[write] -= 1
+        for write in gained:
+            self._copies[write] = self._copies.get(write, 0) + 1
+        return [(write, self._writes[write]) for write in lost + gained if write in self._writes]
 
     def reader(self, kind: str, field: str) -> Read:
         """Return the function that reads any field of an entity. It returns None if there is no such field."""
+        if field == "id":
+            return lambda entity, _: entity
         if field not in DERIVED.get(kind, ()):
             path = field.split(".")
-            return (lambda entity, _: entity) if field == "id" else lambda _, state: _inside(state, path)
+            return lambda _, state: _nested_field(state, path)
         readers: dict[str, Read] = {
             "acks": lambda _, state: 0 if writes(state.type) and state.round == 0 else state.have,
-            "took_ms": lambda _, op: None if op.responded_us is None else (op.responded_us - op.invoked_us) / 1000,
+            "took_ms": lambda _, op: None if op.responded_us is None else (op.responded_us - op.invoked_us) / MS,
             "stale": lambda operation, _: self._stale.get(operation),
             "behind_ms": lambda operation, _: self._behind_ms.get(operation),
             "saw": lambda operation, _: self._saw.get(operation),
@@ -140,6 +164,7 @@ class Matcher:
     def __init__(self, kind: str, where: Where, derived: Derived, of: str | None = None) -> None:
         self._arguments = kind, where, derived, of
         self.read = None if of is None else derived.reader(kind, of)
+        # A plain field is an attribute of the state. The others are derived, nested, or the ID.
         plain = {field for state in STATES if state.kind == kind for field in state.__struct_fields__}
         plain -= {"id", *DERIVED.get(kind, ())}
         self._plain = [(attrgetter(name), _holds(test)) for name, test in where.items() if name in plain]
@@ -157,7 +182,8 @@ class Matcher:
         return not self._others or all(holds(read(entity, state)) for read, holds in self._others)
 
 
-def _inside(value: Any, path: Sequence[str]) -> Any:
+def _nested_field(value: Any, path: Sequence[str]) -> Any:
+    """Follow a path of field names, such as version.counter. A tuple only has ``count``. A missing field is None."""
     for name in path:
         if isinstance(value, dict):
             value = value.get(name)
@@ -177,17 +203,19 @@ def _holds(test: Test) -> Holds:
     if test is None or isinstance(test, bool):
         return partial(is_, test)
     # True equals 1, but doesn't match it.
-    accepted = {(value, type(value) is bool) for value in (test if isinstance(test, tuple) else (test,))}
+    choices = test if isinstance(test, tuple) else (test,)
+    accepted = {(choice, type(choice) is bool) for choice in choices}
     return lambda value: type(value) in _SCALARS and (value, type(value) is bool) in accepted
 
 
 def _within(bounds: Bounds) -> Holds:
+    """Return the test for bounds. Without ``min`` and ``max``, the value needn't be a number."""
     low = -inf if bounds.min is UNSET else bounds.min
     high = inf if bounds.max is UNSET else bounds.max
-    is_other: Holds = (lambda _: False) if bounds.other_than is UNSET else _holds(bounds.other_than)
+    is_excluded: Holds = (lambda _: False) if bounds.other_than is UNSET else _holds(bounds.other_than)
     if bounds.min is UNSET and bounds.max is UNSET:
-        return lambda value: not is_other(value)
-    return lambda value: _is_number(value) and low <= value <= high and not is_other(value)
+        return lambda value: not is_excluded(value)
+    return lambda value: _is_number(value) and low <= value <= high and not is_excluded(value)
 
 
 def _is_number(value: object) -> bool:
@@ -202,47 +230,53 @@ class _PatternTracker:
         self.is_open = pattern.after is None
         self.is_closed = False
         # Operations count from this position on.
-        self.first = 0
+        self.first_position = 0
         self._where = Matcher(pattern.kind, pattern.where, derived, getattr(pattern, "of", None))
 
-    def counts(self, begun: int) -> bool:
-        """Return True if an entity's changes matter now. ``begun`` is the position of an operation."""
+    def counts(self, position: int) -> bool:
+        """Return True if an entity's changes matter now. Operations have a ``position``, in order of invocation."""
         if self.is_closed:
             return False
         if self.pattern.kind == "operation":
-            return self.is_open and begun >= self.first
+            return self.is_open and position >= self.first_position
         # With ``together``, entities that matched before may still match afterward.
         return self.is_open or self.pattern.together
 
 
 class _GoalTracker(_PatternTracker):
+    """The entities that count toward a goal, and when and by which of them it was met."""
+
     def __init__(self, goal: Goal, derived: Derived) -> None:
         super().__init__(goal, derived)
         self._at_least = goal.at_least
-        self._found: dict[str, None] = {}
+        self._counted: dict[str, None] = {}
         self._met: tuple[Us, str] | None = None
 
     def observe(self, entity: str, state: State | None) -> bool:
         """Add a new version of an entity. Return True if that changes the count."""
         matches = state is not None and self._where.matches(entity, state)
-        if matches == (entity in self._found) or not (matches or self.pattern.together):
-            return False
-        if matches:
-            self._found[entity] = None
-        else:
-            del self._found[entity]
-        return True
+        was_counted = entity in self._counted
+        if matches and not was_counted:
+            self._counted[entity] = None
+            return True
+        # Only with ``together`` does an entity have to keep matching.
+        if was_counted and not matches and self.pattern.together:
+            del self._counted[entity]
+            return True
+        return False
 
     def meet(self, at_us: Us) -> bool:
         """Meet the goal if that's possible now, and return whether it was."""
-        if not self.is_open or len(self._found) < self._at_least:
+        if not self.is_open or len(self._counted) < self._at_least:
             return False
-        self._met, self.is_closed = (at_us, next(reversed(self._found))), True
+        last_entity = next(reversed(self._counted))
+        self._met = (at_us, last_entity)
+        self.is_closed = True
         return True
 
     def state(self) -> GoalState:
         done_us, by = self._met or (None, None)
-        return GoalState(done_us, by, len(self._found) if self.is_open else 0, self._at_least)
+        return GoalState(done_us, by, len(self._counted) if self.is_open else 0, self._at_least)
 
 
 class _MeasureTracker(_PatternTracker):
@@ -259,23 +293,28 @@ class _MeasureTracker(_PatternTracker):
 
     def observe(self, entity: str, state: State | None) -> bool:
         """Add a new version of an entity. Return True if that may change the number."""
-        before, value = self._values.get(entity), None if state is None else self._value(entity, state)
-        # Once an entity has counted, it still does.
-        if not self.pattern.together and (value is None or (self._among and before)):
+        old_value = self._values.get(entity)
+        new_value = None if state is None else self._value(entity, state)
+        # Without ``together``, an entity that has counted still does, also as a match in a share.
+        has_matched_in_share = self._among and old_value
+        if not self.pattern.together and (new_value is None or has_matched_in_share):
             return False
-        keeps_order = self.pattern.kind in _EVENTS
-        if value is None or not keeps_order:
+
+        # An event keeps its place. Any other entity becomes the last one whenever it changes.
+        moves_to_end = self.pattern.kind not in _EVENTS
+        if new_value is None or moves_to_end:
             self._values.pop(entity, None)
-        if value is not None:
-            self._values[entity] = value
-        if before == value:
-            return value is not None and not keeps_order
-        self._sum += _number(value) - _number(before)
+        if new_value is not None:
+            self._values[entity] = new_value
+        if old_value == new_value:
+            return new_value is not None and moves_to_end
+
+        self._sum += _number(new_value) - _number(old_value)
         if self._what in ("min", "max"):
-            if before is not None:
-                del self._sorted[bisect_left(self._sorted, before)]
-            if value is not None:
-                insort(self._sorted, value)
+            if old_value is not None:
+                del self._sorted[bisect_left(self._sorted, old_value)]
+            if new_value is not None:
+                insort(self._sorted, new_value)
         return True
 
     def _value(self, entity: str, state: State) -> _Value | None:
@@ -283,8 +322,10 @@ class _MeasureTracker(_PatternTracker):
         matches = self._where.matches(entity, state)
         if self._among is not None:
             return int(matches) if self._among.matches(entity, state) else None
-        if not matches or self._where.read is None:
-            return 1 if matches else None
+        if not matches:
+            return None
+        if self._where.read is None:
+            return 1
         value: _Value | None = self._where.read(entity, state)
         return value if _is_number(value) or (isinstance(value, str) and self._what == "last") else None
 
@@ -302,9 +343,12 @@ class _MeasureTracker(_PatternTracker):
                 return next(reversed(self._values.values()))
             case "sum":
                 return self._sum
-            case "min" | "max":
-                return self._sorted[0 if self._what == "min" else -1]
+            case "min":
+                return self._sorted[0]
+            case "max":
+                return self._sorted[-1]
             case _:
+                # A mean, or a share, whose values are 0 and 1.
                 return self._sum / len(self._values)
 
 
@@ -323,15 +367,15 @@ class LiveGoals:
 
     def __init__(self, scenario: Scenario) -> None:
         patterns: list[Pattern] = [*scenario.goals, *scenario.measures]
-        self._derived = Derived({field for pattern in patterns for field in _fields(pattern)})
+        self._derived = Derived({field for pattern in patterns for field in _derived_fields(pattern)})
         self._trackers: list[_Tracker] = [
             *(_GoalTracker(goal, self._derived) for goal in scenario.goals),
             *(_MeasureTracker(measure, self._derived) for measure in scenario.measures),
         ]
         self._index()
         # The position of each operation. It's needed only if operations count after a goal.
-        self._places: dict[str, int] = {}
-        self._needs_places = any(pattern.after and pattern.kind == "operation" for pattern in patterns)
+        self._positions: dict[str, int] = {}
+        self._needs_positions = any(pattern.after and pattern.kind == "operation" for pattern in patterns)
         self._present: dict[tuple[str, str], Change] = {}
         self.comparisons = 0
 
@@ -340,7 +384,7 @@ class LiveGoals:
         active = [tracker for tracker in self._trackers if not tracker.is_closed]
         kinds = {tracker.pattern.kind for tracker in active} | self._derived.kinds
         self._of_kind = {kind: [tracker for tracker in active if tracker.pattern.kind == kind] for kind in kinds}
-        self._of_copies = [tracker for tracker in active if "copies" in _fields(tracker.pattern)]
+        self._of_copies = [tracker for tracker in active if "copies" in _derived_fields(tracker.pattern)]
 
     def watch(self, changes: list[Change]) -> list[Change]:
         """Return the changes, each followed by its effects on goals and measures.
@@ -349,59 +393,73 @@ class LiveGoals:
         """
         if not self._trackers:
             return changes
-        watched = [] if self._present else [*self._emit(changes[0].at_us if changes else 0, self._trackers)]
+        watched: list[Change] = []
+        if not self._present:
+            start_us = changes[0].at_us if changes else 0
+            watched += self._emit(start_us, self._trackers)
         for change in changes:
             watched.append(change)
             trackers = self._of_kind.get(change.kind)
-            if trackers is not None and (affected := self._observe(change, trackers)):
+            if trackers is None:
+                continue
+            if affected := self._observe(change, trackers):
                 watched += self._settle(change.at_us, affected)
         return watched
 
     def _observe(self, change: Change, trackers: list[_Tracker]) -> list[_Tracker]:
         """Show a change to the trackers for its kind. Return the ones that it affected."""
-        copied = self._derived.observe(change)
-        entity, state = change.id, change.fields
-        place = 0
-        if self._needs_places and change.kind == "operation":
-            place = self._places.setdefault(entity, len(self._places))
-        affected = [one for one in trackers if one.counts(place) and one.observe(entity, state)]
-        self.comparisons += len(trackers)
+        recounted_writes = self._derived.observe(change)
+        if self._needs_positions and change.kind == "operation":
+            self._positions.setdefault(change.id, len(self._positions))
+        affected = self._compare(change.id, change.fields, trackers)
+        if not recounted_writes:
+            return affected
         # Look at each write again if the number of nodes that store its value has changed.
-        for write, its_state in copied:
-            place = self._places.get(write, 0)
-            affected += [one for one in self._of_copies if one.counts(place) and one.observe(write, its_state)]
-            self.comparisons += len(self._of_copies)
-        return list(dict.fromkeys(affected)) if copied else affected
+        for write_id, write in recounted_writes:
+            affected += self._compare(write_id, write, self._of_copies)
+        return list(dict.fromkeys(affected))
+
+    def _compare(self, entity: str, state: State | None, trackers: list[_Tracker]) -> list[_Tracker]:
+        """Show an entity to the trackers for which it counts. Return the ones that it affected."""
+        self.comparisons += len(trackers)
+        position = self._positions.get(entity, 0)
+        return [tracker for tracker in trackers if tracker.counts(position) and tracker.observe(entity, state)]
 
     def _settle(self, at_us: Us, affected: list[_Tracker]) -> list[Change]:
         """Meet all goals that can be met, and then those that depend on them. Return the new states."""
-        emitted: list[Change] = []
+        changes: list[Change] = []
         while affected:
-            met = {one.pattern.id for one in affected if isinstance(one, _GoalTracker) and one.meet(at_us)}
-            emitted += self._emit(at_us, affected)
-            affected = self._met(met) if met else []
-        return emitted
+            met_goals: set[str] = set()
+            for tracker in affected:
+                if isinstance(tracker, _GoalTracker) and tracker.meet(at_us):
+                    met_goals.add(tracker.pattern.id)
+            changes += self._emit(at_us, affected)
+            affected = self._update_dependents(met_goals) if met_goals else []
+        return changes
 
-    def _met(self, goals: set[str]) -> list[_Tracker]:
+    def _update_dependents(self, goals: set[str]) -> list[_Tracker]:
         """Open and close the trackers that depend on these goals. Return the ones that count from now on."""
         opened: list[_Tracker] = []
         for tracker in self._trackers:
             if tracker.pattern.until in goals:
                 tracker.is_closed = True
             if tracker.pattern.after in goals:
-                tracker.is_open, tracker.first = True, len(self._places)
+                tracker.is_open = True
+                tracker.first_position = len(self._positions)
                 if not tracker.is_closed:
                     opened.append(tracker)
         self._index()
         return opened
 
     def _emit(self, at_us: Us, trackers: list[_Tracker]) -> Iterator[Change]:
+        """Yield a change for each tracker whose state isn't the one that was last emitted."""
         for tracker in trackers:
             state: GoalState | MeasureState = tracker.state()
-            kind, entity = state.kind, tracker.pattern.id
-            known = self._present.get((kind, entity))
-            if known is None or known.fields != state:
-                change = self._present[kind, entity] = Change(at_us, kind, entity, state)
+            entity = tracker.pattern.id
+            previous = self._present.get((state.kind, entity))
+            if previous is None or previous.fields != state:
+                change = Change(at_us, state.kind, entity, state)
+                self._present[state.kind, entity] = change
                 yield change
 
     def goal(self, goal_id: str) -> GoalState | None:
@@ -414,7 +472,7 @@ class LiveGoals:
         return list(self._present.values())
 
 
-def _fields(pattern: Pattern) -> set[str]:
+def _derived_fields(pattern: Pattern) -> set[str]:
     """Return the derived fields that a pattern needs."""
     named = {*pattern.where}
     if isinstance(pattern, Measure):

@@ -1,11 +1,15 @@
 """What the protocols guarantee: the whole table, the rows of one cluster's card, and changes that keep a guarantee.
 
+A *rule* is a row of the table: a guarantee, and the conditions on the settings that it *needs*. The *card* tells a
+learner which guarantees hold with the current settings, and why.
+
 Each protocol states its own part (``engine.model.guarantees``). To check the table with random runs, use
 ``python -m tests.engine.properties.guarantees``.
 """
 
 from collections.abc import Iterator
 from itertools import product
+from operator import itemgetter
 from typing import Any, Literal
 
 from msgspec import Struct, structs
@@ -16,17 +20,19 @@ from engine.model.datatypes import PARTS
 from engine.model.guarantees import Caveat, Guarantee, Guarantees, Need, Rule, Survives
 from engine.model.settings import majority
 
-_STATED = [*dict.fromkeys(protocol.guarantees for protocol in PROTOCOLS.values() if protocol.guarantees)]
-RULES: tuple[Rule, ...] = tuple(rule for stated in _STATED for rule in stated.rules)
+_TABLES = [*dict.fromkeys(protocol.guarantees for protocol in PROTOCOLS.values() if protocol.guarantees)]
+RULES: tuple[Rule, ...] = tuple(rule for table in _TABLES for rule in table.rules)
 """The rows of the built-in protocols."""
-NEEDS: dict[str, Need] = {name: need for stated in _STATED for name, need in stated.needs.items()}
-CAVEATS: dict[str, Caveat] = {name: caveat for stated in _STATED for name, caveat in stated.caveats.items()}
+NEEDS: dict[str, Need] = {name: need for table in _TABLES for name, need in table.needs.items()}
+CAVEATS: dict[str, Caveat] = {name: caveat for table in _TABLES for name, caveat in table.caveats.items()}
 
 
 def caveats(guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...]:
     """Return the names of the exceptions to a guarantee that can occur in this cluster."""
-    stated = (protocol_of(settings).guarantees or Guarantees).caveats
-    return tuple(name for name, one in stated.items() if guarantee in one.guarantees and one.applies_to(settings))
+    known_caveats = (protocol_of(settings).guarantees or Guarantees).caveats
+    return tuple(
+        name for name, caveat in known_caveats.items() if guarantee in caveat.guarantees and caveat.applies_to(settings)
+    )
 
 
 def missing(rule: Rule, settings: ClusterState) -> tuple[str, ...]:
@@ -40,9 +46,9 @@ def rules_for(settings: ClusterState) -> dict[Guarantee, Rule]:
 
     The guarantee holds if ``missing(rule, settings)`` is empty.
     """
-    stated = protocol_of(settings).guarantees
+    table = protocol_of(settings).guarantees
     rules: dict[Guarantee, list[Rule]] = {}
-    for rule in stated.rules if stated else ():
+    for rule in table.rules if table else ():
         if rule.applies_to(settings):
             rules.setdefault(rule.guarantee, []).append(rule)
     return {name: min(rows, key=lambda rule: len(missing(rule, settings))) for name, rows in rules.items()}
@@ -50,8 +56,8 @@ def rules_for(settings: ClusterState) -> dict[Guarantee, Rule]:
 
 def survives(settings: ClusterState) -> Survives:
     """Return how many crashes reads and writes survive with these settings. It's 0 if the protocol doesn't say."""
-    stated = protocol_of(settings).guarantees
-    return stated.survives(settings) if stated else Survives(0, 0)
+    table = protocol_of(settings).guarantees
+    return table.survives(settings) if table else Survives(0, 0)
 
 
 def replies(settings: ClusterState) -> int:
@@ -84,62 +90,77 @@ def card_rows(settings: ClusterState) -> dict[Guarantee, CardRow]:
     Like the table, they assume that the settings stay, and that disks are kept. If a level can never be met, that's
     the only row: the others would hold just because nothing happens.
     """
-    stated = protocol_of(settings).guarantees
-    if stated is None:
+    table = protocol_of(settings).guarantees
+    if table is None:
         return {}
-    if not stated.is_possible(settings):
+    if not table.is_possible(settings):
         return {"availability": CardRow("availability", "no", "never", 0)}
     if settings.datatype != "register":
-        return {"changes_count_once": _merged(stated, settings)}
+        return {"changes_count_once": _changes_count_once_row(table, settings)}
 
-    def row(name: Guarantee, count: int) -> CardRow:
-        risks = [stated.risk(name, need, settings) for need in stated.lacks(name, settings)]
-        if name == "no_lost_writes" and count <= 1:
-            risks.append(("one_copy", True))
-        if name == "monotonic_reads" and not risks and settings.session == "version":
-            return CardRow(name, "yes", "session", count, caveats(name, settings))
-        if not risks:
-            reason = "copies" if name == "no_lost_writes" else stated.reason(name, settings)
-            return CardRow(name, "yes", reason, count, caveats(name, settings))
-        risk, is_certain = max(risks, key=lambda risk: risk[1])
-        return CardRow(name, "no" if is_certain else "unproven", risk, count)
-
-    crashes = min(structs.astuple(stated.survives(settings)))
-    why = "unless_session" if crashes and settings.session == "version" else stated.reason("availability", settings)
     rows = [
-        CardRow("availability", "yes" if crashes else "no", why, crashes),
-        row("read_your_writes", stated.shared(settings)),
-        row("monotonic_reads", 0),
-        row("no_lost_writes", stated.copies(settings)),
+        _availability_row(table, settings),
+        _consistency_row("read_your_writes", table.shared(settings), table, settings),
+        _consistency_row("monotonic_reads", 0, table, settings),
+        _consistency_row("no_lost_writes", table.copies(settings), table, settings),
     ]
     if settings.tombstone_gc != "never" and "tombstone_gc" in protocol_of(settings).settings:
-        rows.append(_stays_deleted(stated, settings))
+        rows.append(_stays_deleted_row(table, settings))
     return {row.guarantee: row for row in rows}
 
 
-def _stays_deleted(stated: Guarantees, settings: ClusterState) -> CardRow:
-    if not stated.lacks("stays_deleted", settings):
+def _availability_row(table: Guarantees, settings: ClusterState) -> CardRow:
+    """Return the row that says how many crashes both reads and writes survive."""
+    tolerance = table.survives(settings)
+    crashes = min(tolerance.reads, tolerance.writes)
+    if crashes and settings.session == "version":
+        return CardRow("availability", "yes", "unless_session", crashes)
+    return CardRow("availability", "yes" if crashes else "no", table.reason("availability", settings), crashes)
+
+
+def _consistency_row(name: Guarantee, count: int, table: Guarantees, settings: ClusterState) -> CardRow:
+    """Return the row of a guarantee. If it doesn't hold, the reason is the first risk that a known run exploits."""
+    risks = [table.risk(name, need, settings) for need in table.lacks(name, settings)]
+    if name == "no_lost_writes" and count <= 1:
+        risks.append(("one_copy", True))
+    for risk, is_certain in risks:
+        if is_certain:
+            return CardRow(name, "no", risk, count)
+    if risks:
+        risk, _ = risks[0]
+        return CardRow(name, "unproven", risk, count)
+
+    if name == "monotonic_reads" and settings.session == "version":
+        reason = "session"
+    elif name == "no_lost_writes":
+        reason = "copies"
+    else:
+        reason = table.reason(name, settings)
+    return CardRow(name, "yes", reason, count, caveats(name, settings))
+
+
+def _stays_deleted_row(table: Guarantees, settings: ClusterState) -> CardRow:
+    """Return the row that says whether a deleted value can come back after its tombstone is purged."""
+    if not table.lacks("stays_deleted", settings):
         return CardRow("stays_deleted", "yes", "repaired_first", 0, caveats("stays_deleted", settings))
     if settings.tombstone_gc == "repair":
         return CardRow("stays_deleted", "unproven", "hints_expire", 0)
+    can_miss_a_replica = table.copies(settings) < settings.n and settings.n > 1
+    if can_miss_a_replica:
+        return CardRow("stays_deleted", "no", "purged", 0)
     # If a delete needs every replica, it takes a late message or a hint.
-    can_miss = stated.copies(settings) < settings.n and settings.n > 1
-    return (
-        CardRow("stays_deleted", "no", "purged", 0)
-        if can_miss
-        else CardRow("stays_deleted", "unproven", "late_write", 0)
-    )
+    return CardRow("stays_deleted", "unproven", "late_write", 0)
 
 
-def _merged(stated: Guarantees, settings: ClusterState) -> CardRow:
-    lacking = stated.lacks("changes_count_once", settings)
-    if "crdt" in lacking:
-        return CardRow(
-            "changes_count_once", "no", "whole" if PARTS[settings.datatype][settings.merge].is_whole else "clocks", 0
-        )
-    if "on_replica" in lacking:
+def _changes_count_once_row(table: Guarantees, settings: ClusterState) -> CardRow:
+    """Return the row that says whether each change of a counter or a set counts exactly once."""
+    unmet_needs = table.lacks("changes_count_once", settings)
+    if "crdt" in unmet_needs:
+        stores_whole_value = PARTS[settings.datatype][settings.merge].is_whole
+        return CardRow("changes_count_once", "no", "whole" if stores_whole_value else "clocks", 0)
+    if "on_replica" in unmet_needs:
         return CardRow("changes_count_once", "unproven", "one_copy", 0)
-    if lacking:
+    if unmet_needs:
         return CardRow("changes_count_once", "no" if settings.nodes > 1 else "unproven", "retried", 0)
     return CardRow("changes_count_once", "yes", settings.datatype, 0, caveats("changes_count_once", settings))
 
@@ -167,26 +188,34 @@ class Fix(Struct, frozen=True):
 
 def fixes(name: Guarantee, settings: ClusterState) -> list[Fix]:
     """Return changes that keep a guarantee: first those that break the fewest others, and of these the smallest."""
-    before, stated = card_rows(settings), protocol_of(settings).guarantees
-    if stated is None or not before:
+    table = protocol_of(settings).guarantees
+    if table is None:
         return []
-    kept = {row.guarantee for row in before.values() if row.holds == "yes"}
+    holding_now = {row.guarantee for row in card_rows(settings).values() if row.holds == "yes"}
     ranked: list[tuple[tuple[int, ...], Fix]] = []
-    for chosen in _REMEDIES.get(name) or _changes(stated, settings):
-        change = {field: value for field, value in chosen.items() if value != getattr(settings, field)}
-        changed = structs.replace(settings, **change)
-        changed, its = protocol_of(changed).derive(changed), protocol_of(changed).guarantees or stated
-        if not its.is_possible(changed):
+    for candidate in _REMEDIES.get(name) or _quorum_candidates(table, settings):
+        change = {field: value for field, value in candidate.items() if value != getattr(settings, field)}
+        new_settings = structs.replace(settings, **change)
+        new_protocol = protocol_of(new_settings)
+        new_settings = new_protocol.derive(new_settings)
+        new_table = new_protocol.guarantees or table
+        if not new_table.is_possible(new_settings):
             continue
-        after = card_rows(changed)
-        row = winner(changed) if name == "one_winner" else after.get(name)
-        if row is None or row.holds == "yes":
-            price = tuple(row for row in after.values() if row.holds != "yes" and row.guarantee in kept)
-            if stated.survives_datacenter(settings) and not its.survives_datacenter(changed):
-                price += (CardRow("availability", "no", "far_replicas", 0),)
-            distance = (changed.w - settings.w) ** 2 + (changed.r - settings.r) ** 2
-            ranked.append(((len(price), len(change.keys() - {"w", "r"}), distance), Fix(change, price)))
-    return [fix for _, fix in sorted(ranked, key=lambda pair: pair[0])]
+
+        new_rows = card_rows(new_settings)
+        fixed_row = winner(new_settings) if name == "one_winner" else new_rows.get(name)
+        # A row disappears if there's no risk left, as when tombstones are never purged.
+        if fixed_row is not None and fixed_row.holds != "yes":
+            continue
+
+        price = [row for row in new_rows.values() if row.holds != "yes" and row.guarantee in holding_now]
+        if table.survives_datacenter(settings) and not new_table.survives_datacenter(new_settings):
+            price.append(CardRow("availability", "no", "far_replicas", 0))
+        other_settings = change.keys() - {"w", "r"}
+        quorum_distance = (new_settings.w - settings.w) ** 2 + (new_settings.r - settings.r) ** 2
+        rank = (len(price), len(other_settings), quorum_distance)
+        ranked.append((rank, Fix(change, tuple(price))))
+    return [fix for _, fix in sorted(ranked, key=itemgetter(0))]
 
 
 # No quorum helps with these guarantees.
@@ -206,10 +235,23 @@ _REMEDIES: dict[Guarantee, list[dict[str, Any]]] = {
 }
 
 
-def _changes(stated: Guarantees, settings: ClusterState) -> Iterator[dict[str, Any]]:
+# The fewest replicas with which a majority survives a crash.
+_ENOUGH_REPLICAS = 3
+
+
+def _quorum_candidates(table: Guarantees, settings: ClusterState) -> Iterator[dict[str, Any]]:
+    """Yield every combination of the current settings with those that the protocol finds worth trying."""
+    replica_counts = [settings.n]
+    more_replicas = min(_ENOUGH_REPLICAS, settings.nodes)
     # With data centers, n is the sum of their copies.
-    for n in sorted({settings.n, max(settings.n, 0 if settings.datacenters else min(3, settings.nodes))}):
-        sizes = sorted({2, majority(n), n - settings.w + 1, n - settings.r + 1, n - 1} - {0, n + 1})
-        options = stated.options(n, sizes)
-        for values in product(*(dict.fromkeys((getattr(settings, field), *more)) for field, more in options.items())):
-            yield {"n": n} | dict(zip(options, values, strict=True))
+    if more_replicas > settings.n and not settings.datacenters:
+        replica_counts.append(more_replicas)
+
+    for n in replica_counts:
+        overlapping_sizes = {n - settings.w + 1, n - settings.r + 1}
+        quorum_sizes = sorted({2, majority(n), n - 1, *overlapping_sizes} - {0, n + 1})
+        options = table.options(n, quorum_sizes)
+        # For each setting: its current value, and then the other ones.
+        choices = [dict.fromkeys((getattr(settings, field), *values)) for field, values in options.items()]
+        for combination in product(*choices):
+            yield {"n": n} | dict(zip(options, combination, strict=True))

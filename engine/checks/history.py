@@ -36,7 +36,9 @@ TIME_MAX = 2**63 - 1
 ONLY_KEY = "x"
 # The ID and the client of the write that stands for a register's initial value.
 INITIAL = "initial"
+# How many characters of a value a sentence shows, and how many of those are from its beginning.
 SHOWN_MAX = 40
+_SHOWN_HEAD = 10
 _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 # Enough for 64 bits. Larger numbers could be chosen to have the same hash, which makes every dict slow.
 DIGITS_MAX = 20
@@ -177,8 +179,11 @@ def quoted(value: WriteId | None) -> WriteId:
 
 def clipped(text: str) -> str:
     """Return text for a sentence. If it's long, it loses its middle. A terminal would obey control characters."""
-    short = text if len(text) <= SHOWN_MAX else f"{text[:10]}…{text[11 - SHOWN_MAX :]}"
-    return _CONTROL.sub("\N{REPLACEMENT CHARACTER}", short)
+    if len(text) > SHOWN_MAX:
+        head = text[:_SHOWN_HEAD] + "…"
+        tail_length = SHOWN_MAX - len(head)
+        text = head + text[-tail_length:]
+    return _CONTROL.sub("\N{REPLACEMENT CHARACTER}", text)
 
 
 class History(Struct, frozen=True):
@@ -207,12 +212,14 @@ def beginning_with(value: WriteId | None, operations: list[Operation]) -> list[O
 def stray_expiry(operations: list[Operation]) -> Operation | None:
     """Return the first operation that has ``expires``, but isn't a delete without an end that follows its write."""
     expiries = [op for op in operations if op.expires]
-    starts_us: dict[object, Us] = (
-        {(op.key, op.id): op.start_us for op in operations if op.kind in TAKES_VALUE} if expiries else {}
-    )
-    for op in expiries:
-        if (op.kind, op.end_us) != ("delete", None) or op.start_us < starts_us.get((op.key, op.expires), TIME_MAX + 1):
-            return op
+    if not expiries:
+        return None
+    writes: dict[object, Operation] = {(op.key, op.id): op for op in operations if op.kind in TAKES_VALUE}
+    for expiry in expiries:
+        write = writes.get((expiry.key, expiry.expires))
+        is_endless_delete = (expiry.kind, expiry.end_us) == ("delete", None)
+        if not is_endless_delete or write is None or expiry.start_us < write.start_us:
+            return expiry
     return None
 
 
@@ -278,16 +285,27 @@ def from_json(line: bytes | str, initial: WriteId | None = None) -> History:
             operation = _operation(name, op)
         except HistoryError as error:
             raise error.within(name) from None
-        (failed if op.type == "fail" else operations).append(operation)
+        if op.type == "fail":
+            failed.append(operation)
+        else:
+            operations.append(operation)
     if expiry := stray_expiry(operations):
         raise HistoryError("not_an_expiry", f"{expiry.id}.expires")
-    initial = decoded.initial if initial is None else initial
+
+    if initial is None:
+        initial = decoded.initial
     if initial is not None:
-        # A read of null found the initial value, unless an operation can leave its key without a value.
-        emptied = {op.key for op in operations if op.writes and op.value is None}
-        found_initial = {op.id for op in operations if op.value is None and op.key not in emptied}
-        operations = [structs.replace(op, value=initial) if op.id in found_initial else op for op in operations]
-    return History(decoded.id, beginning_with(initial, operations), failed, notes=_gaps(decoded.ops))
+        operations = beginning_with(initial, _null_as_initial(initial, operations))
+    return History(decoded.id, operations, failed, notes=_gaps(decoded.ops))
+
+
+def _null_as_initial(initial: WriteId, operations: list[Operation]) -> list[Operation]:
+    """Let each read of null return the initial value, unless an operation can leave its key without a value."""
+    deleted_keys = {op.key for op in operations if op.writes and op.value is None}
+    return [
+        structs.replace(op, value=initial) if op.value is None and op.key not in deleted_keys else op
+        for op in operations
+    ]
 
 
 def _check_digits(field: str, value: object) -> None:
@@ -299,14 +317,15 @@ def _check_digits(field: str, value: object) -> None:
 def _gaps(ops: list[_Op]) -> list[Note]:
     """Name the operations without an optional field that the others have. It may have been lost."""
     notes: list[Note] = []
-    keys = {op.key for op in ops}
-    if UNSET in keys and len(keys) > 1 and ONLY_KEY not in keys:
-        places = [place for place, op in enumerate(ops) if op.key is UNSET]
-        notes.append(Note("no_key", {"count": len(places), "first": f"ops[{places[0]}]", "key": ONLY_KEY}))
-    reads = (place for place, op in enumerate(ops) if _OPS[op.op] in READS and op.end is not None)
-    places = [place for place in reads if ops[place].version is None]
-    if places and any(op.version is not None for op in ops):
-        notes.append(Note("no_version", {"count": len(places), "first": f"ops[{places[0]}]"}))
+    named_keys = {op.key for op in ops} - {UNSET}
+    without_key = [index for index, op in enumerate(ops) if op.key is UNSET]
+    if without_key and named_keys and ONLY_KEY not in named_keys:
+        notes.append(Note("no_key", {"count": len(without_key), "first": f"ops[{without_key[0]}]", "key": ONLY_KEY}))
+
+    answered_reads = (index for index, op in enumerate(ops) if _OPS[op.op] in READS and op.end is not None)
+    without_version = [index for index in answered_reads if ops[index].version is None]
+    if without_version and any(op.version is not None for op in ops):
+        notes.append(Note("no_version", {"count": len(without_version), "first": f"ops[{without_version[0]}]"}))
     return notes
 
 
@@ -319,6 +338,8 @@ def json_error(error: Exception, outer: Iterable[str] = (), inner: Iterable[str]
         return HistoryError("too_deep", "")
     if not isinstance(error, msgspec.ValidationError):
         return HistoryError("not_utf8" if isinstance(error, UnicodeDecodeError) else "not_json", "")
+
+    # For example: Expected `int | null`, got `str` - at `$.ops[0].end`
     reason, _, path = str(error).partition(" - at `")
     field = clipped(path.rstrip("`").removeprefix("$").lstrip("."))
     kind, _, name = reason.removesuffix("`").partition("`")
@@ -333,11 +354,12 @@ def json_error(error: Exception, outer: Iterable[str] = (), inner: Iterable[str]
         return HistoryError("too_many_digits", field, max=DIGITS_MAX)
     if "of length" in reason:
         return HistoryError("not_old_and_new", field)
-    return HistoryError(_EXPECTED.get(name.partition("`")[0].removesuffix(" | null"), "not_number_or_text"), field)
+    expected_type = name.partition("`")[0].removesuffix(" | null")
+    return HistoryError(_EXPECTED.get(expected_type, "not_number_or_text"), field)
 
 
-def _operation(name: str, op: _Op) -> Operation:
-    """Convert one of the ``ops``. Raises HistoryError, which names a field of the op."""
+def _checked_kind(op: _Op) -> Kind:
+    """Return the kind of one of the ``ops``. Raises HistoryError if it's unknown, or the fields don't fit together."""
     kind = _OPS.get(op.op)
     if kind is None:
         raise HistoryError("unknown_op", "op", value=clipped(op.op), known=", ".join(_OPS))
@@ -349,15 +371,29 @@ def _operation(name: str, op: _Op) -> Operation:
         raise HistoryError("not_old_and_new", "value")
     if kind in ("put", "refused", "maybe") and op.version is None:
         raise HistoryError("no_version", "version")
+    return kind
+
+
+def _operation(name: str, op: _Op) -> Operation:
+    """Convert one of the ``ops``. Raises HistoryError, which names a field of the op."""
+    kind = _checked_kind(op)
     expected, value = op.value if isinstance(op.value, tuple) else (op.version, op.value)
     _check_digits("value" if kind in COMPARES else "version", expected)
     _check_digits("value", value)
     if op.siblings < 1 or (op.siblings > 1 and kind not in READS):
         raise HistoryError("out_of_range", "siblings", value=op.siblings, min=1, max=TIME_MAX if kind in READS else 1)
-    key = ONLY_KEY if op.key is UNSET else op.key
-    expires = None if op.expires is None else f"ops[{op.expires}]"
+
     operation = Operation(
-        name, str(op.client), kind, key, value, op.start, op.end, None, None, op.siblings, expected, expires
+        id=name,
+        client=str(op.client),
+        kind=kind,
+        key=ONLY_KEY if op.key is UNSET else op.key,
+        value=value,
+        start_us=op.start,
+        end_us=op.end,
+        siblings=op.siblings,
+        expected=expected,
+        expires=None if op.expires is None else f"ops[{op.expires}]",
     )
     return operation if op.type != "info" else structs.replace(operation, end_us=None)
 
@@ -374,8 +410,14 @@ def to_json(name: int | str, operations: Iterable[Operation]) -> bytes:
             line["initial"] = operation.value
         else:
             history.append(operation)
-    places: dict[WriteId, int] = {op.id: place for place, op in enumerate(history)}
-    ops = [op_json(op) | ({"expires": places[op.expires]} if op.expires else {}) for op in history]
+
+    index_of: dict[WriteId, int] = {op.id: index for index, op in enumerate(history)}
+    ops: list[dict[str, object]] = []
+    for operation in history:
+        op = op_json(operation)
+        if operation.expires:
+            op["expires"] = index_of[operation.expires]
+        ops.append(op)
     return msgspec.json.encode(line | {"ops": ops})
 
 

@@ -59,15 +59,20 @@ class MonitoredCluster:
         changes = self.simulation.take_changes()
         if not changes:
             return 0
-        changes = self._goals.watch(self._verdict.watch(self._sessions.watch(self._stale_reads.watch(changes))))
+        # Each check adds its own changes. The goals come last, so that they can match those, too.
+        for check in (self._stale_reads, self._sessions, self._verdict, self._goals):
+            changes = check.watch(changes)
         self._undrained += changes
-        before, self._match_cost = self._match_cost, self._goals.comparisons // MATCHES_PER_CHANGE
-        return len(changes) + self._match_cost - before
+
+        match_cost_before = self._match_cost
+        self._match_cost = self._goals.comparisons // MATCHES_PER_CHANGE
+        return len(changes) + self._match_cost - match_cost_before
 
     def drain(self) -> list[Change]:
         """Return the changes since the last call, in order."""
         self._gather()
-        changes, self._undrained = self._undrained, []
+        changes = self._undrained
+        self._undrained = []
         return changes
 
     def goal(self, goal_id: str) -> GoalState | None:
@@ -78,7 +83,8 @@ class MonitoredCluster:
     def present(self) -> list[Change]:
         """Return the latest version of every existing entity."""
         self._gather()
-        verdict = self._verdict.present()
         stale_reads = [read for read in self._stale_reads.present() if self.simulation.get("operation", read.id)]
-        checks = [*stale_reads, *self._sessions.present(), *([verdict] if verdict else [])]
-        return [*self.simulation.snapshot(), *checks, *self._goals.present()]
+        entities = [*self.simulation.snapshot(), *stale_reads, *self._sessions.present()]
+        if verdict := self._verdict.present():
+            entities.append(verdict)
+        return entities + self._goals.present()

@@ -25,9 +25,9 @@ class Recorder:
     """
 
     def __init__(self) -> None:
-        self._pending: dict[str, Operation] = {}
+        self._pending_writes: dict[str, Operation] = {}
         self._ended: set[str] = set()
-        self._purged: set[object] = set()
+        self._purged_keys: set[object] = set()
         self._skipped_us = 0
         # By key: the time of the latest OK, and when each value expires whose expiry hasn't been reported.
         self._answered_us: dict[str, Us] = {}
@@ -41,29 +41,32 @@ class Recorder:
         if type(state) is ClusterState:
             return self._skip(change.at_us, state.skipped_us - self._skipped_us)
         if type(state) is NoteState and state.code == "purged":
-            self._purged.add(state.facts["key"])
+            self._purged_keys.add(state.facts["key"])
         return ()
 
     def _events(self, name: str, state: OperationState) -> list[Event]:
+        """Return the events that a new state of the operation with the ID ``name`` stands for."""
         events: list[Event] = []
-        if WRITES[state.type] and name not in self._pending:
-            self._pending[name] = self._operation(name, state)
-            events.append(("invoke", self._pending[name]))
+        if WRITES[state.type] and name not in self._pending_writes:
+            self._pending_writes[name] = self._operation(name, state)
+            events.append(("invoke", self._pending_writes[name]))
             if state.ttl_us:
                 self._due_us[state.key][name] = state.invoked_us + state.ttl_us
         if state.outcome == "pending":
             return events
+
         self._ended.add(name)
-        write = self._pending.pop(name, None)
+        write = self._pending_writes.pop(name, None)
         if write and _has_no_effect(state):
             events.append(("fail", write))
-            if state.ttl_us and self._due_us[state.key].pop(name, None) is None:
-                events.append(("fail", _expiry(state.key, name, write.start_us)))
+            if state.ttl_us:
+                events += self._cancel_expiry(write)
         elif write and state.outcome != "ok":
             events.append(("info", self._operation(name, state)))
         if state.outcome == "ok":
             self._answered_us[state.key] = state.responded_us or 0
-            events += [*self._expiries(state.key), ("ok", self._operation(name, state.effect, state.responded_us))]
+            events += self._expiries(state.key)
+            events.append(("ok", self._operation(name, state.effect, state.responded_us)))
         return events
 
     def _operation(self, name: str, state: OperationState, end_us: Us | None = None) -> Operation:
@@ -80,21 +83,35 @@ class Recorder:
             version=state.version,
             siblings=len(state.siblings) or 1,
             expected=state.expected or None,
-            may_purge=state.key in self._purged,
+            may_purge=state.key in self._purged_keys,
             source=state.write if state.type in READS else name,
         )
 
     def _skip(self, at_us: Us, duration_us: Us) -> list[Event]:
+        """Skip time: each future expiry comes that much sooner, but not before now. Return those to report."""
         self._skipped_us += duration_us
-        for due in self._due_us.values():
-            due |= {name: max(at_us, due_us - duration_us) for name, due_us in due.items() if due_us > at_us}
-        return [event for key in self._due_us for event in self._expiries(key)]
+        events: list[Event] = []
+        for key, due_by_write in self._due_us.items():
+            for write, due_us in due_by_write.items():
+                if due_us > at_us:
+                    due_by_write[write] = max(at_us, due_us - duration_us)
+            events += self._expiries(key)
+        return events
 
     def _expiries(self, key: str) -> list[Event]:
-        if not (due := self._due_us.get(key)):
+        """Report the expiries that were due by the time of a key's latest OK. Each is only reported once."""
+        due_by_write = self._due_us.get(key)
+        if not due_by_write or key not in self._answered_us:
             return []
-        expired = [name for name, due_us in due.items() if due_us <= self._answered_us.get(key, -1)]
-        return [("invoke", _expiry(key, name, due.pop(name))) for name in expired]
+        expired_writes = [write for write, due_us in due_by_write.items() if due_us <= self._answered_us[key]]
+        return [("invoke", _expiry(key, write, due_by_write.pop(write))) for write in expired_writes]
+
+    def _cancel_expiry(self, write: Operation) -> list[Event]:
+        """Forget the TTL of a write that had no effect. If its expiry was already reported, that fails, too."""
+        if write.id in self._due_us[write.key]:
+            del self._due_us[write.key][write.id]
+            return []
+        return [("fail", _expiry(write.key, write.id, write.start_us))]
 
 
 def _has_no_effect(write: OperationState) -> bool:

@@ -21,13 +21,18 @@ def _stored(snapshot: Iterable[Change]) -> dict[str, dict[str, _Stored]]:
     keys: dict[str, dict[str, _Stored]] = defaultdict(dict)
     for change in snapshot:
         if isinstance(record := change.fields, RecordState):
-            versions = record.parts or record.siblings or (record,)
-            keys[record.key][record.node] = {(one.version, one.value): one.write for one in versions}
+            siblings = record.parts or record.siblings or (record,)
+            keys[record.key][record.node] = {(sibling.version, sibling.value): sibling.write for sibling in siblings}
     return keys
 
 
-def _together(nodes: dict[str, _Stored]) -> _Stored:
+def _on_any_disk(nodes: dict[str, _Stored]) -> _Stored:
     return {record: write for stored in nodes.values() for record, write in stored.items()}
+
+
+def _newest_first(records: Iterable[tuple[Version, str]]) -> list[tuple[Version, bool]]:
+    """Return a sort key for how new a node's records are. A tombstone is newer than a value with its version."""
+    return sorted(((version, value == TOMBSTONE) for version, value in records), reverse=True)
 
 
 def converged(snapshot: Iterable[Change], replicas: Callable[[str], tuple[str, ...]]) -> Verdict:
@@ -41,20 +46,21 @@ def converged(snapshot: Iterable[Change], replicas: Callable[[str], tuple[str, .
     replica lacks.
     """
     for key, nodes in sorted(_stored(snapshot).items()):
-        by_node = {node: frozenset(nodes.get(node, ())) for node in replicas(key)}
-        if len(set(by_node.values())) < 2:
+        by_replica = {node: frozenset(nodes.get(node, ())) for node in replicas(key)}
+        if len(set(by_replica.values())) < 2:
             continue
-        newest = max(
-            by_node.values(),
-            key=lambda stored: sorted(((version, value == TOMBSTONE) for version, value in stored), reverse=True),
-        )
-        same = [node for node, stored in by_node.items() if stored == newest]
-        others = [node for node in by_node if node not in same]
-        partly = frozenset.union(*by_node.values()) - frozenset.intersection(*by_node.values())
-        code = "diverged" if any(by_node[node] for node in others) else "missing"
-        facts: dict[str, Fact] = {"key": key, "nodes": ", ".join(same), "others": ", ".join(others)}
-        writes = _together(nodes)
-        return Verdict("violated", code, facts, distinct(*map(writes.get, sorted(partly, reverse=True))))
+
+        newest = max(by_replica.values(), key=_newest_first)
+        up_to_date = [node for node, records in by_replica.items() if records == newest]
+        others = [node for node in by_replica if node not in up_to_date]
+        code = "diverged" if any(by_replica[node] for node in others) else "missing"
+        facts: dict[str, Fact] = {"key": key, "nodes": ", ".join(up_to_date), "others": ", ".join(others)}
+
+        anywhere = frozenset.union(*by_replica.values())
+        everywhere = frozenset.intersection(*by_replica.values())
+        write_of = _on_any_disk(nodes)
+        witness = [write_of[record] for record in sorted(anywhere - everywhere, reverse=True)]
+        return Verdict("violated", code, facts, distinct(*witness))
     return Verdict("ok", "converged")
 
 
@@ -70,20 +76,29 @@ def durable(
         newer: Whether the first version has rightly replaced the second. The default is the total order of versions.
             For version vectors, it must be whether the first covers the second.
     """
-    disks = {key: _together(nodes) for key, nodes in _stored(snapshot).items()}
+    disks = {key: _on_any_disk(nodes) for key, nodes in _stored(snapshot).items()}
     doubt: Verdict | None = None
     acknowledged = [write for write in history if write.writes and write.end_us is not None]
     for write in sorted(acknowledged, key=lambda write: write.end_us or 0):
-        on_disk, version = disks.get(write.key, {}), write.version
-        has_value = write.kind not in DATATYPES and any(value == (write.value or TOMBSTONE) for _, value in on_disk)
-        if has_value or write.id in on_disk.values() or any(version and newer(other, version) for other, _ in on_disk):
+        on_disk = disks.get(write.key, {})
+        if _is_stored(write, on_disk):
             continue
+        if write.version and any(newer(version, write.version) for version, _ in on_disk):
+            continue
+
         facts: dict[str, Fact] = {"key": write.key, "operation": write.id}
-        if version or not on_disk:
+        if write.version or not on_disk:
             facts |= {"writer": write.client, "value": write.label}
             return Verdict("violated", "lost_from_disk", facts, (write.id,))
         doubt = doubt or Verdict("unknown", "no_versions", facts | {"client": write.client}, (write.id,))
     return doubt or Verdict("ok", "durable")
+
+
+def _is_stored(write: Operation, on_disk: _Stored) -> bool:
+    """Return True if a write's own record is on a disk. For a register, any record with its value is as good."""
+    if write.id in on_disk.values():
+        return True
+    return write.kind not in DATATYPES and any(value == (write.value or TOMBSTONE) for _, value in on_disk)
 
 
 def stays_deleted(
@@ -95,21 +110,32 @@ def stays_deleted(
     disks. With version vectors, it replaces what its client had written or read. A value only counts as replaced if
     all of its writes are. The witness of a violation is the delete, and then the write.
     """
-    has_vectors = any(isinstance(one.fields, ClusterState) and has_siblings(one.fields) for one in snapshot)
-    stored = _stored(snapshot)
-    for delete in history:
-        if not delete.writes or delete.value is not None or delete.end_us is None or delete.version is None:
-            continue
-        of_key = [one for one in history if one.key == delete.key]
-        ended = (one for one in of_key if one.end_us is not None and one.end_us < delete.start_us)
-        seen = {one.version for one in ended if one.client == delete.client}
-        copies = [frozenset(stored[delete.key].get(node, ())) for node in replicas(delete.key)]
+    has_vectors = any(isinstance(change.fields, ClusterState) and has_siblings(change.fields) for change in snapshot)
+    disks = _stored(snapshot)
+    acknowledged_deletes = [op for op in history if op.writes and op.value is None and op.end_us is not None]
+    for delete in acknowledged_deletes:
+        of_key = [op for op in history if op.key == delete.key]
+        context = _versions_seen(delete, of_key) if has_vectors else None
+        copies = [frozenset(disks[delete.key].get(node, ())) for node in replicas(delete.key)]
         for version, value in sorted(frozenset.intersection(*copies)):
-            writes = [one for one in of_key if one.writes and one.value == value]
-            if not writes or any(write.start_us > delete.end_us for write in writes):
-                continue
-            versions = {write.version if write.version and write.end_us is not None else version for write in writes}
-            if versions <= seen if has_vectors else max(versions) < delete.version:
+            writes = [op for op in of_key if op.writes and op.value == value]
+            if writes and all(_replaces(delete, write, version, context) for write in writes):
                 facts: dict[str, Fact] = {"key": delete.key, "client": delete.client, "value": writes[-1].label}
                 return Verdict("violated", "resurrected", facts, (delete.id, writes[-1].id))
     return Verdict("ok", "stays_deleted")
+
+
+def _versions_seen(delete: Operation, of_key: Iterable[Operation]) -> set[Version | None]:
+    """Return the versions that a delete's client had written or read before it."""
+    return {op.version for op in of_key if op.client == delete.client and op.precedes(delete)}
+
+
+def _replaces(delete: Operation, write: Operation, on_disk: Version, context: set[Version | None] | None) -> bool:
+    """Return True if a delete replaces a write whose value is stored with the version ``on_disk``.
+
+    With version vectors, ``context`` has the versions that the delete's client had seen. Otherwise, it's None.
+    """
+    if delete.version is None or delete.precedes(write):
+        return False
+    version = write.version if write.version and write.end_us is not None else on_disk
+    return version < delete.version if context is None else version in context

@@ -9,12 +9,15 @@ A read with a lower version is still right if it could have come from a newer wr
 finds nothing, that's a delete or an expiry. Such a write either began after the earlier value was known, or it has a
 higher version, and didn't end before the earlier value was written. The session then continues from that write.
 And a higher version doesn't help a write that was acknowledged with a lower one, before the earlier value was written.
+
+A read's *sources* are the writes and expiries that could have given it its value. A read whose version is too low is
+*excused* if one of its sources is newer after all.
 """
 
 from bisect import bisect_right, insort
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from operator import itemgetter
+from operator import attrgetter, itemgetter
 from typing import Literal, TypeAlias
 
 from msgspec import Struct
@@ -22,22 +25,30 @@ from msgspec import Struct
 from engine.checks.history import DATATYPES, TIME_MAX, Operation, WriteId
 from engine.checks.recorder import Recorder
 from engine.checks.staleness import Rank, rank_of
-from engine.checks.verdict import Verdict, distinct, initial, undecidable
+from engine.checks.verdict import Verdict, distinct, undecidable
 from engine.cluster import has_siblings
 from engine.model.changes import Change, ClusterState, Fact, SessionState
 from engine.model.operations import TOMBSTONE
 from engine.model.units import Us
 
-# For each guarantee: whether the earlier operation is a read, whether the later one is, and the earlier value's fact.
-_GUARANTEES: dict[str, tuple[bool, bool, str]] = {
+
+class _Comparison(Struct, frozen=True):
+    """Which two operations of a session a guarantee compares, and the name of the fact with the earlier value."""
+
+    earlier_reads: bool
+    later_reads: bool
+    fact: str
+
+
+_GUARANTEES = {
     # A read returns what the client has written, or something newer.
-    "read_your_writes": (False, True, "own"),
+    "read_your_writes": _Comparison(earlier_reads=False, later_reads=True, fact="own"),
     # A read returns what the client has read before, or something newer.
-    "monotonic_reads": (True, True, "before"),
+    "monotonic_reads": _Comparison(earlier_reads=True, later_reads=True, fact="before"),
     # A write is newer than the client's earlier ones, so that no node can keep an earlier one instead.
-    "monotonic_writes": (False, False, "before"),
+    "monotonic_writes": _Comparison(earlier_reads=False, later_reads=False, fact="before"),
     # A write is newer than what the client has read, so that no one sees them in the wrong order.
-    "writes_follow_reads": (True, False, "before"),
+    "writes_follow_reads": _Comparison(earlier_reads=True, later_reads=False, fact="before"),
 }
 # An operation is compared with the highest version before it, and with the latest operations: more than a client can
 # have in progress. Those have been compared with the ones before them. As many writes of a value can explain a read.
@@ -45,190 +56,281 @@ _LATEST = 24
 
 _HELD = Verdict("ok", "session")
 
-_Place: TypeAlias = tuple[tuple[Rank, bool], Us]
-"""A place in the order of writes: a version, whether its value has expired, and since when a client has known it."""
+_Position: TypeAlias = tuple[Rank, bool]
+"""A position in the order of writes: a version, and whether its value has expired, which puts it right after that."""
 
 
-class _Entry(Struct, gc=False):
-    """A judged operation of a session.
+class _SeenValue(Struct, gc=False):
+    """A value that a client has written or read. Its later operations must not go back behind it.
 
     Attributes:
-        places: Where its value may be in the order of writes.
-        highest: The index of the entry with the highest version so far.
+        position: The lowest position that the value may have.
+        known_us: The earliest time from which any client may have known it.
+        highest: The index of the value with the highest position in the session so far.
     """
 
     operation: Operation
-    places: list[_Place]
-    highest: int
+    position: _Position
+    known_us: Us
+    highest: int = 0
 
 
-class _Key:
+class _SessionFinding(Struct, frozen=True):
+    """A verdict other than ok, and the operation whose response led to it."""
+
+    operation: Operation
+    verdict: Verdict
+
+
+class _ExcusedRead(Struct, frozen=True):
+    """A read that missed its client's own write, which is only right if another write has replaced that."""
+
+    read: Operation
+    own_write: _SeenValue
+
+
+class _KeyHistory:
     """What all clients have done with one key."""
 
     def __init__(self) -> None:
         # The start and the ID of each write of a value, in order.
-        self.starts: defaultdict[WriteId | None, list[tuple[Us, str]]] = defaultdict(list)
-        self.by_id: dict[WriteId | None, Operation] = {}
-        self.known_us: dict[object, Us] = {}
+        self._starts: defaultdict[WriteId | None, list[tuple[Us, str]]] = defaultdict(list)
+        self._writes: dict[WriteId | None, Operation] = {}
+        # By value and version: the first time that a client got them in a response.
+        self._known_us: dict[object, Us] = {}
 
     def add(self, operation: Operation) -> None:
         """Add an operation, or its new state."""
         if operation.writes:
-            if operation.id not in self.by_id:
-                insort(self.starts[operation.value], (operation.start_us, operation.id))
-            self.by_id[operation.id] = operation
+            if operation.id not in self._writes:
+                insort(self._starts[operation.value], (operation.start_us, operation.id))
+            self._writes[operation.id] = operation
         if operation.end_us is not None:
-            told = operation.value, operation.version
-            self.known_us[told] = min(operation.end_us, self.known_us.get(told, TIME_MAX))
+            response = operation.value, operation.version
+            self._known_us[response] = min(operation.end_us, self._known_us.get(response, TIME_MAX))
 
-    def cancel(self, name: str) -> None:
-        write = self.by_id.pop(name)
-        self.starts[write.value].remove((write.start_us, name))
+    def cancel(self, write_id: str) -> None:
+        """Take back a write that has begun, but definitely has no effect."""
+        write = self._writes.pop(write_id)
+        self._starts[write.value].remove((write.start_us, write_id))
 
     def sources(self, read: Operation) -> list[Operation]:
         """Return the latest writes and expiries that could have given a read its value, in order."""
-        starts = self.starts[read.value]
+        starts = self._starts[read.value]
         count = bisect_right(starts, read.end_us or 0, key=itemgetter(0))
-        return [self.by_id[name] for _, name in starts[max(0, count - _LATEST) : count]]
+        return [self._writes[write_id] for _, write_id in starts[max(0, count - _LATEST) : count]]
+
+    def write_of(self, source: Operation) -> Operation:
+        """Return the write that an expiry belongs to. Any other operation is returned as it is."""
+        return self._writes.get(source.expires, source)
 
     def vouches_for(self, read: Operation) -> bool:
         """Return True if a write can have had a read's version. Paxos can give an old value a new one."""
-        writes = [self.by_id.get(source.expires, source) for source in self.sources(read)]
-        if len(writes) == _LATEST or not (writes or read.value is None):
+        sources = self.sources(read)
+        if not sources:
+            # The history may lack the write of a value.
+            return read.value is not None
+        if len(sources) == _LATEST:
+            # There may be older ones.
             return True
-        return any(one.end_us is None or rank_of(one.version) >= rank_of(read.version) for one in writes)
+        writes = map(self.write_of, sources)
+        return any(write.end_us is None or rank_of(write.version) >= rank_of(read.version) for write in writes)
 
-    def place(self, operation: Operation) -> _Place:
-        """Return an operation's own place. An expiry comes right after its write."""
-        version = self.by_id.get(operation.expires, operation).version
-        known_us = self.known_us.get((operation.value, version), TIME_MAX) if version or operation.reads else TIME_MAX
-        return (rank_of(version), bool(operation.expires)), known_us
+    def locate(self, operation: Operation) -> _SeenValue:
+        """Return an operation with the position of its own version. An expiry has the version of its write."""
+        version = self.write_of(operation).version
+        position = rank_of(version), bool(operation.expires)
+        if version is None and operation.writes:
+            return _SeenValue(operation, position, TIME_MAX)
+        return _SeenValue(operation, position, self._known_us.get((operation.value, version), TIME_MAX))
 
-    def is_newer(self, source: Operation, read: Operation, earlier: _Entry) -> bool:
-        """Return True if a read is newer than an entry, supposing that its value is from this write or expiry."""
-        write, seen = self.by_id.get(source.expires, source), earlier.operation
-        if any(write.start_us > known_us for _, known_us in earlier.places):
+    def is_newer(self, source: Operation, read: Operation, earlier: _SeenValue) -> bool:
+        """Return True if a read is newer than an earlier value, supposing that it got its value from this source."""
+        write = self.write_of(source)
+        if write.start_us > earlier.known_us:
             return True
-        if source.expires and write.value == seen.value and write.version is None:
+        # The earlier value itself may have expired, even if its writer was never told a version.
+        if source.expires and write.value == earlier.operation.value and write.version is None:
             return True
-        origins = [(seen.start_us, seen.id)] if seen.writes else self.starts[seen.value] if seen.value else []
-        is_in_time = not origins or write.end_us is None or write.end_us >= origins[0][0]
-        is_higher = self.place(source)[0] > min(earlier.places)[0]
-        if self.place(read)[0] > min(earlier.places)[0]:
-            return is_higher or is_in_time
-        return is_higher and is_in_time
+
+        # Otherwise, two of three have to agree: the version that was read, the one that was written, and the times.
+        has_higher_version = self.locate(source).position > earlier.position
+        is_late_enough = write.end_us is None or write.end_us >= self._written_from_us(earlier.operation)
+        if self.locate(read).position > earlier.position:
+            return has_higher_version or is_late_enough
+        return has_higher_version and is_late_enough
+
+    def _written_from_us(self, operation: Operation) -> Us:
+        """Return the earliest time at which the value that an operation wrote or read can have been written."""
+        if operation.writes:
+            return operation.start_us
+        if not operation.value or not self._starts[operation.value]:
+            return -TIME_MAX
+        start_us, _ = self._starts[operation.value][0]
+        return start_us
 
 
-class _Session:
-    """One guarantee of one session. ``findings`` has each response that isn't ok, with its verdict."""
+class _SessionCheck:
+    """The check of one guarantee in one session. ``findings`` has each response that isn't ok, in order."""
 
-    def __init__(self, code: str, key: _Key) -> None:
-        self._code, self._key = code, key
+    def __init__(self, guarantee: str, key: _KeyHistory) -> None:
+        self._guarantee = guarantee
+        self._key = key
         self._responses: list[Operation] = []
-        self._entries: list[_Entry] = []
-        # The reads that only another write explains, each with the client's own write that it missed.
-        self._excused: list[tuple[Operation, _Entry]] = []
+        self._seen: list[_SeenValue] = []
+        self._excused: list[_ExcusedRead] = []
+        # The time of the last response whose verdict may change when more is known about a write.
         self._last_doubt_us: Us = -TIME_MAX
-        self.findings: list[tuple[Operation, Verdict]] = []
+        self.findings: list[_SessionFinding] = []
 
     def add(self, operation: Operation) -> None:
-        """Add an operation that has ended, in order of time."""
-        earlier_reads, later_reads, _ = _GUARANTEES[self._code]
+        """Judge an operation that has ended. Add them in order of time."""
+        comparison = _GUARANTEES[self._guarantee]
         self._responses.append(operation)
-        entries, places, verdict = self._entries, [self._key.place(operation)], _HELD
         # A write in progress vouches for any version, but it may yet fail or get a lower one.
         if operation.reads and any(source.end_us is None for source in self._key.sources(operation)):
             self._last_doubt_us = operation.end_us or 0
-        if operation.reads == later_reads and (earlier := self._behind(operation)):
+
+        seen = self._key.locate(operation)
+        verdict = _HELD
+        earlier_values = self._may_be_behind(seen) if operation.reads == comparison.later_reads else []
+        if earlier_values:
             self._last_doubt_us = operation.end_us or 0
             if operation.reads:
-                verdict, places = self._judge_read(operation, earlier)
+                verdict = self._judge_read(seen, earlier_values)
             else:
-                verdict = self._judge_write(operation, earlier)
+                verdict = self._judge_write(operation, earlier_values)
         if self._excused and operation.reads and verdict.word == "ok":
-            verdict = self._refute(operation)
+            verdict = self._refute_excuses(operation)
+
         if verdict.word != "ok":
-            self.findings.append((operation, verdict))
-        elif operation.reads == earlier_reads:
-            is_highest = not entries or min(places)[0] > min(entries[entries[-1].highest].places)[0]
-            entries.append(_Entry(operation, places, len(entries) if is_highest else entries[-1].highest))
+            self.findings.append(_SessionFinding(operation, verdict))
+        elif operation.reads == comparison.earlier_reads:
+            seen.highest = len(self._seen) if self._is_highest(seen) else self._seen[-1].highest
+            self._seen.append(seen)
 
     def revise(self, since_us: Us) -> None:
         """Judge the responses from a time on again, because more is known about a write that began then."""
         if self._last_doubt_us < since_us:
             return
-        responses: list[Operation] = []
+        undone: list[Operation] = []
         while self._responses and (self._responses[-1].end_us or 0) >= since_us:
-            responses.append(last := self._responses.pop())
-            if self._entries and self._entries[-1].operation is last:
-                self._entries.pop()
-            if self.findings and self.findings[-1][0] is last:
-                self.findings.pop()
-            while self._excused and self._excused[-1][0] is last:
-                self._excused.pop()
-        for operation in reversed(responses):
+            undone.append(self._undo_last())
+        for operation in reversed(undone):
             self.add(operation)
 
-    def _behind(self, operation: Operation) -> list[_Entry]:
-        """Return the entries that an operation has to be newer than, unless its version says so."""
-        entries, rank = self._entries, (rank_of(operation.version), False)
-        is_real = operation.writes or self._key.vouches_for(operation)
-        if not entries or (is_real and rank > min(entries[entries[-1].highest].places)[0]):
+    def _undo_last(self) -> Operation:
+        """Forget the latest response and everything that followed from it. Return its operation."""
+        operation = self._responses.pop()
+        if self._seen and self._seen[-1].operation is operation:
+            self._seen.pop()
+        if self.findings and self.findings[-1].operation is operation:
+            self.findings.pop()
+        while self._excused and self._excused[-1].read is operation:
+            self._excused.pop()
+        return operation
+
+    def _is_highest(self, new: _SeenValue) -> bool:
+        """Return True if a value has a higher position than all that the session has seen."""
+        return not self._seen or new.position > self._seen[self._seen[-1].highest].position
+
+    def _may_be_behind(self, new: _SeenValue) -> list[_SeenValue]:
+        """Return the earlier values that a new one has to be newer than, or none if its version shows that it is."""
+        is_version_credible = new.operation.writes or self._key.vouches_for(new.operation)
+        if is_version_credible and self._is_highest(new):
             return []
-        count = len(entries)
-        while count and not entries[count - 1].operation.precedes(operation):
+        earlier_values = self._must_follow(new.operation)
+        if is_version_credible and all(new.position > earlier.position for earlier in earlier_values):
+            return []
+        return earlier_values
+
+    def _must_follow(self, operation: Operation) -> list[_SeenValue]:
+        """Return the values to compare an operation with: the latest ones before it began, and the highest."""
+        count = len(self._seen)
+        while count and not self._seen[count - 1].operation.precedes(operation):
             count -= 1
-        compared = [entries[entries[count - 1].highest], *entries[max(0, count - _LATEST) : count]] if count else []
-        earlier = [entry for entry in reversed(compared) if entry.operation.value != operation.value]
-        if earlier and self._code == "monotonic_reads":
-            # Once a session has moved on from a value, it takes a newer write to return to it.
-            left_us = max(entry.operation.start_us for entry in earlier)
-            same = (entry for entry in reversed(compared) if entry.operation.value == operation.value)
-            earlier = [entry for entry in same if (entry.operation.end_us or 0) < left_us] + earlier
-        return [] if is_real and all(rank > min(entry.places)[0] for entry in earlier) else earlier
+        if not count:
+            return []
+        latest = self._seen[max(0, count - _LATEST) : count]
+        candidates = [*reversed(latest), self._seen[latest[-1].highest]]
+        other_values = [seen for seen in candidates if seen.operation.value != operation.value]
+        if not other_values or self._guarantee != "monotonic_reads":
+            return other_values
 
-    def _judge_read(self, read: Operation, earlier: list[_Entry]) -> tuple[Verdict, list[_Place]]:
-        key = self._key
-        sources, told = key.sources(read), key.place(read)[0]
-        oldest = sources[0] if len(sources) == _LATEST else None
-        # Without a version, a delete has no place in the order. Once its tombstone is purged, no read can show one.
-        is_open = read.may_purge and read.value is None
-        is_open = is_open and any(key.by_id.get(one.expires, one).version is None for one in sources)
-        for entry in earlier:
-            sources = [source for source in sources if key.is_newer(source, read, entry)]
-            if not sources:
-                return _maybe_purged(read, entry.operation) if is_open else self._violation(read, entry, earlier), []
-        if self._code == "read_your_writes" and not read.may_purge:
-            self._excused += [(read, entry) for entry in earlier if told <= min(entry.places)[0]]
-        # If its own version is high enough, that's its place. Otherwise, an even older write may explain it, too.
-        if all(told > min(entry.places)[0] for entry in earlier) or sources[0] is oldest:
-            return _HELD, [key.place(read)]
-        return _HELD, [(max(rank, told), min(known_us, read.end_us or 0)) for rank, known_us in map(key.place, sources)]
+        # Once a session has moved on from a value, it takes a newer write to return to it.
+        moved_on_us = max(seen.operation.start_us for seen in other_values)
+        same_value = [seen for seen in candidates if seen.operation.value == operation.value]
+        return [seen for seen in same_value if (seen.operation.end_us or 0) < moved_on_us] + other_values
 
-    def _refute(self, read: Operation) -> Verdict:
-        """Blame an earlier read that missed a write, if this one shows that nothing had replaced that write."""
-        for excused, own in self._excused[-_LATEST:]:
-            if excused.precedes(read) and (read.value, read.version) == (own.operation.value, own.operation.version):
-                self._last_doubt_us = read.end_us or 0
-                if not any(self._key.is_newer(source, read, own) for source in self._key.sources(read)):
-                    return self._violation(excused, own, [])
+    def _judge_read(self, new: _SeenValue, earlier_values: list[_SeenValue]) -> Verdict:
+        """Look for sources that make a read newer than all earlier values. If it needs them, ``new`` moves to them."""
+        read = new.operation
+        sources = self._key.sources(read)
+        newer_sources = sources
+        for earlier in earlier_values:
+            newer_sources = [source for source in newer_sources if self._key.is_newer(source, read, earlier)]
+            if newer_sources:
+                continue
+            if self._may_follow_purged_delete(read, sources):
+                return _maybe_purged(read, earlier.operation)
+            return self._violation(read, earlier, earlier_values)
+
+        missed_values = [earlier for earlier in earlier_values if new.position <= earlier.position]
+        if self._guarantee == "read_your_writes" and not read.may_purge:
+            self._excused += [_ExcusedRead(read, own_write) for own_write in missed_values]
+
+        # If even the oldest of the latest sources explains the read, an older one may, so its position stays open.
+        may_have_older_source = len(sources) == _LATEST and newer_sources[0] is sources[0]
+        if missed_values and not may_have_older_source:
+            candidates = [self._key.locate(source) for source in newer_sources]
+            new.position = max(new.position, min(source.position for source in candidates))
+            new.known_us = min(read.end_us or 0, *(source.known_us for source in candidates))
         return _HELD
 
-    def _judge_write(self, write: Operation, earlier: list[_Entry]) -> Verdict:
-        highest = max(earlier, key=lambda entry: entry.places[0][0])
-        # After a purge, counters start over.
-        return _maybe_purged(write, highest.operation) if write.may_purge else self._violation(write, highest, earlier)
+    def _may_follow_purged_delete(self, read: Operation, sources: list[Operation]) -> bool:
+        """Without a version, a delete has no position. Once its tombstone is purged, no read can show one."""
+        if not read.may_purge or read.value is not None:
+            return False
+        return any(self._key.write_of(source).version is None for source in sources)
 
-    def _violation(self, offending: Operation, contradicted: _Entry, earlier: list[_Entry]) -> Verdict:
-        is_back = contradicted.operation.value == offending.value
-        other = next(one.operation for one in (contradicted, *earlier) if one.operation.value != offending.value)
+    def _refute_excuses(self, read: Operation) -> Verdict:
+        """Blame an earlier read that missed a write, if this one shows that nothing had replaced that write."""
+        for excused in self._excused[-_LATEST:]:
+            write = excused.own_write.operation
+            returns_that_write = (read.value, read.version) == (write.value, write.version)
+            if excused.read.precedes(read) and returns_that_write:
+                self._last_doubt_us = read.end_us or 0
+                sources = self._key.sources(read)
+                was_written_again = any(self._key.is_newer(source, read, excused.own_write) for source in sources)
+                if not was_written_again:
+                    return self._violation(excused.read, excused.own_write, [])
+        return _HELD
+
+    def _judge_write(self, write: Operation, earlier_values: list[_SeenValue]) -> Verdict:
+        """Return the verdict on a write whose version isn't higher than all earlier ones."""
+        highest = max(earlier_values, key=attrgetter("position"))
+        if write.may_purge:
+            # After a purge, counters start over.
+            return _maybe_purged(write, highest.operation)
+        return self._violation(write, highest, earlier_values)
+
+    def _violation(self, offending: Operation, contradicted: _SeenValue, earlier_values: list[_SeenValue]) -> Verdict:
+        """Return the verdict on an operation that isn't newer than ``contradicted``.
+
+        If both have the same value, the session has gone back to it, and the verdict names the value in between.
+        """
+        candidates = [seen.operation for seen in (contradicted, *earlier_values)]
+        other = next(operation for operation in candidates if operation.value != offending.value)
+        witness = distinct(offending.id, other.id, contradicted.operation.id)
         facts: dict[str, Fact] = {"key": offending.key, "client": offending.client}
-        facts[_GUARANTEES[self._code][2]] = other.label
-        found_nothing = offending.reads and offending.value is None
-        if not found_nothing:
-            facts["value"] = offending.label
-        code = f"{self._code}_again" if is_back and not found_nothing else initial(self._code, found_nothing)
-        return Verdict("violated", code, facts, distinct(offending.id, other.id, contradicted.operation.id))
+        facts[_GUARANTEES[self._guarantee].fact] = other.label
+        if offending.reads and offending.value is None:
+            return Verdict("violated", f"{self._guarantee}_initial", facts, witness)
+
+        facts["value"] = offending.label
+        has_gone_back = contradicted.operation.value == offending.value
+        code = f"{self._guarantee}_again" if has_gone_back else self._guarantee
+        return Verdict("violated", code, facts, witness)
 
 
 def _maybe_purged(later: Operation, earlier: Operation) -> Verdict:
@@ -249,29 +351,41 @@ def _unordered(operation: Operation) -> Verdict | None:
 def sessions(history: Iterable[Operation]) -> dict[str, Verdict]:
     """Return the verdict on each guarantee. If there are several violations, the first offending response counts."""
     operations = list(history)
-    if merged := next((operation for operation in operations if operation.kind in DATATYPES), None):
-        return dict.fromkeys(_GUARANTEES, Verdict("unknown", "not_merged", {"key": merged.key}))
-    ended = sorted((op for op in operations if op.end_us is not None), key=lambda op: op.end_us or 0)
-    keys: defaultdict[str, _Key] = defaultdict(_Key)
+    keys: defaultdict[str, _KeyHistory] = defaultdict(_KeyHistory)
     for operation in operations:
+        if operation.kind in DATATYPES:
+            return dict.fromkeys(_GUARANTEES, Verdict("unknown", "not_merged", {"key": operation.key}))
         keys[operation.key].add(operation)
-    verdicts: dict[str, Verdict] = {}
-    for code, roles in _GUARANTEES.items():
-        checked: dict[tuple[str, str], _Session] = {}
-        findings: list[tuple[Operation, Verdict]] = []
-        for op in (op for op in ended if op.reads in roles[:2]):
-            if doubt := _unordered(op):
-                findings.append((op, doubt))
-            else:
-                checked.setdefault((op.client, op.key), _Session(code, keys[op.key])).add(op)
-        findings += [finding for session in checked.values() for finding in session.findings]
-        findings.sort(key=lambda finding: (finding[1].word != "violated", finding[0].end_us))
-        verdicts[code] = findings[0][1] if findings else _HELD
-    return verdicts
+    ended = sorted((op for op in operations if op.end_us is not None), key=attrgetter("end_us"))
+    return {guarantee: _check_guarantee(guarantee, ended, keys) for guarantee in _GUARANTEES}
 
 
-_Live: TypeAlias = Literal["read_your_writes", "monotonic_reads"]
-_LIVE: tuple[_Live, ...] = ("read_your_writes", "monotonic_reads")
+def _check_guarantee(guarantee: str, ended: list[Operation], keys: dict[str, _KeyHistory]) -> Verdict:
+    """Return the first violation in any session. Without one, the first response that can't be judged, or else ok."""
+    comparison = _GUARANTEES[guarantee]
+    checks: dict[tuple[str, str], _SessionCheck] = {}
+    findings: list[_SessionFinding] = []
+    for operation in ended:
+        if operation.reads not in (comparison.earlier_reads, comparison.later_reads):
+            continue
+        if doubt := _unordered(operation):
+            findings.append(_SessionFinding(operation, doubt))
+            continue
+        session = operation.client, operation.key
+        if session not in checks:
+            checks[session] = _SessionCheck(guarantee, keys[operation.key])
+        checks[session].add(operation)
+
+    for check in checks.values():
+        findings += check.findings
+    if not findings:
+        return _HELD
+    violations = [finding for finding in findings if finding.verdict.word == "violated"]
+    return min(violations or findings, key=attrgetter("operation.end_us")).verdict
+
+
+_LiveGuarantee: TypeAlias = Literal["read_your_writes", "monotonic_reads"]
+_LIVE: tuple[_LiveGuarantee, ...] = ("read_your_writes", "monotonic_reads")
 
 
 class LiveSessions:
@@ -280,9 +394,9 @@ class LiveSessions:
     def __init__(self) -> None:
         self._is_ordered = True
         self._recorder = Recorder()
-        self._keys: defaultdict[str, _Key] = defaultdict(_Key)
+        self._keys: defaultdict[str, _KeyHistory] = defaultdict(_KeyHistory)
         # By key, and then by client and guarantee.
-        self._sessions: defaultdict[str, dict[tuple[str, _Live], _Session]] = defaultdict(dict)
+        self._checks: defaultdict[str, dict[tuple[str, _LiveGuarantee], _SessionCheck]] = defaultdict(dict)
         self._latest: dict[str, Change] = {}
 
     def watch(self, changes: list[Change]) -> list[Change]:
@@ -290,7 +404,8 @@ class LiveSessions:
         watched: list[Change] = []
         for change in changes:
             watched.append(change)
-            if type(state := change.fields) is ClusterState:
+            state = change.fields
+            if type(state) is ClusterState:
                 self._is_ordered = not has_siblings(state) and state.datatype == "register"
             for kind, operation in self._recorder.observe(change):
                 if self._is_ordered and operation.siblings == 1:
@@ -302,33 +417,48 @@ class LiveSessions:
         return [change for change in self._latest.values() if change.fields]
 
     def _add(self, at_us: Us, kind: str, operation: Operation) -> Iterator[Change]:
-        key, checked = self._keys[operation.key], self._sessions[operation.key]
+        """Add an event of the recorder to all sessions of its key. Yield the changes to their latest violations."""
+        key = self._keys[operation.key]
         if kind == "fail":
             key.cancel(operation.id)
         else:
             key.add(operation)
-        if kind == "ok" and (operation.client, _LIVE[0]) not in checked:
-            checked |= {(operation.client, code): _Session(code, key) for code in _LIVE}
-        for (client, code), session in checked.items():
-            before = len(session.findings), session.findings[-1:]
-            if operation.writes:
-                session.revise(operation.start_us)
-            if kind == "ok" and client == operation.client:
-                session.add(operation)
-            if (len(session.findings), session.findings[-1:]) != before:
-                yield from self._report(at_us, client, code)
 
-    def _report(self, at_us: Us, client: str, code: _Live) -> Iterator[Change]:
-        violations: list[tuple[Us, SessionState]] = []
-        for checked in self._sessions.values():
-            for read, verdict in reversed(checked[client, code].findings) if (client, code) in checked else ():
-                if verdict.word == "violated":
-                    value = str(verdict.facts[_GUARANTEES[code][2]] or TOMBSTONE)
-                    violations.append(
-                        (read.end_us or 0, SessionState(client, code, verdict.witness[0], read.key, value))
-                    )
+        checks = self._checks[operation.key]
+        if kind == "ok" and (operation.client, _LIVE[0]) not in checks:
+            for guarantee in _LIVE:
+                checks[operation.client, guarantee] = _SessionCheck(guarantee, key)
+
+        for (client, guarantee), check in checks.items():
+            findings_before = len(check.findings), check.findings[-1:]
+            if operation.writes:
+                check.revise(operation.start_us)
+            if kind == "ok" and client == operation.client:
+                check.add(operation)
+            if (len(check.findings), check.findings[-1:]) != findings_before:
+                yield from self._report(at_us, client, guarantee)
+
+    def _report(self, at_us: Us, client: str, guarantee: _LiveGuarantee) -> Iterator[Change]:
+        """Yield a change if a client's latest violation of a guarantee isn't the one that was last reported."""
+        entity = f"{client}/{guarantee}"
+        reported_state = self._latest[entity].fields if entity in self._latest else None
+        state = self._latest_violation(client, guarantee)
+        if state != reported_state:
+            self._latest[entity] = Change(at_us, SessionState.kind, entity, state)
+            yield self._latest[entity]
+
+    def _latest_violation(self, client: str, guarantee: _LiveGuarantee) -> SessionState | None:
+        """Return a client's latest violation of a guarantee on any key, or None."""
+        latest_of_each_key: list[_SessionFinding] = []
+        for checks in self._checks.values():
+            if (client, guarantee) not in checks:
+                continue
+            for finding in reversed(checks[client, guarantee].findings):
+                if finding.verdict.word == "violated":
+                    latest_of_each_key.append(finding)
                     break
-        name, state = f"{client}/{code}", max(violations, key=itemgetter(0))[1] if violations else None
-        if state != (self._latest[name].fields if name in self._latest else None):
-            self._latest[name] = Change(at_us, SessionState.kind, name, state)
-            yield self._latest[name]
+        if not latest_of_each_key:
+            return None
+        latest = max(latest_of_each_key, key=attrgetter("operation.end_us"))
+        missed_value = latest.verdict.facts[_GUARANTEES[guarantee].fact] or TOMBSTONE
+        return SessionState(client, guarantee, latest.verdict.witness[0], latest.operation.key, str(missed_value))

@@ -13,6 +13,7 @@ Counters and sets have no newest value, so ``engine.checks.linearizability.bound
 
 from collections import defaultdict, deque
 from itertools import islice
+from typing import Literal
 
 from msgspec import Struct
 
@@ -26,7 +27,7 @@ from engine.model.operations import TOMBSTONE
 from engine.model.units import Us
 
 
-class _Write(Struct, gc=False):
+class _TrackedWrite(Struct, gc=False):
     """A write. If several coordinators sent it, ``rank`` is its highest known version."""
 
     began_us: Us
@@ -45,8 +46,11 @@ class _Sighting(Struct, frozen=True, gc=False):
     rank: Rank
 
 
-class _Newest(Struct):
-    """Two sightings of a key: of the write that began last, and of the one with the highest version."""
+class _NewestSightings(Struct):
+    """Two sightings of a key: of the write that began last, and of the one with the highest version.
+
+    ``now`` is the current pair, and ``earlier`` the pair before the moment ``changed_us``. At first, both are empty.
+    """
 
     now: tuple[_Sighting, ...] = ()
     earlier: tuple[_Sighting, ...] = ()
@@ -54,18 +58,23 @@ class _Newest(Struct):
 
     def add(self, new: _Sighting) -> None:
         if new.at_us > self.changed_us:
-            self.earlier, self.changed_us = self.now, new.at_us
+            self.earlier = self.now
+            self.changed_us = new.at_us
+        last, highest = self.now or (new, new)
         # A value's expiry takes its place.
-        has_expired = new.value == TOMBSTONE
-        last, highest = (new if has_expired and one.write == new.write else one for one in self.now or (new, new))
-        self.now = (new if new.began_us > last.began_us else last, new if new.rank > highest.rank else highest)
+        expired_write = new.write if new.value == TOMBSTONE else None
+        if new.began_us > last.began_us or last.write == expired_write:
+            last = new
+        if new.rank > highest.rank or highest.write == expired_write:
+            highest = new
+        self.now = (last, highest)
 
     def before(self, now_us: Us) -> tuple[_Sighting, ...]:
-        """Leave out the current moment, because times that touch order nothing."""
+        """Return the pair without the sightings of the current moment, because times that touch order nothing."""
         return self.now if now_us > self.changed_us else self.earlier
 
 
-class _Read(Struct, frozen=True):
+class _FinishedRead(Struct, frozen=True):
     """A read that ended with OK: its values and their writes, and the other values that were known when it began."""
 
     operation: Operation
@@ -86,10 +95,10 @@ class LiveStaleReads:
         # By key and value: the writes that can give the key this value, and from when on.
         self._sources: defaultdict[tuple[str, str], dict[str, Us]] = defaultdict(dict)
         # For each write in progress, the reads that may turn out to be stale if it has no effect.
-        self._excused: dict[str, list[_Read]] = {}
-        self._writes: dict[str, _Write] = {}
-        self._acknowledged: defaultdict[str, _Newest] = defaultdict(_Newest)
-        self._returned: defaultdict[str, _Newest] = defaultdict(_Newest)
+        self._excused: dict[str, list[_FinishedRead]] = {}
+        self._writes: dict[str, _TrackedWrite] = {}
+        self._acknowledged: defaultdict[str, _NewestSightings] = defaultdict(_NewestSightings)
+        self._returned: defaultdict[str, _NewestSightings] = defaultdict(_NewestSightings)
         # The newest acknowledged and returned writes when each operation in progress began.
         self._pending: dict[str, tuple[tuple[_Sighting, ...], tuple[_Sighting, ...]]] = {}
         self._latest: deque[Change] = deque(maxlen=OPERATIONS_KEPT)
@@ -117,88 +126,128 @@ class LiveStaleReads:
         """Return the latest stale reads, at most as many as a snapshot has operations."""
         return list(self._latest)
 
-    def _observe(self, change: Change, state: OperationState) -> list[_Read]:
+    def _observe(self, change: Change, state: OperationState) -> list[_FinishedRead]:
         """Add a state of an operation. Return the reads to judge."""
-        if state.outcome == "pending" and change.id not in self._pending:
-            acknowledged, returned = self._acknowledged[state.key], self._returned[state.key]
-            self._pending[change.id] = acknowledged.before(change.at_us), returned.before(change.at_us)
-        known = None if state.outcome == "pending" else self._pending.pop(change.id, None)
-        reads: list[_Read] = []
+        known_at_start = None
+        if state.outcome != "pending":
+            known_at_start = self._pending.pop(change.id, None)
+        elif change.id not in self._pending:
+            self._pending[change.id] = (
+                self._acknowledged[state.key].before(change.at_us),
+                self._returned[state.key].before(change.at_us),
+            )
+
+        reads: list[_FinishedRead] = []
         for kind, operation in self._recorder.observe(change):
             if operation.writes:
                 reads += self._track(kind, operation)
-            if kind == "ok" and known:
-                got = self._sighted(operation, state.effect)
+            if kind == "ok" and known_at_start:
+                write_ids = self._add_sightings(operation, state.effect)
                 if operation.reads:
                     values = {record.value or TOMBSTONE for record in state.siblings or (state.effect,)}
-                    others = [[seen for seen in sightings if seen.value not in values] for sightings in known]
-                    reads.append(_Read(operation, values, got, *others))
+                    acknowledged, returned = known_at_start
+                    other_acknowledged = [sighting for sighting in acknowledged if sighting.value not in values]
+                    other_returned = [sighting for sighting in returned if sighting.value not in values]
+                    reads.append(_FinishedRead(operation, values, write_ids, other_acknowledged, other_returned))
         return reads
 
-    def _track(self, kind: str, write: Operation) -> list[_Read]:
+    def _track(self, kind: str, write: Operation) -> list[_FinishedRead]:
         """Add an event of a write or an expiry. Return the reads that it no longer explains."""
-        name, sources = str(write.expires or write.id), self._sources[write.key, str(write.value or TOMBSTONE)]
+        # An expiry goes by the ID of its write.
+        write_id = str(write.expires or write.id)
+        sources = self._sources[write.key, str(write.value or TOMBSTONE)]
         if kind == "invoke":
-            sources[name] = write.start_us
+            sources[write_id] = write.start_us
             if not write.expires:
-                self._writes[name], self._excused[name] = _Write(write.start_us), []
+                self._writes[write_id] = _TrackedWrite(write.start_us)
+                self._excused[write_id] = []
             return []
-        excused = self._excused.pop(name, [])
+
+        excused_reads = self._excused.pop(write_id, [])
         if kind == "fail":
-            del sources[name]
-            return excused
-        self._writes[name].rank = max(self._writes[name].rank, rank_of(write.version))
+            del sources[write_id]
+            return excused_reads
+        self._writes[write_id].rank = max(self._writes[write_id].rank, rank_of(write.version))
         return []
 
-    def _sighted(self, operation: Operation, state: OperationState) -> list[str]:
-        """Add an OK, and return the writes that it makes known."""
-        names, at_us = list[str](), operation.end_us or 0
+    def _add_sightings(self, operation: Operation, state: OperationState) -> list[str]:
+        """Add an OK, and return the IDs of the writes that it makes known."""
+        at_us = operation.end_us or 0
+        newest = self._acknowledged[state.key] if operation.writes else self._returned[state.key]
+        write_ids: list[str] = []
         for record in state.siblings or (state,):
-            name, value = operation.id if operation.writes else record.write, record.value or TOMBSTONE
+            write_id = operation.id if operation.writes else record.write
+            value = record.value or TOMBSTONE
             # A value can expire too early, and a broken protocol can return one that no one wrote.
-            if name is None or name not in self._sources[state.key, value]:
+            if write_id is None or write_id not in self._sources[state.key, value]:
                 continue
-            names.append(name)
-            write = self._writes[name]
+            write_ids.append(write_id)
+            write = self._writes[write_id]
             write.rank = max(write.rank, rank_of(record.version))
             if write.known_us is None:
                 write.known_us = at_us
-            newest = (self._acknowledged if operation.writes else self._returned)[state.key]
-            newest.add(_Sighting(name, value, state.client, at_us, write.began_us, write.rank))
-        return names
+            newest.add(_Sighting(write_id, value, state.client, at_us, write.began_us, write.rank))
+        return write_ids
 
-    def _judge(self, read: _Read) -> StaleReadState | None:
-        if not (seen := self._missed(read, read.writes)):
+    def _judge(self, read: _FinishedRead) -> StaleReadState | None:
+        """Return what a read has missed and why, or None if it isn't stale."""
+        sighting = self._missed(read, read.writes)
+        if sighting is None:
             return None
-        for value in sorted(read.values):
-            for name, since_us in islice(reversed(self._sources[read.operation.key, value].items()), OPERATIONS_KEPT):
-                if since_us < (read.operation.end_us or 0) and not self._missed(read, [*read.writes, name]):
-                    self._excused.get(name, []).append(read)
-                    return None
-        has_lost = any(self._outranks(self._writes[name].rank, seen.rank) for name in read.writes)
-        reason = "inversion" if seen not in read.acknowledged else "outranked" if has_lost else "missed"
-        if read.operation.value is None and read.operation.source in self._writes and not read.writes:
-            reason = "expired"
-        return StaleReadState(reason, seen.write, seen.value, seen.client, seen.at_us)
-
-    def _missed(self, read: _Read, writes: list[str]) -> _Sighting | None:
-        """Return what was known before a read, and is newer than all of these writes."""
-        for seen in (*read.acknowledged, *read.returned):
-            if all(self._is_newer(seen, name) for name in writes):
-                return seen
+        excuse = self._excusing_write(read)
+        if excuse is None:
+            reason = self._reason(read, sighting)
+            return StaleReadState(reason, sighting.write, sighting.value, sighting.client, sighting.at_us)
+        if excuse in self._excused:
+            # That write is still in progress. If it fails, the read is judged again.
+            self._excused[excuse].append(read)
         return None
 
-    def _is_newer(self, seen: _Sighting, name: str) -> bool:
-        write = self._writes[name]
-        if seen.write == name:
-            return seen.value == TOMBSTONE
+    def _excusing_write(self, read: _FinishedRead) -> str | None:
+        """Return the ID of a recent write of the same value that a read would have been right to return, or None."""
+        for value in sorted(read.values):
+            sources = self._sources[read.operation.key, value]
+            for write_id, since_us in islice(reversed(sources.items()), OPERATIONS_KEPT):
+                if since_us < (read.operation.end_us or 0) and not self._missed(read, [*read.writes, write_id]):
+                    return write_id
+        return None
+
+    def _reason(self, read: _FinishedRead, missed: _Sighting) -> Literal["missed", "outranked", "inversion", "expired"]:
+        """Return why a read is stale."""
+        # It found the tombstone of a write whose TTL wasn't over yet.
+        if read.operation.value is None and read.operation.source in self._writes and not read.writes:
+            return "expired"
+        if missed not in read.acknowledged:
+            return "inversion"
+        if any(self._outranks(self._writes[write_id].rank, missed.rank) for write_id in read.writes):
+            return "outranked"
+        return "missed"
+
+    def _missed(self, read: _FinishedRead, writes: list[str]) -> _Sighting | None:
+        """Return what was known before a read, and is newer than all of these writes."""
+        for sighting in (*read.acknowledged, *read.returned):
+            if all(self._is_newer(sighting, write_id) for write_id in writes):
+                return sighting
+        return None
+
+    def _is_newer(self, sighting: _Sighting, write_id: str) -> bool:
+        """Return True if what a client has seen is newer than a write."""
+        write = self._writes[write_id]
+        if sighting.write == write_id:
+            # Only its own expiry is.
+            return sighting.value == TOMBSTONE
         if self._has_vectors:
             # A write can't supersede a later one, so the read should have returned that one, at least as a sibling.
-            return seen.began_us > write.began_us
-        if write.known_us is not None and seen.began_us > write.known_us:
+            return sighting.began_us > write.began_us
+        if write.known_us is not None and sighting.began_us > write.known_us:
             return True
-        return write.began_us <= (self._writes[seen.write].known_us or 0) and self._outranks(seen.rank, write.rank)
+        are_concurrent = write.began_us <= (self._writes[sighting.write].known_us or 0)
+        return are_concurrent and self._outranks(sighting.rank, write.rank)
 
-    def _outranks(self, one: Rank, other: Rank) -> bool:
+    def _outranks(self, rank: Rank, other: Rank) -> bool:
         """Return True if nodes prefer the first version. The counters of two leaders can't be compared."""
-        return one > other and not self._has_vectors and (not self._has_leader or other[1] in (one[1], ""))
+        if self._has_vectors or rank <= other:
+            return False
+        writer = rank[1]
+        other_writer = other[1]
+        return not self._has_leader or other_writer in (writer, "")

@@ -11,7 +11,7 @@ responses. It sees the write if the write reached one of these replicas before t
 import math
 from array import array
 from bisect import bisect_right
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import accumulate
 from operator import itemgetter, sub
 from typing import TypeAlias
@@ -68,7 +68,7 @@ class Staleness(Struct, frozen=True):
     trials: int
 
 
-class Cell(Struct, frozen=True):
+class QuorumStaleness(Struct, frozen=True):
     """The staleness for one pair of r and w.
 
     ``fresh`` is the probability that a read sees the write if it starts at the commit. For the times, see Staleness.
@@ -110,16 +110,16 @@ def staleness(
         Refused: An argument is invalid ("unknown_latency" or "out_of_range").
     """
     model = checked(profile, n, r, w, trials, seed, at_ms or ())
-    (seen,), (read,), (write,) = _sample(model, n, [r], [w], trials, seed, progress)
-    visible = sorted(map(sub, seen, write))
-    times = _curve_times_ms(visible) if at_ms is None else at_ms
-    consistent = {str(at): bisect_right(visible, at) / trials for at in times}
+    samples = _sample(model, n, [r], [w], trials, seed, progress)
+    visibility_ms = samples.visibility_ms(r, w)
+    times = _curve_times_ms(visibility_ms) if at_ms is None else at_ms
+    consistent = {str(at): bisect_right(visibility_ms, at) / trials for at in times}
     return Staleness(
         consistent_at=consistent,
         margin={at: _margin_of(share, trials) for at, share in consistent.items()},
-        t_visibility_ms=max(0.0, _quantile(visible)),
-        read_ms=_quantile(sorted(read)),
-        write_ms=_quantile(sorted(write)),
+        t_visibility_ms=max(0.0, _quantile(visibility_ms)),
+        read_ms=_quantile(sorted(samples.read_ms[r])),
+        write_ms=_quantile(sorted(samples.write_ms[w])),
         k_staleness={str(k): k_staleness(n, r, w, k) for k in range(1, VERSIONS_SHOWN + 1)},
         trials=trials,
     )
@@ -127,18 +127,18 @@ def staleness(
 
 def cells(
     profile: str | Profile, *, n: int = 3, trials: int = 50_000, seed: int = 1, progress: _Progress = lambda _: None
-) -> Iterator[Cell]:
+) -> Iterator[QuorumStaleness]:
     """Yield the cell of every pair of r and w from 1 to n, sorted by r. Raises Refused like ``staleness``."""
     model = checked(profile, n, 1, 1, trials, seed)
     sizes = range(1, n + 1)
-    seen, read, write = _sample(model, n, sizes, sizes, trials, seed, progress)
-    write_ms = [_quantile(sorted(row)) for row in write]
+    samples = _sample(model, n, sizes, sizes, trials, seed, progress)
+    write_ms = {w: _quantile(sorted(samples.write_ms[w])) for w in sizes}
     for r in sizes:
-        read_ms = _quantile(sorted(read[r - 1]))
+        read_ms = _quantile(sorted(samples.read_ms[r]))
         for w in sizes:
-            visible = sorted(map(sub, seen[r - 1], write[w - 1]))
-            fresh = bisect_right(visible, 0) / trials
-            yield Cell(r, w, fresh, max(0.0, _quantile(visible)), read_ms, write_ms[w - 1])
+            visibility_ms = samples.visibility_ms(r, w)
+            fresh = bisect_right(visibility_ms, 0) / trials
+            yield QuorumStaleness(r, w, fresh, max(0.0, _quantile(visibility_ms)), read_ms, write_ms[w])
 
 
 def k_staleness(n: int, r: int, w: int, k: int) -> float:
@@ -152,7 +152,7 @@ def k_staleness(n: int, r: int, w: int, k: int) -> float:
 def checked(
     profile: str | Profile, n: int, r: int, w: int, trials: int, seed: int, at_ms: Sequence[float] = ()
 ) -> Profile:
-    """Return the latency profile. Raises Refused if an argument is invalid."""
+    """Return the latency profile. Raises Refused if an argument is invalid ("unknown_latency" or "out_of_range")."""
     model = profile if isinstance(profile, Profile) else PROFILES.get(str(profile))
     if model is None:
         raise Refused("unknown_latency", "profile", profiles=", ".join(PROFILES))
@@ -171,19 +171,36 @@ def checked(
     return model
 
 
+class _Samples(Struct, frozen=True):
+    """The three results of ``_simulate``, by quorum size, with one time for each trial."""
+
+    seen_ms: Mapping[int, Sequence[float]]
+    read_ms: Mapping[int, Sequence[float]]
+    write_ms: Mapping[int, Sequence[float]]
+
+    def visibility_ms(self, r: int, w: int) -> list[float]:
+        """Return how long after the commit a read has to start to see the write, for all trials, sorted."""
+        return sorted(map(sub, self.seen_ms[r], self.write_ms[w]))
+
+
 def _sample(
     model: Profile, n: int, rs: Sequence[int], ws: Sequence[int], trials: int, seed: int, progress: _Progress
-) -> Sequence[Sequence[Sequence[float]]]:
-    """Return the three results of ``_simulate`` for all trials, each with one row for each of these r or w."""
-    tables = [{size: array("d") for size in sizes} for sizes in (rs, rs, ws)]
+) -> _Samples:
+    """Run all trials, in chunks. Only keep the results for the read quorums ``rs`` and the write quorums ``ws``."""
+    seen_ms = {r: array("d") for r in rs}
+    read_ms = {r: array("d") for r in rs}
+    write_ms = {w: array("d") for w in ws}
     draw = Streams(seed).endless(("wars",)).__next__
     for start in range(0, trials, _CHUNK):
         count = min(_CHUNK, trials - start)
-        for table, times_ms in zip(tables, _simulate(model, n, count, draw), strict=True):
-            for size, row in table.items():
-                row.extend(times_ms[size - 1 :: n])
+        new_seen_ms, new_read_ms, new_write_ms = _simulate(model, n, count, draw)
+        for r in rs:
+            seen_ms[r].extend(new_seen_ms[r - 1 :: n])
+            read_ms[r].extend(new_read_ms[r - 1 :: n])
+        for w in ws:
+            write_ms[w].extend(new_write_ms[w - 1 :: n])
         progress(count)
-    return [list(table.values()) for table in tables]
+    return _Samples(seen_ms, read_ms, write_ms)
 
 
 def _simulate(model: Profile, n: int, trials: int, draw: Callable[[], float]) -> tuple[list[float], ...]:
@@ -196,32 +213,43 @@ def _simulate(model: Profile, n: int, trials: int, draw: Callable[[], float]) ->
         - The latency of that read.
         - The latency of a write with w acknowledgments.
     """
-    distances = [[model.far_ms * (i % model.sites != site) for i in range(n)] for site in range(model.sites)]
+    replica_sites = [replica % model.sites for replica in range(n)]
+    # The extra latency from each site to each replica.
+    distances_ms = [[0.0 if other == site else model.far_ms for other in replica_sites] for site in range(model.sites)]
 
     def round_trips(there: Model, back: Model) -> list[tuple[float, float]]:
         """Return when a request from a random site reaches each replica, and when its reply is back."""
-        return [
-            (arrival := far + there.sample_ms(draw(), draw()), arrival + far + back.sample_ms(draw(), draw()))
-            for far in distances[int(draw() * model.sites)]
-        ]
+        site = int(draw() * model.sites)
+        trips: list[tuple[float, float]] = []
+        for distance_ms in distances_ms[site]:
+            arrival_ms = distance_ms + there.sample_ms(draw(), draw())
+            reply_ms = arrival_ms + distance_ms + back.sample_ms(draw(), draw())
+            trips.append((arrival_ms, reply_ms))
+        return trips
 
-    seen: list[float] = []
-    answered: list[float] = []
-    acknowledged: list[float] = []
+    seen_ms: list[float] = []
+    read_ms: list[float] = []
+    write_ms: list[float] = []
     for _ in range(trials):
-        writes, reads = round_trips(model.W, model.A), round_trips(model.R, model.S)
-        replies = [(read[1], write[0] - read[0]) for write, read in zip(writes, reads, strict=True)]
+        writes = round_trips(model.W, model.A)
+        reads = round_trips(model.R, model.S)
+        # For each replica: when its reply to the read is back, and the head start that the write needs to be in it.
+        replies = [
+            (reply_ms, write_arrival_ms - read_arrival_ms)
+            for (write_arrival_ms, _), (read_arrival_ms, reply_ms) in zip(writes, reads, strict=True)
+        ]
         # Only by time: a tie must not favor the replica that got the write first.
         replies.sort(key=itemgetter(0))
-        times, late = zip(*replies, strict=True)
-        seen.extend(accumulate(late, min))
-        answered.extend(times)
-        acknowledged.extend(sorted([write[1] for write in writes]))
-    return seen, answered, acknowledged
+        replies_ms, head_starts_ms = zip(*replies, strict=True)
+        seen_ms.extend(accumulate(head_starts_ms, min))
+        read_ms.extend(replies_ms)
+        write_ms.extend(sorted([ack_ms for _, ack_ms in writes]))
+    return seen_ms, read_ms, write_ms
 
 
-def _curve_times_ms(visible: Sequence[float]) -> list[float]:
-    last_ms = min(CURVE_CAP_MS, max(_CURVE_LEAST_MS, _quantile(visible, _CURVE_UP_TO)))
+def _curve_times_ms(visibility_ms: Sequence[float]) -> list[float]:
+    """Return the times for a curve: 0, and then on a logarithmic scale until nearly all reads see the write."""
+    last_ms = min(CURVE_CAP_MS, max(_CURVE_LEAST_MS, _quantile(visibility_ms, _CURVE_UP_TO)))
     steps = CURVE_POINTS - 2
     return [0.0, *(last_ms / 10 ** (_CURVE_DECADES * step / steps) for step in range(steps, -1, -1))]
 

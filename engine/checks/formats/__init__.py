@@ -35,16 +35,24 @@ def read_histories(lines: Iterable[bytes], name: str, initial: WriteId | None = 
     that all keys begin with, if it's not the one that the format has.
     """
     errors: dict[tuple[str, str], tuple[int, HistoryError]] = {}
-    for line, found in _read(lines, name, initial):
-        one = found if isinstance(found, HistoryError) else with_operations(found)
-        if isinstance(one, History):
-            yield line, one
+    for line, parsed in _read(lines, name, initial):
+        result = with_operations(parsed) if isinstance(parsed, History) else parsed
+        if isinstance(result, History):
+            yield line, result
             continue
-        field = "" if one.code == "unknown_field" else re.sub(r"\d+", "", one.field)
-        _, first = errors.setdefault((one.code, field), (one.line or line, one))
-        if first is not one:
-            first.count += one.count
+        kind = _kind_of_error(result)
+        if kind in errors:
+            _, first_error = errors[kind]
+            first_error.count += result.count
+        else:
+            errors[kind] = (result.line or line, result)
     yield from errors.values()
+
+
+def _kind_of_error(error: HistoryError) -> tuple[str, str]:
+    """Return what errors share if they count as the same. Indexes don't matter, nor does an unknown field's name."""
+    field = "" if error.code == "unknown_field" else re.sub(r"\d+", "", error.field)
+    return error.code, field
 
 
 def with_operations(history: History) -> History | HistoryError:
@@ -59,29 +67,40 @@ def parse_value(text: str) -> WriteId | None:
         return int(text)
     if text in ("", "nil", "null"):
         return None
-    return text[1:-1] if len(text) > 1 and text[0] == text[-1] == '"' else text
+    is_quoted = len(text) > 1 and text[0] == text[-1] == '"'
+    return text[1:-1] if is_quoted else text
 
 
 def _read(lines: Iterable[bytes], name: str, initial: WriteId | None) -> Iterator[Found]:
-    numbered = iter(enumerate(lines, start=1))
-    number, first = next(((number, line) for number, line in numbered if line.strip()), (1, b""))
-    if _is_history(first):
-        yield number, _attempt(first, initial)
-        yield from ((number, _attempt(line, initial)) for number, line in numbered if line.strip())
+    """Read a file line by line if its first line is a history in JSON, and otherwise as a whole."""
+    numbered_lines = enumerate(lines, start=1)
+    nonblank_lines = ((number, line) for number, line in numbered_lines if line.strip())
+    first_number, first_line = next(nonblank_lines, (1, b""))
+    if _is_history(first_line):
+        yield first_number, _history_or_error(first_line, initial)
+        for number, line in nonblank_lines:
+            yield number, _history_or_error(line, initial)
         return
+
     # ``join`` would need 90 bytes for each line.
-    data = bytearray(b"\n" * (number - 1) + first)
-    for _, line in numbered:
+    data = bytearray(b"\n" * (first_number - 1) + first_line)
+    for _, line in numbered_lines:
         data += line
     try:
-        yield from _whole(data.decode("utf-8-sig").replace("\r\n", "\n").replace("\r", "\n"), name, initial)
+        text = data.decode("utf-8-sig").replace("\r\n", "\n").replace("\r", "\n")
+        yield from _read_whole(text, name, initial)
     except UnicodeDecodeError as error:
-        yield data.count(b"\n", 0, error.start) + 1, HistoryError("not_utf8", "")
+        yield _line_at(data, error.start), HistoryError("not_utf8", "")
     except HistoryError as error:
-        yield number, error
+        yield first_number, error
 
 
-def _whole(text: str, name: str, initial: WriteId | None) -> Iterator[Found]:
+def _line_at(data: bytes | bytearray, offset: int) -> int:
+    """Return the number of the line that has a byte."""
+    return data.count(b"\n", 0, offset) + 1
+
+
+def _read_whole(text: str, name: str, initial: WriteId | None) -> Iterator[Found]:
     """Read a file whose lines aren't histories. Raises HistoryError."""
     start = text.lstrip()
     notes: list[Note] = []
@@ -90,23 +109,26 @@ def _whole(text: str, name: str, initial: WriteId | None) -> Iterator[Found]:
     if start.startswith("<"):
         yield 1, read_picture(text, name, initial)
     elif _JSON.match(start):
-        yield from _json(text, name, initial)
+        yield from _read_json(text, name, initial)
     elif _EDN.match(start):
         yield 1, history_of_events(events_in_edn(text), name, initial, notes)
     elif EVENT_IN_LINE.search(text):
         yield 1, history_of_events(events_in(enumerate(text.split("\n"), start=1), notes), name, initial, notes)
     elif _DRAWING.search(text):
         yield from read_drawings(text, initial)
+    elif "jepsen" in text or _NOTHING.fullmatch(text):
+        raise HistoryError("no_operations", "")
     else:
-        raise HistoryError("no_operations" if "jepsen" in text or _NOTHING.fullmatch(text) else "unknown_format", "")
+        raise HistoryError("unknown_format", "")
 
 
-def _json(text: str, name: str, initial: WriteId | None) -> Iterator[Found]:
+def _read_json(text: str, name: str, initial: WriteId | None) -> Iterator[Found]:
     """Read our own histories, Jepsen's events, or its log: in an array, one on each line, or one on several lines."""
     notes: list[Note] = []
     parts = _json_parts(text)
-    if any(_is_history(part) for _, part in parts) or not (_JSON_EVENT.search(text) or _JSON_LOG.search(text)):
-        yield from ((number, _attempt(part, initial)) for number, part in parts)
+    has_jepsen_fields = _JSON_EVENT.search(text) or _JSON_LOG.search(text)
+    if not has_jepsen_fields or any(_is_history(part) for _, part in parts):
+        yield from ((number, _history_or_error(part, initial)) for number, part in parts)
     elif _JSON_LOG.search(text):
         yield 1, history_of_events(events_in(_log_lines(parts), notes), name, initial, notes)
     else:
@@ -123,16 +145,23 @@ def _json_parts(text: str) -> list[tuple[int, bytes]]:
     except (msgspec.DecodeError, RecursionError) as error:
         if not is_array and any(line.startswith(b"{") and isinstance(_decoded(line), dict) for _, line in lines):
             return lines
-        place = re.search(r"\(byte (\d+)\)", str(error))
-        raise json_error(error).at(data.count(b"\n", 0, int(place[1])) + 1 if place else lines[-1][0]) from None
-    parts: list[tuple[int, bytes]] = []
-    number, place = 1, 0
-    for part in map(bytes, whole if isinstance(whole, list) else [whole]):
-        start = data.index(part, place)
-        number += data.count(b"\n", place, start)
-        parts.append((number, part))
-        number, place = number + part.count(b"\n"), start + len(part)
-    return parts
+        offset = re.search(r"\(byte (\d+)\)", str(error))
+        last_number, _ = lines[-1]
+        raise json_error(error).at(_line_at(data, int(offset[1])) if offset else last_number) from None
+    parts = whole if isinstance(whole, list) else [whole]
+    return list(_with_line_numbers(map(bytes, parts), data))
+
+
+def _with_line_numbers(parts: Iterable[bytes], data: bytes) -> Iterator[tuple[int, bytes]]:
+    """Yield consecutive parts of the data, each with the line where it begins."""
+    number = 1
+    previous_end = 0
+    for part in parts:
+        start = data.index(part, previous_end)
+        number += data.count(b"\n", previous_end, start)
+        yield number, part
+        number += part.count(b"\n")
+        previous_end = start + len(part)
 
 
 def _log_lines(parts: list[tuple[int, bytes]]) -> Iterator[tuple[int, str]]:
@@ -159,10 +188,14 @@ def _decoded(part: bytes) -> object:
 
 
 def _is_history(line: bytes) -> bool:
-    return b'"ops"' in line and isinstance(decoded := _decoded(line), dict) and "ops" in decoded
+    """Return True for a JSON object with the field "ops", as in our own format."""
+    if b'"ops"' not in line:
+        return False
+    fields = _decoded(line)
+    return isinstance(fields, dict) and "ops" in fields
 
 
-def _attempt(line: bytes, initial: WriteId | None) -> History | HistoryError:
+def _history_or_error(line: bytes, initial: WriteId | None) -> History | HistoryError:
     try:
         return from_json(line, initial)
     except HistoryError as error:

@@ -9,6 +9,8 @@ import re
 from collections.abc import Iterator
 from typing import Any, TypeGuard
 
+from msgspec import Struct
+
 from engine.checks import HistoryError
 from engine.checks.history import DIGITS_MAX, clipped
 
@@ -44,7 +46,17 @@ class Map(dict[str, Any]):
     line: int
 
 
-_DISCARD, _TAG = Other("#_"), Other("#")
+class _OpenCollection(Struct):
+    """A collection whose closing bracket hasn't come yet. ``outer_items`` are those of the collection around it."""
+
+    bracket: str
+    line: int
+    outer_items: list[Any]
+
+
+# The mark that discards the next form, and any tag, such as #inst.
+_DISCARD = Other("#_")
+_TAG = Other("#")
 
 
 def read_forms(text: str) -> Iterator[tuple[int, Any]]:
@@ -53,47 +65,60 @@ def read_forms(text: str) -> Iterator[tuple[int, Any]]:
     Vectors and lists become lists. Raises HistoryError, which has the line.
     """
     atoms: dict[str, Any] = {"nil": None, "#_": _DISCARD}
-    # The collections that are open: their bracket, their line, and the items around them.
-    outer: list[tuple[str, int, list[Any]]] = []
+    stack: list[_OpenCollection] = []
     items: list[Any] = []
-    line, counted = 1, 0
+    line = 1
+    counted_until = 0
     for match in _TOKEN.finditer(text):
         token = match[1]
-        if token in atoms and outer:
+        if token in atoms and stack:
+            # Most tokens are atoms that came before. Inside a collection, their line doesn't matter.
             form = atoms[token]
         else:
-            line += text.count("\n", counted, counted := match.start(1))
-            begins = line
+            offset = match.start(1)
+            line += text.count("\n", counted_until, offset)
+            counted_until = offset
+            form_line = line
             if token in _CLOSERS:
-                if len(outer) == DEPTH_MAX:
+                # It's an opening bracket.
+                if len(stack) == DEPTH_MAX:
                     raise HistoryError("too_deep", "").at(line)
-                outer.append((token, line, items))
+                stack.append(_OpenCollection(token, line, items))
                 items = []
                 continue
-            if outer and token == _CLOSERS[outer[-1][0]]:
-                bracket, begins, around = outer.pop()
-                form, items = _collection(bracket, items, begins), around
+            if stack and token == _CLOSERS[stack[-1].bracket]:
+                collection = stack.pop()
+                form = _collection(collection.bracket, items, collection.line)
+                form_line = collection.line
+                items = collection.outer_items
             elif not token:
                 break
             elif token in (")", "]", "}", '"'):
-                raise HistoryError("not_edn", "", value=token).at(outer[-1][1] if outer else line)
+                raise HistoryError("not_edn", "", value=token).at(stack[-1].line if stack else line)
             else:
-                form = atoms[token] if token in atoms else atoms.setdefault(token, _atom(token, line))
+                if token not in atoms:
+                    atoms[token] = _atom(token, line)
+                form = atoms[token]
+
         if form is _TAG:
             continue
         if items and items[-1] is _DISCARD and form is not _DISCARD:
+            # Drop both the mark and this form.
             items.pop()
-        elif outer or form is _DISCARD:
+        elif stack or form is _DISCARD:
             items.append(form)
         else:
-            yield begins, form
-    if outer:
-        raise HistoryError("not_edn", "", value=outer[-1][0]).at(outer[-1][1])
+            yield form_line, form
+    if stack:
+        raise HistoryError("not_edn", "", value=stack[-1].bracket).at(stack[-1].line)
 
 
 def _collection(bracket: str, items: list[Any], line: int) -> object:
+    """Return the set, list, or map with this opening bracket. Raises HistoryError."""
+    if bracket == "#{":
+        return Other("#{…}")
     if bracket != "{":
-        return Other("#{…}") if bracket == "#{" else items
+        return items
     if len(items) % 2:
         raise HistoryError("odd_map", "").at(line)
     fields = Map()
@@ -108,6 +133,7 @@ def _collection(bracket: str, items: list[Any], line: int) -> object:
 
 
 def _atom(token: str, line: int) -> object:
+    """Return a keyword, text, a tag, a whole number, or else the token as it's written. Raises HistoryError."""
     if token[0] == ":":
         return Keyword(token[1:])
     if token[0] == '"':
@@ -130,9 +156,12 @@ def written(form: object, depth: int = 3) -> str:
     """Return a form as EDN. Collections below ``depth`` levels lose their content."""
     if isinstance(form, dict):
         pairs = (f":{name} {written(value, depth - 1)}" for name, value in form.items())
-        return f"{{{', '.join(pairs) if depth else '…'}}}"
+        return "{" + ", ".join(pairs) + "}" if depth else "{…}"
     if isinstance(form, list):
-        return f"[{' '.join(written(item, depth - 1) for item in form) if depth else '…'}]"
-    if isinstance(form, Keyword | Other):
-        return f":{form}" if isinstance(form, Keyword) else str(form)
+        items = (written(item, depth - 1) for item in form)
+        return "[" + " ".join(items) + "]" if depth else "[…]"
+    if isinstance(form, Keyword):
+        return f":{form}"
+    if isinstance(form, Other):
+        return str(form)
     return "nil" if form is None else json.dumps(form, ensure_ascii=False)

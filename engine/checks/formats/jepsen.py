@@ -2,12 +2,12 @@
 
 Knossos and Maelstrom have the same events. An operation is an invocation and, later, a completion by the same process:
 ``:ok``, ``:fail`` if it definitely didn't happen, or ``:info`` if no one knows. https://github.com/jepsen-io/history
-describes the format.
+describes the format. An event's ``:f`` is its function, such as ``:read``.
 
 One event that isn't understood makes the whole history an error. Without it, either verdict could be wrong.
 """
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from heapq import heappop, heappush
 from typing import Any, TypeAlias
 
@@ -52,11 +52,11 @@ def history_of_events(
 
     ``notes`` may grow while the events are read. Raises the first HistoryError, with its line and its count.
     """
-    reader = _Reader()
+    builder = _HistoryBuilder()
     first: HistoryError | None = None
     for line, event in events:
         try:
-            reader.add(line, event)
+            builder.add(line, event)
         except HistoryError as error:
             if first is None:
                 first = error.at(line)
@@ -64,10 +64,10 @@ def history_of_events(
                 first.count += 1
     if first:
         raise first
-    return reader.history(name, initial, notes)
+    return builder.history(name, initial, notes)
 
 
-class _Call(Struct, gc=False):
+class _JepsenCall(Struct, gc=False):
     """An operation while it's read. ``start`` and ``end`` are places among the events. ``key`` is None without one."""
 
     line: int
@@ -83,20 +83,21 @@ class _Call(Struct, gc=False):
     has_failed: bool = False
 
 
-class _Reader:
+class _HistoryBuilder:
     """Pairs each invocation with its completion."""
 
     def __init__(self) -> None:
-        self._calls: list[_Call] = []
-        self._pending: dict[WriteId, _Call] = {}
+        self._calls: list[_JepsenCall] = []
+        self._pending: dict[WriteId, _JepsenCall] = {}
         # The time of each event, and whether it's a completion.
         self._times: list[tuple[Any, bool]] = []
         # The type of the first key, and its line. All operations have such a key, or none has one.
         self._first_key: tuple[type, int] | None = None
+        # The first read whose key only came with its result, as [key value]. That could also be a list of two values.
         self._late_key_line: int | None = None
-        self._index: object = None
+        self._last_index: object = None
         # The lines that deserve a note, by its code.
-        self._odd: dict[str, list[int]] = {}
+        self._odd_lines: dict[str, list[int]] = {}
 
     def add(self, line: int, event: object) -> None:
         """Add the next event. Raises HistoryError."""
@@ -104,130 +105,175 @@ class _Reader:
             raise event
         if not isinstance(event, dict):
             raise HistoryError("not_an_event", "", value=_shown(event))
-        process, how = _name(event, "process"), _name(event, "type")
+        process = _name(event, "process")
+        event_type = _name(event, "type")
         # A nemesis that's made of several has functions such as ["partition" :start].
         f = "" if "nemesis" in str(process) and not isinstance(event.get("f"), str) else _name(event, "f")
         self._check_order(line, event)
-        self._times.append((event.get("time"), how != "invoke"))
-        if isinstance(process, str) and self._is_nemesis(process, how, f):
+        self._times.append((event.get("time"), event_type != "invoke"))
+        if isinstance(process, str) and self._is_nemesis(process, event_type, f):
             return
-        if how not in TYPES:
+        if event_type not in TYPES:
             raise HistoryError("unknown_op", ":type", value=_shown(event["type"]), known=_listed(TYPES))
         if f not in KINDS:
             raise HistoryError("not_a_register", ":f", value=_shown(event["f"]), known=_listed(KINDS))
+
         call = self._pending.pop(process, None)
-        if how == "invoke":
+        if event_type == "invoke":
             self._pending[process] = self._invoke(line, event, process, str(f))
             if call:
                 raise HistoryError("still_pending", "", process=clipped(str(process)), first=call.line)
         elif call is None:
             raise HistoryError("not_invoked", "", process=clipped(str(process)))
-        elif f != call.f or (how == "ok" and not self._succeed(line, event, call)):
+        elif f != call.f or not self._complete(line, event, event_type, call):
             raise HistoryError("other_operation", "", process=clipped(str(process)), first=call.line)
-        elif how != "info":
-            call.end, call.has_failed = len(self._times) - 1, how == "fail"
 
     def _check_order(self, line: int, event: Event) -> None:
         """Note an event whose time or index doesn't follow the previous one. Events may be moved or missing."""
-        time, index = event.get("time"), event.get("index")
+        time = event.get("time")
+        index = event.get("index")
         last_time = self._times[-1][0] if self._times else None
         if type(time) is int and type(last_time) is int and time < last_time:
-            self._odd.setdefault("time_goes_back", []).append(line)
-        if type(index) is int and type(self._index) is int and index != self._index + 1:
-            self._odd.setdefault("index_jumps", []).append(line)
-        self._index = index
+            self._odd_lines.setdefault("time_goes_back", []).append(line)
+        if type(index) is int and type(self._last_index) is int and index != self._last_index + 1:
+            self._odd_lines.setdefault("index_jumps", []).append(line)
+        self._last_index = index
 
-    def _is_nemesis(self, process: str, how: WriteId, f: WriteId) -> bool:
+    def _is_nemesis(self, process: str, event_type: WriteId, f: WriteId) -> bool:
         """A nemesis causes faults. Other names are clients, unless they only report something that no client does."""
+        only_reports = event_type == "info" and process not in self._pending
         if "nemesis" in process:
-            return f not in KINDS or (how == "info" and process not in self._pending)
-        return f not in KINDS and how == "info" and process not in self._pending
+            return f not in KINDS or only_reports
+        return f not in KINDS and only_reports
 
-    def _invoke(self, line: int, event: Event, process: WriteId, f: str) -> _Call:
+    def _invoke(self, line: int, event: Event, process: WriteId, f: str) -> _JepsenCall:
+        """Add the call that an invocation begins, and return it. Raises HistoryError."""
         kind = KINDS[f]
+        is_read = kind in READS
+        is_delete = not is_read and kind not in TAKES_VALUE
         key, value, expected = _arguments(event, kind)
         if kind in TAKES_VALUE and value is None:
             raise HistoryError("write_of_nothing", ":value")
-        if kind not in TAKES_VALUE and kind not in READS and value is not None:
+        if is_delete and value is not None:
             raise HistoryError("takes_no_value", ":value", kind=f)
-        if kind not in READS or key is not None:
+        # A read may name its key only in its completion.
+        if not is_read or key is not None:
             self._check_key(line, key)
-        client = str(_name(event, "client") if event.get("client") is not None else process)
-        value = None if kind in READS else value
-        expires = (
-            _value(event["expires"], ":expires")
-            if kind not in TAKES_VALUE and kind not in READS and "expires" in event
-            else None
+
+        call = _JepsenCall(
+            line=line,
+            start=len(self._times) - 1,
+            client=str(process if event.get("client") is None else _name(event, "client")),
+            f=f,
+            key=key,
+            value=None if is_read else value,
+            expected=expected,
+            expires=_value(event.get("expires"), ":expires") if is_delete else None,
         )
-        call = _Call(line, len(self._times) - 1, client, f, key, value, expected, expires)
         self._calls.append(call)
         return call
 
-    def _succeed(self, line: int, event: Event, call: _Call) -> bool:
-        """Take the result of an operation. Return False if the completion is about another key or value."""
-        kind = KINDS[call.f]
-        if kind not in READS:
-            reply = event.get("value")
-            last = reply[-1] if isinstance(reply, list) and reply else reply
-            if type(last) is not int and written(last) == "false":
-                return False  # It says :ok, but its value says that it didn't happen.
-            # Some clients put their database's reply here. But if it's a value, it has to be the one that was sent.
-            try:
-                key, value, expected = _arguments(event, kind)
-            except HistoryError:
-                return True
-            is_same = (value, expected) == (call.value, call.expected)
-            return key in (None, call.key) and (is_same or kind == "append" or type(value) is not type(call.value))
+    def _complete(self, line: int, event: Event, event_type: WriteId, call: _JepsenCall) -> bool:
+        """Add the completion of a call. Return False if it's about another key or value."""
+        if event_type == "info":
+            # It may still take effect, so it has no end.
+            return True
+        call.end = len(self._times) - 1
+        if event_type == "fail":
+            call.has_failed = True
+            return True
+        if KINDS[call.f] in READS:
+            return self._complete_read(line, event, call)
+        return _confirms_write(event, call)
+
+    def _complete_read(self, line: int, event: Event, read: _JepsenCall) -> bool:
+        """Store what a read returned. Return False if the completion is about another key."""
         if "value" not in event:
             raise HistoryError("missing", ":value")
-        key, call.value, _ = _arguments(event, kind)
-        if call.key is None:
+        key, read.value, _ = _arguments(event, KINDS[read.f])
+        if read.key is None:
             self._check_key(line, key)
             if key is not None and "key" not in event:
                 self._late_key_line = self._late_key_line or line
-            call.key = key
-        if type(siblings := event.get("siblings")) is int:
-            call.siblings = max(1, siblings)
-        return key in (None, call.key)
+            read.key = key
+        siblings = event.get("siblings")
+        if type(siblings) is int:
+            read.siblings = max(1, siblings)
+        return key in (None, read.key)
 
     def _check_key(self, line: int, key: WriteId | None) -> None:
-        self._first_key = self._first_key or (type(key), line)
-        if type(key) is not self._first_key[0]:
-            raise HistoryError("other_keys", "", first=self._first_key[1])
+        """Raise HistoryError unless a key has the same type as the first one: a number, text, or none."""
+        if self._first_key is None:
+            self._first_key = (type(key), line)
+        first_type, first_line = self._first_key
+        if type(key) is not first_type:
+            raise HistoryError("other_keys", "", first=first_line)
 
     def history(self, name: str, initial: WriteId | None, notes: list[Note]) -> History:
-        # The order of the events is what counts. If they have no times, or times that contradict it, their places serve
-        # as times.
-        has_times = all(type(time) is int and abs(time) < TIME_MAX for time, _ in self._times)
-        has_times = has_times and self._times == sorted(self._times)
+        """Return the history of all events that were added. Raises HistoryError (not_an_expiry)."""
+        # The order of the events is what counts. Without usable times, their places serve as times.
+        has_times = self._has_usable_times()
         times = [time for time, _ in self._times] if has_times else range(len(self._times))
         # As in Porcupine's tests, the keys of a key-value store begin as empty text, which nil also stands for.
         empty = "" if any(call.f in ("get", "append") for call in self._calls) else None
-        operations: list[Operation] = []
-        failed: list[Operation] = []
-        for call in self._calls:
-            operation = Operation(
-                id=str(call.start),
-                client=call.client,
-                kind=KINDS[call.f],
-                key=ONLY_KEY if call.key is None else str(call.key),
-                value=empty if call.value is None else call.value,
-                start_us=times[call.start],
-                end_us=None if call.end is None else times[call.end],
-                expires=None if call.expires is None else str(call.expires),
-                siblings=call.siblings,
-                expected=empty if call.expected is None and call.f in COMPARES else call.expected,
-            )
-            (failed if call.has_failed else operations).append(operation)
+
+        operations = [_operation(call, times, empty) for call in self._calls if not call.has_failed]
+        failed = [_operation(call, times, empty) for call in self._calls if call.has_failed]
         if expiry := stray_expiry(operations):
             line = next(call.line for call in self._calls if str(call.start) == expiry.id)
             raise HistoryError("not_an_expiry", ":expires").at(line)
-        odd = {"no_completion": [call.line for call in self._pending.values()]} | self._odd
-        notes = [*notes, *(Note(code, {"count": len(at), "line": min(at)}) for code, at in odd.items() if at)]
-        if self._late_key_line:
-            notes = [*notes, Note("pairs_as_keys", {"line": self._late_key_line})]
+
         operations = beginning_with(empty if initial is None else initial, operations)
-        return History(name, operations, failed, "ns" if has_times else None, notes)
+        return History(name, operations, failed, "ns" if has_times else None, [*notes, *self._notes()])
+
+    def _has_usable_times(self) -> bool:
+        """Return True if all events have times, and those say the same as their order."""
+        are_numbers = all(type(time) is int and abs(time) < TIME_MAX for time, _ in self._times)
+        return are_numbers and self._times == sorted(self._times)
+
+    def _notes(self) -> Iterator[Note]:
+        """Yield the signs that events are missing, or may have been misunderstood."""
+        lines_by_code = {"no_completion": [call.line for call in self._pending.values()]} | self._odd_lines
+        for code, lines in lines_by_code.items():
+            if lines:
+                yield Note(code, {"count": len(lines), "line": min(lines)})
+        if self._late_key_line:
+            yield Note("pairs_as_keys", {"line": self._late_key_line})
+
+
+def _confirms_write(event: Event, write: _JepsenCall) -> bool:
+    """Return True unless an ``:ok`` contradicts the write that it completes."""
+    reply = event.get("value")
+    last_part = reply[-1] if isinstance(reply, list) and reply else reply
+    if type(last_part) is not int and written(last_part) == "false":
+        return False  # It says :ok, but its value says that it didn't happen.
+
+    # Some clients put their database's reply here. But if it's a value, it has to be the one that was sent.
+    kind = KINDS[write.f]
+    try:
+        key, value, expected = _arguments(event, kind)
+    except HistoryError:
+        return True
+    if key not in (None, write.key):
+        return False
+    is_database_reply = kind == "append" or type(value) is not type(write.value)
+    return is_database_reply or (value, expected) == (write.value, write.expected)
+
+
+def _operation(call: _JepsenCall, times: Sequence[int], empty: str | None) -> Operation:
+    """Convert a call. ``times`` has the time of each event, and ``empty`` is the value that nil stands for."""
+    return Operation(
+        id=str(call.start),
+        client=call.client,
+        kind=KINDS[call.f],
+        key=ONLY_KEY if call.key is None else str(call.key),
+        value=empty if call.value is None else call.value,
+        start_us=times[call.start],
+        end_us=None if call.end is None else times[call.end],
+        expires=None if call.expires is None else str(call.expires),
+        siblings=call.siblings,
+        expected=empty if call.expected is None and call.f in COMPARES else call.expected,
+    )
 
 
 def _name(event: Event, field: str) -> WriteId:
@@ -247,20 +293,26 @@ def _plain_name(value: object, field: str) -> WriteId:
 
 def _arguments(event: Event, kind: Kind) -> tuple[WriteId | None, WriteId | None, WriteId | None]:
     """Return the key, the value, and what a compare-and-set expects. Raises HistoryError."""
-    key, value, expected = event.get("key"), event.get("value"), None
-    # jepsen.independent tests several keys at a time: [key value], and [key [old new]].
-    if key is None and isinstance(value, list):
-        if len(value) == 2 and (kind not in COMPARES or isinstance(value[1], list)):
-            key, value = _plain_name(value[0], "key"), value[1]
-        elif len(value) == 3 and kind in COMPARES:
-            key, value = _plain_name(value[0], "key"), value[1:]
-    elif key is not None:
+    key = event.get("key")
+    value = event.get("value")
+    is_cas = kind in COMPARES
+    if key is not None:
         key = _plain_name(key, "key")
-    if kind in COMPARES:
-        if not isinstance(value, list) or len(value) != 2:
-            raise HistoryError("not_old_and_new", ":value")
-        expected, value = value
-    return key, _value(value, ":value"), _value(expected, ":value")
+    elif isinstance(value, list):
+        # jepsen.independent tests several keys at a time: [key value], [key [old new]], or [key old new].
+        if len(value) == 2 and (not is_cas or isinstance(value[1], list)):
+            key = _plain_name(value[0], "key")
+            value = value[1]
+        elif len(value) == 3 and is_cas:
+            key = _plain_name(value[0], "key")
+            value = value[1:]
+
+    if not is_cas:
+        return key, _value(value, ":value"), None
+    if not isinstance(value, list) or len(value) != 2:
+        raise HistoryError("not_old_and_new", ":value")
+    old, new = value
+    return key, _value(new, ":value"), _value(old, ":value")
 
 
 def _value(value: object, field: str) -> WriteId | None:
@@ -287,15 +339,17 @@ def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
     has_keys = any(operation.key != ONLY_KEY for operation in history)
     moments = [(op.start_us, False, place) for place, op in enumerate(history)]
     moments += [(op.end_us, True, place) for place, op in enumerate(history) if op.end_us is not None]
-    free = list(range(len(history)))
+    idle_processes = list(range(len(history)))
     processes: dict[int, int] = {}
-    invocations: dict[WriteId, int] = {}
+    invocation_indexes: dict[WriteId, int] = {}
     for index, (at_us, has_ended, place) in enumerate(sorted(moments)):
         operation = history[place]
-        if not has_ended:
-            processes[place], invocations[operation.id] = heappop(free), index
+        if has_ended:
+            heappush(idle_processes, processes[place])
         else:
-            heappush(free, processes[place])
+            processes[place] = heappop(idle_processes)
+            invocation_indexes[operation.id] = index
+
         value = None if operation.reads and not has_ended else operation.value
         argument = [operation.expected, value] if operation.compares else value
         event: dict[str, object] = {
@@ -308,7 +362,7 @@ def write_edn(operations: Iterable[Operation]) -> Iterator[str]:
             "client": operation.client,
         }
         if operation.expires:
-            event["expires"] = invocations[operation.expires]
+            event["expires"] = invocation_indexes[operation.expires]
         if has_ended and operation.siblings > 1:
             event["siblings"] = operation.siblings
         yield written(event)

@@ -22,9 +22,13 @@ from engine.checks.formats.edn import Keyword, read_forms
 from engine.checks.formats.jepsen import KINDS, TYPES, Event
 from engine.checks.history import Note, clipped
 
-_F, _TYPE = "|".join(KINDS), "|".join(TYPES)
+# Only text that is shorter than this goes into the cache, which keeps the cache small.
+_CACHED_LENGTH = 30
+
+_F = "|".join(KINDS)
+_TYPE = "|".join(TYPES)
 _LOGGER = re.compile(r"\bjepsen\.(?:util|print)\b[\]:]?+(?:[ \t]++-(?!\S))?+(?!\S)")
-_EVENT = re.compile(r"[ \t]*+(:?[^\s:]++)[ \t]++:(\S++)[ \t]++:?(\S++)[ \t]*+(.*)")
+_EVENT = re.compile(r"[ \t]*+(?P<process>:?[^\s:]++)[ \t]++:(?P<type>\S++)[ \t]++:?(?P<f>\S++)[ \t]*+(?P<rest>.*)")
 # An event after any prefix, or what's left of one.
 EVENT_IN_LINE = re.compile(
     rf"""(?<!\S) (?: \d++ [ \t]++ :(?:{_TYPE}) [ \t]++ :                  # a numbered process, and any function
@@ -45,76 +49,137 @@ _MESSAGE = re.compile(r"(?<!\S)[a-z][\w-]*+\.[\w.$-]++(?::|[ \t]++-(?!\S)|[ \t]+
 
 def events_in(lines: Iterable[tuple[int, str]], notes: list[Note]) -> Iterator[tuple[int, Event | HistoryError]]:
     """Yield the events in numbered lines, or an error for each damaged one. Add what else is odd to ``notes``."""
-    # Whether the events come from Jepsen's logger, another one, or none. A mix may be a second copy of the history.
-    source: str | None = None
-    is_log = continues = is_analysis = False
-    stray: list[tuple[int, str]] = []
-    # The last line only matters if it has no line break, and may have lost digits.
-    open_end: tuple[int, str] | None = None
-    for number, colored in lines:
-        open_end = None
-        line = _COLOR.sub("", colored) if "\x1b" in colored else colored
+    scanner = _LogScanner()
+    for number, line in lines:
+        if event := scanner.scan(number, line):
+            yield number, event
+
+    if not scanner.is_log:
+        # A history.txt has nothing but events.
+        for number, line in scanner.stray_lines:
+            yield number, _damaged(line)
+    elif scanner.stray_lines:
+        number, line = scanner.stray_lines[0]
+        notes.append(Note("skipped_lines", {"count": len(scanner.stray_lines), "line": number, "value": clipped(line)}))
+    if scanner.last_read:
+        # No line break follows it, so it may have lost digits.
+        number, line = scanner.last_read
+        notes.append(Note("no_line_break", {"line": number, "value": clipped(line)}))
+
+
+class _LogScanner:
+    """Tells events from other lines, which depends on the lines before them.
+
+    Attributes:
+        is_log: Whether any line had the prefix of a logger.
+        stray_lines: The skipped lines that may have been events, with their numbers.
+        last_read: The latest line's number and event, if it ends with a number that a read returned.
+    """
+
+    def __init__(self) -> None:
+        self.is_log = False
+        self.stray_lines: list[tuple[int, str]] = []
+        self.last_read: tuple[int, str] | None = None
+        # The kind of prefix of the first event. A mix may be a second copy of the history.
+        self._first_prefix: str | None = None
+        # Whether the next line may continue a log message, or an event's error.
+        self._may_continue = False
+        self._is_in_analysis = False
+
+    def scan(self, number: int, line: str) -> Event | HistoryError | None:
+        """Return the event in the next line, an error if it's damaged, or None if the line is something else."""
+        self.last_read = None
+        if "\x1b" in line:
+            line = _COLOR.sub("", line)
         if not line or line.isspace():
-            continue
+            return None
+
         logger = _LOGGER.search(line)
         start = logger.end() if logger else 0
-        own, match = _find_event(line, start)
+        prefix, match = _find_event(line, start)
         if match:
-            event, continues = _event(match)
-            if own != (source := source or own):
-                event = HistoryError("other_prefix", "", value=clipped(match[0].strip()))
-            is_log, is_analysis = is_log or own != "none", False
-            if (match[2], match[3]) in (("ok", "read"), ("ok", "get")) and match[4].isdecimal():
-                open_end = number, match[0].strip()
-            yield number, event
-        elif _is_damaged(line, start) and (logger or not continues):
-            yield number, HistoryError("damaged_event", "", value=clipped(line.strip()))
+            return self._accept(number, prefix, match)
+        if _is_damaged(line, start) and (logger or not self._may_continue):
+            return _damaged(line)
+        self._skip(number, line, has_event_logger=bool(logger))
+        return None
+
+    def _accept(self, number: int, prefix: str, match: re.Match[str]) -> Event | HistoryError:
+        """Return the event that was found after a kind of prefix, or an error."""
+        event, self._may_continue = _event(match)
+        self._is_in_analysis = False
+        if prefix != "none":
+            self.is_log = True
+        if match["type"] == "ok" and match["f"] in ("read", "get") and match["rest"].isdecimal():
+            self.last_read = (number, match[0].strip())
+
+        if self._first_prefix is None:
+            self._first_prefix = prefix
+        if prefix != self._first_prefix:
+            return HistoryError("other_prefix", "", value=clipped(match[0].strip()))
+        return event
+
+    def _skip(self, number: int, line: str, has_event_logger: bool) -> None:
+        """Pass over a line without an event. It's stray unless it's clearly another log message, or continues one."""
+        if _ANALYSIS.search(line):
+            self._is_in_analysis = True
+        level = _LEVEL.search(line)
+        if level and _MESSAGE.search(line):
+            self.is_log = True
+            self._may_continue = True
+            is_harmless = not has_event_logger
         else:
-            level = _LEVEL.search(line)
-            is_message = bool(level and _MESSAGE.search(line))
-            is_analysis = is_analysis or bool(_ANALYSIS.search(line))
-            is_explained = is_message or (continues and not (level and level[0] == "INFO"))
-            if not is_explained or (is_message and logger) or (not is_analysis and _RESEMBLES.search(line)):
-                stray.append((number, line.strip()))
-            is_log, continues = is_log or is_message, continues or is_message
-    if not is_log:
-        yield from ((number, HistoryError("damaged_event", "", value=clipped(line))) for number, line in stray)
-    elif stray:
-        notes.append(Note("skipped_lines", {"count": len(stray), "line": stray[0][0], "value": clipped(stray[0][1])}))
-    if open_end:
-        notes.append(Note("no_line_break", {"line": open_end[0], "value": clipped(open_end[1])}))
+            # Events are logged at this level, so the line may be what's left of one.
+            has_info_level = level is not None and level[0] == "INFO"
+            is_harmless = self._may_continue and not has_info_level
+
+        resembles_event = not self._is_in_analysis and _RESEMBLES.search(line)
+        if resembles_event or not is_harmless:
+            self.stray_lines.append((number, line.strip()))
 
 
 def _find_event(line: str, start: int) -> tuple[str, re.Match[str] | None]:
     """Return the kind of prefix, and the event in a line. Jepsen's logger ends at ``start``, if that isn't 0."""
-    for source, place in (("none", 0), ("jepsen", start)):
-        match = _EVENT.match(line, place)
+    for prefix, offset in (("none", 0), ("jepsen", start)):
+        match = _EVENT.match(line, offset)
+        if not match:
+            continue
+        if match["process"].isdecimal():
+            return prefix, match
         # In a log, Jepsen's analysis prints maps, which have lines such as ":type :ok :f :read".
-        if match and (match[1].isdecimal() or (match[2] in TYPES and match[1].lstrip("{[(") != ":type")):
-            return source, match
-    inside = EVENT_IN_LINE.search(line)
-    return "other", inside and _EVENT.match(line, inside.start())
+        if match["type"] in TYPES and match["process"].lstrip("{[(") != ":type":
+            return prefix, match
+    anywhere = EVENT_IN_LINE.search(line)
+    return "other", _EVENT.match(line, anywhere.start()) if anywhere else None
 
 
 def _is_damaged(line: str, start: int) -> bool:
+    """Return True if a line has the remains of an event, or nothing after the prefix that ends at ``start``."""
     return not line[start:].strip() or bool(_REMAINS.match(line, start) or EVENT_IN_LINE.search(line))
 
 
+def _damaged(text: str) -> HistoryError:
+    return HistoryError("damaged_event", "", value=clipped(text.strip()))
+
+
 def _event(match: re.Match[str]) -> tuple[Event | HistoryError, bool]:
-    """Return an event, and whether an error follows its value."""
-    process, how, f, rest = match.groups()
-    value, _, error = rest.partition("\t")
+    """Return an event, and whether the client's error message follows its value."""
+    process, event_type, f, rest = match.groups()
+    # The line was cut off, or two lines have become one.
+    if not rest or EVENT_IN_LINE.search(rest):
+        return _damaged(match[0]), False
+
+    value, _, message = rest.partition("\t")
     try:
-        if not rest or EVENT_IN_LINE.search(rest):
-            raise HistoryError("damaged_event", "", value=clipped(match[0].strip()))
-        event = {"process": _forms(process)[0], "type": Keyword(how), "f": Keyword(f)}
-        if how in ("invoke", "ok"):
-            event["value"], *more = _forms(value)
-            if more:
-                raise HistoryError("damaged_event", "", value=clipped(match[0].strip()))
-    except HistoryError as refused:
-        return refused, False
-    return event, bool(error) or not _is_one_form(value)
+        event = {"process": _forms(process)[0], "type": Keyword(event_type), "f": Keyword(f)}
+        if event_type in ("invoke", "ok"):
+            event["value"], *extra_forms = _forms(value)
+            if extra_forms:
+                return _damaged(match[0]), False
+            return event, bool(message)
+    except HistoryError as error:
+        return error, False
+    return event, bool(message) or not _is_one_form(value)
 
 
 def _is_one_form(text: str) -> bool:
@@ -126,7 +191,8 @@ def _is_one_form(text: str) -> bool:
 
 
 def _forms(text: str) -> list[Any]:
-    forms = _short_forms(text) if len(text) < 30 else _short_forms.__wrapped__(text)
+    """Return the EDN forms in a text. Raises HistoryError if it isn't EDN, or has none."""
+    forms = _cached_forms(text) if len(text) < _CACHED_LENGTH else _cached_forms.__wrapped__(text)
     if not forms:
         raise HistoryError("damaged_event", "", value=clipped(text))
     return forms
@@ -134,5 +200,5 @@ def _forms(text: str) -> list[Any]:
 
 # Most tests only have a few different values.
 @lru_cache(maxsize=4096)
-def _short_forms(text: str) -> list[Any]:
+def _cached_forms(text: str) -> list[Any]:
     return [form for _, form in read_forms(text)]

@@ -16,6 +16,7 @@ _DATA = re.compile(r"const data = (\{.*)")
 # What follows the key. Keys and values aren't escaped, so the key ends at the first separator, and the value is as long
 # as possible. Each pattern has only one part of any length, which keeps it linear.
 _VERSION = rf"', '(?P<version>[0-9]{{1,{DIGITS_MAX}}})'"
+# Each form's kind, the text before and after its key, and the pattern of the rest.
 _FORMS: tuple[tuple[Kind, str, str, str], ...] = (
     ("read", "get('", "') -> ", rf"\('(?P<value>.*){_VERSION}, '(?P<answer>\w{{1,40}})'\)"),
     ("read", "get('", "') -> ", r"'(?P<value>.*)'"),
@@ -31,7 +32,7 @@ _ANSWERS: dict[Kind, dict[str, Kind]] = {
 _TIME = re.compile(rf"-?[0-9]{{1,{DIGITS_MAX}}}")
 
 
-class _Shown(Struct, rename="pascal"):
+class _ShownOperation(Struct, rename="pascal"):
     client_id: int
     description: str
     start: int
@@ -42,7 +43,7 @@ class _Shown(Struct, rename="pascal"):
 
 
 class _Partition(Struct, rename="pascal"):
-    history: list[_Shown]
+    history: list[_ShownOperation]
 
 
 class _Picture(Struct, rename="pascal"):
@@ -51,33 +52,41 @@ class _Picture(Struct, rename="pascal"):
 
 def read_picture(text: str, name: str, initial: WriteId | None) -> History:
     """Read a picture. Raises the first HistoryError, with its count."""
-    found = _DATA.findall(text)
-    if len(found) != 1:
-        raise HistoryError("several_pictures" if found else "not_a_picture", "")
-    try:
-        picture = msgspec.json.decode(found[0].rstrip().removesuffix(";"), type=_Picture)
-    except (msgspec.DecodeError, RecursionError) as error:
-        raise json_error(error) from None
+    shown_by_path = _shown_operations(text)
     # The two kinds of times can't be compared.
-    is_original = all(one.original_start and one.original_end for part in picture.partitions for one in part.history)
+    has_original_times = all(shown.original_start and shown.original_end for shown in shown_by_path.values())
     operations: list[Operation] = []
-    first: HistoryError | None = None
-    for partition, part in enumerate(picture.partitions):
-        for place, shown in enumerate(part.history):
-            name_of = f"Partitions[{partition}].History[{place}]"
-            try:
-                operations.append(_operation(name_of, shown, is_original))
-            except HistoryError as error:
-                if first is None:
-                    first = error.within(name_of)
-                elif error.code == first.code:
-                    first.count += 1
-    if first:
-        raise first
+    first_error: HistoryError | None = None
+    for path, shown in shown_by_path.items():
+        try:
+            operations.append(_operation(path, shown, has_original_times))
+        except HistoryError as error:
+            if first_error is None:
+                first_error = error.within(path)
+            elif error.code == first_error.code:
+                first_error.count += 1
+    if first_error:
+        raise first_error
     return History(name, beginning_with("" if initial is None else initial, operations))
 
 
-def _operation(name: str, shown: _Shown, is_original: bool) -> Operation:
+def _shown_operations(page: str) -> dict[str, _ShownOperation]:
+    """Return the operations in a page's data, each by its path in the JSON. Raises HistoryError."""
+    data = _DATA.findall(page)
+    if len(data) != 1:
+        raise HistoryError("several_pictures" if data else "not_a_picture", "")
+    try:
+        picture = msgspec.json.decode(data[0].rstrip().removesuffix(";"), type=_Picture)
+    except (msgspec.DecodeError, RecursionError) as error:
+        raise json_error(error) from None
+    return {
+        f"Partitions[{partition_index}].History[{index}]": shown
+        for partition_index, partition in enumerate(picture.partitions)
+        for index, shown in enumerate(partition.history)
+    }
+
+
+def _operation(name: str, shown: _ShownOperation, has_original_times: bool) -> Operation:
     kind, key, parts = _described(shown.description)
     version = parts.get("version")
     if version is not None:
@@ -87,15 +96,16 @@ def _operation(name: str, shown: _Shown, is_original: bool) -> Operation:
         kind = answers[parts["answer"]]
         if parts["answer"] == "ErrNoKey":
             # Whatever was asked, this answer says that no one has written the key yet.
-            kind, version, parts["value"] = "read", "0", ""
+            version = "0"
+            parts["value"] = ""
     return Operation(
         id=name,
         client=str(shown.client_id),
         kind=kind,
         key=key,
         value=parts["value"],
-        start_us=_time(shown.original_start, "OriginalStart") if is_original else shown.start,
-        end_us=_time(shown.original_end, "OriginalEnd") if is_original else shown.end,
+        start_us=_time(shown.original_start, "OriginalStart") if has_original_times else shown.start,
+        end_us=_time(shown.original_end, "OriginalEnd") if has_original_times else shown.end,
         expected=None if version is None else int(version),
     )
 
@@ -103,10 +113,13 @@ def _operation(name: str, shown: _Shown, is_original: bool) -> Operation:
 def _described(description: str) -> tuple[Kind, str, dict[str, str]]:
     """Return the kind, the key, and the other parts of a description. Raises HistoryError."""
     for kind, start, separator, pattern in _FORMS:
-        key, _, rest = description[len(start) :].partition(separator)
+        if not description.startswith(start):
+            continue
+        key, _, rest = description.removeprefix(start).partition(separator)
         # A put with a version that was cut off or damaged isn't a put of a strange value.
         is_damaged = kind == "write" and re.search(rf"{_VERSION}\)", rest)
-        if description.startswith(start) and not is_damaged and (match := re.fullmatch(pattern, rest, re.DOTALL)):
+        match = re.fullmatch(pattern, rest, re.DOTALL)
+        if match and not is_damaged:
             return kind, key, match.groupdict()
     known = "get('k') -> 'v', put('k', 'v'), append('k', 'v')"
     raise HistoryError("unknown_description", "Description", value=clipped(description), known=known)

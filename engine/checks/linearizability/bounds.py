@@ -9,7 +9,9 @@ import re
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Callable, Iterable
-from operator import itemgetter
+from operator import attrgetter, itemgetter
+
+from msgspec import Struct
 
 from engine.checks.history import DATATYPES, READS, Operation
 from engine.checks.linearizability.zones import LINEARIZABLE
@@ -24,11 +26,12 @@ _NUMBER = re.compile(r"[+-]?[0-9]{1,20}")
 ITEMS_CHECKED = 50
 
 
-class Bounds:
+class BoundsCheck:
     """The check of one key, with the interface of ``LiveRegister``. ``verdict`` names the latest violation."""
 
     def __init__(self) -> None:
         self.verdict = LINEARIZABLE
+        # False once a value wasn't a number or a set, or there are too many items.
         self._is_readable = True
         # Each operation that began or ended, whether it ended, and the verdict before that.
         self._events: list[tuple[Operation, bool, Verdict]] = []
@@ -49,18 +52,23 @@ class Bounds:
         self._play(later)
 
     def _play(self, events: list[tuple[Operation, bool]]) -> None:
+        """Add events: each is an operation, and whether this is its response rather than its invocation."""
         for operation, has_ended in events:
             self._events.append((operation, has_ended, self.verdict))
             if operation.reads:
-                self._read(operation)
+                self._judge_read(operation)
             else:
                 self._count(operation, has_ended, 1)
 
-    def _rewind(self, goes_on: Callable[[Operation, bool], bool]) -> list[tuple[Operation, bool]]:
+    def _rewind(self, should_undo: Callable[[Operation, bool], bool]) -> list[tuple[Operation, bool]]:
         """Undo the latest events while a condition holds, and return them in order."""
         undone: list[tuple[Operation, bool]] = []
-        while self._events and goes_on(*self._events[-1][:2]):
-            operation, has_ended, self.verdict = self._events.pop()
+        while self._events:
+            operation, has_ended, verdict_before = self._events[-1]
+            if not should_undo(operation, has_ended):
+                break
+            self._events.pop()
+            self.verdict = verdict_before
             undone.append((operation, has_ended))
             if operation.writes:
                 self._count(operation, has_ended, -1)
@@ -70,10 +78,12 @@ class Bounds:
         """Count the invocation or the response of a change. With the sign -1, undo that."""
         raise NotImplementedError
 
-    def _read(self, read: Operation) -> None:
+    def _judge_read(self, read: Operation) -> None:
+        """Compare a read that has just ended with the bounds, and update the verdict."""
         raise NotImplementedError
 
     def _doubt(self, code: str, operation: Operation) -> None:
+        """Make the verdict unknown, unless it already has something to report."""
         if self.verdict.word == "ok":
             self.verdict = Verdict("unknown", code, {"key": operation.key}, ())
 
@@ -86,115 +96,159 @@ class Bounds:
         self.verdict = Verdict("violated", code, facts, (read.id, *witness))
 
 
-class CounterBounds(Bounds):
+class _Sums(Struct, frozen=True, gc=False):
+    """The sums of a counter's positive and negative amounts that had been acknowledged at a time."""
+
+    at_us: Us = 0
+    positive: int = 0
+    negative: int = 0
+
+
+class CounterBounds(BoundsCheck):
+    """The check of a counter, whose increments may be negative."""
+
     def __init__(self) -> None:
         super().__init__()
-        # The sums of the positive and of the negative amounts: of all that began, and after each OK.
-        self._begun = (0, 0)
-        self._acknowledged: list[tuple[Us, int, int]] = []
+        # The sums of all amounts that have begun.
+        self._begun_positive = 0
+        self._begun_negative = 0
+        # The sums after each OK.
+        self._acknowledged: list[_Sums] = []
 
     def _number(self, operation: Operation) -> int:
+        """Return the number that an operation added or read. If it isn't one, give up, and return 0 from then on."""
         text = "0" if operation.value is None else str(operation.value)
         if not _NUMBER.fullmatch(text):
             self._give_up(operation)
         return int(text) if self._is_readable else 0
 
     def _count(self, change: Operation, has_ended: bool, sign: int) -> None:
-        amount, known = self._number(change), self._acknowledged
+        amount = self._number(change)
+        positive = max(amount, 0)
+        negative = min(amount, 0)
         if not has_ended:
-            self._begun = self._begun[0] + sign * max(amount, 0), self._begun[1] + sign * min(amount, 0)
+            self._begun_positive += sign * positive
+            self._begun_negative += sign * negative
         elif sign < 0:
-            known.pop()
+            self._acknowledged.pop()
         else:
-            _, up, down = known[-1] if known else (0, 0, 0)
-            known.append((change.end_us or 0, up + max(amount, 0), down + min(amount, 0)))
+            sums = self._acknowledged[-1] if self._acknowledged else _Sums()
+            self._acknowledged.append(_Sums(change.end_us or 0, sums.positive + positive, sums.negative + negative))
 
-    def _read(self, read: Operation) -> None:
-        number, count = self._number(read), bisect_left(self._acknowledged, read.start_us, key=itemgetter(0))
-        _, up, down = self._acknowledged[count - 1] if count else (0, 0, 0)
-        most, least = self._begun
-        low, high = up + least, most + down
+    def _judge_read(self, read: Operation) -> None:
+        number = self._number(read)
         if not self._is_readable:
             return
-        if not least <= number <= most:
-            self._violate("counted_twice", read, value=number, sum=most if number > most else least)
-        elif not low <= number <= high:
-            code = "sum_too_low" if number < low else "sum_too_high"
-            self._violate(code, read, value=number, sum=low if number < low else high)
-        elif low < high:
+        count = bisect_left(self._acknowledged, read.start_us, key=attrgetter("at_us"))
+        must_count = self._acknowledged[count - 1] if count else _Sums()
+        lowest = must_count.positive + self._begun_negative
+        highest = must_count.negative + self._begun_positive
+
+        if number > self._begun_positive:
+            self._violate("counted_twice", read, value=number, sum=self._begun_positive)
+        elif number < self._begun_negative:
+            self._violate("counted_twice", read, value=number, sum=self._begun_negative)
+        elif number < lowest:
+            self._violate("sum_too_low", read, value=number, sum=lowest)
+        elif number > highest:
+            self._violate("sum_too_high", read, value=number, sum=highest)
+        elif lowest < highest:
             self._doubt("within_bounds", read)
 
 
-class _Changes:
-    """The adds or the removals of one item."""
+class _ItemChanges:
+    """The adds or the removals of one item. ``pending`` counts those that have begun, but aren't acknowledged."""
 
     def __init__(self) -> None:
-        self.open = 0
+        self.pending = 0
         # After each OK: its time, and the acknowledged change that began last.
         self.acknowledged: list[tuple[Us, Operation]] = []
 
-    def end(self, change: Operation) -> None:
-        last = self.acknowledged[-1][1] if self.acknowledged else change
-        self.acknowledged.append((change.end_us or 0, change if change.start_us >= last.start_us else last))
+    def acknowledge(self, change: Operation) -> None:
+        began_last = change
+        if self.acknowledged:
+            _, previous = self.acknowledged[-1]
+            if previous.start_us > change.start_us:
+                began_last = previous
+        self.acknowledged.append((change.end_us or 0, began_last))
 
     def last_before(self, at_us: Us) -> Operation | None:
+        """Of the changes that were acknowledged before a time, return the one that began last, or None."""
         count = bisect_left(self.acknowledged, at_us, key=itemgetter(0))
         return self.acknowledged[count - 1][1] if count else None
 
-    def ended_before(self, at_us: Us) -> bool:
-        return not self.open and (not self.acknowledged or self.acknowledged[-1][0] < at_us)
+    def all_ended_before(self, at_us: Us) -> bool:
+        return not self.pending and (not self.acknowledged or self.acknowledged[-1][0] < at_us)
 
 
-class SetBounds(Bounds):
+class SetBounds(BoundsCheck):
+    """The check of a set. Each item is judged separately."""
+
     def __init__(self) -> None:
         super().__init__()
-        # By sign and item. The item "" stands for all.
-        self._changes: defaultdict[tuple[str, str], _Changes] = defaultdict(_Changes)
-
-    def _of(self, change: Operation) -> _Changes:
-        sign = next(row.sign for kind, row in OPERATION_TYPES.items() if kind == change.kind)
-        return self._changes[sign, "" if change.value is None else str(change.value)]
+        # By "+" for adds or "-" for removals, and by item. The item "" stands for all: its removal clears the set.
+        self._changes: defaultdict[tuple[str, str], _ItemChanges] = defaultdict(_ItemChanges)
 
     def _count(self, change: Operation, has_ended: bool, sign: int) -> None:
-        changes = self._of(change)
-        changes.open += -sign if has_ended else sign
-        if has_ended and sign > 0:
-            changes.end(change)
-        elif has_ended:
+        direction = next(row.sign for kind, row in OPERATION_TYPES.items() if kind == change.kind)
+        item = "" if change.value is None else str(change.value)
+        changes = self._changes[direction, item]
+        if not has_ended:
+            changes.pending += sign
+            return
+        changes.pending -= sign
+        if sign > 0:
+            changes.acknowledge(change)
+        else:
             changes.acknowledged.pop()
 
-    def _read(self, read: Operation) -> None:
+    def _judge_read(self, read: Operation) -> None:
         text = "{}" if read.value is None else str(read.value)
-        if text[:1] + text[-1:] != "{}" or len(self._changes) > 2 * ITEMS_CHECKED:
+        is_set = text.startswith("{") and text.endswith("}")
+        if not is_set or len(self._changes) > 2 * ITEMS_CHECKED:
             self._give_up(read)
-        found = set(items_of(text))
-        for item in sorted(found | {item for _, item in self._changes if item}) if self._is_readable else ():
-            self._judge(read, item, is_found=item in found)
+        if not self._is_readable:
+            return
+        returned_items = set(items_of(text))
+        changed_items = {item for _, item in self._changes if item}
+        for item in sorted(returned_items | changed_items):
+            self._judge_item(read, item, is_returned=item in returned_items)
 
-    def _judge(self, read: Operation, item: str, *, is_found: bool) -> None:
-        adds, removals = self._changes["+", item], (self._changes["-", item], self._changes["-", ""])
-        add = adds.last_before(read.start_us)
-        removed = (one.last_before(read.start_us) for one in removals)
-        removal = next((one for one in removed if one and adds.ended_before(one.start_us)), None)
-        if add and all(one.ended_before(add.start_us) for one in removals):
-            if not is_found:
-                self._violate("item_missing", read, add.id, item=item, writer=add.client)
-        elif not (adds.open or adds.acknowledged):
-            if is_found:
+    def _judge_item(self, read: Operation, item: str, *, is_returned: bool) -> None:
+        """Check whether a read is right to have an item, or to lack it."""
+        adds = self._changes["+", item]
+        removals = self._changes["-", item]
+        clears = self._changes["-", ""]
+        if not adds.pending and not adds.acknowledged:
+            if is_returned:
                 self._violate("item_unknown", read, item=item)
-        elif not removal:
-            self._doubt("within_bounds", read)
-        elif is_found:
-            self._violate("item_back", read, removal.id, item=item, writer=removal.client)
+            return
+
+        # It must be there if an add came after all removals.
+        add = adds.last_before(read.start_us)
+        if add and removals.all_ended_before(add.start_us) and clears.all_ended_before(add.start_us):
+            if not is_returned:
+                self._violate("item_missing", read, add.id, item=item, writer=add.client)
+            return
+
+        # It must be gone if a removal came after all adds.
+        for removal in (removals.last_before(read.start_us), clears.last_before(read.start_us)):
+            if removal and adds.all_ended_before(removal.start_us):
+                if is_returned:
+                    self._violate("item_back", read, removal.id, item=item, writer=removal.client)
+                return
+        self._doubt("within_bounds", read)
 
 
-BOUNDS: dict[str, type[Bounds]] = {"counter": CounterBounds, "set": SetBounds}
+BOUNDS: dict[str, type[BoundsCheck]] = {"counter": CounterBounds, "set": SetBounds}
 
 
 def within_bounds(history: Iterable[Operation]) -> Verdict | None:
     """Return the verdict on one key, or None if it isn't a counter or a set."""
     operations = list(history)
-    datatypes = {DATATYPES.get(kind) for kind in {operation.kind for operation in operations} - READS}
+    kinds_of_change = {operation.kind for operation in operations} - READS
+    # None stands for a register.
+    datatypes = {DATATYPES.get(kind) for kind in kinds_of_change}
     if datatypes <= {None}:
         return None
     if len(datatypes) > 1:
@@ -203,5 +257,8 @@ def within_bounds(history: Iterable[Operation]) -> Verdict | None:
     events = [(op.start_us, False, op) for op in operations if op.writes]
     events += [(op.end_us, True, op) for op in operations if op.end_us is not None]
     for _, has_ended, operation in sorted(events, key=itemgetter(0, 1)):
-        (bounds.respond if has_ended else bounds.begin)(operation)
+        if has_ended:
+            bounds.respond(operation)
+        else:
+            bounds.begin(operation)
     return bounds.verdict

@@ -45,36 +45,37 @@ class Budget:
 
 def model(operations: Sequence[Operation], start: WriteId | None, budget: Budget) -> tuple[list[Step], State]:
     """Return the step of each operation on a key, and the key's initial state. All of it may raise OverBudget."""
-    asked = observed(operations)
-    has_appends = any(operation.kind == "append" for operation in operations)
-    values = _Texts(asked, budget) if has_appends else _Values(asked)
+    observed_values = observed(operations)
+    states = _TextStates(observed_values, budget) if has_appends(operations) else _RegisterStates(observed_values)
     steps = [
-        _only_in(values.state(op.expected), values.step(op)) if op.compares else values.step(op) for op in operations
+        _only_in(states.state(op.expected), states.step(op)) if op.compares else states.step(op) for op in operations
     ]
-    state = values.state(start)
+    initial_state = states.state(start)
+
     if has_versions(operations):
-        steps, state = list(map(_versioned, operations, steps)), (state, 0)
-    if with_ttl := {op.expires for op in operations if op.expires}:
-        steps = [_expiring(op, step, op.id in with_ttl) for op, step in zip(operations, steps, strict=True)]
-        state = state, None
-    return steps, state
+        steps = [_versioned(op, step) for op, step in zip(operations, steps, strict=True)]
+        initial_state = (initial_state, 0)
+
+    writes_with_ttl = {op.expires for op in operations if op.expires}
+    if writes_with_ttl:
+        steps = [_expiring(op, step, op.id in writes_with_ttl) for op, step in zip(operations, steps, strict=True)]
+        initial_state = (initial_state, None)
+    return steps, initial_state
 
 
 def effects(operations: Sequence[Operation]) -> list[int]:
     """Return a number for each operation. Writes that no operation can tell apart have the same one."""
-    asked, with_ttl = set(observed(operations)), {op.expires for op in operations}
-    has_appends = any(op.kind == "append" for op in operations)
-    numbers: dict[object, int] = {}
-    described = (
-        (
-            op.kind,
-            op.value if has_appends or op.value in asked else (),
-            op.expected,
-            op.id if op.id in with_ttl else op.expires,
-        )
-        for op in operations
-    )
-    return [numbers.setdefault(effect, len(numbers)) for effect in described]
+    observed_values = set(observed(operations))
+    writes_with_ttl = {op.expires for op in operations}
+    every_value_matters = has_appends(operations)
+    number_of: dict[object, int] = {}
+    numbers: list[int] = []
+    for op in operations:
+        value = op.value if every_value_matters or op.value in observed_values else ()
+        expiring_write = op.id if op.id in writes_with_ttl else op.expires
+        effect = (op.kind, value, op.expected, expiring_write)
+        numbers.append(number_of.setdefault(effect, len(number_of)))
+    return numbers
 
 
 def observed(operations: Sequence[Operation]) -> list[WriteId | None]:
@@ -82,11 +83,17 @@ def observed(operations: Sequence[Operation]) -> list[WriteId | None]:
     return [op.expected if op.kind in COMPARES else op.value for op in operations if op.kind in _ASKING]
 
 
+def has_appends(operations: Sequence[Operation]) -> bool:
+    return any(op.kind == "append" for op in operations)
+
+
 def has_versions(operations: Sequence[Operation]) -> bool:
+    """Return True if an operation names a version. Only for a compare-and-set is ``expected`` a value instead."""
     return any(op.expected is not None and not op.compares for op in operations)
 
 
 def _only_in(expected: State, step: Step) -> Step:
+    """Return a step that can only happen in the expected state, as for a compare-and-set."""
     return lambda state: step(state) if state == expected else None
 
 
@@ -94,15 +101,20 @@ def _expiring(operation: Operation, step: Step, has_ttl: bool) -> Step:
     """Add the ID of the latest write if it has a TTL. Writing the same value again cancels an expiry, too."""
 
     def expiring(state: tuple[State, str | None]) -> State | None:
-        value, write = state
-        if operation.expires not in (None, write) or (after := step(value)) is None:
+        value, expiring_write = state
+        if operation.expires not in (None, expiring_write):
             return None
-        return after, (operation.id if has_ttl else None) if operation.writes else write
+        new_value = step(value)
+        if new_value is None:
+            return None
+        if operation.writes:
+            expiring_write = operation.id if has_ttl else None
+        return new_value, expiring_write
 
     return expiring
 
 
-class _Values:
+class _RegisterStates:
     """The states of a register: a number for each value that an operation asks for."""
 
     def __init__(self, observed: Sequence[WriteId | None]) -> None:
@@ -112,13 +124,14 @@ class _Values:
         return self._numbers.get(value, _OTHER)
 
     def step(self, operation: Operation) -> Step:
+        """Return an operation's step. A read needs the state of its value, and a write leads to it from any state."""
         after = self.state(operation.value)
         if operation.reads:
             return {after: after}.get
         return lambda _: after
 
 
-class _Texts(_Values):
+class _TextStates(_RegisterStates):
     """The states of a key with appends. None is the empty text.
 
     Text only matters while appends can still turn it into what an operation asks for. So its state is the range of the
@@ -141,25 +154,26 @@ class _Texts(_Values):
         if operation.kind != "append":
             return super().step(operation)
         text = str(operation.value)
-        known: dict[State, State] = {_OTHER: _OTHER}
+        next_states: dict[State, State] = {_OTHER: _OTHER}
 
         def append(state: Any) -> State:
-            if state not in known:
+            if state not in next_states:
                 self._budget.bytes_retained += _APPEND_BYTES
                 before = self.state(self._digits[state]) if state in self._digits else state
-                known[state] = self._extended(before, text, False)
-            return known[state]
+                next_states[state] = self._extended(before, text, False)
+            return next_states[state]
 
         return append
 
     def _extended(self, state: Any, text: str, is_number: bool) -> State:
+        """Return the state after appending text: the range narrows to the texts that continue with it."""
         if state == _OTHER:
             return _OTHER
         low, high, length = state[:3]
         end = length + len(text)
         self._budget.spend(2 * (high - low).bit_length() * (1 + len(text) // _CHARACTERS_PER_STEP))
-        low = bisect_left(self._texts, text, low, high, key=lambda one: one[length:end])
-        high = bisect_right(self._texts, text, low, high, key=lambda one: one[length:end])
+        low = bisect_left(self._texts, text, low, high, key=lambda candidate: candidate[length:end])
+        high = bisect_right(self._texts, text, low, high, key=lambda candidate: candidate[length:end])
         return (low, high, end, is_number) if low < high else _OTHER
 
 
@@ -172,7 +186,10 @@ def _versioned(operation: Operation, step: Step) -> Step:
         value, version = state
         if expected not in (None, version):
             return state if kind in ("refused", "maybe") else None
-        after = None if kind == "refused" else step(value)
+        if kind == "refused":
+            # At the expected version, it would have succeeded.
+            return None
+        after = step(value)
         if after is None:
             return None
         return state if operation.reads else (after, version + 1)

@@ -10,7 +10,7 @@ from itertools import accumulate
 from operator import attrgetter, itemgetter
 
 from engine.checks.history import DATATYPES, TAKES_VALUE, HistoryError, Operation
-from engine.checks.linearizability.bounds import BOUNDS, Bounds, within_bounds
+from engine.checks.linearizability.bounds import BOUNDS, BoundsCheck, within_bounds
 from engine.checks.linearizability.register import LiveRegister, check_register, zones_of
 from engine.checks.linearizability.search import BUDGET, search_order
 from engine.checks.linearizability.zones import LINEARIZABLE, zone_order
@@ -29,7 +29,7 @@ class Monitor:
     """
 
     def __init__(self) -> None:
-        self._registers: defaultdict[str, LiveRegister | Bounds] = defaultdict(LiveRegister)
+        self._checks: defaultdict[str, LiveRegister | BoundsCheck] = defaultdict(LiveRegister)
         # The keys that may have each verdict other than ok, in the order in which they gave a reason for it.
         self._flagged: dict[Word, dict[str, None]] = {"violated": {}, "unknown": {}}
         self._now_us: Us | None = None
@@ -40,7 +40,8 @@ class Monitor:
         """The first violation of any key. Without one, the first key that can't be judged, or else ok."""
         for word, keys in self._flagged.items():
             for key in keys:
-                if (verdict := self._registers[key].verdict).word == word:
+                verdict = self._checks[key].verdict
+                if verdict.word == word:
                     return verdict
         return LINEARIZABLE
 
@@ -51,9 +52,9 @@ class Monitor:
             HistoryError: Only the search can check its kind (unknown_op), or its value was written before
                 (written_twice).
         """
-        register = self._register(operation)
+        check = self._check_of(operation)
         if operation.writes:
-            register.begin(operation)
+            check.begin(operation)
             self._flag(operation.key)
 
     def observe(self, operation: Operation) -> Verdict:
@@ -69,7 +70,7 @@ class Monitor:
         if self._now_us is not None and end_us < self._now_us:
             raise HistoryError("time_runs_forward", "end_us", value=end_us, min=self._now_us)
         self._now_us = end_us
-        self._register(operation).respond(operation)
+        self._check_of(operation).respond(operation)
         self._flag(operation.key)
         return self.verdict
 
@@ -84,21 +85,25 @@ class Monitor:
             elif kind == "ok":
                 self.observe(operation)
             elif kind == "fail":
-                self._register(operation).cancel(operation)
+                self._check_of(operation).cancel(operation)
                 self._flag(operation.key)
         return self.verdict
 
     def _flag(self, key: str) -> None:
-        if (word := self._registers[key].verdict.word) != "ok":
+        """Remember a key whose verdict isn't ok, so that ``verdict`` needn't look at all keys."""
+        word = self._checks[key].verdict.word
+        if word != "ok":
             self._flagged[word][key] = None
 
-    def _register(self, operation: Operation) -> LiveRegister | Bounds:
+    def _check_of(self, operation: Operation) -> LiveRegister | BoundsCheck:
+        """Return the check of an operation's key. It counts as a register until it's changed as a counter or a set."""
         if operation.kind not in OPERATION_TYPES:
             raise HistoryError("unknown_op", "kind", value=operation.kind, known=", ".join(OPERATION_TYPES))
-        register = self._registers[operation.key]
-        if operation.kind in DATATYPES and not isinstance(register, Bounds):
-            register = self._registers[operation.key] = BOUNDS[DATATYPES[operation.kind]]()
-        return register
+        check = self._checks[operation.key]
+        if operation.kind in DATATYPES and not isinstance(check, BoundsCheck):
+            check = BOUNDS[DATATYPES[operation.kind]]()
+            self._checks[operation.key] = check
+        return check
 
 
 class LiveVerdict(Monitor):
@@ -109,10 +114,15 @@ class LiveVerdict(Monitor):
 
     def watch(self, changes: list[Change]) -> list[Change]:
         """Return the changes, each followed by its new verdict, if any. The first call begins with the verdict ok."""
-        watched = [] if self._present else [self._report(changes[0].at_us if changes else 0, LINEARIZABLE)]
+        watched: list[Change] = []
+        if not self._present:
+            start_us = changes[0].at_us if changes else 0
+            watched.append(self._report(start_us, LINEARIZABLE))
         for change in changes:
             watched.append(change)
-            if change.kind in ("operation", "cluster") and (events := self._recorder.observe(change)):
+            if change.kind not in ("operation", "cluster"):
+                continue
+            if events := self._recorder.observe(change):
                 verdict = self._add(events)
                 if verdict is not self._reported and verdict != self._reported:
                     watched.append(self._report(change.at_us, verdict))
@@ -148,7 +158,9 @@ def most_important(verdicts: Mapping[str, Verdict], history: Iterable[Operation]
         offending = {verdict.witness[0]: verdict for verdict in violated}
         ended = (op for op in history if op.id in offending and op.end_us is not None)
         return offending[min(ended, key=attrgetter("end_us")).id]
-    return next(iter(violated), None) or next((v for v in verdicts.values() if v.word == "unknown"), LINEARIZABLE)
+    if violated:
+        return violated[0]
+    return next((verdict for verdict in verdicts.values() if verdict.word == "unknown"), LINEARIZABLE)
 
 
 def linearizable_by_key(history: Iterable[Operation], budget: int = BUDGET) -> dict[str, Verdict]:
@@ -163,19 +175,26 @@ def linearization(history: Iterable[Operation], budget: int = BUDGET) -> list[Op
     """
     points: list[tuple[Us, Operation]] = []
     for operations in by_key(history).values():
-        zones = zones_of(operations)
-        is_violated = zones and zones.verdict.word == "violated"
-        if any(op.siblings > 1 or op.kind in DATATYPES for op in operations) or (
-            zones and is_violated and zones.is_proven()
-        ):
-            return None
-        has_zones = zones and not is_violated and all(op.kind in TAKES_VALUE for op in operations if op.writes)
-        order = zone_order(operations) if has_zones else search_order(operations, budget)
+        order = _order_of_key(operations, budget)
         if order is None:
             return None
         # Merge the keys by the earliest moment at which each operation can take effect.
-        points += zip(accumulate((op.start_us for op in order), max), order, strict=True)
+        earliest_us = accumulate((op.start_us for op in order), max)
+        points += zip(earliest_us, order, strict=True)
     return [operation for _, operation in sorted(points, key=itemgetter(0))]
+
+
+def _order_of_key(operations: list[Operation], budget: int) -> list[Operation] | None:
+    """Return a linearization of one key, or None. Only search for it if the zone test can't tell."""
+    if any(op.siblings > 1 or op.kind in DATATYPES for op in operations):
+        return None
+    zones = zones_of(operations)
+    if zones is None:
+        return search_order(operations, budget)
+    if zones.verdict.word == "violated":
+        return None if zones.is_proven() else search_order(operations, budget)
+    has_deletes = any(op.writes and op.kind not in TAKES_VALUE for op in operations)
+    return search_order(operations, budget) if has_deletes else zone_order(operations)
 
 
 def by_key(history: Iterable[Operation]) -> dict[str, list[Operation]]:

@@ -56,14 +56,19 @@ def zones_of(history: Sequence[Operation]) -> Zones | None:
 
 
 class LiveRegister:
-    """The check of one key during a run. Add its events in order of time."""
+    """The check of one key during a run. Add its events in order of time.
+
+    Once the zone test isn't enough, each response needs a search. To keep that short, the beginning of the last order
+    that was found counts as *settled*, and the next search first tries to order only the rest.
+    """
 
     def __init__(self) -> None:
         self._zones = Zones()
         self._needs_search = False
+        # Whether the zone test's violation holds whichever write each read returned. None until it finds one.
         self._is_proven: bool | None = None
-        self._searched = LINEARIZABLE
-        self._siblings: Verdict | None = None
+        self._search_verdict = LINEARIZABLE
+        self._siblings_verdict: Verdict | None = None
         self._judged_us: Us | None = None
         # All operations, up to one more than the limit. And those without a settled place in the last order found.
         self._history: dict[str, Operation] = {}
@@ -73,24 +78,32 @@ class LiveRegister:
     def verdict(self) -> Verdict:
         if self._is_proven:
             return self._zones.verdict
-        return self._searched if self._searched.word == "violated" else self._siblings or self._searched
+        if self._search_verdict.word == "violated":
+            return self._search_verdict
+        return self._siblings_verdict or self._search_verdict
 
     def begin(self, write: Operation) -> None:
         """Add a write that has begun."""
         self._zones.begin(write)
         self._add(write)
-        self._needs_search |= write.compares or bool(write.expires)
+        if write.compares or write.expires:
+            self._needs_search = True
         # Times that touch order nothing, so this write may explain a response that has just arrived.
         if write.start_us == self._judged_us and self.verdict.word == "violated":
-            self._is_proven, self._searched = None, LINEARIZABLE
+            self._is_proven = None
+            self._search_verdict = LINEARIZABLE
             self._judge(write.key)
 
     def cancel(self, write: Operation) -> None:
         """Take back a write that has begun, but definitely has no effect."""
-        self._needs_search |= not self._zones.cancel(write)
+        if not self._zones.cancel(write):
+            self._needs_search = True
         if len(self._history) <= OPERATIONS_MAX:
             del self._history[write.id]
-            if not (known := self._unsettled.pop(write.id, None)) or known.end_us is not None:
+            unsettled_write = self._unsettled.pop(write.id, None)
+            # With an end, it's the stand-in for the settled operations.
+            was_settled = unsettled_write is None or unsettled_write.end_us is not None
+            if was_settled:
                 self._unsettled = dict(self._history)
         if self.verdict.word != "violated":
             self._judge(write.key)
@@ -100,7 +113,7 @@ class LiveRegister:
         was_violated = self.verdict.word == "violated"
         self._zones.respond(operation)
         if operation.siblings > 1:
-            self._siblings = self._siblings or undecidable(operation)
+            self._siblings_verdict = self._siblings_verdict or undecidable(operation)
             return
         self._add(operation)
         if not was_violated:
@@ -108,32 +121,44 @@ class LiveRegister:
             self._judge(operation.key)
 
     def _add(self, operation: Operation) -> None:
-        if len(self._history) <= OPERATIONS_MAX:
-            if self._unsettled.get(operation.id) is self._history.get(operation.id):
-                self._unsettled[operation.id] = operation
-            self._history[operation.id] = operation
+        """Store an operation, or its new state, for later searches. A write that is already settled stays so."""
+        if len(self._history) > OPERATIONS_MAX:
+            return
+        is_new_or_unsettled = self._unsettled.get(operation.id) is self._history.get(operation.id)
+        if is_new_or_unsettled:
+            self._unsettled[operation.id] = operation
+        self._history[operation.id] = operation
 
     def _judge(self, key: str) -> None:
+        """Update the verdict, with a search if the zone test can't decide."""
         if self._is_proven is None and self._zones.verdict.word == "violated":
             self._is_proven = self._zones.is_proven()
-            self._needs_search |= not self._is_proven
-        if self._is_proven or not self._needs_search or self._searched.word != "ok":
+            if not self._is_proven:
+                self._needs_search = True
+        if self._is_proven or not self._needs_search or self._search_verdict.word != "ok":
             return
+
         if len(self._history) > OPERATIONS_MAX:
-            self._searched = Verdict("unknown", "too_many_operations", {"key": key, "count": OPERATIONS_MAX})
-        elif not (self._settle(self._unsettled) or self._settle(self._history)):
-            self._searched = check_register([*self._history.values()], STEPS_MAX)
+            self._search_verdict = Verdict("unknown", "too_many_operations", {"key": key, "count": OPERATIONS_MAX})
+            return
+        has_order = self._settle(self._unsettled) or self._settle(self._history)
+        if not has_order:
+            self._search_verdict = check_register([*self._history.values()], STEPS_MAX)
 
     def _settle(self, operations: dict[str, Operation]) -> bool:
         """Return True if there's an order. Its beginning then stays as it is, unless a later search gets stuck."""
         order = search_order([*operations.values()], STEPS_MAX)
         if order is None:
             return False
-        settled = {operation.id: operation for operation in order[:-_RECENT]}
-        left: dict[str, Operation] = {name: op for name, op in operations.items() if name not in settled}
-        # Of the settled operations, only the value that they leave matters.
-        last = next((operation for operation in reversed(settled.values()) if operation.writes), None)
-        if last and last.value is not None:
-            left[last.id] = structs.replace(last, kind="write", expected=None, start_us=-TIME_MAX, end_us=-TIME_MAX)
-        self._unsettled = {name: op for name, op in left.items() if (op.expires or name) in left}
+        settled = {op.id: op for op in order[:-_RECENT]}
+        rest = {op.id: op for op in operations.values() if op.id not in settled}
+
+        # Of the settled operations, only the value that they leave matters. A write before all others stands for them.
+        last_write = next((op for op in reversed(settled.values()) if op.writes), None)
+        if last_write and last_write.value is not None:
+            stand_in = structs.replace(last_write, kind="write", expected=None, start_us=-TIME_MAX, end_us=-TIME_MAX)
+            rest[stand_in.id] = stand_in
+
+        # A write that has been replaced can no longer expire.
+        self._unsettled = {op.id: op for op in rest.values() if not op.expires or op.expires in rest}
         return True

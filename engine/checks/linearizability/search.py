@@ -10,6 +10,9 @@ Four things limit the number of configurations. A read takes effect as soon as t
 out nothing. States that no operation can tell apart count as one (see ``models``). Of several equal writes, the one
 that ends first takes effect first. And of two configurations that differ only in writes that may never happen, the one
 that used fewer is enough.
+
+An operation's *place* is its index in the list of operations. While it's pending, it also has a *bit*, so that a set of
+pending operations is a number. An *optional* write may never happen. Here, anything that doesn't write is a *read*.
 """
 
 from collections import deque
@@ -21,7 +24,17 @@ from typing import Any, TypeAlias
 import msgspec
 
 from engine.checks.history import INITIAL, TIME_MAX, Operation, WriteId, quoted
-from engine.checks.linearizability.models import Budget, OverBudget, State, Step, effects, has_versions, model, observed
+from engine.checks.linearizability.models import (
+    Budget,
+    OverBudget,
+    State,
+    Step,
+    effects,
+    has_appends,
+    has_versions,
+    model,
+    observed,
+)
 from engine.checks.linearizability.zones import LINEARIZABLE, from_nowhere
 from engine.checks.verdict import Verdict, distinct, initial, undecidable
 from engine.model.changes import Fact
@@ -36,6 +49,10 @@ _CONFIGURATION_BYTES = 500
 _TRAIL_BYTES = 64
 # Storing a configuration, or preparing an operation for a sweep, takes as long as this many steps.
 _STEPS_TO_STORE = 8
+# Python stores 30 bits of a large number in 4 bytes.
+_BITS_PER_BYTE = 7
+# Calculating with this many bits counts as one more step.
+_BITS_PER_STEP = 500
 
 # The writes that led to a configuration, as a linked list: the latest one's place, when it took effect, and the rest.
 _Trail: TypeAlias = "tuple[int, Us, _Trail] | None"
@@ -43,31 +60,33 @@ _Trail: TypeAlias = "tuple[int, Us, _Trail] | None"
 # that may. The first two lead to all choices of the third.
 _Configurations: TypeAlias = dict[tuple[State, int], dict[int, _Trail]]
 # A pending write: its bit, those of the writes that come first, its step, whether it may never happen, and its place.
-_Write: TypeAlias = tuple[int, int, Step, bool, int]
+_PendingWrite: TypeAlias = tuple[int, int, Step, bool, int]
 
 
 def search(history: Sequence[Operation], budget: int = BUDGET) -> Verdict:
     """Check the operations of one key. The verdict is unknown after ``budget`` steps, or at BYTES_MAX bytes."""
     operations, start = _relevant(history)
-    allowed = Budget(budget, BYTES_MAX)
+    remaining = Budget(budget, BYTES_MAX)
     try:
-        offending = _Sweep(operations, start, allowed).offending()
+        offending = _Sweep(operations, start, remaining).offending()
     except OverBudget:
-        if allowed.steps < 0:
+        if remaining.steps < 0:
             return Verdict("unknown", "undecided", {"key": history[0].key, "count": budget})
         return Verdict("unknown", "too_large", {"key": history[0].key, "megabytes": BYTES_MAX // 10**6})
     if offending is not None:
-        return _explain(offending, _witness(operations, start, offending, allowed), history)
-    several = next((operation for operation in history if operation.siblings > 1), None)
-    return undecidable(several) if several else LINEARIZABLE
+        return _explain(offending, _witness(operations, start, offending, remaining), history)
+    read_of_siblings = next((operation for operation in history if operation.siblings > 1), None)
+    return undecidable(read_of_siblings) if read_of_siblings else LINEARIZABLE
 
 
 def search_order(history: Sequence[Operation], budget: int = BUDGET) -> list[Operation] | None:
     """Return the operations of one key in an order that explains them, or None if the budget doesn't find one."""
     operations, start = _relevant(history)
     try:
-        sweep = _Sweep(operations, start, Budget(budget, BYTES_MAX), records=True)
-        return None if sweep.offending() else [op for op in history if op.id == INITIAL] + sweep.order()
+        sweep = _Sweep(operations, start, Budget(budget, BYTES_MAX), keeps_trails=True)
+        if sweep.offending():
+            return None
+        return [op for op in history if op.id == INITIAL] + sweep.order()
     except OverBudget:
         return None
 
@@ -77,36 +96,45 @@ def _relevant(history: Sequence[Operation]) -> tuple[list[Operation], WriteId | 
     start = next((operation.value for operation in history if operation.id == INITIAL), None)
     informative = (op for op in history if op.writes or op.end_us is not None)
     operations = [op for op in informative if op.siblings == 1 and op.id != INITIAL]
-    if has_versions(operations) or any(op.kind == "append" for op in operations):
+    if has_versions(operations) or has_appends(operations):
         return operations, start
-    # A write that may never happen only helps if something asks for its value, or for its expiry.
-    asked, with_ttl = set(observed(operations)), {op.expires for op in operations}
-    return [op for op in operations if op.end_us is not None or op.value in asked or op.id in with_ttl], start
+    return _without_useless_writes(operations), start
+
+
+def _without_useless_writes(operations: list[Operation]) -> list[Operation]:
+    """A write that may never happen only helps if something asks for its value, or for its expiry."""
+    observed_values = set(observed(operations))
+    writes_with_ttl = {op.expires for op in operations}
+    return [op for op in operations if op.end_us is not None or op.value in observed_values or op.id in writes_with_ttl]
 
 
 @dataclass
 class _Sweep:
     """One pass through the operations of a key. All methods may raise OverBudget.
 
-    The writes in ``optional`` may not have happened. Only with ``records`` is there an order, which costs memory.
+    The writes in ``optional`` may not have happened. An order needs ``keeps_trails``, which costs memory.
     """
 
     operations: Sequence[Operation]
     start: WriteId | None
     budget: Budget
     optional: frozenset[str] = frozenset()
-    records: bool = False
+    keeps_trails: bool = False
 
     def __post_init__(self) -> None:
         self.budget.bytes_retained = 0
-        self._steps, self._start = model(self.operations, self.start, self.budget)
+        self._steps, self._initial_state = model(self.operations, self.start, self.budget)
         self._deadlines_us = [TIME_MAX + 1 if op.end_us is None else op.end_us for op in self.operations]
         self._effects = effects(self.operations)
-        self._configurations: _Configurations = {(self._start, 0): {0: None}}
-        # Pending operations by their place, and all of their bits.
-        self._passive: dict[int, tuple[int, Step]] = {}
+        self._configurations: _Configurations = {(self._initial_state, 0): {0: None}}
+        # By place: the bit and the step of each pending read, and the bit of each pending write.
+        self._reads: dict[int, tuple[int, Step]] = {}
         self._writes: dict[int, int] = {}
-        self._used = 0
+        self._used_bits = 0
+        # During a response: how many configurations are in memory, and the steps and bytes that each one costs.
+        self._stored_count = 0
+        self._step_weight = 1
+        self._bytes_each = 0
 
     def offending(self) -> Operation | None:
         """Return the first operation whose response no order explains, or None."""
@@ -132,126 +160,167 @@ class _Sweep:
             writes.append((at_us, place))
         reads = [(op.start_us, place) for place, op in enumerate(self.operations) if not op.writes]
         # Replay the writes. As in the search, each read takes effect as soon as the state is right.
-        state, steps = self._start, self._steps
+        state = self._initial_state
+        steps = self._steps
         order: list[int] = []
-        waiting: list[int] = []
+        waiting_reads: list[int] = []
         for _, place in sorted([*reads, *reversed(writes)], key=itemgetter(0)):
-            if not self.operations[place].writes:
-                (waiting if steps[place](state) is None else order).append(place)
-                continue
-            self.budget.spend(len(waiting))
-            state = steps[place](state)
-            order += [place, *(read for read in waiting if steps[read](state) is not None)]
-            waiting = [read for read in waiting if steps[read](state) is None]
+            if self.operations[place].writes:
+                self.budget.spend(len(waiting_reads))
+                state = steps[place](state)
+                order.append(place)
+                order += [read for read in waiting_reads if steps[read](state) is not None]
+                waiting_reads = [read for read in waiting_reads if steps[read](state) is None]
+            elif steps[place](state) is None:
+                waiting_reads.append(place)
+            else:
+                order.append(place)
         return [self.operations[place] for place in order]
 
     def _invoke(self, place: int) -> None:
-        operation, step = self.operations[place], self._steps[place]
-        bit = ~self._used & (self._used + 1)
-        self._used |= bit
-        self.budget.bytes_retained += bit.bit_length() // 7
+        """Make an operation pending. A read immediately takes effect in each configuration with the right state."""
+        bit = ~self._used_bits & (self._used_bits + 1)  # The lowest free one.
+        self._used_bits |= bit
+        self.budget.bytes_retained += bit.bit_length() // _BITS_PER_BYTE
         self.budget.spend(len(self._configurations) * self._weight())
-        if not operation.writes:
-            self._passive[place] = bit, step
-            self._configurations = {
-                (state, must if step(state) is None else must | bit): choices
-                for (state, must), choices in self._configurations.items()
-            }
-        else:
+        if self.operations[place].writes:
             self._writes[place] = bit
+            return
+        step = self._steps[place]
+        self._reads[place] = bit, step
+        self._configurations = {
+            (state, must if step(state) is None else must | bit): choices
+            for (state, must), choices in self._configurations.items()
+        }
 
-    def _pending_writes(self) -> list[_Write]:
+    def _pending_writes(self) -> list[_PendingWrite]:
         """Return the pending writes. An equal one that ends earlier can always take a write's turn, so it comes first.
 
         The exception is one that may never happen: it can't stand in for one that must.
         """
         count = len(self._writes)
-        self.budget.spend(_STEPS_TO_STORE * count * self._weight(), count * self._used.bit_length() // 4)
-        writes: list[_Write] = []
+        self.budget.spend(_STEPS_TO_STORE * count * self._weight(), count * self._used_bits.bit_length() // 4)
+        writes: list[_PendingWrite] = []
         # For each effect, the bits of the writes so far that must happen, and of all of them.
         earlier: dict[int, tuple[int, int]] = {}
         for place in sorted(self._writes, key=self._deadlines_us.__getitem__):
-            operation, bit, effect = self.operations[place], self._writes[place], self._effects[place]
-            if operation.expires:
-                bit = 0  # It can't happen twice anyway, so configurations needn't remember it.
-            is_free = operation.end_us is None or operation.id in self.optional
-            certain, every = earlier.get(effect, (0, 0))
-            writes.append((bit, every if is_free else certain, self._steps[place], is_free, place))
-            earlier[effect] = certain if is_free else certain | bit, every | bit
+            operation = self.operations[place]
+            effect = self._effects[place]
+            # An expiry can't happen twice anyway, so configurations needn't remember it.
+            bit = 0 if operation.expires else self._writes[place]
+            is_optional = operation.end_us is None or operation.id in self.optional
+            required_bits, all_bits = earlier.get(effect, (0, 0))
+            predecessors = all_bits if is_optional else required_bits
+            writes.append((bit, predecessors, self._steps[place], is_optional, place))
+            if not is_optional:
+                required_bits |= bit
+            earlier[effect] = (required_bits, all_bits | bit)
         return writes
 
     def _weight(self) -> int:
         """Return how many steps each one counts for. With very many pending operations, the bits are long numbers."""
-        return 1 + self._used.bit_length() // 500
+        return 1 + self._used_bits.bit_length() // _BITS_PER_STEP
 
     def _respond(self, place: int, at_us: Us) -> None:
         """Keep the configurations in which an operation took effect, if necessary after other pending writes."""
-        budget, records = self.budget, self.records
-        passive = self._passive.values()
-        bit = self._writes.get(place) or self._passive[place][0]
+        bit = self._writes.get(place) or self._reads[place][0]
         is_optional = self.operations[place].id in self.optional
-        weight, size = self._weight(), _CONFIGURATION_BYTES + self._used.bit_length() // 2
+        self._stored_count = 0
+        self._step_weight = self._weight()
+        self._bytes_each = _CONFIGURATION_BYTES + self._used_bits.bit_length() // 2
+
         explained: _Configurations = {}
-        seen: _Configurations = {}
-        # Breadth first, so that a configuration with fewer optional writes usually comes before those that it replaces.
-        left: deque[tuple[State, int, int, _Trail]] = deque()
-        # For each state, the bits of the passive operations that it explains.
-        settled: dict[State, int] = {}
-        stored = 0
-
-        def add(to: _Configurations, state: State, must: int, may: int, trail: _Trail) -> bool:
-            """Add a configuration, unless it used more optional writes than one that is otherwise the same."""
-            nonlocal stored
-            choices = to.get((state, must))
-            if choices is None:
-                to[state, must] = {may: trail}
-            else:
-                budget.steps -= len(choices) * weight
-                for fewer in choices:
-                    if fewer & may == fewer:
-                        return False
-                for more in [more for more in choices if more & may == may]:
-                    del choices[more]
-                choices[may] = trail
-            stored += 1
-            budget.bytes_retained += _TRAIL_BYTES * records
-            budget.spend(_STEPS_TO_STORE * weight, stored * size)
-            return True
-
+        unexplained: _Configurations = {}
         for (state, must), choices in self._configurations.items():
             for may, trail in choices.items():
-                stored += 1
+                self._stored_count += 1
                 if is_optional or must & bit:
-                    add(explained, state, must & ~bit, may & ~bit, trail)
+                    self._store(explained, state, must & ~bit, may & ~bit, trail)
                 if not (must | may) & bit:
-                    seen.setdefault((state, must), {})[may] = trail
-                    left.append((state, must, may, trail))
-        writes = self._pending_writes() if left else []
-        while left:
-            budget.spend(len(writes) * weight)
-            state, must, may, trail = left.popleft()
-            done = must | may
-            for its_bit, first, step, is_free, its_place in writes:
-                if done & its_bit or first & ~done:
-                    continue
-                after = step(state)
-                if after is None or (is_free and after == state):
-                    continue
-                reads = settled.get(after)
-                if reads is None:
-                    budget.spend(len(passive) * weight)
-                    reads = settled[after] = sum(one for one, explains in passive if explains(after) is not None)
-                now, then = (must | reads, may | its_bit) if is_free else (must | reads | its_bit, may)
-                longer = (its_place, at_us, trail) if records else None
-                if (now | then) & bit:
-                    add(explained, after, now & ~bit, then & ~bit, longer)
-                elif add(seen, after, now, then, longer):
-                    left.append((after, now, then, longer))
+                    unexplained.setdefault((state, must), {})[may] = trail
+        if unexplained:
+            self._try_writes(unexplained, explained, bit, at_us)
         self._configurations = explained
-        if not self._passive.pop(place, None):
+
+        # The operation is no longer pending, so another one can have its bit.
+        if place in self._writes:
             del self._writes[place]
-        self._used &= ~bit
-        budget.bytes_retained -= bit.bit_length() // 7
+        else:
+            del self._reads[place]
+        self._used_bits &= ~bit
+        self.budget.bytes_retained -= bit.bit_length() // _BITS_PER_BYTE
+
+    def _try_writes(self, unexplained: _Configurations, explained: _Configurations, bit: int, at_us: Us) -> None:
+        """Continue each unexplained configuration with pending writes, until the operation with ``bit`` took effect.
+
+        Add the results to ``explained``, and the configurations on the way to ``unexplained``.
+        """
+        writes = self._pending_writes()
+        # Breadth first, so that a configuration with fewer optional writes usually comes before those that it replaces.
+        queue: deque[tuple[State, int, int, _Trail]] = deque()
+        for (state, must), choices in unexplained.items():
+            for may, trail in choices.items():
+                queue.append((state, must, may, trail))
+        reads_by_state: dict[State, int] = {}
+
+        while queue:
+            self.budget.spend(len(writes) * self._step_weight)
+            state, must, may, trail = queue.popleft()
+            done = must | may
+            for write_bit, predecessors, step, is_optional, place in writes:
+                if done & write_bit or predecessors & ~done:
+                    continue
+                new_state = step(state)
+                if new_state is None or (is_optional and new_state == state):
+                    continue
+
+                if new_state not in reads_by_state:
+                    reads_by_state[new_state] = self._reads_explained_by(new_state)
+                new_must = must | reads_by_state[new_state]
+                new_may = may
+                if is_optional:
+                    new_may |= write_bit
+                else:
+                    new_must |= write_bit
+                new_trail = (place, at_us, trail) if self.keeps_trails else None
+
+                if (new_must | new_may) & bit:
+                    self._store(explained, new_state, new_must & ~bit, new_may & ~bit, new_trail)
+                elif self._store(unexplained, new_state, new_must, new_may, new_trail):
+                    queue.append((new_state, new_must, new_may, new_trail))
+
+    def _reads_explained_by(self, state: State) -> int:
+        """Return the bits of the pending reads that can take effect in a state."""
+        self.budget.spend(len(self._reads) * self._step_weight)
+        bits = 0
+        for bit, step in self._reads.values():
+            if step(state) is not None:
+                bits |= bit
+        return bits
+
+    def _store(self, configurations: _Configurations, state: State, must: int, may: int, trail: _Trail) -> bool:
+        """Add a configuration, unless an otherwise equal one needs only a subset of its optional writes.
+
+        It replaces those that need a superset. Return True if it was added.
+        """
+        choices = configurations.get((state, must))
+        if choices is None:
+            configurations[state, must] = {may: trail}
+        else:
+            self.budget.steps -= len(choices) * self._step_weight
+            for other in choices:
+                if other & may == other:
+                    return False
+            supersets = [other for other in choices if other & may == may]
+            for superset in supersets:
+                del choices[superset]
+            choices[may] = trail
+
+        self._stored_count += 1
+        if self.keeps_trails:
+            self.budget.bytes_retained += _TRAIL_BYTES
+        self.budget.spend(_STEPS_TO_STORE * self._step_weight, self._stored_count * self._bytes_each)
+        return True
 
 
 def _witness(
@@ -262,92 +331,108 @@ def _witness(
     They prove it whichever of the other writes happened: each of those may have taken effect while it was pending, or
     not at all. So they also prove it alone. The algorithm is QuickXplain (Junker, AAAI 2004).
     """
-    end_us = offending.end_us or 0
-    known = [
-        op if op.end_us is not None and op.end_us <= end_us else msgspec.structs.replace(op, end_us=None)
-        for op in operations
-        if op.start_us <= end_us
-    ]
-    ended = [op for op in known if op.end_us is not None and op.id != offending.id]
+    prefix = _history_until(offending.end_us or 0, operations)
+    ended = [op for op in prefix if op.end_us is not None and op.id != offending.id]
     ended.sort(key=attrgetter("end_us"), reverse=True)
 
     def is_proof(chosen: list[Operation]) -> bool:
-        budget.steps -= _STEPS_TO_STORE * len(known)
-        needed = {offending.id, *(operation.id for operation in chosen)}
-        left = [op for op in known if op.id in needed or op.writes]
-        optional = frozenset(op.id for op in left if op.id not in needed and op.end_us is not None)
+        budget.steps -= _STEPS_TO_STORE * len(prefix)
+        needed_ids = {offending.id, *(operation.id for operation in chosen)}
+        reduced_history = [op for op in prefix if op.id in needed_ids or op.writes]
+        optional = frozenset(op.id for op in reduced_history if op.id not in needed_ids and op.end_us is not None)
         try:
-            return _Sweep(left, start, budget, optional).offending() is not None
+            return _Sweep(reduced_history, start, budget, optional).offending() is not None
         except OverBudget:
             return False
 
-    def fewest(given: list[Operation], among: list[Operation], has_grown: bool) -> list[Operation]:
-        """Return what ``given`` still lacks to be a proof."""
+    def fewest(given: list[Operation], candidates: list[Operation], has_grown: bool) -> list[Operation]:
+        """Return the candidates that ``given`` needs to be a proof. Unless it has grown, it isn't one yet."""
         if has_grown and is_proof(given):
             return []
-        if len(among) < 2 or budget.steps < 0:
-            return among
-        late, early = among[: len(among) // 2], among[len(among) // 2 :]
-        from_early = fewest(given + late, early, True)
-        return fewest(given + from_early, late, bool(from_early)) + from_early
+        if len(candidates) < 2 or budget.steps < 0:
+            return candidates
+        middle = len(candidates) // 2
+        late = candidates[:middle]
+        early = candidates[middle:]
+        from_early = fewest(given + late, early, has_grown=True)
+        from_late = fewest(given + from_early, late, has_grown=bool(from_early))
+        return from_late + from_early
 
-    return fewest([], ended, True)
+    return fewest([], ended, has_grown=True)
+
+
+def _history_until(now_us: Us, operations: Sequence[Operation]) -> list[Operation]:
+    """Return the history as it was at a time: the operations that had begun, without the responses that came later."""
+    begun = [op for op in operations if op.start_us <= now_us]
+    return [
+        op if op.end_us is None or op.end_us <= now_us else msgspec.structs.replace(op, end_us=None) for op in begun
+    ]
 
 
 def _explain(offending: Operation, others: Sequence[Operation], history: Sequence[Operation]) -> Verdict:
-    """Return the reason and the witness, with the write that the offending operation depends on."""
+    """Return the verdict on an operation that ``others`` contradict. Its witness also has the write that it found."""
     source = _source(offending, history)
     if offending.reads and not others and source is None:
         return from_nowhere(offending, (op for op in history if op.writes))
-    facts: dict[str, Fact] = {"key": offending.key}
-    code = f"unexplained_{offending.kind}"
-    rivals = [op for op in others if op.kind == offending.kind == "put" and op.expected == offending.expected]
-    if rivals:
-        code = "same_version"
-        facts |= {"writer": offending.client, "other": rivals[0].client, "version": offending.expected or 0}
+
+    if offending.reads:
+        code, facts = _reason_for_read(offending, others)
     elif offending.compares:
-        expected = quoted(offending.expected) if offending.shown is None else offending.expected or ""
-        facts |= {"client": offending.client, "value": offending.label, "expected": expected}
-        if (
-            len(others) == 1
-            and others[0].compares
-            and others[0].expected == offending.expected
-            and others[0].client != offending.client
-        ):
-            code = "both_applied"
-            facts |= {"other": others[0].client, "newer": others[0].label}
-    elif offending.reads:
-        found_nothing = offending.value in (None, "")
-        if not found_nothing:
-            facts["value"] = offending.label
-        if len(others) == 1 and (others[0].end_us or 0) < offending.start_us and others[0].value != offending.value:
-            facts |= {"reader": offending.client, "newer": others[0].label}
-            code = initial("changed_back", found_nothing)
-            if others[0].kind == "append":
-                facts["writer"] = others[0].client
-                code = initial("missing_append", found_nothing)
-            elif others[0].reads and others[0].value is None and not found_nothing:
-                facts = {name: fact for name, fact in facts.items() if name != "newer"} | {"other": others[0].client}
-                code = "vanished"
-        else:
-            facts["client"] = offending.client
-            code = initial(code, found_nothing)
+        code, facts = _reason_for_cas(offending, others)
     else:
-        facts |= {"client": offending.client, "value": offending.label, "expected": quoted(offending.expected)}
+        code, facts = _reason_for_put(offending, others)
     witness = distinct(offending.id, *(op.id for op in others), source.id if source else None)
-    return Verdict("violated", code, facts, witness)
+    return Verdict("violated", code, {"key": offending.key, **facts}, witness)
+
+
+def _reason_for_read(read: Operation, others: Sequence[Operation]) -> tuple[str, dict[str, Fact]]:
+    """Return the code and the facts for a read. They're specific if a single earlier operation contradicts it."""
+    found_nothing = read.value in (None, "")
+    facts: dict[str, Fact] = {} if found_nothing else {"value": read.label}
+    other = others[0] if len(others) == 1 else None
+    if other is None or not other.precedes(read) or other.value == read.value:
+        return initial(f"unexplained_{read.kind}", found_nothing), facts | {"client": read.client}
+
+    facts["reader"] = read.client
+    if other.kind == "append":
+        return initial("missing_append", found_nothing), facts | {"newer": other.label, "writer": other.client}
+    if other.reads and other.value is None and not found_nothing:
+        return "vanished", facts | {"other": other.client}
+    return initial("changed_back", found_nothing), facts | {"newer": other.label}
+
+
+def _reason_for_cas(cas: Operation, others: Sequence[Operation]) -> tuple[str, dict[str, Fact]]:
+    """Return the code and the facts for a compare-and-set that can't have found the value that it expected."""
+    # Like the label: a run's values are shown as they are, and a file's in quotes.
+    expected = quoted(cas.expected) if cas.shown is None else cas.expected or ""
+    facts: dict[str, Fact] = {"client": cas.client, "value": cas.label, "expected": expected}
+    if len(others) == 1:
+        rival = others[0]
+        if rival.compares and rival.expected == cas.expected and rival.client != cas.client:
+            return "both_applied", facts | {"other": rival.client, "newer": rival.label}
+    return f"unexplained_{cas.kind}", facts
+
+
+def _reason_for_put(put: Operation, others: Sequence[Operation]) -> tuple[str, dict[str, Fact]]:
+    """Return the code and the facts for a write whose success or refusal doesn't fit the key's version."""
+    for rival in others:
+        if rival.kind == put.kind == "put" and rival.expected == put.expected:
+            return "same_version", {"writer": put.client, "other": rival.client, "version": put.expected or 0}
+    return f"unexplained_{put.kind}", {"client": put.client, "value": put.label, "expected": quoted(put.expected)}
 
 
 def _source(offending: Operation, history: Sequence[Operation]) -> Operation | None:
-    """Return the write that most likely created the value that the offending operation found."""
-    found = offending.expected if offending.compares else offending.value
-    writes = [
-        op
-        for op in history
-        if op.writes
-        and op.id != offending.id
-        and not op.expires
-        and op.start_us <= (offending.end_us or 0)
-        and (found == op.value or (op.kind == "append" and str(found).endswith(str(op.value))))
-    ]
-    return max(writes, key=attrgetter("start_us"), default=None) if offending.reads or offending.compares else None
+    """Return the write that most likely created the value that the offending operation found: the last to begin."""
+    if not offending.reads and not offending.compares:
+        return None
+    value = offending.expected if offending.compares else offending.value
+
+    def can_create_value(write: Operation) -> bool:
+        if write.id == offending.id or write.expires or offending.precedes(write):
+            return False
+        if write.kind == "append":
+            return str(value).endswith(str(write.value))
+        return write.value == value
+
+    sources = [op for op in history if op.writes and can_create_value(op)]
+    return max(sources, key=attrgetter("start_us"), default=None)

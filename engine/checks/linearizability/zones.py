@@ -55,19 +55,21 @@ class Zone(Struct, eq=False):
     place: int = 0
 
 
-def _zone(write: Operation | None) -> Zone:
-    """Return a new zone, in which nothing has ended yet."""
-    return Zone(write, write, _NEVER, write.start_us) if write else Zone(None, None, _BEFORE, _BEFORE)
+def _new_zone(write: Operation | None) -> Zone:
+    """Return a new zone, in which nothing has ended yet. Without a write, it's that of the initial value."""
+    if write is None:
+        return Zone(write=None, last=None, first_us=_BEFORE, last_us=_BEFORE)
+    return Zone(write, last=write, first_us=_NEVER, last_us=write.start_us)
 
 
-def _name(operation: Operation) -> WriteId | tuple[str] | None:
+def _zone_name(operation: Operation) -> WriteId | tuple[str] | None:
     """Return the name of an operation's zone: the ID of its write, or else its value. A delete has its own."""
     if operation.value is None:
         return (operation.id,) if operation.writes else None
     return operation.source or operation.value
 
 
-class _Order(Struct, gc=False):
+class _OrderEnd(Struct, gc=False):
     """How the best order of the responses so far ends.
 
     Attributes:
@@ -102,7 +104,7 @@ class _EmptyReads:
         self.responses: list[Zone | Operation] = []
         self._last_read = -1
         # The order after each of the first responses, and when the deletes that are then borrowed took effect.
-        self._orders: list[_Order] = []
+        self._orders: list[_OrderEnd] = []
         self._borrowed_us: list[Us] = []
 
     def add(self, response: Zone | Operation) -> None:
@@ -113,6 +115,7 @@ class _EmptyReads:
         self.responses.append(response)
 
     def has_read_since(self, at_us: Us) -> bool:
+        """Return True if an empty read has ended at this time or later."""
         last = self.responses[self._last_read] if self._last_read >= 0 else None
         return isinstance(last, Operation) and (last.end_us or 0) >= at_us
 
@@ -129,44 +132,57 @@ class _EmptyReads:
         """Return the first read that no delete explains, and the last value that was in effect before it began."""
         while len(self._orders) <= self._last_read:
             response = self.responses[len(self._orders)]
-            order = structs.replace(self._orders[-1], borrowed_us=None, returned_us=None) if self._orders else _Order()
+            order = (
+                structs.replace(self._orders[-1], borrowed_us=None, returned_us=None) if self._orders else _OrderEnd()
+            )
             if isinstance(response, Zone):
                 self._place(order, response)
             elif not self._explain(order, response):
-                zones = (one for one in reversed(self.responses) if isinstance(one, Zone) and not _is_delete(one))
-                return response, next(zone for zone in zones if zone.first_us < response.start_us)
+                return response, self._last_value_before(response)
             self._orders.append(order)
         return None
 
-    def _place(self, order: _Order, zone: Zone) -> None:
+    def _last_value_before(self, read: Operation) -> Zone:
+        zones = (response for response in reversed(self.responses) if isinstance(response, Zone))
+        return next(zone for zone in zones if not _is_delete(zone) and zone.first_us < read.start_us)
+
+    def _place(self, order: _OrderEnd, zone: Zone) -> None:
+        """Let a zone's write or delete take effect in the order."""
         if _is_delete(zone):
+            # If a read has borrowed a delete since this one began, it was this one.
             place = bisect_left(self._borrowed_us, zone.last_us)
             if place < len(self._borrowed_us):
                 order.returned_us = self._borrowed_us.pop(place)
             else:
                 self._delete(order, zone.first_us)
         elif zone.last_us > order.deleted_us:
+            # The value can't hide before the latest delete, so the key is no longer empty.
             order.empty_until_us = min(order.empty_until_us, zone.first_us)
             if zone.last_us > zone.first_us:
                 order.forward_us = zone.first_us, zone.last_us
 
-    def _explain(self, order: _Order, read: Operation) -> bool:
+    def _explain(self, order: _OrderEnd, read: Operation) -> bool:
         """Return True if the key was empty during a read, if necessary by borrowing a delete."""
         if read.start_us <= order.empty_until_us:
             return True
         self._delete(order, read.end_us or 0)
-        if order.deleted_us < read.start_us or order.deletes > bisect_right(self.deletes_began_us, order.deleted_us):
+        deletes_begun = bisect_right(self.deletes_began_us, order.deleted_us)
+        if order.deleted_us < read.start_us or order.deletes > deletes_begun:
             return False
         order.borrowed_us = order.deleted_us
         self._borrowed_us.append(order.deleted_us)
         return True
 
     @staticmethod
-    def _delete(order: _Order, deadline_us: Us) -> None:
+    def _delete(order: _OrderEnd, deadline_us: Us) -> None:
         """Let a delete take effect at a deadline, or before the forward zone that contains the deadline."""
         first_us, last_us = order.forward_us
-        is_inside = deadline_us < last_us
-        order.deleted_us, order.empty_until_us = (first_us, first_us) if is_inside else (deadline_us, _NEVER)
+        if deadline_us < last_us:
+            order.deleted_us = first_us
+            order.empty_until_us = first_us
+        else:
+            order.deleted_us = deadline_us
+            order.empty_until_us = _NEVER
         order.deletes += 1
 
 
@@ -179,7 +195,7 @@ class Zones:
 
     def __init__(self) -> None:
         self.verdict = LINEARIZABLE
-        self._zones: dict[WriteId | tuple[str] | None, Zone] = {None: _zone(None)}
+        self._zones: dict[WriteId | tuple[str] | None, Zone] = {None: _new_zone(None)}
         # Forward zones by first_us. They don't overlap, so they are also sorted by last_us.
         self._forward: list[Zone] = []
         self._forward_firsts: list[Us] = []
@@ -190,157 +206,202 @@ class Zones:
         self._backward_firsts: list[Us] = []
         self._backward_lasts: list[Us] = []
         # While the verdict is lost_write: the value of that write.
-        self._lost: WriteId | None = None
+        self._lost_value: WriteId | None = None
         self._empty_reads = _EmptyReads()
         # The reads that ended at the moment of the violation, from the offending one on, and the verdict before them.
-        self._tied: list[Operation] = []
+        self._tied_reads: list[Operation] = []
         self._verdict_before = LINEARIZABLE
 
     def begin(self, write: Operation) -> None:
         """Add a write that has begun. Raises HistoryError (written_twice)."""
-        known = self._zones.setdefault(_name(write), _zone(write))
-        if known.write is not write:
-            first = known.write.id if known.write else ""
+        zone = self._zones.setdefault(_zone_name(write), _new_zone(write))
+        if zone.write is not write:
+            first = zone.write.id if zone.write else ""
             raise HistoryError("written_twice", "value", value=write.label, first=first)
         if write.value is None:
             insort(self._empty_reads.deletes_began_us, write.start_us)
             # Times that touch order nothing, so a delete may explain a read that has just ended.
-            if self._tied and self._tied[0].end_us == write.start_us:
-                reads, self._tied, self._lost, self.verdict = self._tied, [], None, self._verdict_before
-                for read in reads:
-                    self.respond(read)
+            if self._tied_reads and self._tied_reads[0].end_us == write.start_us:
+                self._judge_tied_reads_again()
+
+    def _judge_tied_reads_again(self) -> None:
+        """Take back the violation, and repeat the reads that ended at its moment."""
+        reads = self._tied_reads
+        self._tied_reads = []
+        self._lost_value = None
+        self.verdict = self._verdict_before
+        for read in reads:
+            self.respond(read)
 
     def respond(self, operation: Operation) -> None:
         """Add an operation that has ended, in order of time. Raises HistoryError (written_twice)."""
         if operation.writes:
-            zone = self._zones.get(_name(operation))
+            zone = self._zones.get(_zone_name(operation))
             if zone is None or zone.write is None or zone.write.id != operation.id:
                 self.begin(operation)
-                zone = self._zones[_name(operation)]
+                zone = self._zones[_zone_name(operation)]
             zone.write = operation
             if zone.first_us == _NEVER:
                 self._add_first_response(zone, operation)
         elif self.verdict.word == "violated":
-            if operation.end_us == self._tied[0].end_us:
-                self._tied.append(operation)
-            if self._lost is not None and operation.value == self._lost and operation.siblings == 1:
-                self._found()
+            if operation.end_us == self._tied_reads[0].end_us:
+                self._tied_reads.append(operation)
+            if self._lost_value is not None and operation.value == self._lost_value and operation.siblings == 1:
+                self._downgrade_to_stale()
         else:
             self._verdict_before = self.verdict
-            self._read(operation)
-            if self.verdict.word != "violated" and (unexplained := self._empty_reads.unexplained()):
-                self.verdict = _not_deleted(operation, self._zones[_name(operation)], *unexplained)
+            self._add_read(operation)
+            unexplained = None if self.verdict.word == "violated" else self._empty_reads.unexplained()
+            if unexplained:
+                self.verdict = _not_deleted(operation, self._zones[_zone_name(operation)], *unexplained)
             if self.verdict.word == "violated":
-                self._tied = [operation]
+                self._tied_reads = [operation]
 
     def cancel(self, write: Operation) -> bool:
         """Take back a write that has begun. If a read may depend on it, keep it, and return False."""
-        zone = self._zones[_name(write)]
+        zone = self._zones[_zone_name(write)]
         if zone.first or (write.value is None and self._empty_reads.has_read_since(zone.last_us)):
             return False
-        del self._zones[_name(write)]
+        del self._zones[_zone_name(write)]
         if write.value is None:
             self._empty_reads.deletes_began_us.remove(zone.last_us)
         return True
 
     def is_proven(self) -> bool:
         """Return True if the violation holds whichever write of its value each read returned. This takes O(n)."""
-        read = self._tied[0]
-        writes = [one.write for one in self._zones.values() if one.write and one.write.start_us <= (read.end_us or 0)]
+        read = self._tied_reads[0]
+        writes = [write for write in self._writes() if not read.precedes(write)]
         counts = Counter[object](write.value for write in writes if write.value is not None)
         if self.verdict.code in ("value_from_nowhere", "other_type"):
             return read.value not in counts
         # Whether a delete is left for an empty read depends on all zones. Any other violation only involves two.
-        is_local = self.verdict.kind not in ("changed_back", "vanished", "unexplained_read")
-        return all(counts[write.value] < 2 for write in writes if not is_local or write.id in self.verdict.witness)
+        if self.verdict.kind not in ("changed_back", "vanished", "unexplained_read"):
+            writes = [write for write in writes if write.id in self.verdict.witness]
+        return all(counts[write.value] < 2 for write in writes)
 
-    def _found(self) -> None:
+    def _writes(self) -> list[Operation]:
+        return [zone.write for zone in self._zones.values() if zone.write]
+
+    def _downgrade_to_stale(self) -> None:
         """A read has returned the value that seemed lost, so the offending read was only stale."""
         code = self.verdict.code.replace("lost_write", "stale_read")
-        self.verdict, self._lost = structs.replace(self.verdict, code=code), None
+        self.verdict = structs.replace(self.verdict, code=code)
+        self._lost_value = None
 
-    def _read(self, operation: Operation) -> None:
-        zone, deletes_began_us = self._zones.get(_name(operation)), self._empty_reads.deletes_began_us
-        write = zone and zone.write
-        if operation.siblings > 1:
+    def _add_read(self, read: Operation) -> None:
+        """Add a read to the zone of its value, or to the empty reads. Update the verdict if it doesn't fit."""
+        if read.siblings > 1:
             if self.verdict.word == "ok":
-                self.verdict = undecidable(operation)
-        elif operation.value is None and deletes_began_us and deletes_began_us[0] <= (operation.end_us or 0):
-            self._empty_reads.add(operation)
-        elif zone is None or (write and (write.start_us > (operation.end_us or 0) or write.value != operation.value)):
-            self.verdict = from_nowhere(operation, (one.write for one in self._zones.values() if one.write))
-        else:
-            if zone.first_read is None:
-                zone.first_read = operation
-            if zone.first_us == _NEVER:
-                if operation.start_us > zone.last_us:
-                    zone.last, zone.last_us = operation, operation.start_us
-                self._add_first_response(zone, operation)
-            elif operation.start_us > zone.last_us:
-                self._extend(zone, operation)
+                self.verdict = undecidable(read)
+            return
+
+        end_us = read.end_us or 0
+        deletes_began_us = self._empty_reads.deletes_began_us
+        if read.value is None and deletes_began_us and deletes_began_us[0] <= end_us:
+            self._empty_reads.add(read)
+            return
+
+        zone = self._zones.get(_zone_name(read))
+        write = zone.write if zone else None
+        is_wrong_write = write and (write.start_us > end_us or write.value != read.value)
+        if zone is None or is_wrong_write:
+            self.verdict = from_nowhere(read, self._writes())
+            return
+
+        if zone.first_read is None:
+            zone.first_read = read
+        if zone.first_us == _NEVER:
+            if read.start_us > zone.last_us:
+                zone.last = read
+                zone.last_us = read.start_us
+            self._add_first_response(zone, read)
+        elif read.start_us > zone.last_us:
+            self._extend(zone, read)
 
     def _add_first_response(self, zone: Zone, operation: Operation) -> None:
         """Add a zone's first operation that has ended. Nothing that began later has ended, so it always fits."""
         assert operation.end_us is not None
-        zone.first, zone.first_us = operation, operation.end_us
+        zone.first = operation
+        zone.first_us = operation.end_us
         self._add_backward(zone)
         self._empty_reads.add(zone)
 
     def _extend(self, zone: Zone, read: Operation) -> None:
         """Add a read that began later than the rest of its zone. Only such a read can extend a zone."""
         was_forward = zone.last_us > zone.first_us
-        before = zone.last, zone.last_us
-        zone.last, zone.last_us = read, read.start_us
+        previous_end = zone.last, zone.last_us
+        zone.last = read
+        zone.last_us = read.start_us
         self._empty_reads.rewind(zone)
+
         is_forward = zone.last_us > zone.first_us
-        against = self._against_forward(zone, was_forward) if is_forward else self._around_backward(zone)
-        if against is not None:
-            self.verdict = explain(read, zone, against)
-            if self.verdict.kind == "lost_write" and against.write:
-                self._lost = against.write.value
-                if any(one.first_read and one.first_read.value == self._lost for one in self._zones.values()):
-                    self._found()
-            zone.last, zone.last_us = before
+        conflict = self._against_forward(zone, was_forward) if is_forward else self._around_backward(zone)
+        if conflict is not None:
+            self._report_conflict(read, zone, conflict)
+            zone.last, zone.last_us = previous_end
         elif not is_forward:
             self._add_backward(zone)
 
+    def _report_conflict(self, read: Operation, seen: Zone, newer: Zone) -> None:
+        """Set the verdict for two zones that contradict each other. A write isn't lost if its value was ever read."""
+        self.verdict = explain(read, seen, newer)
+        if self.verdict.kind == "lost_write" and newer.write:
+            self._lost_value = newer.write.value
+            if any(zone.first_read and zone.first_read.value == self._lost_value for zone in self._zones.values()):
+                self._downgrade_to_stale()
+
     def _around_backward(self, zone: Zone) -> Zone | None:
         """Return the forward zone that contains a backward zone, or None."""
-        place = bisect_left(self._forward_firsts, zone.last_us) - 1
-        return self._forward[place] if place >= 0 and self._forward[place].last_us > zone.first_us else None
+        index = bisect_left(self._forward_firsts, zone.last_us) - 1
+        if index >= 0 and self._forward[index].last_us > zone.first_us:
+            return self._forward[index]
+        return None
 
     def _against_forward(self, zone: Zone, was_forward: bool) -> Zone | None:
         """Return the newest zone that a forward zone overlaps or contains. If there is none, add the forward zone."""
-        found: Zone | None = None
-        place = bisect_left(self._backward_firsts, zone.last_us) - 1
-        if place >= 0 and self._backward_lasts[place] > zone.first_us:
-            found = self._backward[place]
-        own = bisect_left(self._forward_firsts, zone.first_us)
-        newest = bisect_left(self._forward_firsts, zone.last_us) - 1
+        # A backward zone inside it?
+        contained: Zone | None = None
+        index = bisect_left(self._backward_firsts, zone.last_us) - 1
+        if index >= 0 and self._backward_lasts[index] > zone.first_us:
+            contained = self._backward[index]
+
+        # A forward zone that begins inside it, or else one that reaches into it?
         overlapping: Zone | None = None
-        if newest >= own + was_forward:
-            overlapping = self._forward[newest]
-        elif own > 0 and self._forward[own - 1].last_us > zone.first_us:
-            overlapping = self._forward[own - 1]
-        if overlapping is not None and (found is None or overlapping.last_us > found.last_us):
-            found = overlapping
-        if found is None and not was_forward:
-            self._forward.insert(own, zone)
-            self._forward_firsts.insert(own, zone.first_us)
-        return found
+        own_index = bisect_left(self._forward_firsts, zone.first_us)
+        next_index = own_index + 1 if was_forward else own_index
+        newest_index = bisect_left(self._forward_firsts, zone.last_us) - 1
+        if newest_index >= next_index:
+            overlapping = self._forward[newest_index]
+        elif own_index > 0 and self._forward[own_index - 1].last_us > zone.first_us:
+            overlapping = self._forward[own_index - 1]
+
+        if contained and overlapping:
+            return overlapping if overlapping.last_us > contained.last_us else contained
+        conflict = contained or overlapping
+        if conflict is None and not was_forward:
+            self._forward.insert(own_index, zone)
+            self._forward_firsts.insert(own_index, zone.first_us)
+        return conflict
 
     def _add_backward(self, zone: Zone) -> None:
+        """Add a backward zone in place of those that it covers, unless another one covers it.
+
+        A zone covers another if its first_us is no later and its last_us no earlier. Then each forward zone that
+        contains the other one contains it, too.
+        """
+        firsts = self._backward_firsts
         lasts = self._backward_lasts
-        place = end = bisect_left(self._backward_firsts, zone.first_us)
-        if place > 0 and lasts[place - 1] >= zone.last_us:
+        start = bisect_left(firsts, zone.first_us)
+        if start > 0 and lasts[start - 1] >= zone.last_us:
             return
+        end = start
         while end < len(lasts) and lasts[end] <= zone.last_us:
             end += 1
-        if end < len(lasts) and self._backward_firsts[end] == zone.first_us:
+        if end < len(lasts) and firsts[end] == zone.first_us:
             return
-        self._backward[place:end] = [zone]
-        self._backward_firsts[place:end] = [zone.first_us]
-        lasts[place:end] = [zone.last_us]
+        self._backward[start:end] = [zone]
+        firsts[start:end] = [zone.first_us]
+        lasts[start:end] = [zone.last_us]
 
 
 def zone_order(history: Iterable[Operation]) -> list[Operation]:
@@ -352,14 +413,18 @@ def zone_order(history: Iterable[Operation]) -> list[Operation]:
     zones: dict[object, list[Operation]] = {}
     for operation in sorted(history, key=lambda op: (op.reads, op.start_us)):
         if operation.writes or operation.end_us is not None:
-            zones.setdefault(_name(operation), []).append(operation)
+            zones.setdefault(_zone_name(operation), []).append(operation)
+
+    # The reads of the initial value come first. A zone in which nothing has ended is left out.
     order = zones.pop(None, [])
-    sums_us = {
-        value: min(ends_us) + max(op.start_us for op in zone)
-        for value, zone in zones.items()
-        if (ends_us := [op.end_us for op in zone if op.end_us is not None])
-    }
-    return order + [op for value in sorted(sums_us, key=sums_us.__getitem__) for op in zones[value]]
+    sums_us: dict[object, Us] = {}
+    for name, operations in zones.items():
+        ends_us = [op.end_us for op in operations if op.end_us is not None]
+        if ends_us:
+            sums_us[name] = min(ends_us) + max(op.start_us for op in operations)
+    for name in sorted(sums_us, key=sums_us.__getitem__):
+        order += zones[name]
+    return order
 
 
 def explain(read: Operation, seen: Zone, newer: Zone) -> Verdict:
@@ -377,32 +442,50 @@ def explain(read: Operation, seen: Zone, newer: Zone) -> Verdict:
     - disagreement: the writes were concurrent, and two concurrent reads differ about which came last.
       Either read would be right without the other.
     """
-    write, first, last = newer.write, newer.first_read, newer.last
+    write = newer.write
     assert write is not None
     facts: dict[str, Fact] = {"key": read.key, "reader": read.client, "newer": write.label, "writer": write.client}
-    missing = seen.write is None or (seen.write.id == INITIAL and seen.write.value == "")
-    if seen.write and not missing:
+    found_nothing = seen.write is None or (seen.write.id == INITIAL and seen.write.value == "")
+    if seen.write and not found_nothing:
         facts["value"] = seen.write.label
-    # The writes alone show which value is newer.
-    in_order = seen.first_us < write.start_us
-    if in_order and write.precedes(read):
-        code = "stale_read" if first or _is_delete(newer) else "lost_write"
-        return Verdict("violated", initial(code, missing), facts, distinct(read.id, write.id, *_before(write, seen)))
-    assert first is not None and last is not None
-    # Name no more reads than the proof needs. One read may show both that ``newer`` was in effect and that it's newer.
-    if in_order and len(_before(write, seen)) <= len(_before(first, seen)):
-        facts["other"] = first.client
-        witness = distinct(read.id, first.id, write.id, *_before(write, seen))
-        return Verdict("violated", initial("new_old_inversion", missing), facts, witness)
+
+    writes_show_order = seen.first_us < write.start_us
+    if writes_show_order and write.precedes(read):
+        code = "stale_read" if newer.first_read or _is_delete(newer) else "lost_write"
+        witness = distinct(read.id, write.id, *_proof_before(write, seen))
+        return Verdict("violated", initial(code, found_nothing), facts, witness)
+
+    first_read = newer.first_read
+    assert first_read is not None
+    # Name no more reads than the proof needs.
+    if writes_show_order and len(_proof_before(write, seen)) <= len(_proof_before(first_read, seen)):
+        facts["other"] = first_read.client
+        witness = distinct(read.id, first_read.id, write.id, *_proof_before(write, seen))
+        return Verdict("violated", initial("new_old_inversion", found_nothing), facts, witness)
+    return _explain_by_reads(read, seen, newer, facts)
+
+
+def _explain_by_reads(read: Operation, seen: Zone, newer: Zone, facts: dict[str, Fact]) -> Verdict:
+    """Finish ``explain`` if it takes other reads to show which value is newer.
+
+    The first read of ``newer`` shows that it was in effect before ``read``, and the last that it was after ``seen``.
+    If one of them shows both, the verdict only names that one.
+    """
+    write = newer.write
+    first = newer.first_read
+    last = newer.last
+    assert write is not None and first is not None and last is not None
     if first.start_us > seen.first_us and first.precedes(read):
         last = first
     if last.precedes(read):
         first = last
     elif write.precedes(read):
         facts["other"] = last.client
-        return Verdict("violated", "disagreement", facts, distinct(read.id, last.id, write.id, *_before(last, seen)))
+        return Verdict(
+            "violated", "disagreement", facts, distinct(read.id, last.id, write.id, *_proof_before(last, seen))
+        )
     facts |= {"other": first.client, "last": last.client}
-    witness = distinct(read.id, first.id, write.id, last.id, *_before(last, seen))
+    witness = distinct(read.id, first.id, write.id, last.id, *_proof_before(last, seen))
     return Verdict("violated", "new_old_inversion_by_read", facts, witness)
 
 
@@ -414,18 +497,18 @@ def _not_deleted(read: Operation, seen: Zone, empty_read: Operation, stored: Zon
     assert stored.write is not None and stored.last is not None
     facts: dict[str, Fact] = {"key": read.key}
     if read.value is None:
-        witness = distinct(read.id, stored.last.id, *_before(empty_read, stored))
+        witness = distinct(read.id, stored.last.id, *_proof_before(empty_read, stored))
         facts |= {"reader": read.client, "newer": stored.write.label}
         return Verdict("violated", "changed_back_initial", facts, witness)
     facts["value"] = read.label
-    witness = distinct(read.id, empty_read.id, *_before(empty_read, seen))
-    if seen.first_us < empty_read.start_us and (empty_read.end_us or 0) < read.start_us:
+    witness = distinct(read.id, empty_read.id, *_proof_before(empty_read, seen))
+    if seen.first_us < empty_read.start_us and empty_read.precedes(read):
         return Verdict("violated", "vanished", facts | {"reader": read.client, "other": empty_read.client}, witness)
-    witness = distinct(*witness, *_before(empty_read, stored))
+    witness = distinct(*witness, *_proof_before(empty_read, stored))
     return Verdict("violated", "unexplained_read", facts | {"client": read.client}, witness)
 
 
-def _before(operation: Operation, seen: Zone) -> tuple[str, ...]:
+def _proof_before(operation: Operation, seen: Zone) -> tuple[str, ...]:
     """Return the operations that show that ``seen`` was in effect before another one began.
 
     If its write shows that, the write is enough.
@@ -433,14 +516,17 @@ def _before(operation: Operation, seen: Zone) -> tuple[str, ...]:
     write = seen.write
     if write is None:
         return ()
-    return (write.id,) if write.precedes(operation) or seen.first is None else (seen.first.id, write.id)
+    if write.precedes(operation) or seen.first is None:
+        return (write.id,)
+    return (seen.first.id, write.id)
 
 
 def from_nowhere(read: Operation, writes: Iterable[Operation]) -> Verdict:
     """Explain a read of a value that no one wrote. 1 and "1" are easily confused."""
     facts: dict[str, Fact] = {"key": read.key, "reader": read.client, "value": read.label}
-    text, end_us = str(read.value), read.end_us or 0
+    text = str(read.value)
     for write in writes:
-        if write.start_us <= end_us and write.value != read.value and str(write.value) == text:
+        differs_only_in_type = write.value != read.value and str(write.value) == text
+        if differs_only_in_type and not read.precedes(write):
             return Verdict("violated", "other_type", facts | {"other": quoted(write.value)}, (read.id, write.id))
     return Verdict("violated", "value_from_nowhere", facts, (read.id,))

@@ -12,7 +12,7 @@ from engine.kernel.latency import PROFILES, Constant, Exponential, Profile
 from engine.model.changes import OperationState, operations_in
 from engine.model.commands import Configure, Read, Write
 from engine.model.outcomes import Refused
-from engine.pbs import Cell, Staleness, cells, k_staleness, staleness
+from engine.pbs import QuorumStaleness, Staleness, cells, k_staleness, staleness
 from tests.support.data import DATA
 
 PAPER = json.loads((DATA / "pbs_table4.json").read_text())
@@ -24,7 +24,7 @@ def test_the_table_has_24_cells() -> None:
     assert len(CELLS) == 24
 
 
-def check_against_the_paper(profile: str, cell: str, found: Staleness | Cell) -> None:
+def check_against_the_paper(profile: str, cell: str, found: Staleness | QuorumStaleness) -> None:
     paper = PAPER["table4"][profile][cell]
     assert found.read_ms == pytest.approx(paper["read_p999_ms"], rel=0.05), cell
     assert found.write_ms == pytest.approx(paper["write_p999_ms"], rel=0.05), cell
