@@ -58,7 +58,7 @@ def has_right_sum(key: Key, total: str | None) -> bool:
     """A counter has all acknowledged increments, and any of the others, once each."""
     sums = {0}
     for call in (call for call in key.calls if call.writes):
-        sums = {one + int(call.value) for one in sums} | (sums if call.end == inf else set())
+        sums = {subtotal + int(call.value) for subtotal in sums} | (sums if call.end == inf else set())
     return int(total or 0) in sums
 
 
@@ -74,7 +74,7 @@ def has_right_items(key: Key, text: str | None) -> bool:
             return all(any(add.start <= removal.start for removal in removals) for add in adds if add.end < inf)
         # A client has seen its own acknowledged adds.
         done = [removal for removal in removals if removal.end < inf]
-        return any(all(one.client != add.client or one.start <= add.end for one in done) for add in adds)
+        return any(all(removal.client != add.client or removal.start <= add.end for removal in done) for add in adds)
 
     return all(map(is_right, items(text) | {call.value for call in key.calls if call.kind == "add_item"}))
 

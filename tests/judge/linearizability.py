@@ -30,7 +30,7 @@ def is_linearizable(calls: list[Call], datatype: str = "register") -> bool:
         state = untried.pop()
         if all(call.end == inf for call in state.left):
             return True
-        new = [one for one in _next(state, answers) if one not in seen]
+        new = [successor for successor in _next(state, answers) if successor not in seen]
         seen.update(new)
         untried += new
     return False

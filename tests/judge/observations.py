@@ -58,41 +58,72 @@ class Key:
 def observe(changes: Iterable[Any]) -> dict[str, Key]:
     """Return the keys of a run, given all of its changes."""
     keys: dict[str, Key] = {}
-    operations, dates, skips, purged, after_purge = {}, {}, [], set(), {}
+    # Times, each with how much time had been skipped by then. A date is a time plus that.
+    skips: list[tuple[int, int]] = []
+    purged_keys: set[str] = set()
+    # By the name of an operation.
+    operations: dict[str, Any] = {}
+    start_dates: dict[str, int] = {}
+    after_purge: dict[str, bool] = {}
     for change in changes:
         state = change.fields
         if change.kind == "cluster":
             skips.append((change.at_us, state.skipped_us))
         elif change.kind == "operation":
             operations[change.id] = state
-            dates.setdefault(change.id, change.at_us + skips[-1][1])
+            start_dates.setdefault(change.id, change.at_us + skips[-1][1])
             if state.outcome != "pending":
-                after_purge.setdefault(change.id, state.key in purged)
+                after_purge.setdefault(change.id, state.key in purged_keys)
         elif change.kind == "note" and state.code == "purged":
-            purged.add(state.facts["key"])
+            purged_keys.add(state.facts["key"])
         elif change.kind == "hint" and state:
             keys.setdefault(state.key, Key()).authors[state.version] = state.write
         elif change.kind == "record":
             node, _, name = change.id.partition("/")
-            key, records = keys.setdefault(name, Key()), state.parts or state.siblings or [state] if state else []
-            key.disks[node] = {record.version: _visible(record.value) for record in records}
-            key.authors |= {record.version: record.write for record in records}
+            _store(keys.setdefault(name, Key()), node, state)
+
     for name, op in operations.items():
-        # In round 0, a client only asks for versions.
-        is_refused = op.code in REFUSALS or (op.outcome == "fail" and op.round == 0)
-        if is_refused or (op.type == "read" and op.outcome != "ok"):
+        if _says_nothing(op):
             continue
-        kind, value = ("read", op.found) if op.applied is False else (op.type, _visible(op.value))
-        answered = inf if op.outcome == "pending" else op.responded_us
-        versions = tuple(one.version for one in op.siblings or [op] if one.version and answered < inf)
-        due = min(max(at, dates[name] + op.ttl_us - skipped) for at, skipped in skips) if op.ttl_us else inf
-        times = op.invoked_us, answered if op.outcome == "ok" else inf, answered
-        details = op.expected or None, due, op.type == "cas", after_purge.get(name, False)
-        call = Call(name, op.client, kind, op.key, value, *times, versions, *details)
+        due = min(max(at, start_dates[name] + op.ttl_us - skipped) for at, skipped in skips) if op.ttl_us else inf
+        call = _call(name, op, due, after_purge.get(name, False))
         key = keys.setdefault(op.key, Key())
         key.calls.append(call)
-        key.authors |= dict.fromkeys(versions if call.writes else (), name)
+        if call.writes:
+            key.authors |= dict.fromkeys(call.versions, name)
     return keys
+
+
+def _store(key: Key, node: str, state: Any) -> None:
+    records = (state.parts or state.siblings or [state]) if state else []
+    key.disks[node] = {record.version: _visible(record.value) for record in records}
+    key.authors |= {record.version: record.write for record in records}
+
+
+def _says_nothing(op: Any) -> bool:
+    # In round 0, a client only asks for versions.
+    is_refused = op.code in REFUSALS or (op.outcome == "fail" and op.round == 0)
+    return is_refused or (op.type == "read" and op.outcome != "ok")
+
+
+def _call(name: str, op: Any, due: float, is_after_purge: bool) -> Call:
+    has_only_read = op.applied is False
+    answered = inf if op.outcome == "pending" else op.responded_us
+    return Call(
+        name=name,
+        client=op.client,
+        kind="read" if has_only_read else op.type,
+        key=op.key,
+        value=op.found if has_only_read else _visible(op.value),
+        start=op.invoked_us,
+        end=answered if op.outcome == "ok" else inf,
+        answered=answered,
+        versions=tuple(record.version for record in op.siblings or [op] if record.version and answered < inf),
+        expected=op.expected or None,
+        due=due,
+        compares=op.type == "cas",
+        is_after_purge=is_after_purge,
+    )
 
 
 def _visible(value: str | None) -> str | None:

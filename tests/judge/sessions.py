@@ -19,9 +19,13 @@ class Position(NamedTuple):
     has_expired: bool
     known: float
 
+    @property
+    def rank(self) -> tuple[tuple[Any, ...], bool]:
+        return self.versions, self.has_expired
+
 
 def read_your_writes(calls: list[Call]) -> bool:
-    own = {call: _told(call, calls) for call in calls if call.writes}
+    own = {call: _own_position(call, calls) for call in calls if call.writes}
     reads = [call for call in calls if not call.writes]
     missed = [(write, read) for read in reads for write in _before(read, own) if read.versions <= write.versions]
     for (write, first), second in product(missed, reads):
@@ -40,10 +44,13 @@ def monotonic_reads(calls: list[Call]) -> bool:
     def can_continue(reads: list[Call], chosen: dict[Call, Position]) -> bool:
         if not reads:
             return True
-        read, others = reads[0], _before(reads[0], chosen)
+        read = reads[0]
+        others = _before(read, chosen)
         # To read the same value again is only harmless if no other one came in between.
         others |= {call: chosen[call] for call in chosen if any(call.end < other.start for other in others)}
-        return any(can_continue(reads[1:], chosen | {read: one}) for one in set(_positions(read, others, calls)))
+        return any(
+            can_continue(reads[1:], chosen | {read: position}) for position in set(_positions(read, others, calls))
+        )
 
     reads = sorted((call for call in calls if not call.writes), key=lambda call: call.end)
     clients = {read.client for read in reads}
@@ -78,9 +85,9 @@ def _before(read: Call, positions: dict[Call, Position]) -> dict[Call, Position]
 
 def _followed_by_writes(calls: list[Call]) -> Iterator[tuple[Call, Call]]:
     return (
-        (one, write)
-        for one, write in permutations(calls, 2)
-        if write.writes and write.end < inf and _follows(one, write)
+        (first, write)
+        for first, write in permutations(calls, 2)
+        if write.writes and write.end < inf and _follows(first, write)
     )
 
 
@@ -88,7 +95,7 @@ def _known(value: Any, versions: tuple[Any, ...], calls: list[Call]) -> float:
     return min((call.end for call in calls if (call.value, call.versions) == (value, versions)), default=inf)
 
 
-def _told(call: Call, calls: list[Call]) -> Position:
+def _own_position(call: Call, calls: list[Call]) -> Position:
     return Position(call.versions, False, _known(call.value, call.versions, calls))
 
 
@@ -101,23 +108,25 @@ def _sources(read: Call, calls: list[Call]) -> list[tuple[Call, bool]]:
 
 def _positions(read: Call, earlier: dict[Call, Position], calls: list[Call]) -> Iterator[Position]:
     """Yield the positions that a read can have, if it must be newer than some earlier calls."""
-    told, sources = _told(read, calls), _sources(read, calls)
+    own_position = _own_position(read, calls)
+    sources = _sources(read, calls)
 
     def replaces(write: Call, expires: bool, call: Call) -> bool:
         position = earlier[call]
         if write.start > position.known or (expires and write.value == call.value and not write.versions):
             return True
-        origins = [call] if call.writes else [one for one, _ in _sources(call, calls)]
-        is_earlier = (call.writes or call.value is not None) and all(write.end < one.start for one in origins)
+        origins = [call] if call.writes else [origin for origin, _ in _sources(call, calls)]
+        is_earlier = (call.writes or call.value is not None) and all(write.end < origin.start for origin in origins)
         # Otherwise, two of three have to agree: the version that was read, the one that was written, and the times.
-        return (told[:2] > position[:2]) + ((write.versions, expires) > position[:2]) + (not is_earlier) >= 2
+        votes = [own_position.rank > position.rank, (write.versions, expires) > position.rank, not is_earlier]
+        return votes.count(True) >= 2
 
     fitting = [
         (write, expires) for write, expires in sources if all(replaces(write, expires, call) for call in earlier)
     ]
-    if all(fitting and told[:2] > position[:2] for position in earlier.values()):
-        yield told
+    if all(fitting and own_position.rank > position.rank for position in earlier.values()):
+        yield own_position
         return
     for write, expires in fitting:
         known = _known(read.value, write.versions, calls) if write.versions else inf
-        yield Position(*max(told[:2], (write.versions, expires)), min(known, read.end))
+        yield Position(*max(own_position.rank, (write.versions, expires)), min(known, read.end))

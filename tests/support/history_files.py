@@ -13,6 +13,16 @@ def read(text: str) -> History:
     return history
 
 
+def error_in(text: str | bytes) -> str:
+    """Return a file's only error in short: its line, its code, its field, its other facts, and its count above 1."""
+    data = text.encode() if isinstance(text, str) else text
+    ((line, error),) = read_histories(data.splitlines(keepends=True), "it")
+    assert isinstance(error, HistoryError), error
+    facts = [f"{name}={fact}" for name, fact in error.facts.items() if name not in ("field", "known")]
+    count = f"({error.count} times)" if error.count > 1 else ""
+    return " ".join(part for part in (f"{line}:", error.code, error.field, *facts, count) if part)
+
+
 def edn(*events: str) -> str:
     """Return events such as ``0 ok read 1`` in Jepsen's format."""
     lines = []

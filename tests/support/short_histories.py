@@ -25,8 +25,9 @@ from typing import Any
 
 from msgspec import UNSET, structs
 
-from engine import Scenario, Simulation
+from engine import Scenario
 from engine.checks import Operation, Verdict
+from engine.cluster import first_settings
 from engine.model.changes import Change, ClusterState, Fact, NoteState, OperationState, Sibling
 from engine.model.commands import Configure
 from engine.model.outcomes import OUTCOMES
@@ -56,8 +57,7 @@ def unknown(code: str, witness: str = "", **facts: Fact) -> Verdict:
 
 
 def settings_of(nodes: int = 3, **settings: Any) -> ClusterState:
-    simulation = Simulation(Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**settings)), seed=1)
-    return next(change.fields for change in simulation.snapshot() if isinstance(change.fields, ClusterState))
+    return first_settings(Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**settings)))
 
 
 _DEFAULTS = settings_of()

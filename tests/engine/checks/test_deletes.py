@@ -72,7 +72,7 @@ def test_the_fast_check_agrees_with_the_search_and_with_brute_force(count: int) 
         events = [(op.start_us, 2 if op.kind == "delete" else 0, Monitor.begin, op) for op in history]
         events += [(op.end_us, 3 if op.kind == "delete" else 1, Monitor.observe, op) for op in history]
         monitor = Monitor()
-        for _, _, add, op in sorted((one for one in events if one[0] is not None), key=lambda one: one[:2]):
+        for _, _, add, op in sorted((event for event in events if event[0] is not None), key=lambda event: event[:2]):
             add(monitor, op)
         assert monitor.verdict.word == verdict.word, history
     assert {"linearizable", "stale_read", "vanished", "changed_back_initial", "unexplained_read"} <= codes

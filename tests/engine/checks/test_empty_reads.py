@@ -170,8 +170,10 @@ def test_sessions_when_counters_start_over(steps: list[Command], violated: set[s
     story = story_of(3, versions=versions, tombstone_gc="timeout")
     story.play(*steps)
     changes = story.sim.take_changes()
-    live = {one.fields.guarantee for one in LiveSessions().watch(changes) if isinstance(one.fields, SessionState)}
-    words = {code: one.word for code, one in sessions(from_changes(changes)).items()}
+    live = {
+        change.fields.guarantee for change in LiveSessions().watch(changes) if isinstance(change.fields, SessionState)
+    }
+    words = {code: verdict.word for code, verdict in sessions(from_changes(changes)).items()}
     assert live == {code for code, word in words.items() if word == "violated"} == violated
     assert "unknown" not in (words["read_your_writes"], words["monotonic_reads"])
 
@@ -188,6 +190,8 @@ def test_an_old_delete_that_failed_does_not_excuse_a_stale_read() -> None:
     story = story_of(3, versions="clock", tombstone_gc="timeout")
     story.play(Crash("n1"), Delete("B", "x", w=3), Restart("n1"), PEAR, Crash("n3"), PLUM, READ, *ONLY_OLD)
     changes = story.sim.take_changes()
-    live = {one.fields.guarantee for one in LiveSessions().watch(changes) if isinstance(one.fields, SessionState)}
-    offline = {code for code, one in sessions(from_changes(changes)).items() if one.word == "violated"}
+    live = {
+        change.fields.guarantee for change in LiveSessions().watch(changes) if isinstance(change.fields, SessionState)
+    }
+    offline = {code for code, verdict in sessions(from_changes(changes)).items() if verdict.word == "violated"}
     assert live == offline == {"read_your_writes", "monotonic_reads"}

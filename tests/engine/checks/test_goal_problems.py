@@ -11,11 +11,11 @@ NODE = {"kind": "node"}
 
 
 def goals(*given: dict[str, object]) -> tuple[Goal, ...]:
-    return msgspec.convert([{"id": f"g{place}"} | one for place, one in enumerate(given)], tuple[Goal, ...])
+    return msgspec.convert([{"id": f"g{place}"} | fields for place, fields in enumerate(given)], tuple[Goal, ...])
 
 
 def measures(*given: dict[str, object]) -> tuple[Measure, ...]:
-    return msgspec.convert([{"id": f"m{place}"} | one for place, one in enumerate(given)], tuple[Measure, ...])
+    return msgspec.convert([{"id": f"m{place}"} | fields for place, fields in enumerate(given)], tuple[Measure, ...])
 
 
 def test_patterns_match_all_kinds_except_goals_and_measures() -> None:

@@ -1,5 +1,6 @@
 """Read histories from a run's changes and from JSON lines."""
 
+import pickle
 import re
 
 import msgspec
@@ -7,6 +8,7 @@ import pytest
 
 from engine import Scenario, Simulation
 from engine.checks import HistoryError, Operation, from_changes, from_json, linearizable, to_json
+from engine.checks.history import TIME_MAX, Note, beginning_with, clipped, quoted, stray_expiry
 from engine.checks.linearizability.monitor import Monitor
 from engine.model.changes import Change, OperationState
 from engine.model.commands import Configure, Crash, Workload, Write
@@ -14,6 +16,8 @@ from engine.model.outcomes import OUTCOMES
 from engine.model.values import Version
 from tests.support.catalog import facts
 from tests.support.check_codes import NOTES, REASONS, REFUSED
+from tests.support.history_files import error_in
+from tests.support.short_histories import story
 from webapp.i18n.catalog import ENGLISH, sentence
 
 
@@ -68,7 +72,7 @@ def test_a_write_that_was_refused_never_takes_effect(code: str) -> None:
     failed = change(28, "op1", "write", "apple", code)
     assert from_changes([BEGUN, failed]) == []
     monitor = Monitor()
-    assert [monitor.observe_change(one).word for one in (BEGUN, SEEN, failed)] == ["ok", "ok", "violated"]
+    assert [monitor.observe_change(step).word for step in (BEGUN, SEEN, failed)] == ["ok", "ok", "violated"]
 
 
 @pytest.mark.parametrize("code", [code for code in FAILURES if not OUTCOMES[code].definite])
@@ -98,8 +102,8 @@ def test_a_live_monitor_agrees_with_the_history() -> None:
         change(35, "op3", "read", "apple", "quorum_reached", "op1"),
     ]
     monitor = Monitor()
-    for count, one in enumerate(run, start=1):
-        assert monitor.observe_change(one) == linearizable(from_changes(run[:count]))
+    for count, step in enumerate(run, start=1):
+        assert monitor.observe_change(step) == linearizable(from_changes(run[:count]))
     assert monitor.verdict.code == "stale_read_initial"
 
 
@@ -108,7 +112,7 @@ def test_a_write_can_be_read_before_it_is_acknowledged() -> None:
     early = change(25, "op2", "read", "apple", "quorum_reached", "op1")
     acked = change(28, "op1", "write", "apple", "quorum_reached")
     old = change(35, "op3", "read", None, "quorum_reached")
-    codes = [monitor.observe_change(one).code for one in (BEGUN, early, acked, old)]
+    codes = [monitor.observe_change(step).code for step in (BEGUN, early, acked, old)]
     assert codes == ["linearizable", "linearizable", "linearizable", "stale_read_initial"]
 
 
@@ -246,11 +250,11 @@ def test_the_verdict_is_the_same_after_export_and_import(settings: Configure) ->
     back = from_json(to_json(3, history))
     assert back.id == 3
     plain = [
-        msgspec.structs.replace(one, id=f"ops[{place}]", version=None, shown=None, source=None)
-        for place, one in enumerate(history)
+        msgspec.structs.replace(operation, id=f"ops[{place}]", version=None, shown=None, source=None)
+        for place, operation in enumerate(history)
     ]
     assert back.operations == plain
-    assert {one.end_us is None for one in plain} == {True, False}
+    assert {operation.end_us is None for operation in plain} == {True, False}
     verdict, again = linearizable(history), linearizable(back.operations)
     unquoted = {name: fact.strip('"') if isinstance(fact, str) else fact for name, fact in again.facts.items()}
     assert (verdict.word, verdict.code, verdict.facts) == (again.word, again.code, unquoted)
@@ -308,3 +312,97 @@ def test_optional_fields_are_validated(extra: str, field: str) -> None:
     with pytest.raises(HistoryError) as refused:
         from_json(line.encode())
     assert refused.value.field == field
+
+
+@pytest.mark.parametrize(
+    ("text", "error"),
+    [
+        (line(WRITE_1 + ', "siblings": 2'), "out_of_range ops[0].siblings value=2 min=1 max=1"),
+        (line(READ_1 + ', "siblings": 0'), f"out_of_range ops[0].siblings value=0 min=1 max={TIME_MAX}"),
+        (
+            line(READ_1 + f', "start": {2**63}'),
+            f"out_of_range ops[0].start value={2**63} min={-TIME_MAX} max={TIME_MAX}",
+        ),
+        (line(READ_1 + f', "end": {2**63}'), f"out_of_range ops[0].end value={2**63} min={-TIME_MAX} max={TIME_MAX}"),
+        (line(READ_1 + ', "key": 1'), "not_text ops[0].key"),
+        (line('"op": "d", "value": 1'), "takes_no_value ops[0].value kind=delete"),
+        (line('"op": "refused", "value": 1'), "no_version ops[0].version"),
+        (line('"op": "maybe", "value": 1'), "no_version ops[0].version"),
+        (line(f'"op": "w", "value": {-(10**20)}'), "too_many_digits ops[0].value max=20"),
+        (line(f'"op": "cas", "value": [{10**20}, 1]'), "too_many_digits ops[0].value max=20"),
+        (line(READ_1 + f', "version": {10**20}'), "too_many_digits ops[0].version max=20"),
+        (line(READ_1, rest=f', "initial": {10**20}'), "too_many_digits initial max=20"),
+        pytest.param(line(READ_1, rest=f', "initial": {"9" * 5000}'), "too_many_digits initial max=20", id="huge"),
+        (line(READ_1, rest=', "linearizable": 1'), "not_true_or_false linearizable"),
+        (line(READ_1 + ', "expires": 0'), "not_an_expiry ops[0].expires"),
+        pytest.param(b'{"ops": ' + b"[" * 100_000, "too_deep", id="deep"),
+    ],
+)
+def test_an_error_has_its_field_and_its_facts(text: bytes, error: str) -> None:
+    assert error_in(text) == f"1: {error}"
+
+
+def test_an_error_survives_the_way_from_another_process() -> None:
+    with pytest.raises(HistoryError) as refused:
+        from_json(b'{"id": "\xff"}')
+    error = pickle.loads(pickle.dumps(refused.value.at(3)))
+    assert (error.args, error.line, error.count) == (("not_utf8", "", {}), 3, 1)
+
+
+@pytest.mark.parametrize("at_us", [-TIME_MAX, TIME_MAX])
+def test_the_extreme_times_are_allowed(at_us: int) -> None:
+    assert Operation("1", "A", "delete", "x", "", at_us, at_us).end_us == at_us
+
+
+@pytest.mark.parametrize(
+    ("text", "is_stray"),
+    [
+        ("w(a) 2-3, expiry(1) 2-?", False),
+        ("w(a) 2-3, expiry(1) 1-?", True),
+        ("w(a) 2-3, expiry(1) 4-5", True),
+        ("w(a) 2-3, expiry(1) 4-? on y", True),
+        ("d() 2-3, expiry(1) 4-?", True),
+    ],
+)
+def test_an_expiry_follows_a_write_of_its_key_and_never_ends(text: str, is_stray: bool) -> None:
+    history = story(text)
+    assert stray_expiry(history) == (history[1] if is_stray else None)
+
+
+def test_a_sentence_shows_both_ends_of_a_long_value() -> None:
+    digits = "0123456789" * 4
+    assert clipped(digits) == digits
+    assert clipped(digits + "\x1b") == "0123456789…2345678901234567890123456789\N{REPLACEMENT CHARACTER}"
+    assert [quoted(value) for value in (1, "1", None)] == [1, '"1"', ""]
+
+
+def test_the_initial_value_is_written_to_each_key_before_everything_else() -> None:
+    history = story("r() 7-8, r() 5-6 on y")
+    writes = [Operation("initial", "initial", "write", key, 0, 4, 4) for key in "xy"]
+    assert beginning_with(0, history) == writes + history
+    assert beginning_with(0, []) == []
+
+
+def test_an_export_keeps_the_optional_fields() -> None:
+    history = beginning_with("i", story("cas(i>a) 0-1, put(1>b) 2-3, r(a|b) 4-5, expiry(2) 6-?"))
+    exported = to_json(1, history)
+    initial, cas, put, siblings, expiry = from_json(exported).operations
+    assert (initial, cas.expected, put.expected, siblings.siblings, expiry.expires) == (history[0], "i", 1, 2, put.id)
+    assert exported.count(b"version") == 1
+
+
+def test_a_failed_operation_is_kept_apart() -> None:
+    history = from_json(line(WRITE_1 + ', "type": "fail"', WRITE_2 + ', "type": "ok"'))
+    assert [[write.value for write in writes] for writes in (history.failed, history.operations)] == [[1], [2]]
+
+
+def test_a_field_that_only_some_operations_lack_gets_a_note() -> None:
+    def notes(*ops: str) -> list[Note]:
+        return from_json(line(*ops)).notes
+
+    with_key = READ_1 + ', "key": "k"'
+    assert notes(with_key, READ_1, READ_1) == [Note("no_key", {"count": 2, "first": "ops[1]", "key": "x"})]
+    assert notes(READ_1) == notes(with_key) == notes(READ_1 + ', "key": "x"', READ_1) == []
+    with_version = READ_1 + ', "version": 0'
+    assert notes(with_version, READ_1, READ_1) == [Note("no_version", {"count": 2, "first": "ops[1]"})]
+    assert notes(with_version, WRITE_1, READ_1 + ', "end": null') == []

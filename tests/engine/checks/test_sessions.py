@@ -1,9 +1,13 @@
+"""The four session guarantees, for a whole history and during a run."""
+
 import pytest
 
 from engine.checks import Operation, Verdict, sessions
-from engine.checks.staleness import Acknowledged, read_staleness
+from engine.checks.sessions import LiveSessions
+from engine.model.changes import SessionState
+from engine.model.operations import TOMBSTONE
 from tests.support.check_codes import REASONS
-from tests.support.short_histories import story
+from tests.support.short_histories import changes_of, story, unknown, violated
 from webapp.i18n.catalog import sentence
 
 HELD = Verdict("ok", "session")
@@ -93,46 +97,6 @@ def test_an_operation_without_an_order_makes_the_verdict_unknown() -> None:
     assert sessions([*story("w(1)@1 0-5 by A"), both])["monotonic_reads"].code == "siblings"
 
 
-# Staleness
-
-
-@pytest.mark.parametrize("by_version", [True, False])
-def test_staleness_in_versions(by_version: bool) -> None:
-    history = story(
-        "w(1)@1 0-5 by A, w(2)@2 10-15 by A, w(3)@3 20-25 by A,"
-        "r(3)@3A 30-31 by B, r(1)@1A 40-41 by B, r() 50-51 by C, r(2)@2A 24-60 by C, r(2)@2A 25-70 by C"
-    )
-    found = read_staleness(history, by_version)
-    assert [(read.read, read.versions) for read in found] == [("7", 0), ("8", 0), ("4", 0), ("5", 2), ("6", 3)]
-
-
-def test_a_read_is_behind_since_the_first_write_that_it_missed() -> None:
-    writes = Acknowledged()
-    for counter, at_us in enumerate((5, 15, 25), 1):
-        writes.add(at_us, (counter, "A"))
-    assert [writes.newer((counter, "A"), 40) for counter in (0, 1, 3)] == [(3, 5), (2, 15), (0, 40)]
-
-
-def test_concurrent_writes_are_ordered_only_by_version() -> None:
-    history = "w(1){} 0-9 by A, w(2){} 0-9 by B, r(1){} 20-21 by C"
-    assert [read.versions for read in read_staleness(story(history.format("@1", "@1", "@1A")))] == [1]
-    assert [read.versions for read in read_staleness(story(history.format("", "", "")))] == [0]
-
-
-def test_only_acknowledged_writes_count() -> None:
-    found = read_staleness(story("w(1) 0-9 by A, r() 9-10 by B, w(2) 11-? by A, r(1) 50-60 by B"))
-    assert [read.versions for read in found] == [0, 0]
-
-
-def test_a_read_without_a_value() -> None:
-    assert read_staleness(story("w(1) 0-9 by A")) == ()
-
-
-def test_a_value_is_only_fresh_again_once_it_is_written_again() -> None:
-    history = story("w(a) 0-1 by A, w(b) 2-3 by A, r() 4-99 by C on y, r(a) 5-6 by B, w(a) 7-8 by A, r(a) 9-10 by B")
-    assert [read.versions for read in read_staleness(history)] == [0, 1, 0]
-
-
 @pytest.mark.parametrize(
     ("history", "witness"),
     [
@@ -147,6 +111,183 @@ def test_the_values_have_the_last_word(history: str, witness: str) -> None:
     assert "".join(sessions(story(history))["read_your_writes"].witness) == witness
 
 
-def test_keys_are_separate() -> None:
-    found = read_staleness(story("w(1)@1 0-5 by A on x, r() 6-9 by B on y, w(2)@1 0-5 by A on y"))
-    assert [(read.key, read.versions) for read in found] == [("y", 1)]
+def test_only_a_later_read_shows_that_nothing_had_replaced_a_write() -> None:
+    history = "w(a)@1 0-1, d()@2 2-? by B, r() 4-5, r(a)@1 {}-7"
+    # If the reads overlap, the second one can come before the delete.
+    assert sessions(story(history.format(5)))["read_your_writes"] == HELD
+    missed_own_write = violated("read_your_writes_initial", "3 1", client="A", own="a")
+    assert sessions(story(history.format(6)))["read_your_writes"] == missed_own_write
+
+
+# For each story, the witness of its violation, if it has one.
+READ_YOUR_WRITES = {
+    "the old value is written again, with a slow clock": ("w(a)@5 0-1, w(b)@1 2-3 by B, r(b)@1B 4-5", ""),
+    "that write has to begin after the own one is known": ("w(a)@5 0-1, w(b)@1 1-3 by B, r(b)@1B 4-5", "3 1"),
+    "a read makes it known, too": ("w(a)@5 0-3, r(a)@5A 0-1 by C, w(b)@1 2-3 by B, r(b)@1B 4-5", ""),
+    "a delete may begin as the read ends": ("w(a)@1 0-1, r() 2-3, d() 3-? by B", ""),
+    "but no later": ("w(a)@1 0-1, r() 2-3, d() 4-? by B", "2 1"),
+    "a concurrent write of the value has a higher version": ("w(b)@3 0-2 by B, w(a)@2 2-3, r(b)@1B 4-5", ""),
+    "an earlier one doesn't help": ("w(b)@3 0-1 by B, w(a)@2 2-3, r(b)@1B 4-5", "3 2"),
+    "unless the read has its version": ("w(b)@3 0-1 by B, w(a)@2 2-3, r(b)@3B 4-5", ""),
+    "an equal version isn't newer": ("w(b)@2A 0-3 by B, w(a)@2 2-3, r(b)@2 4-5", "3 2"),
+    "the own write expires": ("w(a)@1 0-1, expiry(1) 2-?, r()@1 4-5", ""),
+    "an older write expires": ("w(b)@1 0-1 by B, w(a)@2 2-3, expiry(1) 4-?, r() 5-6", "4 2"),
+    "a tombstone needs a delete": ("w(a)@1 0-1, r()@2 2-3", "2 1"),
+    "the write is back because it was repeated": ("w(a)@1 0-1, d()@2 2-? by B, r() 4-5, w(a) 6-? by B, r(a)@1 7-8", ""),
+    "or because the tombstone was purged": ("w(a)@1 0-1, d()@2 2-? by B, r() 4-5 after purge, r(a)@1 6-7", ""),
+    "the first offending response counts": ("w(a)@1 0-1, w(b)@2 0-2 by B, r() 3-9, r() 4-5 by B", "4 2"),
+    "a violation counts more than a doubt": ("r(b) 0-0, w(a)@1 0-1, r() 2-3", "3 2"),
+}
+MONOTONIC_READS = {
+    "the session continues from a newer write of a value": (
+        "r(b)@2 0-1, w(a)@5 2-3 by B, r(a)@1 4-5, r(c)@4 6-7",
+        "4 3",
+    ),
+    "of several such writes, from the lowest": (
+        "r(b)@2 0-1, w(a)@5 2-3 by B, w(a)@3 2-3 by B, r(a)@1 4-5, r(c)@4 6-7",
+        "",
+    ),
+    "a value doesn't come back without a write": (
+        "w(a)@5 0-1 by B, r(a)@5B 2-3, w(b)@6 4-5 by B, r(b)@6B 6-7, r(a)@5B 8-9",
+        "5 4 2",
+    ),
+    "overlapping reads haven't left it": (
+        "w(a)@5 0-1 by B, r(a)@5B 2-6, w(b)@6 4-5 by B, r(b)@6B 6-7, r(a)@5B 8-9",
+        "5 4",
+    ),
+    "a value without an acknowledged version expires": ("w(a) 0-? by B, r(a)@1 1-2, expiry(1) 3-?, r() 4-5", ""),
+    "the expiry of another value doesn't help": ("w(b) 0-? by B, r(a)@1 1-2, expiry(1) 3-?, r() 4-5", "4 2"),
+}
+
+
+@pytest.mark.parametrize("name", READ_YOUR_WRITES)
+def test_read_your_writes(name: str) -> None:
+    text, witness = READ_YOUR_WRITES[name]
+    verdict = sessions(story(text))["read_your_writes"]
+    assert (verdict.word, " ".join(verdict.witness)) == ("violated" if witness else "ok", witness)
+
+
+@pytest.mark.parametrize("name", MONOTONIC_READS)
+def test_monotonic_reads(name: str) -> None:
+    text, witness = MONOTONIC_READS[name]
+    verdict = sessions(story(text))["monotonic_reads"]
+    assert (verdict.word, " ".join(verdict.witness)) == ("violated" if witness else "ok", witness)
+
+
+def test_a_session_that_goes_back_names_the_value_in_between() -> None:
+    verdict = sessions(story("r(a)@1 0-1, r(b)@2 2-3, r(a)@1 4-5"))["monotonic_reads"]
+    assert verdict == violated("monotonic_reads_again", "3 2 1", client="A", before="b", value="a")
+
+
+def test_a_write_is_compared_with_the_highest_earlier_version() -> None:
+    verdict = sessions(story("r(a)@5 0-1, r(b)@4 2-3, d()@3 4-5"))["writes_follow_reads"]
+    assert verdict == violated("writes_follow_reads", "3 1", client="A", before="a", value="")
+
+
+def in_turn(*steps: str) -> list[Operation]:
+    """Return a story in which each step, such as ``w(a)@1 {} by B``, begins after the previous one."""
+    return story(", ".join(step.format(f"{2 * index}-{2 * index + 1}") for index, step in enumerate(steps)))
+
+
+def test_a_long_session_remembers_its_highest_version() -> None:
+    history = in_turn("r(b)@1 {}", "r(a)@5 {}", *["r(b)@1 {}"] * 30, "w(c)@3 {}")
+    assert sessions(history)["writes_follow_reads"].witness == ("33", "2")
+
+
+@pytest.mark.parametrize(("count", "word"), [(23, "violated"), (24, "ok")])
+def test_a_value_with_too_many_writes_gets_the_benefit_of_the_doubt(count: int, word: str) -> None:
+    unknown_version = in_turn(*["w(b)@1 {} by B"] * count, "w(a)@2 {}", "r(b)@3 {}")
+    assert sessions(unknown_version)["read_your_writes"].word == word
+    unknown_source = in_turn("r(b)@2 {}", *["w(a)@5 {} by B"] * count, "r(a)@1 {}", "r(c)@4 {}")
+    assert sessions(unknown_source)["monotonic_reads"].word == word
+
+
+@pytest.mark.parametrize(
+    ("other", "read", "word"),
+    [
+        ("d() 0-?", "r() 4-5 after purge", "unknown"),
+        ("d() 0-?", "r() 4-5", "violated"),
+        ("d()@1 0-?", "r() 4-5 after purge", "violated"),
+        ("w(b) 0-?", "r(b)@1 4-5 after purge", "violated"),
+    ],
+)
+def test_a_purged_delete_without_a_version_may_have_been_newer(other: str, read: str, word: str) -> None:
+    assert sessions(story(f"{other}, d()@1 0-1 by B, w(a)@2 2-3, {read}"))["read_your_writes"].word == word
+
+
+@pytest.mark.parametrize(
+    ("text", "verdict"),
+    [
+        ("w(a)@2 0-1, w(b)@1 2-3 after purge", unknown("maybe_purged", "2 1", client="A", operation="2")),
+        ("w(a) 0-1", unknown("no_versions", "1", client="A", operation="1")),
+        ("increment(1)@1 0-1", unknown("not_merged")),
+    ],
+)
+def test_an_unknown_verdict_says_why(text: str, verdict: Verdict) -> None:
+    assert sessions(story(text))["monotonic_writes"] == verdict
+
+
+# During a run
+
+
+def missed_own(read: str, value: str, key: str = "x") -> SessionState:
+    return SessionState("A", "read_your_writes", read, key, value)
+
+
+def went_back(read: str, value: str) -> SessionState:
+    return SessionState("A", "monotonic_reads", read, "x", value)
+
+
+REPORTS = {
+    "a read misses a write and a read": (
+        "w(a)@1 0-1, r(a)@1 2-3, r() 4-5",
+        [(5, missed_own("3", "a")), (5, went_back("3", "a"))],
+    ),
+    "another client may miss them": ("w(a)@1 0-1, r() 4-5 by B", []),
+    "a missed delete is a tombstone": ("d()@2 0-1, r(a)@1 2-3", [(3, missed_own("2", TOMBSTONE))]),
+    "siblings have no order": ("w(a)@1 0-1 by B, w(b)@1 0-1 by C, w(c)@2 2-3, r(a|b)@1 4-5", []),
+    "a doubt isn't reported": ("d() 0-? by B, w(a)@2 2-3, r() 4-5 after purge", []),
+    "the latest violation on any key counts": (
+        "r() 0-0 by B on z, w(a)@1 0-1, w(b)@1 0-1 on y, r() 2-3, r() 4-5 on y, r() 6-7",
+        [(3, missed_own("4", "a")), (5, missed_own("5", "b", "y")), (7, missed_own("6", "a"))],
+    ),
+    "the delete that explained a read is refused": (
+        "w(a)@1 0-1, d() 2-9 by B refused, r() 4-5",
+        [(9, missed_own("3", "a"))],
+    ),
+    "a delete gets a version that explains a read": (
+        "w(a)@1 0-1, d()@2 0-9 by B, r() 4-5",
+        [(5, missed_own("3", "a")), (9, None)],
+    ),
+    "a delete begins just as the read has ended": (
+        "w(a)@1 0-1, r() 4-5, d() 5-? by B",
+        [(5, missed_own("2", "a")), (5, None)],
+    ),
+    "the delete that vouched for a version is refused": (
+        "w(a)@1 0-1, d() 2-9 by B refused, r()@2 4-5",
+        [(9, missed_own("3", "a"))],
+    ),
+    "a later read blames an earlier one": (
+        "w(a)@1 0-1, d() 2-? by B, r() 4-5, r(a)@1 6-7",
+        [(7, missed_own("3", "a"))],
+    ),
+}
+
+
+@pytest.mark.parametrize("name", REPORTS)
+def test_a_run_reports_each_clients_latest_violation(name: str) -> None:
+    text, expected = REPORTS[name]
+    live = LiveSessions()
+    watched = live.watch(changes_of(text))
+    reports = [change for change in watched if change.kind == "session"]
+    assert [(report.at_us, report.fields) for report in reports] == expected
+    assert [change for change in watched if change not in reports] == changes_of(text)
+    latest = {report.id: report for report in reports}
+    assert live.present() == [report for report in latest.values() if report.fields]
+    assert all(report.id == f"A/{report.fields.guarantee}" for report in live.present())
+
+
+@pytest.mark.parametrize("settings", [{"versions": "vector"}, {"datatype": "counter"}])
+def test_a_run_without_an_order_of_versions_reports_nothing(settings: dict[str, str]) -> None:
+    changes = changes_of("w(a)@1 0-1, r() 2-3", **settings)
+    assert LiveSessions().watch(changes) == changes

@@ -12,8 +12,21 @@ from engine.checks import History, HistoryError, Operation
 from engine.checks.formats import parse_value, read_histories
 from engine.checks.formats.edn import read_forms
 from engine.checks.formats.jepsen import write_edn
-from tests.support.history_files import ANALYSIS, CRASH, EVENTS, PREFIXES, READ_1, READ_NIL, WRITE_1, edn, read
+from engine.checks.history import TIME_MAX, Note
+from tests.support.history_files import (
+    ANALYSIS,
+    CRASH,
+    EVENTS,
+    PREFIXES,
+    READ_1,
+    READ_NIL,
+    WRITE_1,
+    edn,
+    error_in,
+    read,
+)
 from tests.support.random_histories import histories
+from tests.support.short_histories import story
 from webapp.cli.check import check
 from webapp.histories.verdicts import Coverage, error_sentence, judge, witness_of
 
@@ -91,7 +104,10 @@ def test_compare_and_set_with_a_key(cas: str) -> None:
         ([*READ_NIL, ":a invoke enqueue 1"], "line 3: :f is :enqueue, so"),
         (["0 invoke read nil", "0 ok read #{1 2}"], "line 2: :value is #{…}. The checker only knows registers"),
         (["0 invoke read nil", "0 ok read {:a [1]}"], "line 2: :value is {:a [1]}."),
-        ([*WRITE_1, "0 invoke read nil", "0 ok read [1 2]"], "line 4: This operation and the one in line 1 don’t fit"),
+        (
+            [*WRITE_1, "0 invoke read nil", "0 ok read [1 2]"],
+            "line 4: This operation and the one in line 1 don’t fit",
+        ),
         (["0 invoke write 1e999999999M"], "line 1: :value is 1e999999999M."),
         ([f"0 invoke write 0x{'f' * 6000}"], "line 1: :value is 0xffffffff…"),
         (["0 call write 1", "0 ok write 1"], "line 1: :type is :call. It must be one of :invoke, :ok, :fail, :info."),
@@ -142,7 +158,7 @@ def test_another_initial_value_is_suggested_and_works(text: str, value: str, tmp
     assert verdict.notes == (f"With the initial value {value}, the operations on x would be linearizable.",)
     assert all(map(qs.check, qs.read_histories(file, initial=parse_value(value))))
     statuses = [CliRunner().invoke(check, [str(file), "--exit-code", *more]) for more in ([], ["--initial", value])]
-    assert [one.exit_code for one in statuses] == [1, 0]
+    assert [result.exit_code for result in statuses] == [1, 0]
 
 
 def test_an_initial_value_does_not_explain_everything(tmp_path: Path) -> None:
@@ -214,3 +230,109 @@ def test_a_success_that_contradicts_itself_is_refused(completion: str) -> None:
 
 def test_an_error_has_no_control_characters() -> None:
     assert "\x1b" not in refusal("0 :invoke :\x1b[2J 1\n")
+
+
+def test_each_completion_ends_its_operation_in_its_own_way() -> None:
+    invocations = [f"{process} invoke write {process}" for process in range(5)]
+    history = read(edn(*invocations, "0 ok write 0", "1 fail write 9", "2 info write 9"))
+    assert [(write.value, write.end_us) for write in history.operations] == [(0, 5), (2, None), (3, None), (4, None)]
+    assert history.failed == [Operation("1", "1", "write", "x", 1, 1, 6)]
+    assert history.notes == [Note("no_completion", {"count": 2, "line": 4})]
+
+
+@pytest.mark.parametrize(
+    ("times", "unit", "starts"),
+    [
+        ((5, 5, 7, 8), "ns", [5, 7]),
+        ((5, 6, 6, 8), None, [0, 2]),
+        ((5, "nil", 7, 8), None, [0, 2]),
+        ((5, 6, 7, TIME_MAX), None, [0, 2]),
+    ],
+    ids=["in order", "a tie would hide the order", "a time is missing", "a time is too large"],
+)
+def test_times_only_count_if_they_agree_with_the_order(times: tuple[int, ...], unit: str, starts: list[int]) -> None:
+    history = read(edn(*(f"{event} :time {time}" for event, time in zip((*WRITE_1, *READ_1), times, strict=True))))
+    assert (history.unit, [operation.start_us for operation in history.operations], history.notes) == (unit, starts, [])
+
+
+@pytest.mark.parametrize(
+    ("invocation", "completion"),
+    [
+        ("write 1", "write :done"),
+        ("write 1", 'write "OK"'),
+        ("write 1", "write []"),
+        ("write [:k 1]", "write 1"),
+        ('append "b"', 'append "ab"'),
+    ],
+)
+def test_the_completion_of_a_write_may_have_the_databases_reply(invocation: str, completion: str) -> None:
+    assert read(edn(f"0 invoke {invocation}", f"0 ok {completion}")).operations[-1].end_us == 1
+
+
+def test_a_read_may_name_its_key_in_only_one_of_its_events() -> None:
+    late = read(edn(*["0 invoke read nil", "0 ok read [:k 1]"] * 2))
+    assert late.notes == [Note("pairs_as_keys", {"line": 2})]
+    for events in (("0 invoke read nil", "0 ok read 1 :key :k"), ("0 invoke read [:k nil]", "0 ok read 1 :siblings 0")):
+        assert read(edn(*events)) == History("it", late.operations[:1])
+    assert late.operations[0] == Operation("0", "0", "read", "k", 1, 0, 1)
+
+
+@pytest.mark.parametrize("event", ["0 invoke get 5", '0 invoke append ""'])
+def test_in_a_key_value_store_nil_is_empty_text(event: str) -> None:
+    operations = read(edn(event, '1 invoke cas [nil "a"]', '2 invoke put "b" :expires 0')).operations
+    assert [(op.value, op.expected) for op in operations] == [("", None), ("", None), ("a", ""), ("b", None)]
+
+
+@pytest.mark.parametrize("event", [":nemesis invoke kill nil", ":nemesis info read nil", ":monitor info stats nil"])
+def test_faults_and_reports_are_not_operations(event: str) -> None:
+    assert len(read(edn(event, *WRITE_1)).operations) == 1
+
+
+def test_a_nemesis_can_be_a_client_too() -> None:
+    history = read(edn(":nemesis invoke write 1", '":nemesis" info write 1'))
+    assert history == History("it", [Operation("0", "nemesis", "write", "x", 1, 0, None)])
+
+
+@pytest.mark.parametrize(
+    ("text", "error"),
+    [
+        (f"[{edn(*WRITE_1)}\n{{:f :read}}\n{{:process 0}} {{}}]", "3: missing :process (2 times)"),
+        (f"{edn(*WRITE_1)}\n7", "3: not_an_event value=7"),
+        ("{:process 0 :type :invoke}", "1: missing :f"),
+        (edn("1.5 invoke read nil"), "1: not_number_or_text :process"),
+        (edn("0 invoke read nil :key []"), "1: not_number_or_text :key"),
+        (edn("0 invoke read [nil nil]"), "1: not_number_or_text :key"),
+        (edn("0 invoke cas [nil 1 2]"), "1: not_number_or_text :key"),
+        (edn("0 invoke write nil"), "1: write_of_nothing :value"),
+        (edn("0 invoke delete 1"), "1: takes_no_value :value kind=delete"),
+        (edn("0 invoke write [1 2 3]"), "1: not_a_value :value value=[1 2 3]"),
+        (edn("0 invoke cas [:a 2]"), "1: not_a_value :value value=:a"),
+        (edn("0 invoke cas [1 :b]"), "1: not_a_value :value value=:b"),
+        (edn("0 invoke cas 1", "1 invoke cas [1]"), "1: not_old_and_new :value (2 times)"),
+        (edn(":a info read nil"), "1: not_invoked process=a"),
+        (edn("0 info kill nil"), "1: not_a_register :f value=:kill"),
+        (edn("0 invoke write 1", "0 invoke write 1"), "2: still_pending process=0 first=1"),
+        (edn("0 invoke write 1", "0 ok read 1"), "2: other_operation process=0 first=1"),
+        (edn("0 invoke write [:a 1]", "0 ok write [:b 1]"), "2: other_operation process=0 first=1"),
+        (edn("0 invoke write 1", "1 invoke read [:k nil]"), "2: other_keys first=1"),
+        (edn("0 invoke read nil") + "{:process 0 :type :ok :f :read}", "1: missing :value"),
+        (edn(*WRITE_1, "0 invoke delete nil :expires 1"), "3: not_an_expiry :expires"),
+    ],
+)
+def test_an_error_has_its_line_its_field_and_its_facts(text: str, error: str) -> None:
+    assert error_in(text) == error
+
+
+def test_an_export_has_a_process_for_each_concurrent_operation() -> None:
+    lines = list(write_edn(story("w(a) 1-2, r(b|a) 2-3 by B, expiry(1) 4-?, cas(a>b) 5-6")))
+    assert lines == [
+        '{:index 0, :time 1000, :type :invoke, :process 0, :f :write, :value "a", :client "A"}',
+        '{:index 1, :time 2000, :type :invoke, :process 1, :f :read, :value nil, :client "B"}',
+        '{:index 2, :time 2000, :type :ok, :process 0, :f :write, :value "a", :client "A"}',
+        '{:index 3, :time 3000, :type :ok, :process 1, :f :read, :value "a", :client "B", :siblings 2}',
+        '{:index 4, :time 4000, :type :invoke, :process 0, :f :delete, :value nil, :client "A", :expires 0}',
+        '{:index 5, :time 5000, :type :invoke, :process 1, :f :cas, :value ["a" "b"], :client "A"}',
+        '{:index 6, :time 6000, :type :ok, :process 1, :f :cas, :value ["a" "b"], :client "A"}',
+    ]
+    write, siblings, expiry, _ = read("\n".join(lines)).operations
+    assert (siblings.client, siblings.siblings, expiry.expires) == ("B", 2, write.id)

@@ -4,11 +4,13 @@ import pytest
 from hypothesis import given
 
 from engine.checks import Operation, linearizable
+from engine.checks.history import beginning_with
 from engine.checks.linearizability.monitor import linearization
-from engine.checks.linearizability.search import search
+from engine.checks.linearizability.search import search, search_order
 from tests.support.brute_force import explained, is_linearization, prefix
 from tests.support.check_codes import REASONS
 from tests.support.random_histories import SERVICES, histories
+from tests.support.short_histories import story, unknown, violated
 from webapp.i18n.catalog import sentence
 
 
@@ -96,3 +98,103 @@ def test_too_many_orders_are_unknown() -> None:
     verdict = search(history, budget=1000)
     assert (verdict.word, verdict.facts) == ("unknown", {"key": "x", "count": 1000})
     assert "1000 steps" in sentence("check.undecided", verdict.facts)
+
+
+VERDICTS = {
+    "no one wrote the value in time": (
+        "r(a) 0-1, w(a) 2-3",
+        violated("value_from_nowhere", "1", reader="A", value="a"),
+    ),
+    "the last write of the old value is named": (
+        "w(a) 2-3, w(a) 0-1, w(b) 4-5, r(a) 6-7, w(a) 8-9",
+        violated("changed_back", "4 3 1", reader="A", value="a", newer="b"),
+    ),
+    "a delete has replaced the value": (
+        "w(a) 0-1, d() 2-3, r(a) 4-5",
+        violated("changed_back", "3 2 1", reader="A", value="a", newer=""),
+    ),
+    "a read shows that it was replaced": (
+        "w(a) 0-1, w(b) 2-?, r(b) 3-4, r(a) 5-6",
+        violated("changed_back", "4 3 1", reader="A", value="a", newer="b"),
+    ),
+    "a read shows that it was gone": (
+        "w(a) 0-1, d() 2-?, r() 3-4 by B, r(a) 5-6",
+        violated("vanished", "4 3 1", reader="A", value="a", other="B"),
+    ),
+    "concurrent reads disagree": (
+        "w(a) 0-1, w(b) 0-1, r(b) 2-4, r(a) 4-5",
+        violated("unexplained_read", "4 3 1", client="A", value="a"),
+    ),
+    "an append happens twice": (
+        "append(a) 0-1, r(aa) 2-3",
+        violated("unexplained_read", "2 1", client="A", value="aa"),
+    ),
+    "an append is missing": (
+        "append(a) 0-1, append(b) 2-3 by B, r(a) 4-5",
+        violated("missing_append", "3 2 1", reader="A", value="a", newer="b", writer="B"),
+    ),
+    "an expiry is never the source": (
+        "w(a) 0-1, expiry(1) 2-?, w(b) 3-4, r() 5-6",
+        violated("changed_back_initial", "4 3", reader="A", newer="b"),
+    ),
+    "two clients win a compare-and-set": (
+        "w(a) 0-1, cas(a>b) 2-3 by B, cas(a>c) 2-4",
+        violated("both_applied", "3 2 1", client="A", value="c", expected="a", other="B", newer="b"),
+    ),
+    "one client wins it twice": (
+        "cas(>b) 2-3, cas(>c) 2-4",
+        violated("unexplained_cas", "2 1", client="A", value="c", expected=""),
+    ),
+    "a write isn't a rival": (
+        "w(b) 0-1 by B, cas(>c) 2-4",
+        violated("unexplained_cas", "2 1", client="A", value="c", expected=""),
+    ),
+    "nor is a compare-and-set of another value": (
+        "w(a) 0-1, cas(a>b) 2-3 by B, cas(>c) 4-5",
+        violated("unexplained_cas", "3 2", client="A", value="c", expected=""),
+    ),
+    "a compare-and-set isn't its own source": (
+        "w(a) 0-1, w(b) 2-3, cas(a>a) 4-5",
+        violated("unexplained_cas", "3 2 1", client="A", value="a", expected="a"),
+    ),
+    "two puts replace one version": (
+        "put(0>a) 0-1, put(1>a) 2-3 by B, put(1>a) 4-5",
+        violated("same_version", "3 2", writer="A", other="B", version=1),
+    ),
+    "a put comes two versions late": (
+        "put(0>a) 0-1, put(1>b) 2-3, put(0>c) 4-5",
+        violated("unexplained_put", "3 2", client="A", value="c", expected=0),
+    ),
+    "siblings can't be judged": ("w(a) 0-1, r(a|b) 2-3", unknown("siblings", "2", reader="A", count=2)),
+}
+
+
+@pytest.mark.parametrize("name", VERDICTS)
+def test_a_verdict_has_its_facts_and_its_witness(name: str) -> None:
+    text, verdict = VERDICTS[name]
+    assert search(story(text)) == verdict
+
+
+ORDERS = {
+    "a read waits for its write": ("r(b) 0-9, w(a) 1-2, r(a) 3-4, w(b) 5-6", "2 3 4 1"),
+    "a write without an answer only happens if it's needed": (
+        "w(a) 0-?, w(a) 0-?, w(b) 0-?, r(a) 3-4, r(b) 5-?",
+        "1 4",
+    ),
+    "of equal writes, the one that ends first comes first": (
+        "w(a) 0-9, w(a) 0-3, r(a) 1-2, w(b) 4-5, r(a) 6-7",
+        "2 3 4 1 5",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", ORDERS)
+def test_the_order_that_the_search_finds(name: str) -> None:
+    text, order = ORDERS[name]
+    assert [operation.id for operation in search_order(story(text)) or ()] == order.split()
+    assert search_order(story(text), budget=1) is None
+
+
+def test_the_initial_value_comes_first() -> None:
+    history = beginning_with("a", story("r(a) 0-1"))
+    assert search_order(history) == history

@@ -6,11 +6,22 @@ import pytest
 from engine import SCENARIOS, Simulation
 from engine.checks.goal_tracker import LiveGoals
 from engine.checks.linearizability.monitor import LiveVerdict
-from engine.model.changes import Change, GoalState, HintState, MeasureState, NodeState, NoteState, State
+from engine.model.changes import (
+    Change,
+    GoalState,
+    HintState,
+    MeasureState,
+    NodeState,
+    NoteState,
+    RecordState,
+    Sibling,
+    State,
+)
 from engine.model.commands import Configure, Workload
 from engine.model.goals import Goal, Measure
 from engine.model.scenario import Scenario
 from engine.model.values import Version
+from tests.support.short_histories import changes_of
 
 EMPTY = Scenario(name="t", title="", claim="")
 
@@ -27,8 +38,8 @@ def watching(*patterns: Goal | Measure) -> LiveGoals:
     return LiveGoals(
         msgspec.structs.replace(
             EMPTY,
-            goals=tuple(one for one in patterns if isinstance(one, Goal)),
-            measures=tuple(one for one in patterns if isinstance(one, Measure)),
+            goals=tuple(pattern for pattern in patterns if isinstance(pattern, Goal)),
+            measures=tuple(pattern for pattern in patterns if isinstance(pattern, Measure)),
         )
     )
 
@@ -157,7 +168,7 @@ def test_batches_of_changes_make_no_difference(name: str) -> None:
 
 def test_goals_do_not_affect_the_run() -> None:
     bare = msgspec.structs.replace(EMPTY, settings=Configure(w=1, r=1))
-    goals = tuple(one for one in GOALS_AND_MEASURES if isinstance(one, Goal))
+    goals = tuple(pattern for pattern in GOALS_AND_MEASURES if isinstance(pattern, Goal))
     digests = set()
     for scenario in (bare, msgspec.structs.replace(bare, goals=goals)):
         sim = Simulation(scenario, seed=4)
@@ -312,7 +323,7 @@ def test_every_kind_of_measure() -> None:
     live = watching(*measures)
 
     def values() -> list[float | str | None]:
-        return [number(final(live, one.id)) for one in measures]
+        return [number(final(live, pattern.id)) for pattern in measures]
 
     live.watch([node(0, "n1", slow=4)])
     assert values() == [4, 4, 4, 4, 4, 0, 0, "up", None, None]
@@ -358,3 +369,58 @@ def test_measures_agree_with_a_new_count(seed: int) -> None:
                 ("sum", sum(due) if due else None),
             ):
                 assert number(final(live, f"{name}-{what}")) == value, (name, what, change.at_us)
+
+
+# Operations
+
+
+def test_an_operation_counts_if_it_began_after_the_goal() -> None:
+    is_ok = {"kind": "operation", "where": {"outcome": "ok"}}
+    live = watching(goal(id="first", **is_ok), goal(id="next", after="first", together=True, **is_ok))
+    live.watch(changes_of("w(a) 0-2, w(b) 1-3, w(c) 4-5"))
+    assert (live.goal("first"), live.goal("next")) == (GoalState(2, "1", 1, 1), GoalState(5, "3", 1, 1))
+
+
+@pytest.mark.parametrize(
+    ("text", "field", "value"),
+    [
+        ("w(a)@1 0-1000, w(b)@2 0-2000, r() 3500-4000", "stale", 2),
+        ("w(a)@1 0-1000, w(b)@2 0-2000, r() 3500-4000", "behind_ms", 2.5),
+        ("w(a)@1 0-1, r(a)@1 2-3", "behind_ms", 0),
+        ("w(a)@1 0-1 timed out, r() 2-3", "stale", 0),
+        ("w(a)@3 0-1, w(b)@2 0-1, w(a)@1 0-2, r(a)@1 4-5", "stale", 0),
+        ("w(a)@1 0-1, d()@2 2-3 timed out, r() 4-5", "stale", 0),
+        ("w(a)@1 0-1 ttl 2, r() 4-5", "stale", 0),
+        ("w(b)@2 0-1, r(a)@3 2-3", "stale", 0),
+        ("w(b)@2 0-1, r(a)@3 2-3, r(a)@1 4-5", "stale", 1),
+        ("r() 0-1 timed out", "stale", None),
+        ("w(a)@1 0-1, r(a)@1 2-3", "saw", "ok"),
+        ("r(a)@1 2-3 from 9", "saw", "unknown"),
+        ("w(a)@1 0-1, w(b)@1 0-1, r(a|b)@1 2-3", "saw", None),
+        ("w(a)@1 0-1, w(b)@1 0-1, r(a|b)@1 2-3", "siblings.count", 2),
+        ("r() 0-1", "siblings.value", None),
+    ],
+)
+def test_a_field_of_the_last_read(text: str, field: str, value: object) -> None:
+    live = watching(measure(kind="operation", what="last", of=field))
+    each_twice = [change for change in changes_of(text) for _ in range(2)]
+    live.watch(each_twice)
+    assert number(final(live, "m")) == value
+
+
+@pytest.mark.parametrize(("settings", "share"), [({}, 1), ({"versions": "vector"}, None), ({"datatype": "set"}, None)])
+def test_only_ordered_versions_can_be_stale(settings: dict[str, str], share: int | None) -> None:
+    live = watching(measure(kind="operation", what="share", among={"stale": 1}))
+    live.watch(changes_of("w(a)@1 0-1, r() 2-3", **settings))
+    assert number(final(live, "m")) == share
+
+
+def test_a_record_can_meet_a_goal_about_the_copies_of_a_write() -> None:
+    live = watching(goal(kind="operation", where={"copies": 2}), measure(kind="operation"))
+    live.watch(changes_of("w(a) 0-1"))
+    version = Version(1, "A")
+    both = (Sibling("a", version, "1"), Sibling("b", version, "2"))
+    live.watch([Change(5, "record", "n1/x", RecordState("n1", "x", "b", version, "2", siblings=both))] * 2)
+    live.watch([Change(6, "record", "n2/x", RecordState("n2", "x", "b", version, "2", parts=both))])
+    assert live.goal("g") == GoalState(6, "1", 1, 1)
+    assert live.comparisons == 6, "both patterns see the write begin and end, and the goal sees each new copy"

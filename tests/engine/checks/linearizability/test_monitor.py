@@ -1,11 +1,14 @@
 """The verdict is an entity among a run's changes."""
 
+import pytest
+
 from engine import Simulation
-from engine.checks import from_changes, linearizable
-from engine.checks.linearizability.monitor import LiveVerdict, Monitor
+from engine.checks import HistoryError, from_changes, linearizable
+from engine.checks.linearizability.monitor import LiveVerdict, Monitor, linearization
 from engine.model.changes import Change, VerdictState
 from engine.model.commands import Configure, Crash, Read, Restart, Workload, Write
 from engine.model.scenario import Scenario
+from tests.support.short_histories import changes_of, story, violated
 
 
 def run(settings: Configure) -> list[Change]:
@@ -94,3 +97,50 @@ def test_it_agrees_with_a_monitor_after_every_change() -> None:
         assert present is not None and isinstance(present.fields, VerdictState)
         assert (present.fields.word, present.fields.witness) == (verdict.word, verdict.witness)
     assert monitor.verdict.word == "violated"
+
+
+def test_the_first_violation_of_any_key_counts_more_than_a_doubt() -> None:
+    changes = changes_of("increment(1) 0-? on z, r(0) 0-1 on z, r(a) 2-9 on y, r(b) 3-4")
+    live = LiveVerdict()
+    assert verdicts(live.watch(changes))[1:] == [(1, "unknown", "within_bounds"), (4, "violated", "value_from_nowhere")]
+    assert (
+        live.verdict
+        == linearizable(from_changes(changes))
+        == violated("value_from_nowhere", "4", reader="A", value="b")
+    )
+
+
+def test_the_first_verdict_has_the_time_of_the_first_change() -> None:
+    assert verdicts(LiveVerdict().watch(changes_of("w(a) 5-6")[1:])) == [(5, "ok", "linearizable")]
+    assert verdicts(LiveVerdict().watch([])) == [(0, "ok", "linearizable")]
+
+
+def test_a_monitor_refuses_what_only_the_search_can_check() -> None:
+    with pytest.raises(HistoryError) as refused:
+        Monitor().begin(*story("append(a) 0-1"))
+    assert (refused.value.code, refused.value.field, refused.value.facts["value"]) == ("unknown_op", "kind", "append")
+
+
+# The order of each story, and whether it takes a search to find it.
+LINEARIZATIONS = {
+    "keys are merged by time": ("r(a) 0-9, w(a) 4-5, w(b) 1-2 on y, r(b) 6-7 on y", "3 2 1 4", False),
+    "concurrent writes are ordered by their reads": (
+        "w(a) 0-5, w(b) 1-6, r(a) 7-8, r() 2-3, w(c) 0-?, r(b) 9-?",
+        "4 2 1 3",
+        False,
+    ),
+    "an empty read follows a delete": ("w(a) 0-1, d() 2-3, r() 4-5", "1 2 3", True),
+    "a read names the wrong write of its value": ("w(a) 0-1 from 1, w(a) 2-3 from 2, r(a) 4-5 from 1", "1 2 3", True),
+}
+
+
+@pytest.mark.parametrize("name", LINEARIZATIONS)
+def test_a_linearization_explains_the_history(name: str) -> None:
+    text, order, needs_search = LINEARIZATIONS[name]
+    assert [operation.id for operation in linearization(story(text)) or ()] == order.split()
+    assert (linearization(story(text), budget=0) is None) == needs_search
+
+
+@pytest.mark.parametrize("text", ["w(a) 0-1, r() 2-3", "w(a) 0-1, r(b|a) 2-3", "increment(1) 0-1"])
+def test_violations_siblings_and_counters_have_no_linearization(text: str) -> None:
+    assert linearization(story(text)) is None
