@@ -35,6 +35,14 @@ settings.load_profile("sample")
 WORKERS_MAX = 8
 
 
+def pytest_configure(config: pytest.Config) -> None:
+    """Also run the slow tests of someone who asks for certain files or names, unless they chose markers with ``-m``."""
+    has_chosen_markers = any(str(argument).startswith("-m") for argument in config.invocation_params.args)
+    names_files = all(argument.partition("::")[0].endswith(".py") for argument in config.args)
+    if (names_files or config.option.keyword) and not has_chosen_markers:
+        config.option.markexpr = "not (long or deploy)"
+
+
 def pytest_xdist_auto_num_workers() -> int:
     """Use more workers than there are cores. Tests with a page or a server wait half of their time."""
     cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
@@ -93,10 +101,14 @@ def pytest_sessionfinish(session: pytest.Session) -> Generator[None]:
     terminal = session.config.pluginmanager.get_plugin("terminalreporter")
     if terminal is None or hasattr(session.config, "workerinput"):
         return
+    if session.exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and terminal.stats.get("deselected"):
+        terminal.line("To include the tests that take long or need services, add: -m ''", yellow=True)
+
     reasons = Counter(report.longrepr[2].removeprefix("Skipped: ") for report in terminal.stats.get("skipped", ()))
     for reason, count in reasons.items():
         terminal.line(f"{count} {'test' if count == 1 else 'tests'} didn't run, because {reason}.", yellow=True)
-    if os.environ.get("CI", "").lower() in ("true", "1") and any(one.startswith(programs.MISSING) for one in reasons):
+    is_ci = os.environ.get("CI", "").lower() in ("true", "1")
+    if is_ci and any(reason.startswith(programs.MISSING) for reason in reasons):
         terminal.line("CI is set, so that's a failure.", red=True)
         session.exitstatus = session.exitstatus or pytest.ExitCode.TESTS_FAILED
 
