@@ -1,10 +1,15 @@
-"""Take what students hand in, for an assignment or live. No result comes from a browser, except that of the lab."""
+"""Take what students hand in, for an assignment or live. No result comes from a browser, except that of the lab.
+
+A student sends a *proof*, which the server judges. If two students were merged, ``access.actor`` is the one who
+remains, and ``access.author`` is the one whose token was used.
+"""
 
 import hmac
 import secrets
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import chain
 from typing import Annotated, TypeAlias
 
 from msgspec import Meta, Struct, json
@@ -64,7 +69,7 @@ Proof: TypeAlias = LogProof | SolutionProof | ChoiceProof | CodeProof
 
 @dataclass
 class HandIns:
-    """The hand-ins of all classes. Call its methods without the lock, because they wait for jobs. They raise Refused.
+    """The hand-ins of all classes. Call its methods without the lock, because they wait for jobs.
 
     Attributes:
         run: Runs a job in a child process.
@@ -76,100 +81,143 @@ class HandIns:
     secret: bytes
 
     def item(self, access: Access, chapter: str, key: str) -> Item:
-        """Return an item of an assignment."""
-        if (found := self.classes.state(access.class_id).assigned(chapter).get(key)) is None:
+        """Return an item of an assignment. Raises Refused("not_assigned")."""
+        items = self.classes.state(access.class_id).assigned(chapter)
+        if key not in items:
             raise Refused("not_assigned", "item")
-        return found
+        return items[key]
 
     def earlier(self, access: Access, chapter: str, key: str) -> list[HandedIn]:
+        """Return what a student has already handed in for an item, the earliest first."""
         return self.classes.state(access.class_id).members[access.actor].attempts(chapter, key)
 
     def question(self, access: Access, chapter: str, key: str) -> tuple[Answer, int]:
-        """Return what ``PoseQuestion`` returns for a student's question, and its seed. That never changes."""
-        if not isinstance(item := self.item(access, chapter, key), chapters.QuestionItem):
+        """Return what ``PoseQuestion`` returns for a student's question, and its seed. That never changes.
+
+        Raises:
+            Refused: not_assigned, or wrong_proof if the item isn't a question.
+        """
+        item = self.item(access, chapter, key)
+        if not isinstance(item, chapters.QuestionItem):
             raise Refused("wrong_proof", "type")
-        own = hmac.digest(self.secret, f"{access.class_id}/{access.author}/{chapter}/{key}".encode(), "sha256")
-        # After a merge, the answer may be from the student's other name.
-        seed = next((one.seed for one in self.earlier(access, chapter, key)), int.from_bytes(own[:4]))
+
+        if earlier := self.earlier(access, chapter, key):
+            # After a merge, the answer may be from the student's other name.
+            seed = earlier[0].seed
+        else:
+            digest = hmac.digest(self.secret, f"{access.class_id}/{access.author}/{chapter}/{key}".encode(), "sha256")
+            seed = int.from_bytes(digest[:4])
         return self.run(PoseQuestion(item, seed)), seed
 
     def hand_in(self, access: Access, chapter: str, key: str, proof: Proof) -> HandedIn | None:
         """Judge a proof, store it, and return it with its receipt. Return None for a solution that doesn't win.
 
         It counts from when this is called, however long it waits for its job. A repeated one gets the same receipt.
+
+        Raises:
+            Refused: not_assigned, wrong_proof, unknown_choice, already_answered, too_much_code, or the reason why the
+                proof can't be replayed, such as bad_log.
         """
-        at_ms, item = self.classes.wall_ms(), self.item(access, chapter, key)
-        outcome: Outcome = "solved"
-        answer, seed = "", 0
-        match item, proof:
-            case chapters.ExerciseItem(), CodeProof(answer, passes):
-                outcome = "self_reported" if passes else "not_passing"
-            case _, ChoiceProof(answer):
-                posed, seed = self.question(access, chapter, key)
-                if answer not in dict(posed["card"]["choices"]):
-                    raise Refused("unknown_choice", "choice")
-                outcome = "solved" if answer == posed["answer"]["right"] else "wrong"
-            case _ if not self._judged(item, proof)["won"]:
-                return None
-        return self._store(access, chapter, item, at_ms, outcome, answer, seed)
+        at_ms = self.classes.wall_ms()
+        item = self.item(access, chapter, key)
+        outcome: Outcome
+
+        if isinstance(item, chapters.ExerciseItem) and isinstance(proof, CodeProof):
+            outcome = "self_reported" if proof.passes else "not_passing"
+            return self._store(access, chapter, item, at_ms, outcome, proof.source)
+
+        if isinstance(proof, ChoiceProof):
+            question, seed = self.question(access, chapter, key)
+            if proof.choice not in dict(question["card"]["choices"]):
+                raise Refused("unknown_choice", "choice")
+            outcome = "solved" if proof.choice == question["answer"]["right"] else "wrong"
+            return self._store(access, chapter, item, at_ms, outcome, proof.choice, seed)
+
+        if not self._judge(item, proof)["won"]:
+            return None
+        return self._store(access, chapter, item, at_ms, "solved")
 
     def _store(
         self, access: Access, chapter: str, item: Item, at_ms: int, outcome: Outcome, answer: str = "", seed: int = 0
     ) -> HandedIn:
-        is_code = isinstance(item, chapters.ExerciseItem)
+        """Record a hand-in, and return it. If it repeats an earlier one, return that one instead."""
+        # Only a teacher's own items have content.
         counts_anywhere = isinstance(item, chapters.LessonItem | chapters.ChallengeItem) and not item.content
         stored_under = ANY_CHAPTER if counts_anywhere else chapter
         receipt = "".join(secrets.choice(CODE_LETTERS) for _ in range(RECEIPT_LENGTH))
         new = HandedIn(access.author, stored_under, item.key, at_ms, receipt, outcome, answer, seed)
+
         with self.classes.storage():
+            # The student may have been removed while the job was running.
             self.classes.allow(access, "hand_in")
             earlier = self.earlier(access, chapter, item.key)
-            # Only the first answer or solution counts, but earlier code can become the latest again.
-            for known in earlier[-1:] if is_code else earlier:
-                if (known.member, known.answer) == (new.member, answer) and (known.outcome == outcome or not is_code):
-                    return known
-            if is_code:
+            if isinstance(item, chapters.ExerciseItem):
+                # Only compare it with the last one, because earlier code can become the latest again.
+                if earlier and _repeats(new, earlier[-1]) and earlier[-1].outcome == outcome:
+                    return earlier[-1]
                 self._check_room_for(access, new)
-            elif earlier and earlier[0].answer != answer:
-                raise Refused("already_answered", "choice")
+            else:
+                for hand_in in earlier:
+                    if _repeats(new, hand_in):
+                        return hand_in
+                if earlier and earlier[0].answer != answer:
+                    raise Refused("already_answered", "choice")
             self.classes.record(access.class_id, access.actor, [new])
         return new
 
     def _check_room_for(self, access: Access, new: HandedIn) -> None:
+        """Raise Refused("too_much_code") if new code would take a student over their limit."""
         member = self.classes.state(access.class_id).members[access.actor]
-        stored = [new, *(one for versions in member.hand_ins.values() for one in versions)]
-        size = sum(len(json.encode(one)) for one in stored if one.outcome in ("self_reported", "not_passing"))
-        if size > CODE_BYTES_MAX // (1 if new.outcome == "self_reported" else 2):
+        hand_ins = chain([new], *member.hand_ins.values())
+        with_code = [hand_in for hand_in in hand_ins if hand_in.outcome in ("self_reported", "not_passing")]
+        code_bytes = sum(len(json.encode(hand_in)) for hand_in in with_code)
+        bytes_max = CODE_BYTES_MAX if new.outcome == "self_reported" else CODE_BYTES_MAX // 2
+        if code_bytes > bytes_max:
             raise Refused("too_much_code", "source")
 
     def solve(self, access: Access, key: str, proof: Proof) -> HandedIn | None:
         """Judge and store a solution to a lesson or a challenge of the class or the site, like ``hand_in``.
 
-        The item needn't be assigned. It gives its point once it is.
+        The item needn't be assigned. It gives its point once it is. If students are trying it in the live class, this
+        also records the student's best score, which is their lowest.
+
+        Raises:
+            Refused: not_assigned if there's no such item, wrong_proof, or the reason why the proof can't be replayed.
         """
-        at_ms, state = self.classes.wall_ms(), self.classes.state(access.class_id)
+        at_ms = self.classes.wall_ms()
+        state = self.classes.state(access.class_id)
         chapter, item = self._find(state, key)
+        # The class may move on while the job is running.
         live = state.live
-        step, is_scored = live.step, item is live.item and live.mode == "solo"
-        judged = self._judged(item, proof)
-        if not judged["won"]:
+        step_at_arrival = live.step
+        is_tried_live = item is live.item and live.mode == "solo"
+
+        verdict = self._judge(item, proof)
+        if not verdict["won"]:
             return None
-        stored = self._store(access, chapter, item, at_ms, "solved")
+        hand_in = self._store(access, chapter, item, at_ms, "solved")
+
         solution = json.encode(proof.solution).decode() if isinstance(proof, SolutionProof) else ""
         with self.classes.storage():
             self.classes.allow(access, "hand_in")
-            known = live.solutions.get(access.actor)
-            is_current = self.classes.state(access.class_id).live is live and live.step == step
-            if is_scored and is_current and (known is None or judged["score"] < known.score):
-                solved = events.Solved(access.actor, judged["score"], solution)
+            is_at_same_step = self.classes.state(access.class_id).live is live and live.step == step_at_arrival
+            best_so_far = live.solutions.get(access.actor)
+            is_better = best_so_far is None or verdict["score"] < best_so_far.score
+            if is_tried_live and is_at_same_step and is_better:
+                solved = events.Solved(access.actor, verdict["score"], solution)
                 self.classes.record(access.class_id, access.actor, [solved])
-        return stored
+        return hand_in
 
     def _find(self, state: ClassState, key: str) -> tuple[str, Item]:
-        """Return an item, and the chapter in which its solution counts. The live class may have moved on from it."""
+        """Return the chapter in which a solution counts, and the item with this key.
+
+        A teacher's own item, which has ``content``, only counts in its chapter. One of the site's counts in any.
+        """
         live = state.live
         if live.chapter and live.item and live.item.key == key:
-            return live.chapter if live.item.content else ANY_CHAPTER, live.item
+            chapter = live.chapter if live.item.content else ANY_CHAPTER
+            return chapter, live.item
+        # The live class may have moved on from it.
         for chapter in (live.chapter or "", *state.assignments, *state.own_chapters):
             item = state.known_items.get(chapter, {}).get(key)
             if item and item.content:
@@ -177,6 +225,7 @@ class HandIns:
         return ANY_CHAPTER, self._site_item(key)
 
     def _site_item(self, key: str) -> Item:
+        """Return one of the site's challenges or lessons, but never a teacher's own. Raises Refused("not_assigned")."""
         kind, _, name = key.partition("-")
         if kind == "challenge" and name in CHALLENGES:
             return chapters.ChallengeItem(name=name)
@@ -185,10 +234,15 @@ class HandIns:
                 return chapters.LessonItem(name=name, has_puzzle=self.classes.lesson(name).experiment.has_puzzle)
         raise Refused("not_assigned", "item")
 
-    def _judged(self, item: Item, proof: Proof) -> Answer:
+    def _judge(self, item: Item, proof: Proof) -> Answer:
+        """Replay a solution in a job. Return whether it has ``won``, and its ``score``."""
         match item, proof:
             case chapters.LessonItem(has_puzzle=True), LogProof(log):
                 return self.run(JudgePuzzle(puzzle_of(self.classes.lesson(item.name)), log))
             case chapters.ChallengeItem(), SolutionProof(solution):
                 return self.run(JudgeChallenge(item, solution))
         raise Refused("wrong_proof", "type")
+
+
+def _repeats(new: HandedIn, earlier: HandedIn) -> bool:
+    return new.member == earlier.member and new.answer == earlier.answer

@@ -1,4 +1,9 @@
-"""What hand-ins are worth, and the files that teachers download. Pure. Fields in ``_ms`` are in ms since 1970."""
+"""What hand-ins are worth, and the files that teachers download. Pure. Fields in ``_ms`` are in ms since 1970.
+
+An *item* is a part of a chapter, such as a lesson or a question. A student can have several hand-ins for it, and the
+*decisive* one gives their result. A hand-in *counts* if it isn't late, or if the teacher counts it anyway. A solved
+item is worth one point if it counts. Code for the lab is worth none, because only the student's browser checks it.
+"""
 
 import csv
 import io
@@ -26,6 +31,9 @@ _FORMULA_START = re.compile(r'(^|[,;])(?="*[-=+@\t\r\n＝＋－＠])')
 
 # Spreadsheets turn texts such as 3/5, 1-2, and 007 into dates or other numbers.
 _CONVERTED = re.compile(r"\d+([-/:]\d+)+|0\d+")
+
+# How much of an exercise's title is in its folder's name, so that paths stay short.
+_FOLDER_TITLE_MAX = 40
 
 
 class ItemResult(Struct, frozen=True):
@@ -58,20 +66,30 @@ def results(
 
     With ``now_ms``, return what the student may know at that time.
     """
-    found = {}
+    by_key = {}
     for key, item in items.items():
-        if hand_in := decisive(state, member, chapter, key):
-            is_late = _is_late(state, chapter, hand_in)
-            counts = _counts(state, chapter, hand_in)
-            word = "answered" if now_ms is not None and is_hidden(state, chapter, item, now_ms) else hand_in.outcome
-            earned = int(word == "solved" and counts)
-            found[key] = ItemResult(word, earned, is_late, is_late and counts, hand_in.receipt, hand_in.at_ms)
-    return found
+        hand_in = decisive(state, member, chapter, key)
+        if hand_in is None:
+            continue
+        is_late = _is_late(state, chapter, hand_in)
+        counts = _counts(state, chapter, hand_in)
+        must_hide = now_ms is not None and is_hidden(state, chapter, item, now_ms)
+        word = "answered" if must_hide else hand_in.outcome
+        by_key[key] = ItemResult(
+            word=word,
+            points=1 if word == "solved" and counts else 0,
+            is_late=is_late,
+            is_counted=is_late and counts,
+            receipt=hand_in.receipt,
+            at_ms=hand_in.at_ms,
+        )
+    return by_key
 
 
 def _is_late(state: ClassState, chapter: str, hand_in: HandedIn) -> bool:
-    was_shown = hand_in.at_ms > state.shown_ms.get((chapter, hand_in.key), math.inf)
-    return was_shown or not state.assignments[chapter].is_on_time(hand_in.at_ms)
+    """Return True if a hand-in has missed its deadline, or came after students were shown the right answer."""
+    answer_shown_ms = state.shown_ms.get((chapter, hand_in.key), math.inf)
+    return hand_in.at_ms > answer_shown_ms or not state.assignments[chapter].is_on_time(hand_in.at_ms)
 
 
 def _counts(state: ClassState, chapter: str, hand_in: HandedIn) -> bool:
@@ -79,20 +97,29 @@ def _counts(state: ClassState, chapter: str, hand_in: HandedIn) -> bool:
 
 
 def decisive(state: ClassState, member: Member, chapter: str, key: str) -> HandedIn | None:
-    """Return the hand-in that decides: the first answer or solution. Of code, it's the last that passed, in time."""
+    """Return the hand-in that gives a student's result for an item, or None.
+
+    Of answers and solutions, the first one decides. Of code, the best one does: passing matters most, then counting,
+    and then being the latest.
+    """
     hand_ins = member.attempts(chapter, key)
     # The assignment may have been withdrawn while a long table was being made.
     if not hand_ins or chapter not in state.assignments:
         return None
+
     counts = partial(_counts, state, chapter)
-    if (first := hand_ins[0].outcome) in ("solved", "wrong"):
-        # A merged student can have several.
-        return max((hand_in for hand_in in hand_ins if hand_in.outcome == first), key=counts)
-    return max(hand_ins, key=lambda code: (code.outcome == "self_reported", counts(code), code.at_ms))
+    first_outcome = hand_ins[0].outcome
+    is_code = first_outcome not in ("solved", "wrong")
+    if is_code:
+        return max(hand_ins, key=lambda code: (code.outcome == "self_reported", counts(code), code.at_ms))
+
+    # A merged student can have several. If only a later one counts, it decides, but it can't change the outcome.
+    with_same_outcome = [hand_in for hand_in in hand_ins if hand_in.outcome == first_outcome]
+    return max(with_same_outcome, key=counts)
 
 
-def points(found: Mapping[str, ItemResult]) -> int:
-    return sum(result.points for result in found.values())
+def points(item_results: Mapping[str, ItemResult]) -> int:
+    return sum(result.points for result in item_results.values())
 
 
 def points_max(items: Mapping[str, Item]) -> int:
@@ -132,37 +159,49 @@ def results_csv(
         titles: The chapters' titles by their IDs.
     """
     chapters = assigned(state)
-    answers, right_answers = Counter[str](), Counter[str]()
+    answers = Counter[str]()
+    right_answers = Counter[str]()
     for member_id, _, is_right in live_answers(state, yield_control):
         answers[member_id] += 1
-        right_answers[member_id] += bool(is_right)
+        if is_right:
+            right_answers[member_id] += 1
 
     @cache
-    def say(code: str, **facts: str | int) -> str:
+    def text_cell(code: str, **facts: str | int) -> str:
         return safe_cell(sentence(code, facts, words))
 
     def in_words(result: ItemResult) -> str:
-        text = say(f"hand_in.result.{result.word}")
+        text = text_cell(f"hand_in.result.{result.word}")
         if result.is_late:
-            return say("hand_in.counted" if result.is_counted else "hand_in.late", result=text)
+            return text_cell("hand_in.counted" if result.is_counted else "hand_in.late", result=text)
         return text
 
     def headings() -> Iterator[str]:
-        yield from (say("results.name"), say("results.student_id"))
-        yield say("results.points_of", title=say("results.total"), max=sum(map(points_max, chapters.values())))
+        total_max = sum(points_max(items) for items in chapters.values())
+        yield text_cell("results.name")
+        yield text_cell("results.student_id")
+        yield text_cell("results.points_of", title=text_cell("results.total"), max=total_max)
         for chapter, items in chapters.items():
             yield_control()
-            yield say("results.points_of", title=titles[chapter], max=points_max(items))
-            yield from (say("results.column", chapter=titles[chapter], title=title_of(item)) for item in items.values())
-        yield from (say("results.attended"), say("results.live_answers"), say("results.live_right"))
+            yield text_cell("results.points_of", title=titles[chapter], max=points_max(items))
+            for item in items.values():
+                yield text_cell("results.column", chapter=titles[chapter], title=title_of(item))
+        yield text_cell("results.attended")
+        yield text_cell("results.live_answers")
+        yield text_cell("results.live_right")
 
     def cells(member: Member) -> Iterator[str | int]:
         by_chapter = {chapter: results(state, member, chapter, items) for chapter, items in chapters.items()}
-        yield from (safe_cell(member.name), safe_cell(member.student_id), sum(map(points, by_chapter.values())))
-        for chapter, found in by_chapter.items():
-            yield points(found)
-            yield from (in_words(found[key]) if key in found else "" for key in chapters[chapter])
-        yield from (len(member.attended), answers[member.id], right_answers[member.id])
+        yield safe_cell(member.name)
+        yield safe_cell(member.student_id)
+        yield sum(points(item_results) for item_results in by_chapter.values())
+        for chapter, item_results in by_chapter.items():
+            yield points(item_results)
+            for key in chapters[chapter]:
+                yield in_words(item_results[key]) if key in item_results else ""
+        yield len(member.attended)
+        yield answers[member.id]
+        yield right_answers[member.id]
 
     file = io.StringIO()
     writer = csv.writer(file, delimiter=";" if decimal == "comma" else ",")
@@ -175,7 +214,10 @@ def results_csv(
 
 def safe_cell(cell: str) -> str:
     """Return a text that a spreadsheet neither runs nor converts, even if it splits cells at the other separator."""
-    return f"'{cell}" if _CONVERTED.fullmatch(cell) else _FORMULA_START.sub(r"\1'", cell)
+    # A leading apostrophe marks the rest as plain text.
+    if _CONVERTED.fullmatch(cell):
+        return f"'{cell}"
+    return _FORMULA_START.sub(r"\1'", cell)
 
 
 def code_archive(state: ClassState, yield_control: Callable[[], None] = lambda: None) -> bytes:
@@ -184,25 +226,38 @@ def code_archive(state: ClassState, yield_control: Callable[[], None] = lambda: 
     A teacher's own exercises are outside of ``hand-ins``, so that they aren't checked as a student's code.
     """
     content = io.BytesIO()
-    items = [(chapter, item) for chapter, items in assigned(state).items() for item in items.values()]
     with ZipFile(content, "w", ZIP_DEFLATED) as archive:
-        for chapter, item in items:
-            if not isinstance(item, ExerciseItem):
-                continue
-            folder, exercise = f"{chapter}-{item.name}", item.name
-            if item.file is not None:
-                folder = _file_name(chapter, item.title[:40], item.key.partition("-")[2])
-                exercise = f"../../exercises/{folder}.py"
-                archive.writestr(f"exercises/{folder}.py", item.file)
-            for member in state.students:
-                yield_control()
-                if found := decisive(state, member, chapter, item.key):
-                    late = "" if _counts(state, chapter, found) else "late"
-                    name = _file_name(member.name, member.student_id, member.id, late)
-                    # This first line chooses the checks, so a student can't.
-                    archive.writestr(f"hand-ins/{folder}/{name}.py", f"{HEADER}{exercise}\n{found.answer}")
+        for chapter, items in assigned(state).items():
+            for item in items.values():
+                if isinstance(item, ExerciseItem):
+                    _add_exercise(archive, state, chapter, item, yield_control)
     return content.getvalue()
 
 
+def _add_exercise(
+    archive: ZipFile, state: ClassState, chapter: str, item: ExerciseItem, yield_control: Callable[[], None]
+) -> None:
+    """Add each student's decisive code for an exercise. If it's a teacher's own, also add the exercise's file."""
+    if item.file is None:
+        folder = f"{chapter}-{item.name}"
+        name_or_path = item.name
+    else:
+        item_id = item.key.removeprefix("exercise-")
+        folder = _file_name(chapter, item.title[:_FOLDER_TITLE_MAX], item_id)
+        name_or_path = f"../../exercises/{folder}.py"
+        archive.writestr(f"exercises/{folder}.py", item.file)
+
+    for member in state.students:
+        yield_control()
+        hand_in = decisive(state, member, chapter, item.key)
+        if hand_in is None:
+            continue
+        late_mark = "" if _counts(state, chapter, hand_in) else "late"
+        file_name = _file_name(member.name, member.student_id, member.id, late_mark)
+        # This first line chooses the checks, so a student can't.
+        archive.writestr(f"hand-ins/{folder}/{file_name}.py", f"{HEADER}{name_or_path}\n{hand_in.answer}")
+
+
 def _file_name(*parts: str) -> str:
+    """Join the words of some texts with dashes, without any character that means something in a path."""
     return re.sub(r"\W+", "-", " ".join(parts)).strip("-")

@@ -69,19 +69,28 @@ def questions_page(class_id: str, chapter: str) -> str:
 @feature.get("/classes/<class_id>/assignments")
 def own_assignments(class_id: str) -> Response:
     """Return a student's assignments, with the results that they may know."""
-    access, classes = allowed(class_id, "hand_in"), site()[Classes]
+    access = allowed(class_id, "hand_in")
+    classes = site()[Classes]
     # The first hand-in then needn't wait for a process to start.
     site().reserved_pool.warm()
-    classroom, now_ms = classes.read(class_id), classes.wall_ms()
-    state, member = classroom.state, classroom.state.members[access.actor]
+    classroom = classes.read(class_id)
+    now_ms = classes.wall_ms()
+    state = classroom.state
+    member = classroom.state.members[access.actor]
     assignments = [
         {
             "chapter": chapter,
             "title": chapter_title(chapter, state.chapters[chapter]),
             "due_ms": state.assignments[chapter].due_ms,
             "items": [
-                {"key": key, "kind": one.kind, "title": item_title(one), "path": one.path, "is_graded": one.is_graded}
-                for key, one in items.items()
+                {
+                    "key": key,
+                    "kind": item.kind,
+                    "title": item_title(item),
+                    "path": item.path,
+                    "is_graded": item.is_graded,
+                }
+                for key, item in items.items()
             ],
             "results": results.results(state, member, chapter, items, now_ms),
         }
@@ -109,32 +118,36 @@ def own_item(class_id: str, chapter: str, key: str) -> Response:
 
     For an exercise, return the code that counts, so that they can continue on another device.
     """
-    access, hand_ins, classes = allowed(class_id, "hand_in"), site()[HandIns], site()[Classes]
+    access = allowed(class_id, "hand_in")
+    hand_ins = site()[HandIns]
+    classes = site()[Classes]
     if isinstance(hand_ins.item(access, chapter, key), ExerciseItem):
         state = classes.state(class_id)
-        counted = results.decisive(state, state.members[access.actor], chapter, key)
-        return Response(counted.answer if counted else "", mimetype="text/plain")
-    posed, _ = hand_ins.question(access, chapter, key)
-    item, choice = (
-        hand_ins.item(access, chapter, key),
-        next((one.answer for one in hand_ins.earlier(access, chapter, key)), None),
-    )
+        decisive_code = results.decisive(state, state.members[access.actor], chapter, key)
+        return Response(decisive_code.answer if decisive_code else "", mimetype="text/plain")
+
+    question, _seed = hand_ins.question(access, chapter, key)
+    item = hand_ins.item(access, chapter, key)
     assert isinstance(item, QuestionItem)
+    earlier = hand_ins.earlier(access, chapter, key)
+    choice = earlier[0].answer if earlier else None
     is_shown = choice is not None and not results.is_hidden(classes.state(class_id), chapter, item, classes.wall_ms())
-    text, answer = item.title, posed["answer"] if is_shown else None
+    answer = question["answer"] if is_shown else None
     return responses.json(
-        {"card": posed["card"], "text": text, "picture": item.picture, "choice": choice, "answer": answer}
+        {"card": question["card"], "text": item.title, "picture": item.picture, "choice": choice, "answer": answer}
     )
 
 
 @feature.post("/classes/<class_id>/assignments/<chapter>/<key>")
 def hand_in(class_id: str, chapter: str, key: str) -> Response:
     """Hand in a proof for an item. Returns its ``receipt``, if it was stored, and the item's ``result``, if any."""
-    access, classes = allowed(class_id, "hand_in"), site()[Classes]
+    access = allowed(class_id, "hand_in")
+    classes = site()[Classes]
     stored = site()[HandIns].hand_in(access, chapter, key, body(HandIn).proof)
     state = classes.state(class_id)
-    found = results.results(state, state.members[access.actor], chapter, state.assigned(chapter), classes.wall_ms())
-    return responses.json({"receipt": stored and stored.receipt, "result": found.get(key)})
+    member = state.members[access.actor]
+    item_results = results.results(state, member, chapter, state.assigned(chapter), classes.wall_ms())
+    return responses.json({"receipt": stored and stored.receipt, "result": item_results.get(key)})
 
 
 @feature.post("/classes/<class_id>/solutions/<key>")
@@ -143,11 +156,14 @@ def solve(class_id: str, key: str) -> Response:
     access = allowed(class_id, "hand_in")
     stored = site()[HandIns].solve(access, key, body(HandIn).proof)
     state = site()[Classes].state(class_id)
-    found: list[results.ItemResult] = []
+    member = state.members[access.actor]
+
+    # The item can be in several assignments, each with its own deadline.
+    item_results: list[results.ItemResult] = []
     for chapter, items in results.assigned(state).items():
         if key in items:
-            found += results.results(state, state.members[access.actor], chapter, {key: items[key]}).values()
-    best = max(found, key=lambda result: result.points, default=None)
+            item_results += results.results(state, member, chapter, {key: items[key]}).values()
+    best = max(item_results, key=lambda result: result.points, default=None)
     return responses.json({"won": stored is not None, "receipt": stored and stored.receipt, "result": best})
 
 
@@ -169,22 +185,26 @@ def all_results(class_id: str) -> Response:
     """
     allowed(class_id, "manage")
     state = site()[Classes].state(class_id)
-    seq, linked, rows = state.seq, {*state.users.values()}, list[Raw]()
+    seq = state.seq
+    from_platform = set(state.users.values())
     chapters = results.assigned(state)
+
+    # Encode the rows one by one, so that other tasks can run in between.
+    rows: list[Raw] = []
     for member in results.by_name(state):
         site()[Rooms].yield_control()
         claimed = state.claimed_by(member)
         facts = {
             "student_id": member.student_id,
-            "is_linked": member.id in linked,
+            "is_linked": member.id in from_platform,
             "claims": claimed and claimed.id,
             "attended": member.attended,
             "results": {chapter: results.results(state, member, chapter, items) for chapter, items in chapters.items()},
         }
         rows.append(Raw(json.encode(_identity(member) | facts)))
     removed = (member for member in state.members.values() if member.removed and not member.is_erased)
-    stored = [_identity(member) | {"into": member.into} for member in removed]
-    return responses.large_json({"seq": seq, "students": rows, "removed": stored})
+    removed_rows = [_identity(member) | {"into": member.into} for member in removed]
+    return responses.large_json({"seq": seq, "students": rows, "removed": removed_rows})
 
 
 @feature.get("/classes/<class_id>/members/<member>/results")

@@ -60,6 +60,7 @@ class Tokens:
         self._serializer = URLSafeSerializer(secret, salt="class")
 
     def sign(self, access: Access) -> str:
+        """Return the token for an access. It has a letter for the role: m for a member, or one of ``_LINKS``."""
         if access.member is not None:
             return str(self._serializer.dumps([access.class_id, "m", access.author, access.token_id]))
         return str(self._serializer.dumps([access.class_id, access.role[0], access.token_id, access.next_id]))
@@ -70,7 +71,7 @@ class Tokens:
         return self.sign(Access(class_id, role, member, token_id))
 
     def read(self, token: str) -> Access:
-        """Return the access that a token stands for, even if it's been revoked. Raises Refused."""
+        """Return the access that a token stands for, even if it's been revoked. Raises Refused("bad_token")."""
         try:
             match self._serializer.loads(token):
                 case [str(class_id), "m", str(member), *token_id]:
@@ -91,14 +92,20 @@ class Tokens:
 
 def current(access: Access, state: ClassState) -> Access:
     """Return a token's access now: a student may have been merged into another. Raises Refused like ``check``."""
-    if access.member is not None and (merged := state.merged(access.member)) != access.member:
-        access = structs.replace(access, member=merged, merged_from=access.author)
+    if access.member is not None:
+        member_now = state.merged(access.member)
+        if member_now != access.member:
+            access = structs.replace(access, member=member_now, merged_from=access.author)
     check(access, state)
     return access
 
 
 def check(access: Access, state: ClassState) -> None:
-    """Raise Refused if the token has been replaced, or its student removed, merged, or separated again."""
+    """Check that a token hasn't been replaced, and that its student wasn't removed, merged, or separated again.
+
+    Raises:
+        Refused: revoked, unknown_student, merged, or removed.
+    """
     if access.member is None:
         if state.token_id not in (access.token_id, access.next_id):
             raise Refused("revoked", "token")
@@ -120,14 +127,21 @@ def allow(state: ClassState, rooms: Rooms, access: Access, action: str, room: st
         client: The client whose operation is requested.
     """
     check(access, state)
-    live, hold = state.live, _hold(state)
-    is_mine = client is not None and client == live.clients.get(access.actor)
-    now = Situation(live.cluster_mode, _where(state, rooms, access, room), is_mine, hold, live.is_on)
-    if (reason := why_not(access.role, action, now)) != YES:
+    live = state.live
+    situation = Situation(
+        mode=live.cluster_mode,
+        where=_where(state, rooms, access, room),
+        is_mine=client is not None and client == live.clients.get(access.actor),
+        hold=_hold(state),
+        is_live=live.is_on,
+    )
+    reason = why_not(access.role, action, situation)
+    if reason != YES:
         raise Refused(reason)
 
 
 def _hold(state: ClassState) -> Hold:
+    """Return whether an open question about the class cluster's run keeps people from changing it, and its phase."""
     poll = state.live.poll
     if poll is None or poll.asked.until_us is None or poll.is_answered:
         return "none"
@@ -135,12 +149,16 @@ def _hold(state: ClassState) -> Hold:
 
 
 def _where(state: ClassState, rooms: Rooms, access: Access, room: str | None) -> Where:
-    copy = state.live.copies.get(access.actor) if state.live.cluster_mode == "solo" else None
+    """Return whether a room is the class cluster ("stage"), this student's own copy, or another room."""
     if room is None or room == state.stage:
         return "stage"
+    own_copy = state.live.copies.get(access.actor)
+    if own_copy is None or state.live.cluster_mode != "solo":
+        return "other"
     # Branches of a student's own copy belong to the student, too.
-    return "own" if copy is not None and (room == copy or are_branches(rooms, room, copy)) else "other"
+    return "own" if room == own_copy or are_branches(rooms, room, own_copy) else "other"
 
 
-def are_branches(rooms: Rooms, one: str, other: str) -> bool:
-    return rooms.row(one).tree_id == rooms.row(other).tree_id
+def are_branches(rooms: Rooms, room: str, other_room: str) -> bool:
+    """Return True if two rooms are in the same branch tree. Raises Refused("unknown_room")."""
+    return rooms.row(room).tree_id == rooms.row(other_room).tree_id

@@ -7,7 +7,6 @@ import secrets
 from collections import Counter
 from collections.abc import Collection
 from hashlib import sha256
-from itertools import count
 
 from msgspec import Struct
 
@@ -54,6 +53,8 @@ class MustWait(Exception):
 
 
 class _WaitingPerson(Struct):
+    """Someone at the door, and when they last asked. ``is_admitted`` is None until the teacher answers."""
+
     request: PendingJoin
     network: str
     asked_s: float = 0.0
@@ -64,12 +65,12 @@ class WaitingRoom:
     """The requests to join one class. Times are seconds on the caller's clock."""
 
     def __init__(self) -> None:
-        self._entries: dict[str, _WaitingPerson] = {}
+        self._by_ticket: dict[str, _WaitingPerson] = {}
 
     @property
     def requests(self) -> list[PendingJoin]:
         """The requests that have no answer yet, the oldest first."""
-        return [entry.request for entry in self._entries.values() if entry.is_admitted is None]
+        return [person.request for person in self._by_ticket.values() if person.is_admitted is None]
 
     def ask(self, ticket: str, name: str, network: str, now_s: float) -> None:
         """Make or repeat a request, and return only if it was admitted. A ticket works once, and only for its name.
@@ -78,38 +79,44 @@ class WaitingRoom:
             MustWait: There's no answer yet.
             Refused: not_admitted.
         """
-        entry = self._entries.get(ticket)
-        if entry is None or entry.request.name != name:
+        person = self._by_ticket.get(ticket)
+        if person is None or person.request.name != name:
             self.leave(ticket)
             self._make_room()
-            number = secrets.choice(list(_NUMBERS - {other.request.number for other in self._entries.values()}))
+            numbers_in_use = {other.request.number for other in self._by_ticket.values()}
+            number = secrets.choice(list(_NUMBERS - numbers_in_use))
             ticket = secrets.token_urlsafe(16)
-            entry = self._entries[ticket] = _WaitingPerson(PendingJoin(number, name), network)
-        entry.asked_s = now_s
-        if entry.is_admitted is None:
-            raise MustWait(ticket, entry.request.number)
+            person = self._by_ticket[ticket] = _WaitingPerson(PendingJoin(number, name), network)
+        person.asked_s = now_s
+        if person.is_admitted is None:
+            raise MustWait(ticket, person.request.number)
         self.leave(ticket)
-        if not entry.is_admitted:
+        if not person.is_admitted:
             raise Refused("not_admitted")
 
     def _make_room(self) -> None:
-        entries = self._entries.items()
-        if len(entries) >= WAITING_MAX:
-            # The network with the most requests loses its oldest one. So a flood keeps no one else from the door.
-            counts = Counter(entry.network for entry in self._entries.values())
-            self.leave(max(entries, key=lambda one: (not one[1].is_admitted, counts[one[1].network]))[0])
+        """If too many wait, drop the oldest request of the network with the most. So a flood keeps no one else out."""
+        if len(self._by_ticket) < WAITING_MAX:
+            return
+        requests_by_network = Counter(person.network for person in self._by_ticket.values())
+        not_admitted = [ticket for ticket, person in self._by_ticket.items() if not person.is_admitted]
+        candidates = not_admitted or list(self._by_ticket)
+        self.leave(max(candidates, key=lambda ticket: requests_by_network[self._by_ticket[ticket].network]))
 
     def answer(self, numbers: Collection[int], admit: bool) -> None:
         """Admit or decline requests. Ignore those that have expired."""
-        for entry in self._entries.values():
-            if entry.request.number in numbers:
-                entry.is_admitted = admit
+        for person in self._by_ticket.values():
+            if person.request.number in numbers:
+                person.is_admitted = admit
 
     def leave(self, ticket: str) -> None:
-        self._entries.pop(ticket, None)
+        self._by_ticket.pop(ticket, None)
 
     def expire(self, now_s: float) -> None:
-        self._entries = {key: entry for key, entry in self._entries.items() if now_s - entry.asked_s < EXPIRES_AFTER_S}
+        """Drop the requests that haven't been repeated for a while."""
+        self._by_ticket = {
+            ticket: person for ticket, person in self._by_ticket.items() if now_s - person.asked_s < EXPIRES_AFTER_S
+        }
 
 
 def new_code() -> str:
@@ -152,35 +159,44 @@ def join(
 
     Raises:
         MustWait: The student has to wait for the teacher.
-        Refused: The door is closed, the name isn't allowed, the teacher has declined, or the class is full.
+        Refused: door_closed, not_admitted, class_full, or like ``free_name``.
     """
-    cleaned = name(request.name, NAME_MAX)
-    token_id = _token_id(request.idempotency_key, cleaned)
+    valid_name = name(request.name, NAME_MAX)
+    token_id = _token_id(request.idempotency_key, valid_name)
     for member in state.members.values():
         if member.token_id == token_id:
-            return member.id, []
+            return member.id, []  # The request was repeated.
 
-    earlier = state.named(cleaned) if request.returning else None
+    earlier = state.named(valid_name) if request.returning else None
     if earlier is None:
         if state.door == "closed":
             raise Refused("door_closed")
-        free_name(state, cleaned)
+        free_name(state, valid_name)  # Refuses a name that's taken.
         must_ask = state.door == "ask"
     else:
-        # At home, no one would answer. But someone who was just removed from a lecture mustn't come back this way.
-        has_many_devices = earlier.claim is not None or len(state.claimants(earlier)) >= DEVICES_MAX
-        can_launch_again = earlier.id in state.users.values()
-        must_ask = state.door != "open" and (is_taught or has_many_devices or can_launch_again)
+        must_ask = _must_ask_to_return(state, earlier, is_taught=is_taught)
     # A large lecture hall is one network.
     is_flood = request.is_flood and not is_taught
     must_wait = must_ask or is_flood or len(state.students) >= OPEN_MAX
     if must_wait:
-        waiting.ask(request.ticket, cleaned, request.network, now_s)
+        waiting.ask(request.ticket, valid_name, request.network, now_s)
     waiting.leave(request.ticket)
-    joined = newcomer(state, cleaned, token_id)
+
+    joined = newcomer(state, valid_name, token_id)
+    if earlier is None:
+        return joined.member, [joined]
     skipped_door = state.door != "open" and not must_wait
-    claim = [ClaimChanged(joined.member, earlier.id, skipped_door)] if earlier else []
-    return joined.member, [joined, *claim]
+    return joined.member, [joined, ClaimChanged(joined.member, earlier.id, skipped_door)]
+
+
+def _must_ask_to_return(state: ClassState, earlier: Member, *, is_taught: bool) -> bool:
+    """Return True if someone who says that they're an earlier student has to wait for the teacher."""
+    if state.door == "open":
+        return False
+    has_many_devices = earlier.claim is not None or len(state.claimants(earlier)) >= DEVICES_MAX
+    can_come_from_platform = earlier.id in state.users.values()
+    # At home, no one would answer. But someone who was just removed from a lecture mustn't come back this way.
+    return is_taught or has_many_devices or can_come_from_platform
 
 
 def _token_id(idempotency_key: str, student_name: str) -> str:
@@ -191,7 +207,7 @@ def _token_id(idempotency_key: str, student_name: str) -> str:
 
 
 def newcomer(state: ClassState, valid_name: str, token_id: str) -> MemberJoined:
-    """Return the event that adds a student. Raises Refused."""
+    """Return the event that adds a student. Raises Refused("class_full")."""
     check_room_for_student(state)
     return MemberJoined(_next_id(state), numbered_name(state, valid_name), token_id)
 
@@ -201,25 +217,35 @@ def _next_id(state: ClassState) -> str:
 
 
 def check_room_for_student(state: ClassState) -> None:
+    """Raise Refused("class_full") if the class can't take another student."""
     if len(state.students) >= MEMBERS_MAX:
         raise Refused("class_full", max=MEMBERS_MAX)
 
 
 def replace_links(state: ClassState, member_id: str) -> list[Event]:
     """Return the events that revoke all of a student's tokens. Raises Refused("unknown_member")."""
-    return [MemberLinkReplaced(known, new_token_id()) for known in state.identities(state.student(member_id).id)]
+    identities = state.identities(state.student(member_id).id)
+    return [MemberLinkReplaced(identity, new_token_id()) for identity in identities]
 
 
 def numbered_name(state: ClassState, valid_name: str) -> str:
     """Return a name, with a number after it if a student already has it."""
     taken = {lookalike_key(member.name) for member in state.students}
-    endings = (f" {number}" if number > 1 else "" for number in count(1))
-    names = (valid_name[: NAME_MAX - len(ending)].rstrip() + ending for ending in endings)
-    return next(numbered for numbered in names if lookalike_key(numbered) not in taken)
+    candidate = valid_name[:NAME_MAX].rstrip()
+    number = 1
+    while lookalike_key(candidate) in taken:
+        number += 1
+        ending = f" {number}"
+        candidate = valid_name[: NAME_MAX - len(ending)].rstrip() + ending
+    return candidate
 
 
 def free_name(state: ClassState, typed: str, member: Member | None = None) -> str:
-    """Return the name if only this member has it, or no one. Raises Refused."""
+    """Return the name if only this member has it, or no one.
+
+    Raises:
+        Refused: name_taken, name_characters, empty_text, long_text, or hidden_text.
+    """
     cleaned = name(typed, NAME_MAX)
     # That name would mark them as erased.
     is_reserved = cleaned == anonymous_name(member.id if member else _next_id(state))

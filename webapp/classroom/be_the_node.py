@@ -144,13 +144,16 @@ class GroupRun:
         self._script: list[Scripted] = []
         self.operations: dict[str, OperationState] = {}
         self.stale_reads: dict[str, StaleReadState] = {}
-        sent = self._do(Write("A", KEY, _FIRST.value))
-        self._late = {node: self._do(Duplicate(message))[node] for node, message in sent.items()}
+
+        # Every node gets the first value. A copy of each request is held back, to arrive later as the late message.
+        requests = self._do(Write("A", KEY, _FIRST.value))
+        self._late = {node: self._do(Duplicate(request))[node] for node, request in requests.items()}
         for message in self._late.values():
             self._do(Hold(message))
         self._settle()
         self.had = {node: self.record(node) for node in NODES}
         self._step = 0
+        # By node: the ID of the message that waits in front of it.
         self._held: dict[str, str] = {}
 
     @property
@@ -165,36 +168,49 @@ class GroupRun:
 
     def latest(self) -> OperationResult:
         """Return the latest operation."""
-        name, operation = next(reversed(self.operations.items()))
-        stale = self.stale_reads.get(name)
-        nodes = tuple(answer.node for answer in operation.answers if answer.reply_kind in ("ack", "value"))
-        status: Status = "stale" if stale else operation.outcome
-        quorum, missed = nodes[: operation.needed], stale.value if stale else None
-        return OperationResult(operation.type, status, operation.value, quorum, operation.needed, missed)
+        operation_id, operation = next(reversed(self.operations.items()))
+        stale_read = self.stale_reads.get(operation_id)
+        repliers = tuple(answer.node for answer in operation.answers if answer.reply_kind in ("ack", "value"))
+        return OperationResult(
+            type=operation.type,
+            status="stale" if stale_read else operation.outcome,
+            value=operation.value,
+            nodes=repliers[: operation.needed],
+            needed=operation.needed,
+            missed=stale_read.value if stale_read else None,
+        )
 
     def catch_up(self, step: int, answers: Mapping[int, _Answers]) -> None:
         """Run the answers that are new. The algorithm handles what's left of the messages before ``step``."""
         while True:
-            new = {node: reply for node, reply in answers.get(self._step, {}).items() if node in self._held}
+            answers_of_step = answers.get(self._step, {})
+            new_answers = {node: reply for node, reply in answers_of_step.items() if node in self._held}
             if self._step < step:
-                new |= dict.fromkeys(sorted(self._held.keys() - new, reverse=True))
-            for node in self._arriving(new):
-                self._answer(node, new[node])
+                for node in sorted(self._held, reverse=True):
+                    new_answers.setdefault(node, None)
+            for node in self._arriving(new_answers):
+                self._answer(node, new_answers[node])
+
             if self._step >= step:
                 return
             self._step += 1
             if self._step in MESSAGES:
                 self._send(MESSAGES[self._step])
 
-    def _arriving(self, new: _Answers) -> list[str]:
+    def _arriving(self, answers: _Answers) -> list[str]:
         """Return the nodes whose answers the network delivers now, in order."""
-        if not new or not MESSAGES[self._step].oldest_first:
-            return list(new)
-        if len(new) < len(self._held):
-            return []
-        return sorted(new, key=lambda node: 0 if new[node] == "hide_record" else self.had[node].version)
+        if not answers or not MESSAGES[self._step].oldest_first:
+            return list(answers)
+        if len(answers) < len(self._held):
+            return []  # Some nodes are still deciding.
+
+        def version_in_reply(node: str) -> int:
+            return 0 if answers[node] == "hide_record" else self.had[node].version
+
+        return sorted(answers, key=version_in_reply)
 
     def _send(self, message: IncomingMessage) -> None:
+        """Send a step's message, and hold it in front of each node that it reaches."""
         self.had = {node: self.record(node) for node in NODES}
         if message.type == "late":
             self._held = self._late
@@ -202,7 +218,10 @@ class GroupRun:
         self._held = self._do(Write("A", KEY, message.record.value) if message.record else Read("B", KEY))
         self._wait(_HELD_AFTER_US)
         for node in NODES:
-            self._do(Drop(self._held.pop(node)) if node in message.lost else Hold(self._held[node]))
+            if node in message.lost:
+                self._do(Drop(self._held.pop(node)))
+            else:
+                self._do(Hold(self._held[node]))
 
     def _answer(self, node: str, reply: Reply | None) -> None:
         message = self._held.pop(node)
@@ -234,6 +253,7 @@ class GroupRun:
         self._wait(MS)
 
     def _observe(self) -> dict[str, str]:
+        """Note the operations and stale reads since the last call. Return the IDs of messages in flight, by target."""
         sent = {}
         for change in self._checker.watch(self._simulation.take_changes()):
             match change.fields:
@@ -293,12 +313,13 @@ class BeTheNode:
         """Return the nodes that haven't handled the message, in the order in which the algorithm answers for them."""
         if self.step not in MESSAGES:
             return []
-        return sorted({*NODES} - {*self._answers[group][self.step], *MESSAGES[self.step].lost}, reverse=True)
+        handled_or_lost = {*self._answers[group][self.step], *MESSAGES[self.step].lost}
+        return [node for node in reversed(NODES) if node not in handled_or_lost]
 
     # What happens next
 
     def answer(self, member: str, step: int, reply: Reply) -> list[MessageAnswered]:
-        """Return the events that a student's answer causes. Raises Refused."""
+        """Return the events that a student's answer causes. Raises Refused: not_now or unknown_choice."""
         if (player := self.players.get(member)) is None:
             raise Refused("not_now")
         node = NODES[player.position]
@@ -311,45 +332,62 @@ class BeTheNode:
         return [MessageAnswered(player.group, node, reply)]
 
     def advance(self, step: int) -> Sequence[MessageAnswered | ActivityAdvanced]:
-        """Return the events of the command ``AdvanceActivity``."""
+        """Return the algorithm's answers for all nodes that are still deciding, or else the move to the next step."""
         if step != self.step or self.is_over:
             return []
-        rest = [MessageAnswered(group, node) for group in self.groups for node in self._waiting(group)]
-        return rest or [ActivityAdvanced()]
+        missing_answers = [MessageAnswered(group, node) for group in self.groups for node in self._waiting(group)]
+        return missing_answers or [ActivityAdvanced()]
 
     def due(self, here: Sequence[str]) -> Sequence[GroupJoined | MessageAnswered]:
         """Return what happens without a command: students who are ``here`` join groups, and the algorithm answers.
 
         It answers last. Otherwise, a small group would have its quorum before any student taps.
         """
-        if not self.is_over and (newcomers := [member for member in here if member not in self.players]):
+        newcomers = [member for member in here if member not in self.players]
+        if newcomers and not self.is_over:
             return self._grouped(newcomers)
-        done = (group for group, team in self.groups.items() if team.keys().isdisjoint(self._waiting(group)))
-        return [MessageAnswered(group, node) for group in done for node in self._waiting(group)]
+
+        answers = []
+        for group, students_by_node in self.groups.items():
+            waiting_nodes = self._waiting(group)
+            if not any(node in students_by_node for node in waiting_nodes):
+                answers += [MessageAnswered(group, node) for node in waiting_nodes]
+        return answers
 
     def _grouped(self, newcomers: Sequence[str]) -> list[GroupJoined]:
         """Put students into the smallest open groups, and add as few as possible: 11 students become 4, 4, and 3."""
-        teams = {group: team for group, team in self.groups.items() if group not in self._closed}
-        free = {group: [node for node in NODES if node not in team] for group, team in teams.items()}
-        for added in range(ceil((len(newcomers) - sum(map(len, free.values()))) / len(NODES))):
-            free[len(self.groups) + added + 1] = [*NODES]
-        joined = []
+        free_nodes: dict[int, list[str]] = {}
+        for group, students_by_node in self.groups.items():
+            if group not in self._closed:
+                free_nodes[group] = [node for node in NODES if node not in students_by_node]
+
+        nodes_missing = len(newcomers) - sum(len(nodes) for nodes in free_nodes.values())
+        first_new_group = len(self.groups) + 1
+        for offset in range(ceil(nodes_missing / len(NODES))):
+            free_nodes[first_new_group + offset] = list(NODES)
+
+        joins = []
         for member in newcomers:
-            group = max(free, key=lambda each: len(free[each]))
-            joined.append(GroupJoined(member, group, NODES.index(free[group].pop(0))))
-        return joined
+            smallest_group = max(free_nodes, key=lambda group: len(free_nodes[group]))
+            node = free_nodes[smallest_group].pop(0)
+            joins.append(GroupJoined(member, smallest_group, NODES.index(node)))
+        return joins
 
     # What people see
 
     def view(self) -> ActivityView:
-        statuses, is_waiting = tuple(map(self._status, self.groups)), any(map(self._waiting, self.groups))
+        statuses = tuple(map(self._status, self.groups))
+        is_waiting = any(map(self._waiting, self.groups))
         return ActivityView(self.step, MESSAGES.get(self.step), len(MESSAGES), statuses, is_waiting)
 
     def _status(self, group: int) -> Status:
+        """Return how the current message has turned out for a group. At the end, return its worst result."""
         run = self.run(group)
         if self.is_over:
+            if run.stale_reads:
+                return "stale"
             has_failed = any(operation.outcome != "ok" for operation in run.operations.values())
-            return "stale" if run.stale_reads else "fail" if has_failed else "ok"
+            return "fail" if has_failed else "ok"
         if self.step not in MESSAGES:
             return "pending"
         if MESSAGES[self.step].type != "late":
@@ -359,9 +397,12 @@ class BeTheNode:
         return "pending" if self._waiting(group) else "ok"
 
     def node_view(self, player: GroupJoined, names: tuple[str | None, ...]) -> NodeView:
-        run, node, message = self.run(player.group), NODES[player.position], MESSAGES.get(self.step)
+        run = self.run(player.group)
+        node = NODES[player.position]
+        message = MESSAGES.get(self.step)
         answers = self._answers[player.group][self.step]
-        decisions = [reply for each in self._answers[player.group].values() if (reply := each.get(node))]
+        all_replies = [answers_of_step.get(node) for answers_of_step in self._answers[player.group].values()]
+        decisions = [reply for reply in all_replies if reply is not None]
 
         def status(other: str) -> NodeStatus:
             if other in answers:

@@ -125,7 +125,11 @@ class QuestionItem(_Item, frozen=True, tag="question"):
 
     @property
     def content(self) -> object:
-        return None if self.name else (self.packed, self.operation) if self.operation else self.title
+        if self.name:
+            return None
+        if self.operation:
+            return self.packed, self.operation
+        return self.title
 
     @property
     def is_graded(self) -> bool:
@@ -145,7 +149,8 @@ class ChallengeItem(_Item, frozen=True, tag="challenge"):
     def path(self) -> str:
         if self.custom is None:
             return f"challenges/{self.name}"
-        return f"challenges#custom={quote(b64encode(json.encode(without_best_attack(self.custom))), safe='')}"
+        encoded = b64encode(json.encode(without_best_attack(self.custom)))
+        return f"challenges#custom={quote(encoded, safe='')}"
 
     @property
     def is_graded(self) -> bool:
@@ -177,7 +182,8 @@ class ExerciseItem(_Item, frozen=True, tag="exercise", dict=True):
     @cached_property
     def _packed(self) -> str:
         """The file as in a link (static/js/histories/link.js). It's cached, because every hand-in needs the paths."""
-        return quote(b64encode(gzip.compress(json.encode({"exercise": self.file}), 6, mtime=0)), safe="")
+        compressed = gzip.compress(json.encode({"exercise": self.file}), compresslevel=6, mtime=0)
+        return quote(b64encode(compressed), safe="")
 
 
 class BeTheNodeItem(_Item, frozen=True, tag="be_the_node"):
@@ -201,19 +207,21 @@ class ClassChapter(Struct, frozen=True, forbid_unknown_fields=True):
 
     def find(self, key: str, place: int) -> Item | None:
         """Return an item that was at a place. In a later version of the course, it may have moved, or be gone."""
-        return next((item for item in (*self.items[place:], *self.items) if item.key == key), None)
+        # The same item can be in a chapter twice, so start at its old place.
+        candidates = (*self.items[place:], *self.items)
+        return next((item for item in candidates if item.key == key), None)
 
 
 def _built_in(chapter: outline.CourseChapter) -> ClassChapter:
-    items = (
-        *(LessonItem(name=entry.slug) for entry in chapter.lessons),
-        SandboxItem(name=chapter.sandbox),
-        *(ChallengeItem(name=name) for entry in chapter.lessons for name in entry.challenges),
-        *([BeTheNodeItem()] if chapter.be_the_node else []),
-        *(QuestionItem(name=name) for name in chapter.questions),
-        *(ExerciseItem(name=name) for entry in chapter.lessons for name in entry.exercises),
-    )
-    return ClassChapter(1, "", items)
+    """Return a chapter of the course's outline, with its items in the order in which they're taught."""
+    items: list[Item] = [LessonItem(name=lesson.slug) for lesson in chapter.lessons]
+    items.append(SandboxItem(name=chapter.sandbox))
+    items += [ChallengeItem(name=name) for lesson in chapter.lessons for name in lesson.challenges]
+    if chapter.be_the_node:
+        items.append(BeTheNodeItem())
+    items += [QuestionItem(name=name) for name in chapter.questions]
+    items += [ExerciseItem(name=name) for lesson in chapter.lessons for name in lesson.exercises]
+    return ClassChapter(quorumscope_chapter=1, title="", items=tuple(items))
 
 
 BUILT_IN = {chapter.name: _built_in(chapter) for chapter in outline.OUTLINE.chapters}

@@ -29,16 +29,11 @@ CHAPTER_WORK_MAX = 3 * WORK_MAX
 
 def checked(given: ClassChapter, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> ClassChapter:
     """Return the chapter with clean texts. Raises Refused, with a field like ``items[2].title``."""
-    title, items, work = line(given.title, "title", TITLE_MAX), [], 0
-    if sum(getattr(item, "files", None) is not None for item in given.items) > OWN_LESSONS_MAX:
-        raise Refused("too_many_lessons", "items", max=OWN_LESSONS_MAX)
-    if sum(getattr(item, "picture", None) is not None for item in given.items) > PICTURES_MAX:
-        raise Refused("too_many_pictures", "items", max=PICTURES_MAX)
-    # One limit for all files, because each takes time to parse, and is in every student's list of assignments.
-    if sum(len(getattr(item, "file", None) or "") for item in given.items) > FILE_MAX:
-        raise Refused("long_exercises", "items", max=FILE_MAX)
+    title = line(given.title, "title", TITLE_MAX)
+    _check_totals(given.items)
+    work = 0
 
-    def counted(job: Job) -> Answer:
+    def run_within_budget(job: Job) -> Answer:
         nonlocal work
         answer = run(job)
         work += answer.get("work", 0)
@@ -46,22 +41,45 @@ def checked(given: ClassChapter, lesson: Callable[[str], Lesson], run: Callable[
             raise Refused("large_chapter", max=CHAPTER_WORK_MAX)
         return answer
 
+    items = []
     for place, item in enumerate(given.items):
         try:
-            items.append(_with_clean_texts(checked_item(item, lesson, counted)))
+            items.append(_with_clean_texts(checked_item(item, lesson, run_within_budget)))
         except Refused as refused:
             raise Refused(refused.code, f"items[{place}].{refused.field or 'packed'}", **refused.facts) from None
     return ClassChapter(1, title, tuple(items))
 
 
+def _check_totals(items: Collection[Item]) -> None:
+    """Check the limits for all items together. Raises Refused: too_many_lessons, too_many_pictures, long_exercises."""
+    own_lessons = [item for item in items if isinstance(item, chapters.LessonItem) and item.files]
+    if len(own_lessons) > OWN_LESSONS_MAX:
+        raise Refused("too_many_lessons", "items", max=OWN_LESSONS_MAX)
+
+    with_pictures = [item for item in items if isinstance(item, chapters.QuestionItem) and item.picture]
+    if len(with_pictures) > PICTURES_MAX:
+        raise Refused("too_many_pictures", "items", max=PICTURES_MAX)
+
+    # One limit for all files, because each takes time to parse, and is in every student's list of assignments.
+    exercise_files = [item.file for item in items if isinstance(item, chapters.ExerciseItem) and item.file]
+    if sum(len(file) for file in exercise_files) > FILE_MAX:
+        raise Refused("long_exercises", "items", max=FILE_MAX)
+
+
 def checked_item(item: Item, lesson: Callable[[str], Lesson], run: Callable[[Job], Answer]) -> Item:
-    """Run an item, and return it with the facts that its run gives. Raises Refused."""
+    """Run an item, and return it with the facts that its run gives.
+
+    Raises:
+        Refused: broken_lesson, unknown_lesson, broken_exercise, unsolvable, invalid, or the problem with one of its
+            texts or its log.
+    """
     match item:
         case chapters.LessonItem(files=LessonFiles() as files):
-            if (summary := run(CheckLesson(files))["lesson"]) is None:
+            summary = run(CheckLesson(files))["lesson"]
+            if summary is None:
                 raise Refused("broken_lesson", "files")
-            title, has_puzzle = item.title or summary["title"][:QUESTION_MAX], summary["has_puzzle"]
-            return structs.replace(item, title=title, has_puzzle=has_puzzle)
+            title = item.title or summary["title"][:QUESTION_MAX]
+            return structs.replace(item, title=title, has_puzzle=summary["has_puzzle"])
         case chapters.LessonItem(name=slug):
             return structs.replace(item, has_puzzle=lesson(slug).experiment.has_puzzle)
         case chapters.SandboxItem(packed=""):
@@ -97,12 +115,16 @@ def _check_name(item: Item, names: Collection[str]) -> None:
 
 
 def _with_clean_texts(item: Item) -> Item:
-    if isinstance(item, chapters.QuestionItem) and (given := item.picture):
-        if not given.alt.strip():
+    """Return an item with its title, notes, and picture validated, and their spaces normalized. Raises Refused."""
+    if isinstance(item, chapters.QuestionItem) and item.picture:
+        if not item.picture.alt.strip():
             raise Refused("no_alt_text", "alt")
-        alt = line(given.alt, "alt", QUESTION_MAX)
-        item = structs.replace(item, picture=chapters.QuestionPicture(picture(given.url, "picture"), alt))
+        alt = line(item.picture.alt, "alt", QUESTION_MAX)
+        url = picture(item.picture.url, "picture")
+        item = structs.replace(item, picture=chapters.QuestionPicture(url, alt))
+
     if len(item.notes) > NOTES_MAX:
         raise Refused("long_text", "notes", max=NOTES_MAX)
-    notes = "\n".join(clean(one, "notes") for one in item.notes.strip().splitlines())
-    return structs.replace(item, title=item.title.strip() and line(item.title, "title", QUESTION_MAX), notes=notes)
+    notes = "\n".join(clean(note, "notes") for note in item.notes.strip().splitlines())
+    title = line(item.title, "title", QUESTION_MAX) if item.title.strip() else ""
+    return structs.replace(item, title=title, notes=notes)

@@ -37,14 +37,14 @@ class Classroom(Loaded):
         event_counts: The number of events by actor.
         teacher_bytes: The size of the teachers' events.
         here: Each connection's access.
-        hands: The students whose hand is up, the earliest first. That isn't stored.
+        raised_hands: The students whose hand is up, the earliest first. That isn't stored.
     """
 
     def __init__(self, row: ClassRow, stored_seq: int, emit: Emit, wall_s: float) -> None:
         self.row = row
         self.state = ClassState()
         self.waiting = WaitingRoom()
-        self.hands: dict[str, None] = {}
+        self.raised_hands: dict[str, None] = {}
         self.stored_seq = stored_seq
         self.event_counts = Counter[str]()
         self.teacher_bytes = 0
@@ -53,9 +53,9 @@ class Classroom(Loaded):
         self._emit = emit
         self._teacher_view: TeacherView | None = None
         # The latest updates sent, to the whole class and to each connection.
-        self._sent: ClassView | None = None
-        self._sent_own: dict[str, OwnView] = {}
-        self._stage = self.state.stage
+        self._sent_class_view: ClassView | None = None
+        self._sent_own_views: dict[str, OwnView] = {}
+        self._sent_stage = self.state.stage
         self._sent_waiting: list[PendingJoin] = []
         self._has_changed = self._has_roster_changed = False
         self._updated_s = self._roster_updated_s = 0.0
@@ -85,30 +85,36 @@ class Classroom(Loaded):
     def newly_shown(self) -> list[Event]:
         """Return an event if students are seeing the answer to a teacher's own question. A rehearsal doesn't count."""
         live = self.state.live
-        if not (live.chapter and isinstance(live.item, QuestionItem) and live.poll and live.poll.asked.operation):
+        item = live.item
+        poll = live.poll
+        if not live.chapter or not isinstance(item, QuestionItem) or not item.operation:
             return []
-        if not live.item.operation or live.poll.asked.operation != live.item.next_operation:
+        if poll is None or not poll.asked.operation or poll.asked.operation != item.next_operation:
             return []  # The teacher has gone on to another question.
-        if live.poll.is_voting or (live.chapter, live.item.key) in self.state.shown_live:
+
+        is_recorded = (live.chapter, item.key) in self.state.shown_live
+        if poll.is_voting or is_recorded:
             return []
-        return [AnswerShown(live.chapter, live.item.key)] if self.members_here or live.poll.choices else []
+        is_rehearsal = not self.members_here and not poll.choices
+        return [] if is_rehearsal else [AnswerShown(live.chapter, item.key)]
 
     def apply(self, entries: Sequence[ClassEntry], events: Sequence[Event]) -> None:
         """Apply events that have been stored."""
         for entry, event in zip(entries, events, strict=True):
             self.state.apply(event, entry.wall_ms)
             self.event_counts[entry.actor] += 1
-            self.teacher_bytes += len(entry.event) if entry.actor == "teacher" else 0
+            if entry.actor == "teacher":
+                self.teacher_bytes += len(entry.event)
             if isinstance(event, LiveChanged):
-                self.hands.clear()
+                self.raised_hands.clear()
         self._has_changed = self._has_roster_changed = True
 
     def set_hand(self, member: str, up: bool) -> None:
         # Raising a raised hand doesn't lose the place in line.
         if up:
-            self.hands[member] = None
+            self.raised_hands[member] = None
         else:
-            self.hands.pop(member, None)
+            self.raised_hands.pop(member, None)
         self._has_changed = self._has_roster_changed = True
 
     def arrive(self, access: Access, sid: str) -> None:
@@ -117,7 +123,7 @@ class Classroom(Loaded):
 
     def depart(self, sid: str, wall_s: float) -> None:
         self.here.pop(sid, None)
-        self._sent_own.pop(sid, None)
+        self._sent_own_views.pop(sid, None)
         self.idle_since_s = wall_s
         self._has_changed = self._has_roster_changed = True
 
@@ -130,16 +136,16 @@ class Classroom(Loaded):
         """Send a connection everything that it can see of the class."""
         for event, value in self.overview(access):
             if isinstance(value, OwnView):
-                self._sent_own[sid] = value
+                self._sent_own_views[sid] = value
             self._emit(event, value, sid)
 
     def overview(self, access: Access) -> list[tuple[str, Struct]]:
         """Return everything that someone with this access can see of the class, as events."""
         view = self._view()
-        if view != self._sent:
+        if view != self._sent_class_view:
             # If the state changes back before the next update, this connection still needs that update.
-            self._sent = None
-        own = own_view(self.state, access.role, access.member, self.hands)
+            self._sent_class_view = None
+        own = own_view(self.state, access.role, access.member, self.raised_hands)
         events: list[tuple[str, Struct]] = [("class", view), ("own_view", own)]
         if self._teacher_view is not None:
             events.append(("teacher_view", self._teacher_view))
@@ -152,46 +158,64 @@ class Classroom(Loaded):
         if not (self._is_update_due(wall_s) and self.state.live.is_on):
             return []
         connected = self.members_here
-        here = [member for member in self.state.students if member.id in connected]
-        arrived = [one for one in here if not one.attended or one.attended[-1] < wall_ms - LECTURE_MS]
-        activity = self.state.live.activity
-        moves = activity.due([member.id for member in here]) if activity else ()
-        return [*(Attended(member.id) for member in arrived if self.has_teacher), *moves, *self.newly_shown()]
+        students_here = [member for member in self.state.students if member.id in connected]
+
+        events: list[Event] = []
+        if self.has_teacher:
+            for member in students_here:
+                is_new_lecture = not member.attended or member.attended[-1] < wall_ms - LECTURE_MS
+                if is_new_lecture:
+                    events.append(Attended(member.id))
+        if activity := self.state.live.activity:
+            events += activity.due([member.id for member in students_here])
+        return events + self.newly_shown()
 
     def _is_update_due(self, wall_s: float) -> bool:
-        return self._has_changed and wall_s - self._updated_s >= max(UPDATE_EVERY_S, len(self.here) / UPDATES_PER_S)
+        interval_s = max(UPDATE_EVERY_S, len(self.here) / UPDATES_PER_S)
+        return self._has_changed and wall_s - self._updated_s >= interval_s
 
     def tick(self, wall_s: float) -> list[str]:
         """Send updates if they're due. Return the connections for which the rooms of the class may have changed."""
         moved: list[str] = []
         if self._is_update_due(wall_s):
-            self._has_changed, self._updated_s = False, wall_s
+            self._has_changed = False
+            self._updated_s = wall_s
             moved = self._update()
         if wall_s - self._roster_updated_s >= ROSTER_EVERY_S:
             self.waiting.expire(wall_s)
-            waiting = self.waiting.requests
-            if self._has_roster_changed or waiting != self._sent_waiting:
-                self._has_roster_changed, self._roster_updated_s, self._sent_waiting = False, wall_s, waiting
-                if self.has_teacher:
-                    self._emit("roster", self._roster(), teachers(self.row.id))
+            self._update_roster(wall_s)
         return moved
 
+    def _update_roster(self, wall_s: float) -> None:
+        """Send teachers the list of students, if it or the people at the door have changed."""
+        waiting = self.waiting.requests
+        if not self._has_roster_changed and waiting == self._sent_waiting:
+            return
+        self._has_roster_changed = False
+        self._roster_updated_s = wall_s
+        self._sent_waiting = waiting
+        if self.has_teacher:
+            self._emit("roster", self._roster(), teachers(self.row.id))
+
     def _update(self) -> list[str]:
-        """Send each connection only what changed for it. When a student answers, most others just get a new count."""
+        """Send each connection only what changed for it. When a student answers, most others just get a new count.
+
+        Return the connections whose own view has changed, or all of them if there's a new class cluster.
+        """
         moved: list[str] = []
         view = self._view()
-        if view != self._sent:
-            self._sent = view
+        if view != self._sent_class_view:
+            self._sent_class_view = view
             self._emit("class", view, everyone(self.row.id))
         # Sending can reveal that a connection is dead, which removes it from ``here``.
         for sid, access in list(self.here.items()):
-            own = own_view(self.state, access.role, access.member, self.hands)
-            if self._sent_own.get(sid) != own:
-                self._sent_own[sid] = own
+            own = own_view(self.state, access.role, access.member, self.raised_hands)
+            if self._sent_own_views.get(sid) != own:
+                self._sent_own_views[sid] = own
                 self._emit("own_view", own, sid)
                 moved.append(sid)
-        if view.stage != self._stage:
-            self._stage = view.stage
+        if view.stage != self._sent_stage:
+            self._sent_stage = view.stage
             return list(self.here)
         return moved
 
@@ -199,7 +223,7 @@ class Classroom(Loaded):
         return class_view(self.state, self.row.id, self.row.code or "", len(self.members_here), self.has_teacher)
 
     def _roster(self) -> Roster:
-        return roster(self.state, self.members_here, [*self.hands], self.waiting.requests)
+        return roster(self.state, self.members_here, [*self.raised_hands], self.waiting.requests)
 
 
 def everyone(class_id: str) -> str:

@@ -1,4 +1,8 @@
-"""Save a teacher's own chapter, so that its items keep their points and their addresses. Pure."""
+"""Save a teacher's own chapter, so that its items keep their points and their addresses. Pure.
+
+Points are stored under an item's ``key``, which is made of its kind and its ID. Only a teacher's own items have an ID
+and ``content``. The site's items have a name instead.
+"""
 
 from hashlib import sha256
 
@@ -15,10 +19,13 @@ OWN_CHAPTERS_MAX = 30
 
 
 def save(state: ClassState, class_id: str, chapter_id: str, checked: ClassChapter, version: int | None) -> list[Event]:
-    """Return the events that save a chapter, or none if it hasn't changed. Raises Refused.
+    """Return the events that save a chapter, or none if it hasn't changed.
 
     Args:
         version: The version that the teacher has edited, counted from 1. None replaces any.
+
+    Raises:
+        Refused: too_many_chapters, or stale_chapter if there's a newer version.
     """
     items = _with_ids(state, chapter_id, checked.items)
     chapter = structs.replace(checked, items=tuple(_with_slug(state, class_id, chapter_id, item) for item in items))
@@ -30,47 +37,51 @@ def save(state: ClassState, class_id: str, chapter_id: str, checked: ClassChapte
     if version not in (None, len(state.versions[chapter_id])):
         raise Refused("stale_chapter", "version")
 
-    saved: list[Event] = [events.ChapterSaved(chapter_id, chapter)]
+    new_events: list[Event] = [events.ChapterSaved(chapter_id, chapter)]
     if assignment := state.assignments.get(chapter_id):
         keys = state.keys_to_assign(chapter_id, chapter, None)
-        saved.append(events.Assigned(chapter_id, assignment.due_ms, keys=keys))
-    taught = state.live.item
-    if state.live.chapter == chapter_id and isinstance(taught, LessonItem):
-        edited = chapter.find(taught.key, 0)
-        if edited and edited.content != taught.content:
+        new_events.append(events.Assigned(chapter_id, assignment.due_ms, keys=keys))
+    live_item = state.live.item
+    if state.live.chapter == chapter_id and isinstance(live_item, LessonItem):
+        edited = chapter.find(live_item.key, 0)
+        if edited and edited.content != live_item.content:
             # The class cluster belongs to the old experiment.
-            saved.append(events.LiveChanged(True, chapter_id))
-    return saved
+            new_events.append(events.LiveChanged(True, chapter_id))
+    return new_events
 
 
 def check_room_for_chapter(state: ClassState) -> None:
+    """Raise Refused("too_many_chapters") if the class can't have another chapter of its own."""
     if len(state.own_chapters) >= OWN_CHAPTERS_MAX:
         raise Refused("too_many_chapters", max=OWN_CHAPTERS_MAX)
 
 
 def _with_ids(state: ClassState, chapter_id: str, items: tuple[Item, ...]) -> list[Item]:
     """Give each of the teacher's own items an ID that no different item has."""
-    known = state.known_items.get(chapter_id, {})
-    named = {item.key for item in items if item.id}
-    unnamed = [item for key, item in reversed(known.items()) if item.id and key not in named]
+    earlier_items = state.known_items.get(chapter_id, {})
+    given_keys = {item.key for item in items if item.id}
+    # An item without an ID may be one of these. The newest come first.
+    unclaimed = [item for key, item in reversed(earlier_items.items()) if item.id and key not in given_keys]
     contents = [item.content for item in items]
     taken: dict[str, Item] = {}
 
-    def fits(item: Item, is_new: bool) -> bool:
+    def can_use_id(item: Item, is_new_id: bool) -> bool:
         if item.key in taken:
             return taken[item.key].content == item.content
-        if is_new:
-            return item.key not in known and item.key not in named
+        if is_new_id:
+            return item.key not in earlier_items and item.key not in given_keys
         # A lesson that loses its puzzle is another item, so that the old one keeps its points.
-        return item.is_graded or not known.get(item.key, item).is_graded
+        was_graded = item.key in earlier_items and earlier_items[item.key].is_graded
+        return item.is_graded or not was_graded
 
     def with_id(item: Item) -> Item:
         if not item.content:
             return structs.replace(item, id="")
-        earlier_id = item.id or _earlier_id(item, unnamed, contents)
+        earlier_id = item.id or _earlier_id(item, unclaimed, contents)
         item = structs.replace(item, id=earlier_id or item.content_hash)
-        while not fits(item, is_new=item.id != earlier_id):
-            item = structs.replace(item, id=sha256(item.id.encode()).hexdigest()[:16])
+        while not can_use_id(item, is_new_id=item.id != earlier_id):
+            next_id = sha256(item.id.encode()).hexdigest()[:16]
+            item = structs.replace(item, id=next_id)
         taken[item.key] = item
         return item
 
@@ -92,6 +103,7 @@ def _earlier_id(item: Item, candidates: list[Item], saved_contents: list[object]
 
 
 def _with_slug(state: ClassState, class_id: str, chapter_id: str, item: Item) -> Item:
+    """Give a teacher's own lesson the slug for its address. It keeps its earlier one, unless a copy has that, too."""
     if not (isinstance(item, LessonItem) and item.files):
         return item
     earlier = state.known_items.get(chapter_id, {}).get(item.key)

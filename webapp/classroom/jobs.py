@@ -24,7 +24,10 @@ from webapp.rooms.searching import SEARCH_FAULTS_MAX
 from webapp.server.jobs import Answer, Emit, Job
 from webapp.store.log_file import LogFileError, read_log
 
-CHALLENGES = {one.slug: one for one in (*BREAK, *BUILD)}
+CHALLENGES = {challenge.slug: challenge for challenge in (*BREAK, *BUILD)}
+
+# How the codes of a walkthrough's sentences about faults begin.
+_FAULT_CODES = ("note.", "walkthrough.held", "walkthrough.dropped")
 
 _Faults: TypeAlias = Annotated[tuple[InjectedFault, ...], Meta(max_length=SEARCH_FAULTS_MAX)]
 Solution: TypeAlias = _Faults | Annotated[dict[str, bool | int | str], Meta(max_length=20)]
@@ -82,13 +85,17 @@ class JudgeChallenge(Job, frozen=True):
         answer: Answer = {"won": result.won, "score": result.score}
         if not self.with_run:
             return answer
+
         row, entries = unpack(result.walkthrough.packed or "")
         script = tuple(Scripted(entry.at_us, json.decode(entry.command, type=Command)) for entry in entries)
         scenario = structs.replace(scenario_of(row.scenario), script=script)
-        until_us = max(step.until_us for step in result.walkthrough.steps[:-1])
-        told = (sentence for step in result.walkthrough.steps for sentence in step.sentences)
-        faults = [one for one in told if one.code.startswith(("note.", "walkthrough.held", "walkthrough.dropped"))]
-        shown = ShownSolution((*faults, result.feedback), {} if isinstance(solution, tuple) else dict(solution))
+        steps = result.walkthrough.steps
+        # The last step is only the conclusion.
+        until_us = max(step.until_us for step in steps[:-1])
+        sentences = [sentence for step in steps for sentence in step.sentences]
+        faults = [sentence for sentence in sentences if sentence.code.startswith(_FAULT_CODES)]
+        design = {} if isinstance(solution, tuple) else dict(solution)
+        shown = ShownSolution(story=(*faults, result.feedback), design=design)
         return answer | {"scenario": scenario, "seed": row.seed, "until_us": until_us, "shown": shown}
 
 
@@ -100,8 +107,8 @@ class PoseQuestion(Job, frozen=True):
 
     def run(self, emit: Emit) -> Answer:
         if self.item.operation is None:
-            drawn = draw(self.item.name, self.seed)
-            return {"card": drawn.card, "answer": drawn.answer, "work": 0}
+            question = draw(self.item.name, self.seed)
+            return {"card": question.card, "answer": question.answer, "work": 0}
         run = replay_strictly(*unpack(self.item.packed))
         card, answer = ask_next(run.first, self.item.next_operation)
         return {"card": card, "answer": answer, "work": run.work}
@@ -122,7 +129,7 @@ class _Custom(Struct):
 
 
 def challenge_of(item: ChallengeItem) -> BreakChallenge | BuildChallenge:
-    """Raises Refused, or msgspec.ValidationError for a teacher's own challenge."""
+    """Return an item's challenge. Raises Refused("invalid"), or msgspec.ValidationError for a teacher's own."""
     if item.custom is not None:
         custom = convert(item.custom, _Custom)
         return BreakChallenge("", custom.space, custom.best)

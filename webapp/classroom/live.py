@@ -1,4 +1,9 @@
-"""Teach a class live: the commands that affect both the class and its rooms."""
+"""Teach a class live: the commands that affect both the class and its rooms.
+
+The *stage* is the room of the class cluster, which everyone watches. A student's *place* is their own copy of it, or a
+client in it. A *poll* is the question that's being asked. Each item of a chapter begins with a new ``Live``, so a
+different one means that the class has moved on.
+"""
 
 import secrets
 from collections import Counter
@@ -74,7 +79,7 @@ class Teaching:
         self._renewing = LocksByKey()
 
     def do(self, access: Access, command: ClassCommand) -> None:
-        """Carry out a command."""
+        """Carry out a command. Raises Refused with one of the codes in its docstring."""
         if access.member is not None and not isinstance(command, commands.RequestPlace):
             self._decide(access, command)
             return
@@ -85,24 +90,22 @@ class Teaching:
                 case commands.StartLive(chapter_id, room):
                     self._start(access, state, chapter_id, room)
                 case commands.GoToItem(after=after) if after not in (None, state.live.started):
-                    pass
+                    pass  # Another teacher has already moved on.
                 case commands.GoToItem():
                     self._go_to_item(access, state, command)
                 case commands.GoToStep(step):
-                    self._record(access, state.live, self._step(state.live.item, step, state.live))
+                    self._record(access, state.live, self._step_events(state.live.item, step, state.live))
                 case commands.SetMode(mode):
                     self._set_mode(access, state, mode)
                 case commands.SetStage(room):
-                    self._check_own(access, room)
+                    self._check_can_be_stage(access, room)
                     self._record(access, state.live, [StageChanged(room), ModeChanged("watch")])
                 case commands.AskQuestion(None, text):
-                    asked = QuestionAsked(LETTERS, text.strip() and line(text, "text", QUESTION_MAX))
-                    self._advance_question(access, state, "closed")
-                    self._record(access, state.live, [ModeChanged("watch"), asked])
+                    self._ask_text(access, state, text)
                 case commands.AskQuestion(operation) if operation:
-                    self._ask(access, state, operation)
+                    self._ask_about_operation(access, state, operation)
                 case commands.AdvanceQuestion(number=number) if number not in (None, len(state.polls)):
-                    pass
+                    pass  # It's about another question.
                 case commands.AdvanceQuestion(phase):
                     self._advance_question(access, state, phase)
                 case commands.ShowRun(group):
@@ -113,16 +116,17 @@ class Teaching:
                     self._decide(access, command)
 
     def _decide(self, access: Access, command: ClassCommand) -> None:
+        """Carry out a command that only changes the class's log, and no room."""
         with self._locked(access) as state:
             author = access.author if access.member else None
             self.record(access.class_id, access.actor, handlers.decide(state, author, command))
 
-    def _record(self, access: Access, live: Live, new: Sequence[Event]) -> None:
+    def _record(self, access: Access, live: Live, new_events: Sequence[Event]) -> None:
         """Store events, unless the class has moved on from ``live``."""
         with self._locked(access) as state:
             if state.live is not live:
                 raise Refused("not_now")
-            self.record(access.class_id, access.actor, new)
+            self.record(access.class_id, access.actor, new_events)
 
     @contextmanager
     def _locked(self, access: Access) -> Iterator[ClassState]:
@@ -135,13 +139,17 @@ class Teaching:
     # The class cluster
 
     def _start(self, access: Access, state: ClassState, chapter_id: str | None, room: str | None) -> None:
+        """Go live with a chapter, or else with a copy of the sandbox in a room."""
         if chapter_id is not None:
-            state.chapter(chapter_id)
+            state.chapter(chapter_id)  # Refuses an unknown one.
             self._record(access, state.live, [events.LiveChanged(True, chapter_id)])
             return
-        if room is None or (row := self.rooms.row(room)).realm is not None:
+
+        sandbox = None if room is None else self.rooms.row(room)
+        if sandbox is None or sandbox.realm is not None:
             raise Refused("invalid", "room", reason="Expected a chapter, or a sandbox outside of any class")
-        copy = self._sharing.open_checkpoint(self._sharing.checkpoint(room, row.clock_us, None, access.class_id))
+        checkpoint = self._sharing.checkpoint(sandbox.id, sandbox.clock_us, None, access.class_id)
+        copy = self._sharing.open_checkpoint(checkpoint)
         self._record(access, state.live, [events.LiveChanged(True), StageChanged(copy)])
 
     def renew_stage(self, class_id: str) -> None:
@@ -151,7 +159,8 @@ class Teaching:
         """
         with self._renewing[class_id]:
             state = self.state_of(class_id)
-            stage, live = state.stage, state.live
+            stage = state.stage
+            live = state.live
             if not self.rooms.is_read_only(stage):
                 return
             room = self._successor(class_id, stage, live)
@@ -177,7 +186,7 @@ class Teaching:
                 raise
         return self.rooms.open(next(iter(SCENARIOS)), None, class_id)
 
-    def _check_own(self, access: Access, room: str) -> None:
+    def _check_can_be_stage(self, access: Access, room: str) -> None:
         row = self.rooms.row(room)
         if row.realm != access.class_id:
             raise Refused("other_class", "room")
@@ -194,14 +203,18 @@ class Teaching:
             state = self.state_of(access.class_id)
             if room == state.stage:
                 return
-            if access.role == "teacher" and left == state.stage and (is_new or are_branches(self.rooms, left, room)):
-                self.record(access.class_id, access.actor, [StageChanged(room)])
-            elif access.member and state.live.cluster_mode == "solo" and room != state.live.copies.get(access.member):
+            if access.role == "teacher" and left == state.stage:
+                if is_new or are_branches(self.rooms, left, room):
+                    self.record(access.class_id, access.actor, [StageChanged(room)])
+                return
+            is_solo = state.live.cluster_mode == "solo"
+            if access.member and is_solo and room != state.live.copies.get(access.member):
                 self.record(access.class_id, access.actor, [events.MemberPlaced(access.member, room)])
 
-    def _begin(self, access: Access, start: RoomStart, until_us: Us) -> str:
+    def _open_sped_up(self, access: Access, start: RoomStart, until_us: Us) -> str:
         """Create a room that gets to a moment in a time that a class can wait."""
-        speed = min(SPEED_MAX, max(SPEED_DEFAULT, (until_us - start.clock_us) / (WATCHING_S * SECOND)))
+        speed_needed = (until_us - start.clock_us) / (WATCHING_S * SECOND)
+        speed = min(SPEED_MAX, max(SPEED_DEFAULT, speed_needed))
         return self.rooms.begin(structs.replace(start, speed=speed), access.class_id)
 
     def _unpack(self, access: Access, packed: str) -> str:
@@ -215,27 +228,30 @@ class Teaching:
     # Items
 
     def _go_to_item(self, access: Access, state: ClassState, command: commands.GoToItem) -> None:
-        live, items = state.live, state.chapter(command.chapter).items
+        live = state.live
+        items = state.chapter(command.chapter).items
         if command.place >= len(items):
             raise Refused("unknown_item", "place")
         item = items[command.place]
-        started = [events.ItemStarted(command.chapter, command.place, item.key, command.is_detour)]
-        begun = self._beginning(access, item, command.step)
+        started = events.ItemStarted(command.chapter, command.place, item.key, command.is_detour)
+        first_events = self._begin_item(access, item, command.step)
         with self._locked(access) as state:
+            # The chapter may have been edited while the item's room was being created.
             if state.chapter(command.chapter).items is not items:
                 raise Refused("not_now")
-            self._record(access, live, [*started, *begun])
+            self._record(access, live, [started, *first_events])
 
-    def _beginning(self, access: Access, item: Item, step: str | None) -> list[Event]:
+    def _begin_item(self, access: Access, item: Item, step_id: str | None) -> list[Event]:
         """Create an item's room, if it has one, and return the events that begin the item."""
         match item:
             case LessonItem(name=slug):
                 lesson = self.lesson(slug)
                 # The lesson may have changed since the last lecture.
-                known = [one.id for one in lesson.experiment.steps]
-                step = step if step in known else known[0]
-                room = self.rooms.begin(lesson.opening(step, show=False), access.class_id)
-                return [StageChanged(room), *self._step(item, step, Live())]
+                step_ids = [step.id for step in lesson.experiment.steps]
+                if step_id is None or step_id not in step_ids:
+                    step_id = step_ids[0]
+                room = self.rooms.begin(lesson.opening(step_id, show=False), access.class_id)
+                return [StageChanged(room), *self._step_events(item, step_id, Live())]
             case SandboxItem(name=name, packed=packed):
                 room = self._unpack(access, packed) if packed else self.rooms.open(name, None, access.class_id)
                 self._run_clock(room)
@@ -243,10 +259,11 @@ class Teaching:
             case QuestionItem(operation=None, name=""):
                 return [QuestionAsked(LETTERS, item.title)]
             case QuestionItem(operation=None, name=name):
-                # The course tells anyone the answer for a seed.
+                # The seed must be secret, because the course tells anyone the answer for a seed.
                 drawn = draw(name, secrets.randbits(64), self.rooms.yield_control)
-                start, answer = structs.replace(drawn.question.run.start, is_paused=True), drawn.answer
-                return [StageChanged(self._begin(access, start, answer.until_us)), _asked(drawn.card, answer)]
+                start = structs.replace(drawn.question.run.start, is_paused=True)
+                room = self._open_sped_up(access, start, drawn.answer.until_us)
+                return [StageChanged(room), _question_event(drawn.card, drawn.answer)]
             case QuestionItem():
                 room = self._unpack(access, item.packed)
                 asked = self._about_next(room, item.next_operation)
@@ -255,51 +272,68 @@ class Teaching:
                 return [ModeChanged("solo")]
         return []
 
-    def _step(self, item: Item | None, step_id: str, live: Live) -> list[Event]:
+    def _step_events(self, item: Item | None, step_id: str, live: Live) -> list[Event]:
         """Return the events that take the class to a step of its lesson."""
         if not isinstance(item, LessonItem):
             raise Refused("not_now")
         if step_id == live.step:
             return []
         experiment = self.lesson(item.name).experiment
-        step = experiment.steps[place := experiment.place(step_id)]
-        moved: list[Event] = [events.StepChanged(step.id), ModeChanged("solo" if step.kind == "puzzle" else "watch")]
+        place = experiment.place(step_id)
+        step = experiment.steps[place]
+        mode: events.Mode = "solo" if step.kind == "puzzle" else "watch"
+        step_events: list[Event] = [events.StepChanged(step.id), ModeChanged(mode)]
+
         if step.kind == "predict":
             right = step.choices.index(step.right) if step.right in step.choices else None
-            return [*moved, QuestionAsked((*step.choices, UNSURE), step=step.id, right=right)]
+            return [*step_events, QuestionAsked((*step.choices, UNSURE), step=step.id, right=right)]
         if live.poll is None or live.poll.phase == "running":
-            return moved
-        # The steps after a prediction find its answer.
-        asked = live.poll.asked.step
-        is_next = live.poll.is_voting and asked is not None and experiment.place(asked) < place
-        return [*moved, events.QuestionAdvanced("running" if is_next else "closed")]
+            return step_events
+
+        # The steps after a prediction find its answer. Any other move closes the question.
+        asked_at = live.poll.asked.step
+        finds_answer = live.poll.is_voting and asked_at is not None and experiment.place(asked_at) < place
+        return [*step_events, events.QuestionAdvanced("running" if finds_answer else "closed")]
 
     def _show_run(self, access: Access, live: Live, group: int) -> None:
+        """Let everyone watch a group's run in Be the node, or the best solution to the live challenge.
+
+        Group 0 is the algorithm's run. If no student has solved the challenge, its own best solution is shown.
+        """
         if live.activity and live.activity.is_over and (group == 0 or group in live.activity.groups):
             start = RoomStart(scenario=live.activity.run(group).scenario, seed=be_the_node.SEED)
-            shown = StageChanged(self.rooms.begin(start, access.class_id), group)
+            new_stage = StageChanged(self.rooms.begin(start, access.class_id), group)
         elif isinstance(live.item, ChallengeItem) and group == 0:
-            best = min(live.solutions.values(), key=lambda one: one.score, default=None)
+            best = min(live.solutions.values(), key=lambda solved: solved.score, default=None)
             solution = json.decode(best.proof, type=Solution) if best else None
-            judged = self.run_job(JudgeChallenge(live.item, solution, with_run=True))
-            start = RoomStart(scenario=convert(judged["scenario"], Scenario), seed=judged["seed"])
-            room = self._begin(access, start, judged["until_us"])
-            shown = StageChanged(room, group, convert(judged["shown"], events.ShownSolution))
+            replay = self.run_job(JudgeChallenge(live.item, solution, with_run=True))
+            start = RoomStart(scenario=convert(replay["scenario"], Scenario), seed=replay["seed"])
+            room = self._open_sped_up(access, start, replay["until_us"])
+            new_stage = StageChanged(room, group, convert(replay["shown"], events.ShownSolution))
         else:
             raise Refused("not_now")
-        self._record(access, live, [shown, ModeChanged("watch")])
+        self._record(access, live, [new_stage, ModeChanged("watch")])
 
     # Questions
 
-    def _ask(self, access: Access, state: ClassState, operation: NextOperation) -> None:
-        """Pause the class cluster, and ask about its next operation."""
-        live, room = state.live, state.stage
+    def _ask_text(self, access: Access, state: ClassState, typed: str) -> None:
+        """Close the current question, and ask one that only has a text and the choices A to D."""
+        text = line(typed, "text", QUESTION_MAX) if typed.strip() else ""
+        self._advance_question(access, state, "closed")
+        self._record(access, state.live, [ModeChanged("watch"), QuestionAsked(LETTERS, text)])
+
+    def _ask_about_operation(self, access: Access, state: ClassState, operation: NextOperation) -> None:
+        """Pause the class cluster, and ask about its next operation. If that's refused, the class goes on as before."""
+        live = state.live
+        room = state.stage
         if isinstance(live.item, LessonItem) or (live.poll and not live.poll.is_answered):
             raise Refused("not_now")
-        # Students who work together mustn't start anything between the pause and the question.
-        mode, was_running = live.mode, self.rooms.current_run(room).pace.running
+        mode_before = live.mode
+        was_running = self.rooms.current_run(room).pace.running
         self.rooms.current_run(room).first.simulation.check(operation)
-        self._record(access, live, [] if mode == "watch" else [ModeChanged("watch")])
+
+        # Students who work together mustn't start anything between the pause and the question.
+        self._record(access, live, [] if mode_before == "watch" else [ModeChanged("watch")])
         if was_running:
             self.rooms.submit(room, access.actor, Pause())
         try:
@@ -311,11 +345,12 @@ class Teaching:
         except Refused:
             if was_running:
                 self._run_clock(room)
-            if mode != "watch" and state.live is live:
-                self._set_mode(access, state, mode)
+            if mode_before != "watch" and state.live is live:
+                self._set_mode(access, state, mode_before)
             raise
 
     def _about_next(self, room: str, operation: NextOperation) -> QuestionAsked:
+        """Return a question about a room's next operation. A copy of its cluster runs ahead to find the answer."""
         run = self.rooms.current_run(room)
         with self.rooms.quotas.turn():
             seq = run.seq
@@ -326,27 +361,37 @@ class Teaching:
                 if run.seq != seq:
                     raise Refused("not_now")
 
-            asked = _asked(*ask_next(run.first, operation, yield_control))
-        return structs.replace(asked, operation=operation, seq=seq)
+            card, answer = ask_next(run.first, operation, yield_control)
+        return structs.replace(_question_event(card, answer), operation=operation, seq=seq)
 
     def _advance_question(self, access: Access, state: ClassState, phase: events.Phase) -> None:
-        poll, room = state.live.poll, state.stage
-        if poll is None or not (advanced := handlers.advance_question(state, phase)):
+        """Take the question to a later phase. If it's about the class cluster and the vote is over, let that run."""
+        poll = state.live.poll
+        room = state.stage
+        phase_events = handlers.advance_question(state, phase)
+        if poll is None or not phase_events:
             return
-        starts = not poll.is_answered and poll.asked.until_us is not None and phase != "voting_again"
+
+        is_about_cluster = poll.asked.until_us is not None
+        starts_clock = is_about_cluster and not poll.is_answered and phase != "voting_again"
+        operation = poll.asked.operation
         # The operation comes first, and only once. Then a crash can't leave an answer without its run.
-        if starts and phase != "closed" and (operation := poll.asked.operation):
-            since = (entry.command for entry in self.rooms.log(room)[1][poll.asked.seq :])
-            if operation not in map(COMMAND_DECODER.decode, since):
+        if starts_clock and operation and phase != "closed":
+            _, entries = self.rooms.log(room)
+            commands_since_question = (COMMAND_DECODER.decode(entry.command) for entry in entries[poll.asked.seq :])
+            if operation not in commands_since_question:
                 self.rooms.submit(room, access.actor, operation)
-        self._record(access, state.live, advanced)
-        if starts:
+
+        self._record(access, state.live, phase_events)
+        if starts_clock:
             self._run_clock(room)
 
     def due(self, state: ClassState) -> list[Event]:
         """Return the event that shows a question's answer, once the class cluster has got there."""
         poll = state.live.poll
-        if not (poll and poll.phase == "running" and poll.asked.until_us and self.rooms.is_loaded(state.stage)):
+        if poll is None or poll.phase != "running" or not poll.asked.until_us:
+            return []
+        if not self.rooms.is_loaded(state.stage):
             return []
         has_passed = self.rooms.current_run(state.stage).now_us >= poll.asked.until_us
         return [events.QuestionAdvanced("answered")] if has_passed else []
@@ -354,34 +399,40 @@ class Teaching:
     # Places for students
 
     def _set_mode(self, access: Access, state: ClassState, mode: events.Mode) -> None:
+        """Let students watch or try. Trying closes the question, and must wait if that's about the cluster's run."""
         live = state.live
-        is_sandbox = not isinstance(live.item, LessonItem | ChallengeItem)
-        is_asking = live.poll is not None and not live.poll.is_answered and live.poll.asked.until_us is not None
-        if mode != "watch" and (is_asking or live.activity or (mode == "together" and not is_sandbox)):
+        students_try = mode != "watch"
+        awaits_run = live.poll is not None and not live.poll.is_answered and live.poll.asked.until_us is not None
+        if students_try and (awaits_run or live.activity):
             raise Refused("not_now")
         if mode == "together":
+            if isinstance(live.item, LessonItem | ChallengeItem):
+                raise Refused("not_now")
             # Students can't start the clock.
             self._run_clock(state.stage)
+
         run = self.rooms.current_run(state.stage)
-        ending = handlers.advance_question(state, "closed") if mode != "watch" else []
-        self._record(access, live, [*ending, ModeChanged(mode, run.now_us, run.seq)])
+        closing_events = handlers.advance_question(state, "closed") if students_try else []
+        self._record(access, live, [*closing_events, ModeChanged(mode, run.now_us, run.seq)])
 
     def _place(self, access: Access, state: ClassState) -> None:
         """Find a place for a student who has none, but only one, even if two tabs ask."""
-        live, member = state.live, access.actor
+        live = state.live
+        member = access.actor
         if state.room_of(member) is not None:
             return
-        before = _source(state)
+        before = _basis_of_places(state)
         if live.mode == "solo":
-            placed = events.MemberPlaced(member, self._copy(access.class_id, live))
+            placed = events.MemberPlaced(member, self._new_copy(access.class_id, live))
         else:
-            placed = events.MemberPlaced(member, state.stage, self._client(state, member))
+            placed = events.MemberPlaced(member, state.stage, self._pick_client(state, member))
         with self._locked(access) as state:
             # The class may have moved on. Then this place is no longer needed.
-            if _source(state) == before:
+            if _basis_of_places(state) == before:
                 self.record(access.class_id, member, [placed])
 
-    def _copy(self, class_id: str, live: Live) -> str:
+    def _new_copy(self, class_id: str, live: Live) -> str:
+        """Create a student's own room: the start of the lesson's puzzle, or else a copy of the class cluster."""
         if isinstance(live.item, LessonItem) and live.step:
             lesson = self.lesson(live.item.name)
             if lesson.experiment.steps[lesson.experiment.place(live.step)].kind == "puzzle":
@@ -394,27 +445,31 @@ class Teaching:
         """Forget all starting points, because a class was deleted. The others are read from their logs again."""
         self._checkpoint.cache_clear()
 
-    def _client(self, state: ClassState, member: str) -> str:
+    def _pick_client(self, state: ClassState, member: str) -> str:
         """Pick a free client of the class cluster, or a new one, or else the least used one."""
-        taken, clients = Counter(state.live.clients.values()), self._clients(state.stage)
-        if all(taken[client] for client in clients) and len(clients) < CLIENTS_MAX:
+        students_by_client = Counter(state.live.clients.values())
+        clients = self._clients(state.stage)
+        if all(students_by_client[client] for client in clients) and len(clients) < CLIENTS_MAX:
             self.rooms.submit(state.stage, "class", AddClient())
             clients = self._clients(state.stage)
         # If several are equally free, pick the one that the student had before.
-        return min(clients, key=lambda each: (taken[each], each != state.members[member].client))
+        previous_client = state.members[member].client
+        return min(clients, key=lambda client: (students_by_client[client], client != previous_client))
 
     def _clients(self, room: str) -> list[str]:
         return [change.id for change in self.rooms.peek(room).changes if isinstance(change.fields, ClientState)]
 
 
-def _source(state: ClassState) -> object:
+def _basis_of_places(state: ClassState) -> object:
     """Return what students' places depend on."""
     live = state.live
-    return live.started, live.step, live.mode, live.origin if live.mode == "solo" else state.stage
+    cluster = live.origin if live.mode == "solo" else state.stage
+    return live.started, live.step, live.mode, cluster
 
 
-def _asked(card: QuestionCard, answer: RightAnswer) -> QuestionAsked:
+def _question_event(card: QuestionCard, answer: RightAnswer) -> QuestionAsked:
     """Return the event for a question about the class cluster. That shows its own state, so the card needs none."""
     choices = tuple(choice for choice, _ in card.choices)
-    right, bare = choices.index(answer.right), structs.replace(card, changes=[])
-    return QuestionAsked(choices, card=bare, right=right, why=answer.why, until_us=answer.until_us)
+    right = choices.index(answer.right)
+    card_without_state = structs.replace(card, changes=[])
+    return QuestionAsked(choices, card=card_without_state, right=right, why=answer.why, until_us=answer.until_us)

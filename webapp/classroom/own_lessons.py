@@ -20,6 +20,8 @@ from webapp.server.jobs import Answer, Emit, Job
 EXPERIMENT_MAX = 100_000
 ELEMENTS_MAX = 2_000
 PROBLEMS_MAX = 100
+# In characters. A problem's reason can quote the teacher's file.
+REASON_MAX = 1_000
 
 _SLUG = re.compile(r"own-((?:[2-7][0-9a-f])+)-[0-9a-f]{16}")
 
@@ -32,8 +34,8 @@ def slug_in(class_id: str, chapter_id: str, key: str) -> str:
 
 def class_of(slug: str) -> str | None:
     """Return the ID of the class that a slug names, if it names one."""
-    named = _SLUG.fullmatch(slug)
-    return bytes.fromhex(named[1]).decode() if named else None
+    match = _SLUG.fullmatch(slug)
+    return bytes.fromhex(match[1]).decode() if match else None
 
 
 @lru_cache(maxsize=50)
@@ -57,14 +59,18 @@ class CheckLesson(Job, frozen=True):
             problems = [*broken.problems]
         if all(problem.is_warning for problem in problems):
             summary = {"title": lesson.title, "has_puzzle": lesson.experiment.has_puzzle}
-        listed = sorted(problems, key=lambda problem: problem.is_warning)[:PROBLEMS_MAX]
-        named = [structs.replace(one, file=Path(one.file).suffix, reason=one.reason[:1000]) for one in listed]
-        return {"problems": named, "lesson": summary}
+        errors_first = sorted(problems, key=lambda problem: problem.is_warning)
+        shortened = [
+            structs.replace(problem, file=Path(problem.file).suffix, reason=problem.reason[:REASON_MAX])
+            for problem in errors_first[:PROBLEMS_MAX]
+        ]
+        return {"problems": shortened, "lesson": summary}
 
 
 def _excesses(lesson: Lesson) -> Iterator[LessonProblem]:
     """Yield what would keep the server's own process busy whenever it shows the lesson."""
-    prose, experiment = lesson.prose, lesson.experiment
+    prose = lesson.prose
+    experiment = lesson.experiment
     if len(json.encode(experiment)) > EXPERIMENT_MAX:
         yield lesson.yaml.problem("$", f"the experiment is too large. The limit is {EXPERIMENT_MAX} bytes as JSON")
     if prose.root.xpath("count(//*)") > ELEMENTS_MAX:
@@ -72,7 +78,10 @@ def _excesses(lesson: Lesson) -> Iterator[LessonProblem]:
     numbers = {number.id: number for step in experiment.steps for number in step.numbers}
     for mark in prose.root.iter("q-run"):
         number = numbers.get(mark.get("of"))
-        if number is None or (number.expected_in_comparison if mark.get("side") else number.expected) is None:
+        expected = None
+        if number is not None:
+            expected = number.expected_in_comparison if mark.get("side") else number.expected
+        if expected is None:
             yield prose.problem(
                 mark, "in a chapter, <q-run> needs a number with its expected value: `is` or `comparison`"
             )

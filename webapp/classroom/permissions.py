@@ -37,39 +37,41 @@ class Situation(Struct, frozen=True):
 YES = ""
 
 
-def _try(now: Situation) -> str:
+def _try(situation: Situation) -> str:
     """Check a student's change to a cluster."""
-    if now.mode != "solo":
-        return "watch_only" if now.mode == "watch" else "clients_only"
-    return YES if now.where == "own" else "not_your_room"
+    if situation.mode != "solo":
+        return "watch_only" if situation.mode == "watch" else "clients_only"
+    return YES if situation.where == "own" else "not_your_room"
 
 
-def _operate(now: Situation) -> str:
-    if now.mode == "together" and now.where == "stage":
-        return YES if now.is_mine else "not_your_client"
-    return _try(now)
+def _operate(situation: Situation) -> str:
+    """Check a student's read or write. When the class works together, they can only use their own client."""
+    if situation.mode == "together" and situation.where == "stage":
+        return YES if situation.is_mine else "not_your_client"
+    return _try(situation)
 
 
-def _change(now: Situation) -> str:
+def _change(situation: Situation) -> str:
     """Check a teacher's change to a cluster. After one, the run could differ from a question's right answer."""
-    return "predict_first" if now.where == "stage" and now.hold != "none" else YES
+    return "predict_first" if situation.where == "stage" and situation.hold != "none" else YES
 
 
-def _pace(now: Situation) -> str:
-    return "predict_first" if now.where == "stage" and now.hold == "voting" else YES
+def _pace(situation: Situation) -> str:
+    """Check a teacher's command to a clock. During a vote, running the class cluster would give away the answer."""
+    return "predict_first" if situation.where == "stage" and situation.hold == "voting" else YES
 
 
-def _enter(now: Situation) -> str:
-    return "not_your_room" if now.where == "other" else YES
+def _enter(situation: Situation) -> str:
+    return "not_your_room" if situation.where == "other" else YES
 
 
-def _export_log(now: Situation) -> str:
+def _export_log(situation: Situation) -> str:
     """Check a request for a room's log. In a copy outside the class, anyone could try what the class is predicting."""
-    return _enter(now) or _pace(now)
+    return _enter(situation) or _pace(situation)
 
 
-def _live(now: Situation) -> str:
-    return YES if now.is_live else "not_live"
+def _live(situation: Situation) -> str:
+    return YES if situation.is_live else "not_live"
 
 
 Rule: TypeAlias = str | Callable[[Situation], str]
@@ -79,6 +81,7 @@ Rules: TypeAlias = dict[Role, Rule]
 def _each(
     prefix: str, names: str, teacher: Rule, student: Rule, viewer: Rule = "viewers_cannot_act"
 ) -> dict[str, Rules]:
+    """Return the table's rows for several actions with the same rules. Their ``names`` are separated by spaces."""
     return {prefix + name: {"teacher": teacher, "student": student, "viewer": viewer} for name in names.split()}
 
 
@@ -93,7 +96,7 @@ TABLE: dict[str, Rules] = {
     **_each("", "join peek history resync branches digest item", YES, _enter, _enter),
     **_each("", "share", YES, _export_log),
     **_each("", "download", YES, _export_log, _export_log),
-    **_each("", "open lesson copy unpack", YES, lambda now: YES if now.mode == "solo" else "watch_only"),
+    **_each("", "open lesson copy unpack", YES, lambda situation: YES if situation.mode == "solo" else "watch_only"),
     **_each("", "fork rename", _change, _try),
     **_each("command.", " ".join(OPERATION_TYPES), _change, _try),
     **_each("command.", _OPERATIONS, _change, _operate),
@@ -116,7 +119,7 @@ TABLE: dict[str, Rules] = {
 }
 
 
-def why_not(role: Role, action: str, now: Situation) -> str:
+def why_not(role: Role, action: str, situation: Situation) -> str:
     """Return the code of the refusal, or YES if the action is allowed."""
     rule = TABLE[action][role]
-    return rule(now) if callable(rule) else rule
+    return rule(situation) if callable(rule) else rule

@@ -71,47 +71,52 @@ class StudentData:
         if member not in state.members:
             raise Refused("unknown_member", "member")
         self.member = state.merged(member)
-        self._ids = set(state.identities(self.member))
-        self._own: list[tuple[ClassEntry, Event]] = []
+        self._member_ids = set(state.identities(self.member))
+        self._own_events: list[tuple[ClassEntry, Event]] = []
         stages: set[str] = set()
         for entry in log:
             event = read_event(entry.event)
             stages.add(entry.room)
-            if entry.actor in self._ids or self._is_about(event):
-                self._own.append((entry, event))
-        self._number = anonymous_name(self.member)
+            if entry.actor in self._member_ids or self._is_about(event):
+                self._own_events.append((entry, event))
+        self._pseudonym = anonymous_name(self.member)
         # Each name that they've had, by the seq of its event.
         self.names = {
-            entry.seq: event.name for entry, event in self._own if isinstance(event, _NAMING) and self._is_about(event)
+            entry.seq: event.name
+            for entry, event in self._own_events
+            if isinstance(event, _NAMING) and self._is_about(event)
         }
-        names = set(self.names.values())
-        # Also case-folded, because regular expressions treat Weiß and WEISS as different names. The longest come
-        # first, because they may start with a shorter one.
-        spellings = sorted(names | {name.casefold() for name in names}, key=len, reverse=True)
-        self._named = re.compile(rf"(?<!\w)(?:{'|'.join(map(re.escape, spellings))})(?!\w)", re.IGNORECASE)
+        self._name_pattern = _pattern_for(set(self.names.values()))
         # The values that the student has written, each with its times.
         self._written: dict[str, set[int]] = {}
         # The chapter and the key of each item whose sandbox had such a value.
         self._changed_items: set[tuple[str, str]] = set()
-        self.places = {entry.seq: event.room for entry, event in self._own if isinstance(event, events.MemberPlaced)}
+        # Each room that the student was given, by the seq of its event.
+        self.places = {
+            entry.seq: event.room for entry, event in self._own_events if isinstance(event, events.MemberPlaced)
+        }
         # The class may still need a copy that the teacher has shown to everyone.
         self.copies = set(self.places.values()) - stages
 
     def _is_about(self, event: Event) -> bool:
-        return getattr(event, "member", None) in self._ids
+        return getattr(event, "member", None) in self._member_ids
 
     def without_name(self, typed: str) -> str:
-        return self._named.sub(self._number, typed)
+        return self._name_pattern.sub(self._pseudonym, typed)
 
     def export(self, class_id: str, logs: Iterable[tuple[str, list[Entry]]]) -> dict[str, Any]:
         """Return the student's events, and their commands from the logs of the class's rooms."""
-        own = ((room, [log_line(entry) for entry in log if entry.actor in self._ids]) for room, log in logs)
+        rooms = []
+        for room, log in logs:
+            own_lines = [log_line(entry) for entry in log if entry.actor in self._member_ids]
+            if own_lines:
+                rooms.append({"id": room, "log": own_lines})
         return {
             "quorumscope_student": EXPORT_VERSION,
             "class": class_id,
             "member": self.member,
-            "log": [log_line(entry) for entry, _ in self._own],
-            "rooms": [{"id": room, "log": log} for room, log in own if log],
+            "log": [log_line(entry) for entry, _ in self._own_events],
+            "rooms": rooms,
         }
 
     def erased_from_class(self, entry: ClassEntry, step: Step) -> ClassEntry:
@@ -121,6 +126,7 @@ class StudentData:
         return entry if erased == event else structs.replace(entry, event=_json(erased))
 
     def _erased_from_sandboxes(self, event: Event, step: Step) -> Event:
+        """If an event saves a chapter, erase the student's values from its packed logs, and note the changed items."""
         if not isinstance(event, events.ChapterSaved) or event.content is None:
             return event
         items = list(event.content.with_ids().items)
@@ -137,24 +143,27 @@ class StudentData:
         """A packed log has no actors, so recognize the student's writes by their value and their time."""
 
         def erased(value: str) -> str:
-            return self._number if entry.at_us in self._written.get(value, ()) else self.without_name(value)
+            return self._pseudonym if entry.at_us in self._written.get(value, ()) else self.without_name(value)
 
         return _change_value(entry, erased)
 
     def _erased(self, event: Event) -> Event:
+        """Return an event without the student's data. Most of their own are replaced. In others, only texts change."""
         if isinstance(event, _KEPT):
             return event
         if self._is_about(event):
             if isinstance(event, events.HandedIn):
                 return events.DataErased((event.chapter, event.key))
-            is_join = isinstance(event, events.MemberJoined)
-            return structs.replace(event, name=self._number) if is_join else events.DataErased()
+            if isinstance(event, events.MemberJoined):
+                return structs.replace(event, name=self._pseudonym)
+            return events.DataErased()
         if isinstance(event, events.HandedIn):
+            # Another student's answer may be a value that this student has written.
             if (event.chapter, event.key) not in self._changed_items:
                 return event
             return structs.replace(event, answer=self._erased_from_choice(event.answer, "value"))
         if isinstance(event, events.QuestionAsked) and event.step is not None:
-            return event
+            return event  # Its choices come from a lesson.
         is_read = isinstance(event, events.QuestionAsked) and isinstance(event.operation, Read)
         erase = self._erased_from_choice if is_read else self._erased_from_field
         return msgspec.convert(each_text(msgspec.to_builtins(event), erase), Event)
@@ -162,44 +171,68 @@ class StudentData:
     def _erased_from_choice(self, text: str, path: str) -> str:
         """The choices of a question about a read are values that people have written."""
         if path.rpartition(".")[2] in ("choices", "value", "values"):
-            for value in sorted((one for one in self._written if one in text), key=len, reverse=True):
-                text = re.sub(rf"(?<!\w){re.escape(value)}(?!\w)", self._number, text)
+            values_in_text = [value for value in self._written if value in text]
+            for value in sorted(values_in_text, key=len, reverse=True):
+                text = re.sub(rf"(?<!\w){re.escape(value)}(?!\w)", self._pseudonym, text)
         return self._erased_from_field(text, path)
 
     def _erased_from_field(self, text: str, path: str) -> str:
+        """Replace the student's names in a text, if the field at this path is one that people type."""
         field = path.rpartition(".")[2]
-        return text if field not in _TYPED or path.startswith(_EXACT) else self.without_name(text)[: _TYPED[field]]
+        if field not in _TYPED or path.startswith(_EXACT):
+            return text
+        length_max = _TYPED[field]
+        return self.without_name(text)[:length_max]
 
     def erased_from_room(self, entry: Entry) -> Entry:
         """Return the entry of a room's log without the student's data. The run continues in the same way."""
-        if entry.actor in self._ids:
-            return structs.replace(_change_value(entry, lambda _: self._number), actor=NOBODY)
+        if entry.actor in self._member_ids:
+            return structs.replace(_change_value(entry, lambda _: self._pseudonym), actor=NOBODY)
         return _change_value(entry, self.without_name)
 
     def note_values(self, log: Iterable[Entry]) -> None:
         """Remember what the student has written in a room."""
         for entry in log:
-            if entry.actor in self._ids and (value := msgspec.json.decode(entry.command).get("value")):
+            if entry.actor not in self._member_ids:
+                continue
+            if value := msgspec.json.decode(entry.command).get("value"):
                 self._written.setdefault(value, set()).add(entry.at_us)
+
+
+def _pattern_for(names: set[str]) -> re.Pattern[str]:
+    """Return a pattern that finds any of these names as whole words, in any case."""
+    # Also case-folded, because regular expressions treat Weiß and WEISS as different names.
+    spellings = names | {name.casefold() for name in names}
+    # A long name may start with a shorter one.
+    longest_first = sorted(spellings, key=len, reverse=True)
+    alternatives = "|".join(map(re.escape, longest_first))
+    return re.compile(rf"(?<!\w)(?:{alternatives})(?!\w)", re.IGNORECASE)
 
 
 def _change_value(entry: Entry, change: Callable[[str], str]) -> Entry:
     """Change the value that an entry of a room's log writes, if any."""
     # Whatever its type is, because it may be from another version of the engine.
-    match command := msgspec.json.decode(entry.command):
-        case {"value": str(value)} if (changed := change(value)) != value:
-            return structs.replace(entry, command=_json({**command, "value": changed[:VALUE_MAX]}))
+    command = msgspec.json.decode(entry.command)
+    match command:
+        case {"value": str(value)}:
+            new_value = change(value)
+            if new_value != value:
+                return structs.replace(entry, command=_json({**command, "value": new_value[:VALUE_MAX]}))
     return entry
 
 
 def _packed_to_fit(row: RoomRow, entries: list[Entry]) -> str:
     """Pack a log for a chapter. Longer values can take it over the limit, and then it loses its last commands."""
-    while (packed := pack(row, entries)) is None or len(packed) > PACKED_MAX:
+    while True:
+        packed = pack(row, entries)
+        if packed is not None and len(packed) <= PACKED_MAX:
+            return packed
+        # Drop the last tenth.
         entries = entries[: len(entries) * 9 // 10]
-    return packed
 
 
 def _pause(step: Step) -> None:
+    """Take an empty step, which lets other tasks run."""
     with step():
         pass
 
@@ -224,7 +257,8 @@ def erase_student(
     # Another try would need the student's values, then their rooms, and then their names. So those go in that order.
     for room_id in room_ids:
         data.note_values(_in_batches(partial(logs.entries, room_id), step))
-    without_places, without_names = [], []
+    without_places = []
+    without_names = []
     for entry in read_log(store, class_id, step):
         erased = data.erased_from_class(entry, step)
         if entry.seq in data.names:
@@ -255,5 +289,5 @@ def _json(value: Any) -> str:
 
 def log_line(entry: ClassEntry | Entry) -> dict[str, Any]:
     """Return a log entry as an object. Its event or command already is JSON."""
-    json = "event" if isinstance(entry, ClassEntry) else "command"
-    return structs.asdict(entry) | {json: msgspec.Raw(getattr(entry, json).encode())}
+    json_field = "event" if isinstance(entry, ClassEntry) else "command"
+    return structs.asdict(entry) | {json_field: msgspec.Raw(getattr(entry, json_field).encode())}

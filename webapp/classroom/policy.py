@@ -25,6 +25,7 @@ class ClassPolicy:
         self._site = site
 
     def answer(self, viewer: Viewer, event: str, request: Struct, handle: Handler) -> Struct:
+        """Answer a socket event of someone in a class. Raises Refused: wrong_worker, or why it isn't allowed."""
         if isinstance(request, Seen | Enter):
             return handle(viewer, request)
         sockets = self._site[ClassSockets]
@@ -34,15 +35,18 @@ class ClassPolicy:
         self._check(access, viewer.room, event, request)
         if viewer.is_relayed:
             raise Refused("wrong_worker")
-        if access.member is None and (sender := visitor.get()):
+        sender = visitor.get()
+        if sender and access.member is None:
             # The teacher and the projector take turns with the students as a whole, and don't wait behind each of them.
             visitor.set(structs.replace(sender, group=f"{sender.group} {access.role}"))
         return handle(viewer, request)
 
     def _check(self, access: Access, room: str | None, event: str, request: Struct) -> None:
+        """Raise Refused if a request isn't allowed. It's about the sender's ``room``, unless it names another."""
         allow = self._site[Classes].allow
         if isinstance(request, Join | Peek | Copy):
-            room, row = request.room, self._site[Rooms].row(request.room)
+            room = request.room
+            row = self._site[Rooms].row(request.room)
             if not row.is_recording:
                 _check_class(row, access.class_id)
                 if isinstance(request, Copy):

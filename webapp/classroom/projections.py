@@ -154,7 +154,8 @@ CLASS_VIEWS: tuple[type[Struct], ...] = (
 
 
 def class_view(state: ClassState, class_id: str, code: str, here: int, has_teacher: bool) -> ClassView:
-    live, item = state.live, state.live.item
+    live = state.live
+    item = state.live.item
     has_picture = isinstance(item, QuestionItem) and item.picture is not None
     return ClassView(
         id=class_id,
@@ -173,7 +174,7 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
         members=len(state.students),
         here=here,
         poll=_poll_view(live.poll) if live.poll else None,
-        scores=sorted(Counter(one.score for one in live.solutions.values()).items()),
+        scores=sorted(Counter(solution.score for solution in live.solutions.values()).items()),
         activity=live.activity.view() if live.activity else None,
         run=live.run,
         solution=live.solution,
@@ -181,29 +182,36 @@ def class_view(state: ClassState, class_id: str, code: str, here: int, has_teach
 
 
 def _poll_view(poll: Poll) -> PollView:
-    asked, is_answered = poll.asked, poll.phase == "answered"
-    tally = None if poll.is_voting else _tally(poll, asked.right if is_answered else None)
-    why, votes = asked.why if is_answered else None, len(poll.votes[-1])
-    return PollView(poll.number, poll.phase, asked.text, asked.step, asked.card, asked.choices, votes, tally, why)
+    """Return a question as students see it: its counts only after the vote, and its answer only once that's shown."""
+    question = poll.asked
+    shows_answer = poll.phase == "answered"
+    right = question.right if shows_answer else None
+    return PollView(
+        number=poll.number,
+        phase=poll.phase,
+        text=question.text,
+        step=question.step,
+        card=question.card,
+        choices=question.choices,
+        votes=len(poll.votes[-1]),
+        tally=None if poll.is_voting else _vote_counts(poll, right),
+        why=question.why if shows_answer else None,
+    )
 
 
-def _tally(poll: Poll, right: int | None) -> VoteCounts:
+def _vote_counts(poll: Poll, right: int | None) -> VoteCounts:
     def counts(vote: dict[str, int]) -> list[int]:
-        found = Counter(vote.values())
-        return [found[choice] for choice in range(len(poll.asked.choices))]
+        by_choice = Counter(vote.values())
+        return [by_choice[choice] for choice in range(len(poll.asked.choices))]
 
-    return VoteCounts(counts(poll.choices), counts(poll.votes[0]) if len(poll.votes) > 1 else None, right)
+    first_counts = counts(poll.votes[0]) if len(poll.votes) > 1 else None
+    return VoteCounts(counts(poll.choices), first_counts, right)
 
 
-def own_view(state: ClassState, role: Role, member: str | None, hands: Collection[str]) -> OwnView:
+def own_view(state: ClassState, role: Role, member: str | None, raised_hands: Collection[str]) -> OwnView:
     live = state.live
     if member is None:
         return OwnView(role, live.cluster_mode, state.stage)
-    node = None
-    if live.activity and (player := live.activity.players.get(member)):
-        team = live.activity.groups[player.group]
-        names = tuple(state.members[team[one]].name if one in team else None for one in NODES)
-        node = live.activity.node_view(player, names)
     return OwnView(
         role=role,
         mode=live.cluster_mode,
@@ -211,25 +219,47 @@ def own_view(state: ClassState, role: Role, member: str | None, hands: Collectio
         member=member,
         name=state.members[member].name,
         client=live.clients.get(member),
-        hand=member in hands,
+        hand=member in raised_hands,
         choice=live.poll.votes[-1].get(member) if live.poll else None,
         first_choice=live.poll.votes[0].get(member) if live.poll else None,
-        node=node,
+        node=_node_view(state, member),
     )
 
 
-def roster(state: ClassState, here: set[str], hands: Sequence[str], waiting: list[PendingJoin]) -> Roster:
+def _node_view(state: ClassState, member: str) -> NodeView | None:
+    """Return what a student sees of Be the node, or None if they aren't playing it."""
+    activity = state.live.activity
+    if activity is None or member not in activity.players:
+        return None
+    player = activity.players[member]
+    names = {node: state.members[student].name for node, student in activity.groups[player.group].items()}
+    return activity.node_view(player, tuple(names.get(node) for node in NODES))
+
+
+def roster(state: ClassState, here: set[str], raised_hands: Sequence[str], waiting: list[PendingJoin]) -> Roster:
     live = state.live
     votes = live.poll.votes[-1] if live.poll else {}
-    scores = {member: one.score for member, one in live.solutions.items()}
-    listed = here | {*hands, *votes, *scores, *live.copies}
-    turns = {member: turn for turn, member in enumerate(hands)}
-    ordered = sorted(state.students, key=lambda one: turns.get(one.id, len(turns)))
+    scores = {member: solution.score for member, solution in live.solutions.items()}
+    active_ids = here | {*raised_hands, *votes, *scores, *live.copies}
+    place_in_line = {member: place for place, member in enumerate(raised_hands)}
 
-    def row(member: str, name: str) -> RosterRow:
-        place = live.copies.get(member), live.clients.get(member)
-        return RosterRow(member, name, member in here, member in turns, *place, member in votes, scores.get(member))
+    students = [student for student in state.students if student.id in active_ids]
+    students.sort(key=lambda student: place_in_line.get(student.id, len(place_in_line)))
+    rows = [
+        RosterRow(
+            id=student.id,
+            name=student.name,
+            here=student.id in here,
+            hand=student.id in place_in_line,
+            copy=live.copies.get(student.id),
+            client=live.clients.get(student.id),
+            voted=student.id in votes,
+            score=scores.get(student.id),
+        )
+        for student in students
+    ]
 
-    rows = [row(one.id, one.name) for one in ordered if one.id in listed]
-    best = state.members[min(scores, key=scores.__getitem__)].name if scores else None
-    return Roster(rows, _tally(live.poll, live.poll.asked.right) if live.poll else None, best, waiting)
+    best_id = min(scores, key=lambda member: scores[member], default=None)
+    best_name = state.members[best_id].name if best_id else None
+    vote_counts = _vote_counts(live.poll, live.poll.asked.right) if live.poll else None
+    return Roster(rows, vote_counts, best_name, waiting)

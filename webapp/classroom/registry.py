@@ -111,10 +111,15 @@ class Classes:
     # Create and find
 
     def create(self, title: str, shard: str = "", chapters: Iterable[ClassChapter] = ()) -> tuple[ClassRow, str]:
-        """Create a class with copies of these chapters. Returns it with its teachers' token. Raises Refused."""
+        """Create a class with copies of these chapters. Returns it with its teachers' token.
+
+        Raises:
+            Refused: empty_text, long_text, or hidden_text for the title, or like ``save_chapter``.
+        """
         title = line(title, "title", TITLE_MAX)
         class_id = new_id(shard)
         while True:
+            # Try join codes until one is free.
             row = ClassRow(class_id, admission.new_code())
             with suppress(CodeTaken), self.storage() as store:
                 store.create_class(row)
@@ -137,9 +142,12 @@ class Classes:
         """Return a student's access token. Raises what ``admission.join`` raises."""
         with self.rooms.lock:
             classroom = self.use(class_id)
-            state, now_s = classroom.state, self.rooms.clock()
-            member, caused = admission.join(state, classroom.waiting, request, now_s, is_taught=classroom.is_taught)
-            self.record(class_id, member, caused)
+            state = classroom.state
+            now_s = self.rooms.clock()
+            member, join_events = admission.join(
+                state, classroom.waiting, request, now_s, is_taught=classroom.is_taught
+            )
+            self.record(class_id, member, join_events)
             return self.tokens.issue(class_id, state, "student", member)
 
     def by_code(self, code: str) -> str:
@@ -152,7 +160,11 @@ class Classes:
         return row.id
 
     def access(self, token: str) -> Access:
-        """Return the access that a token gives. Call this without the lock. Raises Refused."""
+        """Return the access that a token gives. Call this without the lock.
+
+        Raises:
+            Refused: bad_token, or like ``preload`` and ``access.check``.
+        """
         access = self.tokens.read(token)
         return current(access, self.preload(access.class_id).state)
 
@@ -196,7 +208,11 @@ class Classes:
         return row
 
     def preload(self, class_id: str) -> Classroom:
-        """Return the class in order to read it, however long its log is. Call this without the lock. Raises Refused."""
+        """Return the class in order to read it, however long its log is. Call this without the lock.
+
+        Raises:
+            Refused: unknown_class or class_outdated.
+        """
         with self._preloading[class_id]:
             classroom = self._catch_up(class_id)
             while classroom is None:
@@ -217,15 +233,17 @@ class Classes:
                 return self.loaded[class_id]
             # If anything fails, the cache has no class that's half updated, or deleted.
             cached = self._cached.pop(class_id, None)
-            row, now_s = self.row(class_id), self.rooms.clock()
+            row = self.row(class_id)
+            now_s = self.rooms.clock()
             length = store.class_length(class_id)
             classroom = cached or Classroom(row, length, self.emit, now_s)
             entries = store.class_entries(class_id, classroom.state.seq, EVENTS_AT_ONCE)
-            new = [read_event(entry.event) for entry in entries]
-            for entry, event in zip(entries, new, strict=True):
+            new_events = [read_event(entry.event) for entry in entries]
+            for entry, event in zip(entries, new_events, strict=True):
                 if isinstance(event, events.LogRewritten) and entry.seq > classroom.stored_seq:
+                    # The events that were read earlier are outdated, so start over without the cached class.
                     return self._catch_up(class_id)
-            classroom.apply(entries, new)
+            classroom.apply(entries, new_events)
             classroom.idle_since_s = now_s
             self._cached[class_id] = classroom
             return classroom if classroom.state.seq >= length else None
@@ -238,9 +256,11 @@ class Classes:
         if (class_id := class_of(slug)) is None:
             return None
         state = (self.loaded.get(class_id) or self.preload(class_id)).state
-        items = (item for chapter_id in state.own_chapters for item in state.known_items[chapter_id].values())
-        lessons = (item for item in items if isinstance(item, LessonItem) and item.name == slug)
-        return next((parsed(slug, item.files) for item in lessons if item.files), None)
+        for chapter_id in state.own_chapters:
+            for item in state.known_items[chapter_id].values():
+                if isinstance(item, LessonItem) and item.name == slug and item.files:
+                    return parsed(slug, item.files)
+        return None
 
     def _own(self, class_id: str) -> Classroom:
         """Return the class in order to change it, and become its owner if necessary. Raises Refused."""
@@ -287,7 +307,11 @@ class Classes:
         self.loaded.unload(self.loaded)
 
     def delete(self, class_id: str) -> None:
-        """Permanently delete the class and everything in it. Call this without the lock. Raises Refused."""
+        """Permanently delete the class and everything in it. Call this without the lock.
+
+        Raises:
+            Refused: unknown_class.
+        """
         with self.storage() as store:
             self.row(class_id)
             here = self.loaded[class_id].here if class_id in self.loaded else {}
@@ -326,7 +350,11 @@ class Classes:
         allow(self.state(access.class_id), self.rooms, access, action, room, client)
 
     def do(self, access: Access, command: ClassCommand) -> str | None:
-        """Carry out a command that ``allow`` has accepted. Return the new access token, if any. Raises Refused."""
+        """Carry out a command that ``allow`` has accepted. Return the new access token, if any.
+
+        Raises:
+            Refused: One of the codes in the command's docstring.
+        """
         classroom = self._own(access.class_id)
         match command:
             case commands.Admit(numbers, admit):
@@ -348,6 +376,7 @@ class Classes:
         return None
 
     def _replace_link(self, access: Access, next_token: str) -> str:
+        """Revoke the teachers' link, and return a new token. A ``next_token`` from the summary keeps working."""
         with self.rooms.lock:
             state = self.state(access.class_id)
             check(access, state)
@@ -364,7 +393,11 @@ class Classes:
     def save_chapter(
         self, access: Access, chapter_id: str | None, checked: ClassChapter, version: int | None = None
     ) -> str:
-        """Replace a ``version`` of a teacher's own chapter, or add one (None). Return its ID. Raises Refused."""
+        """Replace a ``version`` of a teacher's own chapter, or add one (None). Return its ID.
+
+        Raises:
+            Refused: unknown_chapter, stale_chapter, too_many_chapters, or like ``allow`` and ``record``.
+        """
         with self.rooms.lock:
             self.allow(access, "manage")
             state = self._own(access.class_id).state
@@ -375,46 +408,62 @@ class Classes:
             self.record(access.class_id, access.actor, saved)
         return chapter_id
 
-    def record(self, class_id: str, who: str, new: Sequence[Event]) -> None:
-        """Store events, then apply them. If this raises Refused, nothing has changed."""
-        if not new:
+    def record(self, class_id: str, actor: str, new_events: Sequence[Event]) -> None:
+        """Store events, then apply them. After an error, nothing has changed.
+
+        Raises:
+            Refused: chapters_full, member_full, log_full, moved if another process has the class, or a StoreFailed.
+        """
+        if not new_events:
             return
         with self.storage() as store:
             classroom = self._own(class_id)
             state = classroom.state
-            _check_size(classroom, who, new)
+            _check_size(classroom, actor, new_events)
             # Log the new class cluster with the event that sets it.
-            stage = next((event.room for event in new if isinstance(event, events.StageChanged)), state.stage)
-            wall_ms, at_us = self.wall_ms(), self.rooms.row(stage).clock_us
+            stage = next((event.room for event in new_events if isinstance(event, events.StageChanged)), state.stage)
+            wall_ms = self.wall_ms()
+            at_us = self.rooms.row(stage).clock_us
             entries = [
-                ClassEntry(seq, wall_ms, who, stage, at_us, msgspec.json.encode(event).decode())
-                for seq, event in enumerate(new, start=state.seq + 1)
+                ClassEntry(seq, wall_ms, actor, stage, at_us, msgspec.json.encode(event).decode())
+                for seq, event in enumerate(new_events, start=state.seq + 1)
             ]
             try:
                 store.append_to_class(class_id, entries)
             except SeqTaken:
                 self._reconnect(self.loaded.forget([class_id]))
                 raise Refused("moved") from None
-            classroom.apply(entries, new)
-            if any(isinstance(event, _CHANGES_ACCESS) for event in new):
-                # Disconnect everyone whose access token is no longer valid.
-                for sid, access in list(classroom.here.items()):
-                    try:
-                        check(access, state)
-                    except Refused as refused:
-                        self.on_access_ended(sid, access, refused)
+            classroom.apply(entries, new_events)
+            if any(isinstance(event, _CHANGES_ACCESS) for event in new_events):
+                self._disconnect_revoked(classroom)
+
+    def _disconnect_revoked(self, classroom: Classroom) -> None:
+        """Disconnect everyone whose access token is no longer valid."""
+        for sid, access in list(classroom.here.items()):
+            try:
+                check(access, classroom.state)
+            except Refused as refused:
+                self.on_access_ended(sid, access, refused)
 
 
-def _check_size(classroom: Classroom, who: str, new: Sequence[Event]) -> None:
+def _check_size(classroom: Classroom, actor: str, new_events: Sequence[Event]) -> None:
     """Raise Refused if the log has no room. Other students can't keep one from joining or handing in."""
-    if isinstance(new[0], events.HandedIn | events.MemberJoined | events.GradeSent):
+    first = new_events[0]
+    if isinstance(first, events.HandedIn | events.MemberJoined | events.GradeSent):
         return
-    is_large = isinstance(new[0], events.LateWorkCounted) or getattr(new[0], "content", None) is not None
-    if is_large and classroom.teacher_bytes > TEACHER_MEGABYTES_MAX * 1_000_000:
+
+    saves_chapter = isinstance(first, events.ChapterSaved) and first.content is not None
+    can_be_large = saves_chapter or isinstance(first, events.LateWorkCounted)
+    if can_be_large and classroom.teacher_bytes > TEACHER_MEGABYTES_MAX * 1_000_000:
         raise Refused("chapters_full", max=TEACHER_MEGABYTES_MAX)
-    if who in classroom.state.members and classroom.event_counts[who] + len(new) > EVENTS_OF_MEMBER_MAX:
+
+    is_student = actor in classroom.state.members
+    if is_student and classroom.event_counts[actor] + len(new_events) > EVENTS_OF_MEMBER_MAX:
         raise Refused("member_full", max=EVENTS_OF_MEMBER_MAX)
-    most = LOG_MAX if who == "teacher" else LOG_MAX - LOG_OF_TEACHERS
-    # Removing students makes room.
-    if classroom.size + len(new) > most and not isinstance(new[0], events.Launched | events.MemberRemoved):
+
+    # A launch is how a student comes from a platform, and removing students makes room.
+    if isinstance(first, events.Launched | events.MemberRemoved):
+        return
+    size_max = LOG_MAX if actor == "teacher" else LOG_MAX - LOG_OF_TEACHERS
+    if classroom.size + len(new_events) > size_max:
         raise Refused("log_full", max=LOG_MAX)

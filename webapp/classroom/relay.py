@@ -199,7 +199,11 @@ class Receiver:
                 del self._audiences[access]
 
     def answer(self, viewer: Viewer, access: Access, request: Join | Resync) -> Joined:
-        """Answer a request for the class cluster. Its current state follows shortly. Raises Refused."""
+        """Answer a request for the class cluster. Its current state follows shortly.
+
+        Raises:
+            Refused: not_your_room.
+        """
         audience = self._audiences[access]
         if isinstance(request, Join) and request.room != audience.stage:
             raise Refused("not_your_room")
@@ -214,8 +218,10 @@ class Receiver:
         if audience is None:
             return
         if update.number != audience.number + 1:
+            # An update got lost, so everyone needs the current state again.
             audience.current.clear()
-        audience.number, audience.updated_s = update.number, self.clock()
+        audience.number = update.number
+        audience.updated_s = self.clock()
         if update.is_state:
             viewers = audience.waiting
             audience.current.update(viewer.sid for viewer in viewers)
@@ -227,7 +233,8 @@ class Receiver:
             message = EncodedEvent(event, value)
             for viewer in viewers:
                 message.send(viewer)
-        audience.current.difference_update(viewer.sid for viewer in viewers if viewer.waiting > BACKLOG_BYTES)
+        too_slow = [viewer.sid for viewer in viewers if viewer.waiting > BACKLOG_BYTES]
+        audience.current.difference_update(too_slow)
 
     def refuse(self, refusal: RelayRefusal) -> None:
         if (audience := self._audiences.get(refusal.access)) is not None:
@@ -245,7 +252,8 @@ class Receiver:
                 self.classes.on_lost(list(viewers))
                 continue
             needs_state = bool(audience.waiting)
-            if now_s - audience.requested_s >= (REQUEST_STATE_EVERY_S if needs_state else REQUEST_EVERY_S):
+            interval_s = REQUEST_STATE_EVERY_S if needs_state else REQUEST_EVERY_S
+            if now_s - audience.requested_s >= interval_s:
                 audience.requested_s = now_s
                 self.channel.send(RelayRequest(access, needs_state))
 
@@ -275,7 +283,8 @@ class Relay:
     def __init__(self, channel: Channel, classes: Classes) -> None:
         self._channel = channel
         self._classes = classes
-        self._rooms, self._clock = classes.rooms, classes.rooms.clock
+        self._rooms = classes.rooms
+        self._clock = classes.rooms.clock
         self._subscriptions: dict[Access, _Subscription] = {}
         self.receiver = Receiver(channel, classes, self._clock)
 
@@ -304,32 +313,33 @@ class Relay:
 
     def publish(self, frame: Frame) -> None:
         """Send a frame to the remote viewers of its room."""
-        for found in self._subscriptions.values():
-            if found.room == frame.room:
-                self._send(found, [("frame", frame)])
+        for subscription in self._subscriptions.values():
+            if subscription.room == frame.room:
+                self._send(subscription, [("frame", frame)])
 
     def emit(self, event: str, value: Struct, to: str) -> None:
         """Send an event of a class to its remote viewers."""
-        for found in self._subscriptions.values():
-            if to in (found.sid, everyone(found.access.class_id)):
-                self._send(found, [(event, value)])
+        for subscription in self._subscriptions.values():
+            if to in (subscription.sid, everyone(subscription.access.class_id)):
+                self._send(subscription, [(event, value)])
 
     def end_access(self, sid: str, access: Access, refused: Refused) -> None:
         """Disconnect someone whose access was revoked, if they're at another worker."""
-        if (found := self._subscriptions.get(access)) is not None and found.sid == sid:
+        subscription = self._subscriptions.get(access)
+        if subscription is not None and subscription.sid == sid:
             self._drop(access)
             self._channel.send(RelayRefusal(access, refused.code))
 
-    def _send(self, found: _Subscription, events: list[tuple[str, Struct]], *, is_state: bool = False) -> None:
-        found.number += 1
+    def _send(self, subscription: _Subscription, events: list[tuple[str, Struct]], *, is_state: bool = False) -> None:
+        subscription.number += 1
         encoded = [(event, Raw(msgspec.json.encode(value))) for event, value in events]
-        self._channel.send(RelayUpdate(found.access, found.number, encoded, is_state))
+        self._channel.send(RelayUpdate(subscription.access, subscription.number, encoded, is_state))
 
     def _drop(self, access: Access) -> None:
-        if (found := self._subscriptions.pop(access, None)) is not None:
-            self._classes.depart(access, found.sid)
-            if found.room is not None:
-                self._rooms.leave(found.room)
+        if (subscription := self._subscriptions.pop(access, None)) is not None:
+            self._classes.depart(access, subscription.sid)
+            if subscription.room is not None:
+                self._rooms.leave(subscription.room)
 
     def _answer(self, request: RelayRequest) -> None:
         """Send updates from now on, unless another worker has the class. Raises Refused."""
@@ -342,39 +352,41 @@ class Relay:
             except Refused as refused:
                 self._channel.send(RelayRefusal(access, refused.code))
                 return
-            found = self._subscriptions.get(access)
-            if found is None:
+            subscription = self._subscriptions.get(access)
+            if subscription is None:
                 sid = f"remote:{access.class_id}:{access.token_id}"
-                found = self._subscriptions[access] = _Subscription(access, sid)
+                subscription = self._subscriptions[access] = _Subscription(access, sid)
                 self._classes.arrive(access, sid)
-            found.until_s = self._clock() + STAYS_S
-            found.needs_state |= request.needs_state
-            self._send(found, [])
+            subscription.until_s = self._clock() + STAYS_S
+            subscription.needs_state |= request.needs_state
+            self._send(subscription, [])
 
     def _tick(self) -> None:
         """Drop remote viewers whose worker went silent, and show the others the current class cluster."""
-        for access, found in list(self._subscriptions.items()):
+        for access, subscription in list(self._subscriptions.items()):
             with self._rooms.lock:
-                if access.class_id not in self._classes.loaded or found.until_s < self._clock():
+                if access.class_id not in self._classes.loaded or subscription.until_s < self._clock():
                     self._drop(access)
                     continue
             with suppress(Refused):  # For example, the store is unavailable. Try again next time.
-                self._watch(found)
+                self._watch(subscription)
 
-    def _watch(self, found: _Subscription) -> None:
+    def _watch(self, subscription: _Subscription) -> None:
         """Watch the class cluster for remote viewers. Call this without the lock, because it may load the room."""
 
         def enter(frame: Frame) -> None:
-            if self._subscriptions.get(found.access) is not found:
+            if self._subscriptions.get(subscription.access) is not subscription:
                 raise Refused("not_in_a_room")
-            found.room, found.needs_state = frame.room, False
-            self._send(found, [*classroom.overview(found.access), ("frame", frame)], is_state=True)
+            subscription.room = frame.room
+            subscription.needs_state = False
+            self._send(subscription, [*classroom.overview(subscription.access), ("frame", frame)], is_state=True)
 
-        classroom = self._classes.read(found.access.class_id)
-        stage, left = classroom.state.stage, found.room
-        if left != stage or not self._rooms.is_loaded(stage):
+        classroom = self._classes.read(subscription.access.class_id)
+        stage = classroom.state.stage
+        previous_room = subscription.room
+        if previous_room != stage or not self._rooms.is_loaded(stage):
             self._rooms.join(stage, enter)
-            if left is not None and left != stage:
-                self._rooms.leave(left)
-        elif found.needs_state:
+            if previous_room is not None and previous_room != stage:
+                self._rooms.leave(previous_room)
+        elif subscription.needs_state:
             self._rooms.resync(stage, enter)

@@ -48,6 +48,7 @@ class ClassSockets:
         classes.on_moved.append(self._stop_watching)
 
     def _enter(self, viewer: Viewer, request: Enter) -> Entered:
+        """Move a connection into the class of a token. A viewer of another worker's class watches it by the relay."""
         access = self._classes.access(request.token)
         # A viewer may be at another worker, and can watch an old cluster, too.
         if access.role != "viewer":
@@ -65,7 +66,9 @@ class ClassSockets:
                 raise Refused("not_in_a_room")
             self._leave(viewer)
             self.access[viewer.sid] = access
-            viewer.actor, viewer.realm, viewer.holder = access.actor, access.class_id, access.holder
+            viewer.actor = access.actor
+            viewer.realm = access.class_id
+            viewer.holder = access.holder
             if relay is not None:
                 relay.receiver.enter(viewer, access)
             else:
@@ -76,7 +79,8 @@ class ClassSockets:
         return Entered(access.class_id, access.role)
 
     def _do(self, viewer: Viewer, request: InClass) -> Done:
-        access, command = self.access.get(viewer.sid), request.command
+        access = self.access.get(viewer.sid)
+        command = request.command
         if access is None:
             raise Refused("not_in_class")
         if creates_room(command):
@@ -91,7 +95,9 @@ class ClassSockets:
         with self._rooms.lock:
             if (access := self.access.pop(viewer.sid, None)) is None:
                 return
-            viewer.actor, viewer.realm, viewer.holder = viewer.own_name, None, ""
+            viewer.actor = viewer.own_name
+            viewer.realm = None
+            viewer.holder = ""
             if self.relay is not None:
                 self.relay.receiver.leave(viewer, access)
             self._classes.depart(access, viewer.sid)
@@ -129,4 +135,6 @@ class ClassSockets:
 
 def _audiences(access: Access) -> list[str]:
     """Return the Socket.IO rooms whose events someone gets."""
-    return [everyone(access.class_id), *([teachers(access.class_id)] if access.role == "teacher" else [])]
+    if access.role == "teacher":
+        return [everyone(access.class_id), teachers(access.class_id)]
+    return [everyone(access.class_id)]

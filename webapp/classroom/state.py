@@ -1,7 +1,13 @@
-"""Compute a class's state from its log. Pure: no clock, no randomness, no store. ``_ms`` is in ms since 1970."""
+"""Compute a class's state from its log. Pure: no clock, no randomness, no store. ``_ms`` is in ms since 1970.
+
+A chapter consists of *items*, each with a *key*. The *stage* is the room of the class cluster, which everyone watches.
+A student who joins again on another device becomes a new member with a *claim* to their earlier one. *Merging* removes
+one member, and gives their work to the other. It can be undone.
+"""
 
 from bisect import bisect_left
 from collections.abc import Collection, Iterable
+from typing import NamedTuple
 
 from msgspec import Struct, field
 
@@ -80,10 +86,16 @@ class Member(Struct):
     def is_erased(self) -> bool:
         return self.removed and self.name == anonymous_name(self.id)
 
+    def was_at_lecture(self, at_ms: int) -> bool:
+        """Return True if they came to the live class that took place around this time."""
+        return any(abs(at_ms - came_ms) <= LECTURE_MS for came_ms in self.attended)
+
     def attempts(self, chapter_id: str, key: str) -> list[HandedIn]:
         """Return the hand-ins for an item of a chapter, the earliest first."""
-        chapters = dict.fromkeys((chapter_id, ANY_CHAPTER))
-        return _by_time(hand_in for chapter in chapters for hand_in in self.hand_ins.get((chapter, key), ()))
+        hand_ins = self.hand_ins.get((chapter_id, key), [])
+        if chapter_id != ANY_CHAPTER:
+            hand_ins = hand_ins + self.hand_ins.get((ANY_CHAPTER, key), [])
+        return _by_time(hand_ins)
 
 
 def anonymous_name(member_id: str) -> str:
@@ -164,10 +176,18 @@ class ChapterVersion(Struct, frozen=True):
     saved_ms: int
 
 
+class OpenPeriod(NamedTuple):
+    """A time in which an assignment was open, including both ends."""
+
+    from_ms: int
+    until_ms: int
+
+
 class Assignment(Struct):
     """A chapter's assignment. It's the same one after it was withdrawn and assigned again.
 
     Attributes:
+        changed_ms: When it was last assigned or changed.
         keys: Its items. None for a teacher's own chapter that was assigned in version 2.0, which has all of them.
         open_periods: From when to when it was open under earlier deadlines. Work from these times stays on time.
         counted: The receipts of late work that counts anyway.
@@ -176,14 +196,16 @@ class Assignment(Struct):
     due_ms: int
     changed_ms: int
     keys: tuple[str, ...] | None = None
-    open_periods: list[tuple[int, int]] = []
+    open_periods: list[OpenPeriod] = []
     counted: set[str] = set()
 
     def is_on_time(self, at_ms: int) -> bool:
+        """Return True if work from this time meets the current deadline, or met the one that applied back then."""
         if at_ms <= self.due_ms:
             return True
-        place = bisect_left(self.open_periods, at_ms, key=lambda period: period[1])
-        return place < len(self.open_periods) and self.open_periods[place][0] <= at_ms
+        # The periods are in order, so only the first one that hadn't ended yet can contain this time.
+        place = bisect_left(self.open_periods, at_ms, key=lambda period: period.until_ms)
+        return place < len(self.open_periods) and self.open_periods[place].from_ms <= at_ms
 
     def end_period(self, wall_ms: int) -> None:
         """Remember for how long it has been open, before its deadline changes."""
@@ -191,7 +213,7 @@ class Assignment(Struct):
         from_ms = self.changed_ms if self.open_periods else 0
         until_ms = min(self.due_ms, wall_ms)
         if from_ms <= until_ms:
-            self.open_periods.append((from_ms, until_ms))
+            self.open_periods.append(OpenPeriod(from_ms, until_ms))
 
     @property
     def over_ms(self) -> int:
@@ -210,16 +232,19 @@ class ClassState:
         # In the tokens of teachers and projectors.
         self.token_id = "0"
         self.members: dict[str, Member] = {}
+
         self.chapters: dict[str, ClassChapter] = dict(BUILT_IN)
         self.saves = 0
         # Each save of a teacher's own chapter, even of a deleted one.
         self.versions: dict[str, list[ChapterVersion]] = {}
         # By the chapter and the key: the latest form of each item that was ever saved or assigned.
         self.known_items: dict[str, dict[str, Item]] = {}
+
         self.stage = ""
         self.live = Live()
         self.progress: dict[str, Bookmark] = {}
         self.polls: list[Poll] = []
+
         self.assignments: dict[str, Assignment] = {}
         # The assignments that were withdrawn, and those of deleted chapters.
         self.withdrawn: dict[str, Assignment] = {}
@@ -230,12 +255,15 @@ class ClassState:
         # By the chapter and the item's key: when the live class or an earlier deadline showed the answer.
         self.shown_ms: dict[tuple[str, str], int] = {}
         self.shown_live: set[tuple[str, str]] = set()
+
         self.platform: events.PlatformConnected | None = None
         # The platform's users, each with their student.
         self.users: dict[str, str] = {}
         self.users_before_merges: dict[str, str] = {}
         self.nonces: set[str] = set()
+        # By chapter: the URL that takes its points.
         self.line_items: dict[str, str] = {}
+        # By user and line item: the points that were last sent, and their maximum.
         self.grades_sent: dict[tuple[str, str], tuple[int, int]] = {}
 
     @property
@@ -264,14 +292,14 @@ class ClassState:
         merged_into: dict[str | None, list[str]] = {}
         for member in self.members.values():
             merged_into.setdefault(member.into, []).append(member.id)
-        found = [member_id]
+        member_ids = [member_id]
         # The list grows while more are found.
-        for known in found:
-            found += merged_into.get(known, [])
-        return found
+        for known_id in member_ids:
+            member_ids += merged_into.get(known_id, [])
+        return member_ids
 
     def student(self, member_id: str | None, field: str = "member") -> Member:
-        """Raises Refused("unknown_member")."""
+        """Return a student who hasn't been removed. Raises Refused("unknown_member") for this ``field``."""
         member = self.members.get(member_id or "")
         if member is None or member.removed:
             raise Refused("unknown_member", field)
@@ -279,26 +307,32 @@ class ClassState:
 
     def merged(self, member_id: str) -> str:
         """Return the ID that a student has after all merges."""
-        while (member := self.members.get(member_id)) and member.into:
-            member_id = member.into
-        return member_id
+        member = self.members.get(member_id)
+        if member is None:
+            return member_id
+        while member.merge:
+            member = self.members[member.merge.into]
+        return member.id
 
     def named(self, name: str) -> Member | None:
         """Return the student with this name, or with one that looks the same."""
-        looks = lookalike_key(name)
-        return next((member for member in self.students if lookalike_key(member.name) == looks), None)
+        wanted = lookalike_key(name)
+        return next((member for member in self.students if lookalike_key(member.name) == wanted), None)
 
     def with_id(self, student_id: str) -> Member | None:
         """Return the student with this ID, or with one that looks the same."""
-        looks = lookalike_key(student_id)
-        return next((one for one in self.students if one.student_id and lookalike_key(one.student_id) == looks), None)
+        wanted = lookalike_key(student_id)
+        for member in self.students:
+            if member.student_id and lookalike_key(member.student_id) == wanted:
+                return member
+        return None
 
     def may_set_id(self, member: Member) -> bool:
         """Return True if a student has no ID yet, and doesn't come from a platform."""
         return not member.student_id and member.id not in self.users.values()
 
     def chapter(self, chapter_id: str) -> ClassChapter:
-        """Raises Refused("unknown_chapter")."""
+        """Return a chapter of the course, or a teacher's own. Raises Refused("unknown_chapter")."""
         if chapter_id not in self.chapters:
             raise Refused("unknown_chapter", "chapter")
         return self.chapters[chapter_id]
@@ -317,37 +351,55 @@ class ClassState:
         Of the course, these are challenges and exercises. Its lessons and questions stay as they were first assigned.
         Of a teacher's own chapter, they're questions whose answer was shown live, and removed items with hand-ins.
         """
-        items = {item.key: item for item in chapter.items if item.can_be_assigned}
-        known = self.known_items.get(chapter_id, {})
-        if chapter_id in self.versions:
-            removed = {key: item for key, item in known.items() if key not in items and self._has_work(chapter_id, key)}
-            shown = {key for key in items if (chapter_id, key) in self.shown_live}
-            return items | removed, shown | removed.keys()
-        items |= known
+        current = {item.key: item for item in chapter.items if item.can_be_assigned}
+        earlier = self.known_items.get(chapter_id, {})
+
+        is_own_chapter = chapter_id in self.versions
+        if is_own_chapter:
+            removed = {key: item for key, item in earlier.items() if key not in current}
+            removed_with_work = {key: item for key, item in removed.items() if self._has_work(chapter_id, key)}
+            shown_live = {key for key in current if (chapter_id, key) in self.shown_live}
+            return current | removed_with_work, shown_live | removed_with_work.keys()
+
+        items = current | earlier
         extras = {key for key, item in items.items() if isinstance(item, ChallengeItem | ExerciseItem)}
-        required = known or items
+        required = earlier or current
         return {key: item for key, item in items.items() if key in extras or key in required}, extras
 
     def _has_work(self, chapter_id: str, key: str) -> bool:
         return (chapter_id, key) in self.answered or (ANY_CHAPTER, key) in self.answered
 
     def keys_to_assign(self, chapter_id: str, chapter: ClassChapter, extras: Collection[str] | None) -> tuple[str, ...]:
-        """Return the items of an assignment with these extras, or with those that it had (None). Raises Refused."""
+        """Return the items of an assignment with these extras, or with those that it had (None).
+
+        Raises:
+            Refused: unknown_item if an extra isn't one of the chapter's optional items.
+        """
         items, optional = self.assignable(chapter_id, chapter)
-        withdrawn = self.withdrawn.get(chapter_id)
-        before = tuple(withdrawn.keys or () if withdrawn else self.assigned(chapter_id))
         if extras is not None and not optional.issuperset(extras):
             raise Refused("unknown_item", "extras")
-        left_out = optional.difference(before if extras is None else extras)
+
+        if chapter_id in self.withdrawn:
+            keys_before = self.withdrawn[chapter_id].keys or ()
+        else:
+            keys_before = tuple(self.assigned(chapter_id))
+        chosen = keys_before if extras is None else extras
+        left_out = optional.difference(chosen)
         keys = tuple(key for key in items if key not in left_out)
+
         # A new order of the course doesn't move the columns of the results.
-        return before if chapter_id not in self.versions and {*keys} == {*before} else keys
+        is_from_course = chapter_id not in self.versions
+        if is_from_course and set(keys) == set(keys_before):
+            return keys_before
+        return keys
 
     def room_of(self, member_id: str) -> str | None:
         """Return the room where a student is, or None if they still need a place."""
         if self.live.cluster_mode == "solo":
             return self.live.copies.get(member_id)
-        return self.stage if self.live.cluster_mode == "watch" or member_id in self.live.clients else None
+        if self.live.cluster_mode == "together" and member_id not in self.live.clients:
+            return None
+        return self.stage
 
     def apply(self, event: Event, wall_ms: int = 0) -> None:
         """Apply an event that was logged at ``wall_ms``."""
@@ -359,6 +411,7 @@ class ClassState:
                 self.door = door
                 self.door_changes += 1
             case events.LinkReplaced(token_id):
+                # Version 2.0 stored no ID, and counted the replacements instead.
                 self.token_id = token_id or str(int(self.token_id) + 1)
             case events.ChapterSaved(chapter_id, content):
                 self._save(chapter_id, content, wall_ms)
@@ -368,7 +421,8 @@ class ClassState:
                 self.members[member_id].token_id = token_id
             case events.ClaimChanged(member_id, earlier, skipped_door):
                 member = self.members[member_id]
-                member.claim, member.skipped_door = earlier, skipped_door
+                member.claim = earlier
+                member.skipped_door = skipped_door
                 if earlier:
                     member.claim_root = self.members[earlier].claim_root or earlier
             case events.MemberRestored(member_id):
@@ -416,24 +470,23 @@ class ClassState:
                 self.live = Live(is_on, chapter_id, self.seq)
             case events.Attended(member_id):
                 self.members[member_id].attended.append(wall_ms)
-            case events.ItemStarted(chapter_id, place, key, is_detour):
-                item = self.chapters[chapter_id].find(key, place)
-                activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
-                self.live = Live(True, chapter_id, self.seq, place, item, activity=activity)
-                if not is_detour:
-                    self.progress[chapter_id] = Bookmark(place, None, wall_ms)
+            case events.ItemStarted():
+                self._start_item(event, wall_ms)
             case events.StepChanged(step):
-                live.step, live.origin, live.solutions = step, None, {}
+                live.step = step
+                live.origin = None
+                live.solutions = {}
                 self.progress[live.chapter or ""] = Bookmark(live.place, step, wall_ms)
             case events.StageChanged(room, run, solution):
-                self.stage, live.run, live.solution, live.clients = room, run, solution, {}
+                self.stage = room
+                live.run = run
+                live.solution = solution
+                live.clients = {}
+                # A question about the previous cluster's run ends with it.
                 if live.poll and live.poll.asked.until_us is not None:
                     live.poll = None
-            case ModeChanged(mode, seq=seq):
-                live.mode, live.clients = mode, {}
-                # Students keep their copies, unless the teacher has changed the cluster since.
-                if mode == "solo" and not (live.origin and (live.origin[0], live.origin[1].seq) == (self.stage, seq)):
-                    live.origin, live.copies = (self.stage, event), {}
+            case ModeChanged():
+                self._change_mode(event)
             case MemberPlaced(member_id, room, None):
                 live.copies[member_id] = room
             case MemberPlaced(member_id, _, str(client)):
@@ -443,20 +496,46 @@ class ClassState:
                 self.polls.append(live.poll)
             case events.QuestionAdvanced(phase) if live.poll:
                 live.poll.phase = phase
-                live.poll.is_answered |= phase == "answered"
                 if phase == "voting_again":
                     live.poll.votes.append({})
+                elif phase == "answered":
+                    live.poll.is_answered = True
                 elif phase == "closed":
                     live.poll = None
             case events.Voted(member_id, choice) if live.poll:
                 live.poll.votes[-1][member_id] = choice
             case events.Solved(member_id):
+                # Remove it first, so that the new one comes last.
                 live.solutions.pop(member_id, None)
                 live.solutions[member_id] = event
             case events.ActivityAdvanced() | events.GroupJoined() | events.MessageAnswered() if live.activity:
                 live.activity.apply(event)
 
+    def _start_item(self, event: events.ItemStarted, wall_ms: int) -> None:
+        item = self.chapters[event.chapter].find(event.key, event.place)
+        activity = BeTheNode() if isinstance(item, BeTheNodeItem) else None
+        self.live = Live(
+            is_on=True, chapter=event.chapter, started=self.seq, place=event.place, item=item, activity=activity
+        )
+        if not event.is_detour:
+            self.progress[event.chapter] = Bookmark(event.place, None, wall_ms)
+
+    def _change_mode(self, event: ModeChanged) -> None:
+        live = self.live
+        live.mode = event.mode
+        live.clients = {}
+        if event.mode != "solo":
+            return
+        # Students keep their copies, unless the teacher has changed the cluster since.
+        if live.origin is not None:
+            room, moment = live.origin
+            if room == self.stage and moment.seq == event.seq:
+                return
+        live.origin = (self.stage, event)
+        live.copies = {}
+
     def _save(self, chapter_id: str, content: ClassChapter | None, wall_ms: int) -> None:
+        """Add a version of a teacher's own chapter, or delete it (None). Its assignment goes and returns with it."""
         self.saves += 1
         self._note_shown(chapter_id, wall_ms)
         if content is None:
@@ -471,48 +550,64 @@ class ClassState:
             self.assignments[chapter_id] = self.deleted_assignments.pop(chapter_id)
 
     def _assign(self, event: events.Assigned, wall_ms: int) -> None:
-        chapter_id, keys = event.chapter, event.keys
+        """Create, change, or withdraw a chapter's assignment."""
+        chapter_id = event.chapter
         self._note_shown(chapter_id, wall_ms)
         assignment = self.assignments.pop(chapter_id, None)
+
+        keys = event.keys
         if keys is None:
-            # In version 2.0, only the latest deadline counted.
+            # The event is from version 2.0, in which only the latest deadline counted.
             keys = course_2_0.assigned_keys(chapter_id, event.extras)
         elif assignment:
             assignment.end_period(wall_ms)
+
         if event.due_ms is None:
             if assignment:
                 assignment.keys = assignment.keys or keys
                 self.withdrawn[chapter_id] = assignment
             return
-        assignment = assignment or self.withdrawn.pop(chapter_id, Assignment(event.due_ms, wall_ms))
-        assignment.due_ms, assignment.changed_ms, assignment.keys = event.due_ms, wall_ms, keys
+
+        if assignment is None:
+            assignment = self.withdrawn.pop(chapter_id, Assignment(event.due_ms, wall_ms))
+        assignment.due_ms = event.due_ms
+        assignment.changed_ms = wall_ms
+        assignment.keys = keys
         self.assignments[chapter_id] = assignment
-        known = self.known_items.setdefault(chapter_id, {})
-        known.update({key: course_item(key) for key in keys or () if key not in known})
+        self._keep_course_items(chapter_id, keys or ())
+
+    def _keep_course_items(self, chapter_id: str, keys: Iterable[str]) -> None:
+        """Remember assigned items and their chapter, so that the class has them even if the course no longer does."""
+        known_items = self.known_items.setdefault(chapter_id, {})
+        for key in keys:
+            if key not in known_items:
+                known_items[key] = course_item(key)
         if chapter_id not in self.chapters:
-            # The course no longer has this chapter, but the class keeps it.
-            self.chapters[chapter_id] = ClassChapter(1, "", tuple(known.values()))
+            self.chapters[chapter_id] = ClassChapter(1, "", tuple(known_items.values()))
 
     def _hand_in(self, event: HandedIn) -> None:
-        item = event.chapter, event.key
-        self.answered.add(item)
+        """Add a hand-in to its student, and to each student that they were merged into."""
+        chapter_and_key = event.chapter, event.key
+        self.answered.add(chapter_and_key)
         self.receipts.add(event.receipt)
         member_id: str | None = event.member
         while member_id:
             member = self.members[member_id]
-            member.hand_ins.setdefault(item, []).append(event)
+            member.hand_ins.setdefault(chapter_and_key, []).append(event)
             member_id = member.into
 
     def _note_shown(self, chapter_id: str, wall_ms: int) -> None:
         """Remember which answers a deadline has shown, before the chapter or its assignment changes."""
-        if (before := self.assignments.get(chapter_id)) and before.over_ms < wall_ms:
-            for item in self.assigned(chapter_id).values():
-                # Only students who have answered get to see the right answer.
-                which = chapter_id, item.key
-                if has_one_answer(item) and which in self.answered:
-                    self.shown_ms.setdefault(which, before.over_ms)
+        assignment = self.assignments.get(chapter_id)
+        if assignment is None or wall_ms <= assignment.over_ms:
+            return
+        for item in self.assigned(chapter_id).values():
+            # Only students who have answered get to see the right answer.
+            if has_one_answer(item) and (chapter_id, item.key) in self.answered:
+                self.shown_ms.setdefault((chapter_id, item.key), assignment.over_ms)
 
     def _edit(self, member: Member, name: str, student_id: str) -> None:
+        """Set a student's name and ID. Each student that they were merged into gets the ID, too."""
         if name != member.name:
             member.name_count += 1
         member.name = name
@@ -523,42 +618,54 @@ class ClassState:
             member.student_id = student_id
 
     def _remove(self, member: Member, into: str | None) -> None:
+        """Take a student out of the class and of what it's doing live. With ``into``, merge them into that student."""
         member.removed = True
         self.live.solutions.pop(member.id, None)
         self.live.clients.pop(member.id, None)
         # Results that everyone has seen don't change.
-        for vote in self.live.poll.votes if self.live.poll and self.live.poll.is_voting else ():
-            vote.pop(member.id, None)
+        if self.live.poll and self.live.poll.is_voting:
+            for vote in self.live.poll.votes:
+                vote.pop(member.id, None)
         if self.live.activity:
             self.live.activity.remove(member.id)
         if into is not None:
             self._merge(member, self.members[into])
 
-    def _merge(self, member: Member, other: Member) -> None:
-        student_id = "" if other.student_id else member.student_id
-        attended = [at for at in member.attended if all(abs(at - known) > LECTURE_MS for known in other.attended)]
-        users = [user for user, member_id in self.users.items() if member_id == member.id]
-        member.merge, member.claim = Merge(other.id, student_id, attended, users), None
-        other.name_count += member.name_count
-        other.student_id = other.student_id or student_id
-        other.attended = sorted(other.attended + attended)
-        self.users.update(dict.fromkeys(users, other.id))
-        for item, hand_ins in member.hand_ins.items():
-            other.hand_ins[item] = _by_time(other.hand_ins.get(item, []) + hand_ins)
+    def _merge(self, member: Member, target: Member) -> None:
+        """Give the target what it lacks of a student's record. Note what that was, so that ``_restore`` can undo it."""
+        added_id = "" if target.student_id else member.student_id
+        added_lectures = [at_ms for at_ms in member.attended if not target.was_at_lecture(at_ms)]
+        added_users = [user for user, member_id in self.users.items() if member_id == member.id]
+        member.merge = Merge(target.id, added_id, added_lectures, added_users)
+        member.claim = None
+
+        target.name_count += member.name_count
+        target.student_id = target.student_id or added_id
+        target.attended = sorted(target.attended + added_lectures)
+        for user in added_users:
+            self.users[user] = target.id
+        for chapter_and_key, hand_ins in member.hand_ins.items():
+            target.hand_ins[chapter_and_key] = _by_time(target.hand_ins.get(chapter_and_key, []) + hand_ins)
 
     def _restore(self, member: Member) -> None:
-        merge, member.merge, member.removed = member.merge, None, False
+        """Bring back a removed student. If they were merged, the other student loses what the merge had added."""
+        member.removed = False
+        merge = member.merge
         if merge is None:
             return
-        other = self.members[merge.into]
-        other.name_count -= member.name_count
-        if other.student_id == merge.student_id:
-            other.student_id = ""
-        other.attended = [at for at in other.attended if at not in merge.attended]
-        self.users.update(dict.fromkeys(merge.users, member.id))
-        for item, hand_ins in member.hand_ins.items():
+        member.merge = None
+
+        target = self.members[merge.into]
+        target.name_count -= member.name_count
+        if target.student_id == merge.student_id:
+            target.student_id = ""
+        target.attended = [at_ms for at_ms in target.attended if at_ms not in merge.attended]
+        for user in merge.users:
+            self.users[user] = member.id
+        for chapter_and_key, hand_ins in member.hand_ins.items():
             receipts = {hand_in.receipt for hand_in in hand_ins}
-            other.hand_ins[item] = [hand_in for hand_in in other.hand_ins[item] if hand_in.receipt not in receipts]
+            of_both = target.hand_ins[chapter_and_key]
+            target.hand_ins[chapter_and_key] = [hand_in for hand_in in of_both if hand_in.receipt not in receipts]
 
 
 def has_one_answer(item: Item) -> bool:

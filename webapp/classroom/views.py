@@ -159,7 +159,7 @@ class JoinLimits:
     @contextmanager
     def attempt(self, address: str) -> Iterator[None]:
         """Let people join one after another, with pauses for everyone else. So hundreds of bots don't delay a class."""
-        who = network(address)
+        source = network(address)
         try:
             with self._lock:
                 try:
@@ -168,9 +168,9 @@ class JoinLimits:
                     time.sleep(JOIN_PAUSE_S)
         except (Refused, MustWait) as error:
             if isinstance(error, Refused) and http_status(error.code) == 404:
-                self._wrong_codes.count(who)
-            too_many = max(0, self._refusals.incr(who, expiry=60) - PROMPT_REFUSALS)
-            time.sleep(min(REFUSAL_MAX_S, too_many / PROMPT_REFUSALS))
+                self._wrong_codes.count(source)
+            extra_refusals = max(0, self._refusals.incr(source, expiry=60) - PROMPT_REFUSALS)
+            time.sleep(min(REFUSAL_MAX_S, extra_refusals / PROMPT_REFUSALS))
             raise
 
 
@@ -189,7 +189,8 @@ class Sandbox(Struct, frozen=True, forbid_unknown_fields=True):
 
 @feature.setup
 def _set_up(site: Site) -> None:
-    settings, lessons = site.settings, site[Library]
+    settings = site.settings
+    lessons = site[Library]
 
     def run_job(job: Job) -> Answer:
         return site.pool.result(lambda: job, visitor.get(), is_short=not isinstance(job, CheckLesson))
@@ -223,14 +224,15 @@ def retention_rules(settings: ServerSettings, classes: Classes) -> list[Retentio
             return store.unused_classes(before_ms, without)
 
     # Deleting a class takes long, so it only holds the lock for each of its steps.
-    days, lock = settings.keep_classes_days, nullcontext()
-    contents = [snake_case(event.__name__) for event in (MemberJoined, ChapterSaved, Assigned, PlatformConnected)]
-    empty = partial(unused, without=contents)
+    days = settings.keep_classes_days
+    no_lock = nullcontext()
+    signs_of_use = [snake_case(event.__name__) for event in (MemberJoined, ChapterSaved, Assigned, PlatformConnected)]
+    empty = partial(unused, without=signs_of_use)
     return [
-        RetentionRule("classes", days, unused, delete, 1, lock),
-        RetentionRule("empty_classes", min(days, KEEP_EMPTY_DAYS), empty, delete, 1, lock),
+        RetentionRule("classes", days, unused, delete, 1, no_lock),
+        RetentionRule("empty_classes", min(days, KEEP_EMPTY_DAYS), empty, delete, 1, no_lock),
         # No class was last used in 1970, so these are only the interrupted deletions, even if classes stay forever.
-        RetentionRule("half_deleted_classes", 1, lambda _: unused(0), delete, 1, lock),
+        RetentionRule("half_deleted_classes", 1, lambda _: unused(0), delete, 1, no_lock),
     ]
 
 
@@ -251,7 +253,12 @@ def waiting(wait: MustWait) -> tuple[Response, int]:
 
 
 def allowed(class_id: str, action: str) -> Access:
-    """Return the request's access if it allows this for the class. Raises Refused."""
+    """Return the request's access if it allows this for the class.
+
+    Raises:
+        Refused: not_in_class, bad_token, unknown_class, why the token is no longer valid, or why its role can't do
+            this.
+    """
     classes = site()[Classes]
     if not bearer_token():
         raise Refused("not_in_class")
@@ -274,7 +281,8 @@ def _with_cookie(response: Response, class_id: str, role: Role, token: str) -> R
     the pages' scripts read it. The server never accepts it as a token, so another site's request gains nothing by it.
     """
     settings = site().settings
-    name, path = f"{COOKIE_PREFIX}{class_id}.{role}", f"{settings.path}/"
+    name = f"{COOKIE_PREFIX}{class_id}.{role}"
+    path = f"{settings.path}/"
     is_secure = request.is_secure or (settings.site or "").startswith("https://")
     response.set_cookie(name, token, COOKIE_LIFETIME, path=path, secure=is_secure, samesite="Lax")
     # Browsers send the oldest first.
@@ -345,8 +353,11 @@ def projector(class_id: str) -> str:
 
 def _live_page(name: str, class_id: str, slug: str | None) -> str:
     boot = sandbox_boot(scenario=None) | {"audience": site()[ClassSockets].relay is not None}
-    data: dict[str, Any] = {} if slug is None else lesson_boot(site()[Library].get(slug))
-    return class_page(name, class_id, boot | data.pop("boot", {}), **data)
+    template_values: dict[str, Any] = {}
+    if slug is not None:
+        template_values = lesson_boot(site()[Library].get(slug))
+        boot |= template_values.pop("boot", {})
+    return class_page(name, class_id, boot, **template_values)
 
 
 @feature.get("/teach/<class_id>/chapter")
@@ -354,7 +365,8 @@ def editor(class_id: str) -> str:
     """Show the editor of a teacher's own chapter, with everything that the site has to add to it."""
     items = [item for chapter in BUILT_IN.values() for item in chapter.items]
     items += [chapters.LessonItem(name=lesson.slug) for lesson in site()[Library]]
-    items += [chapters.SandboxItem(name=one["name"]) for one in sandbox_boot()["scenarios"] if one["is_start"]]
+    starting_points = [scenario for scenario in sandbox_boot()["scenarios"] if scenario["is_start"]]
+    items += [chapters.SandboxItem(name=scenario["name"]) for scenario in starting_points]
     catalog = [{"item": msgspec.to_builtins(item), "title": item_title(item)} for item in dict.fromkeys(items)]
     skeleton = {kind: (SHIPPED / f"skeleton.{kind}").read_text("utf-8") for kind in ("html", "yaml")}
     return class_page("classroom/editor", class_id, {"catalog": catalog, "skeleton": skeleton})
@@ -370,12 +382,12 @@ def join(code: str = "") -> str:
 @feature.get("/join/<code>/qr.svg")
 def qr(code: str) -> Response:
     """Return the join link as a QR code."""
-    join_at = shared_address("classroom.join", current_language(), code=as_typed(code)[:CODE_SHOWN_MAX])
-    drawn = BytesIO()
-    segno.make(join_at, error="m", micro=False).save(
-        drawn, kind="svg", border=2, xmldecl=False, svgns=True, omitsize=True, light="#fff", title=join_at
+    join_link = shared_address("classroom.join", current_language(), code=as_typed(code)[:CODE_SHOWN_MAX])
+    svg = BytesIO()
+    segno.make(join_link, error="m", micro=False).save(
+        svg, kind="svg", border=2, xmldecl=False, svgns=True, omitsize=True, light="#fff", title=join_link
     )
-    return Response(drawn.getvalue(), mimetype="image/svg+xml")
+    return Response(svg.getvalue(), mimetype="image/svg+xml")
 
 
 # The teacher's classes
@@ -388,24 +400,25 @@ def create() -> Response:
 
     If the site has accounts, the class belongs to the one that is signed in, and the answer names it.
     """
-    form, classes = body(CreateClass), site()[Classes]
+    form = body(CreateClass)
+    classes = site()[Classes]
     account = require_account() if Accounts in site() else None
-    copied: list[ClassChapter] = []
+    chapters_to_copy: list[ClassChapter] = []
     if form.copy_of:
         source = classes.access(form.copy_of)
         classes.allow(source, "manage")
-        copied += classes.state(source.class_id).own_chapters.values()
-    row, token = classes.create(form.title, site().settings.worker, copied)
+        chapters_to_copy += classes.state(source.class_id).own_chapters.values()
+    row, token = classes.create(form.title, site().settings.worker, chapters_to_copy)
     site()[JoinLimits].note_use(request.remote_addr or "", row.code or "")
-    data = {"class_id": row.id, "code": row.code, "token": token}
+    answer = {"class_id": row.id, "code": row.code, "token": token}
     if account is None:
-        return _with_cookie(responses.json(data), row.id, "teacher", token)
+        return _with_cookie(responses.json(answer), row.id, "teacher", token)
     try:
         accounts().store.add_class(account.id, row.id)
     except Refused:
         classes.delete(row.id)
         raise
-    return responses.json(data | {"account": account.id})
+    return responses.json(answer | {"account": account.id})
 
 
 @feature.post("/classes/mine")
@@ -438,7 +451,9 @@ def remember(class_id: str) -> Response:
 @feature.get("/classes/<class_id>")
 def summary(class_id: str) -> Response:
     """Return a class for its teachers: its door, and its chapters with their assignments."""
-    access, classes, days = allowed(class_id, "manage"), site()[Classes], site().settings.keep_classes_days
+    access = allowed(class_id, "manage")
+    classes = site()[Classes]
+    keep_days = site().settings.keep_classes_days
     classroom = classes.read(class_id)
     state = classroom.state
     site()[JoinLimits].note_use(request.remote_addr or "", classroom.row.code or "")
@@ -446,7 +461,11 @@ def summary(class_id: str) -> Response:
     check(access, state)
     is_empty = not (state.members or state.known_items or state.platform)
     next_access = Access(class_id, "teacher", token_id=state.token_id, next_id=new_token_id())
-    deleted = {name: saved[-1].chapter.title for name, saved in state.versions.items() if name not in state.chapters}
+    deleted_titles = {
+        chapter_id: versions[-1].chapter.title
+        for chapter_id, versions in state.versions.items()
+        if chapter_id not in state.chapters
+    }
     return responses.json(
         {
             "title": state.title,
@@ -459,8 +478,8 @@ def summary(class_id: str) -> Response:
             "platform": state.platform and state.platform.title,
             "projector": classes.tokens.issue(class_id, state, "viewer"),
             "next_token": classes.tokens.sign(next_access),
-            "deleted_chapters": deleted,
-            "kept_days": min(days, KEEP_EMPTY_DAYS) if is_empty else days,
+            "deleted_chapters": deleted_titles,
+            "kept_days": min(keep_days, KEEP_EMPTY_DAYS) if is_empty else keep_days,
             "chapters": [_chapter_summary(state, chapter_id) for chapter_id in list(state.chapters)],
         }
     )
@@ -468,7 +487,8 @@ def summary(class_id: str) -> Response:
 
 def _chapter_summary(state: ClassState, chapter_id: str) -> dict[str, Any]:
     """Describe a chapter. Its ``items`` are for the live class. Those that are ``assigned`` can differ."""
-    chapter, assignment = state.chapters[chapter_id], state.assignments.get(chapter_id)
+    chapter = state.chapters[chapter_id]
+    assignment = state.assignments.get(chapter_id)
     assignable, optional = state.assignable(chapter_id, chapter)
 
     def described(item: Item) -> dict[str, Any]:
@@ -498,11 +518,11 @@ def _chapter_summary(state: ClassState, chapter_id: str) -> dict[str, Any]:
 @feature.post("/classes/<class_id>/commands")
 def command(class_id: str) -> Response:
     """Send a command to the class, as with the socket event ``class``."""
-    sent = body(InClass).command
-    access = allowed(class_id, f"class.{sent.__struct_config__.tag}")
-    if commands.creates_room(sent):
+    class_command = body(InClass).command
+    access = allowed(class_id, f"class.{class_command.__struct_config__.tag}")
+    if commands.creates_room(class_command):
         site().limits.count_created(request.remote_addr or "")
-    return responses.json(Done(site()[Classes].do(access, sent)))
+    return responses.json(Done(site()[Classes].do(access, class_command)))
 
 
 @feature.get("/classes/<class_id>/item")
@@ -539,7 +559,8 @@ def find() -> Response:
 
 def _class_with(code: str) -> str:
     """Return the ID of the class with this join code, unless the network has guessed too often. Raises Refused."""
-    limits, source = site()[JoinLimits], request.remote_addr or ""
+    limits = site()[JoinLimits]
+    source = request.remote_addr or ""
     limits.check_guess(source, code)
     class_id = site()[Classes].by_code(code)
     limits.note_use(source, code)
@@ -550,7 +571,9 @@ def _class_with(code: str) -> str:
 @costs(Cost.OWN_LIMIT)
 def add_member(class_id: str) -> Response:
     """Join the class. Returns the student's access token."""
-    limits, classes, source = site()[JoinLimits], site()[Classes], network(request.remote_addr or "")
+    limits = site()[JoinLimits]
+    classes = site()[Classes]
+    source = network(request.remote_addr or "")
     with limits.attempt(request.remote_addr or ""):
         form = body(JoinClass)
         if _class_with(form.code) != class_id:
@@ -558,13 +581,14 @@ def add_member(class_id: str) -> Response:
     # Not during an attempt, because the students of all other classes would wait.
     state = classes.preload(class_id).state
     with limits.attempt(request.remote_addr or ""):
-        counter, members_before = f"joins/{class_id}/{state.door_changes}/{source}", len(state.members)
-        is_flood = limits.joins.get(counter) >= JOINS_PER_NETWORK
-        joining = JoinRequest(form.name, form.returning, form.ticket, source, is_flood, form.idempotency_key)
-        token = classes.join(class_id, joining)
-        limits.joins.incr(counter, DAY_MS // 1000, len(state.members) - members_before)
-    joined = responses.json({"class_id": class_id, "title": state.title, "token": token})
-    return _with_cookie(joined, class_id, "student", token)
+        counter_key = f"joins/{class_id}/{state.door_changes}/{source}"
+        members_before = len(state.members)
+        is_flood = limits.joins.get(counter_key) >= JOINS_PER_NETWORK
+        join_request = JoinRequest(form.name, form.returning, form.ticket, source, is_flood, form.idempotency_key)
+        token = classes.join(class_id, join_request)
+        limits.joins.incr(counter_key, DAY_MS // 1000, len(state.members) - members_before)
+    response = responses.json({"class_id": class_id, "title": state.title, "token": token})
+    return _with_cookie(response, class_id, "student", token)
 
 
 # A teacher's own chapters
@@ -588,7 +612,8 @@ def chapter_file(class_id: str, chapter_id: str) -> Response:
 @costs(Cost.CREATES)
 def save_chapter(class_id: str, chapter_id: str | None = None) -> Response:
     """Check a chapter, and add it to the class or replace one, unless its ``version`` is stale. Returns its ID."""
-    access, classes = allowed(class_id, "manage"), site()[Classes]
+    access = allowed(class_id, "manage")
+    classes = site()[Classes]
     version = arguments(ChapterArguments).version
     chapter = checked(body(ClassChapter), site()[Library].get, classes.run_job)
     return responses.json({"id": classes.save_chapter(access, chapter_id, chapter, version)})
@@ -610,7 +635,8 @@ def pack_sandbox(class_id: str) -> Response:
     allowed(class_id, "manage")
     rooms = site()[Rooms]
     with rooms.quotas.turn():
-        row, entries = rooms.log(*structs.astuple(body(Sandbox)))
+        sandbox = body(Sandbox)
+        row, entries = rooms.log(sandbox.room, sandbox.at_us)
         if row.realm not in (None, class_id):
             raise Refused("other_class", "room")
         # The ID of a room lets anyone change it, and chapters are shared.
@@ -636,10 +662,13 @@ def export(class_id: str) -> Response:
 
 
 def _exported(classes: Classes, class_id: str) -> Iterator[bytes]:
+    """Yield one JSON object in pieces: the class's row, its log, and its rooms with their logs."""
     head = {"quorumscope_class": EXPORT_VERSION, "class": classes.row(class_id)}
-    yield msgspec.json.encode(head)[:-1] + b',"log":['
-    log, separator = read_log(classes.store, class_id, classes.step), b""
+    yield msgspec.json.encode(head).removesuffix(b"}") + b',"log":['
+    log = read_log(classes.store, class_id, classes.step)
+    separator = b""
     while lines := [log_line(entry) for entry in islice(log, EVENTS_AT_ONCE)]:
+        # Without its brackets, each batch continues the same list.
         yield separator + msgspec.json.encode(lines)[1:-1]
         separator = b","
     yield b'],"rooms":['
@@ -684,7 +713,8 @@ def export_student(class_id: str, member: str) -> Response:
 @feature.delete("/classes/<class_id>/members/<member>")
 def delete_student(class_id: str, member: str) -> Response:
     """Remove a student, and permanently delete their data. Results that the class has seen don't change."""
-    classes, logs = _managed(class_id), site().monitored(site().store)
+    classes = _managed(class_id)
+    logs = site().monitored(site().store)
     with classes.scanning(class_id):
         erase_student(classes.store, logs, class_id, classes.preload(class_id).state, member, classes.step)
     classes.reload(class_id)
@@ -692,6 +722,7 @@ def delete_student(class_id: str, member: str) -> Response:
 
 
 def _managed(class_id: str) -> Classes:
+    """Return the classes, if the request has a teacher's token for this one. Raises Refused like ``allowed``."""
     allowed(class_id, "manage")
     return site()[Classes]
 
@@ -706,9 +737,11 @@ def _file(response: Response, class_id: str, kind: str) -> Response:
 @feature.get("/account/classes")
 def account_classes() -> Response:
     """Return the account and a teacher's token for each of its classes, newest first."""
-    known, row, classes = accounts(), require_account(), site()[Classes]
+    account_store = accounts().store
+    account = require_account()
+    classes = site()[Classes]
     listed_classes = []
-    for class_id in known.store.classes_of(row.id):
+    for class_id in account_store.classes_of(account.id):
         try:
             state = classes.preload(class_id).state
         except Refused as error:
@@ -717,13 +750,14 @@ def account_classes() -> Response:
         else:
             listed_classes.append({"id": class_id, "token": classes.tokens.issue(class_id, state, "teacher")})
         classes.time_slice()
-    return responses.json({"account": {"id": row.id, "name": row.name}, "classes": listed_classes})
+    return responses.json({"account": {"id": account.id, "name": account.name}, "classes": listed_classes})
 
 
 @feature.post("/classes/<class_id>/account")
 def add_to_account(class_id: str) -> Response:
     """Add a class to the account. The request needs a teacher's access token."""
-    known, row = accounts(), require_account()
+    account_store = accounts().store
+    account = require_account()
     allowed(class_id, "manage")
-    known.store.add_class(row.id, class_id)
+    account_store.add_class(account.id, class_id)
     return responses.json({"id": class_id})

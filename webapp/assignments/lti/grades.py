@@ -2,6 +2,8 @@
 
 There's no queue. A grade is waiting whenever a student's points differ from the last ones that the class's log has as
 sent. So a restart loses nothing, and a moved deadline needs no special case.
+
+A *line item* is the URL of a column in the platform's gradebook, and a *user* is the platform's ID for a student.
 """
 
 import logging
@@ -22,15 +24,16 @@ from webapp.classroom.registry import Classes
 from webapp.classroom.state import ClassState
 
 ROUND_S = 1.0
-# The pause after a failure doubles from the first to the second.
-RETRY_MIN_MS, RETRY_MAX_MS = 2_000, 900_000
+# The pause after a failure starts at the minimum, and doubles up to the maximum.
+RETRY_MIN_MS = 2_000
+RETRY_MAX_MS = 900_000
 
 _log = logging.getLogger(__name__)
 
 
 @dataclass
 class _NextCheck:
-    """When to look at a class again: after its event ``seq``, or at ``due_ms``."""
+    """When to look at a class again: after its event ``seq``, or at ``due_ms``. ``pause_ms`` follows a failure."""
 
     seq: int = 0
     due_ms: float = 0
@@ -44,84 +47,120 @@ class GradeSender:
     classes: Classes
     platforms: Platforms
     worker: str
-    _schedules: dict[str, _NextCheck] = field(default_factory=dict)
+    _next_checks: dict[str, _NextCheck] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         with self.classes.storage() as store:
-            self._schedules = {one: _NextCheck() for one in store.classes_with(snake_case(PlatformConnected.__name__))}
+            connected = store.classes_with(snake_case(PlatformConnected.__name__))
+            self._next_checks = {class_id: _NextCheck() for class_id in connected}
 
     def tick(self) -> None:
-        """Notice changes. A class may have left the memory again by the time a slow platform has answered."""
+        """Make each class due that has a platform and new events.
+
+        This is separate from sending, because a class may have been unloaded by the time a slow platform has answered.
+        """
         for class_id, classroom in list(self.classes.loaded.items()):
             if classroom.state.platform:
-                schedule = self._schedules.setdefault(class_id, _NextCheck())
-                if schedule.seq != classroom.state.seq:
-                    schedule.seq, schedule.due_ms = classroom.state.seq, 0
+                next_check = self._next_checks.setdefault(class_id, _NextCheck())
+                if next_check.seq != classroom.state.seq:
+                    next_check.seq = classroom.state.seq
+                    next_check.due_ms = 0
 
     def send_forever(self) -> None:
         while True:
-            for class_id, schedule in list(self._schedules.items()):
-                if schedule.due_ms > self.classes.wall_ms():
-                    continue
-                schedule.due_ms = math.inf
-                try:
-                    is_done = self._send(class_id, schedule)
-                except Exception as error:
-                    # The error's text can have a user's ID.
-                    _log.warning("cannot send grades, and will try again: %s", type(error).__name__)
-                    is_done = False
-                if not is_done:
-                    schedule.due_ms = min(schedule.due_ms, self.classes.wall_ms() + schedule.pause_ms)
-                schedule.pause_ms = RETRY_MIN_MS if is_done else min(2 * schedule.pause_ms, RETRY_MAX_MS)
+            self.send_due()
             time.sleep(ROUND_S)
 
-    def _send(self, class_id: str, schedule: _NextCheck) -> bool:
+    def send_due(self) -> None:
+        """Send the grades of each class that's due. If that fails, it's due again after a pause."""
+        for class_id, next_check in list(self._next_checks.items()):
+            if next_check.due_ms > self.classes.wall_ms():
+                continue
+            # Before sending, because ``tick`` may notice another change in the meantime.
+            next_check.due_ms = math.inf
+            try:
+                is_done = self._check_class(class_id, next_check)
+            except Exception as error:
+                # The error's text can have a user's ID.
+                _log.warning("cannot send grades, and will try again: %s", type(error).__name__)
+                is_done = False
+
+            if is_done:
+                next_check.pause_ms = RETRY_MIN_MS
+            else:
+                next_check.due_ms = min(next_check.due_ms, self.classes.wall_ms() + next_check.pause_ms)
+                next_check.pause_ms = min(2 * next_check.pause_ms, RETRY_MAX_MS)
+
+    def _check_class(self, class_id: str, next_check: _NextCheck) -> bool:
         """Send a class's waiting grades, and schedule its next deadline. Return False if some still wait."""
         with self.classes.storage() as store:
             if store.class_row(class_id) is None:
                 return True
+
         self.classes.preload(class_id)
         with self.classes.storage() as store:
-            state, now_ms = self.classes.state(class_id), self.classes.wall_ms()
+            state = self.classes.state(class_id)
+            now_ms = self.classes.wall_ms()
             is_ours = class_id in self.classes.loaded or class_id.startswith(self.worker)
             if not is_ours and store.owner_of(class_id):
                 return False
-            deadlines = [one.due_ms + 1 for one in state.assignments.values() if now_ms <= one.due_ms]
-            schedule.due_ms = min([schedule.due_ms, *deadlines])
-        service, is_done = None, True
-        for sent in _waiting(state, now_ms):
+            # Right after a deadline, grades change without any event.
+            for assignment in state.assignments.values():
+                if now_ms <= assignment.due_ms:
+                    next_check.due_ms = min(next_check.due_ms, assignment.due_ms + 1)
+        return self._send_waiting(class_id, state, now_ms)
+
+    def _send_waiting(self, class_id: str, state: ClassState, now_ms: int) -> bool:
+        """Send the waiting grades, and record each one that arrives. Return False if the platform has refused any."""
+        service = None
+        all_arrived = True
+        for grade in waiting_grades(state, now_ms):
             assert state.platform
+            # This asks the platform for an access token, so wait until there's something to send.
             service = service or self.platforms.grade_service(state.platform.course)
-            grade = Grade().set_user_id(sent.user).set_score_given(sent.points).set_score_maximum(sent.points_max)
-            grade.set_activity_progress("Submitted").set_grading_progress("FullyGraded")
-            grade.set_timestamp(datetime.now(UTC).isoformat(timespec="milliseconds"))
             try:
-                service.put_grade(grade, LineItem().set_id(sent.line_item))
+                service.put_grade(_as_lti_grade(grade), LineItem().set_id(grade.line_item))
             except LtiServiceException as error:
                 # One student may have left the platform's course. That must not hold up the others.
                 _log.warning("a platform refused a grade with status %d", error.response.status_code)
-                is_done = False
+                all_arrived = False
             else:
-                self.classes.record(class_id, "class", [sent])
-        return is_done
+                self.classes.record(class_id, "class", [grade])
+        return all_arrived
 
 
-def _waiting(state: ClassState, now_ms: int) -> Iterator[GradeSent]:
+def _as_lti_grade(grade: GradeSent) -> Grade:
+    return (
+        Grade()
+        .set_user_id(grade.user)
+        .set_score_given(grade.points)
+        .set_score_maximum(grade.points_max)
+        .set_activity_progress("Submitted")
+        .set_grading_progress("FullyGraded")
+        .set_timestamp(datetime.now(UTC).isoformat(timespec="milliseconds"))
+    )
+
+
+def waiting_grades(state: ClassState, now_ms: int) -> Iterator[GradeSent]:
     """Return the grades to send. Like a student's own page, they don't show hidden results.
 
     After the deadline, a student without a hand-in gets 0. Platforms leave empty grades out of their totals.
     """
     for chapter, items in results.assigned(state).items():
-        line_item, most = state.line_items.get(chapter), results.points_max(items)
-        for user, member_id in list(state.users.items()) if line_item and most else ():
-            time.sleep(0)  # Let other tasks run.
-            member, assignment = state.members[member_id], state.assignments.get(chapter)
-            if member.removed or assignment is None or line_item is None:
+        line_item = state.line_items.get(chapter)
+        points_max = results.points_max(items)
+        if not line_item or points_max == 0:
+            continue
+
+        for user, member_id in list(state.users.items()):
+            time.sleep(0)  # Let other tasks run. They may withdraw the assignment.
+            member = state.members[member_id]
+            assignment = state.assignments.get(chapter)
+            if member.removed or assignment is None:
                 continue
-            found, sent = (
-                results.results(state, member, chapter, items, now_ms),
-                state.grades_sent.get((user, line_item)),
-            )
-            grade = results.points(found), most
-            if (found or sent or now_ms > assignment.due_ms) and grade != sent:
-                yield GradeSent(member_id, user, line_item, *grade)
+            item_results = results.results(state, member, chapter, items, now_ms)
+            points = results.points(item_results)
+            last_sent = state.grades_sent.get((user, line_item))
+            needs_grade = item_results or last_sent or now_ms > assignment.due_ms
+            if needs_grade and last_sent != (points, points_max):
+                yield GradeSent(member_id, user, line_item, points, points_max)

@@ -9,7 +9,7 @@ from msgspec import Meta, Struct, field
 from engine.model.outcomes import Refused
 from webapp.classroom import admission, events
 from webapp.classroom.commands import NAME_MAX, STUDENT_ID_MAX
-from webapp.classroom.state import ClassState, Member
+from webapp.classroom.state import ClassState
 from webapp.i18n.text_validation import line, name
 
 CLAIM = "https://purl.imsglobal.org/spec/lti/claim/"
@@ -59,32 +59,51 @@ class Launch(Struct, frozen=True):
 
 
 def sign_in(state: ClassState, launch: Launch) -> tuple[str, list[events.Event]]:
-    """Return the student of a launch, and the events to record. The door doesn't matter. Raises Refused."""
-    new: list[events.Event] = []
-    if (member := state.users.get(launch.sub)) is None:
-        joined = admission.newcomer(state, _valid_name(launch.name or ""), admission.new_token_id())
-        member, known = joined.member, Member(joined.member, joined.name, 0)
-        new += [joined, events.MemberLinked(member, launch.sub)]
-    elif (known := state.members[member]).removed:
-        raise Refused("removed")
-    # An ID that we can't store is no reason to keep a student out.
-    with suppress(Refused):
+    """Return the student of a launch, and the events to record. The door doesn't matter.
+
+    Raises:
+        Refused: removed or class_full.
+    """
+    if launch.sub in state.users:
+        member = state.members[state.users[launch.sub]]
+        if member.removed:
+            raise Refused("removed")
+        return member.id, _set_student_id(state, launch, member.id, member.name)
+
+    joined = admission.newcomer(state, _valid_name(launch.name or ""), admission.new_token_id())
+    linked = events.MemberLinked(joined.member, launch.sub)
+    return joined.member, [joined, linked, *_set_student_id(state, launch, joined.member, joined.name)]
+
+
+def _set_student_id(state: ClassState, launch: Launch, member_id: str, member_name: str) -> list[events.Event]:
+    """Return the events that give a student their ID from a launch, unless one of the platform's users has it."""
+    try:
         student_id = line(launch.person.person_sourcedid or "", "student_id", STUDENT_ID_MAX)
-        other = state.with_id(student_id)
-        # A student who has only typed this ID loses it. That's no proof of being the same person, so the teacher
-        # decides whether to merge the two.
-        if other is None or other.id not in state.users.values():
-            new += [events.MemberEdited(other.id, other.name, "")] if other else []
-            new.append(events.MemberEdited(member, known.name, student_id))
-    return member, new
+    except Refused:
+        return []  # An ID that we can't store is no reason to keep a student out.
+
+    edited = events.MemberEdited(member_id, member_name, student_id)
+    holder = state.with_id(student_id)
+    if holder is None:
+        return [edited]
+    if holder.id in state.users.values():
+        return []
+    # A student who has only typed this ID loses it. That's no proof of being the same person, so the teacher decides
+    # whether to merge the two.
+    return [events.MemberEdited(holder.id, holder.name, ""), edited]
 
 
 def _valid_name(given: str) -> str:
     """Return a valid name that's close to the given one."""
     with suppress(Refused):
         return name(given, NAME_MAX)
-    letters = unicodedata.normalize("NFKC", given[: 4 * NAME_MAX])
-    kept = "".join(one if unicodedata.category(one)[0] in "LMN" or one in ".-'’" else " " for one in letters)
+    normalized = unicodedata.normalize("NFKC", given[: 4 * NAME_MAX])
+    without_symbols = "".join(character if _fits_in_name(character) else " " for character in normalized)
     with suppress(Refused):
-        return name(" ".join(kept.split())[:NAME_MAX], NAME_MAX)
+        return name(" ".join(without_symbols.split())[:NAME_MAX], NAME_MAX)
     return "Student"
+
+
+def _fits_in_name(character: str) -> bool:
+    """Return True for letters, their marks, numbers, and the punctuation of names."""
+    return unicodedata.category(character)[0] in "LMN" or character in ".-'’"

@@ -71,27 +71,35 @@ class Platforms:
     def __init__(self, path: Path) -> None:
         try:
             file = msgspec.toml.decode(path.read_bytes(), type=_File)
-            key = JWK.from_pem(pem := (path.parent / file.private_key).read_bytes())
+            pem = (path.parent / file.private_key).read_bytes()
+            key = JWK.from_pem(pem)
             if key["kty"] != "RSA" or not key.has_private:
                 raise ValueError("private_key must be a private RSA key")
         except (OSError, TypeError, ValueError) as error:
             raise SettingError(f"Can't use QUORUMSCOPE_LTI ({path}): {error}") from None
         self.all = file.platform
-        issuers = {one.issuer: [same for same in self.all if same.issuer == one.issuer] for one in self.all}
-        self.config = ToolConfDict(msgspec.to_builtins(issuers))
-        for one in self.all:
-            self.config.set_private_key(one.issuer, pem.decode(), one.client_id)
-            self.config.set_public_key(one.issuer, key.export_to_pem().decode(), one.client_id)
+        by_issuer: dict[str, list[Platform]] = {}
+        for platform in self.all:
+            by_issuer.setdefault(platform.issuer, []).append(platform)
+        self.config = ToolConfDict(msgspec.to_builtins(by_issuer))
+        for platform in self.all:
+            self.config.set_private_key(platform.issuer, pem.decode(), platform.client_id)
+            self.config.set_public_key(platform.issuer, key.export_to_pem().decode(), platform.client_id)
 
     def find(self, issuer: str, client_id: str | None) -> Platform:
-        """Return a platform. A login doesn't have to name its client. Raises Refused."""
-        found = [one for one in self.all if one.issuer == issuer and client_id in (None, one.client_id)]
-        if len(found) != 1:
+        """Return a platform. A login doesn't have to name its client. Raises Refused("unknown_platform")."""
+        of_issuer = [platform for platform in self.all if platform.issuer == issuer]
+        matches = [platform for platform in of_issuer if client_id in (None, platform.client_id)]
+        if len(matches) != 1:
             raise Refused("unknown_platform")
-        return found[0]
+        return matches[0]
 
     def verify(self, id_token: str) -> tuple[PlatformCourse, Launch]:
-        """Check that a platform has signed this for us. The caller must check its nonce. Raises Refused."""
+        """Check that a platform has signed this for us. The caller must check its nonce.
+
+        Raises:
+            Refused: bad_launch.
+        """
         # The library keeps nonces in the browser's session, where a replay brings them along.
         request = FlaskRequest(cookies={}, session={}, request_data={"id_token": id_token}, request_is_secure=True)
         message = FlaskMessageLaunch(request, self.config, requests_session=_SessionWithTimeout()).set_auto_validation(
@@ -112,9 +120,11 @@ class Platforms:
             launch = msgspec.convert(message.validate_message().get_launch_data(), Launch)
         except Exception as error:
             # The library raises all kinds of errors for a malformed token. Their texts can quote it.
-            is_expired = isinstance(error.__cause__, jwt.ExpiredSignatureError)
-            reason = "keys" if isinstance(error, LtiKeyException) else "expired" if is_expired else step
-            raise refused_launch(reason) from None
+            if isinstance(error, LtiKeyException):
+                raise refused_launch("keys") from None
+            if isinstance(error.__cause__, jwt.ExpiredSignatureError):
+                raise refused_launch("expired") from None
+            raise refused_launch(step) from None
         return PlatformCourse(message.get_iss(), message.get_client_id(), launch.deployment, launch.context.id), launch
 
     def fetch_keys(self, platform: Platform) -> jwt.PyJWKSet:
