@@ -45,10 +45,10 @@ def bundles_of(static: Path, folder: Path = BUNDLES) -> Path:
         for shipped in folder.glob("[!.]*"):
             return shipped
         raise CannotBundle(f"There are no bundles in {folder}, and no esbuild to make them. Install Quorumscope again.")
-    content = hashlib.sha256(Path(__file__).read_bytes())
+    digest = hashlib.sha256(Path(__file__).read_bytes())
     for file in sorted(file for file in static.rglob("[!.]*") if file.is_file()):
-        content.update(file.relative_to(static).as_posix().encode() + b"\0" + file.read_bytes() + b"\0")
-    target = folder / content.hexdigest()[:12]
+        digest.update(file.relative_to(static).as_posix().encode() + b"\0" + file.read_bytes() + b"\0")
+    target = folder / digest.hexdigest()[:12]
     if target.is_dir():
         return target
     folder.mkdir(parents=True, exist_ok=True)
@@ -68,9 +68,11 @@ def bundles_of(static: Path, folder: Path = BUNDLES) -> Path:
 
 def _bundle(static: Path, work: Path) -> None:
     def run(*arguments: str) -> None:
-        ran = subprocess.run([ESBUILD, *_OPTIONS, *arguments], cwd=work, capture_output=True, text=True, check=False)
-        if ran.returncode:
-            raise CannotBundle(ran.stderr)
+        process = subprocess.run(
+            [ESBUILD, *_OPTIONS, *arguments], cwd=work, capture_output=True, text=True, check=False
+        )
+        if process.returncode:
+            raise CannotBundle(process.stderr)
 
     shutil.copytree(static, work, ignore=shutil.ignore_patterns("*.json", "*.png"), dirs_exist_ok=True)
     pages = {file.relative_to(work).as_posix() for file in work.glob("js/*/*_page.js")}
@@ -91,7 +93,8 @@ def _import_page_everywhere(page: Path) -> None:
     def targets(file: Path, imports: re.Pattern[str]) -> list[Path]:
         return [(file.parent / target).resolve() for target in imports.findall(file.read_text(encoding="utf-8"))]
 
-    reached, on_demand = [page], set[Path]()
+    reached = [page]
+    on_demand = set[Path]()
     # The list grows while imports are found.
     for file in reached:
         on_demand.update(targets(file, _ON_DEMAND))

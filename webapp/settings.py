@@ -59,7 +59,9 @@ class Variable(Struct, frozen=True):
     secret: bool = False
 
 
-def _if(is_valid: Callable[[str], object], expected: str, convert: Callable[[str], Any] = str) -> Callable[[str], Any]:
+def _parser(
+    is_valid: Callable[[str], object], expected: str, convert: Callable[[str], Any] = str
+) -> Callable[[str], Any]:
     """Return a parser that only accepts valid values. ``is_valid`` can also raise ValueError for invalid ones."""
 
     def parse(value: str) -> Any:
@@ -78,15 +80,15 @@ def _integer(least: int, most: int) -> Callable[[str], int]:
     def is_valid(value: str) -> bool:
         return value.isascii() and value.isdecimal() and least <= int(value) <= most
 
-    return _if(is_valid, f"a whole number from {least} to {most}", int)
+    return _parser(is_valid, f"a whole number from {least} to {most}", int)
 
 
 def _one_of(choices: Any) -> Callable[[str], str]:
-    return _if(get_args(choices).__contains__, " or ".join(get_args(choices)))
+    return _parser(get_args(choices).__contains__, " or ".join(get_args(choices)))
 
 
 def _matching(pattern: str, expected: str) -> Callable[[str], str]:
-    return _if(re.compile(pattern).fullmatch, expected)
+    return _parser(re.compile(pattern).fullmatch, expected)
 
 
 def _is_postgres(value: str) -> bool:
@@ -109,11 +111,11 @@ def _is_rate(value: str) -> object:
 
 
 _DAYS = _integer(0, 36_500)
-_FOLDER = _if(lambda value: Path(value).is_dir(), "an existing folder", Path)
-_TRANSLATIONS = _if(
+_FOLDER = _parser(lambda value: Path(value).is_dir(), "an existing folder", Path)
+_TRANSLATIONS = _parser(
     lambda value: any(Path(value).glob(f"*/{TRANSLATION}")), f"a folder with <language>/{TRANSLATION}", Path
 )
-_FILES = _if(
+_FILES = _parser(
     lambda value: all(map(os.path.isfile, value.split(os.pathsep))),
     f"existing files, separated by {os.pathsep!r}",
     lambda value: tuple(map(Path, value.split(os.pathsep))),
@@ -122,14 +124,14 @@ _CONTACT = _matching(r"[^\s@/]+@[^\s@/]+|https?://\S+", "an e-mail address, or t
 _ISSUER = _matching(r"https?://.+", "the address of an OpenID provider")
 _DOMAIN = _matching(r"[^\s@/]+\.[^\s@/]+", "the part of an e-mail address after the @, such as school.example")
 _CLAIM = _matching(r"[^\s=]+=\S.*", "a claim and its value, such as groups=teachers")
-_SITE = _if(
+_SITE = _parser(
     re.compile(r"https?://[A-Za-z0-9.-]+(:[0-9]+)?(/[A-Za-z0-9_~-][A-Za-z0-9_~.-]*)*/?").fullmatch,
     "an address such as https://quorum.example.org or https://school.example/quorumscope",
     lambda value: value.rstrip("/"),
 )
-_POSTGRES = _if(_is_postgres, "an address such as postgresql://user:password@host/name")
-_REDIS = _if(_is_redis, "an address such as redis://localhost:6379/0")
-_RATE = _if(
+_POSTGRES = _parser(_is_postgres, "an address such as postgresql://user:password@host/name")
+_REDIS = _parser(_is_redis, "an address such as redis://localhost:6379/0")
+_RATE = _parser(
     _is_rate, '"0" (no limit), or limits such as "20/second;300/minute"', lambda value: "" if value == "0" else value
 )
 
@@ -162,7 +164,7 @@ class ServerSettings(Struct, frozen=True):
     oidc_client_secret: Annotated[str | None, Variable("QUORUMSCOPE_OIDC_CLIENT_SECRET", secret=True)] = None
     allowed_domain: Annotated[str | None, Variable("QUORUMSCOPE_OIDC_DOMAIN", _DOMAIN)] = None
     allowed_claim: Annotated[str | None, Variable("QUORUMSCOPE_OIDC_CLAIM", _CLAIM)] = None
-    lti: Annotated[Path | None, Variable("QUORUMSCOPE_LTI", _if(os.path.isfile, "an existing file", Path))] = None
+    lti: Annotated[Path | None, Variable("QUORUMSCOPE_LTI", _parser(os.path.isfile, "an existing file", Path))] = None
     log_style: Annotated[LogStyle, Variable("QUORUMSCOPE_LOG", _one_of(LogStyle))] = "plain"
     metrics: Annotated[Switch, Variable("QUORUMSCOPE_METRICS", _one_of(Switch))] = "off"
     connections: Annotated[int, Variable("QUORUMSCOPE_CONNECTIONS", _integer(0, 100_000))] = 3_000
@@ -232,7 +234,7 @@ def _read_file(environ: Mapping[str, str]) -> dict[str, str]:
         reason = getattr(error, "strerror", None) or "it isn't UTF-8"
         hint = " Run the command as root." if isinstance(error, PermissionError) else ""
         raise SettingError(f"Can't read the settings in {path}: {reason}.{hint}") from None
-    found: dict[str, str] = {}
+    variables: dict[str, str] = {}
     for number, line in enumerate(lines, 1):
         if not line.strip() or line.lstrip().startswith(("#", ";")):
             continue
@@ -241,8 +243,8 @@ def _read_file(environ: Mapping[str, str]) -> dict[str, str]:
             raise SettingError(
                 f"{path}, line {number}: write NAME=value. Put special characters in single quotes, and comments above."
             )
-        found[parts["name"]] = parts["literal"] or parts["quoted"] or parts["plain"] or ""
-    return found
+        variables[parts["name"]] = parts["literal"] or parts["quoted"] or parts["plain"] or ""
+    return variables
 
 
 def from_environment(environ: Mapping[str, str]) -> ServerSettings:

@@ -100,14 +100,14 @@ class Accounts:
             Refused: not_invited, account_taken, too_many_tries, busy, or the password is too short or too long.
         """
         self._throttle.count(visitor)
-        shown = line(name, "name", NAME_MAX)
+        display_name = line(name, "name", NAME_MAX)
         digest = self._check_invitation(invitation)
         # The store would notice, too, but only after hashing the password, and that's expensive.
-        if self.store.account_named(lookalike_key(shown)):
+        if self.store.account_named(lookalike_key(display_name)):
             raise Refused("account_taken", "name")
-        row = AccountRow(new_account_id(), shown, self.passwords.hashed(password), created_ms=wall_ms())
-        self.store.add_account(row, lookalike_key(shown), digest, wall_ms())
-        return row
+        account = AccountRow(new_account_id(), display_name, self.passwords.hashed(password), created_ms=wall_ms())
+        self.store.add_account(account, lookalike_key(display_name), digest, wall_ms())
+        return account
 
     def sign_in(self, name: str, password: str, visitor: Visitor) -> AccountRow:
         """Return the account with this name and password.
@@ -115,35 +115,40 @@ class Accounts:
         Raises:
             Refused: wrong_password (also if the account doesn't exist), account_deactivated, too_many_tries, or busy.
         """
-        folded = lookalike_key(" ".join(name.split())[:NAME_MAX])
-        row = self.store.account_named(folded)
-        self._throttle.count(visitor, folded if row is None else row.id)
-        matches, rehashed = self.passwords.check(password, None if row is None else row.password)
-        if row is None or not matches:
+        folded_name = lookalike_key(" ".join(name.split())[:NAME_MAX])
+        account = self.store.account_named(folded_name)
+        self._throttle.count(visitor, folded_name if account is None else account.id)
+        matches, rehashed = self.passwords.check(password, None if account is None else account.password)
+        if account is None or not matches:
             raise Refused("wrong_password", "password")
-        if row.deactivated:
+        if account.deactivated:
             raise Refused("account_deactivated")
         if rehashed is not None:
-            self.store.set_password(row.id, rehashed)
-        return row
+            self.store.set_password(account.id, rehashed)
+        return account
 
-    def change_password(self, row: AccountRow, password: str, new: str, visitor: Visitor) -> int:
+    def change_password(self, account: AccountRow, password: str, new: str, visitor: Visitor) -> int:
         """Change the password and end all sessions.
 
         Returns:
             The generation for new sessions.
 
         Raises:
-            Refused: The old password is wrong, or the new one isn't allowed.
+            Refused: short_password, long_password, or like ``check_password``.
         """
-        self.check_password(row, password, visitor)
+        self.check_password(account, password, visitor)
         hashed = self.passwords.hashed(new, "new")
-        return self.store.end_sessions(row.id, hashed)
+        return self.store.end_sessions(account.id, hashed)
 
-    def check_password(self, row: AccountRow, password: str, visitor: Visitor) -> None:
-        """Ask for the password again before something that can't be undone. Raises Refused."""
-        self._throttle.count(visitor, row.id)
-        if not self.passwords.check(password, row.password)[0]:
+    def check_password(self, account: AccountRow, password: str, visitor: Visitor) -> None:
+        """Ask for the password again before something that can't be undone.
+
+        Raises:
+            Refused: not_your_password, too_many_tries, or busy.
+        """
+        self._throttle.count(visitor, account.id)
+        matches, _ = self.passwords.check(password, account.password)
+        if not matches:
             raise Refused("not_your_password", "password")
 
     def reset_password(self, token: str, new: str, visitor: Visitor) -> AccountRow:
@@ -157,49 +162,57 @@ class Accounts:
         if not self.store.is_valid(digest, wall_ms(), resets=True):
             raise Refused("invalid_reset_link", "invitation")
         hashed = self.passwords.hashed(new)
-        row = self.store.reset_password(digest, hashed, wall_ms())
-        if row.deactivated:
+        account = self.store.reset_password(digest, hashed, wall_ms())
+        if account.deactivated:
             raise Refused("account_deactivated")
-        return row
+        return account
 
     # With an OpenID provider
 
     def sign_in_with_provider(self, issuer: str, subject: str, name: str, invitation: str) -> AccountRow:
-        """Sign in a user from an OpenID provider. Create an account on the first visit. Raises Refused."""
-        row = self.store.account_of_subject(issuer, subject)
-        if row is None:
-            row = self._sign_up_with_provider(issuer, subject, name, self._check_invitation(invitation))
-        if row.deactivated:
+        """Sign in a user from an OpenID provider. Create an account on the first visit.
+
+        Raises:
+            Refused: not_invited, account_taken, or account_deactivated.
+        """
+        account = self.store.account_of_subject(issuer, subject)
+        if account is None:
+            account = self._sign_up_with_provider(issuer, subject, name, self._check_invitation(invitation))
+        if account.deactivated:
             raise Refused("account_deactivated")
-        return row
+        return account
 
     def _sign_up_with_provider(self, issuer: str, subject: str, name: str, digest: str | None) -> AccountRow:
+        """Create an account for a provider's user. If their name is taken, add a number to it."""
         account_id = new_account_id()
         try:
-            preferred = line(name, "name", NAME_MAX - 5)
+            # Leave room for the number.
+            preferred = line(name, "name", NAME_MAX - len(f" {_SAME_NAMES_MAX}"))
         except Refused:
             preferred = account_id
         for number in range(1, _SAME_NAMES_MAX):
-            shown = preferred if number == 1 else f"{preferred} {number}"
-            row = AccountRow(account_id, shown, None, issuer, subject, created_ms=wall_ms())
+            display_name = preferred if number == 1 else f"{preferred} {number}"
+            account = AccountRow(account_id, display_name, None, issuer, subject, created_ms=wall_ms())
             try:
-                self.store.add_account(row, lookalike_key(row.name), digest, wall_ms())
+                self.store.add_account(account, lookalike_key(account.name), digest, wall_ms())
             except Refused as refused:
                 if refused.code != "account_taken":
                     raise
                 # The same person may have been faster in another tab.
-                if found := self.store.account_of_subject(issuer, subject):
-                    return found
+                if existing := self.store.account_of_subject(issuer, subject):
+                    return existing
             else:
-                return row
+                return account
         raise Refused("account_taken", "name")
 
     # Sessions
 
     def signed_in(self, account_id: str, generation: int) -> AccountRow | None:
         """Return a session's account, or None if the session has ended. Raises Refused("not_stored")."""
-        row = self.store.account(account_id)
-        return row if row is not None and row.generation == generation and not row.deactivated else None
+        account = self.store.account(account_id)
+        if account is None or account.deactivated or account.generation != generation:
+            return None
+        return account
 
     def _check_invitation(self, invitation: str) -> str | None:
         """Return the digest of a valid invitation, or None if anyone can sign up. Raises Refused("not_invited")."""

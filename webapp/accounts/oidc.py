@@ -91,7 +91,7 @@ class Provider:
             raise ValueError("the provider's issuer differs from QUORUMSCOPE_OIDC_ISSUER")
         offered = metadata.get("id_token_signing_alg_values_supported") or ["RS256"]
         metadata["id_token_signing_alg_values_supported"] = [
-            one for one in offered if isinstance(one, str) and one.startswith(_ASYMMETRIC)
+            algorithm for algorithm in offered if isinstance(algorithm, str) and algorithm.startswith(_ASYMMETRIC)
         ]
         return metadata
 
@@ -106,12 +106,13 @@ def is_allowed(claims: dict[str, Any], domain: str | None, claim: str | None) ->
     if domain is not None:
         # Without a check by the provider, anyone could enter an address of this domain. Some send the text "true".
         is_verified = claims.get("email_verified") in (True, "true")
-        if not is_verified or str(claims.get("email")).rpartition("@")[2].lower() != domain.lower():
+        email_domain = str(claims.get("email")).rpartition("@")[2]
+        if not is_verified or email_domain.lower() != domain.lower():
             return False
     if claim is not None:
         name, _, required = claim.partition("=")
-        found = claims.get(name)
-        return required in found if isinstance(found, list) else required == found
+        claimed = claims.get(name)
+        return required in claimed if isinstance(claimed, list) else required == claimed
     return True
 
 
@@ -122,5 +123,6 @@ def _refused(code: str, error: Exception) -> Refused:
 
 
 def forget_states() -> None:
+    """Remove what Authlib has stored in the session about earlier attempts to sign in."""
     for name in [name for name in session if name.startswith(_STATES)]:
         del session[name]

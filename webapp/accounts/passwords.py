@@ -35,15 +35,16 @@ class CheckPassword(Job, frozen=True):
     hashed: str | None
 
     def run(self, emit: Emit) -> Answer:
-        try:
+        if not self.hashed:
             # Hashing takes as long as comparing, so the timing doesn't reveal whether the account exists.
-            matches = HASHER.verify(self.hashed, self.password) if self.hashed else HASHER.hash(self.password) == ""
+            HASHER.hash(self.password)
+            return {"matches": False, "rehashed": None}
+        try:
+            matches = HASHER.verify(self.hashed, self.password)
         except (VerificationError, InvalidHashError):
             matches = False
-        rehashed = (
-            HASHER.hash(self.password) if matches and self.hashed and HASHER.check_needs_rehash(self.hashed) else None
-        )
-        return {"matches": matches, "rehashed": rehashed}
+        is_outdated = matches and HASHER.check_needs_rehash(self.hashed)
+        return {"matches": matches, "rehashed": HASHER.hash(self.password) if is_outdated else None}
 
 
 class Passwords:

@@ -50,9 +50,9 @@ View: TypeAlias = Callable[[], AnyResponse]
 
 feature = Feature("accounts")
 # Only for sites with accounts. People sign in either with a password or with an OpenID provider.
-account_pages, password_pages, provider_pages = (
-    Blueprint(name, __name__, url_prefix="/account") for name in ("account", "password", "provider")
-)
+account_pages = Blueprint("account", __name__, url_prefix="/account")
+password_pages = Blueprint("password", __name__, url_prefix="/account")
+provider_pages = Blueprint("provider", __name__, url_prefix="/account")
 for _pages in (account_pages, password_pages, provider_pages):
     _pages.after_request(responses.no_store)
 
@@ -67,7 +67,8 @@ class _SessionInterface(SecureCookieSessionInterface):
 @feature.setup
 def _set_up(site: Site) -> None:
     """Add the account pages and their sessions, if the site has accounts."""
-    app, settings = site.app, site.settings
+    app = site.app
+    settings = site.settings
     app.jinja_env.globals["has_accounts"] = settings.accounts != "none"  # type: ignore[assignment]
     if settings.accounts == "none":
         return
@@ -99,27 +100,29 @@ def signed_in() -> AccountRow | None:
         if g.account is None:
             end_session()
         elif session.get("day") != _today():
+            # Any change to the session renews its cookie.
             session["day"] = _today()
     return g.get("account")
 
 
 def require_account() -> AccountRow:
     """Return the account that is signed in. Raises Refused("sign_in_first")."""
-    if (row := signed_in()) is None:
+    if (account := signed_in()) is None:
         raise Refused("sign_in_first")
-    return row
+    return account
 
 
-def begin_session(row: AccountRow, generation: int | None = None) -> None:
+def begin_session(account: AccountRow, generation: int | None = None) -> None:
     """Start a new session. Clear the old one, because it may contain data that someone else has planted."""
     session.clear()
     session.permanent = True
-    session.update(account=row.id, generation=generation or row.generation, day=_today())
-    session[BROWSER] = row.id, secrets.token_urlsafe(12)
-    g.account = row
+    session.update(account=account.id, generation=generation or account.generation, day=_today())
+    session[BROWSER] = account.id, secrets.token_urlsafe(12)
+    g.account = account
 
 
 def end_session() -> None:
+    """Sign out, but remember which account this browser has used."""
     remaining = {name: session[name] for name in (BROWSER, "_permanent") if name in session}
     session.clear()
     session.update(remaining)
@@ -144,8 +147,8 @@ def with_account(boot: dict[str, Any]) -> dict[str, Any]:
     """Add the account information that a page's script needs."""
     if Accounts not in site():
         return boot | {"accounts": None}
-    row = signed_in()
-    return boot | {"accounts": {"signed_in": None if row is None else {"id": row.id, "name": row.name}}}
+    account = signed_in()
+    return boot | {"accounts": {"signed_in": None if account is None else {"id": account.id, "name": account.name}}}
 
 
 def _today() -> int:
@@ -166,7 +169,8 @@ def form(show_again: Callable[[Refused], str]) -> Callable[[View], View]:
     def decorate(view: View) -> View:
         @wraps(view)
         def checked() -> AnyResponse:
-            expected, sent = str(session.get(FORM_TOKEN, "")), _field(FORM_TOKEN)
+            expected = str(session.get(FORM_TOKEN, ""))
+            sent = _field(FORM_TOKEN)
             try:
                 if not expected or not hmac.compare_digest(expected.encode(), sent.encode()):
                     raise Refused("stale_form")
@@ -208,9 +212,9 @@ def next_page() -> str | None:
     return local(request.form.get("then") or request.args.get("then"))
 
 
-def _sign_in_and_continue(row: AccountRow, then: str | None) -> AnyResponse:
+def _sign_in_and_continue(account: AccountRow, then: str | None) -> AnyResponse:
     """Sign in, and continue to the page that the visitor requested, or to the list of classes."""
-    begin_session(row)
+    begin_session(account)
     return redirect(then or url_for("classroom.mine"), 303)
 
 
@@ -239,11 +243,11 @@ def sign_in_page(refused: Refused | None = None) -> str:
 @account_pages.get("", endpoint="account")
 def account_page(refused: Refused | None = None, at: str = "") -> str:
     """Show the account, or the sign-in form."""
-    row = signed_in()
-    if row is None:
+    account = signed_in()
+    if account is None:
         return sign_in_page(refused)
-    classes = accounts().store.classes_of(row.id)
-    return show("accounts/account", refused, at, account=row, classes=classes, changed="changed" in request.args)
+    classes = accounts().store.classes_of(account.id)
+    return show("accounts/account", refused, at, account=account, classes=classes, changed="changed" in request.args)
 
 
 def _sign_up_page(refused: Refused | None = None) -> str:
@@ -278,12 +282,12 @@ def sign_out_everywhere() -> AnyResponse:
 @account_pages.post("/delete")
 @form(lambda refused: account_page(refused, "delete"))
 def delete() -> AnyResponse:
-    row = require_account()
-    if row.password is not None:
-        accounts().check_password(row, _field("password"), _visitor())
+    account = require_account()
+    if account.password is not None:
+        accounts().check_password(account, _field("password"), _visitor())
     elif "sure" not in request.form:
         raise Refused("empty_text", "sure")
-    accounts().store.delete_account(row.id)
+    accounts().store.delete_account(account.id)
     return sign_out()
 
 
@@ -299,15 +303,15 @@ def sign_in() -> AnyResponse:
 @password_pages.post("/sign-up")
 @form(_sign_up_page)
 def sign_up() -> AnyResponse:
-    row = accounts().sign_up(_field("name"), _field("password"), _field("invitation"), _visitor())
-    return _sign_in_and_continue(row, next_page())
+    account = accounts().sign_up(_field("name"), _field("password"), _field("invitation"), _visitor())
+    return _sign_in_and_continue(account, next_page())
 
 
 @password_pages.post("/password")
 @form(lambda refused: account_page(refused, "password"))
 def change_password() -> AnyResponse:
-    row = require_account()
-    begin_session(row, accounts().change_password(row, _field("password"), _field("new"), _visitor()))
+    account = require_account()
+    begin_session(account, accounts().change_password(account, _field("password"), _field("new"), _visitor()))
     return redirect(url_for("account.account", changed=""), 303)
 
 
@@ -319,8 +323,8 @@ def new_password_page(refused: Refused | None = None) -> str:
 @password_pages.post("/new-password")
 @form(new_password_page)
 def new_password() -> AnyResponse:
-    row = accounts().reset_password(_field("invitation"), _field("password"), _visitor())
-    return _sign_in_and_continue(row, next_page())
+    account = accounts().reset_password(_field("invitation"), _field("password"), _visitor())
+    return _sign_in_and_continue(account, next_page())
 
 
 # An OpenID provider
@@ -345,8 +349,8 @@ def authorize() -> AnyResponse:
 @provider_pages.get("/oidc/callback")
 def callback() -> AnyResponse:
     issuer, subject, name = current_app.extensions["provider"].identify()
-    row = accounts().sign_in_with_provider(issuer, subject, name, str(session.get(_INVITATION, "")))
-    return _sign_in_and_continue(row, local(session.get(_THEN)))
+    account = accounts().sign_in_with_provider(issuer, subject, name, str(session.get(_INVITATION, "")))
+    return _sign_in_and_continue(account, local(session.get(_THEN)))
 
 
 @provider_pages.errorhandler(Refused)
@@ -358,11 +362,12 @@ def refused(error: Refused) -> AnyResponse:
 def privacy() -> str:
     settings = site().settings
     contact = settings.contact
+    is_email = contact and "@" in contact and "://" not in contact
     return page(
         "accounts/privacy",
         script="lessons/glossary",
         settings=settings,
         provider=urlsplit(settings.oidc_issuer or "").hostname,
         contact=contact,
-        contact_link=f"mailto:{contact}" if contact and "@" in contact and "://" not in contact else contact,
+        contact_link=f"mailto:{contact}" if is_email else contact,
     )

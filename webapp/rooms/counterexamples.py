@@ -14,9 +14,10 @@ from engine.model.guarantees import Guarantee
 from engine.model.operations import writes
 from engine.model.sentence import Sentence
 from webapp.rooms.searching import search_in_time
-from webapp.rooms.walkthrough import Walkthrough, walkthrough
+from webapp.rooms.walkthrough import Walkthrough, WalkthroughStep, walkthrough
 from webapp.server.jobs import Answer, Emit
 
+# Each fix takes a run to try, and the cheapest come first.
 FIXES_TRIED = 40
 
 
@@ -30,43 +31,53 @@ def break_guarantee(claim: Claim, emit: Emit) -> Answer:
         Refused: The row has no such caveat ("invalid"), or the run is "too_long".
     """
     result = search_in_time(claim, emit)
-    if (found := result.counterexample) is None:
+    counterexample = result.counterexample
+    if counterexample is None:
         return {"broken": None, "runs": result.runs}
-    scenario, seed, verdict = found.scenario, found.seed, found.verdict
+    scenario = counterexample.scenario
+    seed = counterexample.seed
     if claim.caveat:
         return {"broken": walkthrough(scenario, seed, Sentence(f"walkthrough.because.{claim.caveat}")), "fix": None}
+
+    verdict = counterexample.verdict
     code = f"guarantees.broken.{claim.guarantee}" if verdict.code == KNOWN else f"check.{verdict.code}"
     broken = walkthrough(scenario, seed, Sentence(code, verdict.facts))
-    fix = _fixed(claim.guarantee, claim.settings, scenario, seed)
-    return {"broken": broken, "fix": fix and fix | {"step": _first_difference(broken, fix["run"])}}
+    fix = _cheapest_fix(claim.guarantee, claim.settings, scenario, seed)
+    if fix is not None:
+        fix["step"] = _first_difference(broken, fix["run"])
+    return {"broken": broken, "fix": fix}
 
 
 def _first_difference(broken: Walkthrough, fixed: Walkthrough) -> int:
     """Return the first step in which the fix changes what happens, and not just which nodes take part."""
-    before, after = (
-        [[(one.code, one.facts.get("value")) for one in step.sentences] for step in run.steps]
-        for run in (broken, fixed)
-    )
-    return next(place for place, pair in enumerate(zip(before, after, strict=False)) if pair[0] != pair[1])
+
+    def what_happens(step: WalkthroughStep) -> list[tuple[str, object]]:
+        return [(sentence.code, sentence.facts.get("value")) for sentence in step.sentences]
+
+    pairs = enumerate(zip(broken.steps, fixed.steps, strict=False))
+    return next(place for place, (before, after) in pairs if what_happens(before) != what_happens(after))
 
 
-def _fixed(name: Guarantee, settings: ClusterState, broken: Scenario, seed: int) -> dict[str, Any] | None:
+def _cheapest_fix(guarantee: Guarantee, settings: ClusterState, broken: Scenario, seed: int) -> dict[str, Any] | None:
     """Return the cheapest fix whose run shows that it helps, if possible without reviving a failed write."""
-    plan, found = plan_of(broken, seed), None
-    for fix in fixes(name, settings)[:FIXES_TRIED]:
+    plan = plan_of(broken, seed)
+    best = None
+    for fix in fixes(guarantee, settings)[:FIXES_TRIED]:
         cluster = structs.replace(broken, settings=structs.replace(broken.settings, **fix.settings))
         run = PlannedRun(cluster, seed, plan)
         if _revives_a_failed_write(run):
-            found = found or (fix, run, "revived")
-        elif breach(name, run) is None:
+            # Only use this one if no later fix is clearer.
+            best = best or (fix, run, "revived")
+        elif breach(guarantee, run) is None:
             has_failed = any(operation.outcome in ("fail", "unknown") for operation in run.operations.values())
-            found = fix, run, "by_failing" if has_failed else name
+            best = fix, run, "by_failing" if has_failed else guarantee
             break
-    if found is None:
+    if best is None:
         return None
-    fix, run, how = found
-    facts = {"reason": row.reason} if (row := card_rows(settings).get(name)) else {}
-    conclusion = Sentence(f"guarantees.fixed.{how}", {**facts})
+    fix, run, how_it_helps = best
+    row = card_rows(settings).get(guarantee)
+    facts = {"reason": row.reason} if row else {}
+    conclusion = Sentence(f"guarantees.fixed.{how_it_helps}", {**facts})
     return structs.asdict(fix) | {"run": walkthrough(run.scenario, seed, conclusion)}
 
 

@@ -1,6 +1,7 @@
 """A cluster that is embedded in another page. docs/guides/embedding.md explains each of its options.
 
-It has no room. Each request replays it with all of the reader's commands.
+It has no room. Each request replays it with all of the reader's commands, which are called *moves*. The *author* is the
+person who has embedded it.
 """
 
 import re
@@ -43,6 +44,8 @@ _Text: TypeAlias = Annotated[str, Meta(max_length=300)]
 MOVES_MAX = 200
 # A cluster with a workload never settles, so it stops after this many moments.
 SETTLE_MOMENTS_MAX = 200
+# An election needs more than one timeout, because the followers wait for different times.
+_TIMEOUTS_PER_ELECTION = 3
 
 
 class EmbedOptions(Struct, frozen=True, rename={"from_ms": "from", "to_ms": "to"}):
@@ -84,7 +87,8 @@ def parse_options(given: Mapping[str, str]) -> EmbedOptions:
         _check_choice("controls", control, CONTROLS)
     # If readers can act, there doesn't have to be anything to watch first.
     is_empty = options.to_ms == options.from_ms and not options.can_act
-    if is_empty or (options.to_ms is not None and options.to_ms < options.from_ms):
+    is_backward = options.to_ms is not None and options.to_ms < options.from_ms
+    if is_empty or is_backward:
         raise Refused("invalid", "to", reason=f"must be more than from, which is {options.from_ms:g}")
     if bool(options.task) != bool(options.goal):
         raise Refused("invalid", "goal" if options.task else "task", reason="use task and goal together")
@@ -93,10 +97,12 @@ def parse_options(given: Mapping[str, str]) -> EmbedOptions:
 
 def parse_settings(words: Iterable[str]) -> Configure:
     """Parse words such as ``w=1`` and ``sloppy=on``. Raises Refused("invalid")."""
-    values, declared = _pairs("settings", words), declared_settings()
+    values = _pairs("settings", words)
+    declared = declared_settings()
     for name, value in values.items():
         _check_choice("settings", name, tuple(declared))
-        if value in ("on", "off") and get_args(declared[name])[0] is bool:
+        is_switch = get_args(declared[name])[0] is bool
+        if is_switch and value in ("on", "off"):
             values[name] = value == "on"
         elif value is None:
             raise Refused("invalid", f"settings.{name}", reason="expected a value, not null")
@@ -115,13 +121,15 @@ def parse_goals(text: str) -> tuple[Goal, ...]:
     goals: list[Goal] = []
     for number, step in enumerate(steps, 1):
         words = step.split()
-        count = int(words.pop(0)) if words and words[0].isdecimal() else 1
-        kind, *tests = words or [""]
+        count = 1
+        if words and words[0].isdecimal():
+            count = int(words.pop(0))
+        kind, *conditions = words or [""]
         _check_choice("goal", kind, sorted(get_args(Kind)))
         fields = {
             "id": TASK if number == len(steps) else f"step-{number}",
             "kind": kind,
-            "where": _pairs("goal", tests),
+            "where": _pairs("goal", conditions),
             "at_least": count,
             "after": goals[-1].id if goals else None,
             "together": kind not in _EVENTS,
@@ -162,7 +170,11 @@ class EmbedRequest(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 def for_this_engine(options: EmbedOptions) -> tuple[EmbedOptions, list[Note]]:
-    """Replace a run from another engine with a copy that readers can continue, and return its notes. Raises Refused."""
+    """Replace a run from another engine with a copy that readers can continue, and return its notes.
+
+    Raises:
+        Refused: bad_log, too_long, or unknown_scenario.
+    """
     if not options.run or options.scenario:
         return options, []
     row, entries = _unpacked(options.run)
@@ -189,19 +201,22 @@ def embed_log(options: EmbedOptions, moves: tuple[Scripted, ...] = ()) -> tuple[
     if not moves:
         _check_start(row, entries, options)
         return row, entries
-    times = [move.at_us for move in moves]
-    if times != sorted(times):
+    move_times_us = [move.at_us for move in moves]
+    if move_times_us != sorted(move_times_us):
         raise Refused("invalid", "moves", reason="must be in the order of their times")
-    entries = [entry for entry in entries if entry.at_us <= times[0]]
-    run = replay_strictly(row, entries, until_us=times[0])
-    added = entries_of(moves, run.seq + 1)
-    entries = entries[: run.seq] + added
-    replay(row, added, run=run, work_max=WORK_MAX)
-    _settle(row, run, times[-1])
+
+    # The reader's moves replace everything that the author's log has after the first one.
+    entries = [entry for entry in entries if entry.at_us <= move_times_us[0]]
+    run = replay_strictly(row, entries, until_us=move_times_us[0])
+    move_entries = entries_of(moves, run.seq + 1)
+    entries = entries[: run.seq] + move_entries
+    replay(row, move_entries, run=run, work_max=WORK_MAX)
+    _settle(row, run, move_times_us[-1])
     return structs.replace(row, clock_us=run.now_us), entries
 
 
 def _authors_log(options: EmbedOptions) -> tuple[RoomRow, list[Entry]]:
+    """Return the author's scenario or recording, cut off at ``to``, and with the settings and goals of the options."""
     entries: list[Entry] = []
     if options.run and not options.scenario:
         row, entries = _unpacked(options.run)
@@ -243,16 +258,27 @@ def _check_start(row: RoomRow, entries: list[Entry], options: EmbedOptions) -> N
 
 def _settle(row: RoomRow, run: Run, moved_us: Us) -> None:
     """Give the cluster's timers time to react to the last move, then wait for all operations and messages."""
-    states = [change.fields for change in run.present()[0]]
-    cluster = next(state for state in states if isinstance(state, ClusterState))
-    handoff_us = cluster.handoff_every_us if any(isinstance(state, HintState) for state in states) else 0
-    # An election needs more than one timeout, because the followers wait for different times.
-    until_us = max(run.now_us, moved_us + max(handoff_us, cluster.gossip_every_us, 3 * cluster.failover_us))
+    until_us = max(run.now_us, moved_us + _reaction_time_us(run))
     for _ in range(SETTLE_MOMENTS_MAX):
         replay(row, (), until_us=until_us, run=run, work_max=WORK_MAX)
-        states = [change.fields for cluster in run.clusters for change in cluster.present()]
-        has_operations = any(isinstance(state, OperationState) and state.outcome == "pending" for state in states)
-        has_messages = any(isinstance(state, MessageState) and state.fate == "in_flight" for state in states)
-        if run.next_event_us is None or not (has_operations or has_messages):
+        if not _is_busy(run) or run.next_event_us is None:
             return
         until_us = run.next_event_us
+
+
+def _reaction_time_us(run: Run) -> Us:
+    """Return how long the slowest of hinted handoff, gossip, and an election takes to start."""
+    changes, _ = run.present()
+    states = [change.fields for change in changes]
+    cluster = next(state for state in states if isinstance(state, ClusterState))
+    has_hints = any(isinstance(state, HintState) for state in states)
+    handoff_us = cluster.handoff_every_us if has_hints else 0
+    return max(handoff_us, cluster.gossip_every_us, _TIMEOUTS_PER_ELECTION * cluster.failover_us)
+
+
+def _is_busy(run: Run) -> bool:
+    """Return True if either cluster has an operation in progress, or a message in flight."""
+    states = [change.fields for cluster in run.clusters for change in cluster.present()]
+    has_operations = any(isinstance(state, OperationState) and state.outcome == "pending" for state in states)
+    has_messages = any(isinstance(state, MessageState) and state.fate == "in_flight" for state in states)
+    return has_operations or has_messages

@@ -179,14 +179,14 @@ class CounterexampleArguments(ClusterArguments, frozen=True, kw_only=True):
 @endpoints.route("GET", "/guarantees", ClusterArguments)
 def guarantees(_call: ApiCall, query: ClusterArguments) -> dict[str, object]:
     """Return the rows of the card, and how many replies a read waits for."""
-    settings = _checked(query)
+    settings = _cluster_of(query)
     return {"rows": list(card_rows(settings).values()), "replies": replies(settings), "winner": winner(settings)}
 
 
 @endpoints.route("GET", "/guarantees/counterexample", CounterexampleArguments)
 def counterexample(_call: ApiCall, query: CounterexampleArguments) -> JobStream:
     """Stream the search for a run that breaks one row of the card."""
-    job = jobs.BreakGuarantee(query.guarantee, _checked(query), query.caveat)
+    job = jobs.BreakGuarantee(query.guarantee, _cluster_of(query), query.caveat)
     return JobStream(lambda: job)
 
 
@@ -196,15 +196,19 @@ def search(_call: ApiCall, job: FindCounterexample) -> JobStream:
     return JobStream(lambda: job)
 
 
-def _checked(query: ClusterArguments) -> ClusterState:
+def _cluster_of(query: ClusterArguments) -> ClusterState:
+    """Return the settings of the cluster that a query describes. Raises Refused if they're invalid, or conflict."""
     fields = {name: value for name, value in structs.asdict(query).items() if name in Settings.__struct_fields__}
     try:
         datacenters = json.loads(query.datacenters)
     except (ValueError, RecursionError):
         raise Refused("invalid", "datacenters", reason="Expected JSON") from None
     changes = named(validated(fields | {"datacenters": datacenters}, Configure))
-    nodes = query.nodes or query.n
-    settings = ClusterState(nodes=nodes, overlap=False, n=query.n, w=query.w, r=query.r)
+    node_count = query.nodes or query.n
+    settings = ClusterState(nodes=node_count, overlap=False, n=query.n, w=query.w, r=query.r)
+
     # Once nodes have joined or left, they can have any names.
-    listed = [node for one in changes["datacenters"] for node in one.nodes]
-    return changed_settings(settings, changes, listed if len(listed) == nodes else [f"n{i + 1}" for i in range(nodes)])
+    node_names = [node for datacenter in changes["datacenters"] for node in datacenter.nodes]
+    if len(node_names) != node_count:
+        node_names = [f"n{number}" for number in range(1, node_count + 1)]
+    return changed_settings(settings, changes, node_names)

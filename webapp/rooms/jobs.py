@@ -114,18 +114,18 @@ class PredictStaleness(Job, frozen=True):
             field = "latency" if refused.field == "profile" else refused.field
             raise Refused(refused.code, field, **refused.facts) from None
         map_trials = min(self.trials, MAP_TRIALS_MAX)
-        total = self.trials + map_trials
+        trials_total = self.trials + map_trials
         done = 0
 
         def progress(count: int) -> None:
             nonlocal done
             done += count
-            emit({"progress": round(done / total, 4)})
+            emit({"progress": round(done / trials_total, 4)})
 
         # Start with the map: it's fast, and already gives a rough answer.
         for cell in cells(self.latency, n=self.n, trials=map_trials, seed=self.seed, progress=progress):
             emit({"cells": [cell]})
-        found = staleness(
+        prediction = staleness(
             self.latency,
             n=self.n,
             r=self.r,
@@ -135,8 +135,12 @@ class PredictStaleness(Job, frozen=True):
             at_ms=None,
             progress=progress,
         )
-        curve = [(float(at), share, found.margin[at]) for at, share in found.consistent_at.items()]
-        times_ms = {"t_visibility_ms": found.t_visibility_ms, "read_ms": found.read_ms, "write_ms": found.write_ms}
+        curve = [(float(at_ms), share, prediction.margin[at_ms]) for at_ms, share in prediction.consistent_at.items()]
+        times_ms = {
+            "t_visibility_ms": prediction.t_visibility_ms,
+            "read_ms": prediction.read_ms,
+            "write_ms": prediction.write_ms,
+        }
         emit({"curve": curve, **times_ms})
         if self.row is not None:
             emit({"measured": _measured(list(replay.stream(self.row, self.entries)))})
@@ -158,6 +162,7 @@ class BreakGuarantee(Job, frozen=True):
 
 
 def _replay(row: RoomRow, entries: Iterable[Entry], emit: Emit, work_max: int | None = None) -> Answer:
+    """Emit a run's changes in batches, and return the facts about its end."""
     run = Run(row)
     for changes, comparison in replay.run_of(row, entries, run=run, work_max=work_max):
         emit({"changes": changes, "comparison": comparison})
@@ -178,7 +183,9 @@ def _measured(changes: list[Change]) -> list[Answer]:
     Returns:
         The time between the acknowledgment and the read, and whether the read was fresh.
     """
+    settings_over_time = [change.fields for change in changes if isinstance(change.fields, ClusterState)]
     # Version vectors have no total order.
-    ordered = not any(isinstance(c.fields, ClusterState) and has_siblings(c.fields) for c in changes)
-    reads = [read for read in read_staleness(from_changes(changes), by_version=ordered) if read.since_us is not None]
+    are_versions_ordered = not any(has_siblings(settings) for settings in settings_over_time)
+    all_reads = read_staleness(from_changes(changes), by_version=are_versions_ordered)
+    reads = [read for read in all_reads if read.since_us is not None]
     return [{"since_us": read.since_us, "fresh": read.versions == 0, "read": read.read} for read in reads]

@@ -62,15 +62,15 @@ class Owned(dict[str, T]):
 
     def idle(self, since_s: float) -> list[str]:
         """Return those that no one has been in since this wall-clock time."""
-        return [name for name, one in self.items() if one.idle_since_s < since_s and one.is_unused]
+        return [name for name, loaded in self.items() if loaded.idle_since_s < since_s and loaded.is_unused]
 
     def forget(self, names: Iterable[str]) -> dict[str, T]:
         """Remove these from memory, and return those that were loaded."""
         with self._lock:
-            gone = {name: self.pop(name) for name in list(names) if name in self}
-            for one in gone.values():
-                one.is_outdated = True
-            return gone
+            removed = {name: self.pop(name) for name in list(names) if name in self}
+            for loaded in removed.values():
+                loaded.is_outdated = True
+            return removed
 
     def unload(self, names: Iterable[str]) -> None:
         """Remove these from memory, and let other processes claim them."""
@@ -84,15 +84,17 @@ class Owned(dict[str, T]):
 
     def is_check_due(self, wall_s: float) -> bool:
         """Return True once in CHECK_OWNERS_EVERY_S seconds. Then call ``forget_lost``."""
-        if is_due := wall_s >= self._next_check_s:
-            self._next_check_s = wall_s + CHECK_OWNERS_EVERY_S
-        return is_due
+        if wall_s < self._next_check_s:
+            return False
+        self._next_check_s = wall_s + CHECK_OWNERS_EVERY_S
+        return True
 
     def forget_lost(self) -> dict[str, T]:
         """Remove those that another process has claimed, and return them."""
         # If this fails, others can't reach the store either, or the next check finds them.
         with self._lock, suppress(StoreFailed):
-            if own := [name for name, one in self.items() if one.needs_owner]:
-                lost = self._store.lost(own)
-                return self.forget(name for name in own if name in lost)
+            claimed = [name for name, loaded in self.items() if loaded.needs_owner]
+            if claimed:
+                lost = self._store.lost(claimed)
+                return self.forget(name for name in claimed if name in lost)
         return {}

@@ -1,6 +1,9 @@
 """The rooms of this process: create, load, watch, control, and unload them. ``RoomTicker`` advances them.
 
 ``ownership.py`` says what happens if several processes want the same room.
+
+A *moment* is everything that happens at one virtual time. A *keyframe* has a room's full state. A *realm* is a class
+that rooms belong to, and a *tenant* is the network whose share of time and memory they use.
 """
 
 import logging
@@ -61,9 +64,10 @@ def new_id(shard: str = "") -> str:
     decides which of them serves the room. An ID never begins with a dash, because a command line would take it for an
     option.
     """
-    while (drawn := secrets.token_urlsafe(9)).startswith("-"):
-        pass
-    return shard[:1] + drawn[1:] if shard else drawn
+    random_id = secrets.token_urlsafe(9)
+    while random_id.startswith("-"):
+        random_id = secrets.token_urlsafe(9)
+    return shard[0] + random_id[1:] if shard else random_id
 
 
 @dataclass(eq=False, repr=False)
@@ -102,9 +106,12 @@ class Rooms:
     # Create rooms
 
     def open(self, scenario: str, seed: int | None, realm: str | None = None, shard: str = "") -> str:
-        """Create a room and return its ID. Raises Refused.
+        """Create a room and return its ID.
 
         The ID begins like the ID of its realm, or like ``shard``.
+
+        Raises:
+            Refused: unknown_scenario, or like ``create``.
         """
         seed = secrets.randbits(53) if seed is None else seed
         row = RoomRow(new_id(realm or shard), ENGINE_VERSION, built_in(scenario).name, seed, realm=realm)
@@ -121,7 +128,11 @@ class Rooms:
         return row.id
 
     def create(self, row: RoomRow, entries: Iterable[Entry] = (), run: Run | None = None) -> None:
-        """Store a new room with its log. With ``run``, a replay of the log, the room is also loaded. Raises Refused."""
+        """Store a new room with its log. With ``run``, a replay of the log, the room is also loaded.
+
+        Raises:
+            Refused: memory_full, too_many_branches, or a StoreFailed.
+        """
         log = list(entries)
         # A branch is listed before its log is complete, but no one must load it yet.
         with self._loading[row.id]:
@@ -150,15 +161,15 @@ class Rooms:
     # Read rooms
 
     def row(self, room_id: str) -> RoomRow:
-        """Return the row of a room or recording, with its current clock. Raises Refused."""
+        """Return the row of a room or recording, with its current clock. Raises Refused("unknown_room")."""
         with self.lock:
             row = self.store.room(room_id)
             if row is None:
                 raise Refused("unknown_room", "room")
-            return self._updated(row)
+            return self._with_current_clock(row)
 
     def log(self, room_id: str, until_us: Us | None = None) -> tuple[RoomRow, list[Entry]]:
-        """Return a room or recording and its log, up to a time or until now. Raises Refused."""
+        """Return a room or recording and its log, up to a time or until now. Raises Refused("unknown_room")."""
         entries: list[Entry] = []
         while True:
             with self.lock:
@@ -171,15 +182,20 @@ class Rooms:
             self.yield_control()
         if until_us is None or until_us >= row.clock_us:
             return row, entries
-        return msgspec.structs.replace(row, clock_us=until_us), [each for each in entries if each.at_us <= until_us]
+        entries_until_then = [entry for entry in entries if entry.at_us <= until_us]
+        return msgspec.structs.replace(row, clock_us=until_us), entries_until_then
 
     def branch_tree(self, room_id: str) -> list[tuple[RoomRow, int]]:
-        """Return the rooms of a branch tree with their current clocks, and the length of each log. Raises Refused."""
+        """Return the rooms of a branch tree with their current clocks, and the length of each log.
+
+        Raises:
+            Refused: unknown_room.
+        """
         with self.lock:
             tree = self.store.branch_tree(self.row(room_id).tree_id)
-            return [(self._updated(row), entries) for row, entries in tree]
+            return [(self._with_current_clock(row), log_length) for row, log_length in tree]
 
-    def _updated(self, row: RoomRow) -> RoomRow:
+    def _with_current_clock(self, row: RoomRow) -> RoomRow:
         room = self._loaded(row.id)
         return msgspec.structs.replace(row, clock_us=max(row.clock_us, room.now_us)) if room else row
 
@@ -188,15 +204,18 @@ class Rooms:
 
         If another process has loaded the room, it stays there, and the keyframe shows the state in the store.
         """
-        if not self.is_loaded(room_id) and not (row := self.row(room_id)).is_recording:
-            with self.lock:
-                owner = self.store.owner_of(room_id)
-            if owner not in (None, self.store.owner):
+        if not self.is_loaded(room_id):
+            row = self.row(room_id)
+            if not row.is_recording and self._is_owned_elsewhere(room_id):
                 with self.quotas.turn():
                     return self._replayed(room_id, self.quotas.tenant(row)).keyframe()
         with self._locked(room_id) as room:
             self.publish_changes(room)
             return room.keyframe()
+
+    def _is_owned_elsewhere(self, room_id: str) -> bool:
+        with self.lock:
+            return self.store.owner_of(room_id) not in (None, self.store.owner)
 
     def current_run(self, room_id: str) -> Run:
         """Return the current run of a room. Read it before you yield to other tasks. Raises Refused."""
@@ -224,9 +243,12 @@ class Rooms:
         return list(self.owned.values())
 
     def load(self, room_id: str) -> None:
-        """Load a room, once for everyone who needs it. Raises Refused.
+        """Load a room, once for everyone who needs it.
 
         Never call this under the lock. Other rooms need it while this one loads, and so does the thread that loads it.
+
+        Raises:
+            Refused: unknown_room, log_outdated, memory_full, busy, or canceled.
         """
         with self._loading[room_id]:
             if room_id not in self.owned:
@@ -244,15 +266,19 @@ class Rooms:
             return read() if row.is_recording else self.owned.claim(room_id, read)
 
     def _replayed(self, room_id: str, tenant: Tenant) -> Room:
+        """Build a room by replaying its stored log."""
         row, entries = self.log(room_id)
+        prefix = None
         if is_from_other_engine(row):
             run = replay_stored(row, entries, self.yield_control)
             # Its clock is stored, too, and so it has to stay where it is.
             run.pace = run.pace.after(Pause())
-            return Room(row, run, self.store, self.clock(), tenant)
-        # Only a realm has many copies of one room. Elsewhere, it isn't worth the memory.
-        prefix = self._prefixes.setdefault((row.realm, row.scenario, row.seed), CommonPrefix()) if row.realm else None
-        run = (prefix.replay if prefix else replay_stored)(row, entries, self.yield_control)
+        elif row.realm:
+            # Only a realm has many copies of one room. Elsewhere, sharing their beginning isn't worth the memory.
+            prefix = self._prefixes.setdefault((row.realm, row.scenario, row.seed), CommonPrefix())
+            run = prefix.replay(row, entries, self.yield_control)
+        else:
+            run = replay_stored(row, entries, self.yield_control)
         return Room(row, run, self.store, self.clock(), tenant, prefix)
 
     def _reload(self, room_id: str) -> None:
@@ -267,7 +293,8 @@ class Rooms:
             room = self._claim(room_id)
             with self.lock:
                 if self.owned.get(room_id) is outdated:
-                    room.viewers, room.idle_since_s = outdated.viewers, outdated.idle_since_s
+                    room.viewers = outdated.viewers
+                    room.idle_since_s = outdated.idle_since_s
                     self.owned[room_id] = room
                     self.publish(room.keyframe())
         finally:
@@ -337,9 +364,14 @@ class Rooms:
     # Watch
 
     def join(self, room_id: str, enter: Callable[[Frame], None]) -> Joined:
-        """Start to watch a room. ``enter`` gets a keyframe, between two frames. Raises Refused."""
-        known = self.owned.get(room_id)
-        if (known.row if known else self.row(room_id)).is_recording:
+        """Start to watch a room. ``enter`` gets a keyframe, between two frames.
+
+        Raises:
+            Refused: is_recording, or like ``load``.
+        """
+        loaded_room = self.owned.get(room_id)
+        row = loaded_room.row if loaded_room else self.row(room_id)
+        if row.is_recording:
             raise Refused("is_recording", "room")
         with self._locked(room_id) as room:
             # In this order, because ``enter`` refuses people who have left, and they must not count as viewers.
@@ -371,15 +403,20 @@ class Rooms:
     # Commands
 
     def submit(self, room_id: str, actor: str, command: RoomCommand) -> Accepted:
-        """Run a command in a room. Raises Refused."""
+        """Run a command in a room.
+
+        Raises:
+            Refused: is_recording, log_full, moved if another process has the room, one of the codes in the command's
+                docstring, or like ``load``.
+        """
         if self.is_read_only(room_id):
             raise Refused("is_recording", "room")
-        run = comparison = None
+        compared_run = comparison = None
         if isinstance(command, Compare):
             # Create the comparison cluster while the room and all others continue.
-            run = self.current_run(room_id)
+            compared_run = self.current_run(room_id)
             with self.quotas.turn():
-                comparison = comparison_for(run, command, self.yield_control)
+                comparison = comparison_for(compared_run, command, self.yield_control)
         with self._locked(room_id) as room:
             self.quotas.check(room.tenant)
             if not room.is_outdated:
@@ -388,7 +425,8 @@ class Rooms:
             with self._between_moments(room_id) as room:
                 if room.is_outdated:
                     raise SeqTaken
-                if run not in (None, room.run):
+                if compared_run not in (None, room.run):
+                    # The room was reloaded while its comparison cluster was being created.
                     raise Refused("moved")
                 try:
                     room.pause_at_stop(self.clock())
@@ -412,32 +450,42 @@ class RoomTicker:
 
     _rooms: Rooms
     unload_after_s: float = UNLOAD_AFTER_S
-    is_short_of_memory: Callable[[], bool] = bool
+    is_short_of_memory: Callable[[], bool] = lambda: False
     _ticks: int = 0
 
     def tick(self) -> None:
         """Advance all watched rooms to the wall-clock time, and unload rooms that no one has watched for a while."""
+        self._advance_all()
+        self._clean_up()
+
+    def _advance_all(self) -> None:
+        """Advance each room that's due, until its tenant has had its share. Start with the longest wait."""
         rooms = self._rooms
-        spent: Counter[Tenant] = Counter()
+        cost_by_tenant: Counter[Tenant] = Counter()
         self._ticks += 1
         for room in sorted(rooms.loaded, key=lambda room: room.last_tick):
             # Read the clock again for each room, so that the last ones aren't behind.
             wall_s = rooms.clock()
             if room.tenant in rooms.quotas.over_limit:
-                room.anchor(wall_s)
-            elif room.idle_until_s <= wall_s and spent[room.tenant] < CHANGES_PER_TENANT:
+                room.anchor(wall_s)  # It waits, and won't catch up on this time.
+            elif room.idle_until_s <= wall_s and cost_by_tenant[room.tenant] < CHANGES_PER_TENANT:
                 room.last_tick = self._ticks
-                spent[room.tenant] += self._advance(room, wall_s)
+                cost_by_tenant[room.tenant] += self._advance(room, wall_s)
                 rooms.yield_now()
+
+    def _clean_up(self) -> None:
+        """Unload idle rooms. About once a second, also check the memory, and look for rooms that others have taken."""
+        rooms = self._rooms
         wall_s = rooms.clock()
         with rooms.lock:
-            # The clocks are saved with each check. So a crash can turn a clock back by that much, but it loses no
-            # commands, because they are in the log.
-            unused, is_due = rooms.owned.idle(wall_s - self.unload_after_s), rooms.owned.is_check_due(wall_s)
-            if unused or is_due:
+            idle_rooms = rooms.owned.idle(wall_s - self.unload_after_s)
+            is_check_due = rooms.owned.is_check_due(wall_s)
+            if idle_rooms or is_check_due:
+                # The clocks are saved with each check. So a crash can turn a clock back by that much, but it loses no
+                # commands, because they are in the log.
                 rooms.save_clocks()
-                rooms.owned.unload(unused)
-            if not is_due:
+                rooms.owned.unload(idle_rooms)
+            if not is_check_due:
                 return
             self._limit_memory()
         rooms.unload_lost()
@@ -460,7 +508,7 @@ class RoomTicker:
 
     def _advance(self, room: Room, wall_s: float) -> int:
         """Advance a room in slices, and let other tasks run in between. Return the cost."""
-        spent = published = 0
+        spent = spent_at_last_frame = 0
         while True:
             with self._rooms.lock:
                 if room.is_outdated:
@@ -470,12 +518,14 @@ class RoomTicker:
                     is_late = spent >= CHANGES_PER_TICK
                     cost = room.advance(room.now_us if is_late else room.due_us(wall_s))
                     spent += cost or 0
-                    is_done = cost is None or spent >= MOMENT_MAX
+                    has_arrived = cost is None
+                    is_done = has_arrived or spent >= MOMENT_MAX
                     if is_done and is_late:
-                        room.anchor(wall_s)
-                    is_stuck = cost is None and not _pause_at_stop(room, wall_s)
-                    if is_done or spent - published >= CHANGES_PER_FRAME:
-                        published = spent
+                        room.anchor(wall_s)  # It runs in slow motion instead of catching up.
+                    is_stuck = has_arrived and not _pause_at_stop(room, wall_s)
+
+                    if is_done or spent - spent_at_last_frame >= CHANGES_PER_FRAME:
+                        spent_at_last_frame = spent
                         self._rooms.publish_changes(room)
                     if is_stuck:
                         room.idle_until_s = wall_s + RETRY_PAUSE_S

@@ -5,9 +5,8 @@ import io
 import zlib
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
-from itertools import chain, takewhile
-from operator import eq
-from typing import Any
+from itertools import chain
+from typing import Any, NamedTuple
 
 import msgspec
 from msgspec import structs
@@ -57,7 +56,7 @@ def replay(
     run = run or Run(room)
     for _ in chain(_steps(run, room, entries, until_us, present_only=True), run.settle()):
         run.drain()
-        _bound(run, work_max)
+        _check_work(run, work_max)
         yield_control()
     run.drain()
     return run
@@ -66,7 +65,20 @@ def replay(
 def first_frame(start: RoomStart) -> dict[str, Any]:
     """Return a room's state at its start as plain data. A page shows it until it has a room, so its clock rests."""
     run = replay(*start.log())
-    return msgspec.to_builtins(Frame("", "", 0, True, run.now_us, run.now_us, run.seq, run.pace, *run.present()))
+    changes, comparison = run.present()
+    frame = Frame(
+        room="",
+        epoch="",
+        number=0,
+        is_keyframe=True,
+        now_us=run.now_us,
+        quiet_until_us=run.now_us,
+        seq=run.seq,
+        pace=run.pace,
+        changes=changes,
+        comparison=comparison,
+    )
+    return msgspec.to_builtins(frame)
 
 
 def replay_stored(
@@ -90,6 +102,19 @@ def replay_stored(
         raise Refused("log_outdated", seq=run.seq + 1, reason=explain(refused, with_field=False)) from None
 
 
+class _TimedLog(NamedTuple):
+    """A room's log, and the time that its clock has reached."""
+
+    entries: list[Entry]
+    clock_us: Us
+
+    def next_us(self, seq: int) -> Us:
+        """Return the time of the entry after ``seq``, or else of the run's end."""
+        if seq < len(self.entries):
+            return self.entries[seq].at_us
+        return max(self.clock_us, self.entries[-1].at_us)
+
+
 class CommonPrefix:
     """Replays logs with the same scenario and seed. If they begin alike, as copies of one room do, that part runs once.
 
@@ -98,26 +123,45 @@ class CommonPrefix:
     """
 
     def __init__(self) -> None:
-        self._previous: tuple[list[Entry], Us] = [], 0
-        self._kept: tuple[list[Entry], Run | None] = [], None
+        self._previous = _TimedLog([], 0)
+        self._prefix: list[Entry] = []
+        self._prefix_run: Run | None = None
 
     def replay(self, room: RoomRow, entries: list[Entry], yield_control: Callable[[], None]) -> Run:
         """Return the same as ``replay_stored``."""
-        log = entries, room.clock_us
-        (prefix, run), previous, self._previous = self._kept, self._previous, log
-        if run is None or entries[: run.seq] != prefix or run.now_us > _next_us(*log, run.seq):
-            prefix, run = [], None
-        common = [one for one, _ in takewhile(lambda pair: eq(*pair), zip(entries, previous[0], strict=False))]
+        log = _TimedLog(entries, room.clock_us)
+        previous = self._previous
+        self._previous = log
+
+        # Other replays may replace these two while this one yields.
+        prefix = self._prefix
+        run = self._prefix_run
+        can_continue = run is not None and entries[: run.seq] == prefix and run.now_us <= log.next_us(run.seq)
+        if not can_continue:
+            prefix = []
+            run = None
+
+        common = _common_entries(entries, previous.entries)
         if len(common) > len(prefix):
-            until_us = min(_next_us(*each, len(common)) for each in (log, previous))
-            run = replay_stored(room, common[len(prefix) :], yield_control, until_us, run and fork(run, yield_control))
-            prefix, self._kept = common, (common, run)
-        return replay_stored(room, entries[len(prefix) :], yield_control, run=run and fork(run, yield_control))
+            diverges_us = min(log.next_us(len(common)), previous.next_us(len(common)))
+            start = fork(run, yield_control) if run else None
+            run = replay_stored(room, common[len(prefix) :], yield_control, diverges_us, start)
+            prefix = common
+            self._prefix = prefix
+            self._prefix_run = run
+
+        start = fork(run, yield_control) if run else None
+        return replay_stored(room, entries[len(prefix) :], yield_control, run=start)
 
 
-def _next_us(entries: list[Entry], clock_us: Us, seq: int) -> Us:
-    """Return the time of the entry after ``seq``, or else of the run's end."""
-    return entries[seq].at_us if seq < len(entries) else max(clock_us, entries[-1].at_us)
+def _common_entries(entries: list[Entry], others: list[Entry]) -> list[Entry]:
+    """Return the entries that two logs begin with."""
+    common = []
+    for entry, other in zip(entries, others, strict=False):
+        if entry != other:
+            break
+        common.append(entry)
+    return common
 
 
 def run_of(
@@ -136,29 +180,33 @@ def run_of(
     its last entry. To use the run afterward, pass your own. Raises Refused like ``replay``.
     """
     run = run or Run(room)
-    compared: Comparison | None = None
+    comparison: Comparison | None = None
     changes: list[Change] = []
-    others: list[Change] = []
+    comparison_changes: list[Change] = []
     for _ in _steps(run, room, entries, until_us, present_only=False):
-        _bound(run, work_max)
-        if run.comparison is not compared:
-            yield from _batches(changes, others if compared else None)
-            if compared is not None:
+        _check_work(run, work_max)
+        if run.comparison is not comparison:
+            # The comparison cluster was added, replaced, or removed.
+            yield from _batches(changes, comparison_changes if comparison else None)
+            if comparison is not None:
                 yield [], None
-            compared, changes, others = run.comparison, [], []
-        more, more_others = run.drain()
-        changes += more
-        others += more_others or []
-        if max(len(changes), len(others)) >= BATCH:
-            yield from _batches(changes, others if compared else None)
-            changes, others = [], []
-    yield from _batches(changes, others if compared else None)
+            comparison = run.comparison
+            changes = []
+            comparison_changes = []
+        new_changes, new_comparison_changes = run.drain()
+        changes += new_changes
+        comparison_changes += new_comparison_changes or []
+        if max(len(changes), len(comparison_changes)) >= BATCH:
+            yield from _batches(changes, comparison_changes if comparison else None)
+            changes = []
+            comparison_changes = []
+    yield from _batches(changes, comparison_changes if comparison else None)
 
 
-def _batches(changes: list[Change], others: list[Change] | None) -> Iterator[Batch]:
-    for start in range(0, max(len(changes), len(others or ())), BATCH):
+def _batches(changes: list[Change], comparison_changes: list[Change] | None) -> Iterator[Batch]:
+    for start in range(0, max(len(changes), len(comparison_changes or ())), BATCH):
         end = start + BATCH
-        yield changes[start:end], None if others is None else others[start:end]
+        yield changes[start:end], None if comparison_changes is None else comparison_changes[start:end]
 
 
 def stream(
@@ -171,7 +219,7 @@ def stream(
 
 
 def _steps(run: Run, room: RoomRow, entries: Iterable[Entry], until_us: Us | None, present_only: bool) -> Iterator[int]:
-    """Play all log entries, then continue to the end of the run.
+    """Play all log entries, then continue to the end of the run. Yield the cost of each slice of work.
 
     A run from another engine ends at the first command that no longer applies, with a note.
     """
@@ -205,7 +253,7 @@ def adopted(room: RoomRow, entries: list[Entry], run: Run) -> tuple[RoomRow, lis
     return row, entries[: run.seq]
 
 
-def _bound(run: Run, work_max: int | None) -> None:
+def _check_work(run: Run, work_max: int | None) -> None:
     if work_max is not None and run.work > work_max:
         raise Refused("too_long", max=work_max)
 
@@ -220,6 +268,8 @@ PACKED_MAX = 10 * LINK_MAX
 
 # Limit for an unpacked log, because a short link can contain a very long one.
 UNPACKED_BYTES_MAX = 1_000_000
+# In characters. The reason for a refusal can quote the log.
+_REASON_MAX = 200
 
 # These refusals concern the whole log. All others are about one of its lines.
 _OF_THE_WHOLE = frozenset({"unknown_scenario", "too_long"})
@@ -229,7 +279,9 @@ _OF_THE_SERVER = frozenset({"busy", "canceled", "took_too_long"})
 
 def pack(room: RoomRow, entries: Iterable[Entry], yield_control: Callable[[], None] = never_yield) -> str | None:
     """Pack a log. Return None if it's too large for ``unpack``."""
-    compressor, compressed, size = zlib.compressobj(9), bytearray(), 0
+    compressor = zlib.compressobj(9)
+    compressed = bytearray()
+    size = 0
     for line in write_log(room, entries):
         size += len(line)
         if size > UNPACKED_BYTES_MAX:
@@ -245,19 +297,20 @@ def unpack(packed: str, yield_control: Callable[[], None] = never_yield) -> tupl
     The row's ID means nothing, and all actors are NOBODY. Hidden characters become �.
     """
     try:
-        data = base64.b64decode(packed + "=" * (-len(packed) % 4), altchars=b"-_", validate=True)
-        stream = zlib.decompressobj()
-        log = stream.decompress(data, UNPACKED_BYTES_MAX)
+        padding = "=" * (-len(packed) % 4)
+        compressed = base64.b64decode(packed + padding, altchars=b"-_", validate=True)
+        decompressor = zlib.decompressobj()
+        log = decompressor.decompress(compressed, UNPACKED_BYTES_MAX)
     except (ValueError, zlib.error) as error:
-        raise _bad(1, f"not a valid packed log ({error})") from None
-    if stream.unconsumed_tail:
+        raise _bad_log(1, f"not a valid packed log ({error})") from None
+    if decompressor.unconsumed_tail:
         raise Refused("too_long", "packed", max=WORK_MAX)
-    if not stream.eof or stream.unused_data:
-        raise _bad(1, "not a valid packed log (incomplete, or with extra data at the end)")
+    if not decompressor.eof or decompressor.unused_data:
+        raise _bad_log(1, "not a valid packed log (incomplete, or with extra data at the end)")
     try:
         room, entries = read_log(io.BytesIO(log), "log")
     except LogFileError as error:
-        raise _bad(error.line, error.reason) from None
+        raise _bad_log(error.line, error.reason) from None
     if len(entries) > LOG_MAX:
         raise Refused("too_long", "packed", max=WORK_MAX)
     is_json = room.scenario.lstrip().startswith("{") and len(room.scenario) <= TEXT_MAX
@@ -303,15 +356,17 @@ def blaming_lines(entries: Iterable[Entry]) -> Iterator[Iterator[Entry]]:
     try:
         yield numbered()
     except (msgspec.DecodeError, RecursionError) as error:
-        raise _bad(line, f"{error}.") from None
+        raise _bad_log(line, f"{error}.") from None
     except Refused as refused:
         if refused.code in _OF_THE_SERVER:
             raise
         if refused.code in _OF_THE_WHOLE:
             raise Refused(refused.code, "packed", **refused.facts) from None
         # The reason doesn't name the field yet if the scenario is invalid. For a command, msgspec's error above does.
-        raise _bad(line, explain(refused, with_field=refused.code == "invalid")) from None
+        raise _bad_log(line, explain(refused, with_field=refused.code == "invalid")) from None
 
 
-def _bad(line: int, reason: str) -> Refused:
-    return Refused("bad_log", "packed", line=line, reason=reason if len(reason) <= 200 else reason[:197] + "...")
+def _bad_log(line: int, reason: str) -> Refused:
+    if len(reason) > _REASON_MAX:
+        reason = reason[: _REASON_MAX - len("...")] + "..."
+    return Refused("bad_log", "packed", line=line, reason=reason)

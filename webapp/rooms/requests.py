@@ -195,10 +195,10 @@ class RoomRequests(ABC, Generic[V]):
 
     def watch(self, viewer: V, room: str, *, is_new: bool) -> Joined:
         """Move a viewer to a room. Raises Refused."""
-        left = viewer.room
+        previous_room = viewer.room
         joined = self.rooms.join(room, partial(self.subscribe, viewer))
-        if left:
-            self.rooms.leave(left)
+        if previous_room:
+            self.rooms.leave(previous_room)
         return titled(joined, viewer.language)
 
     def begin(self, viewer: V, start: RoomStart) -> Joined:
@@ -213,7 +213,8 @@ class RoomRequests(ABC, Generic[V]):
 
     def answer(self, viewer: V, request: Struct) -> RoomAnswer:
         """Answer a request that the viewer is allowed to make. Raises Refused."""
-        realm, shard, room = viewer.realm, viewer.shard, viewer.room
+        realm = viewer.realm
+        shard = viewer.shard
         match request:
             case Open(scenario, seed):
                 return self.watch(viewer, self.rooms.open(scenario, seed, realm, shard), is_new=True)
@@ -226,10 +227,13 @@ class RoomRequests(ABC, Generic[V]):
                 return self.watch(viewer, self._sharing.unpack(packed, viewer.actor, realm, shard=shard), is_new=True)
             case Peek():
                 return Peeked(self.rooms.peek(request.room))
-        # All other requests are only possible inside a room.
-        if room is None:
+        if viewer.room is None:
             # In a realm, the others may have moved on to another room.
             raise Refused("not_in_a_room" if realm is None else "not_your_room")
+        return self._answer_in_room(viewer, viewer.room, request)
+
+    def _answer_in_room(self, viewer: V, room: str, request: Struct) -> RoomAnswer:
+        """Answer a request that's about the viewer's current room."""
         match request:
             case SendCommand(command) if self.rooms.is_read_only(room):
                 return self.answer(viewer, Fork(self.rooms.row(room).clock_us, command))
@@ -237,8 +241,8 @@ class RoomRequests(ABC, Generic[V]):
                 return self.rooms.submit(room, viewer.actor, command)
             case Resync():
                 return titled(self.rooms.resync(room, partial(self.subscribe, viewer)), viewer.language)
-            case Fork():
-                branch = self._sharing.fork(room, viewer.actor, *structs.astuple(request))
+            case Fork(at_us, command, running, name):
+                branch = self._sharing.fork(room, viewer.actor, at_us, command, running, name)
                 joined = self.watch(viewer, branch, is_new=True)
                 self.announce(room)
                 return joined

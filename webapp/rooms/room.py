@@ -99,12 +99,15 @@ class Room(Loaded):
         self.waiting = 0
         self.last_tick = 0
         self._store = store
-        self._anchor_s, self._anchor_us = wall_s, run.now_us
+        # A wall-clock time, and the virtual time that belongs to it. The clock counts from there.
+        self._anchor_s = wall_s
+        self._anchor_us = run.now_us
         self._epoch = secrets.token_urlsafe(6)
-        self._number = 0
+        self._frame_number = 0
+        # When viewers last got something new.
         self._active_us = run.now_us
         run.drain()
-        self._published = self._status()
+        self._published_status = self._status()
         self._published_comparison = run.comparison
         self._keyframe: Frame | None = None
 
@@ -152,7 +155,8 @@ class Room(Loaded):
 
     def anchor(self, wall_s: float) -> None:
         """Make ``due_us`` count from the current virtual time at ``wall_s``. The room won't catch up on lost time."""
-        self._anchor_s, self._anchor_us = wall_s, self.now_us
+        self._anchor_s = wall_s
+        self._anchor_us = self.now_us
 
     def due_us(self, wall_s: float) -> Us:
         """Return the time to advance to. The clock stops without viewers, and while a request waits for this moment."""
@@ -160,7 +164,9 @@ class Room(Loaded):
             return self.now_us
         elapsed_s = max(0.0, wall_s - self._anchor_s)
         due_us = self._anchor_us + int(elapsed_s * self.run.pace.speed * SECOND)
-        return max(self.now_us, min(due_us, self._rests_at_us() or due_us))
+        if rests_at_us := self._rests_at_us():
+            due_us = min(due_us, rests_at_us)
+        return max(self.now_us, due_us)
 
     def _rests_at_us(self) -> Us | None:
         """Return where the clock will rest, or None if it's paused or something is scheduled."""
@@ -190,7 +196,9 @@ class Room(Loaded):
     def sync_clock(self, wall_s: float) -> None:
         """Advance the clock of a skipped room, but stop before the next event."""
         next_us = self._next_us
-        until_us = self.due_us(wall_s) if next_us is None else min(self.due_us(wall_s), next_us - 1)
+        until_us = self.due_us(wall_s)
+        if next_us is not None:
+            until_us = min(until_us, next_us - 1)
         if until_us > self.now_us:
             self.advance(until_us)
 
@@ -198,19 +206,27 @@ class Room(Loaded):
 
     def new_frames(self) -> list[Frame]:
         """Return the next frames for viewers, or none if nothing is new."""
-        changes, comparison = self.run.drain()
+        changes, comparison_changes = self.run.drain()
         status = self._status()
-        if not changes and not comparison and status == self._published:
+        if not changes and not comparison_changes and status == self._published_status:
             return []
         self._active_us = self.now_us
-        before, self._published, self._published_comparison = self._published_comparison, status, self.run.comparison
-        if comparison is None:
-            return [self._next(changes, None)]
-        if before is not self.run.comparison and len(comparison) > COMPARISON_HISTORY_MAX:
-            return [self._next(changes, None), self.keyframe()]
-        frames = [self._next([], None)] if before is not None and before is not self.run.comparison else []
-        for start in range(0, max(1, len(comparison)), COMPARISON_CHANGES_MAX):
-            frames.append(self._next(changes, comparison[start : start + COMPARISON_CHANGES_MAX]))
+        self._published_status = status
+        had_comparison = self._published_comparison is not None
+        is_new_comparison = self._published_comparison is not self.run.comparison
+        self._published_comparison = self.run.comparison
+
+        if comparison_changes is None:
+            return [self._next_frame(changes, None)]
+        if is_new_comparison and len(comparison_changes) > COMPARISON_HISTORY_MAX:
+            return [self._next_frame(changes, None), self.keyframe()]
+
+        frames = []
+        if is_new_comparison and had_comparison:
+            # A frame without a comparison tells viewers to drop the previous one.
+            frames.append(self._next_frame([], None))
+        for start in range(0, max(1, len(comparison_changes)), COMPARISON_CHANGES_MAX):
+            frames.append(self._next_frame(changes, comparison_changes[start : start + COMPARISON_CHANGES_MAX]))
             changes = []
         return frames
 
@@ -227,14 +243,21 @@ class Room(Loaded):
         """Return the parts of a frame that aren't changes."""
         return self._next_us, self.run.seq, self.run.pace
 
-    def _next(self, changes: list[Change], comparison: list[Change] | None) -> Frame:
-        self._number += 1
+    def _next_frame(self, changes: list[Change], comparison: list[Change] | None) -> Frame:
+        self._frame_number += 1
         self._keyframe = None
         return self._frame(changes, comparison, is_keyframe=False)
 
     def _frame(self, changes: list[Change], comparison: list[Change] | None, *, is_keyframe: bool) -> Frame:
-        position = self.row.id, self._epoch, self._number
-        next_us, seq, pace = self._status()
         return Frame(
-            *position, is_keyframe, self.now_us, self._rests_at_us() or next_us, seq, pace, changes, comparison
+            room=self.row.id,
+            epoch=self._epoch,
+            number=self._frame_number,
+            is_keyframe=is_keyframe,
+            now_us=self.now_us,
+            quiet_until_us=self._rests_at_us() or self._next_us,
+            seq=self.run.seq,
+            pace=self.run.pace,
+            changes=changes,
+            comparison=comparison,
         )

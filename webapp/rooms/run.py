@@ -1,4 +1,9 @@
-"""The result of a log: a cluster, its comparison cluster, if any, and the pace. It needs no store and no real clock."""
+"""The result of a log: a cluster, its comparison cluster, if any, and the pace. It needs no store and no real clock.
+
+A *comparison cluster* gets the same commands as the first one, but has other settings. A *moment* is everything that
+happens at one virtual time. Long work is done in *slices*: a generator yields the cost of each, so that its caller can
+let other tasks run. A *stop* is a list of goals. Once they're all met, the clock pauses.
+"""
 
 import logging
 import math
@@ -57,6 +62,11 @@ NAMES_MAX = 100
 # At a stop, the clock runs on until a message has come this far. At their sender, messages would cover each other.
 SPREAD = 0.4
 
+# At the usual speed, a message would take most of a minute to cross an ocean. So the clock runs faster, until that
+# looks like a latency of this length, but not so fast that local messages are invisible.
+FAR_LOOKS_LIKE_US = 7 * MS
+FAR_SPEEDUP_MAX = 10
+
 T = TypeVar("T")
 
 # A message's type, source, target, and operation. Its ID can mean another message in a comparison cluster.
@@ -82,8 +92,9 @@ def _refusing(*expected: type[Exception]) -> Iterator[None]:
         raise
     except (Exception, SystemExit) as error:
         _log.exception("a protocol failed")
-        what = str(error) if isinstance(error, ProtocolError) else type(error).__name__
-        cause = f"{what} ({line})" if (line := where(error)) else what
+        cause = str(error) if isinstance(error, ProtocolError) else type(error).__name__
+        if location := where(error):
+            cause += f" ({location})"
         raise Refused("protocol_failed", error=cause) from None
 
 
@@ -115,17 +126,18 @@ class GuardedSimulation(Simulation):
         self._guard(super()._execute, command)
 
     def _guard(self, step: Callable[[T], None], subject: T) -> None:
+        """Run a step. If it fails, replace what it has shown with a note, and drop everything that's scheduled."""
         lines = self._journal.lines
-        before = len(lines)
+        length_before = len(lines)
         try:
             with _refusing():
                 step(subject)
                 # The journal would only fail later, on a value that JSON doesn't have.
-                for _, entity, content in lines[before:]:
+                for _, entity, content in lines[length_before:]:
                     msgspec.json.encode(content if isinstance(entity, str) else entity.state(content))  # type: ignore[arg-type]
         except Refused as failed:
             self._failure = failed.facts
-            del lines[before:]
+            del lines[length_before:]
             self._journal.show(self.now_us, "", NoteState("protocol_failed", failed.facts))
             while self._schedule.peek() is not None:
                 self._schedule.discard()
@@ -157,6 +169,7 @@ class Comparison(MonitoredCluster):
         self.seq = 0
 
     def _without_fixed(self, command: Command) -> Command:
+        """Return a command without its changes to the settings that are being compared."""
         return combined(command, self._fixed) if isinstance(command, Configure) else command
 
     def follow(self, command: Command, message_route: Route | None) -> None:
@@ -194,10 +207,11 @@ class Run:
         scenario = with_settings(setup.scenario, settings or Configure())
         self.first = MonitoredCluster(_simulation(scenario, room.seed))
         self.comparison: Comparison | None = None
-        # At the usual speed, a message would take most of a minute to cross an ocean.
-        self.pace = Pace(speed=SPEED_DEFAULT * min(10, max(1, (scenario.settings.far_us or 0) / (7 * MS))))
+        speedup = (scenario.settings.far_us or 0) / FAR_LOOKS_LIKE_US
+        self.pace = Pace(speed=SPEED_DEFAULT * min(FAR_SPEEDUP_MAX, max(1, speedup)))
         self.stops: tuple[Stop, ...] = ()
         self.work = 0
+        # Each command so far with its time, so that a new comparison cluster can catch up.
         self._past: list[tuple[Us, RoomCommand, Route | None]] = []
         script = (step.command for step in scenario.script)
         self._keys = {command.key for command in script if isinstance(command, OperationCommand)}
@@ -247,13 +261,16 @@ class Run:
         comparison: Comparison | None = None,
         store: Callable[[Entry], None] = lambda _entry: None,
     ) -> Entry:
-        """Check a command, run it, and return its log entry. Raises Refused.
+        """Check a command, run it, and return its log entry.
 
         A step may stop in the middle of its moment. To complete it, call ``advance``.
 
         Args:
             comparison: The comparison cluster that ``comparison_for`` has already created for the command.
             store: Gets the entry before the command runs. If it raises an error, the command doesn't run.
+
+        Raises:
+            Refused: log_full, too_many_keys, protocol_failed, or one of the codes in the command's docstring.
         """
         at_us = self.next_event_us if isinstance(command, Step) else self.now_us
         if at_us is None:
@@ -299,7 +316,10 @@ class Run:
         clusters = self.clusters
         if in_step and self.comparison is not None:
             until_us = max(until_us, *(cluster.simulation.now_us for cluster in clusters))
-            while (next_us := self.next_event_us) is not None and next_us <= until_us:
+            while True:
+                next_us = self.next_event_us
+                if next_us is None or next_us > until_us:
+                    break
                 # One of them may have stopped in the middle of a moment.
                 at_us = max(next_us, *(cluster.simulation.now_us for cluster in clusters))
                 for cluster in clusters:
@@ -324,9 +344,13 @@ class Run:
             return self.now_us
         if next_us <= self.now_us:
             return None  # The moment isn't over yet.
-        states = () if self._has_workload else (change.fields for change in self.first.simulation.snapshot())
-        flying = (state for state in states if isinstance(state, MessageState) and state.fate == "in_flight")
-        spread_us = min(map(_spread_us, flying), default=self.now_us)
+        if self._has_workload:
+            return self.now_us
+
+        # Run on until the first message is clear of its sender, but stop before the next event.
+        states = (change.fields for change in self.first.simulation.snapshot())
+        in_flight = (state for state in states if isinstance(state, MessageState) and state.fate == "in_flight")
+        spread_us = min(map(_spread_us, in_flight), default=self.now_us)
         return max(self.now_us, min(spread_us, next_us - 1))
 
     @property
@@ -341,9 +365,12 @@ class Run:
         goal = self.first.goal(goal_id)
         if goal is None or goal.done_us is None:
             return False
+        if self.comparison is None or not self._has_workload:
+            return True
         # Wait while the comparison cluster is counting a workload's operations, or its numbers would be cut short.
-        compared = self.comparison.goal(goal_id) if self.comparison and self._has_workload else None
-        return compared is None or compared.done_us is not None or compared.count == 0
+        compared = self.comparison.goal(goal_id)
+        is_still_counting = compared is not None and compared.done_us is None and compared.count != 0
+        return not is_still_counting
 
     def advance_to_stop(self, until_us: Us) -> Iterator[int]:
         """Advance like ``advance``, but not beyond the next stop."""
@@ -370,12 +397,17 @@ class Run:
         """
         command = COMMAND_DECODER.decode(entry.command)
         yield from self.advance(entry.at_us, in_step=False)
-        comparison = None
         self._check(command)
+
+        comparison = None
         if isinstance(command, Compare):
             # This may raise an error, so do it before anything changes.
-            comparison = Comparison(self.first.simulation, command.settings) if command.settings else None
-            self._postponed, comparison = (comparison, None) if present_only else (None, comparison)
+            requested = Comparison(self.first.simulation, command.settings) if command.settings else None
+            if present_only:
+                self._postponed = requested
+            else:
+                self._postponed = None
+                comparison = requested
         if comparison is not None:
             yield from self.catch_up(comparison)
         self._execute(entry.at_us, command, comparison)
@@ -384,7 +416,8 @@ class Run:
         """Add the comparison cluster that ``play`` has postponed."""
         if self._postponed is not None:
             yield from self.catch_up(self._postponed)
-            self.comparison, self._postponed = self._postponed, None
+            self.comparison = self._postponed
+            self._postponed = None
 
     def catch_up(self, comparison: Comparison) -> Iterator[int]:
         """Advance a comparison cluster to the time of the first one. If that has moved on since, call this again."""
@@ -398,6 +431,7 @@ class Run:
         yield from self._advance(comparison, self.now_us)
 
     def _check(self, command: RoomCommand) -> None:
+        """Raise Refused if a command to the clock or the comparison doesn't apply. The cluster checks the others."""
         match command:
             case RunClock() if self.pace.running:
                 raise Refused("already_running")
@@ -409,7 +443,9 @@ class Run:
                 raise Refused("nothing_compared")
 
     def _are_distinct_goals(self, goal_ids: list[str]) -> bool:
-        return len({goal.id for goal in self.scenario.goals}.intersection(goal_ids)) == len(goal_ids)
+        scenario_goals = {goal.id for goal in self.scenario.goals}
+        has_duplicates = len(set(goal_ids)) < len(goal_ids)
+        return scenario_goals.issuperset(goal_ids) and not has_duplicates
 
     def _execute(self, at_us: Us, command: RoomCommand, comparison: Comparison | None) -> None:
         message_route = route(self.first.simulation, command)
@@ -429,6 +465,7 @@ class Run:
 
 
 def _spread_us(message: MessageState) -> Us:
+    """Return when a message will have come the share SPREAD of its way."""
     return message.sent_us + math.ceil(SPREAD * (message.due_us - message.sent_us))
 
 

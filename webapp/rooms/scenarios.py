@@ -80,6 +80,7 @@ class _AnyStep(Struct):
 
 
 def _known_parts(fields: dict[str, Any]) -> LogSetup:
+    """Return a scenario from another engine without the settings, fields, and commands that this one lacks."""
     settings = msgspec.convert(fields.pop("settings", {}), dict[str, Any])
     known_settings = {name: value for name, value in settings.items() if _fits({name: value}, Configure)}
 
@@ -112,19 +113,20 @@ def built_in(name: str) -> Scenario:
 
 
 def _decoded(text: str) -> Scenario:
+    """Parse and check a scenario's JSON. Raises Refused("invalid")."""
     try:
         data = text.encode()
         if len(data) > TEXT_MAX:
-            raise _wrong(f"has more than {TEXT_MAX} bytes")
-        found = msgspec.json.decode(data, type=ByValue)
+            raise _invalid_scenario(f"has more than {TEXT_MAX} bytes")
+        scenario = msgspec.json.decode(data, type=ByValue)
     except msgspec.ValidationError as error:
         refused = invalid(error)
-        raise _wrong(str(refused.facts["reason"]), refused.field) from None
+        raise _invalid_scenario(str(refused.facts["reason"]), refused.field) from None
     except (msgspec.DecodeError, UnicodeEncodeError, RecursionError) as error:
-        raise _wrong(str(error)[:200]) from None
-    for path, reason in problems(found.goals, found.measures):
-        raise _wrong(reason, path)
-    return Scenario(**{field: getattr(found, field) for field in Scenario.__struct_fields__})
+        raise _invalid_scenario(str(error)[:200]) from None
+    for path, reason in problems(scenario.goals, scenario.measures):
+        raise _invalid_scenario(reason, path)
+    return Scenario(**{field: getattr(scenario, field) for field in Scenario.__struct_fields__})
 
 
 def text_of(scenario: Scenario) -> str:
@@ -159,7 +161,7 @@ def log_of(scenario: Scenario, seed: int) -> tuple[RoomRow, list[Entry]]:
     return RoomRow(scenario.name, ENGINE_VERSION, text, seed, scenario.ends_us), entries_of(scenario.script)
 
 
-def _wrong(reason: str, field: str | None = None) -> Refused:
+def _invalid_scenario(reason: str, field: str | None = None) -> Refused:
     return Refused("invalid", f"scenario.{field}" if field else "scenario", reason=reason)
 
 
@@ -187,5 +189,8 @@ class RoomStart(Struct, frozen=True, kw_only=True):
             commands.append(SetStops(self.stops))
         if self.is_paused:
             commands.append(Pause())
-        entries = [Entry(seq, 0, "lesson", msgspec.json.encode(one).decode()) for seq, one in enumerate(commands, 1)]
+        entries = [
+            Entry(seq, at_us=0, actor="lesson", command=msgspec.json.encode(command).decode())
+            for seq, command in enumerate(commands, 1)
+        ]
         return RoomRow(self.scenario.name, ENGINE_VERSION, text_of(self.scenario), self.seed, self.clock_us), entries

@@ -28,9 +28,9 @@ class FindCounterexample(Job, frozen=True, forbid_unknown_fields=True):
     def run(self, emit: Emit) -> Answer:
         result = search_in_time(self.space, emit, self.faults_max, self.runs_max)
         answer: Answer = {"status": result.status, "runs": result.runs, "depth": result.depth}
-        if found := result.counterexample:
-            packed = pack(*log_of(found.scenario, found.seed))
-            answer |= {"faults": found.faults, "verdict": found.verdict, "packed": packed}
+        if counterexample := result.counterexample:
+            packed = pack(*log_of(counterexample.scenario, counterexample.seed))
+            answer |= {"faults": counterexample.faults, "verdict": counterexample.verdict, "packed": packed}
         return answer
 
 

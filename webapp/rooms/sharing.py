@@ -56,29 +56,32 @@ class Sharing:
         with self._rooms.quotas.turn():
             row, entries = self._rooms.log(room_id)
             at_us = min(at_us, row.clock_us)
-            past = [entry for entry in entries if entry.at_us <= at_us]
-            run = replay_stored(row, past, self._rooms.yield_control, at_us)
+            branch_log = [entry for entry in entries if entry.at_us <= at_us]
+            run = replay_stored(row, branch_log, self._rooms.yield_control, at_us)
             if is_from_other_engine(row):
-                row, past = adopted(row, past, run)
+                row, branch_log = adopted(row, branch_log, run)
                 at_us = run.now_us
                 # Its viewers have seen it paused.
                 if run.pace.running:
-                    past.append(self._log(run, actor, Pause()))
-            # If the room has a comparison, the branch keeps it, even if it began after the time of the branch.
-            elif (compared := last_comparison(entries)) is not None and last_comparison(past) != compared:
-                past.append(self._log(run, actor, compared))
+                    branch_log.append(self._run_command(run, actor, Pause()))
+            else:
+                # If the room has a comparison, the branch keeps it, even if it began after the time of the branch.
+                comparison = last_comparison(entries)
+                if comparison is not None and last_comparison(branch_log) != comparison:
+                    branch_log.append(self._run_command(run, actor, comparison))
             if command is not None:
-                past.append(self._log(run, actor, command))
+                branch_log.append(self._run_command(run, actor, command))
             if running not in (None, run.pace.running):
-                past.append(self._log(run, actor, RunClock() if running else Pause()))
+                branch_log.append(self._run_command(run, actor, RunClock() if running else Pause()))
         branch = structs.replace(
             row, id=new_id(row.id), clock_us=run.now_us, root=row.tree_id, parent=row.id, forked_us=at_us, name=name
         )
-        self._rooms.create(branch, past, run)
+        self._rooms.create(branch, branch_log, run)
         return branch.id
 
-    def _log(self, run: Run, actor: str, command: RoomCommand) -> Entry:
+    def _run_command(self, run: Run, actor: str, command: RoomCommand) -> Entry:
         """Run another command, and return its log entry."""
+        # Finish the current moment first.
         for _ in run.advance(run.now_us):
             self._rooms.yield_control()
         return run.apply(actor, command, comparison_for(run, command, self._rooms.yield_control))
@@ -88,7 +91,7 @@ class Sharing:
         return Branches([Branch(row.id, row.parent, row.name, row.forked_us, row.clock_us, size) for row, size in tree])
 
     def rename(self, room_id: str, renamed: str, name: str) -> None:
-        """Rename a room in the branch tree of ``room_id``. Raises Refused."""
+        """Rename a room in the branch tree of ``room_id``. Raises Refused: unknown_room or other_branch_tree."""
         if self._rooms.row(renamed).tree_id != self._rooms.row(room_id).tree_id:
             raise Refused("other_branch_tree", "room")
         with self._rooms.lock:
@@ -98,11 +101,12 @@ class Sharing:
         """Share a room's run up to a time, as a packed log or as a recording. Raises Refused."""
         row, entries, run = self._replay(room_id, at_us)
         packed = pack(row, entries, self._rooms.yield_control) if run.work <= PACKED_WORK_MAX else None
-        stored = None
+        recording_id = None
         if packed is None or len(packed) > self._link_max:
-            packed, stored = None, new_id(room_id)
-            self.store_recording(stored, row, entries)
-        return Shared(packed, stored, run.digest(), row.clock_us, len(entries))
+            packed = None
+            recording_id = new_id(room_id)
+            self.store_recording(recording_id, row, entries)
+        return Shared(packed, recording_id, run.digest(), row.clock_us, len(entries))
 
     def store_recording(self, recording_id: str, row: RoomRow, entries: list[Entry]) -> None:
         """Store a recording that everyone can copy and no one can change. Raises Refused."""
@@ -133,7 +137,11 @@ class Sharing:
         return self._create(checkpoint.row, checkpoint.entries, run)
 
     def unpack(self, packed: str, actor: str, realm: str | None = None, *, shard: str = "") -> str:
-        """Create a paused room from the log in a link, and return its ID. Raises Refused."""
+        """Create a paused room from the log in a link, and return its ID.
+
+        Raises:
+            Refused: bad_log, too_long, unknown_scenario, too_many_keys, or like ``Rooms.create``.
+        """
         with self._rooms.quotas.turn():
             row, entries = unpack(packed, self._rooms.yield_control)
             row = structs.replace(row, realm=realm)
@@ -145,7 +153,8 @@ class Sharing:
         """Replay a room's log up to a time and a log entry."""
         with self._rooms.quotas.turn():
             row, entries = self._rooms.log(room_id, at_us)
-            row, entries = detached(row), entries[:seq]
+            row = detached(row)
+            entries = entries[:seq]
             return row, entries, replay_stored(row, entries, self._rooms.yield_control)
 
     def _create_paused(self, row: RoomRow, entries: list[Entry], run: Run, actor: str, shard: str) -> str:

@@ -87,9 +87,10 @@ class _Feed:
 
         The latest frame alone never exceeds the limit, however large it is.
         """
-        too_much = bisect_left(self.totals, self.totals[-1] - size)
-        if too_much:
-            frames = min(frames, len(self.totals) - 1 - too_much)
+        first_within_size = bisect_left(self.totals, self.totals[-1] - size)
+        if first_within_size > 0:
+            frames_within_size = len(self.totals) - 1 - first_within_size
+            frames = min(frames, frames_within_size)
         return self.last - max(1, frames)
 
 
@@ -115,7 +116,9 @@ class Broadcaster:
             self.leave(viewer)
         viewer.room = frame.room
         self._feeds.setdefault(frame.room, _Feed()).viewers[viewer.sid] = viewer
-        viewer.epoch, viewer.seen, viewer.behind_after = frame.epoch, frame.number, None
+        viewer.epoch = frame.epoch
+        viewer.seen = frame.number
+        viewer.behind_after = None
         viewer.polled = frame.number - next(self._offsets)
         if self._last_keyframe is None or self._last_keyframe[0] is not frame:
             self._last_keyframe = frame, EncodedEvent("frame", frame)
@@ -125,7 +128,8 @@ class Broadcaster:
         self._count(message, 1)
 
     def leave(self, viewer: Viewer) -> None:
-        room, viewer.room = viewer.room or "", None
+        room = viewer.room or ""
+        viewer.room = None
         if (feed := self._feeds.get(room)) is not None:
             feed.viewers.pop(viewer.sid, None)
             if not feed.viewers:
@@ -144,22 +148,24 @@ class Broadcaster:
         message = EncodedEvent("frame", frame)
         feed.last = frame.number
         feed.totals.append(feed.totals[-1] + message.size)
-        least, due = feed.oldest_within(BACKLOG_FRAMES, BACKLOG_BYTES), feed.oldest_within(POLL_FRAMES, POLL_BYTES)
-        sent = directly = 0
+        must_have_seen = feed.oldest_within(BACKLOG_FRAMES, BACKLOG_BYTES)
+        must_have_been_polled = feed.oldest_within(POLL_FRAMES, POLL_BYTES)
+        sent = sent_directly = 0
         for viewer in list(feed.viewers.values()):
             if viewer.behind_after is not None:
                 continue
-            if viewer.seen < least:
+            if viewer.seen < must_have_seen:
                 viewer.behind_after = frame.number - 1
                 self._fell_behind.inc()
                 _REQUEST_SEEN.send(viewer)
                 continue
             sent += 1
-            directly += message.send(viewer)
-            if viewer.polled < due:
+            if message.send(viewer):
+                sent_directly += 1
+            if viewer.polled < must_have_been_polled:
                 viewer.polled = frame.number
                 _REQUEST_SEEN.send(viewer)
-        self._direct.inc(directly)
+        self._direct.inc(sent_directly)
         self._count(message, sent)
 
     def _count(self, message: "EncodedEvent", viewers: int) -> None:
@@ -169,7 +175,8 @@ class Broadcaster:
     @property
     def behind(self) -> int:
         """The number of viewers that have fallen behind."""
-        return sum(v.behind_after is not None for feed in self._feeds.values() for v in feed.viewers.values())
+        viewers = self.viewers(self._feeds)
+        return sum(viewer.behind_after is not None for viewer in viewers)
 
     def seen(self, viewer: Viewer, epoch: str, number: int) -> bool:
         """Record the latest frame that a viewer has read.
@@ -198,9 +205,10 @@ class EncodedEvent:
     def send(self, viewer: Viewer) -> bool:
         """Send the event by the fastest route. Return True if it went directly to the socket."""
         socket = viewer.socket
-        direct = getattr(socket, "direct", None)
+        direct: Any = getattr(socket, "direct", None)
+        has_websocket = direct is not None and socket.upgraded and not socket.closed
         # Writing directly would overtake messages that are still in the queue.
-        if direct is not None and socket.upgraded and not socket.closed and socket.queue.empty() and direct.is_free:
+        if has_websocket and socket.queue.empty() and direct.is_free:
             direct.write(self._framed)
             return True
         viewer.post(self.packet)
@@ -211,6 +219,7 @@ def framed(text: str) -> bytes:
     """Encode a text as a single unmasked WebSocket frame, for sending it to a client (RFC 6455, section 5.2)."""
     payload = text.encode()
     size = len(payload)
+    # 0x81 begins a complete text. Then comes its length, or 0x7E or 0x7F if that follows in 2 or 8 bytes.
     if size < 126:
         head = bytes((0x81, size))
     elif size < 1 << 16:
@@ -243,6 +252,7 @@ class RoomSockets(requests.RoomRequests[Viewer]):
         rooms.on_lost.append(self._on_lost)
 
     def answer(self, viewer: Viewer, request: Struct) -> requests.RoomAnswer:
+        """Answer a request, with what only a server needs: access checks, limits, and turns for large keyframes."""
         # The policy has seen the requests from inside a realm. Others can name one of its rooms, too.
         if viewer.realm is None and isinstance(request, requests.Join | requests.Peek | requests.Copy):
             row = self.rooms.row(request.room)
@@ -293,7 +303,8 @@ class RoomSockets(requests.RoomRequests[Viewer]):
 
     def check_watch(self, viewer: Viewer, room: str) -> None:
         """Raise Refused if a viewer may not watch a room."""
-        if (row := self.rooms.row(room)).realm is not None or viewer.realm is not None:
+        row = self.rooms.row(room)
+        if row.realm is not None or viewer.realm is not None:
             self._policy.check_watch(viewer, row)
 
     def leave(self, viewer: Viewer) -> None:

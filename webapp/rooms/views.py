@@ -52,13 +52,24 @@ SCRIPT_CACHE_S = 600
 
 @feature.setup
 def _set_up(site: Site) -> None:
-    settings, feeds = site.settings, Broadcaster(site.metrics)
-    yields = site.long_work.yield_control, site.time_slice.yield_now
-    store, quotas = site.monitored(site.store), Quotas(site.long_work.turn, visitor_address)
-    rooms = Rooms(store, feeds.publish, time.monotonic, *yields, quotas=quotas, lock=site.lock)
+    settings = site.settings
+    feeds = Broadcaster(site.metrics)
+    rooms = Rooms(
+        store=site.monitored(site.store),
+        publish=feeds.publish,
+        clock=time.monotonic,
+        yield_control=site.long_work.yield_control,
+        yield_now=site.time_slice.yield_now,
+        quotas=Quotas(site.long_work.turn, visitor_address),
+        lock=site.lock,
+    )
     site.add(rooms)
     site.add(RoomSockets(site, rooms, feeds))
-    ticker = RoomTicker(rooms, settings.unload_after_s, lambda: 0 < settings.memory_mb * 1_000_000 < resident_bytes())
+
+    def is_short_of_memory() -> bool:
+        return settings.memory_mb > 0 and resident_bytes() > settings.memory_mb * 1_000_000
+
+    ticker = RoomTicker(rooms, settings.unload_after_s, is_short_of_memory)
     site.ticks.append(ticker.tick)
     site.closing.callback(rooms.close)
     site.metrics.gauge("rooms_loaded", "Rooms in memory.", lambda: len(rooms.loaded))
@@ -79,7 +90,8 @@ def retention_rules(settings: ServerSettings, logs: SqlLogStore, rooms: Rooms) -
         logs.delete_rooms(unused)
         return len(unused)
 
-    sandboxes, recordings = partial(logs.unused, is_recording=False), partial(logs.unused, is_recording=True)
+    sandboxes = partial(logs.unused, is_recording=False)
+    recordings = partial(logs.unused, is_recording=True)
     return [
         RetentionRule("rooms", settings.keep_rooms_days, sandboxes, delete, ROOMS_AT_ONCE, rooms.lock),
         RetentionRule("recordings", settings.keep_recordings_days, recordings, delete, ROOMS_AT_ONCE, rooms.lock),
@@ -109,8 +121,9 @@ def room(room_id: str) -> str | AnyResponse:
     row = site()[Rooms].row(room_id)
     if row.is_recording:
         return redirect(url_for("rooms.recording", run_id=room_id))
-    if row.realm is not None and (url := site().policy.page_of(row.realm)):
-        return redirect(url)
+    realm_page = None if row.realm is None else site().policy.page_of(row.realm)
+    if realm_page:
+        return redirect(realm_page)
     return _sandbox(room=room_id)
 
 
@@ -139,7 +152,7 @@ def _sandbox(**boot: Any) -> str:
 def sandbox_boot(**boot: Any) -> dict[str, Any]:
     """Return the initial data for the sandbox's scripts."""
     defaults = {"room": None, "scenario": next(iter(SCENARIOS)), "seed": None, "run": None}
-    scenarios = [scenario_summary(one) | {"is_start": one in STARTS} for one in SCENARIOS.values()]
+    scenarios = [scenario_summary(scenario) | {"is_start": scenario in STARTS} for scenario in SCENARIOS.values()]
     return {**defaults, "scenarios": scenarios, "settings": settings(), **boot}
 
 
@@ -153,12 +166,18 @@ def scenario_summary(scenario: Scenario) -> dict[str, Any]:
 
 def settings() -> list[dict[str, Any]]:
     """Return all cluster settings as they're declared, with ``choices``, ``min`` and ``max``, or ``switch``."""
-    declared = declared_settings().items()
-    return [{"name": name} | get_args(one)[-1].extra | _range(name, one) for name, one in declared]
+    descriptions = []
+    for name, declaration in declared_settings().items():
+        # A declaration is ``Annotated[type, ..., Meta]``.
+        meta = get_args(declaration)[-1]
+        descriptions.append({"name": name} | meta.extra | _range(name, declaration))
+    return descriptions
 
 
 def _range(name: str, declaration: Any) -> dict[str, Any]:
-    match shape := cast(shapes.Metadata, shapes.type_info(declaration)).type:
+    """Return the values that a setting's control offers, by the type of the setting."""
+    shape = cast(shapes.Metadata, shapes.type_info(declaration)).type
+    match shape:
         case shapes.LiteralType():
             # In the order of the source, which is also the order in lessons. msgspec sorts them alphabetically.
             return {"choices": list(get_args(get_args(declaration)[0]))}

@@ -168,8 +168,12 @@ def translated(line: bytes, language: Language) -> bytes:
     """Return a line of a job's output, with its error or its run's title in a language."""
     if refused := refusal_in(line):
         return error_body(refused, language) + b"\n"
-    if line.startswith(DONE) and {"scenario", "title"} <= msgspec.json.decode(line, type=dict[str, Raw]).keys():
-        run = msgspec.json.decode(line)
-        run["title"] = language.title(run["scenario"], run["title"])
-        return msgspec.json.encode(run) + b"\n"
-    return line
+    if not line.startswith(DONE):
+        return line
+    # The values can be large, so only look at the names first.
+    fields = msgspec.json.decode(line, type=dict[str, Raw])
+    if "scenario" not in fields or "title" not in fields:
+        return line
+    run = msgspec.json.decode(line)
+    run["title"] = language.title(run["scenario"], run["title"])
+    return msgspec.json.encode(run) + b"\n"

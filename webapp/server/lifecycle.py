@@ -6,6 +6,7 @@ import logging
 import os
 import resource
 import signal
+import socket
 import time
 from collections.abc import Callable
 
@@ -45,15 +46,8 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
         announce: Called with the server's address once it accepts connections.
     """
     logs.configure(settings.log_style)
-    files = _raise_file_limit()
-    try:
-        listener = listen(settings.host, settings.port, settings.request_timeout_s)
-    # A host name that can't be encoded is a TypeError.
-    except (OSError, OverflowError, TypeError) as error:
-        reason = getattr(error, "strerror", None) or error
-        if getattr(error, "errno", None) == errno.EADDRINUSE:
-            reason = "the port is in use. Stop the program that uses it, or set PORT to another one."
-        raise CannotServe(f"cannot listen on {settings.host}:{settings.port}: {reason}") from None
+    open_files_max = _raise_file_limit()
+    listener = _listen(settings)
     try:
         with spare_space(settings.data_dir):
             app, site = create_app(settings, settings.async_mode)
@@ -65,13 +59,10 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     if not settings.database_url:
         keep_ballast(settings.data_dir)
     site.start()
-    # Everything created so far stays in memory, so exclude it from garbage collection.
-    gc.collect()
-    gc.freeze()
-    gc.set_threshold(COLLECT_AFTER, *gc.get_threshold()[1:])
-    gc.enable()
+    _tune_garbage_collection()
+
     signals = _receive_signals()
-    connections = Connections(settings, min(CONNECTIONS_MAX, files) - OTHER_FILES)
+    connections = Connections(settings, min(CONNECTIONS_MAX, open_files_max) - OTHER_FILES)
     site.socketio.start_background_task(connections.close_forever, site.socketio.sleep)
     requests = RequestTracker(app, connections, settings.proxies)
     stop_accepting = backend(listener, below_path(requests, settings.path), site.socketio, connections.open)
@@ -83,6 +74,26 @@ def run(settings: ServerSettings, backend: Backend, create_app: CreateApp, annou
     _stop(site, stop_accepting, requests)
     listener.close()
     logs.emit(_log, "stopped")
+
+
+def _listen(settings: ServerSettings) -> socket.socket:
+    """Open the server's socket. Raises CannotServe."""
+    try:
+        return listen(settings.host, settings.port, settings.request_timeout_s)
+    # A host name that can't be encoded is a TypeError.
+    except (OSError, OverflowError, TypeError) as error:
+        reason = getattr(error, "strerror", None) or error
+        if getattr(error, "errno", None) == errno.EADDRINUSE:
+            reason = "the port is in use. Stop the program that uses it, or set PORT to another one."
+        raise CannotServe(f"cannot listen on {settings.host}:{settings.port}: {reason}") from None
+
+
+def _tune_garbage_collection() -> None:
+    """Collect less often, and exclude everything created so far, because that stays in memory."""
+    gc.collect()
+    gc.freeze()
+    gc.set_threshold(COLLECT_AFTER, *gc.get_threshold()[1:])
+    gc.enable()
 
 
 def _stop(site: Site, stop_accepting: Callable[[], None], requests: RequestTracker) -> None:

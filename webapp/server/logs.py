@@ -88,13 +88,17 @@ def _fields(record: logging.LogRecord) -> dict[str, Any]:
 
 def _traceback(error: BaseException) -> Iterator[str]:
     """Yield a traceback in Python's format, without messages that may contain user input."""
-    before = error.__cause__ or (None if error.__suppress_context__ else error.__context__)
-    if before is not None:
-        yield from _traceback(before)
+    cause = error.__cause__ or (None if error.__suppress_context__ else error.__context__)
+    if cause is not None:
+        yield from _traceback(cause)
         yield "\nwhich led to:\n\n"
     yield "Traceback (most recent call last):\n"
     yield from traceback.format_tb(error.__traceback__)
-    message = error.strerror if isinstance(error, OSError) else error if isinstance(error, _SAFE_ERRORS) else None
+    message = None
+    if isinstance(error, OSError):
+        message = error.strerror
+    elif isinstance(error, _SAFE_ERRORS):
+        message = error
     yield f"{type(error).__name__}: {message}\n" if message else f"{type(error).__name__}\n"
 
 

@@ -82,8 +82,13 @@ class Health:
                 self._store_faults = []
             except StoreFailed as failed:
                 self._store_faults = ["disk_full" if isinstance(failed, DiskFull) else "store_failed"]
-        own: dict[Fault, bool] = {"stopping": self.stopping, "not_ticking": now_s - self._ticked_s > TICK_S_MAX}
-        return [fault for fault, is_present in own.items() if is_present] + self._store_faults
+
+        faults: list[Fault] = []
+        if self.stopping:
+            faults.append("stopping")
+        if now_s - self._ticked_s > TICK_S_MAX:
+            faults.append("not_ticking")
+        return faults + self._store_faults
 
 
 class Diagnosis(Struct):
@@ -181,10 +186,10 @@ def decorated(store: T, decorator: Callable[[Any], Any]) -> T:
 
     class Proxy:
         def __getattr__(self, name: str) -> Any:
-            found = getattr(store, name)
-            if callable(found):
+            attribute = getattr(store, name)
+            if callable(attribute):
                 # Next time, Python finds the attribute without calling ``__getattr__``.
-                found = self.__dict__[name] = decorator(found)
-            return found
+                attribute = self.__dict__[name] = decorator(attribute)
+            return attribute
 
     return cast(T, Proxy())

@@ -91,7 +91,7 @@ class Site(Parts):
         storage = StorageLimits(self.store.database, self.limits.count_stored, settings.disk_reserve_mb * 1_000_000)
         pools = self.pool, self.reserved_pool
         self.metrics.gauge(
-            "jobs_waiting", "Requests waiting for a child process.", lambda: sum(p.waiting for p in pools)
+            "jobs_waiting", "Requests waiting for a child process.", lambda: sum(pool.waiting for pool in pools)
         )
         self.metrics.gauge("disk_free_bytes", "Free space on the disk of the SQLite database.", storage.free_bytes)
         self._late = self.metrics.histogram("tick_late_seconds", "How late the rooms' clock ticks.", _LATE_S)

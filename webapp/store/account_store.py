@@ -42,7 +42,11 @@ class AccountStore:
         self._database = database
 
     def add_account(self, row: AccountRow, folded: str, digest: str | None = None, now_ms: int = 0) -> None:
-        """Store a new account. If there is a ``digest``, use up its invitation. Raises Refused."""
+        """Store a new account. If there is a ``digest``, use up its invitation.
+
+        Raises:
+            Refused: not_invited or account_taken.
+        """
         fields = structs.asdict(row) | {"deactivated": int(row.deactivated), "name_folded": folded}
         with self._database.transaction() as connection:
             if digest is not None:
@@ -62,15 +66,15 @@ class AccountStore:
     def account_of_subject(self, issuer: str, subject: str) -> AccountRow | None:
         return self._account(and_(accounts.c.issuer == issuer, accounts.c.subject == subject))
 
-    def _account(self, which: ColumnElement[bool]) -> AccountRow | None:
-        found = self._database.fetch_all(_ACCOUNT.where(which))
-        return _row(found[0]) if found else None
+    def _account(self, condition: ColumnElement[bool]) -> AccountRow | None:
+        rows = self._database.fetch_all(_ACCOUNT.where(condition))
+        return _account_of(rows[0]) if rows else None
 
     def all_accounts(self) -> list[tuple[AccountRow, int]]:
         """Return all accounts, the oldest first, and how many classes each has."""
         count = select(func.count()).where(account_classes.c.account == accounts.c.id).scalar_subquery()
-        found = self._database.fetch_all(_ACCOUNT.add_columns(count).order_by(accounts.c.created_ms, accounts.c.id))
-        return [(_row(row), row[-1]) for row in found]
+        rows = self._database.fetch_all(_ACCOUNT.add_columns(count).order_by(accounts.c.created_ms, accounts.c.id))
+        return [(_account_of(row), row[-1]) for row in rows]
 
     def set_password(self, account_id: str, password: str) -> None:
         """Replace the hash of the same password. Sessions continue."""
@@ -104,7 +108,11 @@ class AccountStore:
         return bool(self._database.fetch_value(valid))
 
     def reset_password(self, digest: str, password: str, now_ms: int) -> AccountRow:
-        """Set a password with a link, which is then used up. This ends all sessions. Raises Refused."""
+        """Set a password with a link, which is then used up. This ends all sessions.
+
+        Raises:
+            Refused: invalid_reset_link.
+        """
         with self._database.transaction() as connection:
             account_id = connection.execute(
                 select(invitations.c.account).where(invitations.c.digest == digest, invitations.c.account.is_not(None))
@@ -113,10 +121,10 @@ class AccountStore:
                 raise Refused("invalid_reset_link", "invitation")
             _use_up(connection, digest, now_ms, account_id)
             _end_sessions(connection, account_id, {"password": password})
-            return _row(connection.execute(_ACCOUNT.where(accounts.c.id == account_id)).one())
+            return _account_of(connection.execute(_ACCOUNT.where(accounts.c.id == account_id)).one())
 
     def add_class(self, account_id: str, class_id: str) -> None:
-        """Give a class to an account. Raises Refused if it belongs to another one."""
+        """Give a class to an account. Raises Refused("class_has_account") if it belongs to another one."""
         with self._database.connect() as connection:
             try:
                 connection.execute(insert(account_classes).values({"class": class_id, "account": account_id}))
@@ -135,8 +143,8 @@ class AccountStore:
         )
 
 
-def _row(found: Any) -> AccountRow:
-    return convert(found, AccountRow, strict=False, from_attributes=True)
+def _account_of(row: Any) -> AccountRow:
+    return convert(row, AccountRow, strict=False, from_attributes=True)
 
 
 def _use_up(connection: Connection, digest: str, now_ms: int, account_id: str | None) -> None:
@@ -148,6 +156,7 @@ def _use_up(connection: Connection, digest: str, now_ms: int, account_id: str | 
 
 
 def _end_sessions(connection: Connection, account_id: str, values: dict[str, Any]) -> int:
-    which = accounts.c.id == account_id
-    connection.execute(update(accounts).where(which).values(generation=accounts.c.generation + 1, **values))
-    return int(connection.execute(select(accounts.c.generation).where(which)).scalar_one())
+    """Increase an account's generation, and set these other ``values``. Return the new generation."""
+    is_this_account = accounts.c.id == account_id
+    connection.execute(update(accounts).where(is_this_account).values(generation=accounts.c.generation + 1, **values))
+    return int(connection.execute(select(accounts.c.generation).where(is_this_account)).scalar_one())

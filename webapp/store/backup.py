@@ -61,10 +61,12 @@ def write_backup(database: Database, counts: dict[str, int] | None = None) -> It
     with closing(Database(database.url, long_timeouts=True)) as slow, slow.transaction(begin) as connection:
         yield _line(BackupHeader(FORMAT, REVISION, datetime.now(UTC).strftime("%Y-%m-%d %H:%M:%S")))
         for table in BACKED_UP:
-            name, columns = str(table.name), [str(column.name) for column in table.columns]
+            name = str(table.name)
+            columns = [str(column.name) for column in table.columns]
             yield _line(TableHeader(name, columns))
             counts[name] = 0
-            for row in read_in_batches(lambda one: connection.execute(one).all(), select(table), *table.primary_key):
+            rows = read_in_batches(lambda query: connection.execute(query).all(), select(table), *table.primary_key)
+            for row in rows:
                 counts[name] += 1
                 # The owner is a running process, so it means nothing in a restored database.
                 yield _line([None if column == "owner" else value for column, value in zip(columns, row, strict=True)])
@@ -100,30 +102,36 @@ def read_backup(database: Database, lines: Iterable[bytes]) -> dict[str, int]:
 
 
 def _restore(connection: Connection, reader: "_BackupReader") -> dict[str, int]:
+    """Read all tables into the database, and compare their sizes with the last line. Return those sizes."""
     counts: dict[str, int] = {}
     for table in BACKED_UP:
         header = reader.next(TableHeader, f"expected the table {table.name}")
         if (header.table, header.columns) != (table.name, [column.name for column in table.columns]):
             raise reader.error(f"expected the table {table.name} with its columns")
-        counts[header.table] = 0
-        parents: list[dict[str, str]] = []
-        rows_ = _rows(reader, table)
-        while batch := list(islice(rows_, BATCH)):
-            if table is rooms:
-                # A branch may come before its parent, so set the parents at the end.
-                parents += [{"id_": row["id"], "parent_": row["parent"]} for row in batch if row["parent"] is not None]
-                batch = [row | {"parent": None} for row in batch]
-            connection.execute(insert(table), batch)
-            counts[header.table] += len(batch)
-        if parents:
-            branches = update(rooms).where(rooms.c.id == bindparam("id_")).values(parent=bindparam("parent_"))
-            connection.execute(branches, parents)
+        counts[header.table] = _insert_rows(connection, table, _rows(reader, table))
     end = reader.next(BackupEnd, "expected the last line, with the number of rows")
     if end.rows != counts:
         raise reader.error(f"expected {end.rows} rows, but found {counts}")
     if reader.next_line:
         raise reader.error("there is more data after the last line")
     return counts
+
+
+def _insert_rows(connection: Connection, table: Table, rows: Iterator[dict[str, Any]]) -> int:
+    """Insert a table's rows in batches, and return their number."""
+    count = 0
+    parents: list[dict[str, str]] = []
+    while batch := list(islice(rows, BATCH)):
+        if table is rooms:
+            # A branch may come before its parent, so set the parents at the end.
+            parents += [{"id_": row["id"], "parent_": row["parent"]} for row in batch if row["parent"] is not None]
+            batch = [row | {"parent": None} for row in batch]
+        connection.execute(insert(table), batch)
+        count += len(batch)
+    if parents:
+        set_parent = update(rooms).where(rooms.c.id == bindparam("id_")).values(parent=bindparam("parent_"))
+        connection.execute(set_parent, parents)
+    return count
 
 
 def _rows(reader: "_BackupReader", table: Table) -> Iterator[dict[str, Any]]:
@@ -137,6 +145,7 @@ def _rows(reader: "_BackupReader", table: Table) -> Iterator[dict[str, Any]]:
 
 
 def _decode(value: Any, column: Any, reader: "_BackupReader") -> Any:
+    """Return a value from the file as its column stores it. Raises BackupError if it has another type."""
     if value is None and column.nullable:
         return None
     if isinstance(column.type, LargeBinary):
@@ -176,8 +185,8 @@ class _BackupReader:
         if not self.next_line:
             raise self.error("the file is incomplete")
         try:
-            found = msgspec.json.decode(self.next_line, type=kind)
+            value = msgspec.json.decode(self.next_line, type=kind)
         except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
             raise self.error(f"{problem}: {error}") from None
         self.next_line = self._read()
-        return found
+        return value

@@ -137,10 +137,12 @@ class Database:
 
 def read_in_batches(fetch: Callable[[Select[Any]], Sequence[Any]], query: Any, *keys: Column[Any]) -> Iterator[Any]:
     """Yield the rows, sorted by the keys, with a query for each batch. With pg8000, a cursor would read all of them."""
-    batch = first = query.order_by(*keys).limit(BATCH)
-    while found := fetch(batch):
-        yield from found
-        batch = first.where(tuple_(*keys) > tuple(getattr(found[-1], key.name) for key in keys))
+    first_batch = query.order_by(*keys).limit(BATCH)
+    rows = fetch(first_batch)
+    while rows:
+        yield from rows
+        last_keys = tuple(getattr(rows[-1], key.name) for key in keys)
+        rows = fetch(first_batch.where(tuple_(*keys) > last_keys))
 
 
 def _failure(error: DBAPIError) -> StoreFailed:
@@ -150,10 +152,13 @@ def _failure(error: DBAPIError) -> StoreFailed:
     # pg8000 has PostgreSQL's error as a dictionary, where M is the message and C is the code. 53100 is disk_full.
     fields = message if isinstance(message, dict) else {}
     is_full = fields.get("C") == "53100" or getattr(original, "sqlite_errorcode", None) == sqlite3.SQLITE_FULL
-    kind = ConnectionBroke if error.connection_invalidated else DiskFull if is_full else StoreFailed
     # Users don't need to know the database's address.
     reason = "the database cannot be reached" if isinstance(error, InterfaceError) else fields.get("M", message)
-    return kind(str(reason))
+    if error.connection_invalidated:
+        return ConnectionBroke(str(reason))
+    if is_full:
+        return DiskFull(str(reason))
+    return StoreFailed(str(reason))
 
 
 def _sqlite(url: URL, read_only: bool) -> Engine:
@@ -171,8 +176,9 @@ def _sqlite(url: URL, read_only: bool) -> Engine:
     def connected(connection: sqlite3.Connection, _record: object) -> None:
         # We begin transactions ourselves. Otherwise, sqlite3 would guess from the statements.
         connection.isolation_level = None
-        for pragma in () if read_only else _PRAGMAS:
-            connection.execute(f"PRAGMA {pragma}")
+        if not read_only:
+            for pragma in _PRAGMAS:
+                connection.execute(f"PRAGMA {pragma}")
 
     return engine
 
@@ -206,16 +212,18 @@ def _connect_args(url: URL) -> dict[str, Any]:
     """Convert the libpq options in the URL (host=/folder, sslmode, and sslrootcert) for pg8000."""
     options = {key: value if isinstance(value, str) else value[-1] for key, value in url.query.items()}
     arguments: dict[str, Any] = {}
-    if (folder := options.pop("host", "")).startswith("/"):
+    folder = options.pop("host", "")
+    if folder.startswith("/"):
         arguments["unix_sock"] = f"{folder}/.s.PGSQL.{url.port or 5432}"
-    mode, root = options.pop("sslmode", "prefer"), options.pop("sslrootcert", None)
-    if mode == "disable":
+    ssl_mode = options.pop("sslmode", "prefer")
+    root_certificate = options.pop("sslrootcert", None)
+    if ssl_mode == "disable":
         arguments["ssl_context"] = False
-    elif mode not in ("allow", "prefer"):
-        context = ssl.create_default_context(cafile=root)
-        if mode != "verify-full":
+    elif ssl_mode not in ("allow", "prefer"):
+        context = ssl.create_default_context(cafile=root_certificate)
+        if ssl_mode != "verify-full":
             context.check_hostname = False
-        if mode == "require":
+        if ssl_mode == "require":
             context.verify_mode = ssl.CERT_NONE
         arguments["ssl_context"] = context
     if options:

@@ -71,7 +71,8 @@ def _create_file(path: Path) -> None:
     file = os.open(path, os.O_CREAT | os.O_EXCL, 0o600)
     try:
         folder = path.parent.stat()
-        if os.geteuid() == 0 != folder.st_uid:
+        is_root = os.geteuid() == 0
+        if is_root and folder.st_uid != 0:
             # Some file systems don't allow it.
             with suppress(PermissionError):
                 os.fchown(file, folder.st_uid, folder.st_gid)
@@ -85,17 +86,26 @@ def _protect(path: Path) -> None:
     An existing folder keeps its mode, because others may need it. The files are safe anyway.
     """
     for file in filter(Path.exists, (path, Path(f"{path}-wal"), Path(f"{path}-shm"))):
-        if (mode := file.stat().st_mode) & _OTHERS:
-            # Only the owner can do this, and some file systems have no modes.
-            with suppress(OSError):
-                file.chmod(0o600)
-            if file.stat().st_mode & _OTHERS:
-                _log.warning("database_exposed", extra={"facts": {"file": file, "mode": f"{mode & 0o777:04o}"}})
-            else:
-                _log.info("database_protected", extra={"facts": {"file": file, "mode": f"{mode & 0o777:04o}"}})
-    if (mode := path.parent.stat().st_mode) & _OTHERS_WRITE:
+        mode_before = file.stat().st_mode
+        if not mode_before & _OTHERS:
+            continue
+        # Only the owner can do this, and some file systems have no modes.
+        with suppress(OSError):
+            file.chmod(0o600)
+        facts = {"file": file, "mode": _in_octal(mode_before)}
+        if file.stat().st_mode & _OTHERS:
+            _log.warning("database_exposed", extra={"facts": facts})
+        else:
+            _log.info("database_protected", extra={"facts": facts})
+
+    folder_mode = path.parent.stat().st_mode
+    if folder_mode & _OTHERS_WRITE:
         # They could replace the database.
-        _log.warning("database_exposed", extra={"facts": {"folder": path.parent, "mode": f"{mode & 0o777:04o}"}})
+        _log.warning("database_exposed", extra={"facts": {"folder": path.parent, "mode": _in_octal(folder_mode)}})
+
+
+def _in_octal(mode: int) -> str:
+    return f"{mode & 0o777:04o}"
 
 
 def _ready(database: Database, create: bool) -> Database:

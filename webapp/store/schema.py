@@ -25,10 +25,10 @@ class NoDatabase(StoreFailed):
 class OtherTables(StoreFailed):
     """The database has another revision."""
 
-    def __init__(self, found: str) -> None:
+    def __init__(self, revision: str) -> None:
         super().__init__(
-            f"it's from another version of Quorumscope (schema {found}, not {REVISION}). Nothing was changed. Use that"
-            " version, or set QUORUMSCOPE_DATA to a new folder, or DATABASE_URL to an empty database"
+            f"it's from another version of Quorumscope (schema {revision}, not {REVISION}). Nothing was changed."
+            " Use that version, or set QUORUMSCOPE_DATA to a new folder, or DATABASE_URL to an empty database"
         )
 
 
@@ -49,9 +49,9 @@ def _has_tables(connection: Connection) -> bool:
         if "rooms" in tables:
             raise OtherTables("unknown")
         return False
-    found: str = connection.exec_driver_sql("SELECT version_num FROM alembic_version").scalar_one()
-    if found != REVISION:
-        raise OtherTables(found)
+    revision: str = connection.exec_driver_sql("SELECT version_num FROM alembic_version").scalar_one()
+    if revision != REVISION:
+        raise OtherTables(revision)
     return True
 
 

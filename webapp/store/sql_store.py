@@ -1,4 +1,8 @@
-"""Store rooms, classes, and their logs in SQLite or PostgreSQL."""
+"""Store rooms, classes, and their logs in SQLite or PostgreSQL.
+
+The *owner* of a room or class is the process that has loaded it. Only the owner can append to its log. An entry's *seq*
+is its position in the log, from 1. A ``step`` surrounds each short part of long work, so that others can run after it.
+"""
 
 import itertools
 import secrets
@@ -63,16 +67,18 @@ _CLASS_LOG: _Query = select(*(class_log.c[field] for field in ClassEntry.__struc
 #
 # Append with a single statement, so that nothing can come between the check of seq and owner and the insert. In
 # PostgreSQL, it locks the room's row. So a process that claims the room waits, and then reads the new entry, too.
-_IS_MINE = (rooms.c.id == bindparam("id_", type_=SafeText)) & (rooms.c.owner == bindparam("me", type_=SafeText))
+_IS_OWN_ROOM = (rooms.c.id == bindparam("id_", type_=SafeText)) & (rooms.c.owner == bindparam("me", type_=SafeText))
 _APPEND = insert(log).from_select(
     ["room", *Entry.__struct_fields__],
     select(rooms.c.id, *(bindparam(f"{field}_", type_=log.c[field].type) for field in Entry.__struct_fields__))
-    .where(_IS_MINE, bindparam("seq_", type_=BigInteger) == 1 + _LENGTH)
+    .where(_IS_OWN_ROOM, bindparam("seq_", type_=BigInteger) == 1 + _LENGTH)
     .with_for_update(of=rooms, key_share=True),
 )
 _CLOCK = bindparam("clock_us_", type_=BigInteger)
-_LATER = case((rooms.c.clock_us < _CLOCK, _CLOCK), else_=rooms.c.clock_us)
-_MARK = update(rooms).where(_IS_MINE).values(clock_us=_LATER, used_ms=bindparam("now_ms", type_=BigInteger))
+_LATER_CLOCK = case((rooms.c.clock_us < _CLOCK, _CLOCK), else_=rooms.c.clock_us)
+_SAVE_CLOCK = (
+    update(rooms).where(_IS_OWN_ROOM).values(clock_us=_LATER_CLOCK, used_ms=bindparam("now_ms", type_=BigInteger))
+)
 
 
 class SqlOwnership:
@@ -100,17 +106,20 @@ class SqlOwnership:
 
     def release(self, names: Iterable[str]) -> None:
         for ids in _batches(names):
-            are_mine = self.table.c.id.in_(ids) & (self.table.c.owner == self.owner)
-            self.database.execute(update(self.table).where(are_mine).values(owner=None, used_ms=self.now_ms()))
+            is_owned_here = self.table.c.id.in_(ids) & (self.table.c.owner == self.owner)
+            self.database.execute(update(self.table).where(is_owned_here).values(owner=None, used_ms=self.now_ms()))
 
     def lost(self, names: Iterable[str]) -> set[str]:
-        are_mine = self.table.c.owner == self.owner
-        if (now_ms := self.now_ms()) >= self._use_again_ms:
-            self.database.execute(update(self.table).where(are_mine).values(used_ms=now_ms))
+        """Return the logs that this process no longer owns. Once an hour, also mark all that it owns as used."""
+        is_owned_here = self.table.c.owner == self.owner
+        now_ms = self.now_ms()
+        if now_ms >= self._use_again_ms:
+            self.database.execute(update(self.table).where(is_owned_here).values(used_ms=now_ms))
             self._use_again_ms = now_ms + _USED_EVERY_MS
         lost = set(names)
         for ids in _batches(lost):
-            lost -= set(self.database.fetch_column(select(self.table.c.id).where(self.table.c.id.in_(ids), are_mine)))
+            still_owned = select(self.table.c.id).where(self.table.c.id.in_(ids), is_owned_here)
+            lost -= set(self.database.fetch_column(still_owned))
         return lost
 
     def owner_of(self, name: str) -> str | None:
@@ -139,8 +148,8 @@ class SqlLogStore(SqlOwnership):
             _drop_rooms(connection, [room_id])
 
     def room(self, room_id: str) -> RoomRow | None:
-        found = self.database.fetch_all(_ROOM.where(rooms.c.id == room_id))
-        return _room_of(found[0]) if found else None
+        rows = self.database.fetch_all(_ROOM.where(rooms.c.id == room_id))
+        return _room_of(rows[0]) if rows else None
 
     def branch_tree(self, root: str) -> list[tuple[RoomRow, int]]:
         of_tree = _ROOM.add_columns(_ENTRY_COUNT).where(rooms.c.root == root).order_by(rooms.c.created_ns, rooms.c.id)
@@ -154,6 +163,7 @@ class SqlLogStore(SqlOwnership):
         return [Entry(*row) for row in self.database.fetch_all(page)]
 
     def append(self, room_id: str, entry: Entry) -> None:
+        """Append an entry. Raises SeqTaken if its seq isn't the next one, or if another process owns the room."""
         fields = {f"{field}_": value for field, value in structs.asdict(entry).items()}
         fields |= {"id_": room_id, "me": self.owner}
         try:
@@ -169,10 +179,16 @@ class SqlLogStore(SqlOwnership):
         raise SeqTaken(f"seq {entry.seq} of room {room_id} is not the next one, or the room is another's")
 
     def mark_clocks(self, clocks: Mapping[str, Us]) -> None:
-        mine = {"me": self.owner, "now_ms": self.now_ms()}
-        if marks := [{"id_": room_id, "clock_us_": clock_us} | mine for room_id, clock_us in sorted(clocks.items())]:
-            with self.database.transaction() as connection:
-                connection.execute(_MARK, marks)
+        """Save the virtual times of the rooms that this process owns. A saved time never goes back."""
+        if not clocks:
+            return
+        now_ms = self.now_ms()
+        parameters = [
+            {"id_": room_id, "clock_us_": clock_us, "me": self.owner, "now_ms": now_ms}
+            for room_id, clock_us in sorted(clocks.items())
+        ]
+        with self.database.transaction() as connection:
+            connection.execute(_SAVE_CLOCK, parameters)
 
     def all_rooms(self) -> Iterator[RoomInfo]:
         """Yield all rooms and recordings, the oldest first."""
@@ -198,16 +214,16 @@ class SqlLogStore(SqlOwnership):
 
         If something has changed, no process owns the room afterwards.
         """
-        row = rooms.c.id == room_id
+        is_this_room = rooms.c.id == room_id
         for after_seq in itertools.count(0, _REWRITES_AT_ONCE):
             batch = _ENTRIES.where(log.c.room == room_id, log.c.seq > after_seq).limit(_REWRITES_AT_ONCE)
             with step(), self.database.transaction() as connection:
-                name = connection.execute(select(rooms.c.name).where(row).with_for_update()).scalar()
+                name = connection.execute(select(rooms.c.name).where(is_this_room).with_for_update()).scalar()
                 new_name = rename(name) if name and after_seq == 0 else name
-                entries = [Entry(*found) for found in connection.execute(batch)]
+                entries = [Entry(*row) for row in connection.execute(batch)]
                 changed = [change(entry) for entry in entries]
                 if (changed, new_name) != (entries, name):
-                    connection.execute(update(rooms).where(row).values(owner=None, name=new_name))
+                    connection.execute(update(rooms).where(is_this_room).values(owner=None, name=new_name))
                     _erase_leftovers(connection, [room_id])
                     _replace_entries(connection, log.c.room, room_id, entries, changed)
             if len(entries) < _REWRITES_AT_ONCE:
@@ -279,9 +295,9 @@ class SqlClassStore(SqlOwnership):
     def class_by_code(self, code: str) -> ClassRow | None:
         return self._class(classes.c.code == code)
 
-    def _class(self, which: ColumnElement[bool]) -> ClassRow | None:
-        found = self.database.fetch_all(_CLASS.where(which))
-        return ClassRow(*found[0]) if found else None
+    def _class(self, condition: ColumnElement[bool]) -> ClassRow | None:
+        rows = self.database.fetch_all(_CLASS.where(condition))
+        return ClassRow(*rows[0]) if rows else None
 
     def all_classes(self) -> list[ClassRow]:
         """Return all classes, the oldest first."""
@@ -296,10 +312,12 @@ class SqlClassStore(SqlOwnership):
 
     def class_entries(self, class_id: str, after: int = 0, count: int | None = None) -> list[ClassEntry]:
         """Return the entries that follow the seq ``after``: all, or up to ``count`` of them, and fewer large ones."""
-        seq, size = class_log.c.seq, func.length(class_log.c.event)
+        seq = class_log.c.seq
+        size = func.length(class_log.c.event)
         follows = (class_log.c["class"] == class_id) & (seq > after)
         entries = _CLASS_LOG.where(follows)
         if count is not None:
+            # End with the entry that takes the running total of their sizes over the limit.
             size_before = (func.sum(size).over(order_by=seq) - size).label("size_before")
             batch = select(seq, size_before).where(follows, seq <= after + count).subquery()
             last_seq = select(func.max(batch.c.seq)).where(batch.c.size_before < _CHARACTERS_AT_ONCE)
@@ -308,10 +326,10 @@ class SqlClassStore(SqlOwnership):
 
     def append_to_class(self, class_id: str, entries: Sequence[ClassEntry]) -> None:
         """Append entries, all or nothing. Raises SeqTaken like ``append``."""
-        last = _class_length(class_id)
         with self.database.transaction() as connection:
             owner = connection.execute(_lock(class_id)).scalar()
-            if owner != self.owner or entries[0].seq != connection.execute(last).scalar_one() + 1:
+            next_seq = connection.execute(_class_length(class_id)).scalar_one() + 1
+            if owner != self.owner or entries[0].seq != next_seq:
                 raise SeqTaken(f"seq {entries[0].seq} of class {class_id} is not the next one, or it is another's")
             connection.execute(insert(class_log), [{"class": class_id} | structs.asdict(entry) for entry in entries])
 
@@ -340,10 +358,10 @@ class SqlClassStore(SqlOwnership):
         return self.database.fetch_value(select(rooms.c.created_at).where(rooms.c.id == room_id))
 
     def class_extent(self, class_id: str) -> Extent:
-        last = select(func.max(class_log.c.wall_ms)).where(class_log.c["class"] == class_id)
+        last_event_ms = select(func.max(class_log.c.wall_ms)).where(class_log.c["class"] == class_id)
         counts = select(func.count().filter(rooms.c.is_recording == 0), func.count().filter(rooms.c.is_recording == 1))
-        [(rooms_, runs)] = self.database.fetch_all(counts.where(rooms.c.class_id == class_id))
-        return Extent(self.database.fetch_value(last) or 0, rooms_, runs)
+        [(room_count, recording_count)] = self.database.fetch_all(counts.where(rooms.c.class_id == class_id))
+        return Extent(self.database.fetch_value(last_event_ms) or 0, room_count, recording_count)
 
     def unused_classes(self, before_ms: int, without: Iterable[str] = ()) -> list[str]:
         """Return the classes that haven't been used since then and that no process has loaded.
@@ -351,16 +369,19 @@ class SqlClassStore(SqlOwnership):
         Args:
             without: Only classes whose log has no event of these types.
         """
-        now_ms, keeps = self.now_ms(), or_(class_log.c.wall_ms >= before_ms, *map(is_of_type, without))
-        events = select(class_log.c.seq).where(class_log.c["class"] == classes.c.id, keeps)
+        now_ms = self.now_ms()
+        keeps_class = or_(class_log.c.wall_ms >= before_ms, *map(is_of_type, without))
+        keeping_events = select(class_log.c.seq).where(class_log.c["class"] == classes.c.id, keeps_class)
         used_rooms = select(rooms.c.id).where(rooms.c.class_id == classes.c.id, _in_use(before_ms, now_ms))
         is_idle = (classes.c.used_ms < before_ms) & ~_has_owner(classes, now_ms)
         is_half_deleted = classes.c.code.startswith(DELETED)
-        unused = select(classes.c.id).where(is_half_deleted | (is_idle & ~events.exists() & ~used_rooms.exists()))
+        unused = select(classes.c.id).where(
+            is_half_deleted | (is_idle & ~keeping_events.exists() & ~used_rooms.exists())
+        )
         return self.database.fetch_column(unused.order_by(classes.c.created_ns, classes.c.id))
 
     def mark_deleted(self, class_id: str) -> None:
-        """Close a class for good. From now on, it counts as unused, so an interrupted deletion is finished later."""
+        """Close a class permanently. It then counts as unused, so an interrupted deletion is finished later."""
         marked = update(classes).where(classes.c.id == class_id).values(owner=None, code=DELETED + class_id)
         try:
             self.database.execute(marked)
@@ -376,17 +397,19 @@ class SqlClassStore(SqlOwnership):
         with step():
             self.mark_deleted(class_id)
             length = self.class_length(class_id)
-            found = self.database.fetch_all(select(rooms.c.id, _ENTRY_COUNT).where(rooms.c.class_id == class_id))
+            class_rooms = self.database.fetch_all(select(rooms.c.id, _ENTRY_COUNT).where(rooms.c.class_id == class_id))
         self._delete_log(class_log.c["class"], class_id, length, step)
-        for room in found:
+        for room in class_rooms:
             if room.entries > _SHORT_LOG:
                 self._delete_log(log.c.room, room.id, room.entries, step)
-        self._in_pieces(_drop_rooms, [room.id for room in found], _ROOMS_AT_ONCE, step)
+        self._in_pieces(_drop_rooms, [room.id for room in class_rooms], _ROOMS_AT_ONCE, step)
         with step():
             self.database.erase_deleted()
             self._delete_rest(class_id)
 
     def _delete_log(self, column: Column[str], name: str, length: int, step: Step) -> None:
+        """Delete a log in pieces, from its end. Its ``name`` is in this ``column`` of its table."""
+
         def drop(connection: Connection, seqs: list[int]) -> None:
             connection.execute(delete(column.table).where(column == name, column.table.c.seq >= min(seqs)))
 
@@ -402,7 +425,8 @@ class SqlClassStore(SqlOwnership):
                 try:
                     with self.database.transaction() as connection:
                         drop(connection, list(items[:size]))
-                    items, size = items[size:], min(most, 2 * size)
+                    items = items[size:]
+                    size = min(most, 2 * size)
                 except DiskFull:
                     if size == 1:
                         raise
@@ -437,8 +461,9 @@ def _lock(class_id: str) -> Select[Any]:
 
 def _replace_entries(connection: Connection, column: Column[str], name: str, before: list[E], after: list[E]) -> None:
     """Store the entries of a log that are new or different. Its ``name`` is in this ``column`` of the table."""
-    table, known = column.table, set(before)
-    for changed in _batches(entry for entry in after if entry not in known):
+    table = column.table
+    unchanged = set(before)
+    for changed in _batches(entry for entry in after if entry not in unchanged):
         connection.execute(delete(table).where(column == name, table.c.seq.in_([entry.seq for entry in changed])))
         connection.execute(insert(table), [structs.asdict(entry) | {column.name: name} for entry in changed])
 
@@ -463,9 +488,9 @@ def _has_owner(table: Table, now_ms: int) -> ColumnElement[bool]:
 
 
 def _batches(items: Iterable[T]) -> Iterator[list[T]]:
-    every = list(items)
-    for start in range(0, len(every), BATCH):
-        yield every[start : start + BATCH]
+    all_items = list(items)
+    for start in range(0, len(all_items), BATCH):
+        yield all_items[start : start + BATCH]
 
 
 def _erase_leftovers(connection: Connection, ids: list[str]) -> None:
@@ -483,10 +508,10 @@ def _drop_rooms(connection: Connection, ids: list[str]) -> None:
     connection.execute(update(rooms).where(rooms.c.parent.in_(ids)).values(parent=None, forked_us=None))
     connection.execute(delete(rooms).where(rooms.c.id.in_(ids)))
     branches = select(rooms.c.id, rooms.c.parent, rooms.c.root).where(rooms.c.root.in_(roots))
-    left = {row.id: row for row in connection.execute(branches)}
-    for room in left.values():
+    remaining = {row.id: row for row in connection.execute(branches)}
+    for room in remaining.values():
         root = room
-        while root.parent in left:
-            root = left[root.parent]
+        while root.parent in remaining:
+            root = remaining[root.parent]
         if root.id != room.root:
             connection.execute(update(rooms).where(rooms.c.id == room.id).values(root=root.id))

@@ -41,7 +41,12 @@ CLOSE_AT_ONCE = 15
 
 # The socket option whose first byte is the state of a TCP connection, and the states CLOSED and CLOSE_WAIT. Peeking
 # wouldn't find the end of the stream behind data that hasn't been read.
-_TCP_INFO, _CLOSED = (0x106, (0, 5)) if sys.platform == "darwin" else (getattr(sockets, "TCP_INFO", 0), (7, 8))
+if sys.platform == "darwin":
+    _TCP_INFO = 0x106
+    _CLOSED = (0, 5)
+else:
+    _TCP_INFO = getattr(sockets, "TCP_INFO", 0)
+    _CLOSED = (7, 8)
 
 
 class Connections:
@@ -80,7 +85,8 @@ class Connections:
         self._idle[peer] = time.monotonic()
         self._idle_by_network[network(peer[0])][peer] = None
         if len(self._open) > self._most:
-            self._close(next(iter(self._idle)))
+            idle_longest = next(iter(self._idle))
+            self._close(idle_longest)
 
     def busy(self, peer: Peer) -> None:
         """Note that the client has sent a whole request, or has disconnected."""
@@ -106,6 +112,7 @@ class Connections:
                 self._close(peer)
 
     def _surplus(self) -> Iterator[Peer]:
+        """Yield the connections that have timed out, and then the oldest idle ones of each network with too many."""
         if self._timeout_s:
             since_s = time.monotonic() - self._timeout_s
             yield from takewhile(lambda peer: self._idle[peer] < since_s, self._idle)
@@ -147,16 +154,18 @@ class RequestTracker:
         # Neither library yields between two requests of a connection if the second one is already there.
         time.sleep(0)
         peer = environ["REMOTE_ADDR"], environ["REMOTE_PORT"]
-        counts = not path.startswith(SOCKETS)
+        is_counted = not path.startswith(SOCKETS)
         environ[HAS_LEFT] = partial(self._connections.has_left, peer)
         environ[BUFFER] = buffer = Buffer(self._buffers, self._address(environ))
 
         def done() -> None:
-            self.in_progress -= counts
+            if is_counted:
+                self.in_progress -= 1
             buffer.resize(0)
             self._connections.idle(peer)
 
-        self.in_progress += counts
+        if is_counted:
+            self.in_progress += 1
         with ExitStack() as cleanup:
             cleanup.callback(done)
             return ClosingIterator(self._answer(environ, start_response, peer), cleanup.pop_all().close)
@@ -176,7 +185,10 @@ class RequestTracker:
     def _address(self, environ: WSGIEnvironment) -> str:
         """Return the client's address. Behind proxies, the app only restores it after the body has been read."""
         forwarded = environ.get("HTTP_X_FORWARDED_FOR", "").split(",")
-        return forwarded[-self._proxies].strip() if 0 < self._proxies <= len(forwarded) else environ["REMOTE_ADDR"]
+        if 0 < self._proxies <= len(forwarded):
+            # Each proxy adds one address. Anything before those comes from the client, and may be forged.
+            return forwarded[-self._proxies].strip()
+        return environ["REMOTE_ADDR"]
 
 
 def _read_body(environ: WSGIEnvironment, buffer: Buffer) -> None:
@@ -184,10 +196,11 @@ def _read_body(environ: WSGIEnvironment, buffer: Buffer) -> None:
     if environ["REQUEST_METHOD"] != "POST":
         return
     # No endpoint accepts more than this. The length of a chunked body isn't known yet.
-    most, length = PACKET_BYTES_MAX + 1, str(environ.get("CONTENT_LENGTH") or "0")
-    is_known = "HTTP_TRANSFER_ENCODING" not in environ and length.isdecimal() and len(length) < 10
-    buffer.resize(min(int(length), most) if is_known else most)
-    body = environ["wsgi.input"].read(most)
+    bytes_max = PACKET_BYTES_MAX + 1
+    length = str(environ.get("CONTENT_LENGTH") or "0")
+    is_length_known = "HTTP_TRANSFER_ENCODING" not in environ and length.isdecimal() and len(length) < 10
+    buffer.resize(min(int(length), bytes_max) if is_length_known else bytes_max)
+    body = environ["wsgi.input"].read(bytes_max)
     buffer.resize(len(body))
     environ["wsgi.input"] = io.BytesIO(body)
 

@@ -37,7 +37,10 @@ def network_address() -> str | None:
                 is_tunnel = name.startswith(_TUNNELS) or entry.ptp is not None
                 drawbacks = is_tunnel, ip_address(entry.address).is_link_local, entry.address != routed
                 ranked.append((drawbacks, entry.address))
-    return min(ranked)[1] if ranked else None
+    if not ranked:
+        return None
+    _, best_address = min(ranked)
+    return best_address
 
 
 def _routed_address() -> str | None:

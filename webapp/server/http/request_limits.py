@@ -23,12 +23,16 @@ def limit_requests(app: Flask, site: Site) -> WSGIApplication:
 
     Its sockets must already be in place. Behind a proxy, the client's address must be restored before this runs.
     """
-    inner = app.wsgi_app
-    entrance = Entrance(site.socketio.sleep)
+    _apply_costs(app, site)
+    return _limit_open_requests(app.wsgi_app, site)
+
+
+def _limit_open_requests(inner: WSGIApplication, site: Site) -> WSGIApplication:
+    """Limit open requests, including WebSockets, and new sessions of clients that use long polling."""
 
     def limit_open(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        """Limit open requests, including WebSockets, and new sessions of clients that use long polling."""
-        path, address = environ.get("PATH_INFO"), environ.get("REMOTE_ADDR") or ""
+        path = environ.get("PATH_INFO")
+        address = environ.get("REMOTE_ADDR") or ""
         if path in MONITORING:
             return inner(environ, start_response)
         is_polling = path == SOCKETS and "HTTP_UPGRADE" not in environ
@@ -44,6 +48,13 @@ def limit_requests(app: Flask, site: Site) -> WSGIApplication:
             cleanup.callback(limit.release, address)
             return ClosingIterator(inner(environ, start_response), cleanup.pop_all().close)
 
+    return limit_open
+
+
+def _apply_costs(app: Flask, site: Site) -> None:
+    """Add the hooks that count each request, make long ones take turns, and reserve memory for large responses."""
+    entrance = Entrance(site.socketio.sleep)
+
     def cost() -> Cost:
         return getattr(app.view_functions.get(request.endpoint or ""), "cost", Cost(0))
 
@@ -54,10 +65,14 @@ def limit_requests(app: Flask, site: Site) -> WSGIApplication:
             return
         address = request.remote_addr or ""
         # Requests of a very different size are in different groups, so a drawing doesn't wait for 200 large histories.
-        group = f"{request.path} {(request.content_length or 0).bit_length() // 3}"
+        # Each size class is eight times as large as the one before.
+        size_class = (request.content_length or 0).bit_length() // 3
+        group = f"{request.path} {size_class}"
         entrance.enter(Sender(network(address), group, request.environ.get(HAS_LEFT, lambda: False)))
         if Cost.OWN_LIMIT not in cost():
-            site.limits.count_request(address, site.policy.holder(token) if (token := bearer_token()) else "")
+            token = bearer_token()
+            holder = site.policy.holder(token) if token else ""
+            site.limits.count_request(address, holder)
         if Cost.CREATES in cost():
             site.limits.count_created(address)
         if Cost.LONG in cost():
@@ -77,5 +92,3 @@ def limit_requests(app: Flask, site: Site) -> WSGIApplication:
             except Refused as refused:
                 return responses.refusal(refused)
         return response
-
-    return limit_open

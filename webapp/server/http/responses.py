@@ -37,7 +37,9 @@ def page(name: str, boot: Mapping[str, Any] = {}, *, script: str | None = None, 
         boot: The initial data for the script.
         script: The script is static/js/SCRIPT_page.js. By default, it has the page's name.
     """
-    script, language, serverless = script or name, current_language(), request.environ.get(SERVERLESS)
+    script = script or name
+    language = current_language()
+    serverless = request.environ.get(SERVERLESS)
     boot = {**boot, **site().boot, "protocols": described_protocols(), "version": __version__}
     version, _ = texts_of(script, language)
     return render_template(
@@ -71,17 +73,18 @@ def _picture_url(name: str) -> str | None:
 def texts_of(script: str, language: Language) -> tuple[str, bytes]:
     """Return a hash of all texts that a page's script may ever need, and a script that has them."""
     topics = assets.topics(f"js/{script}_page.js") | site().topics | {"local"}
-    if (known := (topics, language.code)) not in site().texts:
+    cache_key = (topics, language.code)
+    if cache_key not in site().texts:
         words = {code: text for code, text in all_words(language).items() if code.partition(".")[0] in topics}
         content = b"window.quorumscopeWords = %b;\n" % msgspec.json.encode(words)
-        site().texts[known] = hashlib.sha256(content).hexdigest()[:12], content
-    return site().texts[known]
+        site().texts[cache_key] = hashlib.sha256(content).hexdigest()[:12], content
+    return site().texts[cache_key]
 
 
 def failed_page(error: HTTPException) -> tuple[str, int]:
     code = error.code or 500
-    known = current_language().words.get(f"page.{code}")
-    return message_page(known or sentence("page.other", {"code": code}, current_language()), code)
+    own_text = current_language().words.get(f"page.{code}")
+    return message_page(own_text or sentence("page.other", {"code": code}, current_language()), code)
 
 
 def refused_page(refused: Refused) -> tuple[str, int, dict[str, str]]:
@@ -120,8 +123,10 @@ def large_json(value: object) -> Response:
     """Return megabytes of JSON, and let other tasks run while it's compressed."""
     response = json(value)
     if request.accept_encodings.quality("gzip") > 0:
-        content, zipped = response.get_data(), []
-        for piece in _zipped(content[start : start + PIECE_BYTES] for start in range(0, len(content), PIECE_BYTES)):
+        content = response.get_data()
+        pieces = (content[start : start + PIECE_BYTES] for start in range(0, len(content), PIECE_BYTES))
+        zipped = []
+        for piece in _zipped(pieces):
             zipped.append(piece)
             site().time_slice()
         response.set_data(b"".join(zipped))
@@ -145,13 +150,13 @@ def stream(lines: Generator[bytes, None, None]) -> Response:
     """Stream a job's output as it arrives. If the client disconnects, the job stops. Raises Refused."""
     language = current_language()
     body = (translated(line, language) for line in chain([first(lines)], lines))
-    zipped = request.accept_encodings.quality("gzip") > 0
-    response = Response(_zipped(body) if zipped else body, mimetype=NDJSON)
+    accepts_gzip = request.accept_encodings.quality("gzip") > 0
+    response = Response(_zipped(body) if accepts_gzip else body, mimetype=NDJSON)
     response.call_on_close(lines.close)
     # Keep proxies from buffering the lines.
     response.headers["X-Accel-Buffering"] = "no"
     response.vary.add("Accept-Encoding")
-    if zipped:
+    if accepts_gzip:
         response.headers["Content-Encoding"] = "gzip"
     return no_store(response)
 

@@ -106,9 +106,10 @@ def guard_all(app: Flask, everything: WSGIApplication, settings: ServerSettings)
             return everything(environ, start_response)
         return Flask.wsgi_app(app, environ, start_response)
 
+    if not settings.proxies:
+        return gate
     # Proxies pass on the original Host. Don't trust X-Forwarded-Host: if the proxy doesn't set it, the client can.
-    behind_proxies = ProxyFix(gate, x_for=settings.proxies, x_proto=settings.proxies, x_host=0, x_port=0, x_prefix=0)
-    return behind_proxies if settings.proxies else gate
+    return ProxyFix(gate, x_for=settings.proxies, x_proto=settings.proxies, x_host=0, x_port=0, x_prefix=0)
 
 
 def is_embeddable() -> bool:
@@ -140,30 +141,39 @@ def is_cross_site(environ: WSGIEnvironment, site: str | None) -> bool:
     if site is not None:
         return bool(origin != site)
     # A proxy that isn't configured may add HTTPS, so compare only the hosts.
-    own = _origin(origin)
-    return own is None or own != _host(environ, own)
+    page_origin = _origin(origin)
+    return page_origin is None or page_origin != _host(environ, page_origin)
 
 
 def address(endpoint: str, language: Language = ENGLISH, **values: Any) -> str:
     """Return a page's full URL, with the configured address of the site or that of the request."""
-    origin = _origin(site().settings.site) or f"{'https' if request.scheme == 'https' else 'http'}://{request.host}"
-    return origin + site_root() + language.folder + url_for(endpoint, **values).removeprefix(f"{request.script_root}/")
+    scheme = "https" if request.scheme == "https" else "http"
+    origin = _origin(site().settings.site) or f"{scheme}://{request.host}"
+    path = url_for(endpoint, **values).removeprefix(f"{request.script_root}/")
+    return origin + site_root() + language.folder + path
 
 
 def shared_address(endpoint: str, language: Language = ENGLISH, **values: Any) -> str:
     """Return a page's full URL for another device, where localhost wouldn't work."""
-    url, origin = address(endpoint, language, **values), shared_origin()
+    url = address(endpoint, language, **values)
+    origin = shared_origin()
     return urlsplit(url)._replace(netloc=urlsplit(origin).netloc).geturl() if origin else url
 
 
 def _policy(is_page: bool, embedded: bool) -> str:
-    scripts = ["'self'", *g.get("inline_scripts", []), *([LAB_SCRIPTS] if is_lab(request.path) else [])]
-    policy = _PAGE | {"script-src": " ".join(scripts)} if is_page else _NO_PAGE
-    if is_page and request.blueprint == "docs":
-        policy = policy | {"style-src": f"'self' {DOCS_STYLES}"}
+    """Return the Content-Security-Policy header for the response to the current request."""
+    if is_page:
+        scripts = ["'self'", *g.get("inline_scripts", [])]
+        if is_lab(request.path):
+            scripts.append(LAB_SCRIPTS)
+        policy = _PAGE | {"script-src": " ".join(scripts)}
+        if request.blueprint == "docs":
+            policy["style-src"] = f"'self' {DOCS_STYLES}"
+    else:
+        policy = dict(_NO_PAGE)
     if not embedded:
         # Embedded pages have no such rule. Even "*" would exclude slides that are opened from a disk.
-        policy = policy | {"frame-ancestors": "'none'"}
+        policy["frame-ancestors"] = "'none'"
     return "; ".join(f"{name} {value}" for name, value in policy.items())
 
 
@@ -181,14 +191,18 @@ def _origin(address: str | None) -> str | None:
         port = parts.port
     except ValueError:
         return None
-    usual = {"http": 80, "https": 443}.get(parts.scheme)
-    if usual is None or not parts.hostname:
+    default_port = {"http": 80, "https": 443}.get(parts.scheme)
+    if default_port is None or not parts.hostname:
         return None
     host = f"[{parts.hostname}]" if ":" in parts.hostname else parts.hostname
-    return f"{parts.scheme}://{host}" + ("" if port in (None, usual) else f":{port}")
+    return f"{parts.scheme}://{host}" + ("" if port in (None, default_port) else f":{port}")
 
 
 def _host(environ: WSGIEnvironment, like: str) -> str | None:
     """Return the origin that the request is for, with the same scheme as ``like``."""
     host = environ.get("HTTP_HOST", "")
-    return None if set(host) & set("@/\\?#") else _origin(f"{like.partition(':')[0]}://{host}")
+    # With one of these, a part of the header would be read as a user, a path, or a query.
+    if any(character in host for character in "@/\\?#"):
+        return None
+    scheme = like.partition(":")[0]
+    return _origin(f"{scheme}://{host}")

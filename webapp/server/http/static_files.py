@@ -73,13 +73,13 @@ class Assets:
         """Return the paths of a script's bundle, and of the files that it needs from the start."""
         files = self.files()
         if (entry, imports) not in self._modules:
-            found = [BUNDLED + entry]
+            needed = [BUNDLED + entry]
             # The list grows while imports are found.
-            for name in found:
+            for name in needed:
                 targets = imports.findall(files[name].read_text(encoding="utf-8"))
                 paths = (posixpath.normpath(f"{name}/../{target}") for target in targets)
-                found += [path for path in dict.fromkeys(paths) if path not in found]
-            self._modules[entry, imports] = found
+                needed += [path for path in dict.fromkeys(paths) if path not in needed]
+            self._modules[entry, imports] = needed
         return self._modules[entry, imports]
 
     def topics(self, entry: str) -> frozenset[str]:
@@ -91,11 +91,14 @@ class Assets:
         return self._topics[entry]
 
     def _refresh(self) -> None:
+        """Bundle the files again if any has changed. After a failure, raise the same error until the next change."""
         if time.monotonic() - self._refreshed_s < self._refresh_every_s:
             return
         stamps = dict(_stamps(str(self._folder), ""))
-        if self._failure and stamps == self._failure[0]:
-            raise CannotBundle(self._failure[1])
+        if self._failure:
+            failed_stamps, reason = self._failure
+            if stamps == failed_stamps:
+                raise CannotBundle(reason)
         if stamps != self._stamps or not (self._bundles / self._version).is_dir():
             try:
                 bundles = bundles_of(self._folder, self._bundles)
@@ -104,7 +107,10 @@ class Assets:
                 raise
             self._files = {name: self._folder / name for name in stamps}
             self._files |= {BUNDLED + name: bundles / name for name, _ in _stamps(str(bundles), "")}
-            self._stamps, self._version, self._modules, self._topics = stamps, bundles.name, {}, {}
+            self._stamps = stamps
+            self._version = bundles.name
+            self._modules = {}
+            self._topics = {}
         self._refreshed_s = time.monotonic()
 
 
@@ -164,7 +170,8 @@ class StaticCache:
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         path = environ.get("PATH_INFO", "")
-        if not path.startswith(PREFIX) or environ["REQUEST_METHOD"] != "GET" or any(map(environ.get, _PARTIAL)):
+        is_static_file = path.startswith(PREFIX) and environ["REQUEST_METHOD"] == "GET"
+        if not is_static_file or any(environ.get(name) for name in _PARTIAL):
             return self._app(environ, start_response)
         encodings = environ.get("HTTP_ACCEPT_ENCODING", "")
         answer = self._cached.get(encodings, {}).get(path)
@@ -178,8 +185,11 @@ class StaticCache:
         return [content]
 
     def _add(self, path: str, encodings: str, answer: tuple[str, list[tuple[str, str]], bytes]) -> None:
+        """Cache a response. A new version of the files empties the cache first."""
         version, _, name = path.removeprefix(PREFIX).partition("/")
         if version != self._version:
-            self._version, self._cached = version, {}
-        if name in self._assets.files() and (encodings in self._cached or len(self._cached) < ENCODINGS_MAX):
+            self._version = version
+            self._cached = {}
+        has_room = encodings in self._cached or len(self._cached) < ENCODINGS_MAX
+        if name in self._assets.files() and has_room:
             self._cached.setdefault(encodings, {})[path] = answer

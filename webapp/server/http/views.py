@@ -59,7 +59,8 @@ def metrics() -> Response:
     text = generate_latest(site().metrics.registry)
     if request.args.get("greenlets") == "1":
         # This scans all objects in memory, so it's slow.
-        active = sum(isinstance(thing, greenlet) and not thing.dead for thing in gc.get_objects())
+        greenlets = [value for value in gc.get_objects() if isinstance(value, greenlet)]
+        active = sum(not task.dead for task in greenlets)
         text += f"# TYPE {PREFIX}greenlets gauge\n{PREFIX}greenlets {active}\n".encode()
     return Response(text, content_type=CONTENT_TYPE_LATEST)
 
@@ -70,9 +71,10 @@ def doctor() -> Response:
     if not site().doctor.validate(bearer_token(), VALID_S):
         abort(404)
     forwarded = request.headers.get("X-Forwarded-For", "").split(",")
-    addresses = [address for entry in forwarded if (address := entry.strip())]
+    addresses = [address.strip() for address in forwarded if address.strip()]
     open_files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
-    host, settings = request.headers.get("Host", ""), changed_settings(site().settings)
+    host = request.headers.get("Host", "")
+    settings = changed_settings(site().settings)
     return responses.json(Diagnosis(__version__, host, addresses, open_files, settings))
 
 
@@ -101,11 +103,11 @@ def robots() -> Response:
 @blueprint.get("/words/<version>/<language>/<path:script>.js")
 def texts(version: str, language: str, script: str) -> Response:
     """Send the texts of a page's script. Their URL changes with them, so browsers can cache them forever."""
-    known = next((one for one in site().app.extensions["languages"] if one.code == language), None)
-    if known is None or f"{BUNDLED}js/{script}_page.js" not in assets.files():
+    languages = {offered.code: offered for offered in site().app.extensions["languages"]}
+    if language not in languages or f"{BUNDLED}js/{script}_page.js" not in assets.files():
         abort(404)
-    current, content = responses.texts_of(script, known)
-    caching = FOREVER if version == current else "no-cache"
+    current_version, content = responses.texts_of(script, languages[language])
+    caching = FOREVER if version == current_version else "no-cache"
     return Response(content, mimetype="text/javascript", headers={"Cache-Control": caching})
 
 

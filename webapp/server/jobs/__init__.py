@@ -14,7 +14,8 @@ Answer: TypeAlias = dict[str, Any]
 Emit: TypeAlias = Callable[[Answer], None]
 
 # How the last line of a job's output begins. So no one has to parse the other lines, which can be large.
-DONE, ERROR = b'{"done"', b'{"error"'
+DONE = b'{"done"'
+ERROR = b'{"error"'
 
 
 class JobFailure(Struct, frozen=True):

@@ -20,23 +20,25 @@ class BadProtocol(Exception):
 
 def load_protocols(files: Iterable[Path]) -> list[str]:
     """Run some files, and return the names of the protocols that they register. Raises BadProtocol."""
-    before = len(PROTOCOLS)
-    for file in map(str, dict.fromkeys(map(Path.resolve, files))):
-        known = len(PROTOCOLS)
+    count_at_start = len(PROTOCOLS)
+    unique_files = dict.fromkeys(str(path.resolve()) for path in files)
+    for file in unique_files:
+        count_before_file = len(PROTOCOLS)
         try:
             run_source(file, Path(file).read_text(encoding="utf-8"))
         except (Exception, SystemExit) as error:
             raise BadProtocol(f"{where(error) or file}: {type(error).__name__}: {error}") from error
-        if len(PROTOCOLS) == known:
+        if len(PROTOCOLS) == count_before_file:
             raise BadProtocol(f"{file}: it registers no protocol. Put @register_protocol above its class.")
-    return list(PROTOCOLS)[before:]
+    return list(PROTOCOLS)[count_at_start:]
 
 
 def run_source(file: str, source: str) -> None:
     """Run a file's code as a module. A fork finds its classes by the module's name, so each file needs its own."""
     name = f"protocol_{hashlib.sha256(source.encode()).hexdigest()[:16]}"
     module = sys.modules[name] = ModuleType(name)
-    module.__file__, SOURCES[file] = file, source
+    module.__file__ = file
+    SOURCES[file] = source
     exec(compile(source, file, "exec"), vars(module))
 
 
@@ -49,9 +51,11 @@ def where(error: BaseException) -> str:
 def described_protocols() -> list[dict[str, Any]]:
     """Return what each protocol has, for static/js/lib/protocols.js. The default comes first."""
     fields = ("name", "has_leader", "has_coordinator", "can_change_members", "has_compare_and_set")
-    return [
-        {field: getattr(protocol, field) for field in fields}
-        | {"settings": ["strategy", "latency", *protocol.settings, *(one.name for one in protocol.own_settings)]}
-        | {"own": {one.name: one.default for one in protocol.own_settings}}
-        for protocol in PROTOCOLS.values()
-    ]
+    descriptions = []
+    for protocol in PROTOCOLS.values():
+        own_defaults = {setting.name: setting.default for setting in protocol.own_settings}
+        description = {field: getattr(protocol, field) for field in fields}
+        description["settings"] = ["strategy", "latency", *protocol.settings, *own_defaults]
+        description["own"] = own_defaults
+        descriptions.append(description)
+    return descriptions

@@ -63,9 +63,10 @@ class Child:
     def __init__(self, limits: JobLimits) -> None:
         self.stopped: JobFailure | None = None
         self._limits = limits
-        theirs, lifeline = os.pipe()
-        self._lifeline = os.fdopen(lifeline, "wb")
-        arguments = map(str, (theirs, limits.megabytes, limits.processor_s, limits.niceness))
+        # Nothing is written to this pipe. The child ends as soon as the server's end closes.
+        child_end, server_end = os.pipe()
+        self._lifeline = os.fdopen(server_end, "wb")
+        arguments = map(str, (child_end, limits.megabytes, limits.processor_s, limits.niceness))
         try:
             self.process = subprocess.Popen(
                 # -P keeps modules in the current folder from replacing installed ones.
@@ -74,10 +75,10 @@ class Child:
                 stdout=subprocess.PIPE,
                 env=os.environ | _ENVIRONMENT,
                 bufsize=-1,
-                pass_fds=[theirs],
+                pass_fds=[child_end],
             )
         finally:
-            os.close(theirs)
+            os.close(child_end)
         self._in, self._out = cast(tuple[IO[bytes], IO[bytes]], (self.process.stdin, self.process.stdout))
         self._preamble = msgspec.json.encode(SOURCES) + b"\n"
 
@@ -196,6 +197,7 @@ class Pool:
             return msgspec.json.decode(first(lines))
 
     def _acquire(self) -> Child:
+        """Return an idle process that's still alive, or else a new one. Raises Refused("busy") after ``close``."""
         with self._lock:
             if self._closed:
                 raise Refused("busy")
@@ -210,29 +212,37 @@ class Pool:
         """Stop a job if its time is up, or if its visitor has left."""
         until_s = time.monotonic() + self._limits.wall_s
         while not is_over.wait(CHECK_EVERY_S):
-            if (is_late := time.monotonic() >= until_s) or turn.visitor.has_left():
-                too_long = JobFailure("took_too_long", {"seconds": f"{self._limits.wall_s:g}"})
-                with self._lock:
-                    # The job may have just ended. Then the process already belongs to someone else.
-                    if is_over.is_set():
-                        return
-                    child.stop(too_long if is_late else JobFailure("canceled", {}))
-                    # The client may never read the rest. Don't let others wait for that.
-                    self._working.discard(child)
-                queue.end(turn)
-                return
+            if time.monotonic() >= until_s:
+                reason = JobFailure("took_too_long", {"seconds": f"{self._limits.wall_s:g}"})
+            elif turn.visitor.has_left():
+                reason = JobFailure("canceled", {})
+            else:
+                continue
+            with self._lock:
+                # The job may have just ended. Then the process already belongs to someone else.
+                if is_over.is_set():
+                    return
+                child.stop(reason)
+                # The client may never read the rest. Don't let others wait for that.
+                self._working.discard(child)
+            queue.end(turn)
+            return
 
     def _release(self, child: Child, usable: bool) -> None:
+        """Keep a process for the next job, or replace it if it isn't usable anymore."""
         if not usable:
             child.end()
+            with self._lock:
+                self._working.discard(child)
+            self.warm()
+            return
+
         with self._lock:
             self._working.discard(child)
-            if usable and not self._closed:
-                self._idle.append(child)
-            elif usable:
+            if self._closed:
                 child.end()
-        if not usable:
-            self.warm()
+            else:
+                self._idle.append(child)
 
     def close(self) -> None:
         """End all processes. The pool can't run jobs after this."""
@@ -240,7 +250,8 @@ class Pool:
         self._short.close()
         with self._lock:
             self._closed = True
-            idle, self._idle = self._idle, []
+            idle = self._idle
+            self._idle = []
             for child in self._working:
                 # This ends the output, and then the reader cleans up.
                 child.stop(JobFailure("busy", {}))

@@ -64,6 +64,7 @@ class Counters:
         return len(self._counts)
 
     def incr(self, key: str, expiry: int, amount: int = 1) -> int:
+        """Add to a key's count, and return it. If its window has ended, start a new one of ``expiry`` seconds."""
         now_s = self.clock()
         count, ends_s = self._counts.get(key, (0, 0.0))
         if ends_s > now_s:
@@ -80,14 +81,16 @@ class Counters:
         return count if ends_s > self.clock() else 0
 
     def get_expiry(self, key: str) -> float:
-        return self._counts.get(key, (0, self.clock()))[1]
+        """Return when a key's window ends, or the current time if it has none."""
+        _, ends_s = self._counts.get(key, (0, self.clock()))
+        return ends_s
 
     def clear(self, key: str) -> None:
         self._counts.pop(key, None)
 
     def _evict(self, now_s: float) -> None:
         """Drop expired windows. If that frees less than a tenth of the space, also drop the oldest ones."""
-        self._counts = {key: entry for key, entry in self._counts.items() if entry[1] > now_s}
+        self._counts = {key: (count, ends_s) for key, (count, ends_s) in self._counts.items() if ends_s > now_s}
         too_many = len(self._counts) - self._entries_max * 9 // 10
         for key in list(islice(self._counts, max(0, too_many))):
             del self._counts[key]
@@ -115,6 +118,7 @@ class SharedCounters(Counters):
         return self._count(self._redis.get_expiry, super().get_expiry, key)
 
     def _count(self, shared: Callable[..., T], local: Callable[..., T], *args: str | int) -> T:
+        """Call the ``shared`` method. If Redis fails, or has just failed, call the ``local`` one instead."""
         if time.monotonic() >= self._retry_at_s:
             try:
                 return shared(*args)
@@ -181,15 +185,16 @@ class OpenLimit:
 
     def acquire(self, address: str) -> None:
         """Count one more, or raise Refused. If it's accepted, call ``release`` when it's over."""
-        if 0 < self._most <= self._open[network(address)]:
+        source = network(address)
+        if self._most > 0 and self._open[source] >= self._most:
             raise Refused("too_many_connections", max=self._most, retry_s=RETRY_CONNECTION_S)
-        self._open[network(address)] += 1
+        self._open[source] += 1
 
     def release(self, address: str) -> None:
-        who = network(address)
-        self._open[who] -= 1
-        if self._open[who] <= 0:
-            del self._open[who]
+        source = network(address)
+        self._open[source] -= 1
+        if self._open[source] <= 0:
+            del self._open[source]
 
 
 class Limits:
@@ -204,7 +209,8 @@ class Limits:
 
     def __init__(self, settings: ServerSettings, clock: Callable[[], float] = time.time) -> None:
         # Separate counters, so that a flood of addresses can't evict those of connections.
-        connections, addresses = Counters(clock), Counters(clock)
+        connections = Counters(clock)
+        addresses = Counters(clock)
         self.shared = SharedCounters(settings.redis_url) if settings.redis_url else addresses
         self.sockets = OpenLimit(settings.connections)
         self.requests = OpenLimit(2 * settings.connections)
@@ -224,6 +230,9 @@ class Limits:
 
         Args:
             holder: Who sends it, if they have an access token.
+
+        Raises:
+            Refused: too_much, too_fast, or too_fast_together.
         """
         self._bytes.hit(connection, size)
         self._events.hit(connection)
@@ -241,32 +250,37 @@ class Limits:
         self._events.forget(connection)
 
     def count_request(self, address: str, holder: str = "") -> None:
-        """Count an HTTP request, except for static files. For ``holder``, see ``count_event``."""
+        """Count an HTTP request, except for static files. For ``holder``, see ``count_event``.
+
+        Raises:
+            Refused: too_many_requests.
+        """
         if not self._counts_for(holder):
             self._requests.hit(network(address))
 
     def count_polling(self, address: str) -> None:
-        """Count a new session of a client that uses long polling."""
+        """Count a new session of a client that uses long polling. Raises Refused("too_many_connections")."""
         self._sessions.hit(network(address))
 
     def count_created(self, address: str) -> None:
-        """Count a new room, class, or recording."""
+        """Count a new room, class, or recording. Raises Refused("too_many_rooms")."""
         self._created.hit(network(address))
 
     def count_stored(self, address: str, size: int) -> None:
-        """Count bytes before they're written to the database."""
+        """Count bytes before they're written to the database. Raises Refused("too_much_stored")."""
         # A large copy that's refused must not keep others from sending their commands.
         self._stored.check(network(address), size)
         self._stored.count(network(address), size)
 
     def _counts_for(self, holder: str) -> bool:
         """Count a request for the holder of a token. Return False if there's none, or if it exceeds their allowance."""
+        if not holder:
+            return False
         try:
-            if holder:
-                self._per_holder.hit(holder)
+            self._per_holder.hit(holder)
         except Refused:
             return False
-        return bool(holder)
+        return True
 
 
 @lru_cache(maxsize=4_096)
@@ -277,5 +291,9 @@ def network(address: str) -> str:
     except ValueError:
         # Unix sockets have no IP address. Limit the length in any case.
         return address[:64]
-    ipv4 = parsed if isinstance(parsed, ipaddress.IPv4Address) else parsed.ipv4_mapped
-    return str(ipv4) if ipv4 is not None else f"{ipaddress.IPv6Address(parsed.packed[:8] + bytes(8))}/64"
+    if isinstance(parsed, ipaddress.IPv4Address):
+        return str(parsed)
+    if parsed.ipv4_mapped is not None:
+        return str(parsed.ipv4_mapped)
+    first_64_bits = ipaddress.IPv6Address(parsed.packed[:8] + bytes(8))
+    return f"{first_64_bits}/64"

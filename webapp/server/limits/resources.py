@@ -53,18 +53,24 @@ class Buffers:
 
     def change(self, address: str, before: int, after: int) -> None:
         """Change the size of a connection's buffer. Raises Refused("busy") if it can't grow that much."""
-        before, after = (size if size > SMALL_BYTES else 0 for size in (before, after))
+        # Small buffers don't count.
+        before = before if before > SMALL_BYTES else 0
+        after = after if after > SMALL_BYTES else 0
         if before == after:
             return
-        who = network(address)
-        own, total = self._held[who] - before, self._total - before
-        is_full = (own and own + _MARGIN * after > BYTES_PER_ADDRESS_MAX) or total + _MARGIN * after > BYTES_MAX
-        if after > before and ((total and is_full) or not self._collect_garbage()):
+
+        source = network(address)
+        others_of_source = self._held[source] - before
+        all_others = self._total - before
+        if after < before:
+            self._garbage += before - after
+        elif not _has_room(after, others_of_source, all_others) or not self._collect_garbage():
             raise Refused("busy", retry_s=RETRY_S)
-        self._garbage += max(0, before - after)
-        self._held[who], self._total = own + after, total + after
-        if not self._held[who]:
-            del self._held[who]
+
+        self._total = all_others + after
+        self._held[source] = others_of_source + after
+        if self._held[source] == 0:
+            del self._held[source]
 
     def _collect_garbage(self) -> bool:
         """Free what earlier buffers may have left behind, if that's much. Return False if it has to wait."""
@@ -75,6 +81,14 @@ class Buffers:
             self._garbage = 0
             self._next_collection_s = time.monotonic() + _COLLECTIONS_APART * (took_s - _HARMLESS_S)
         return self._garbage <= GARBAGE_BYTES_MAX
+
+
+def _has_room(size: int, others_of_source: int, all_others: int) -> bool:
+    """Return True if a buffer fits next to the bytes of the others. If it's the only one, a limit doesn't apply."""
+    needed = _MARGIN * size
+    fits_source = others_of_source == 0 or others_of_source + needed <= BYTES_PER_ADDRESS_MAX
+    fits_server = all_others == 0 or all_others + needed <= BYTES_MAX
+    return fits_source and fits_server
 
 
 class Buffer:
@@ -96,7 +110,8 @@ def resident_bytes() -> float:
     for metric in _process.collect():
         if metric.name == "process_resident_memory_bytes":
             return metric.samples[0].value
-    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * (1 if sys.platform == "darwin" else 1_024)
+    unit_bytes = 1 if sys.platform == "darwin" else 1_024
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * unit_bytes
 
 
 class StorageLimits:
@@ -111,7 +126,7 @@ class StorageLimits:
         self._folder = Path(database.url.database or "").parent if database.is_sqlite else None
         self._count = count
         self._reserve_bytes = reserve_bytes
-        event.listen(database.engine, "before_cursor_execute", self._before)
+        event.listen(database.engine, "before_cursor_execute", self._check_insert)
 
     def free_bytes(self) -> float:
         """Return the free disk space, or NaN if it isn't known."""
@@ -120,7 +135,7 @@ class StorageLimits:
         disk = os.statvfs(self._folder)
         return disk.f_bavail * disk.f_frsize
 
-    def _before(self, _connection: Any, cursor: Any, _sql: str, values: Any, context: Any, _many: bool) -> None:
+    def _check_insert(self, _connection: Any, cursor: Any, _sql: str, values: Any, context: Any, _many: bool) -> None:
         if context is None or not context.isinsert:
             return
         self._check_disk(cursor, context.compiled.statement.table.name)
@@ -130,22 +145,28 @@ class StorageLimits:
 
     def _check_disk(self, cursor: Any, table: str) -> None:
         # Comparisons with NaN are false.
-        if not (free_bytes := self.free_bytes()) < self._reserve_bytes:
+        """Raise DiskFull if there's no space for any row, or Refused("disk_low") if there's none for new things."""
+        free_bytes = self.free_bytes()
+        if math.isnan(free_bytes) or free_bytes >= self._reserve_bytes:
             return
         if free_bytes < FOR_DELETING * self._reserve_bytes:
             raise DiskFull("the disk is full")
+
         # SQLite reuses the pages of deleted rows.
-        [(pages,), (page_bytes,)] = (
-            cursor.connection.execute(f"PRAGMA {name}").fetchone() for name in ("freelist_count", "page_size")
-        )
-        if table in CREATED and free_bytes + pages * page_bytes < self._reserve_bytes:
+        (free_pages,) = cursor.connection.execute("PRAGMA freelist_count").fetchone()
+        (page_bytes,) = cursor.connection.execute("PRAGMA page_size").fetchone()
+        if table in CREATED and free_bytes + free_pages * page_bytes < self._reserve_bytes:
             raise Refused("disk_low")
 
 
 def size(values: Any) -> int:
     """Return about how many bytes the values of one or many rows need."""
     rows = values if isinstance(values, list) else [values]
-    return sum(_size(value) for row in rows for value in (row.values() if isinstance(row, dict) else row))
+    total = 0
+    for row in rows:
+        row_values = row.values() if isinstance(row, dict) else row
+        total += sum(_size(value) for value in row_values)
+    return total
 
 
 def _size(value: object) -> int:

@@ -66,18 +66,22 @@ class Retention:
 
     def sweep(self) -> dict[str, int]:
         """Delete expired data in small batches. Return the counts by name, without zeros. Raises Refused."""
-        return {rule.name: count for rule in self.rules if rule.days and (count := self._apply(rule))}
+        counts = {rule.name: self._apply(rule) for rule in self.rules if rule.days}
+        return {name: count for name, count in counts.items() if count}
 
     def _apply(self, rule: RetentionRule) -> int:
+        """Delete a rule's expired items in rounds, until a round deletes nothing. Return their number."""
         before_ms = self._clock_ms() - rule.days * DAY_MS
-        deleted, deleted_before = 0, -1
-        while deleted > deleted_before:
-            deleted_before = deleted
+        total = 0
+        while True:
             with rule.lock:
                 # Limit the list, so that it's still current when the last batch is deleted.
                 expired = rule.unused(before_ms)[: rule.batch_size * BATCHES]
+            deleted = 0
             for start in range(0, len(expired), rule.batch_size):
                 with rule.lock:
                     deleted += rule.delete(expired[start : start + rule.batch_size])
                 self._sleep(BETWEEN_S)
-        return deleted
+            if deleted == 0:
+                return total
+            total += deleted

@@ -121,17 +121,22 @@ class FairQueue:
                 self._refuse_one()
 
     def _start_next(self) -> None:
-        while not self._closed and len(self._running) < self._places and (turn := self._next()):
+        """Fill the free places. The address and the group of each job that starts go to the back of the line."""
+        while not self._closed and len(self._running) < self._places:
+            turn = self._next()
+            if turn is None:
+                return
             self._waiting[turn.visitor.address].move_to_end(turn.visitor.group)
             self._waiting.move_to_end(turn.visitor.address)
             self._running.add(turn)
             self._decide(turn)
 
     def _next(self) -> Turn | None:
-        of_address = Counter(turn.visitor.address for turn in self._running)
+        """Return the first waiting job whose address has a free place, and whose group has no running job."""
+        running_by_address = Counter(turn.visitor.address for turn in self._running)
         busy_groups = {(turn.visitor.address, turn.visitor.group) for turn in self._running}
         for address, groups in self._waiting.items():
-            if of_address[address] < self._places_of_address:
+            if running_by_address[address] < self._places_of_address:
                 for group, waiting in groups.items():
                     if (address, group) not in busy_groups:
                         return waiting[0]
@@ -139,14 +144,22 @@ class FairQueue:
 
     def _refuse_one(self) -> None:
         # Of several that are equally long, the newest.
-        groups = max(reversed(self._waiting.values()), key=lambda each: sum(map(len, each.values())))
-        turn = max(reversed(groups.values()), key=len)[-1]
+        """Refuse the latest job in the largest group of the address with the most waiting jobs."""
+
+        def job_count(groups: OrderedDict[str, deque[Turn]]) -> int:
+            return sum(map(len, groups.values()))
+
+        # Reversed, so that a tie goes against the newest.
+        groups_of_busiest = max(reversed(self._waiting.values()), key=job_count)
+        largest_group = max(reversed(groups_of_busiest.values()), key=len)
+        turn = largest_group[-1]
         turn.is_refused = True
         self._decide(turn)
 
     def _decide(self, turn: Turn) -> None:
         """Take a job out of the queue, and wake it."""
-        address, group = turn.visitor.address, turn.visitor.group
+        address = turn.visitor.address
+        group = turn.visitor.group
         groups = self._waiting[address]
         groups[group].remove(turn)
         if not groups[group]:
@@ -173,6 +186,7 @@ class FairLock:
     def __enter__(self) -> None:
         if self._owner != threading.get_ident():
             sender = visitor.get()
+            # Only one request of each group waits for the main lock. The rest wait for their group's.
             with self._group_locks[sender.address, sender.group] if sender else nullcontext():
                 self._lock.acquire()
             self._owner = threading.get_ident()
@@ -306,5 +320,6 @@ class LongWork:
             raise Refused("canceled")
         if work.spent_s > SLOW_AFTER_S and work.queue is self._quick:
             self._quick.end(work.turn)
-            work.turn, work.queue = self._slow.wait(work.turn.visitor), self._slow
+            work.turn = self._slow.wait(work.turn.visitor)
+            work.queue = self._slow
         work.resumed_s = self._clock()

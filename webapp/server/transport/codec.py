@@ -34,7 +34,7 @@ class Json:
             raise ValueError("nested too deeply, or too many lists and objects")
         # Pause garbage collection. If it started inside deeply nested JSON, its own calls could exceed the recursion
         # limit (Python 3.11).
-        collects = gc.isenabled()
+        was_collecting = gc.isenabled()
         gc.disable()
         try:
             return msgspec.json.decode(text)
@@ -42,7 +42,7 @@ class Json:
             # Callers only expect a ValueError.
             raise ValueError("nested too deeply") from None
         finally:
-            if collects:
+            if was_collecting:
                 gc.enable()
 
 
@@ -64,6 +64,7 @@ class PlainPacket(packet.Packet):
             self.decode(encoded_packet)
 
     def decode(self, encoded_packet: Any) -> int:
+        """Fill in this packet, or make it a ``malformed`` event. Return the number of attachments, which is 0."""
         try:
             # Not a packet: binary data, or something that Engine.IO has already parsed as JSON.
             if not isinstance(encoded_packet, str):
@@ -72,7 +73,9 @@ class PlainPacket(packet.Packet):
             if attachments or not self._is_answerable():
                 raise ValueError("not answerable")
         except ValueError:
-            self.packet_type, self.namespace, self.id = packet.EVENT, None, None
+            self.packet_type = packet.EVENT
+            self.namespace: str | None = None
+            self.id: int | None = None
             self.data = [MALFORMED]
         if self.packet_type == packet.EVENT and self.data[0] in _RESERVED:
             self.data[0] = f"({self.data[0]})"

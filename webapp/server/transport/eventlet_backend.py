@@ -159,8 +159,9 @@ def _unmasked(data: bytes, mask: Sequence[int], length: int | None = None, offse
     This takes one step. The library goes byte by byte, which takes a second for large messages.
     """
     part = data[:length]
-    masks = bytes(mask[(offset + at) % 4] for at in range(4)) * (len(part) // 4 + 1)
-    return (int.from_bytes(part) ^ int.from_bytes(masks[: len(part)])).to_bytes(len(part))
+    rotated_mask = bytes(mask[(offset + place) % 4] for place in range(4))
+    repeated_mask = (rotated_mask * (len(part) // 4 + 1))[: len(part)]
+    return (int.from_bytes(part) ^ int.from_bytes(repeated_mask)).to_bytes(len(part))
 
 
 class _LimitedWebSocketMessage(RFC6455WebSocket.Message):

@@ -38,7 +38,8 @@ def serve(listener: Any, app: WSGIApplication, socketio: SocketIO, opened: Opene
         def handle_one_response(self) -> None:
             super().handle_one_response()
             # What follows a WebSocket isn't a request.
-            self.close_connection |= self.connection_upgraded
+            if self.connection_upgraded:
+                self.close_connection = True
 
         def handle_error(self, *error: Any) -> None:
             # The library would print the whole request. As on eventlet, our own errors have their own log messages.
@@ -79,7 +80,8 @@ class _WebSocket:
         headers = [("Upgrade", "websocket"), ("Connection", "Upgrade"), ("Sec-WebSocket-Accept", accept)]
         start_response("101 Switching Protocols", headers)(b"")
         # Engine.IO gives ``socket`` a timeout.
-        self._environ, self.socket = environ, environ[_SOCKET]
+        self._environ = environ
+        self.socket = environ[_SOCKET]
         try:
             return self._handler(self)
         finally:
@@ -89,7 +91,9 @@ class _WebSocket:
         """Return the next message, or None if the connection has ended."""
         message = bytearray()
         with suppress(OSError):
-            while (event := self._receive()) and not isinstance(event, events.CloseConnection):
+            while event := self._receive():
+                if isinstance(event, events.CloseConnection):
+                    break
                 size = self._environ[BUFFER].size
                 if isinstance(event, events.Ping):
                     self._send(event.response())
@@ -115,11 +119,14 @@ class _WebSocket:
             self.socket.shutdown(SHUT_RDWR)
 
     def _receive(self) -> events.Event | None:
-        while not (event := next(self._connection.events(), None)):
-            if not (data := self.socket.recv(_READ_BYTES)):
+        """Read from the socket until the parser has an event. Return None if the connection ends first."""
+        while True:
+            if event := next(self._connection.events(), None):
+                return event
+            data = self.socket.recv(_READ_BYTES)
+            if not data:
                 return None
             self._connection.receive_data(data)
-        return event
 
     def _send(self, event: events.Event) -> None:
         with self._sending:

@@ -132,7 +132,7 @@ class Sockets:
         socketio.server.on("*", self._on_any)
         # With pauses, the votes of a large class would take seconds.
         self._entrance = Entrance(socketio.sleep, burst_pause_s=0)
-        self._size = 0
+        self._packet_bytes = 0
         self._watch_packets()
 
     def on(self, request: type[SocketRequest], handler: Handler) -> None:
@@ -142,11 +142,12 @@ class Sockets:
     def _watch_packets(self) -> None:
         """Measure each packet, and limit the answers to those that aren't requests, which no other limit counts."""
         eio = self.socketio.server.eio
-        connect, handle = eio.handlers["connect"], eio.handlers["message"]
+        connect = eio.handlers["connect"]
+        handle = eio.handlers["message"]
 
         def measured(eio_sid: str, data: Any) -> Any:
             # This works because packets are handled one at a time. Invalid ones may already have been parsed as JSON.
-            self._size = len(data if isinstance(data, str | bytes) else Json.dumps(data))
+            self._packet_bytes = len(data if isinstance(data, str | bytes) else Json.dumps(data))
             return handle(eio_sid, data)
 
         def connected(eio_sid: str, environ: dict[str, Any]) -> Any:
@@ -159,7 +160,8 @@ class Sockets:
     # Connect and disconnect
 
     def _connect(self, _auth: object = None) -> None:
-        address, language = request.remote_addr or "", current_language()
+        address = request.remote_addr or ""
+        language = current_language()
         try:
             self._limits.sockets.acquire(address)
         except Refused as refused:
@@ -169,16 +171,20 @@ class Sockets:
         sid = _sid()
         server = self.socketio.server
         eio_sid = server.manager.eio_sid_from_sid(sid, "/")
-        socket, post = server.eio.sockets.get(eio_sid), partial(server._send_eio_packet, eio_sid)
-        has_left = request.environ.get(HAS_LEFT) if request.args.get("transport") == "websocket" else None
-        self.connections[sid] = self._kind(sid, socket, post, language, address, self._shard(), has_left or bool)
+        socket = server.eio.sockets.get(eio_sid)
+        post = partial(server._send_eio_packet, eio_sid)
+        connection = self._kind(sid, socket, post, language, address, self._shard())
+        if request.args.get("transport") == "websocket" and HAS_LEFT in request.environ:
+            connection.is_closed = request.environ[HAS_LEFT]
+        self.connections[sid] = connection
 
     def _shard(self) -> str:
         """Return the character by which a proxy has routed the connection: an ID's first one, or this worker's."""
         if not self._worker:
             return ""
         first = request.args.get("at", "")[:1]
-        return first if first.isascii() and (first.isalnum() or first == "_") else self._worker
+        can_begin_id = first.isascii() and (first.isalnum() or first == "_")
+        return first if can_begin_id else self._worker
 
     def _disconnect(self, *_reason: object) -> None:
         if (connection := self.connections.pop(_sid(), None)) is not None:
@@ -216,10 +222,11 @@ class Sockets:
         return answer
 
     def _answer(self, event: str, sid: str, args: tuple[Any, ...]) -> Struct:
+        """Count an event toward the limits, parse it, wait for its turn, and pass it to its handler. Raises Refused."""
         connection = self.connections.get(sid)
         if connection is not None:
             address = None if event in self.replies else connection.address
-            self._limits.count_event(sid, address, self._size, self._holder(connection, event, args))
+            self._limits.count_event(sid, address, self._packet_bytes, self._holder(connection, event, args))
             if connection.waiting > WAITING_MAX:
                 abort_socket(connection.socket)
                 return Done()
@@ -234,7 +241,7 @@ class Sockets:
         else:
             self._entrance.enter(sender)
         if sid not in self.connections:
-            raise Refused("canceled")
+            raise Refused("canceled")  # It has disconnected while it was waiting.
         handle = self._handlers[type(parsed)]
         if connection.realm is None:
             return handle(connection, parsed)
@@ -242,7 +249,8 @@ class Sockets:
 
     def _holder(self, connection: Connection, event: str, args: tuple[Any, ...]) -> str:
         """Return whose rate limit an unchecked event counts for. If its request has a ``token``, that decides."""
-        if "token" in self.requests.get(event, SocketRequest).__struct_fields__ and args and isinstance(args[0], dict):
+        takes_token = "token" in self.requests.get(event, SocketRequest).__struct_fields__
+        if takes_token and args and isinstance(args[0], dict):
             return self._policy.holder(args[0].get("token"))
         return connection.holder
 
