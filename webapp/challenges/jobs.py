@@ -33,7 +33,7 @@ class AssessDesign(Job, frozen=True, forbid_unknown_fields=True):
         from webapp.challenges.catalog import BUILD
         from webapp.challenges.rules import judge_design
 
-        challenges = {one.slug: one for one in BUILD}
+        challenges = {challenge.slug: challenge for challenge in BUILD}
         if self.challenge not in challenges:
             raise Refused("invalid", "challenge", reason=f"Expected one of {', '.join(challenges)}")
         return msgspec.structs.asdict(judge_design(challenges[self.challenge], self.design))

@@ -1,4 +1,8 @@
-"""The two kinds of challenges, and how an attempt at each is judged."""
+"""The two kinds of challenges, and how an attempt at each is judged.
+
+A search space has a cluster, its operations, a guarantee, and the kinds of faults on offer. The operations run one
+after another, and a turn is the index of one of them. The par is the best possible score.
+"""
 
 from collections.abc import Mapping, Sequence
 from itertools import combinations
@@ -28,6 +32,8 @@ from webapp.rooms.walkthrough import Walkthrough, walkthrough
 CHANGES_MAX = 20_000
 # In a challenge, every message takes 1 ms.
 HALFWAY_US = 500
+# The search attacks a design with up to this many faults.
+_FAULTS_MAX = 4
 
 
 class Playthrough:
@@ -46,8 +52,11 @@ class Playthrough:
             raise Refused("too_long", max=CHANGES_MAX)
         self.operations = operations_in(self._changes)
         if space.old_value is not None:
+            # The first operation only writes the old value.
             del self.operations[next(iter(self.operations))]
-        self.messages = {one.id: one.fields for one in reversed(self._changes) if isinstance(one.fields, MessageState)}
+        self.messages = {
+            change.id: change.fields for change in reversed(self._changes) if isinstance(change.fields, MessageState)
+        }
 
     def start_us(self, turn: int) -> int:
         """Return when an operation starts, or the end of the run if there is none."""
@@ -56,13 +65,18 @@ class Playthrough:
 
     def sources(self, read: str) -> tuple[str, ...]:
         """Return the nodes whose replies gave a successful read its value. Late replies don't count."""
-        states = [one.fields for one in self._changes if one.id.partition("@")[0] == read]
-        first = next(
-            one for one in states if isinstance(one, OperationState | CoordinationState) and one.outcome == "ok"
+        # The ID of the coordinator's part begins with that of the read, followed by @.
+        states = [change.fields for change in self._changes if change.id.partition("@")[0] == read]
+        first_ok = next(
+            state for state in states if isinstance(state, OperationState | CoordinationState) and state.outcome == "ok"
         )
         result = self.operations[read]
-        nodes = tuple(one.node for one in first.answers if one.reply_kind == "value" and one.value == result.value)
+        value_replies = [reply for reply in first_ok.answers if reply.reply_kind == "value"]
+        nodes = tuple(reply.node for reply in value_replies if reply.value == result.value)
         return nodes or (result.via or "",)
+
+    def values_read_by(self, client: str) -> set[str | None]:
+        return {read.value for read in self.operations.values() if reads(read.type) and read.client == client}
 
     def walkthrough(self, conclusion: Sentence) -> Walkthrough:
         return walkthrough(halfway(self.trial.recording), self.trial.seed, conclusion)
@@ -78,14 +92,19 @@ def cluster_of(design: Mapping[str, Any]) -> SearchSpace:
 def with_operations(space: SearchSpace, operations: Program) -> SearchSpace:
     """Add operations, and a value for stale reads to find. With two writes, they can find the first one."""
     is_register = space.settings.datatype in (None, "register")
-    old_value = "apple" if sum(writes(one.kind) for one in operations) == 1 and is_register else None
+    write_count = sum(writes(operation.kind) for operation in operations)
+    old_value = "apple" if write_count == 1 and is_register else None
     return structs.replace(space, operations=operations, old_value=old_value)
 
 
 def violation(verdict: Verdict) -> Sentence:
     """Say what went wrong. Operations take turns here, so a stale read needs no proof of their order."""
-    own = {"siblings": "challenges.siblings", "stale_read": "challenges.stale", "lost_write": "challenges.stale"}
-    return Sentence(own.get(verdict.code, f"check.{verdict.code}"), verdict.facts)
+    simpler_codes = {
+        "siblings": "challenges.siblings",
+        "stale_read": "challenges.stale",
+        "lost_write": "challenges.stale",
+    }
+    return Sentence(simpler_codes.get(verdict.code, f"check.{verdict.code}"), verdict.facts)
 
 
 def halfway(scenario: Scenario) -> Scenario:
@@ -141,7 +160,8 @@ def attack(space: SearchSpace, faults: Sequence[InjectedFault]) -> AttackResult:
     """Play the operations of a search space with some faults, in any order.
 
     Raises:
-        Refused: The search space is invalid or too large, or the run doesn't offer one of the faults.
+        Refused: The search space is invalid, or the run doesn't offer one of the faults (invalid). Or the run has too
+            many changes (too_long).
     """
     if not 1 <= len(space.operations) <= OPERATIONS_MAX:
         raise Refused("invalid", "space.operations", reason=f"Expected 1 to {OPERATIONS_MAX} operations")
@@ -153,32 +173,51 @@ def attack(space: SearchSpace, faults: Sequence[InjectedFault]) -> AttackResult:
     won = run.trial.is_violation
     feedback = violation(run.trial.verdict) if won else _why_it_held(space, run)
     changes = list(replay.stream(*log_of(halfway(run.trial.recording), space.seed)))
-    answered_us = max(one.responded_us or 0 for one in run.operations.values())
-    ends_us = run.trial.now_us if space.checks_disks else max([answered_us, *(one.at_us for one in points)])
+    if space.checks_disks:
+        ends_us = run.trial.now_us
+    else:
+        responses_us = [operation.responded_us or 0 for operation in run.operations.values()]
+        ends_us = max(responses_us + [point.at_us for point in points])
     return AttackResult(won, len(faults), feedback, run.walkthrough(feedback), points, changes, ends_us)
 
 
 def _play(space: SearchSpace, faults: Sequence[InjectedFault]) -> tuple[Playthrough, list[ChoicePoint]]:
     """Go through the choice points in order. Each fault changes what follows, so the run starts over with it."""
 
-    def choose(run: Playthrough, options: tuple[InjectedFault, ...]) -> Playthrough:
-        chosen = {one.target if one.is_of_message else one: one for one in options if one in faults}
+    def with_chosen(run: Playthrough, options: tuple[InjectedFault, ...]) -> Playthrough:
+        """Return the run with those of the options that the learner chose. A message can only have one fault."""
+        chosen: dict[object, InjectedFault] = {}
+        for fault in options:
+            if fault in faults:
+                chosen[fault.target if fault.is_of_message else fault] = fault
         return Playthrough(space, (*run.faults, *chosen.values())) if chosen else run
 
-    run, points = Playthrough(space, ()), []
+    run = Playthrough(space, ())
+    points = []
     actor_faults = space.actor_faults(space.operations)
-    # After the last operation, a fault only matters to a check of the disks.
-    for turn in range(len(space.operations) + space.checks_disks):
-        # A wipe follows its operation.
-        if options := tuple(one for one in actor_faults if one.turn + (one.kind == "wipe") == turn):
-            run = choose(run, options)
+    turns = len(space.operations)
+    if space.checks_disks:
+        turns += 1  # Only then does a fault after the last operation matter.
+
+    for turn in range(turns):
+        options = tuple(fault for fault in actor_faults if _offered_before(fault) == turn)
+        if options:
+            run = with_chosen(run, options)
             points.append(ChoicePoint(run.start_us(turn) - 1, turn, options))
+
         from_us = run.start_us(turn)
         while options := _next_messages(run, from_us, run.start_us(turn + 1)):
             sent_us = run.messages[options[0].target].sent_us
             points.append(ChoicePoint(sent_us + HALFWAY_US, turn, options))
-            run, from_us = choose(run, options), sent_us + 1
+            run = with_chosen(run, options)
+            from_us = sent_us + 1
     return run, points
+
+
+def _offered_before(fault: InjectedFault) -> int:
+    """Return the turn before which the learner can choose a node's or a client's fault."""
+    # A wipe follows its operation.
+    return fault.turn + 1 if fault.kind == "wipe" else fault.turn
 
 
 def _next_messages(run: Playthrough, from_us: Us, until_us: Us) -> tuple[InjectedFault, ...]:
@@ -190,27 +229,39 @@ def _next_messages(run: Playthrough, from_us: Us, until_us: Us) -> tuple[Injecte
 
 def _why_it_held(space: SearchSpace, run: Playthrough) -> Sentence:
     """Name what stood in the learner's way."""
-    written = [one for one in run.operations.values() if writes(one.type)]
-    name, last = list(run.operations.items())[-1]
-    if space.guarantee == "convergence":
-        repairs = [one for one in run.messages.values() if one.type == "repair_ack"]
-        if nodes := tuple(sorted({one.source for one in repairs})):
-            return Sentence("challenges.held.repaired", nodes=nodes)
-    elif written and reads(last.type):
-        write = written[-1]
-        facts: dict[str, str | int] = {"reader": last.client, "writer": write.client, "value": write.value or ""}
-        if last.outcome != "ok":
-            return Sentence("challenges.held.no_answer", facts)
-        if last.value == write.value:
-            return Sentence("challenges.held.fresh", facts, run.sources(name))
-        seen = {one.value for one in run.operations.values() if reads(one.type) and one.client == last.client}
-        if space.guarantee == "monotonic_reads" and write.value not in seen:
-            return Sentence("challenges.held.never_seen", facts)
-        if write.outcome != "ok":
-            return Sentence("challenges.held.no_promise", facts)
-        if late := next((one for one in written if one.value == last.value and one.outcome != "ok"), None):
-            return Sentence("challenges.held.late_write", facts | {"writer": late.client, "value": late.value or ""})
-    return Sentence(f"check.{run.trial.verdict.code}", run.trial.verdict.facts)
+    reason = _repairs_made(run) if space.guarantee == "convergence" else _why_last_read_is_legal(space, run)
+    verdict = run.trial.verdict
+    return reason or Sentence(f"check.{verdict.code}", verdict.facts)
+
+
+def _repairs_made(run: Playthrough) -> Sentence | None:
+    """Name the nodes that read repair brought up to date, if there are any."""
+    nodes = {message.source for message in run.messages.values() if message.type == "repair_ack"}
+    return Sentence("challenges.held.repaired", nodes=tuple(sorted(nodes))) if nodes else None
+
+
+def _why_last_read_is_legal(space: SearchSpace, run: Playthrough) -> Sentence | None:
+    """Explain the read that ends a run. Return None if there's no such read, or no simple reason."""
+    all_writes = [operation for operation in run.operations.values() if writes(operation.type)]
+    read_id, read = list(run.operations.items())[-1]
+    if not all_writes or not reads(read.type):
+        return None
+
+    last_write = all_writes[-1]
+    facts: dict[str, str | int] = {"reader": read.client, "writer": last_write.client, "value": last_write.value or ""}
+    if read.outcome != "ok":
+        return Sentence("challenges.held.no_answer", facts)
+    if read.value == last_write.value:
+        return Sentence("challenges.held.fresh", facts, run.sources(read_id))
+    if space.guarantee == "monotonic_reads" and last_write.value not in run.values_read_by(read.client):
+        return Sentence("challenges.held.never_seen", facts)
+    if last_write.outcome != "ok":
+        return Sentence("challenges.held.no_promise", facts)
+    for write in all_writes:
+        # A write that wasn't OK may take effect at any later time.
+        if write.value == read.value and write.outcome != "ok":
+            return Sentence("challenges.held.late_write", facts | {"writer": write.client, "value": write.value or ""})
+    return None
 
 
 # Build it: the learner picks the settings, and the search attacks them.
@@ -220,7 +271,8 @@ SettingValue: TypeAlias = bool | int | str
 Design: TypeAlias = Mapping[str, SettingValue]
 """Values of settings by name. ``nodes`` counts as a setting."""
 
-_WRITE, _READ = Write("A", "x", "apple"), Read("B", "x")
+_WRITE = Write("A", "x", "apple")
+_READ = Read("B", "x")
 
 
 class Availability(Struct, frozen=True, tag_field="kind", tag="availability"):
@@ -255,17 +307,25 @@ class Safety(Struct, frozen=True, tag_field="kind", tag="safety"):
         """Return True if the table of guarantees covers it, so that a search would find nothing."""
         settings = first_settings(cluster.scenario((_WRITE,)))
         rule = rules_for(settings)[self.guarantee]
-        return not missing(rule, settings) and ("wipe" not in self.faults or "lost_disks" in rule.faults)
+        if "wipe" in self.faults and "lost_disks" not in rule.faults:
+            return False
+        return not missing(rule, settings)
 
     def refute(self, cluster: SearchSpace) -> Walkthrough | None:
         """Return a run that violates the guarantee, with the fewest faults."""
-        # Without sessions, the rules for reading your own writes cover other readers, too. But its check doesn't.
-        is_shared = self.guarantee == "read_your_writes" and len({one.client for one in self.operations}) > 1
-        checked = "linearizability" if is_shared else self.guarantee
-        space = with_operations(structs.replace(cluster, guarantee=checked, faults=self.faults), self.operations)
-        if self.is_proven(cluster) or (found := find(space, 4).counterexample) is None:
+        if self.is_proven(cluster):
             return None
-        return walkthrough(halfway(found.scenario), found.seed, violation(found.verdict))
+
+        guarantee = self.guarantee
+        clients = {operation.client for operation in self.operations}
+        # Without sessions, the rules for reading your own writes cover other readers, too. But its check doesn't.
+        if guarantee == "read_your_writes" and len(clients) > 1:
+            guarantee = "linearizability"
+        space = with_operations(structs.replace(cluster, guarantee=guarantee, faults=self.faults), self.operations)
+        counterexample = find(space, _FAULTS_MAX).counterexample
+        if counterexample is None:
+            return None
+        return walkthrough(halfway(counterexample.scenario), counterexample.seed, violation(counterexample.verdict))
 
 
 class BuildChallenge(Struct, frozen=True, tag_field="kind", tag="build"):
@@ -286,6 +346,7 @@ class BuildChallenge(Struct, frozen=True, tag_field="kind", tag="build"):
         if design.keys() != self.prices.keys():
             raise Refused("invalid", "design", reason=f"Expected {', '.join(self.prices)}")
         for name, value in design.items():
+            # In Python, True equals 1, so compare the types, too.
             if not any(value == offered and type(value) is type(offered) for offered, _ in self.prices[name]):
                 raise Refused("invalid", f"design.{name}", reason="Expected a value that this challenge offers")
         return sum(dict(self.prices[name])[value] for name, value in design.items())
@@ -306,15 +367,27 @@ class DesignResult(Struct, frozen=True):
 
 def judge_design(challenge: BuildChallenge, design: Design) -> DesignResult:
     """Test a design against each requirement in order. Raises Refused if it isn't offered, or its settings conflict."""
-    price, cluster = challenge.price(design), cluster_of({**challenge.fixed, **design})
+    price = challenge.price(design)
+    cluster = cluster_of({**challenge.fixed, **design})
     for met, requirement in enumerate(challenge.requirements):
         if failure := requirement.refute(cluster):
-            return DesignResult(False, price, failure.steps[-1].sentences[0], failure, met)
-    # Show it with the crashes that it was built for.
-    down = {one.operation: one.crashes for one in challenge.requirements if isinstance(one, Availability)}
-    space = structs.replace(cluster, operations=(_WRITE, _READ))
-    faults = [InjectedFault("crash", f"n{place + 1}", 0) for place in range(down.get("write", 0))]
-    faults += [InjectedFault("crash", f"n{space.nodes - place}", 1) for place in range(down.get("read", 0))]
+            conclusion = failure.steps[-1].sentences[0]
+            return DesignResult(won=False, score=price, feedback=conclusion, walkthrough=failure, met=met)
+
     holds = Sentence("challenges.holds")
-    at_work = Playthrough(space, tuple(faults)).walkthrough(holds)
-    return DesignResult(True, price, holds, at_work, len(challenge.requirements))
+    at_work = _demonstration(challenge, cluster).walkthrough(holds)
+    return DesignResult(won=True, score=price, feedback=holds, walkthrough=at_work, met=len(challenge.requirements))
+
+
+def _demonstration(challenge: BuildChallenge, cluster: SearchSpace) -> Playthrough:
+    """Run a write and a read, with as many crashes as the challenge requires the cluster to survive."""
+    crashes = {
+        requirement.operation: requirement.crashes
+        for requirement in challenge.requirements
+        if isinstance(requirement, Availability)
+    }
+    space = structs.replace(cluster, operations=(_WRITE, _READ))
+    # The first nodes are down for the write, and the last ones for the read.
+    faults = [InjectedFault("crash", f"n{place + 1}", turn=0) for place in range(crashes.get("write", 0))]
+    faults += [InjectedFault("crash", f"n{space.nodes - place}", turn=1) for place in range(crashes.get("read", 0))]
+    return Playthrough(space, tuple(faults))

@@ -41,6 +41,19 @@ def scenarios() -> Iterator[SourceText]:
             yield SourceText(f"scenario.{scenario.name}.{field}", text)
 
 
+def _exercise_texts() -> list[str]:
+    """Return each text that the exercises ask to have translated, and those that a report can quote."""
+    texts = []
+
+    def collect(text: str) -> str:
+        texts.append(text)
+        return text
+
+    for exercise in exercises().values():
+        exercise.translated(collect)
+    return texts + quoted_texts()
+
+
 def messages() -> Iterator[SourceText]:
     """Yield all texts. Those of the built-in lessons come block by block, and their context is the lesson."""
     yield from sentences()
@@ -48,10 +61,8 @@ def messages() -> Iterator[SourceText]:
     essay = (TEMPLATES / "essay" / "essay.html").read_text(encoding="utf-8")
     for _, _, text in extract_from_ast(Environment(extensions=[i18n]).parse(essay)):
         yield SourceText("essay", str(text))
-    shown: list[str] = []
-    for exercise in exercises().values():
-        exercise.translated(lambda text: shown.append(text) or text)
-    yield from (SourceText("exercise", text) for text in (*shown, *quoted_texts()))
+    for text in _exercise_texts():
+        yield SourceText("exercise", text)
     for lesson in built_in():
         for block in lesson.prose.blocks():
             yield SourceText(lesson.context, source(block))
@@ -59,14 +70,14 @@ def messages() -> Iterator[SourceText]:
 
 def template() -> str:
     """Return the PO template. The same texts always give the same file."""
-    found = Catalog(charset="utf-8")
+    catalog = Catalog(charset="utf-8")
     for message in messages():
         text = message.text if message.plural is None else (message.text, message.plural)
-        added = found.add(text, context=message.context)
+        entry = catalog.add(text, context=message.context)
         # Babel mistakes a percent sign in a text for a C format.
-        added.flags = {"python-brace-format"} if PLACEHOLDER.search(message.plural or message.text) else set()
+        entry.flags = {"python-brace-format"} if PLACEHOLDER.search(message.plural or message.text) else set()
     out = io.BytesIO()
-    write_po(out, found, width=0, omit_header=True)
+    write_po(out, catalog, width=0, omit_header=True)
     return f"{_HEADER}\n{out.getvalue().decode().strip()}\n"
 
 
@@ -77,11 +88,11 @@ def main() -> int:
     texts = {message.key: message for message in messages()}
     print(f"{_TEMPLATE}: {len(texts)} texts")
     try:
-        found = read_all(TRANSLATIONS)
+        translations = read_all(TRANSLATIONS)
     except BadTranslation as error:
         print(error)
         return 1
-    for translation in found:
+    for translation in translations:
         code = translation.language.code
         missing = [message for key, message in texts.items() if key not in translation.known]
         print(f"{code}: {len(texts) - len(missing)} of {len(texts)} texts are translated")
@@ -89,7 +100,7 @@ def main() -> int:
             print(f"{code}: {message.context}: new or changed, so it's in English: {shorten(message.text, 60)}")
         for context, reason in translation.faults:
             print(f"{code}: {context}: {reason}, so the text stays in English")
-    return 1 if any(translation.faults for translation in found) else 0
+    return 1 if any(translation.faults for translation in translations) else 0
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ from typing import Annotated
 from msgspec import Meta
 
 from engine.model.outcomes import Refused
-from webapp.course.question_kinds import KINDS, Drawn, draw
+from webapp.course.question_kinds import KINDS, ExplainedQuestion, draw
 from webapp.lessons.question import QuestionCard, RightAnswer
 from webapp.rooms.registry import Rooms
 from webapp.server.endpoints import ApiCall, Arguments, Cost, Endpoints, costs
@@ -20,7 +20,7 @@ class QuestionArguments(Arguments, frozen=True):
     seed: Annotated[int, Meta(ge=0, lt=2**32)]
 
 
-def _drawn(call: ApiCall, query: QuestionArguments) -> Drawn:
+def _requested_question(call: ApiCall, query: QuestionArguments) -> ExplainedQuestion:
     if query.kind not in KINDS:
         raise Refused("invalid", "kind", reason=f"one of {', '.join(KINDS)} is expected")
     return draw(query.kind, query.seed, call.parts[Rooms].yield_control)
@@ -30,11 +30,11 @@ def _drawn(call: ApiCall, query: QuestionArguments) -> Drawn:
 @costs(Cost.LONG)
 def question(call: ApiCall, query: QuestionArguments) -> QuestionCard:
     """Return a question without its answer."""
-    return _drawn(call, query).card
+    return _requested_question(call, query).card
 
 
 @endpoints.route("GET", "/question/answer", QuestionArguments)
 @costs(Cost.LONG)
 def answer(call: ApiCall, query: QuestionArguments) -> RightAnswer:
     """Return a question's answer, and the run that shows it."""
-    return _drawn(call, query).answer
+    return _requested_question(call, query).answer

@@ -3,6 +3,8 @@
 It returns None if the question wouldn't be fair, and is then called again. The answer must follow from what the
 question states: it can't depend on the run's seed, or on which of two messages that take equally long arrives first.
 tests/webapp/course/test_questions.py checks that.
+
+``draft.at(ms, command)`` writes the script. A message takes 1 ms, and the question pauses the run at ``asked_ms``.
 """
 
 import random
@@ -39,7 +41,7 @@ FRUIT = ("apple", "cherry", "fig", "grape", "lemon", "mango", "peach", "pear", "
 DRAFTS_MAX = 200
 
 
-class Drawn(Struct, frozen=True):
+class ExplainedQuestion(Struct, frozen=True):
     """A question, and ``why`` its answer is right. A ``summary`` replaces a long list of what happens next."""
 
     question: Question
@@ -56,7 +58,7 @@ class Drawn(Struct, frozen=True):
         return answer_of(self.question, self.why)
 
 
-class QuestionBuilder(random.Random):
+class QuestionDraft(random.Random):
     """The random numbers, the two values, and the script of a question."""
 
     def __init__(self, seed: str) -> None:
@@ -80,8 +82,10 @@ class QuestionBuilder(random.Random):
 
     def still_up(self, nodes: list[str], outdated: list[str], r: int) -> list[str]:
         """Return the nodes that can answer the last read: usually r, and often only outdated ones."""
-        up = r if r == 1 or self.random() < 0.85 else r - 1
-        return self.some(outdated if len(outdated) >= up and self.random() < 0.5 else nodes, up)
+        has_quorum = r == 1 or self.random() < 0.85
+        count = r if has_quorum else r - 1
+        only_outdated = len(outdated) >= count and self.random() < 0.5
+        return self.some(outdated if only_outdated else nodes, count)
 
     def at(self, ms: float, *added: Command) -> None:
         """Add commands to the script."""
@@ -109,7 +113,8 @@ class QuestionBuilder(random.Random):
         wrong = [number for number in possible if str(number) != question.right]
         self.shuffle(wrong)
         wrong.sort(key=lambda number: number not in plausible)
-        return replace(question, choices=tuple(map(str, sorted([int(question.right), *wrong[:3]]))))
+        choices = sorted([int(question.right), *wrong[:3]])
+        return replace(question, choices=tuple(map(str, choices)))
 
 
 def why(code: str, **facts: Fact) -> Sentence:
@@ -128,22 +133,24 @@ def names(nodes: Iterable[str]) -> str:
     return ", ".join(nodes)
 
 
-KINDS: dict[str, Callable[[QuestionBuilder], Drawn | None]] = {}
+KINDS: dict[str, Callable[[QuestionDraft], ExplainedQuestion | None]] = {}
 
 
-def kind(make: Callable[[QuestionBuilder], Drawn | None]) -> Callable[[QuestionBuilder], Drawn | None]:
+def kind(
+    make: Callable[[QuestionDraft], ExplainedQuestion | None],
+) -> Callable[[QuestionDraft], ExplainedQuestion | None]:
     """Register a kind of question under its function's name, which course.yaml uses."""
     KINDS[make.__name__] = make
     return make
 
 
-def draw(name: str, seed: int, yield_control: Callable[[], None] = lambda: None) -> Drawn:
+def draw(name: str, seed: int, yield_control: Callable[[], None] = lambda: None) -> ExplainedQuestion:
     """Return a question of a kind. ``yield_control`` is called between runs, to let other tasks run."""
     for attempt in range(DRAFTS_MAX):
-        drawn = KINDS[name](QuestionBuilder(f"{name} {seed} {attempt}"))
+        question = KINDS[name](QuestionDraft(f"{name} {seed} {attempt}"))
         yield_control()
-        if drawn:
-            return drawn
+        if question:
+            return question
     raise RuntimeError(f"{name} finds nothing to ask in {DRAFTS_MAX} drafts with seed {seed}")
 
 
@@ -151,7 +158,7 @@ def draw(name: str, seed: int, yield_control: Callable[[], None] = lambda: None)
 
 
 @kind
-def newest_reply(draft: QuestionBuilder) -> Drawn:
+def newest_reply(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask what a read returns if few nodes have the latest version, and exactly these nodes reply."""
     nodes = draft.nodes_with_old(3, 5)
     down = draft.some(nodes, len(nodes) // 2, len(nodes) - 1)
@@ -165,14 +172,15 @@ def newest_reply(draft: QuestionBuilder) -> Drawn:
     question = ask(draft.run(nodes, Configure(w=1, r=r), asked_ms=12.5, ends_ms=20), "read")
     replies = [f"{answer.value}" for answer in question.run.last.answers if answer.version is not None]
     facts = {"replies": names(replies), "value": draft.new, "needed": r, "count": len(replies)}
-    return Drawn(question, why(f"newest.{draft.age(question)}", **facts))
+    return ExplainedQuestion(question, why(f"newest.{draft.age(question)}", **facts))
 
 
 @kind
-def after_restart(draft: QuestionBuilder) -> Drawn:
+def after_restart(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask what a node stores after it missed a write. Gossip or a read may have helped."""
     nodes = draft.nodes_with_old(3, 4, 5)
-    node, event = draft.choice(nodes), draft.choice(("nothing", "read", "repair", "pull"))
+    node = draft.choice(nodes)
+    event = draft.choice(("nothing", "read", "repair", "pull"))
     draft.at(5, commands.Crash(node))
     draft.at(6, write("A", draft.new))
     draft.at(12, commands.Restart(node))
@@ -184,17 +192,19 @@ def after_restart(draft: QuestionBuilder) -> Drawn:
         draft.at(14, read("B"))
         settings = replace(settings, read_repair="async" if event == "repair" else "off")
     question = ask(draft.run(nodes, settings, asked_ms=9, ends_ms=24), "stored", node)
-    return Drawn(question, why(f"restart.{event}", node=node, value=draft.new))
+    return ExplainedQuestion(question, why(f"restart.{event}", node=node, value=draft.new))
 
 
 @kind
-def after_ok(draft: QuestionBuilder) -> Drawn:
+def after_ok(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask about a read of nodes that were down for a write. It may ask a majority, or fewer."""
     nodes = draft.nodes_with_old(5, 5, 7)
-    n, w = len(nodes), len(nodes) // 2 + 1
+    n = len(nodes)
+    w = len(nodes) // 2 + 1
     r = draft.choice((w, w - 1))
     down = draft.some(nodes, n - w)
-    replying = {*down, *draft.sample([node for node in nodes if node not in down], r - len(down))}
+    up_to_date = [node for node in nodes if node not in down]
+    replying = {*down, *draft.sample(up_to_date, r - len(down))}
     draft.at(5, *map(commands.Crash, down))
     draft.at(6, write("A", draft.new))
     draft.at(10, *map(commands.Restart, down))
@@ -202,19 +212,22 @@ def after_ok(draft: QuestionBuilder) -> Drawn:
     draft.at(13, read("B"))
     question = ask(draft.run(nodes, Configure(w=w, r=r), asked_ms=11, ends_ms=20), "read")
     facts = {"repliers": names(sorted(replying)), "value": draft.new, "w": w, "r": r, "n": n}
-    return Drawn(question, why(f"after.{draft.age(question)}", **facts))
+    return ExplainedQuestion(question, why(f"after.{draft.age(question)}", **facts))
 
 
 # 2. Quorums
 
 
 @kind
-def slow_nodes(draft: QuestionBuilder) -> Drawn:
+def slow_nodes(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask how long an operation takes if some nodes are slow or very slow."""
     nodes = draft.nodes_with_old(4, 5, 6, 7)
     factors = (1, draft.randint(2, 4), draft.randint(6, 10))
-    factor_of = dict(zip(draft.sample(nodes, len(nodes)), [*factors, *draft.choices(factors, k=4)], strict=False))
-    needed, is_read = draft.randint(1, len(nodes)), draft.random() < 0.5
+    shuffled_nodes = draft.sample(nodes, len(nodes))
+    # At least one node has each factor.
+    factor_of = dict(zip(shuffled_nodes, [*factors, *draft.choices(factors, k=4)], strict=False))
+    needed = draft.randint(1, len(nodes))
+    is_read = draft.random() < 0.5
     for factor in factors[1:]:
         draft.at(5, *(commands.Slow(node, factor) for node in nodes if factor_of[node] == factor))
     draft.at(6, read("B") if is_read else write("A", draft.new))
@@ -222,15 +235,16 @@ def slow_nodes(draft: QuestionBuilder) -> Drawn:
     run = draft.run(nodes, settings, asked_ms=4.5, ends_ms=40)
     question = ask(run, "took", choices=[2 * factor for factor in factors])
     trips = names(str(2 * factor) for factor in sorted(factor_of.values()))
-    return Drawn(question, why(f"slow.{run.last.type}", needed=needed, ms=question.right, trips=trips))
+    return ExplainedQuestion(question, why(f"slow.{run.last.type}", needed=needed, ms=question.right, trips=trips))
 
 
 @kind
-def stale_reads(draft: QuestionBuilder) -> Drawn:
+def stale_reads(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask how many of three reads are stale, while a write that was OK is still in flight to the reader's nodes."""
     nodes = draft.nodes_with_old(3)
     w, r = draft.choice(((1, 1), (1, 1), (1, 2), (2, 1), (2, 2)))
     order = draft.sample(nodes, 3)
+    # Only the first w nodes are near the writer, and only the last r are near the reader.
     draft.at(5, *(commands.Link("A", node, reorder=1.0) for node in order[w:]))
     draft.at(5, *(commands.Link("B", node, reorder=1.0) for node in order[:-r]))
     draft.at(10, write("A", draft.new))
@@ -241,15 +255,18 @@ def stale_reads(draft: QuestionBuilder) -> Drawn:
     question = ask(run, "stale", draft.old, range(4))
     arrived_us = max(change.at_us for change in run.changes if change.kind == "record")
     facts = {"nodes": names(sorted(order[-r:])), "value": draft.new, "at_us": arrived_us, "sum": w + r, "n": 3}
-    return Drawn(question, why("stale.overlap" if w + r > 3 else "stale.late", count=int(question.right), **facts))
+    return ExplainedQuestion(
+        question, why("stale.overlap" if w + r > 3 else "stale.late", count=int(question.right), **facts)
+    )
 
 
 @kind
-def crashes(draft: QuestionBuilder) -> Drawn:
+def crashes(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask how many nodes can crash before reads or writes fail."""
     nodes = draft.nodes_with_old(3, 4, 5, 6, 7)
     n = len(nodes)
-    w, r = (draft.randint(1, n if draft.random() < 0.4 else n - 1) for _ in "wr")
+    w = draft.randint(1, n if draft.random() < 0.4 else n - 1)
+    r = draft.randint(1, n if draft.random() < 0.4 else n - 1)
     crashing = draft.sample(nodes, n - 1)
     for number, node in enumerate(crashing, start=1):
         draft.at(10 * number, commands.Crash(node))
@@ -257,14 +274,16 @@ def crashes(draft: QuestionBuilder) -> Drawn:
     run = draft.run(nodes, Configure(w=w, r=r), asked_ms=5, ends_ms=10 * n + 5)
     question = draft.numbers(ask(run, "tolerated"), {n - w, n - r, n - 1, n // 2}, range(n))
     summary = Sentence("question.event.one_by_one", {"nodes": names(crashing)})
-    return Drawn(question, why("crashes", count=int(question.right), w=w, r=r, up=n - int(question.right)), summary)
+    return ExplainedQuestion(
+        question, why("crashes", count=int(question.right), w=w, r=r, up=n - int(question.right)), summary
+    )
 
 
 # 3. Failures
 
 
 @kind
-def after_fail(draft: QuestionBuilder) -> Drawn:
+def after_fail(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask what a client reads after a write failed, its nodes came back, and others crashed."""
     nodes = draft.nodes_with_old(3, 4, 5)
     w = len(nodes) // 2 + 1
@@ -279,15 +298,16 @@ def after_fail(draft: QuestionBuilder) -> Drawn:
     run = draft.run(nodes, Configure(w=w, r=r), asked_ms=10, ends_ms=22)
     question = ask(run, "read")
     facts = {"holding": names(run.holders(draft.new, 10)), "repliers": names(up), "needed": r, "count": len(up)}
-    return Drawn(question, why(f"after_fail.{draft.age(question)}", value=draft.new, **facts))
+    return ExplainedQuestion(question, why(f"after_fail.{draft.age(question)}", value=draft.new, **facts))
 
 
 @kind
-def copies(draft: QuestionBuilder) -> Drawn:
+def copies(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask how many nodes have a value in the end, whatever outcome the client saw. Some acknowledgments are lost."""
     nodes = draft.nodes_with_old(3, 4, 5, 6)
     n = len(nodes)
-    down, w = draft.some(nodes, 1, n - 1), draft.randint(n // 2 + 1, n)
+    down = draft.some(nodes, 1, n - 1)
+    w = draft.randint(n // 2 + 1, n)
     unheard = draft.some([node for node in nodes if node not in down], 0, n - len(down))
     draft.at(5, *map(commands.Crash, down), *(commands.Link(node, "A", cut=True) for node in unheard))
     draft.at(6, write("A", draft.new))
@@ -295,11 +315,13 @@ def copies(draft: QuestionBuilder) -> Drawn:
     run = draft.run(nodes, Configure(w=w, r=1, timeout_us=5 * MS), asked_ms=4.5, ends_ms=18)
     acks = n - len(down) - len(unheard)
     question = draft.numbers(ask(run, "copies", draft.new), {0, acks, w, n}, range(n + 1))
-    return Drawn(question, why(f"copies.{run.last.outcome}", count=int(question.right), acks=acks, needed=w))
+    return ExplainedQuestion(
+        question, why(f"copies.{run.last.outcome}", count=int(question.right), acks=acks, needed=w)
+    )
 
 
 @kind
-def coordinator_crashes(draft: QuestionBuilder) -> Drawn:
+def coordinator_crashes(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask about a write whose coordinator crashes before, during, or after the operation."""
     nodes = draft.nodes(3, 4, 5)
     via = draft.choice(nodes)
@@ -309,21 +331,22 @@ def coordinator_crashes(draft: QuestionBuilder) -> Drawn:
     crash_ms = draft.choice((0.5, 1.5, 5, 5))
     # A client that has to try other nodes picks them at random, so they all have to be up.
     if crash_ms > 1 and draft.random() < 0.6:
-        draft.at(7, *map(commands.Crash, draft.some([node for node in nodes if node != via], 1, len(nodes) - 1)))
+        others = [node for node in nodes if node != via]
+        draft.at(7, *map(commands.Crash, draft.some(others, 1, len(others))))
     draft.at(9, write("A", draft.new, via))
     draft.at(9 + crash_ms, commands.Crash(via))
     run = draft.run(nodes, Configure(strategy="coordinator", w=w, r=1, timeout_us=8 * MS), asked_ms=8, ends_ms=34)
     tried_another = run.last.outcome == "ok" and any(answer.reply_kind == "refused" for answer in run.last.answers)
     code = "elsewhere" if tried_another else run.last.outcome
     facts = {"node": via, "value": draft.new, "count": len(run.holders(draft.new)), "needed": w}
-    return Drawn(ask(run, "outcome"), why(f"coordinator.{code}", **facts))
+    return ExplainedQuestion(ask(run, "outcome"), why(f"coordinator.{code}", **facts))
 
 
 # 4. Conflicts
 
 
 @kind
-def two_clocks(draft: QuestionBuilder) -> Drawn:
+def two_clocks(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask which value wins if wall clocks decide, and one of them may be wrong."""
     a_ms, b_ms = draft.choice(((56, 62), (62, 56)))
     draft.at(51, commands.Skew(draft.choice("AB"), draft.choice((-40, -2, 2, 40, 40)) * MS))
@@ -331,33 +354,39 @@ def two_clocks(draft: QuestionBuilder) -> Drawn:
     draft.at(b_ms, write("B", draft.new))
     run = draft.run(draft.nodes(3), Configure(versions="clock", w=2, r=2), asked_ms=50, ends_ms=70)
     values = sorted([draft.old, draft.new])
-    times = {one.client: rounded(one.version.counter / MS) for one in run.operations if one.version}
+    times = {
+        operation.client: rounded(operation.version.counter / MS) for operation in run.operations if operation.version
+    }
     question = ask(run, "stored", "n1", [*values, set_text(values)])
-    return Drawn(question, why("clocks", a=draft.old, b=draft.new, a_ms=times["A"], b_ms=times["B"]))
+    return ExplainedQuestion(question, why("clocks", a=draft.old, b=draft.new, a_ms=times["A"], b_ms=times["B"]))
 
 
 @kind
-def after_delete(draft: QuestionBuilder) -> Drawn:
+def after_delete(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask what a node stores in the end if it missed a delete. The repair may come after the grace period."""
     nodes = draft.nodes_with_old(3, 4, 5)
-    node, is_wiped = draft.choice(nodes), draft.random() < 0.25
-    away, later = draft.choice(((2, 3), (4, 5), (7, 1), (3, 9), (8, 4), (6, 6), (12, 1)))
+    node = draft.choice(nodes)
+    is_wiped = draft.random() < 0.25
+    days_down, days_to_repair = draft.choice(((2, 3), (4, 5), (7, 1), (3, 9), (8, 4), (6, 6), (12, 1)))
     draft.at(5, commands.Crash(node, "lost" if is_wiped else "kept"))
     draft.at(6, commands.Delete("A", KEY))
-    draft.at(10, commands.SkipTime(away * DAY))
+    draft.at(10, commands.SkipTime(days_down * DAY))
     draft.at(12, commands.Restart(node))
-    draft.at(14, commands.SkipTime(later * DAY))
+    draft.at(14, commands.SkipTime(days_to_repair * DAY))
     draft.at(16, commands.Repair())
     run = draft.run(nodes, Configure(tombstone_gc="timeout"), asked_ms=9, ends_ms=24)
     question = ask(run, "stored", node, [draft.old, TOMBSTONE, "nothing"])
     code = "tombstone" if question.right == TOMBSTONE else draft.age(question)
-    return Drawn(question, why(f"deleted.{code}", node=node, value=draft.old, days=away + later))
+    return ExplainedQuestion(
+        question, why(f"deleted.{code}", node=node, value=draft.old, days=days_down + days_to_repair)
+    )
 
 
 @kind
-def shared_cart(draft: QuestionBuilder) -> Drawn:
+def shared_cart(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask whether a removed item is back after another client has added one, with or without reading first."""
-    merge, reads_first = draft.choice(("siblings", "siblings", "crdt", "lww")), draft.random() < 0.3
+    merge = draft.choice(("siblings", "siblings", "crdt", "lww"))
+    reads_first = draft.random() < 0.3
     draft.at(0, commands.AddItem("A", KEY, draft.old))
     draft.at(4, read("B"))
     # The last write only loses the added item if it's the removal.
@@ -369,37 +398,40 @@ def shared_cart(draft: QuestionBuilder) -> Drawn:
     settings = Configure(versions="clock" if merge == "lww" else "vector", datatype="set", merge=merge)
     run = draft.run(draft.nodes(3), settings, asked_ms=8, ends_ms=27)
     question = ask(run, "read", choices=map(set_text, ([], [draft.new], [draft.old, draft.new])))
-    return Drawn(question, why(f"cart.{'seen' if reads_first and merge == 'siblings' else merge}", old=draft.old))
+    return ExplainedQuestion(
+        question, why(f"cart.{'seen' if reads_first and merge == 'siblings' else merge}", old=draft.old)
+    )
 
 
 # 5. Consistency
 
 
 @kind
-def second_read(draft: QuestionBuilder) -> Drawn:
+def second_read(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask what a second read returns, while a write is in progress and a first read has already seen it."""
     nodes = draft.nodes_with_old(3)
-    reached, other, third = draft.sample(nodes, 3)
-    away = draft.choice((reached, reached, reached, other))
-    draft.at(5, *(commands.Link("A", node, cut=True) for node in nodes if node != reached))
+    holder, other, third = draft.sample(nodes, 3)
+    frozen_later = draft.choice((holder, holder, holder, other))
+    draft.at(5, *(commands.Link("A", node, cut=True) for node in nodes if node != holder))
     draft.at(6, write("A", draft.new))
     draft.at(8.2, commands.Freeze(third))
     draft.at(9, read("B"))
     draft.at(17, commands.Thaw(third))
-    draft.at(19, commands.Freeze(away))
+    draft.at(19, commands.Freeze(frozen_later))
     draft.at(20, read("B"))
     repair: ReadRepair = draft.choice(("off", "off", "blocking"))
     run = draft.run(nodes, Configure(w=2, r=2, read_repair=repair, timeout_us=40 * MS), asked_ms=16, ends_ms=30)
     question = ask(run, "read")
     code = f"new_{repair}" if question.right == draft.new else "old"
-    return Drawn(question, why(f"second.{code}", node=reached, value=draft.new))
+    return ExplainedQuestion(question, why(f"second.{code}", node=holder, value=draft.new))
 
 
 @kind
-def with_session(draft: QuestionBuilder) -> Drawn:
+def with_session(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask what a client with a session reads, if only one node has the latest write, and that node may be down."""
     nodes = draft.nodes_with_old(3, 4)
-    holder, client = draft.choice(nodes), draft.choice("ABB")
+    holder = draft.choice(nodes)
+    client = draft.choice("ABB")
     others = [node for node in nodes if node != holder]
     is_sticky = draft.random() < 0.4
     has_read = is_sticky or (client == "B" and draft.random() < 0.5)
@@ -415,11 +447,11 @@ def with_session(draft: QuestionBuilder) -> Drawn:
     settings = Configure(w=1, r=1, session="sticky" if is_sticky else "version")
     question = ask(draft.run(nodes, settings, asked_ms=20, ends_ms=30), "read")
     code = f"session.{settings.session}_{draft.age(question)}"
-    return Drawn(question, why(code, client=client, node=holder, value=draft.new))
+    return ExplainedQuestion(question, why(code, client=client, node=holder, value=draft.new))
 
 
 @kind
-def last_seat(draft: QuestionBuilder) -> Drawn:
+def last_seat(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask whose compare-and-set is applied, with quorums alone or with Paxos. Only without Paxos, they may overlap."""
     has_paxos = draft.random() < 0.4
     first, second = draft.sample("AB", 2)
@@ -428,20 +460,22 @@ def last_seat(draft: QuestionBuilder) -> Drawn:
     settings = Configure(strategy="cassandra" if has_paxos else "coordinator", versions="clock")
     run = draft.run(draft.nodes(3), settings, asked_ms=1, ends_ms=50)
     question = ask(run, "applied", "paxos" if has_paxos else "", ("A", "B", "AB"))
-    return Drawn(question, why("seat.both" if question.right == "AB" else "seat.first", value=draft.old))
+    return ExplainedQuestion(question, why("seat.both" if question.right == "AB" else "seat.first", value=draft.old))
 
 
 # 6. Scale
 
 
 @kind
-def across_partition(draft: QuestionBuilder) -> Drawn | None:
+def across_partition(draft: QuestionDraft) -> ExplainedQuestion | None:
     """Ask about a read on the other side of a network partition, with or without a sloppy quorum."""
     nodes = draft.nodes_with_old(5)
-    sloppy, heals = draft.random() < 0.75, draft.random() < 0.4
+    sloppy = draft.random() < 0.75
+    heals = draft.random() < 0.4
     w, r = draft.choice(((2, 2), (2, 2), (1, 2), (2, 1), (3, 1)))
-    near = draft.some(nodes, 1, 4)
-    draft.at(6, commands.Partition((("A", *near), ("B", *(node for node in nodes if node not in near)))))
+    writer_side = draft.some(nodes, 1, 4)
+    reader_side = [node for node in nodes if node not in writer_side]
+    draft.at(6, commands.Partition((("A", *writer_side), ("B", *reader_side))))
     draft.at(7, write("A", draft.new))
     if heals:
         draft.at(20, commands.Heal())
@@ -450,15 +484,17 @@ def across_partition(draft: QuestionBuilder) -> Drawn | None:
     if sloppy:
         settings = replace(settings, suspect_after_us=3 * MS, handoff_every_us=6 * MS)
     question = ask(draft.run(nodes, settings, asked_ms=6.5, ends_ms=56), "read")
-    held = len(question.run.holders(draft.new, question.run.last.invoked_us / MS))
+    holder_count = len(question.run.holders(draft.new, question.run.last.invoked_us / MS))
     # If enough nodes can answer but too few have the value, the result depends on which replies come first.
-    if (heals and 0 < held <= 3 - r) or question.right == "nothing":
+    if (heals and 0 < holder_count <= 3 - r) or question.right == "nothing":
         return None
-    return Drawn(question, why(f"other_side.{draft.age(question)}", value=draft.new, count=held, needed=r))
+    return ExplainedQuestion(
+        question, why(f"other_side.{draft.age(question)}", value=draft.new, count=holder_count, needed=r)
+    )
 
 
 @kind
-def gossip_rounds(draft: QuestionBuilder) -> Drawn | None:
+def gossip_rounds(draft: QuestionDraft) -> ExplainedQuestion | None:
     """Ask how many nodes gossip reaches if no node hears the news twice."""
     nodes = draft.nodes(16)
     fanout, rounds = draft.choice(((1, 2), (1, 3), (1, 3), (2, 2), (2, 2)))
@@ -473,17 +509,18 @@ def gossip_rounds(draft: QuestionBuilder) -> Drawn | None:
         return None
     question = draft.numbers(ask(run, "copies", draft.new), {1 + fanout * rounds, 16}, range(2, 17))
     summary = Sentence("question.event.rounds", {"count": rounds})
-    return Drawn(question, why("gossip", fanout=fanout, counts=" → ".join(map(str, counts))), summary)
+    return ExplainedQuestion(question, why("gossip", fanout=fanout, counts=" → ".join(map(str, counts))), summary)
 
 
 @kind
-def across_datacenters(draft: QuestionBuilder) -> Drawn:
+def across_datacenters(draft: QuestionDraft) -> ExplainedQuestion:
     """Ask what a client reads after a write in another data center, while one of three data centers is cut off."""
     nodes = draft.nodes_with_old(9)
     datacenters = lay_out({"Virginia": 3, "Frankfurt": 3, "Tokyo": 3})
-    alone = draft.choice(datacenters)
-    inside = (*alone.clients, *alone.nodes)
-    draft.at(12, commands.Partition((inside, tuple(one for one in ("A", "B", *nodes) if one not in inside))))
+    cut_off = draft.choice(datacenters)
+    inside = (*cut_off.clients, *cut_off.nodes)
+    outside = tuple(actor for actor in ("A", "B", *nodes) if actor not in inside)
+    draft.at(12, commands.Partition((inside, outside)))
     draft.at(13, write("A", draft.new))
     draft.at(30, read("B"))
     settings = Configure(
@@ -496,4 +533,6 @@ def across_datacenters(draft: QuestionBuilder) -> Drawn:
     question = ask(draft.run(nodes, settings, asked_ms=12.5, ends_ms=42), "read")
     is_unsent = question.right == draft.old and question.run.operations[1].outcome != "ok"
     code = "unsent" if is_unsent else draft.age(question)
-    return Drawn(question, why(f"far.{code}", value=draft.new, place=alone.name, level=f"{settings.write_level}"))
+    return ExplainedQuestion(
+        question, why(f"far.{code}", value=draft.new, place=cut_off.name, level=f"{settings.write_level}")
+    )

@@ -41,7 +41,8 @@ def own_lessons() -> list[dict[str, Any]]:
 
 def chapter_summary(chapter: CourseChapter) -> dict[str, Any]:
     """Return a chapter. Its ``questions`` have an ``id``, under which browsers store the progress in them."""
-    words, name = current_language().words, chapter.name
+    words = current_language().words
+    name = chapter.name
     lessons = [linked(site()[Library].get(entry.slug)) | {"extras": _extras(entry)} for entry in chapter.lessons]
     return {text: words[f"chapter.{name}.{text}"] for text in ("topic", "asks", "about")} | {
         "name": name,
@@ -63,33 +64,61 @@ def linked(lesson: Lesson) -> dict[str, Any]:
 
 def _extras(entry: CourseLesson) -> list[dict[str, str]]:
     """Return a lesson's challenges and incidents, and one link for all of its exercises."""
+    links = [*map(_challenge_link, entry.challenges), *map(_incident_link, entry.incidents)]
+    if entry.exercises:
+        links.append(_lab_link(entry.exercises))
+    return links
+
+
+def _challenge_link(slug: str) -> dict[str, str]:
+    words = current_language().words
+    kind = "break" if any(challenge.slug == slug for challenge in BREAK) else "build"
+    return {
+        "kind": "challenge",
+        "name": slug,
+        "title": words[f"challenge.{slug}.title"],
+        "detail": words[f"course.challenge.{kind}"],
+        "about": words[f"challenge.{slug}.goal"],
+        "url": url_for("challenges.challenges", slug=slug),
+    }
+
+
+def _incident_link(name: str) -> dict[str, str]:
+    run, _fixed_run = RUNS[name]
+    texts = scenario_summary(run)
+    return {
+        "kind": "incident",
+        "name": name,
+        "title": texts["title"],
+        "detail": sentence("course.incident", {"system": INCIDENTS[name].system}, current_language()),
+        "about": texts["claim"],
+        "url": url_for("incidents.incident", name=name),
+    }
+
+
+def _lab_link(names: tuple[str, ...]) -> dict[str, str]:
+    """Return a link to the first of these consecutive exercises. Its text has the numbers of all of them."""
     language = current_language()
-    found = []
-    for name in entry.challenges:
-        kind = "break" if any(one.slug == name for one in BREAK) else "build"
-        title, about = (language.words[f"challenge.{name}.{text}"] for text in ("title", "goal"))
-        detail = language.words[f"course.challenge.{kind}"]
-        found.append(("challenge", name, title, detail, about, url_for("challenges.challenges", slug=name)))
-    for name in entry.incidents:
-        texts = scenario_summary(RUNS[name][0])
-        detail = sentence("course.incident", {"system": INCIDENTS[name].system}, language)
-        found.append(
-            ("incident", name, texts["title"], detail, texts["claim"], url_for("incidents.incident", name=name))
-        )
-    for name in entry.exercises[:1]:
-        first, count = [*exercises()].index(name) + 1, len(entry.exercises)
-        detail = sentence("course.exercises", {"first": first, "last": first + count - 1, "count": count}, language)
-        title, about = language.text("exercise", exercises()[name].title), language.words["course.exercise_about"]
-        found.append(("lab", name, title, detail, about, url_for("lab.lab", name=name)))
-    return [dict(zip(("kind", "name", "title", "detail", "about", "url"), one, strict=True)) for one in found]
+    name = names[0]
+    first_number = list(exercises()).index(name) + 1
+    numbers = {"first": first_number, "last": first_number + len(names) - 1, "count": len(names)}
+    return {
+        "kind": "lab",
+        "name": name,
+        "title": language.text("exercise", exercises()[name].title),
+        "detail": sentence("course.exercises", numbers, language),
+        "about": language.words["course.exercise_about"],
+        "url": url_for("lab.lab", name=name),
+    }
 
 
-def _named(name: str) -> CourseChapter:
+def _chapter_or_404(name: str) -> CourseChapter:
     return next((chapter for chapter in OUTLINE.chapters if chapter.name == name), None) or abort(404)
 
 
-def _after(chapter: CourseChapter) -> dict[str, Any] | None:
-    return next(map(chapter_summary, OUTLINE.chapters[OUTLINE.chapters.index(chapter) + 1 :]), None)
+def _next_chapter(chapter: CourseChapter) -> dict[str, Any] | None:
+    later_chapters = OUTLINE.chapters[OUTLINE.chapters.index(chapter) + 1 :]
+    return chapter_summary(later_chapters[0]) if later_chapters else None
 
 
 @feature.get("/course")
@@ -104,21 +133,26 @@ def rules() -> str:
 
 @feature.get("/course/<name>")
 def chapter(name: str) -> str:
-    return page("course/chapter", chapter=chapter_summary(_named(name)), following=_after(_named(name)))
+    return page(
+        "course/chapter", chapter=chapter_summary(_chapter_or_404(name)), following=_next_chapter(_chapter_or_404(name))
+    )
 
 
 @feature.get("/course/<name>/questions")
 def questions(name: str) -> str:
-    chapter = _named(name)
+    chapter = _chapter_or_404(name)
     summary = chapter_summary(chapter)
     boot = {"questions": {"id": summary["questions"]["id"], "kinds": chapter.questions}}
-    return page("course/questions", boot, chapter=summary, following=_after(chapter))
+    return page("course/questions", boot, chapter=summary, following=_next_chapter(chapter))
 
 
 @feature.app_template_global()
 def chapter_of(slug: str) -> dict[str, Any] | None:
     """Return the chapter of a lesson, or None for a site's or a teacher's own."""
-    return next((chapter_summary(one) for one in OUTLINE.chapters if any(e.slug == slug for e in one.lessons)), None)
+    for chapter in OUTLINE.chapters:
+        if any(lesson.slug == slug for lesson in chapter.lessons):
+            return chapter_summary(chapter)
+    return None
 
 
 @feature.app_template_global()
@@ -133,4 +167,4 @@ def lesson_after(slug: str) -> dict[str, Any] | None:
     """Return the next lesson of the same chapter, or the next of the site's own."""
     chapter = chapter_of(slug)
     lessons = chapter["lessons"] if chapter else own_lessons()
-    return next((after for one, after in pairwise(lessons) if one["slug"] == slug), None)
+    return next((following for lesson, following in pairwise(lessons) if lesson["slug"] == slug), None)

@@ -20,7 +20,7 @@ from engine.checks.verdict import Word
 from engine.model.changes import Fact
 from engine.model.operations import OPERATION_TYPES
 from webapp.histories.files import read_room_log
-from webapp.histories.verdicts import Coverage, judge, witness_of
+from webapp.histories.verdicts import Coverage, Judgment, judge, witness_of
 from webapp.rooms.run import WORK_MAX
 from webapp.store.log_file import LOG_START
 
@@ -31,6 +31,8 @@ COLUMNS_MAX = 120
 BARS_MAX = 40
 # How many operations an excerpt shows in addition to those that prove a violation.
 CONTEXT = 4
+# A longer label doesn't make its bar any wider.
+_LABEL_COLUMNS_MAX = 20
 
 _Span: TypeAlias = tuple[int, int | None]
 
@@ -118,54 +120,74 @@ def charts_of(text: str, initial: WriteId | None = None) -> tuple[list[HistoryCh
     problems: list[Unreadable] = []
     data = text.encode()
     if data.lstrip().startswith(LOG_START):
-        found = iter([read_room_log(io.BytesIO(data.strip()), "", WORK_MAX)])
+        results = iter([read_room_log(io.BytesIO(data.strip()), "", WORK_MAX)])
     else:
-        found = read_histories(io.BytesIO(data), "", initial)
-    for line, one in found:
-        if isinstance(one, HistoryError):
-            problems.append(Unreadable(line, one.code, one.facts, one.count))
+        results = read_histories(io.BytesIO(data), "", initial)
+    for line, result in results:
+        if isinstance(result, HistoryError):
+            problems.append(Unreadable(line, result.code, result.facts, result.count))
         elif len(histories) < HISTORIES_MAX:
-            histories.append(one)
+            histories.append(result)
         elif not problems:
             problems.append(Unreadable(line, "too_many", {"field": "", "max": HISTORIES_MAX}))
-    keys = sum(len({op.key for op in history.operations}) for history in histories)
-    return [_chart(history, BUDGET // max(1, keys), initial) for history in histories], problems[:HISTORIES_MAX]
+    key_count = sum(len({op.key for op in history.operations}) for history in histories)
+    return [_chart(history, BUDGET // max(1, key_count), initial) for history in histories], problems[:HISTORIES_MAX]
 
 
 def _chart(history: History, budget: int, initial: WriteId | None) -> HistoryChart:
+    """Check a history, and lay out its operations. A long one is cut down to those that explain the verdict."""
     judgment = judge(history, budget)
     verdict = judgment.verdict
     witness = _visible(witness_of(history, verdict), initial)
-    order = _visible(linearization(history.operations, budget) or [], initial) if verdict.word == "ok" else []
+    order: list[Operation] = []
+    if verdict.word == "ok":
+        order = _visible(linearization(history.operations, budget) or [], initial)
     failed = set(history.failed).intersection(witness)
-    everything = _visible([*history.operations, *failed], initial)
-    shown = everything if len(everything) <= BARS_MAX else order[:BARS_MAX] or _excerpt(everything, verdict, witness)
+    operations = _visible([*history.operations, *failed], initial)
+
+    shown = operations
+    if len(operations) > BARS_MAX:
+        shown = order[:BARS_MAX] or _excerpt(operations, verdict, witness)
+    omitted = len(operations) - len(shown)
+
     spans = _as_drawn(shown) or _stretched(shown)
     lanes = _lanes(spans)
     lane_of = {op: number for number, lane in enumerate(lanes) for op in lane}
-    index = {op: place for place, op in enumerate(sorted(shown, key=lambda op: op.start_us))}
-    witness = [op for op in witness if op in index]
-    omitted = len(everything) - len(shown)
+    by_start = sorted(shown, key=lambda op: op.start_us)
+    bar_index = {op: index for index, op in enumerate(by_start)}
     fits = all((end or start + _width(op)) <= COLUMNS_MAX for op, (start, end) in spans.items())
-    kinds: dict[Operation, Kind | Literal["failed"]] = {op: "failed" if op in failed else op.kind for op in shown}
     return HistoryChart(
         # A drawing without a title is named after its line, which only helps on the command line.
         name=re.sub(r"^line \d+$", "", " ".join(str(history.id).split())),
         lanes=[clipped(lane[0].client) for lane in lanes],
-        bars=[Bar(lane_of[op], kinds[op], op.key, _value(op), _plain(op.expected), *spans[op], op.id) for op in index],
+        bars=[_bar(op, lane_of[op], spans[op], has_failed=op in failed) for op in bar_index],
         omitted=omitted,
-        is_drawable=fits and not omitted and not history.failed and all(map(_is_drawable, everything)),
-        verdict=ChartVerdict(
-            verdict.word,
-            verdict.code,
-            verdict.facts,
-            witness=[index[op] for op in witness],
-            arrows=[(index[earlier], index[later]) for earlier, later in _arrows(witness)],
-            order=[index[op] for op in order if op in index],
-            violated=sorted(key for key, one in judgment.keys.items() if one.word == "violated"),
-            coverage=judgment.coverage,
-            notes=judgment.notes,
-        ),
+        is_drawable=fits and not omitted and not history.failed and all(map(_is_drawable, operations)),
+        verdict=_chart_verdict(judgment, witness, order, bar_index),
+    )
+
+
+def _bar(op: Operation, lane: int, span: _Span, *, has_failed: bool) -> Bar:
+    start, end = span
+    return Bar(lane, "failed" if has_failed else op.kind, op.key, _value(op), _plain(op.expected), start, end, op.id)
+
+
+def _chart_verdict(
+    judgment: Judgment, witness: list[Operation], order: list[Operation], bar_index: dict[Operation, int]
+) -> ChartVerdict:
+    """Name a verdict's operations by the index of their bars. Those without a bar are left out."""
+    verdict = judgment.verdict
+    shown_witness = [op for op in witness if op in bar_index]
+    return ChartVerdict(
+        verdict.word,
+        verdict.code,
+        verdict.facts,
+        witness=[bar_index[op] for op in shown_witness],
+        arrows=[(bar_index[earlier], bar_index[later]) for earlier, later in _arrows(shown_witness)],
+        order=[bar_index[op] for op in order if op in bar_index],
+        violated=sorted(key for key, key_verdict in judgment.keys.items() if key_verdict.word == "violated"),
+        coverage=judgment.coverage,
+        notes=judgment.notes,
     )
 
 
@@ -196,7 +218,10 @@ def _arrows(witness: list[Operation]) -> list[tuple[Operation, Operation]]:
         for earlier, later in permutations(witness, 2)
         if earlier.value != later.value and earlier.end_us is not None and earlier.end_us < later.start_us
     }
-    return list({pair[0].value: pair for pair in sorted(gaps_us, key=gaps_us.__getitem__, reverse=True)}.values())
+    widest_first = sorted(gaps_us, key=lambda pair: gaps_us[pair], reverse=True)
+    # A closer pair replaces a wider one.
+    closest_by_value = {earlier.value: (earlier, later) for earlier, later in widest_first}
+    return list(closest_by_value.values())
 
 
 # Layout
@@ -204,11 +229,12 @@ def _arrows(witness: list[Operation]) -> list[tuple[Operation, Operation]]:
 
 def _as_drawn(operations: list[Operation]) -> dict[Operation, _Span] | None:
     """Return the times as columns, without the margin for the clients' names, or None if they don't fit a drawing."""
-    names = max((len(f"{op.client}: ") for op in operations), default=0)
-    margin = min([names, *(op.start_us for op in operations)])
+    names_width = max((len(f"{op.client}: ") for op in operations), default=0)
+    margin = min([names_width, *(op.start_us for op in operations)])
     for op in operations:
-        least = op.start_us + _width(op)
-        if not _is_drawable(op) or not least <= (least if op.end_us is None else op.end_us) <= margin + COLUMNS_MAX:
+        earliest_end = op.start_us + _width(op)
+        end = earliest_end if op.end_us is None else op.end_us
+        if not _is_drawable(op) or not earliest_end <= end <= margin + COLUMNS_MAX:
             return None
     return {op: (op.start_us - margin, None if op.end_us is None else op.end_us - margin) for op in operations}
 
@@ -224,7 +250,8 @@ def _stretched(operations: list[Operation]) -> dict[Operation, _Span]:
         if has_ended:
             start = spans[op][0]
             # "read nothing" and "change 1 to 2" need more room than their values.
-            column = max(column, start + min(_width(op), 20) + (4 if op.expected is None and _value(op) else 10))
+            padding = 4 if op.expected is None and _value(op) else 10
+            column = max(column, start + min(_width(op), _LABEL_COLUMNS_MAX) + padding)
             spans[op] = start, column
         else:
             spans[op] = column, None
@@ -233,14 +260,17 @@ def _stretched(operations: list[Operation]) -> dict[Operation, _Span]:
 
 def _lanes(spans: dict[Operation, _Span]) -> list[list[Operation]]:
     """Put each operation into the first lane of its client that's free."""
-    clients: dict[str, list[list[Operation]]] = {op.client: [] for op in spans}
+    lanes_by_client: dict[str, list[list[Operation]]] = {op.client: [] for op in spans}
     for op in sorted(spans, key=lambda op: op.start_us):
-        lanes = clients[op.client]
-        if free := next((lane for lane in lanes if lane[-1].end_us is not None and lane[-1].end_us < op.start_us), []):
-            free.append(op)
+        lanes = lanes_by_client[op.client]
+        for lane in lanes:
+            busy_until_us = lane[-1].end_us
+            if busy_until_us is not None and busy_until_us < op.start_us:
+                lane.append(op)
+                break
         else:
             lanes.append([op])
-    return [lane for lanes in clients.values() for lane in lanes]
+    return [lane for lanes in lanes_by_client.values() for lane in lanes]
 
 
 def _width(op: Operation) -> int:
@@ -258,6 +288,7 @@ def _plain(value: WriteId | None) -> str:
 
 
 def _is_drawable(op: Operation) -> bool:
+    """Return True if a drawing such as ``A: |Wx1|`` can say everything about an operation."""
     is_plain = op.id != INITIAL and op.value != "" and (op.shown, op.expected, op.siblings) == (None, None, 1)
     parts = f"{op.client} {op.kind} {op.key} {_value(op)}"
     return is_plain and re.fullmatch(r"\w{1,20} (read|write) [a-z] \w*", parts, re.ASCII) is not None

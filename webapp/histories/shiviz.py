@@ -20,11 +20,12 @@ def write_shiviz(changes: Iterable[Change]) -> Iterator[str]:
     """Write what clients do, and every message that's sent and delivered, line by line."""
     yield from HEADER
     clocks: dict[str, Counter[str]] = {}
-    sent: dict[str, Counter[str]] = {}
+    message_clocks: dict[str, Counter[str]] = {}
     outcomes: dict[str, str] = {}
 
     def event(host: str, text: str, message: str = "") -> Iterator[str]:
-        clock = clocks[host] = clocks.get(host, Counter()) | sent.get(message, Counter())
+        """Advance a host's clock, and yield an event's two lines. A delivered ``message`` brings its sender's clock."""
+        clock = clocks[host] = clocks.get(host, Counter()) | message_clocks.get(message, Counter())
         clock[host] += 1
         yield f"{host} {msgspec.json.encode(clock).decode()}"
         yield " ".join(text.split())
@@ -38,8 +39,8 @@ def write_shiviz(changes: Iterable[Change]) -> Iterator[str]:
             yield from event(state.client, f"{state.type} {state.key}{value}{outcome}")
         elif isinstance(state, MessageState):
             text = sentence(f"message.{state.type}")
-            if change.id not in sent:
+            if change.id not in message_clocks:
                 yield from event(state.source, f"to {state.target}: {text}")
-                sent[change.id] = clocks[state.source].copy()
+                message_clocks[change.id] = clocks[state.source].copy()
             if state.fate == "delivered":
                 yield from event(state.target, f"from {state.source}: {text}", change.id)

@@ -42,10 +42,13 @@ class Judgment(Struct, frozen=True):
 
 def judge(history: History, budget: int = BUDGET) -> Judgment:
     """Check a history for linearizability. A key's search stops after ``budget`` steps."""
-    keys, coverage, notes = verdicts_of(history, budget), coverage_of(history), list(history.notes)
+    keys = verdicts_of(history, budget)
+    coverage = coverage_of(history)
+    notes = list(history.notes)
     verdict = most_important(keys, history.operations)
     if coverage.has_no_answers:
-        verdict, keys = NO_ANSWERS, dict.fromkeys(keys, NO_ANSWERS)
+        verdict = NO_ANSWERS
+        keys = dict.fromkeys(keys, NO_ANSWERS)
     elif coverage.unanswered + coverage.failed == coverage.operations:
         notes.append(Note("all_failed"))
     if verdict.word == "violated":
@@ -66,7 +69,8 @@ def coverage_of(history: History) -> Coverage:
 def verdicts_of(history: History, budget: int = BUDGET) -> dict[str, Verdict]:
     """Return the verdict on each key. A key's search stops after ``budget`` steps."""
     verdicts = linearizable_by_key(history.operations, budget)
-    operations, failed = by_key(history.operations), by_key(history.failed)
+    operations = by_key(history.operations)
+    failed = by_key(history.failed)
     return {
         key: _blame(verdict, operations[key], failed.get(key, [])) if verdict.word == "violated" else verdict
         for key, verdict in verdicts.items()
@@ -78,7 +82,8 @@ def _blame(verdict: Verdict, operations: list[Operation], failed: list[Operation
     read = next(op for op in operations if op.id == verdict.witness[0])
     start = operations[0]
     got_nothing = read.value is None or (read.value == "" and INITIAL in verdict.witness)
-    if read.reads and got_nothing and start.id == INITIAL and start.value != "":
+    has_initial_value = start.id == INITIAL and start.value != ""
+    if read.reads and got_nothing and has_initial_value:
         facts = {"key": read.key, "client": read.client, "newer": start.label}
         return Verdict("violated", "nothing_after_initial", facts, (read.id, INITIAL))
     if verdict.code == "value_from_nowhere":
@@ -94,18 +99,19 @@ def _other_initial(operations: list[Operation], budget: int) -> WriteId | None:
 
     It only matters if the first operation to take effect finds it, and that one began before any other had ended.
     """
-    rest = [op for op in operations if op.id != INITIAL]
-    if min(op.start_us for op in rest) == -TIME_MAX:
+    client_ops = [op for op in operations if op.id != INITIAL]
+    if min(op.start_us for op in client_ops) == -TIME_MAX:
         return None  # nothing can come earlier
-    first_end_us = min(op.end_us for op in rest if op.end_us is not None)
-    found = dict.fromkeys(
+    first_end_us = min(op.end_us for op in client_ops if op.end_us is not None)
+    early_values = dict.fromkeys(
         op.value if op.reads else op.expected
-        for op in rest
+        for op in client_ops
         # In a simulation, keys begin empty.
         if (op.reads or op.compares) and op.start_us <= first_end_us and op.end_us is not None and op.shown is None
     )
-    for value in [value for value in found if value not in (None, "")][:GUESSES_MAX]:
-        if linearization(beginning_with(value, rest), budget) is not None:
+    guesses = [value for value in early_values if value not in (None, "")]
+    for value in guesses[:GUESSES_MAX]:
+        if linearization(beginning_with(value, client_ops), budget) is not None:
             return value
     return None
 
@@ -130,8 +136,9 @@ _EPOCH = 10**15
 def covered(coverage: Coverage) -> str:
     """Say how many operations a verdict covers, such as ``9 operations checked, including 2 failed``."""
     kinds = {"failed": coverage.failed, "unanswered": coverage.unanswered}
-    some = " and ".join(f"{count:,} {kind}" for kind, count in kinds.items() if count)
-    return f"{counted(coverage.operations, 'operation')} checked{f', including {some}' if some else ''}"
+    special = " and ".join(f"{count:,} {kind}" for kind, count in kinds.items() if count)
+    total = f"{counted(coverage.operations, 'operation')} checked"
+    return f"{total}, including {special}" if special else total
 
 
 def note_sentence(note: Note) -> str:
@@ -152,27 +159,32 @@ def row_maker(history: History) -> Callable[[Iterable[Operation]], list[tuple[st
     """
     starts = [operation.start_us for operation in history.operations if operation.id != INITIAL]
     first = min(starts, default=0)
-    unit = "ns" if first > _EPOCH else history.unit
-    zero, sign = (first, "+") if first > _EPOCH else (0, "")
-    failed = {operation.id for operation in history.failed}
+    is_unix_time = first > _EPOCH
+    unit = "ns" if is_unix_time else history.unit
+    units_per_ms = 1_000_000 if unit == "ns" else 1000
+    failed_ids = {operation.id for operation in history.failed}
 
     def time(at: int) -> str:
         if unit is None:
             return f"{at:,}"
-        return f"{sign}{(at - zero) / (1_000_000 if unit == 'ns' else 1000):,.3f}"
+        if is_unix_time:
+            return f"+{(at - first) / units_per_ms:,.3f}"
+        return f"{at / units_per_ms:,.3f}"
 
-    return lambda operations: [
-        ("at the start", "", f"{key_name(op.key)} = {op.label}")
-        if op.id == INITIAL
-        else (
-            f"{time(op.start_us)} – {'?' if op.end_us is None else time(op.end_us)}{' ms' if unit else ''}",
-            f"client {op.client}",
-            f"{describe_operation(op)}{': failed' if op.id in failed else ''}",
-        )
-        for op in sorted(operations, key=lambda op: op.start_us)
+    def row(op: Operation) -> tuple[str, ...]:
+        if op.id == INITIAL:
+            return "at the start", "", f"{key_name(op.key)} = {op.label}"
+        end = "?" if op.end_us is None else time(op.end_us)
+        suffix = " ms" if unit else ""
+        outcome = ": failed" if op.id in failed_ids else ""
+        return f"{time(op.start_us)} – {end}{suffix}", f"client {op.client}", describe_operation(op) + outcome
+
+    def rows(operations: Iterable[Operation]) -> list[tuple[str, ...]]:
+        by_start = sorted(operations, key=lambda op: op.start_us)
         # Keys of a key-value store begin empty, as everyone expects.
-        if op.id != INITIAL or op.value != ""
-    ]
+        return [row(op) for op in by_start if op.id != INITIAL or op.value != ""]
+
+    return rows
 
 
 def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
@@ -187,6 +199,7 @@ def run_rows(states: Iterable[OperationState]) -> list[tuple[str, ...]]:
 
 
 def _request(op: OperationState) -> str:
+    """Describe an operation of a run, such as ``read x = plum or pear``."""
     key = key_name(op.key)
     if OPERATION_TYPES[op.type].compares:
         result = f": not applied, saw {op.found or 'nothing'}" if op.applied is False else ""
@@ -195,7 +208,8 @@ def _request(op: OperationState) -> str:
         return f"{op.type} {key}"
     if op.value is None and not op.siblings:
         return f"{op.type} {key}{': nothing' if op.outcome == 'ok' else ''}"
-    return f"{op.type} {key} = {' or '.join(str(one.value) for one in op.siblings or (op,))}"
+    values = [sibling.value for sibling in op.siblings] or [op.value]
+    return f"{op.type} {key} = {' or '.join(map(str, values))}"
 
 
 def violation_sentence(verdict: Verdict) -> str:
@@ -215,7 +229,7 @@ def describe_operation(op: Operation) -> str:
     if op.compares:
         return f"change {key} from {'nil' if op.expected is None else quoted(op.expected)} to {op.label}"
     if op.kind in OPERATION_TYPES:
-        return f"{op.kind} {key}{'' if op.value is None else f' = {op.label}'}"
+        return f"{op.kind} {key}" if op.value is None else f"{op.kind} {key} = {op.label}"
     if op.kind == "append":
         return f"append {op.label} to {key}"
     version = "" if op.expected is None else f", if the version is {op.expected}"

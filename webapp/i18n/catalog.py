@@ -29,10 +29,10 @@ def merged(folder: Path) -> dict[str, str]:
     """Return the sentences by code from all JSON files in a folder. Raises ValueError for duplicate codes."""
     words: dict[str, str] = {}
     for file in sorted(folder.glob("*.json")):
-        more = msgspec.json.decode(file.read_bytes(), type=dict[str, str])
-        if twice := sorted(words.keys() & more.keys()):
-            raise ValueError(f"{file}: {', '.join(twice)}: already in another file of the catalog")
-        words |= more
+        file_words = msgspec.json.decode(file.read_bytes(), type=dict[str, str])
+        if duplicates := sorted(words.keys() & file_words.keys()):
+            raise ValueError(f"{file}: {', '.join(duplicates)}: already in another file of the catalog")
+        words |= file_words
     return words
 
 
@@ -61,8 +61,11 @@ class Language(Struct, frozen=True):
 
     def english_term(self, term: str) -> str:
         """Return what follows the first use of a glossary term, such as " (quorum)". People search for that word."""
-        own, english = (words.get(f"term.{term}.word", "") for words in (self.words, ENGLISH.words))
-        return "" if english.casefold() in own.casefold() else self.words["language.term"].format(english=english)
+        translation = self.words.get(f"term.{term}.word", "")
+        english = ENGLISH.words.get(f"term.{term}.word", "")
+        if english.casefold() in translation.casefold():
+            return ""
+        return self.words["language.term"].format(english=english)
 
     def title(self, scenario: str, english: str) -> str:
         """Return the title of a scenario, or of a lesson's cluster (``lesson-<slug>``)."""
@@ -75,13 +78,13 @@ ENGLISH = Language("en", "English", "ltr", merged(ENGLISH_FILES))
 
 def all_words(language: Language) -> Mapping[str, str]:
     """Return a language's sentences, and the English ones that protocols bring with them."""
-    more: dict[str, str] = {}
+    extra_words: dict[str, str] = {}
     for protocol in PROTOCOLS.values():
-        for one in protocol.own_settings:
-            texts = {f"setting.{one.name}": one.label, f"setting.{one.name}.means": one.help}
-            more |= {code: text for code, text in texts.items() if text}
-        more |= protocol.words
-    return ChainMap(language.words, more) if more else language.words  # type: ignore[arg-type]
+        for setting in protocol.own_settings:
+            texts = {f"setting.{setting.name}": setting.label, f"setting.{setting.name}.means": setting.help}
+            extra_words |= {code: text for code, text in texts.items() if text}
+        extra_words |= protocol.words
+    return ChainMap(language.words, extra_words) if extra_words else language.words  # type: ignore[arg-type]
 
 
 def form_code(code: str, category: str) -> str:
@@ -92,7 +95,7 @@ def form_code(code: str, category: str) -> str:
 def sentence(code: str, facts: Facts | None = None, language: Language = ENGLISH) -> str:
     """Return the sentence for a code. Raises KeyError if the code or one of its facts is missing."""
     facts = facts or {}
-    return _formed(code, facts, facts.get("count"), language).format_map(facts)
+    return _choose_text(code, facts, facts.get("count"), language).format_map(facts)
 
 
 def key_name(key: str) -> str:
@@ -123,35 +126,49 @@ def narrate(code: str, facts: Facts, language: Language = ENGLISH) -> str:
     if "latency" in facts:
         texts["latency"] = words.get(f"setting.latency.is_{facts['latency']}", texts["latency"])
     if code == "setting":
-        name, value = str(facts["name"]), facts["value"]
+        name = str(facts["name"])
+        value = facts["value"]
         texts["name"] = words.get(f"setting.{name}", _readable(name))
         texts["value"] = words.get(f"setting.{name}.is_{value}") or words.get(f"settings.{value}") or _show(name, value)
     count = next((facts[name] for name in ("acks", "records", "count", "needed") if name in facts), None)
     try:
-        return _formed(f"note.{code}", facts, count, language).format_map(texts)
+        return _choose_text(f"note.{code}", facts, count, language).format_map(texts)
     except (LookupError, ValueError):
         details = ", ".join(f"{_readable(name.removesuffix('_us'))} {_show(name, facts[name])}" for name in facts)
-        return f"{_readable(code).capitalize()}{details and ': '}{details}."
+        title = _readable(code).capitalize()
+        return f"{title}: {details}." if details else f"{title}."
 
 
 def _readable(name: str) -> str:
     return name.replace("_", " ")
 
 
-def _formed(code: str, facts: Facts, count: str | int | None, language: Language) -> str:
+def _choose_text(code: str, facts: Facts, count: str | int | None, language: Language) -> str:
     """Choose the variant for a fact's value, such as ``code.name=value``, if there is one, and then the plural form."""
     words = all_words(language)
-    code = next((variant for name in facts if (variant := f"{code}.{name}={facts[name]}") in words), code)
-    # A sentence for exactly one can say something else, even in a language without plurals.
-    special = words.get(f"{code}.{'one' if count else 'zero'}") if count in (0, 1) else None
-    plural = words.get(form_code(code, language.category(count))) if isinstance(count, int) else None
-    text = special or plural or words[code]
+    for name, value in facts.items():
+        variant = f"{code}.{name}={value}"
+        if variant in words:
+            code = variant
+            break
+
+    text = None
+    if count == 0:
+        text = words.get(f"{code}.zero")
+    elif count == 1:
+        # A sentence for exactly one can say something else, even in a language without plurals.
+        text = words.get(f"{code}.one")
+    if not text and isinstance(count, int):
+        text = words.get(form_code(code, language.category(count)))
+    text = text or words[code]
+
     if "key" in facts and (code.startswith("check.") or "{key} =" in text):
         return text.replace("{key}", _key_text(facts["key"], language))
     return text
 
 
 def _show(name: str, value: str | int) -> str:
+    """Return a fact as text. A time, whose name ends in ``_us``, becomes milliseconds, hours, or days."""
     if not name.endswith("_us") or not isinstance(value, int):
         return str(value)
     if value < HOUR:
@@ -162,7 +179,10 @@ def _show(name: str, value: str | int) -> str:
 
 def counted(number: int, noun: str) -> str:
     """Return "1 run" or "1,200 runs", for the command line and Python. These are only in English."""
-    return f"{number:,} {noun}{'' if number == 1 else 'es' if noun.endswith('s') else 's'}"
+    if number == 1:
+        return f"1 {noun}"
+    ending = "es" if noun.endswith("s") else "s"
+    return f"{number:,} {noun}{ending}"
 
 
 def rounded(value: float) -> str:

@@ -25,24 +25,29 @@ class Languages(list[Language]):
 
     def __init__(self, *folders: Path | None) -> None:
         """Load the translations. Raises BadTranslation."""
-        self._known = {ENGLISH.code: ENGLISH}
-        for translation in (one for folder in folders if folder for one in read_all(folder)):
+        self._by_code = {ENGLISH.code: ENGLISH}
+        translations = [translation for folder in folders if folder for translation in read_all(folder)]
+        for translation in translations:
             code = translation.language.code
-            self._known[code] = translation.language
+            self._by_code[code] = translation.language
             for text, reason in translation.faults:
                 _log.warning("the %s translation of %s isn't used: %s", code, text, reason)
-        super().__init__(self._known.values())
+        super().__init__(self._by_code.values())
 
     def get(self, code: str | None) -> Language | None:
         """Return the language for a tag. If there's none for all of it, the first part decides: es-MX gets es."""
         tag = (code or "").replace("_", "-")
-        first = tag.split("-")[0].lower()
-        return self._known.get(tag) or next((one for one in self if one.code.split("-")[0] == first), None)
+        if tag in self._by_code:
+            return self._by_code[tag]
+        first_part = tag.split("-")[0].lower()
+        return next((language for language in self if language.code.split("-")[0] == first_part), None)
 
     def split(self, path: str) -> tuple[Language, str]:
         """Return the language of a path such as ``es/course``, and the rest of the path."""
         code, _, rest = path.partition("/")
-        return (self._known[code], rest) if code in self._known and code != ENGLISH.code else (ENGLISH, path)
+        if code in self._by_code and code != ENGLISH.code:
+            return self._by_code[code], rest
+        return ENGLISH, path
 
     def route(self, app: WSGIApplication, excluded: tuple[str, ...]) -> WSGIApplication:
         """Move the language from PATH_INFO to SCRIPT_NAME, so that Flask puts it in front of all URLs.

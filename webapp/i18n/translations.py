@@ -46,9 +46,10 @@ def sentences() -> Iterator[SourceText]:
     for code, text in ENGLISH.words.items():
         if code.startswith(_FOR_TEACHERS):
             continue
+        is_singular_form = code.endswith(".one") and "{count}" in ENGLISH.words.get(code.removesuffix(".one"), "")
         if "{count}" in text:
             yield SourceText(code, ENGLISH.words.get(f"{code}.one", text), plural=text)
-        elif not (code.endswith(".one") and "{count}" in ENGLISH.words.get(code.removesuffix(".one"), "")):
+        elif not is_singular_form:
             yield SourceText(code, text)
 
 
@@ -71,34 +72,43 @@ def fault(context: str, english: Forms, translated: Forms) -> str | None:
     It needs the same placeholders as the English text and, in lessons, the same markup. Texts with a count have several
     forms.
     """
-    known = [set(PLACEHOLDER.findall(text)) for text in english]
-    # The forms for one and none can leave out the number.
-    needed = known[0] if len(known) == 1 else set.intersection(*known) - {"{count}"}
+    placeholders_by_form = [set(PLACEHOLDER.findall(text)) for text in english]
+    allowed = set.union(*placeholders_by_form)
+    required = set.intersection(*placeholders_by_form)
+    if len(english) > 1:
+        # The forms for one and none can leave out the number.
+        required.discard("{count}")
+    has_markup = context == "essay" or context.startswith("lesson.")
+
     for text in translated:
-        facts = set(PLACEHOLDER.findall(text))
-        if missing := sorted(needed - facts):
+        placeholders = set(PLACEHOLDER.findall(text))
+        if missing := sorted(required - placeholders):
             return f"{', '.join(missing)} is missing"
-        if unknown := sorted(facts - set.union(*known)):
+        if unknown := sorted(placeholders - allowed):
             return f"unknown placeholder {', '.join(unknown)}"
         if _has_stray_sign(text, english[0]):
             return "a {, }, or % isn't part of a placeholder"
-        # Texts from the essay and from lessons contain markup.
-        if (context == "essay" or context.startswith("lesson.")) and (wrong := _marks_wrong(english[0], text)):
-            return wrong
+        markup_error = _markup_error(english[0], text) if has_markup else None
+        if markup_error:
+            return markup_error
     return None
 
 
 def _has_stray_sign(translated: str, english: str) -> bool:
     """Return True if filling in the placeholders would fail. Those in the essay look like ``%(url)s``."""
     signs = "%" if "%(" in english else "{}"
-    return any(PLACEHOLDER.sub("", translated).count(one) > PLACEHOLDER.sub("", english).count(one) for one in signs)
+    translated_rest = PLACEHOLDER.sub("", translated)
+    english_rest = PLACEHOLDER.sub("", english)
+    return any(translated_rest.count(sign) > english_rest.count(sign) for sign in signs)
 
 
-def _marks_wrong(english: str, translated: str) -> str | None:
+def _markup_error(english: str, translated: str) -> str | None:
+    """Return how a translation's tags differ from the English ones, or None. Their order doesn't matter."""
     if unsafe := _ONLY_XML.search(translated):
         return f"{unsafe[0]} isn't allowed"
     try:
-        expected, marks = Counter(_marks(english)), Counter(_marks(translated))
+        expected = Counter(_marks(english))
+        marks = Counter(_marks(translated))
     except ElementTree.ParseError as error:
         return f"its markup is broken: {error}"
     if missing := expected - marks:
@@ -153,10 +163,12 @@ class _Entries(Struct, frozen=True):
 
 
 def _parse(content: bytes, tag: str) -> _Entries:
-    found = read_po(io.BytesIO(content), locale=tag.replace("-", "_"), abort_invalid=True)
-    entries = _Entries(found.plural_expr, [], [])
-    for entry in found:
-        context, english, translated = entry.context or "", _texts(entry.id), _texts(entry.string)
+    po_file = read_po(io.BytesIO(content), locale=tag.replace("-", "_"), abort_invalid=True)
+    entries = _Entries(po_file.plural_expr, [], [])
+    for entry in po_file:
+        context = entry.context or ""
+        english = _texts(entry.id)
+        translated = _texts(entry.string)
         if not entry.id or entry.fuzzy or not all(translated):
             continue
         if reason := fault(context, english, translated):
@@ -200,7 +212,9 @@ def _read(path: Path, tag: str) -> Translation:
         return known.get((context, (english,)), (english,))[0]
 
     # The language's own name for itself. Add the tag if Babel only knows a more general language.
-    name = (locale.get_display_name() or tag) + ("" if str(locale) == tag.replace("-", "_") else f" ({tag})")
+    name = locale.get_display_name() or tag
+    if str(locale) != tag.replace("-", "_"):
+        name += f" ({tag})"
     direction = "rtl" if locale.text_direction == "rtl" else "ltr"
     # Until the offer is translated, the language's name has to do.
     if words["language.offer"] == ENGLISH.words["language.offer"]:
@@ -213,23 +227,30 @@ def _read(path: Path, tag: str) -> Translation:
 
 def _texts(text: str | Sequence[str] | None) -> Forms:
     """Return all forms of a text. Most have only one."""
-    return (text or "",) if isinstance(text, str) or text is None else tuple(text)
+    if text is None:
+        return ("",)
+    return (text,) if isinstance(text, str) else tuple(text)
 
 
 def _words(known: Mapping[tuple[str, Forms], Forms], locale: Locale, form_of: Callable[[int], int]) -> dict[str, str]:
     """Return the word catalog in a language, with all forms of each sentence."""
-    words = dict(ENGLISH.words)
-    places = {locale.plural_form(count): form_of(count) for count in reversed(_SAMPLES)}
-    usual = places.get("other", places.get("many", -1))
+    # A PO file numbers its plural forms, but the catalog names them by category, such as "few".
+    index_by_category = {locale.plural_form(count): form_of(count) for count in reversed(_SAMPLES)}
+    default_index = index_by_category.get("other", index_by_category.get("many", -1))
     # In some languages, the form "one" also covers 21. The English singular would be wrong for that.
-    is_only_for_1 = all(count == 1 for count in _SAMPLES if locale.plural_form(count) == "one")
+    english_singular_fits = all(count == 1 for count in _SAMPLES if locale.plural_form(count) == "one")
+
+    words = dict(ENGLISH.words)
     for source in sentences():
-        code, forms = source.context, known.get(source.key)
-        if source.plural and (forms or not is_only_for_1):
+        code = source.context
+        forms = known.get(source.key)
+        if source.plural and (forms or not english_singular_fits):
             words.pop(f"{code}.one", None)
         if forms and source.plural:
-            words[code] = forms[usual]
-            words |= {form_code(code, category): forms[place] for category, place in places.items() if place != usual}
+            words[code] = forms[default_index]
+            for category, index in index_by_category.items():
+                if index != default_index:
+                    words[form_code(code, category)] = forms[index]
         elif forms:
             words[code] = forms[0]
     return words

@@ -59,11 +59,13 @@ class Incident(IncidentSource, frozen=True, kw_only=True):
     fix: Remedy
 
     def runs(self, name: str) -> tuple[Scenario, Scenario]:
+        """Return the scenario of the incident, and the same one with its fix."""
         fix = self.fix
-        kept = [cue for cue in self.script if all(cue.at_ms != other.at_ms for other in fix.script)]
+        replaced_ms = {cue.at_ms for cue in fix.script}
+        kept_cues = [cue for cue in self.script if cue.at_ms not in replaced_ms]
         settings = combined(self.settings, named(fix.settings))
         fixed = structs.replace(
-            self, title=fix.title, report="", text=fix.text, settings=settings, script=(*kept, *fix.script)
+            self, title=fix.title, report="", text=fix.text, settings=settings, script=(*kept_cues, *fix.script)
         )
         return self.scenario(name), fixed.scenario(f"{name}-fix")
 
@@ -84,7 +86,7 @@ class Incident(IncidentSource, frozen=True, kw_only=True):
 
 
 INCIDENTS = {path.stem: read_yaml(path, Incident)[0] for path in sorted((CONTENT / "incidents").glob("*.yaml"))}
-RUNS = {name: one.runs(name) for name, one in INCIDENTS.items()}
+RUNS = {name: incident.runs(name) for name, incident in INCIDENTS.items()}
 """The run of each incident, and that of its fix. Their texts are translated like those of any scenario."""
 
 

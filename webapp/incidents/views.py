@@ -22,9 +22,11 @@ _SCRIPT = "lessons/glossary"
 @feature.get("/incidents/<name>")
 def incident(name: str, is_fixed: bool = False) -> str:
     """Show an incident with a player. Its run is a packed log, so the sandbox doesn't have to list it."""
-    runs = RUNS.get(name) or abort(404)
-    texts, fix = map(scenario_summary, runs)
-    packed = pack(*log_of(structs.replace(runs[is_fixed], claim="", text=""), SEED))
+    broken_run, fixed_run = RUNS.get(name) or abort(404)
+    texts = scenario_summary(broken_run)
+    fix = scenario_summary(fixed_run)
+    run = fixed_run if is_fixed else broken_run
+    packed = pack(*log_of(structs.replace(run, claim="", text=""), SEED))
     steps = [current_language().text(code, step) for code, step in steps_of(name).items()]
     values = {"slug": name, "incident": INCIDENTS[name], "is_fixed": is_fixed, "packed": packed}
     return page("incidents/incident", script=_SCRIPT, texts=texts, fix=fix, steps=steps, **values)

@@ -30,7 +30,9 @@ class Exercise(Struct, frozen=True):
     def file_with(self, code: str) -> str:
         """Return a learner's file: the exercise's name and text, and then the code."""
         paragraphs = (self.title, *self.text.split("\n\n"))
-        text = "\n#\n".join(fill(one, _WIDTH, initial_indent="# ", subsequent_indent="# ") for one in paragraphs)
+        text = "\n#\n".join(
+            fill(paragraph, _WIDTH, initial_indent="# ", subsequent_indent="# ") for paragraph in paragraphs
+        )
         return f"{HEADER}{self.name}\n#\n{text}\n\n{code}"
 
     def translated(self, translate: Callable[[str], str]) -> "Exercise":
@@ -62,31 +64,33 @@ def read_exercise(file: str, name: str = "") -> Exercise:
 
     def code(constant: str) -> str:
         match values.get(constant, ast.Constant("")):
-            case ast.Constant(str() as found):
-                return found.lstrip("\n")
+            case ast.Constant(str() as source):
+                return source.lstrip("\n")
         raise ValueError(f"{constant} has to be a plain string, because it’s read without running the exercise.")
 
-    texts = title, text.strip(), code("START"), code("SOLUTION")
-    return Exercise(name, *(one.encode(errors="replace").decode() for one in (*texts, file)))
+    fields = title, text.strip(), code("START"), code("SOLUTION"), file
+    # A string in Python can have half of a surrogate pair, which JSON can't encode.
+    return Exercise(name, *(field.encode(errors="replace").decode() for field in fields))
 
 
 @cache
 def exercises() -> dict[str, Exercise]:
     """Return the course's exercises by name, in their order. One without a START continues from the one before."""
-    found: dict[str, Exercise] = {}
-    previous = ""
+    by_name: dict[str, Exercise] = {}
+    previous_solution = ""
     for path in sorted((CONTENT / "exercises").glob("*.py")):
         exercise = read_exercise(path.read_text(encoding="utf-8"), path.stem.partition("-")[2])
-        found[exercise.name] = structs.replace(exercise, start=exercise.start or previous)
-        previous = exercise.solution
-    return found
+        by_name[exercise.name] = structs.replace(exercise, start=exercise.start or previous_solution)
+        previous_solution = exercise.solution
+    return by_name
 
 
 @cache
 def quoted_texts() -> list[str]:
     """Return what a report can quote from the course's exercises: names of checks, hints, and failed assertions."""
     texts = ["Long runs"]
-    for node in (node for exercise in exercises().values() for node in ast.walk(ast.parse(exercise.file))):
+    nodes = (node for exercise in exercises().values() for node in ast.walk(ast.parse(exercise.file)))
+    for node in nodes:
         match node:
             case ast.Call(ast.Name("Check"), [ast.Constant(str(text)), *_]) | ast.Assert(_, ast.Constant(str(text))):
                 texts.append(text)

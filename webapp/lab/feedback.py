@@ -37,9 +37,8 @@ class Report(Findings, frozen=True, kw_only=True):
 
     def conclusion(self, hints: int = 1, *, has_details: bool = False) -> Iterator[str]:
         """Yield the lines that follow those of the results, with this many steps of the hint."""
-        yield from (
-            f"{check.name}: {sentence('exercise.result.skipped')}" for check in self.checks[len(self.results) :]
-        )
+        for skipped_check in self.checks[len(self.results) :]:
+            yield f"{skipped_check.name}: {sentence('exercise.result.skipped')}"
         yield ""
         if self.charts:
             yield from self._chart(self.charts[0], has_details)
@@ -48,38 +47,56 @@ class Report(Findings, frozen=True, kw_only=True):
             yield from self._code(self.problem.line)
         elif self:
             yield sentence("exercise.passed")
-            best = {one.operation: structs.asdict(one) for one in self.best}
-            for cost in self.costs:
-                own, ours = sentence("exercise.cost", structs.asdict(cost)), best.get(cost.operation)
-                yield "  " + (sentence("exercise.cost_compared", ours | {"cost": own}) if ours else own)
+            yield from self._costs()
+
         steps = [self.hint, *self.more_hints] if self.hint else []
         yield from (sentence("exercise.hint", {"text": text_of(step)}) for step in steps[:hints])
         if len(steps) > hints:
             yield sentence("exercise.more_hints", {"count": hints + 1})
 
+    def _costs(self) -> Iterator[str]:
+        """Yield what each kind of operation costs, next to the best cost that we know, if there's one."""
+        best_costs = {cost.operation: structs.asdict(cost) for cost in self.best}
+        for cost in self.costs:
+            line = sentence("exercise.cost", structs.asdict(cost))
+            if cost.operation in best_costs:
+                line = sentence("exercise.cost_compared", best_costs[cost.operation] | {"cost": line})
+            yield f"  {line}"
+
     def _chart(self, chart: RunChart, has_details: bool) -> Iterator[str]:
-        yield text_of(chart.title).removesuffix(".") + (f". {text_of(chart.origin)}:" if chart.origin else ":")
+        """Yield the failing run as numbered steps, then why it fails, and the lines of code that matter."""
+        title = text_of(chart.title).removesuffix(".")
+        yield f"{title}. {text_of(chart.origin)}:" if chart.origin else f"{title}:"
         for number, row in enumerate(chart.rows, 1):
             yield f"{number:4}. {_line_for(row)}"
-            prints = [one for one in row.details if one.code == "exercise.step.prints"]
-            yield from (f"        {line}" for line in (map(text_of, row.details) if has_details else _cells_of(row)))
-            yield from (f"        {text_of(one)}" for one in prints if not has_details)
-        yield from ("", " ".join(map(text_of, chart.why)))
+            if has_details:
+                lines = [text_of(detail) for detail in row.details]
+            else:
+                prints = [text_of(detail) for detail in row.details if detail.code == "exercise.step.prints"]
+                lines = [*_cells_of(row), *prints]
+            for line in lines:
+                yield f"        {line}"
+
+        yield ""
+        yield " ".join(map(text_of, chart.why))
         for mark in chart.marks:
             yield from self._code(mark.line)
-        if passing := [text_of(one.name) for one in self.charts[1:]]:
-            yield sentence(
-                "exercise.chart.others", {"names": ", or ".join(one[0].lower() + one[1:] for one in passing)}
-            )
+        passing_runs = [text_of(other.name) for other in self.charts[1:]]
+        if passing_runs:
+            names = ", or ".join(name[0].lower() + name[1:] for name in passing_runs)
+            yield sentence("exercise.chart.others", {"names": names})
 
     def _code(self, line: int) -> Iterator[str]:
-        if 0 < line <= len(lines := self.source.split("\n")):
+        """Quote a line of the learner's code, if it has one with this number."""
+        lines = self.source.split("\n")
+        if 0 < line <= len(lines):
             yield "  " + sentence("exercise.line", {"line": line, "code": lines[line - 1].strip()})
 
 
 def _line_for(row: Row) -> str:
-    replies = [f"{one.node} {_label(one.label) if one.label else '✓'}" for one in row.replies]
-    detail, end = text_of(row.detail) if row.detail else "", f"→ {text_of(row.end.text)}" if row.end else ""
+    replies = [f"{reply.node} {_label(reply.label) if reply.label else '✓'}" for reply in row.replies]
+    detail = text_of(row.detail) if row.detail else ""
+    end = f"→ {text_of(row.end.text)}" if row.end else ""
     return " ".join(filter(None, [f"{text_of(row.text)}.", detail, ", ".join(replies), end]))
 
 
@@ -96,14 +113,14 @@ def _label(label: Label) -> str:
     return f"{label.value} {label.rest}".strip()
 
 
-def text_of(one: Sentence) -> str:
+def text_of(message: Sentence) -> str:
     """Return a sentence, with the names that clients have on the page."""
     names = {
-        name: re.sub(r"\b[A-Z]\b", lambda found: ENGLISH.words.get(f"name.{found[0]}", found[0]), str(fact))
-        for name, fact in one.facts.items()
+        name: re.sub(r"\b[A-Z]\b", lambda letter: ENGLISH.words.get(f"name.{letter[0]}", letter[0]), str(fact))
+        for name, fact in message.facts.items()
         if name in _ABOUT_CLIENTS
     }
-    return sentence(one.code, one.facts | names)
+    return sentence(message.code, message.facts | names)
 
 
 def exercise_named(name: str, folder: Path = Path()) -> Exercise:

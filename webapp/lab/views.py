@@ -19,8 +19,10 @@ feature.setup(lambda site: site.public_pages.extend(["lab", *(f"lab/{name}" for 
 def lab(name: str | None = None) -> str:
     """Show an exercise. Without a name, the page opens the one in its link, or the first one that isn't solved."""
     translate = partial(current_language().text, "exercise")
-    course = {one.name: one.translated(translate) for one in exercises().values()}
-    exercise = None if name is None else course.get(name) or abort(404)
+    course = {exercise.name: exercise.translated(translate) for exercise in exercises().values()}
+    if name is not None and name not in course:
+        abort(404)
+    exercise = course[name] if name else None
     quoted = {text: translate(text) for text in quoted_texts() if translate(text) != text}
     boot = {"course": msgspec.to_builtins([*course.values()]), "quoted": quoted}
     return page("lab/lab", boot, exercise=exercise, course=course.values())

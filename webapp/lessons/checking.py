@@ -1,4 +1,9 @@
-"""Check a lesson's structure and text, and whether its scripts confirm what it claims."""
+"""Check a lesson's structure and text, and whether its scripts confirm what it claims.
+
+A lesson has a text (its prose) and an experiment, whose steps have scripts. The story is all steps but the puzzle.
+A task is a goal that the learner has to meet, a proof is one that confirms a claim, and a near miss is a typical
+mistake. A step's place is its index.
+"""
 
 import re
 from collections.abc import Iterable, Iterator
@@ -25,6 +30,9 @@ from webapp.rooms.scenarios import text_of
 # The goals and measures of a step, as in ``Experiment.goals`` and ``Experiment.measures``.
 _PARTS = (("goals", "tasks"), ("goals", "proofs"), ("measures", "numbers"), ("measures", "near"))
 
+# In steps of these kinds, the learner does something to the cluster.
+_KINDS_WITH_TASKS = ("do", "change", "puzzle")
+
 # How many seconds learners think before each click. A lesson's claims must hold at any pace.
 _PACES = {"hasty": 0.3, "slow": 20}
 
@@ -35,42 +43,50 @@ _ANSWER_S = 10
 _SEEN_MAX = 8
 
 # Problems in the experiment's file: the path of each, such as ``$.steps[2].proof``, and what's wrong.
-Found: TypeAlias = Iterator[tuple[str, str]]
+YamlProblems: TypeAlias = Iterator[tuple[str, str]]
 
 
 def check(lesson: Lesson) -> list[LessonProblem]:
     """Return all problems and warnings of a lesson, sorted by line. Only a valid experiment can be run."""
     problems = [*_mismatches(lesson), *wording_problems(lesson), *_unexplained_numbers(lesson)]
-    found = [*_patterns(lesson)] or [*_refusals(lesson)]
-    if not found:
+    yaml_problems = _reasons_it_cannot_run(lesson)
+    if not yaml_problems:
         try:
             problems += _failed_preparation(lesson)
-            found += _story(lesson)
-            found += _puzzle(lesson) if lesson.experiment.has_puzzle else ()
-            found += _near_misses(lesson)
-            found += _wrong_numbers(lesson)
+            yaml_problems += _story_problems(lesson)
+            if lesson.experiment.has_puzzle:
+                yaml_problems += _puzzle_problems(lesson)
+            yaml_problems += _near_miss_problems(lesson)
+            yaml_problems += _wrong_numbers(lesson)
         except RefusedCue:
             # ``stated`` needs the puzzle's run, whose problem is already in the list.
             pass
         except Refused as refused:
-            found.append(("$.steps", f"the simulation refuses this: {explain(refused)}"))
-    return sorted([*problems, *_located(lesson, found)])
+            yaml_problems.append(("$.steps", f"the simulation refuses this: {explain(refused)}"))
+    return sorted([*problems, *_with_lines(lesson, yaml_problems)])
 
 
 def blocking_problems(lesson: Lesson) -> list[LessonProblem]:
     """Return the problems that keep a lesson from being shown, such as files that don't match or invalid commands."""
-    return sorted([*_mismatches(lesson), *_located(lesson, [*_patterns(lesson)] or _refusals(lesson))])
+    return sorted([*_mismatches(lesson), *_with_lines(lesson, _reasons_it_cannot_run(lesson))])
+
+
+def _reasons_it_cannot_run(lesson: Lesson) -> list[tuple[str, str]]:
+    """Return the invalid goals and measures. If there are none, try the scripts, and return what's refused."""
+    return list(_invalid_patterns(lesson)) or list(_refusals(lesson))
 
 
 def _mismatches(lesson: Lesson) -> list[LessonProblem]:
-    return [*lesson.prose.problems, *_located(lesson, _shape(lesson)), *reference_problems(lesson)]
+    """Return the errors that show without a run: in the markup, in the steps, and between the two files."""
+    return [*lesson.prose.problems, *_with_lines(lesson, _structure_problems(lesson)), *reference_problems(lesson)]
 
 
-def _located(lesson: Lesson, found: Iterable[tuple[str, str]]) -> list[LessonProblem]:
-    return [lesson.yaml.problem(path, reason) for path, reason in found]
+def _with_lines(lesson: Lesson, yaml_problems: Iterable[tuple[str, str]]) -> list[LessonProblem]:
+    return [lesson.yaml.problem(path, reason) for path, reason in yaml_problems]
 
 
-def _refusals(lesson: Lesson) -> Found:
+def _refusals(lesson: Lesson) -> YamlProblems:
+    """Run the story, and yield the command or the scenario that the simulation refuses, if any."""
     try:
         # A puzzle has its own scenario, so the step before it has the longest script.
         for step in lesson.experiment.steps[-2:]:
@@ -82,17 +98,18 @@ def _refusals(lesson: Lesson) -> Found:
         yield "$.scenario", f"the scenario is invalid: {explain(refused)}"
 
 
-def _shape(lesson: Lesson) -> Found:
+def _structure_problems(lesson: Lesson) -> YamlProblems:
     """Check each step, that the steps match the sections of the text, and the kinds of the first and last."""
     steps = lesson.experiment.steps
-    named = [step.id for step in steps]
-    written = list(lesson.prose.sections)
-    if named != written:
-        yield "$.steps", f"the steps are {_list(named)}, but the HTML file has {_list(written)}"
+    step_ids = [step.id for step in steps]
+    section_ids = list(lesson.prose.sections)
+    if step_ids != section_ids:
+        yield "$.steps", f"the steps are {_list(step_ids)}, but the HTML file has {_list(section_ids)}"
     for place, step in enumerate(steps):
-        if step.id in named[:place]:
+        if step.id in step_ids[:place]:
             yield f"$.steps[{place}].id", f"two steps have the ID {step.id}"
-        yield from ((f"$.steps[{place}]{path}", reason) for path, reason in _step(lesson, step))
+        for path, reason in _step_problems(lesson, step):
+            yield f"$.steps[{place}]{path}", reason
     kinds = [step.kind for step in steps]
     if kinds[:1] != ["claim"]:
         yield "$.steps[0]", "the first step must be of the kind claim"
@@ -100,53 +117,87 @@ def _shape(lesson: Lesson) -> Found:
         yield f"$.steps[{kinds.index('puzzle')}]", "only the last step can be of the kind puzzle"
 
 
-def _step(lesson: Lesson, step: LessonStep) -> Found:
+def _step_problems(lesson: Lesson, step: LessonStep) -> YamlProblems:
     """Yield the problems of a step, each with its path inside the step."""
     section = lesson.prose.sections.get(step.id)
     if section is not None:
+        yield from _ids_that_differ(step, section)
+    yield from _task_problems(step)
+    yield from _kind_problems(step)
+    yield from _display_problems(lesson, step, section)
+
+
+def _ids_that_differ(step: LessonStep, section: Element) -> YamlProblems:
+    """Check that a step's text has the same tasks, choices, and near misses, in the same order."""
+    ids_in_yaml = {
         # The text of a puzzle describes its goals together.
-        tasks = () if step.kind == "puzzle" else step.tasks
-        for what, parts in {"task": tasks, "choice": step.choices, "near": step.near}.items():
-            ids = [part if isinstance(part, str) else part.id for part in parts]
-            written = section.xpath(f".//*/@data-{what}")
-            if written != ids:
-                yield "", f"the {what}s are {_list(ids)}, but the HTML file has {_list(written)}"
-    acts = step.kind in ("do", "change", "puzzle")
-    if acts and not (step.tasks and step.script):
-        yield "", f"a step of the kind {step.kind} needs tasks, and a script that does them"
-    if (step.tasks or step.near or step.script or step.stops) and not acts:
-        yield "", "only steps of the kinds do, change, and puzzle can have tasks, near, a script, and stops"
-    for number, cue in enumerate(step.script):
-        if step.kind != "puzzle" and cue.task not in [task.id for task in step.tasks]:
-            yield f".script[{number}]", f"task must be one of {_list(task.id for task in step.tasks)}"
-    if step.lasts_ms and not (acts or step.kind == "predict"):
-        yield ".lasts_ms", "nothing happens in this step"
+        "task": [] if step.kind == "puzzle" else [task.id for task in step.tasks],
+        "choice": list(step.choices),
+        "near": [near.id for near in step.near],
+    }
+    for part, ids in ids_in_yaml.items():
+        ids_in_html = section.xpath(f".//*/@data-{part}")
+        if ids_in_html != ids:
+            yield "", f"the {part}s are {_list(ids)}, but the HTML file has {_list(ids_in_html)}"
+
+
+def _task_problems(step: LessonStep) -> YamlProblems:
+    """Check that a step has tasks and a script exactly if its kind needs them, and that each command has a task."""
+    if step.kind in _KINDS_WITH_TASKS:
+        if not step.tasks or not step.script:
+            yield "", f"a step of the kind {step.kind} needs tasks, and a script that does them"
+    else:
+        if step.tasks or step.near or step.script or step.stops:
+            yield "", "only steps of the kinds do, change, and puzzle can have tasks, near, a script, and stops"
+        if step.lasts_ms and step.kind != "predict":
+            yield ".lasts_ms", "nothing happens in this step"
+
+    if step.kind != "puzzle":
+        task_ids = [task.id for task in step.tasks]
+        for number, cue in enumerate(step.script):
+            if cue.task not in task_ids:
+                yield f".script[{number}]", f"task must be one of {_list(task_ids)}"
+
+
+def _kind_problems(step: LessonStep) -> YamlProblems:
+    """Check the fields that only a puzzle or a prediction can have."""
     if step.kind == "puzzle":
-        yield from _rules(step)
+        yield from _puzzle_rule_problems(step)
     elif step.allowed or step.actions or step.scenario or step.speed:
         yield "", "only a puzzle can have allowed, actions, and its own scenario and speed"
+
     if step.kind == "predict":
-        yield from _question(step)
+        yield from _prediction_problems(step)
     elif step.choices or step.right or step.proof or step.hides_threshold:
         yield "", "only steps of the kind predict can have choices"
-    if step.kind == "number" and not (section is not None and [*section.iter("q-number")]):
+
+
+def _display_problems(lesson: Lesson, step: LessonStep, section: Element | None) -> YamlProblems:
+    """Check what a step puts on the page: its number, its controls, and its selection."""
+    shows_number = section is not None and section.find(".//q-number") is not None
+    if step.kind == "number" and not shows_number:
         yield "", "a step of the kind number must show a number: <q-number of=…>"
+
     for number, control in enumerate(step.controls):
         if control not in CONTROLS and control.removeprefix("settings:") not in declared_settings():
             yield f".controls[{number}]", f"unknown control {control}. Choose from {', '.join(CONTROLS)}"
-    if step.select and step.select not in {goal.id for goal in lesson.experiment.goals}:
-        yield ".select", f"unknown goal {step.select}"
-    elif step.select and acts:
-        yield ".select", "a step with tasks shows the cluster as it is now, so it can't select anything"
+
+    if step.select:
+        if step.select not in {goal.id for goal in lesson.experiment.goals}:
+            yield ".select", f"unknown goal {step.select}"
+        elif step.kind in _KINDS_WITH_TASKS:
+            yield ".select", "a step with tasks shows the cluster as it is now, so it can't select anything"
 
 
-def _rules(step: LessonStep) -> Found:
+def _puzzle_rule_problems(step: LessonStep) -> YamlProblems:
     """Check that a puzzle's solution follows its rules."""
     if len(step.script) != step.actions:
         yield ".actions", f"the script has {len(step.script)} commands"
-    if any(sum(isinstance(value, tuple) for value in rule.values()) > 1 for rule in step.allowed):
-        yield ".allowed", "only one field of a command can be a list"
-        return
+    for rule in step.allowed:
+        lists = [value for value in rule.values() if isinstance(value, tuple)]
+        if len(lists) > 1:
+            yield ".allowed", "only one field of a command can be a list"
+            return
     try:
         allowed = list(chain(*step.options))
     except msgspec.ValidationError as error:
@@ -159,7 +210,7 @@ def _rules(step: LessonStep) -> Found:
                 yield f"{path}[{number}]", "this command isn't allowed in the puzzle"
 
 
-def _question(step: LessonStep) -> Found:
+def _prediction_problems(step: LessonStep) -> YamlProblems:
     if len(step.choices) < 2:
         yield "", "a question needs at least two choices"
     if len(set(step.choices)) < len(step.choices) or UNSURE in step.choices:
@@ -170,62 +221,97 @@ def _question(step: LessonStep) -> Found:
         yield "", "a prediction needs a proof: a goal that confirms the right choice"
 
 
-def _patterns(lesson: Lesson) -> Found:
+def _invalid_patterns(lesson: Lesson) -> YamlProblems:
     """Check that the goals and measures fit together. Report their paths as in the file."""
-    places: dict[str, list[str]] = {"goals": [], "measures": []}
+    # The engine numbers the goals and measures of all steps together, as in ``goals[3]``.
+    paths_in_file: dict[str, list[str]] = {"goals": [], "measures": []}
     for place, step in enumerate(lesson.experiment.steps):
         for kind, part in _PARTS:
-            places[kind] += (f"steps[{place}].{part}[{number}]" for number in range(len(getattr(step, part))))
+            for number in range(len(getattr(step, part))):
+                paths_in_file[kind].append(f"steps[{place}].{part}[{number}]")
+
+    def path_in_file(match: re.Match[str]) -> str:
+        kind, index = match.groups()
+        return paths_in_file[kind][int(index)]
+
     for path, reason in pattern_problems(lesson.experiment.goals, lesson.experiment.measures):
-        in_file = re.sub(r"^(goals|measures)\[(\d+)\]", lambda at: places[at[1]][int(at[2])], path)
-        yield f"$.{in_file}", reason
+        yield "$." + re.sub(r"^(goals|measures)\[(\d+)\]", path_in_file, path), reason
 
 
-def _results(lesson: Lesson, run: ScriptRun) -> Found:
+def _false_claims(lesson: Lesson, run: ScriptRun) -> YamlProblems:
     """Check that running the scripts gives the results that the lesson claims."""
     for place, step in enumerate(lesson.experiment.story.steps):
-        path, before, after = f"$.steps[{place}]", run.results[place], run.results[place + 1]
-        for part in ("tasks", "proofs"):
-            for number, goal in enumerate(getattr(step, part)):
-                where = f"{path}.{part}[{number}]"
-                if goal.id not in after.met:
-                    yield where, f"the scripts don't meet {goal.id}: {_shortfall(goal, run, after)}"
-                elif part == "tasks" and goal.id in before.met:
-                    yield where, f"{goal.id} is already met before its step starts"
-        for near in dict.fromkeys(filter(None, _answers(step, run, before.at_us))):
-            yield f"{path}.near", f"the script looks like the mistake {near}"
-        for number, measure in enumerate(step.numbers):
-            sides = {"is": (measure.expected, run), "comparison": (measure.expected_in_comparison, run.comparison)}
-            for field, (expected, side) in sides.items():
-                where = f"{path}.numbers[{number}].{field}"
-                if expected is None:
-                    continue
-                if side is None:
-                    yield where, "there is no comparison cluster. Describe it in `scenario.comparison`"
-                elif (value := shown(side.results[place + 1].measures[measure.id].value)) != shown(expected):
-                    yield where, f"{measure.id} is {value} when the scripts run"
-        if step.proof is not None:
-            if step.proof not in run.results[-1].goals:
-                yield f"{path}.proof", f"unknown goal {step.proof}"
-            elif step.proof not in run.results[-1].met:
-                yield f"{path}.proof", f"the scripts don't meet {step.proof}"
-            elif step.kind == "predict" and step.proof in before.met:
-                yield f"{path}.proof", f"{step.proof} is already met before the question, which gives away the answer"
-            elif step.lasts_ms and step.proof not in after.met:
-                yield f"{path}.lasts_ms", f"{step.proof} isn't met in this time"
+        for path, reason in chain(
+            _goal_problems(step, run, place), _number_problems(step, run, place), _proof_problems(step, run, place)
+        ):
+            yield f"$.steps[{place}]{path}", reason
+
+
+def _goal_problems(step: LessonStep, run: ScriptRun, place: int) -> YamlProblems:
+    """Check that a step's script meets its tasks and proofs, and makes none of its typical mistakes."""
+    before = run.results[place]
+    after = run.results[place + 1]
+    for part, goals in (("tasks", step.tasks), ("proofs", step.proofs)):
+        for number, goal in enumerate(goals):
+            path = f".{part}[{number}]"
+            if goal.id not in after.met:
+                yield path, f"the scripts don't meet {goal.id}: {_shortfall(goal, run, after)}"
+            elif part == "tasks" and goal.id in before.met:
+                yield path, f"{goal.id} is already met before its step starts"
+    for mistake in _mistakes_made(step, run, before.at_us):
+        yield ".near", f"the script looks like the mistake {mistake}"
+
+
+def _number_problems(step: LessonStep, run: ScriptRun, place: int) -> YamlProblems:
+    """Check that a step's measures have their expected values at its end, in both clusters."""
+    for number, measure in enumerate(step.numbers):
+        claims = (("is", measure.expected, run), ("comparison", measure.expected_in_comparison, run.comparison))
+        for field, expected, cluster_run in claims:
+            if expected is None:
+                continue
+            path = f".numbers[{number}].{field}"
+            if cluster_run is None:
+                yield path, "there is no comparison cluster. Describe it in `scenario.comparison`"
+                continue
+            actual = shown(cluster_run.results[place + 1].measures[measure.id].value)
+            if actual != shown(expected):
+                yield path, f"{measure.id} is {actual} when the scripts run"
+
+
+def _proof_problems(step: LessonStep, run: ScriptRun, place: int) -> YamlProblems:
+    """Check that the goal that confirms a prediction is met, and neither too early nor too late."""
+    if step.proof is None:
+        return
+    before = run.results[place]
+    after = run.results[place + 1]
+    final = run.results[-1]
+    if step.proof not in final.goals:
+        yield ".proof", f"unknown goal {step.proof}"
+    elif step.proof not in final.met:
+        yield ".proof", f"the scripts don't meet {step.proof}"
+    elif step.kind == "predict" and step.proof in before.met:
+        yield ".proof", f"{step.proof} is already met before the question, which gives away the answer"
+    elif step.lasts_ms and step.proof not in after.met:
+        yield ".lasts_ms", f"{step.proof} isn't met in this time"
 
 
 def _shortfall(goal: Goal, run: ScriptRun, end: StepResults) -> str:
     """Say how far a run got toward a goal, and which values it had in the goal's fields."""
     fields = [*goal.where] or ["id"]
-    derived, seen = Derived({*fields}), list[str]()
+    derived = Derived(set(fields))
     readers = {field: derived.reader(goal.kind, field) for field in fields}
-    for change in (change for change in run.changes if change.at_us <= end.at_us):
+    descriptions = []
+    for change in run.changes:
+        if change.at_us > end.at_us:
+            continue
         derived.observe(change)
         if change.kind == goal.kind and change.fields is not None:
-            seen.append(", ".join(f"{field}: {read(change.id, change.fields)}" for field, read in readers.items()))
-    latest = [f"{{{one}}}" for one in dict.fromkeys(reversed(seen))][:_SEEN_MAX]
-    state, since = end.goals[goal.id], f" after {goal.after}" if goal.after else ""
+            values = [f"{field}: {read(change.id, change.fields)}" for field, read in readers.items()]
+            descriptions.append("{" + ", ".join(values) + "}")
+
+    latest = list(dict.fromkeys(reversed(descriptions)))[:_SEEN_MAX]
+    state = end.goals[goal.id]
+    since = f" after {goal.after}" if goal.after else ""
     return (
         f"{state.count} of {state.needed}{since} by the end of the step (lasts_ms)."
         f" Of the kind {goal.kind}, the run had, latest first: {_list(latest)}"
@@ -234,81 +320,103 @@ def _shortfall(goal: Goal, run: ScriptRun, end: StepResults) -> str:
 
 def _failed_preparation(lesson: Lesson) -> Iterator[LessonProblem]:
     """Warn about prepared operations that don't end with OK. Authors rarely want that, and no step would show it."""
-    for state in operations_in(lesson.run.changes).values():
-        if state.invoked_us < lesson.run.results[0].at_us and state.outcome != "ok":
-            reason = f"the prepared {state.type} of {state.key} isn't OK: {state.outcome} ({state.code})"
+    for operation in operations_in(lesson.run.changes).values():
+        if operation.invoked_us < lesson.run.results[0].at_us and operation.outcome != "ok":
+            reason = (
+                f"the prepared {operation.type} of {operation.key} isn't OK: {operation.outcome} ({operation.code})"
+            )
             yield structs.replace(lesson.yaml.problem("$.scenario.prepared", reason), is_warning=True)
 
 
-def _story(lesson: Lesson) -> Found:
+def _story_problems(lesson: Lesson) -> YamlProblems:
     """Check the claims for the scripts, and those that hold also for learners who do the tasks by hand."""
-    found = [*_results(lesson, lesson.run)]
-    yield from found
+    script_problems = list(_false_claims(lesson, lesson.run))
+    yield from script_problems
+
+    reported_paths = {path for path, _ in script_problems}
     for pace, think_s in _PACES.items():
-        for path, reason in _results(lesson, lesson.run_part(lesson.experiment.story, think_s)):
-            if path not in dict(found):
+        learner_run = lesson.run_part(lesson.experiment.story, think_s)
+        for path, reason in _false_claims(lesson, learner_run):
+            if path not in reported_paths:
                 yield path, f"at a {pace} learner's pace, {reason}"
 
 
-def _puzzle(lesson: Lesson) -> Found:
+def _puzzle_problems(lesson: Lesson) -> YamlProblems:
     """Check that the solution wins the puzzle at any pace, and that doing nothing doesn't."""
     puzzle = lesson.experiment.puzzle
-    (step,), path = puzzle.steps, f"$.steps[{len(lesson.experiment.steps) - 1}]"
+    (step,) = puzzle.steps
+    path = f"$.steps[{len(lesson.experiment.steps) - 1}]"
     try:
-        solved = lesson.run_part(puzzle)
+        script_run = lesson.run_part(puzzle)
     except RefusedCue as error:
         yield f"{path}.script[{error.cue}]", str(error)
         return
-    by_hand = {pace: lesson.run_part(puzzle, think_s) for pace, think_s in _PACES.items()}
+
+    learner_runs = {pace: lesson.run_part(puzzle, think_s) for pace, think_s in _PACES.items()}
+    final = script_run.results[-1]
     for number, goal in enumerate(step.tasks):
-        if goal.id not in solved.results[-1].met:
-            reason = f"the script doesn't meet {goal.id}: {_shortfall(goal, solved, solved.results[-1])}"
-            yield f"{path}.tasks[{number}]", reason
-        else:
-            paces = (pace for pace, run in by_hand.items() if goal.id not in run.results[-1].met)
-            yield from ((f"{path}.tasks[{number}]", f"a {pace} learner doesn't meet {goal.id}") for pace in paces)
-    for near in dict.fromkeys(filter(None, _answers(step, solved, solved.results[0].at_us))):
-        yield f"{path}.near", f"the solution looks like the mistake {near}"
-    idle = structs.replace(puzzle, steps=(structs.replace(step, script=()),))
-    if lesson.run_part(idle).results[-1].met.issuperset(goal.id for goal in step.tasks):
+        task_path = f"{path}.tasks[{number}]"
+        if goal.id not in final.met:
+            yield task_path, f"the script doesn't meet {goal.id}: {_shortfall(goal, script_run, final)}"
+            continue
+        for pace, run in learner_runs.items():
+            if goal.id not in run.results[-1].met:
+                yield task_path, f"a {pace} learner doesn't meet {goal.id}"
+    for mistake in _mistakes_made(step, script_run, script_run.results[0].at_us):
+        yield f"{path}.near", f"the solution looks like the mistake {mistake}"
+
+    without_script = structs.replace(puzzle, steps=(structs.replace(step, script=()),))
+    met_without_script = lesson.run_part(without_script).results[-1].met
+    if all(goal.id in met_without_script for goal in step.tasks):
         yield path, "the puzzle is solved without any action"
 
 
-def _near_misses(lesson: Lesson) -> Found:
+def _near_miss_problems(lesson: Lesson) -> YamlProblems:
     """Check that the example of each mistake gets the answer that was written for it."""
     for place, step in enumerate(lesson.experiment.steps):
-        part, at = lesson.experiment.part_of(step.id)
-        later = [structs.replace(one, script=(), lasts_ms=0) for one in part.steps[at + 1 :]]
+        part, index = lesson.experiment.part_of(step.id)
+        earlier_steps = part.steps[:index]
+        idle_steps = [structs.replace(later, script=(), lasts_ms=0) for later in part.steps[index + 1 :]]
         for number, near in enumerate(step.near):
             path = f"$.steps[{place}].near[{number}].example"
             lasts_ms = near.example[-1].at_ms + 1000 * _ANSWER_S * part.speed
-            mistaken = structs.replace(step, script=near.example, lasts_ms=lasts_ms)
+            wrong_step = structs.replace(step, script=near.example, lasts_ms=lasts_ms)
             try:
-                run = lesson.run_part(structs.replace(part, steps=(*part.steps[:at], mistaken, *later)))
+                run = lesson.run_part(structs.replace(part, steps=(*earlier_steps, wrong_step, *idle_steps)))
             except RefusedCue as error:
                 yield f"{path}[{error.cue}]", str(error)
                 continue
-            if (answer := _answers(step, run, begins_us(part, at))[-1]) != near.id:
+            answer = _mistakes_shown(step, run, begins_us(part, index))[-1]
+            if answer != near.id:
                 yield path, f"in the end, the page answers this with {answer or 'nothing'}, not with {near.id}"
 
 
-def _answers(step: LessonStep, run: ScriptRun, from_us: Us) -> list[str | None]:
+def _mistakes_shown(step: LessonStep, run: ScriptRun, from_us: Us) -> list[str | None]:
     """Return which mistake the page answers, moment by moment: the latest one that still matters, or None."""
-    met: set[str] = set()
-    counts: dict[str, tuple[int, Us]] = {}
-    answers: list[str | None] = []
+    met_goals: set[str] = set()
+    # A measure with the ID of each near miss counts how often it has happened.
+    counts: dict[str, int] = {}
+    changed_us: dict[str, Us] = {}
+    mistakes: list[str | None] = []
     changes = (change for change in run.changes if change.kind in ("goal", "measure"))
+    # Everything up to ``from_us`` is the first moment.
     for _, moment in groupby(changes, key=lambda change: max(from_us, change.at_us)):
         for change in moment:
             if isinstance(change.fields, MeasureState):
-                counts[change.id] = change.fields.count, change.at_us
+                counts[change.id] = change.fields.count
+                changed_us[change.id] = change.at_us
             elif isinstance(change.fields, GoalState) and change.fields.done_us is not None:
-                met.add(change.id)
-        if met.issuperset(task.id for task in step.tasks):
-            return [*answers, None]
-        made = [near.id for near in step.near if counts[near.id][0] >= near.at_least and near.until not in met]
-        answers.append(max(made, key=lambda near: counts[near][1], default=None))
-    return answers
+                met_goals.add(change.id)
+        if all(task.id in met_goals for task in step.tasks):
+            return [*mistakes, None]
+        current = [near.id for near in step.near if counts[near.id] >= near.at_least and near.until not in met_goals]
+        mistakes.append(max(current, key=lambda mistake: changed_us[mistake], default=None))
+    return mistakes
+
+
+def _mistakes_made(step: LessonStep, run: ScriptRun, from_us: Us) -> list[str]:
+    """Return the ID of each mistake that the page answers at some moment."""
+    return sorted({mistake for mistake in _mistakes_shown(step, run, from_us) if mistake})
 
 
 def _list(names: Iterable[str]) -> str:
@@ -324,7 +432,7 @@ PARAGRAPH_SENTENCES_MAX = 4
 WHY_SENTENCES = 3
 STEP_WORDS_MAX = 60
 
-_END = re.compile(r"(?<=[.!?])\s+")
+_SENTENCE_END = re.compile(r"(?<=[.!?])\s+")
 
 # Without “one”, which usually isn't a number but an article or a pronoun.
 _WORDS = "two three four five six seven eight nine ten eleven twelve thirteen fourteen fifteen sixteen"
@@ -332,6 +440,9 @@ WORDS = {word: number for number, word in enumerate(_WORDS.split(), start=2)}
 
 # Marks numbers that don't depend on the run, such as the two ends of a link.
 GENERAL = "general"
+
+# These elements can refer to a part of the experiment, or to the glossary.
+_REFERRING_TAGS = ("q-term", "q-number", "q-run", "q-goal", "figure", "p")
 
 # Doesn't match digits in names, such as n1 or v2.
 _NUMBER = re.compile(rf"(?<![\w.])(?:\d+(?:\.\d+)?|{'|'.join(WORDS)})(?![\w])", re.IGNORECASE)
@@ -344,25 +455,39 @@ def wording_problems(lesson: Lesson) -> Iterator[LessonProblem]:
     """Yield warnings if the text isn't easy to follow."""
     prose = lesson.prose
     for block in prose.blocks():
-        sentences = _sentences(block)
-        if not sentences and not len(block):
-            yield prose.warning(block, f"<{block.tag}> is empty")
-        for words in map(_word_count, sentences):
-            if words > SENTENCE_WORDS_MAX:
-                yield prose.warning(block, f"this sentence has {words} words. Aim for {SENTENCE_WORDS_MAX} at most")
-        if len(sentences) > PARAGRAPH_SENTENCES_MAX:
-            reason = f"this paragraph has {len(sentences)} sentences. Aim for {PARAGRAPH_SENTENCES_MAX} at most"
+        for reason in _block_warnings(block):
             yield prose.warning(block, reason)
+
     kinds = {step.id: step.kind for step in lesson.experiment.steps}
-    for name, section in prose.sections.items():
-        # Other paragraphs appear only if they're needed.
-        always = (one for one in section.iter("p", "li") if all(f"data-{on}" not in one.attrib for on in CONDITIONAL))
-        words = sum(_word_count(text) for block in always for text in _sentences(block))
-        if words > STEP_WORDS_MAX:
-            yield prose.warning(section, f"this step has {words} words. Aim for {STEP_WORDS_MAX} at most")
-        count = sum(len(_sentences(block)) for block in section.iter("p"))
-        if kinds.get(name) == "why" and count != WHY_SENTENCES:
-            yield prose.warning(section, f"the explanation should have {WHY_SENTENCES} sentences, not {count}")
+    for step_id, section in prose.sections.items():
+        for reason in _section_warnings(section, kinds.get(step_id)):
+            yield prose.warning(section, reason)
+
+
+def _block_warnings(block: Element) -> Iterator[str]:
+    sentences = _sentences(block)
+    has_children = len(block) > 0
+    if not sentences and not has_children:
+        yield f"<{block.tag}> is empty"
+    for words in map(_word_count, sentences):
+        if words > SENTENCE_WORDS_MAX:
+            yield f"this sentence has {words} words. Aim for {SENTENCE_WORDS_MAX} at most"
+    if len(sentences) > PARAGRAPH_SENTENCES_MAX:
+        yield f"this paragraph has {len(sentences)} sentences. Aim for {PARAGRAPH_SENTENCES_MAX} at most"
+
+
+def _section_warnings(section: Element, step_kind: str | None) -> Iterator[str]:
+    words = 0
+    for block in section.iter("p", "li"):
+        appears_only_if_needed = any(f"data-{kind}" in block.attrib for kind in CONDITIONAL)
+        if not appears_only_if_needed:
+            words += sum(map(_word_count, _sentences(block)))
+    if words > STEP_WORDS_MAX:
+        yield f"this step has {words} words. Aim for {STEP_WORDS_MAX} at most"
+
+    sentences = sum(len(_sentences(block)) for block in section.iter("p"))
+    if step_kind == "why" and sentences != WHY_SENTENCES:
+        yield f"the explanation should have {WHY_SENTENCES} sentences, not {sentences}"
 
 
 def _word_count(text: str) -> int:
@@ -373,79 +498,111 @@ def _word_count(text: str) -> int:
 def _sentences(block: Element) -> list[str]:
     """Return a block's sentences, without its citations."""
     uncited = "".join(block.xpath(".//text()[not(ancestor::cite)]"))
-    return [text for text in _END.split(uncited.strip()) if text]
+    return [text for text in _SENTENCE_END.split(uncited.strip()) if text]
 
 
 def reference_problems(lesson: Lesson) -> Iterator[LessonProblem]:
     """Check that everything that the text refers to exists, and that each choice has feedback."""
-    prose, experiment = lesson.prose, lesson.experiment
-    measures = {measure.id for measure in experiment.measures}
-    choices = {f"{step.id}:{choice}": place for place, step in enumerate(experiment.steps) for choice in step.choices}
-    unsure = {f"{step.id}:{UNSURE}" for step in experiment.steps if step.kind == "predict"}
-    reads = {goal.id for goal in experiment.goals if goal.kind == "operation" and goal.where.get("type") == "read"}
-    goals = {goal.id for step in experiment.steps if step.kind == "puzzle" for goal in step.tasks}
-    answered = set()
-    for element in prose.root.iter("q-term", "q-number", "q-run", "q-goal", "figure", "p"):
-        of, side = element.get("of"), element.get("side")
-        if element.tag == "q-goal" and of not in goals:
-            yield prose.problem(element, f"the puzzle has no goal {of}")
-        if element.tag == "figure" and of not in (reads if element.get("data-figure") == "reads" else {None}):
-            yield prose.problem(element, "only the figure reads has `of`, and it needs a goal that counts reads")
-        if element.tag == "q-term" and of not in TERMS:
-            yield prose.problem(element, f"the glossary has no term {of}. Choose from {', '.join(TERMS)}")
-        if element.tag in ("q-number", "q-run") and of not in measures:
-            yield prose.problem(element, f"unknown number {of}")
-        if side is not None and (side != "comparison" or experiment.scenario.comparison is None):
+    yield from _unknown_marks(lesson)
+    yield from _figure_problems(lesson)
+    yield from _side_problems(lesson)
+    yield from _feedback_problems(lesson)
+
+
+def _unknown_marks(lesson: Lesson) -> Iterator[LessonProblem]:
+    """Check that the goals, glossary terms, and numbers that the text names with ``of`` exist."""
+    prose = lesson.prose
+    measures = {measure.id for measure in lesson.experiment.measures}
+    puzzle_goals = {goal.id for step in lesson.experiment.steps if step.kind == "puzzle" for goal in step.tasks}
+    for element in prose.root.iter(*_REFERRING_TAGS):
+        name = element.get("of")
+        if element.tag == "q-goal" and name not in puzzle_goals:
+            yield prose.problem(element, f"the puzzle has no goal {name}")
+        if element.tag == "q-term" and name not in TERMS:
+            yield prose.problem(element, f"the glossary has no term {name}. Choose from {', '.join(TERMS)}")
+        if element.tag in ("q-number", "q-run") and name not in measures:
+            yield prose.problem(element, f"unknown number {name}")
+
+
+def _figure_problems(lesson: Lesson) -> Iterator[LessonProblem]:
+    goals = lesson.experiment.goals
+    read_goals = {goal.id for goal in goals if goal.kind == "operation" and goal.where.get("type") == "read"}
+    for figure in lesson.prose.root.iter("figure"):
+        allowed_goals = read_goals if figure.get("data-figure") == "reads" else {None}
+        if figure.get("of") not in allowed_goals:
+            yield lesson.prose.problem(figure, "only the figure reads has `of`, and it needs a goal that counts reads")
+
+
+def _side_problems(lesson: Lesson) -> Iterator[LessonProblem]:
+    has_comparison = lesson.experiment.scenario.comparison is not None
+    allowed_sides = (None, "comparison") if has_comparison else (None,)
+    for element in lesson.prose.root.iter(*_REFERRING_TAGS):
+        if element.get("side") not in allowed_sides:
             reason = "side can only be `comparison`, and this needs a comparison cluster: `scenario.comparison`"
-            yield prose.problem(element, reason)
-        for name in element.get("data-feedback", "").split():
-            answered.add(name)
-            if name not in choices.keys() | unsure:
-                yield prose.problem(element, f"unknown choice {name}")
-    for name, place in choices.items():
-        if name not in answered:
-            reason = f"the choice {name.partition(':')[2]} has no feedback. Add a <p data-feedback>"
+            yield lesson.prose.problem(element, reason)
+
+
+def _feedback_problems(lesson: Lesson) -> Iterator[LessonProblem]:
+    """Check that each feedback names a choice, as ``step:choice``, and that each choice has feedback."""
+    steps = lesson.experiment.steps
+    place_by_choice = {f"{step.id}:{choice}": place for place, step in enumerate(steps) for choice in step.choices}
+    unsure_choices = {f"{step.id}:{UNSURE}" for step in steps if step.kind == "predict"}
+
+    with_feedback = set()
+    for element in lesson.prose.root.iter(*_REFERRING_TAGS):
+        for choice in element.get("data-feedback", "").split():
+            with_feedback.add(choice)
+            if choice not in place_by_choice and choice not in unsure_choices:
+                yield lesson.prose.problem(element, f"unknown choice {choice}")
+
+    for choice, place in place_by_choice.items():
+        if choice not in with_feedback:
+            reason = f"the choice {choice.partition(':')[2]} has no feedback. Add a <p data-feedback>"
             yield lesson.yaml.problem(f"$.steps[{place}].choices", reason)
 
 
 def _unexplained_numbers(lesson: Lesson) -> Iterator[LessonProblem]:
     """Yield warnings unless ``stated`` has exactly the numbers in the text."""
     stated = lesson.experiment.stated
-    used = set()
+    numbers_in_text = set()
     for block in lesson.prose.blocks():
         for number in _NUMBER.findall("".join(_WRITTEN(block))):
-            used.add(number.lower())
+            numbers_in_text.add(number.lower())
             if number.lower() not in stated:
                 reason = f"the number {number} has no source. Add it to stated, or put it in <cite>"
                 yield lesson.prose.warning(block, reason)
-    for number in stated.keys() - used:
+    for number in stated.keys() - numbers_in_text:
         yield structs.replace(lesson.yaml.problem(f"$.stated.{number}", f"{number} isn't in the text"), is_warning=True)
 
 
-def _wrong_numbers(lesson: Lesson) -> Found:
+def _wrong_numbers(lesson: Lesson) -> YamlProblems:
     """Check that the run has the values that ``stated`` claims."""
-    for number, names in lesson.experiment.stated.items():
-        for name in (names,) if isinstance(names, str) else names:
+    for number, sources in lesson.experiment.stated.items():
+        digits = str(WORDS.get(number, number))
+        names = (sources,) if isinstance(sources, str) else sources
+        for name in names:
             if name == GENERAL:
                 continue
-            values = _values(lesson, lesson.experiment, lesson.run, name)
+            values = _possible_values(lesson, lesson.experiment, lesson.run, name)
             if not values:
                 yield f"$.stated.{number}", f"unknown number, goal, or setting {name}"
-            elif str(WORDS.get(number, number)) not in values:
+            elif digits not in values:
                 yield f"$.stated.{number}", f"{name} is {', '.join(dict.fromkeys(values))} when the scripts run"
 
 
-def _values(lesson: Lesson, experiment: Experiment, run: ScriptRun, name: str) -> list[str]:
+def _possible_values(lesson: Lesson, experiment: Experiment, run: ScriptRun, name: str) -> list[str]:
     """Return the values that a number in the text can have, or an empty list if the name is unknown.
 
     For a measure or setting, these are its values before and after each step. For a goal, it's the count that the goal
     needs. With the prefix ``comparison.``, they're from the comparison cluster, and with ``puzzle.``, from the puzzle.
     """
     if name.startswith("comparison."):
-        return _values(lesson, experiment, run.comparison, name.removeprefix("comparison.")) if run.comparison else []
+        if run.comparison is None:
+            return []
+        return _possible_values(lesson, experiment, run.comparison, name.removeprefix("comparison."))
     if name.startswith("puzzle.") and experiment.has_puzzle:
         puzzle = experiment.puzzle
-        return _values(lesson, puzzle, lesson.run_part(puzzle), name.removeprefix("puzzle."))
+        return _possible_values(lesson, puzzle, lesson.run_part(puzzle), name.removeprefix("puzzle."))
     if name == "clients":
         return [str(len(experiment.scenario.clients))]
     if name == "actions":

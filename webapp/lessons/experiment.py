@@ -31,7 +31,8 @@ class LessonProblem(Struct, frozen=True, order=True):
     is_warning: bool = False
 
     def __str__(self) -> str:
-        return f"{self.file}:{self.line}: {'warning: ' * self.is_warning}{self.reason}"
+        prefix = "warning: " if self.is_warning else ""
+        return f"{self.file}:{self.line}: {prefix}{self.reason}"
 
 
 class BrokenLesson(Exception):
@@ -75,6 +76,7 @@ _UNKNOWN = re.compile(r"unknown field `([^`]+)`")
 class _Loader(CBaseLoader):
     def resolve(self, kind: type[Node], value: str, implicit: tuple[bool, bool]) -> str:
         """Return the tag of a node that has none. PyYAML's own rules are those of YAML 1.1."""
+        # For a scalar, the first flag says that it has no quotes.
         if kind is ScalarNode and implicit[0]:
             return next(tag for tag, (pattern, _) in _SCALARS.items() if re.fullmatch(pattern, value))
         return str(super().resolve(kind, value, implicit))
@@ -108,15 +110,17 @@ class YamlFile(Struct, frozen=True):
         """
         node = start = self._parse()
         for part in (*_PATH_PART.findall(path), *_UNKNOWN.findall(reason)):
-            if part not in (parts := _parts(node)):
+            parts = _parts(node)
+            if part not in parts:
                 break
             start, node = parts[part]
         return LessonProblem(self.name, start.start_mark.line + 1 if start else 1, reason)
 
     def _parse(self) -> Node | None:
-        if found := _REFUSED.search(self.text):
-            line = self.text.count("\n", 0, found.start()) + 1
-            raise BrokenLesson(LessonProblem(self.name, line, f"found the character U+{ord(found[0]):04X}"))
+        """Return the root of the file's syntax tree, or None if it's empty. Raises BrokenLesson."""
+        if character := _REFUSED.search(self.text):
+            line = self.text.count("\n", 0, character.start()) + 1
+            raise BrokenLesson(LessonProblem(self.name, line, f"found the character U+{ord(character[0]):04X}"))
         try:
             return _Loader(self.text).get_single_node()
         except MarkedYAMLError as error:
@@ -131,6 +135,7 @@ class YamlFile(Struct, frozen=True):
         return BrokenLesson(LessonProblem(self.name, node.start_mark.line + 1, reason))
 
     def _value(self, node: ScalarNode | SequenceNode | MappingNode, budget: Iterator[int], level: int) -> Any:
+        """Convert a node to lists, dicts, and scalars. Each value uses up one item of ``budget``."""
         if next(budget, None) is None:
             raise self._broken(node, f"found more than {VALUES_MAX} values")
         if level > LEVELS_MAX:
@@ -138,15 +143,21 @@ class YamlFile(Struct, frozen=True):
         if isinstance(node, SequenceNode) and node.tag == _TAG + "seq":
             return [self._value(item, budget, level + 1) for item in node.value]
         if isinstance(node, MappingNode) and node.tag == _TAG + "map":
-            content: dict[Any, Any] = {}
-            for key_node, value_node in node.value:
-                if not isinstance(key_node, ScalarNode):
-                    raise self._broken(key_node, f"found a {key_node.id} as a key")
-                key = self._value(key_node, budget, level + 1)
-                if key in content:
-                    raise self._broken(key_node, f'found duplicate key "{str(key)[:40]}"')
-                content[key] = self._value(value_node, budget, level + 1)
-            return content
+            return self._mapping(node, budget, level)
+        return self._scalar(node)
+
+    def _mapping(self, node: MappingNode, budget: Iterator[int], level: int) -> dict[Any, Any]:
+        content: dict[Any, Any] = {}
+        for key_node, value_node in node.value:
+            if not isinstance(key_node, ScalarNode):
+                raise self._broken(key_node, f"found a {key_node.id} as a key")
+            key = self._value(key_node, budget, level + 1)
+            if key in content:
+                raise self._broken(key_node, f'found duplicate key "{str(key)[:40]}"')
+            content[key] = self._value(value_node, budget, level + 1)
+        return content
+
+    def _scalar(self, node: ScalarNode | SequenceNode | MappingNode) -> Any:
         if not isinstance(node, ScalarNode) or node.tag not in _SCALARS:
             raise self._broken(node, f"a {node.id} can't have the tag {node.tag[:40]!r}")
         pattern, convert = _SCALARS[node.tag]
@@ -305,11 +316,14 @@ class LessonStep(_Part, frozen=True, kw_only=True):
         """The commands that each entry of ``allowed`` stands for. Raises msgspec.ValidationError."""
         rows = []
         for rule in self.allowed:
-            # The groups of a partition are a list, too, but they're one value.
-            combinations = product(
-                *(value if isinstance(value, tuple) and name != "groups" else (value,) for name, value in rule.items())
-            )
-            rows.append([dict(zip(rule, values, strict=True)) for values in combinations])
+            values_by_field: list[tuple[object, ...]] = []
+            for name, value in rule.items():
+                # The groups of a partition are a list, too, but they're one value.
+                if isinstance(value, tuple) and name != "groups":
+                    values_by_field.append(value)
+                else:
+                    values_by_field.append((value,))
+            rows.append([dict(zip(rule, values, strict=True)) for values in product(*values_by_field)])
         return msgspec.convert(rows, list[list[Command]])
 
 
@@ -337,25 +351,34 @@ class Experiment(_Part, frozen=True, kw_only=True):
 
     def part_of(self, step: str) -> tuple["Experiment", int]:
         """Return the puzzle or the story, whichever has a step, and its position there. Raises like ``place``."""
-        return (self.puzzle, 0) if self.has_puzzle and step == self.steps[-1].id else (self.story, self.place(step))
+        if self.has_puzzle and step == self.steps[-1].id:
+            return self.puzzle, 0
+        return self.story, self.place(step)
 
     def awaited(self, place: int) -> str | None:
         """Return the goal that the run must meet before a step is shown, because the step tells the result."""
-        before = self.steps[place - 1]
-        return before.proof if place and before.lasts_ms else None
+        if place == 0:
+            return None
+        previous = self.steps[place - 1]
+        return previous.proof if previous.lasts_ms else None
 
     def is_stopped(self, place: int) -> bool:
         """Return True if an earlier step has stopped time, and it hasn't continued before this one."""
-        return next((step.stops for step in reversed(self.steps[:place]) if step.script or step.lasts_ms), False)
+        for step in reversed(self.steps[:place]):
+            if step.script or step.lasts_ms:
+                return step.stops
+        return False
 
     def stops_from(self, place: int) -> tuple[Stop, ...]:
         """Return the tasks of each step that stops time, from this one on."""
-        return tuple(tuple(task.id for task in step.tasks) for step in self.steps[place:] if step.stops and step.tasks)
+        stopping_steps = [step for step in self.steps[place:] if step.stops and step.tasks]
+        return tuple(tuple(task.id for task in step.tasks) for step in stopping_steps)
 
     def hides_threshold(self, place: int) -> bool:
         """Return True if saying how an operation gets its outcome would give a prediction away in this step."""
-        is_in_flight = any(step.kind == "predict" and step.lasts_ms for step in self.steps[place : place + 2])
-        return is_in_flight or any(step.hides_threshold for step in self.steps[place:])
+        this_and_next = self.steps[place : place + 2]
+        asks_about_running_operation = any(step.kind == "predict" and step.lasts_ms for step in this_and_next)
+        return asks_about_running_operation or any(step.hides_threshold for step in self.steps[place:])
 
     @property
     def has_puzzle(self) -> bool:
@@ -374,7 +397,8 @@ class Experiment(_Part, frozen=True, kw_only=True):
     def puzzle(self) -> "Experiment":
         """An experiment whose only step is the puzzle."""
         step = self.steps[-1]
-        scenario, speed = step.scenario or self.scenario, step.speed or self.speed
+        scenario = step.scenario or self.scenario
+        speed = step.speed or self.speed
         return structs.replace(self, scenario=scenario, speed=speed, steps=(step,), stated={})
 
     @property
@@ -385,14 +409,14 @@ class Experiment(_Part, frozen=True, kw_only=True):
     @property
     def measures(self) -> tuple[Measure, ...]:
         """The measures of all steps, without their expected values, and how often each typical mistake happens."""
-        found: list[Measure] = []
+        measures: list[Measure] = []
         for step in self.steps:
-            found += msgspec.convert(step.numbers, tuple[Measure, ...], from_attributes=True)
+            measures += msgspec.convert(step.numbers, tuple[Measure, ...], from_attributes=True)
             for near in step.near:
                 # As goals, they would stay met, but a mistake can be corrected.
-                same = {name: getattr(near, name) for name in Pattern.__struct_fields__}
-                found.append(Measure(id=near.id, what="count", **same))
-        return tuple(found)
+                pattern = {name: getattr(near, name) for name in Pattern.__struct_fields__}
+                measures.append(Measure(id=near.id, what="count", **pattern))
+        return tuple(measures)
 
 
 def read_text(path: Path) -> str:
@@ -419,8 +443,12 @@ def experiment_in(file: YamlFile) -> Experiment:
         return file.convert(content, Experiment)
     except BrokenLesson as broken:
         problems = {*broken.problems}
+
+    # msgspec stops at the first problem, so try each step separately.
     steps = content.get("steps") if isinstance(content, dict) else None
-    for place, step in enumerate(steps[:STEPS_MAX] if isinstance(steps, list) else ()):
+    if not isinstance(steps, list):
+        steps = []
+    for place, step in enumerate(steps[:STEPS_MAX]):
         try:
             file.convert(step, LessonStep, f"$.steps[{place}]")
         except BrokenLesson as broken:

@@ -1,6 +1,7 @@
 """Lessons: their texts, their experiments, and the library of all of them.
 
 A lesson runs by its scripts, or as a learner would take it. Its claims and numbers are checked against these runs.
+A cue is a command in a step's script, and a step's place is its index. The story is all steps but the puzzle.
 """
 
 import re
@@ -99,7 +100,8 @@ class RefusedCue(Exception):
 
     def __init__(self, step: int, cue: int, refused: Refused) -> None:
         super().__init__(f"the simulation refuses this: {explain(refused)}")
-        self.step, self.cue = step, cue
+        self.step = step
+        self.cue = cue
 
 
 class ScriptRun(Struct, frozen=True):
@@ -118,20 +120,30 @@ class ScriptRun(Struct, frozen=True):
 
 def preparation(setup: LessonCluster) -> tuple[tuple[Scripted, ...], Us]:
     """Return the script that prepares a cluster, and the time when it's ready."""
-    script, at_us = [], 0
+    round_trip_us = 2 * (setup.settings.far_us or 0)
+    script = []
+    ready_us = 0
     for command in setup.prepared:
-        sends = isinstance(command, OperationCommand | Gossip | Promote)
-        # Nothing is prepared at the very time when the lesson begins, so the caption can tell what's news.
-        script.append(Scripted(at_us if sends else max(0, at_us - 1), command))
-        at_us += PREPARED_US + 2 * (setup.settings.far_us or 0) if sends else 0
-    return tuple(script), at_us or MS * bool(script)
+        sends_messages = isinstance(command, OperationCommand | Gossip | Promote)
+        if sends_messages:
+            script.append(Scripted(ready_us, command))
+            ready_us += PREPARED_US + round_trip_us
+        else:
+            # Nothing is prepared at the very time when the lesson begins, so the caption can tell what's news.
+            script.append(Scripted(max(0, ready_us - 1), command))
+    if script and ready_us == 0:
+        ready_us = MS
+    return tuple(script), ready_us
 
 
 def begins_us(experiment: Experiment, place: int) -> Us:
     """Return when a step starts, if the scripts of all earlier steps have run."""
-    _, ready_us = preparation(experiment.scenario)
-    lead_us = _virtual_us(experiment, LEAD_S)
-    return ready_us + sum(lead_us * bool(step.script) + round(step.lasts_ms * MS) for step in experiment.steps[:place])
+    _, at_us = preparation(experiment.scenario)
+    for step in experiment.steps[:place]:
+        if step.script:
+            at_us += _virtual_us(experiment, LEAD_S)
+        at_us += round(step.lasts_ms * MS)
+    return at_us
 
 
 def _virtual_us(experiment: Experiment, wall_s: float) -> Us:
@@ -139,6 +151,7 @@ def _virtual_us(experiment: Experiment, wall_s: float) -> Us:
 
 
 def cue_us(experiment: Experiment, place: int, cue: Cue) -> Us:
+    """Return when a cue of a step's script runs, in virtual time."""
     return begins_us(experiment, place) + _virtual_us(experiment, LEAD_S) + round(cue.at_ms * MS)
 
 
@@ -156,7 +169,7 @@ class _Player:
 
     def play(self, think_s: float | None) -> ScriptRun:
         """Take all steps, and return the results of the cluster and its comparison cluster. See ``Lesson.run_part``."""
-        found = {cluster: [_results(cluster)] for cluster in self._run.clusters}
+        results_by_cluster = {cluster: [_results(cluster)] for cluster in self._run.clusters}
         if think_s is not None:
             self._run.apply("lesson", SetStops(self._experiment.stops_from(0)))
         for place, step in enumerate(self._experiment.steps):
@@ -164,18 +177,25 @@ class _Player:
                 self._run_script(place, step)
             else:
                 self._take_step(step, think_s)
-            for cluster, results in found.items():
+            for cluster, results in results_by_cluster.items():
                 results.append(_results(cluster))
-        run, *others = (ScriptRun(tuple(found[one]), tuple(one.drain()), one.simulation.digest()) for one in found)
-        return structs.replace(run, comparison=others[0] if others else None)
+
+        runs = [
+            ScriptRun(tuple(results), tuple(cluster.drain()), cluster.simulation.digest())
+            for cluster, results in results_by_cluster.items()
+        ]
+        comparison = runs[1] if len(runs) > 1 else None
+        return structs.replace(runs[0], comparison=comparison)
 
     def _advance(self, at_us: Us) -> None:
+        """Run until this time, or until a step stops time. Raises Refused("too_long")."""
         slices = self._run.advance_to_stop(at_us) if self._run.stops else self._run.advance(at_us, in_step=False)
         for _ in slices:
             if self._run.work > WORK_MAX:
                 raise Refused("too_long", max=WORK_MAX)
 
     def _run_script(self, place: int, step: LessonStep) -> None:
+        """Give each of a step's commands at its time, and run to the end of the step. Raises RefusedCue."""
         end_us = begins_us(self._experiment, place + 1)
         for number, cue in enumerate(step.script):
             at_us = cue_us(self._experiment, place, cue)
@@ -190,27 +210,33 @@ class _Player:
 
     def _take_step(self, step: LessonStep, think_s: float) -> None:
         """Take a step by the same rules as the page (static/js/lessons/coach.js)."""
-        for cue in step.script if step.kind == "puzzle" else ():
-            self._make([cue.command], think_s)
+        if step.kind == "puzzle":
+            for cue in step.script:
+                self._make_move([cue.command], think_s)
         for task in step.tasks:
             for move in step.moves(task.id):
-                self._make(move, think_s, task.id)
+                self._make_move(move, think_s, task.id)
             self._wait_until(lambda task=task: self._is_met(task.id))
         if step.stops:
             self._wait_until(lambda: self._run.is_at_stop)
             self._run.apply("lesson", SetStops(self._run.stops[1:]))
             self._is_stopped = True
         self._wait(think_s)
-        if step.lasts_ms and (proof := step.proof):
+
+        # After a prediction, the run continues until it shows the answer.
+        proof = step.proof
+        if step.lasts_ms and proof:
             self._is_stopped = False
             self._wait_until(lambda: self._is_met(proof))
 
-    def _make(self, move: list[Command], think_s: float, task: str | None = None) -> None:
+    def _make_move(self, move: list[Command], think_s: float, task: str | None = None) -> None:
         """Make a move once the last one has finished (static/js/lessons/turns.js), unless its task is already done."""
         self._wait(think_s)
         self._wait_until(self._is_settled)
-        for command in move if task is None or not self._is_met(task) else ():
-            # The task then stays open, which the check reports.
+        if task is not None and self._is_met(task):
+            return
+        for command in move:
+            # After a refusal, the task stays open, which the check reports.
             with suppress(Refused):
                 self._run.apply("lesson", command)
                 self._is_stopped = False
@@ -220,6 +246,7 @@ class _Player:
             self._advance(self._run.now_us + _virtual_us(self._experiment, wall_s))
 
     def _wait_until(self, is_true: Callable[[], bool]) -> None:
+        """Let time pass until the condition holds, or until a learner would give up."""
         for _ in range(round(PATIENCE_S / REACTION_S)):
             if is_true():
                 return
@@ -235,10 +262,16 @@ class _Player:
         return [message for message in self._states(MessageState) if message.fate == "in_flight"]
 
     def _is_settled(self) -> bool:
+        """Return True if the last move has finished. A workload never finishes, so no one waits for it."""
+        if self._states(WorkloadState):
+            return True
+        if self._in_flight():
+            return False
         next_us = self._run.next_event_us
-        is_soon = next_us is not None and next_us < self._run.now_us + _virtual_us(self._experiment, PATIENCE_S)
-        is_pending = any(operation.outcome == "pending" for operation in self._states(OperationState))
-        return bool(self._states(WorkloadState)) or not (self._in_flight() or (is_pending and is_soon))
+        give_up_us = self._run.now_us + _virtual_us(self._experiment, PATIENCE_S)
+        if next_us is None or next_us >= give_up_us:
+            return True
+        return all(operation.outcome != "pending" for operation in self._states(OperationState))
 
 
 def _results(cluster: MonitoredCluster) -> StepResults:
@@ -257,8 +290,11 @@ class Lesson:
         self.place, self.slug = number_and_slug(path.stem)
         # A site's or a teacher's own lesson isn't in a chapter.
         self.number = NUMBERS.get(self.slug, "★")
-        html, yaml = path.with_suffix(".html"), path.with_suffix(".yaml")
+        html = path.with_suffix(".html")
+        yaml = path.with_suffix(".yaml")
         self.yaml = YamlFile(yaml.name, files.yaml if files else read_text(yaml))
+
+        # An author wants to see the problems of both files together.
         problems: tuple[LessonProblem, ...] = ()
         try:
             self.prose = Prose(html.name, files.html if files else read_text(html))
@@ -317,17 +353,22 @@ class Lesson:
             return shown(expected)
         if self.measured is None:
             self.measured = self.measure()
-        return shown(self.measured.get(name + " comparison" * in_comparison))
+        return shown(self.measured.get(f"{name} comparison" if in_comparison else name))
 
     def measure(self) -> dict[str, str]:
         """Return the results of the run that the file doesn't state, by ``ID`` or ``ID comparison``."""
-        found = {}
-        for number in (number for step in self.experiment.steps for number in step.numbers):
-            sides = ("", number.expected, self.run), (" comparison", number.expected_in_comparison, self.run.comparison)
-            for side, expected, run in sides:
-                if expected is None and run and (measure := run.results[-1].measures.get(number.id)):
-                    found[number.id + side] = shown(measure.value)
-        return found
+        numbers = [number for step in self.experiment.steps for number in step.numbers]
+        results = {}
+        for number in numbers:
+            for name, expected, run in (
+                (number.id, number.expected, self.run),
+                (f"{number.id} comparison", number.expected_in_comparison, self.run.comparison),
+            ):
+                if expected is not None or run is None:
+                    continue
+                if measure := run.results[-1].measures.get(number.id):
+                    results[name] = shown(measure.value)
+        return results
 
     @cached_property
     def first_frame(self) -> dict[str, Any] | None:
@@ -342,14 +383,15 @@ class Lesson:
         With ``show``, the step's own script then runs, too. Raises Refused("unknown_step").
         """
         part, place = self.experiment.part_of(step)
-        bare = self._scenario(part)
+        scenario = self._scenario(part)
+        scripted_steps = part.steps[: place + 1] if show else part.steps[:place]
         script = tuple(
             Scripted(cue_us(part, number, cue), cue.command)
-            for number, earlier in enumerate(part.steps[: place + 1 if show else place])
-            for cue in earlier.script
+            for number, scripted_step in enumerate(scripted_steps)
+            for cue in scripted_step.script
         )
         return RoomStart(
-            scenario=structs.replace(bare, script=bare.script + script),
+            scenario=structs.replace(scenario, script=scenario.script + script),
             seed=part.seed,
             clock_us=begins_us(part, place),
             speed=part.speed,
@@ -361,13 +403,13 @@ class Lesson:
 
 def number_and_slug(name: str) -> tuple[int, str]:
     """Split a name like ``22-my-lesson`` into 22 and ``my-lesson``. Raises BrokenLesson."""
-    named = _NAME.fullmatch(name)
-    if named is None:
+    match = _NAME.fullmatch(name)
+    if match is None:
         raise BrokenLesson(LessonProblem(name, 1, "a lesson's name must be NN-slug, as in 22-my-lesson"))
     # /lessons/quiz is an address of version 1.0, and redirects.
-    if len(named["slug"]) > SLUG_MAX or named["slug"] == "quiz":
+    if len(match["slug"]) > SLUG_MAX or match["slug"] == "quiz":
         raise BrokenLesson(LessonProblem(name, 1, f"a slug can have up to {SLUG_MAX} characters, and can't be quiz"))
-    return int(named["number"]), named["slug"]
+    return int(match["number"]), match["slug"]
 
 
 def shown(value: float | str | None) -> str:
@@ -385,7 +427,8 @@ class Library:
         self._lessons = {lesson.slug: lesson for lesson in base}
         self.finders: list[Callable[[str], Lesson | None]] = []
         problems: list[LessonProblem] = []
-        for path in (path for folder in folders if folder for path in lesson_files(folder)):
+        paths = [path for folder in folders if folder for path in lesson_files(folder)]
+        for path in paths:
             try:
                 lesson = Lesson(path)
             except BrokenLesson as broken:
@@ -414,13 +457,18 @@ class Library:
 
     def introduced(self) -> dict[str, str]:
         """Return the glossary terms that lessons explain, each with the first lesson that does."""
-        return {mark.get("of"): one.slug for one in reversed([*self]) for mark in one.prose.root.iter("q-term")}
+        slug_by_term: dict[str, str] = {}
+        for lesson in self:
+            for mark in lesson.prose.root.iter("q-term"):
+                slug_by_term.setdefault(mark.get("of"), lesson.slug)
+        return slug_by_term
 
 
 @cache
 def built_in() -> Library:
     """Return the built-in lessons."""
-    lessons, measured = Library(SHIPPED), json.decode(MEASURED.read_bytes())
+    lessons = Library(SHIPPED)
+    measured = json.decode(MEASURED.read_bytes())
     for lesson in lessons:
         lesson.measured = measured.get(lesson.slug, {})
     return lessons

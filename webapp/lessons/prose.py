@@ -67,13 +67,19 @@ class Prose:
             self.root: Element = etree.fromstring(text.encode(), parser)
         except etree.XMLSyntaxError as error:
             raise BrokenLesson(LessonProblem(self.file, error.lineno or 1, f"{error.msg}.")) from None
-        self.problems = [problem for element in self.root.iter(etree.Element) for problem in self._misplaced(element)]
+        self.problems = [
+            self.problem(element, reason)
+            for element in self.root.iter(etree.Element)
+            for reason in self._markup_errors(element)
+        ]
         if problems := list(self._malformed()):
             raise BrokenLesson(*problems, *self.problems)
-        self.title = plain(self.root[0])
-        self.claim = plain(self.root[1])
+
+        title, claim, _topics, *sections = self.root
+        self.title = plain(title)
+        self.claim = plain(claim)
         self.minutes = int(self.root.get("data-minutes", "5"))
-        self.sections: dict[str, Element] = {section.get("id", ""): section for section in self.root[3:]}
+        self.sections: dict[str, Element] = {section.get("id", ""): section for section in sections}
 
     def problem(self, element: Element, reason: str) -> LessonProblem:
         return LessonProblem(self.file, element.sourceline or 1, reason)
@@ -82,6 +88,7 @@ class Prose:
         return LessonProblem(self.file, element.sourceline or 1, reason, is_warning=True)
 
     def _malformed(self) -> Iterator[LessonProblem]:
+        """Check the outermost elements. With a problem there, nothing else can be read."""
         root = self.root
         if root.getroottree().docinfo.doctype:
             yield self.problem(root, "a lesson can't have a <!DOCTYPE>")
@@ -97,51 +104,64 @@ class Prose:
         elif not plain(root[2]):
             yield self.problem(root[2], "name the lesson's topics, as in: Sloppy quorums, hinted handoff")
 
-    def _misplaced(self, element: Element) -> Iterator[LessonProblem]:
+    def _markup_errors(self, element: Element) -> Iterator[str]:
+        """Yield everything that's wrong with one element: its tag, its attributes, or where it is."""
         tag = str(element.tag)
         if tag not in BLOCKS | FRAMES | INLINE:
-            yield self.problem(element, f"lessons can't contain <{tag}>")
+            yield f"lessons can't contain <{tag}>"
             return
-        for name in element.keys():  # noqa: SIM118 (an element's children are what it iterates over)
+        for name in element.attrib:
             if name not in ATTRIBUTES.get(tag, set()):
-                yield self.problem(element, f"<{tag}> can't have the attribute {name}")
+                yield f"<{tag}> can't have the attribute {name}"
         if not _LINK.match(element.get("href", "")):
-            yield self.problem(element, "a link must start with https://, http://, or mailto:, or be a path")
-        parent = element.getparent()
-        inside = parent is not None and parent.tag in BLOCKS | INLINE
-        if inside and tag not in INLINE:
-            yield self.problem(element, f"<{tag}> can't be inside <{parent.tag}>")
-        if not inside and tag in INLINE:
-            yield self.problem(element, f"<{tag}> must be inside a paragraph")
-        texts = [element.text, *(child.tail for child in element)] if tag in FRAMES else []
-        if any(text and text.strip() for text in texts):
-            yield self.problem(element, f"text in <{tag}> must be inside a paragraph")
-        if tag == "section" and not element.get("id"):
-            yield self.problem(element, "a <section> needs the ID of its step")
-        if tag == "section" and (len(element.findall("h2")) != 1 or element[0].tag != "h2"):
-            yield self.problem(element, "a section must start with an <h2>, and have only this one")
-        if tag == "section" and parent is not self.root:
-            yield self.problem(element, "a <section> must be directly inside <article>")
-        if element.get("class", "claim") not in ("claim", "topics"):
-            yield self.problem(element, "class must be claim or topics")
+            yield "a link must start with https://, http://, or mailto:, or be a path"
+        yield from _nesting_errors(element)
+        if tag == "section":
+            yield from self._section_errors(element)
+        if element.get("class") not in ("claim", "topics", None):
+            yield "class must be claim or topics"
         if tag == "img":
-            yield from self._bad_picture(element)
+            yield from _image_errors(element)
         if tag == "figure" and element.get("data-figure") not in (*FIGURES, None):
-            yield self.problem(element, f"data-figure must be one of {', '.join(FIGURES)}")
+            yield f"data-figure must be one of {', '.join(FIGURES)}"
         if tag in ("q-term", "q-number", "q-run", "q-goal") and not element.get("of"):
-            yield self.problem(element, f"<{tag}> needs the attribute of")
+            yield f"<{tag}> needs the attribute of"
 
-    def _bad_picture(self, image: Element) -> Iterator[LessonProblem]:
-        if not image.get("alt"):
-            yield self.problem(image, "<img> needs the attribute alt, which describes the picture")
-        try:
-            picture(image.get("src", ""), "src")
-        except Refused as refused:
-            yield self.problem(image, f"src must be a data: URL. {explain(refused)}")
+    def _section_errors(self, section: Element) -> Iterator[str]:
+        if not section.get("id"):
+            yield "a <section> needs the ID of its step"
+        if len(section.findall("h2")) != 1 or section[0].tag != "h2":
+            yield "a section must start with an <h2>, and have only this one"
+        if section.getparent() is not self.root:
+            yield "a <section> must be directly inside <article>"
 
     def blocks(self) -> Iterator[Element]:
         """Yield all blocks of text, in order. Each is translated as a whole."""
         yield from self.root.iter(*BLOCKS)
+
+
+def _nesting_errors(element: Element) -> Iterator[str]:
+    """Check that text and inline elements are inside a block, and that nothing else is."""
+    tag = element.tag
+    parent = element.getparent()
+    is_in_block = parent is not None and parent.tag in BLOCKS | INLINE
+    if is_in_block and tag not in INLINE:
+        yield f"<{tag}> can't be inside <{parent.tag}>"
+    if not is_in_block and tag in INLINE:
+        yield f"<{tag}> must be inside a paragraph"
+    if tag in FRAMES:
+        loose_texts = [element.text, *(child.tail for child in element)]
+        if any(text and text.strip() for text in loose_texts):
+            yield f"text in <{tag}> must be inside a paragraph"
+
+
+def _image_errors(image: Element) -> Iterator[str]:
+    if not image.get("alt"):
+        yield "<img> needs the attribute alt, which describes the picture"
+    try:
+        picture(image.get("src", ""), "src")
+    except Refused as refused:
+        yield f"src must be a data: URL. {explain(refused)}"
 
 
 def source(block: Element) -> str:

@@ -50,46 +50,62 @@ class Puzzle(Struct, frozen=True):
             Refused: It's about another cluster (other_cluster), breaks the rules (forbidden_action), or can't be
                 replayed.
         """
-        scenario, current = setup_of(row).scenario, scenario_of(self.start.scenario)
-        if _cluster(scenario) == _cluster(scenario_of(self.solution)):
-            return PuzzleResult(False, 0)
+        logged_scenario = setup_of(row).scenario
+        current_scenario = scenario_of(self.start.scenario)
+        watched_solution = _cluster(logged_scenario) == _cluster(scenario_of(self.solution))
+        if watched_solution:
+            return PuzzleResult(is_solved=False, actions=0)
+
+        is_same_cluster = _cluster(logged_scenario) == _cluster(current_scenario) and row.seed == self.start.seed
         # Another engine may have needed another seed, or other settings, for the same puzzle.
-        if not is_from_other_engine(row) and (_cluster(scenario), row.seed) != (_cluster(current), self.start.seed):
+        if not is_same_cluster and not is_from_other_engine(row):
             raise Refused("other_cluster", "log")
+
         moves = list(_moves(row, entries))
-        if moves and (scenario != current or is_from_other_engine(row)):
+        has_puzzle_changed = logged_scenario != current_scenario or is_from_other_engine(row)
+        if moves and has_puzzle_changed:
             # The puzzle may begin later than it did.
-            delay_us = max(0, self.start.clock_us - moves[0][0])
+            first_move_us, _ = moves[0]
+            delay_us = max(0, self.start.clock_us - first_move_us)
             moves = [(at_us + delay_us, command) for at_us, command in moves]
         return self._play(moves)
 
     def _play(self, moves: list[tuple[Us, Command]]) -> PuzzleResult:
-        run, actions = Run(self.start), list[Entry]()
+        """Make the moves until the puzzle is solved. One that changes no setting is free."""
+        run = Run(self.start)
+        actions_used = 0
         for at_us, command in moves:
             if self._is_solved_by(run, at_us):
                 break
             change = _without_current(command, run)
             if change == Configure():
                 continue
-            if at_us < self.start.clock_us or len(actions) == self.actions or not self._allows(change):
+            is_too_early = at_us < self.start.clock_us
+            if is_too_early or actions_used == self.actions or not self._allows(change):
                 raise Refused("forbidden_action", "log", max=self.actions)
-            actions.append(run.apply(NOBODY, command))
-        is_solved = self._is_solved_by(run, max(run.now_us, self.start.clock_us) + self.patience_us)
-        return PuzzleResult(is_solved, len(actions))
+            run.apply(NOBODY, command)
+            actions_used += 1
+
+        deadline_us = max(run.now_us, self.start.clock_us) + self.patience_us
+        return PuzzleResult(self._is_solved_by(run, deadline_us), actions_used)
 
     def _allows(self, command: object) -> bool:
+        """Return True if the puzzle offers a command. A change of settings can be a part of one that it offers."""
         if not isinstance(command, Configure):
             return command in self.allowed
-        options = (named(one) for one in self.allowed if isinstance(one, Configure))
+        options = (named(option) for option in self.allowed if isinstance(option, Configure))
         return any(named(command).items() <= option.items() for option in options)
 
     def _is_solved_by(self, run: Run, at_us: Us) -> bool:
+        """Advance the run to this time, and return True if all tasks are done. Raises Refused("too_long")."""
         for _ in run.advance(max(at_us, run.now_us), in_step=False):
             run.drain()
             if run.work > WORK_MAX:
                 raise Refused("too_long", max=WORK_MAX)
-        goals = {one.id: one.fields.done_us for one in run.first.present() if isinstance(one.fields, GoalState)}
-        return all(goals[task] is not None for task in self.tasks)
+        done_us = {
+            entity.id: entity.fields.done_us for entity in run.first.present() if isinstance(entity.fields, GoalState)
+        }
+        return all(done_us[task] is not None for task in self.tasks)
 
 
 def _cluster(scenario: Scenario) -> object:
@@ -116,13 +132,23 @@ def _without_current(command: object, run: Run) -> object:
     """Leave out the settings that stay the same. The page's sliders always send n, w, and r."""
     if not isinstance(command, Configure):
         return command
-    (now,) = (one.fields for one in run.first.present() if isinstance(one.fields, ClusterState))
-    return combined(command, {name: None for name, value in named(now).items() if named(command).get(name) == value})
+    (settings,) = (entity.fields for entity in run.first.present() if isinstance(entity.fields, ClusterState))
+    requested = named(command)
+    unchanged = [name for name, value in named(settings).items() if requested.get(name) == value]
+    return combined(command, dict.fromkeys(unchanged, None))
 
 
 def puzzle_of(lesson: Lesson) -> Puzzle:
+    """Return the rules of a lesson's puzzle, which is its last step."""
     step = lesson.experiment.steps[-1]
-    start, solution = (lesson.opening(step.id, show=show) for show in (False, True))
-    allowed = [command for row in step.options for command in row]
-    tasks, patience_us = [task.id for task in step.tasks], round(PATIENCE_S * start.speed * SECOND)
-    return Puzzle(start.log()[0], text_of(solution.scenario), allowed, step.actions, tasks, patience_us)
+    start = lesson.opening(step.id, show=False)
+    solution = lesson.opening(step.id, show=True)
+    room, _ = start.log()
+    return Puzzle(
+        start=room,
+        solution=text_of(solution.scenario),
+        allowed=[command for row in step.options for command in row],
+        actions=step.actions,
+        tasks=[task.id for task in step.tasks],
+        patience_us=round(PATIENCE_S * start.speed * SECOND),
+    )

@@ -5,9 +5,9 @@ webapp/content/words/en/question.json. A teacher makes one from any cluster and 
 """
 
 import math
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from itertools import groupby
-from typing import Literal, TypeAlias
+from typing import Literal, TypeAlias, TypeVar
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -44,6 +44,8 @@ AHEAD_WORK_MAX = 20_000
 # The replay ends this long after the answer is clear.
 _MARGIN_US = MS // 5
 
+_State = TypeVar("_State")
+
 
 class FinishedRun:
     """A run to the end of its scenario. ``start`` is the moment of the question."""
@@ -60,44 +62,69 @@ class FinishedRun:
 
     def stored(self, at_ms: float = math.inf) -> dict[str, tuple[str, ...]]:
         """Return each node's values of the key at this time, or in the end. Hints don't count."""
-        latest = {
-            change.id.partition("/")[0]: change.fields
-            for change in self.changes
-            if change.kind == "record" and change.id.endswith(f"/{KEY}") and change.at_us <= at_ms * MS
+        latest_by_node = {}
+        for change in self.changes:
+            if change.kind == "record" and change.id.endswith(f"/{KEY}") and change.at_us <= at_ms * MS:
+                node, _, _ = change.id.partition("/")
+                latest_by_node[node] = change.fields
+        return {
+            node: _values_of(record)
+            for node, record in sorted(latest_by_node.items())
+            if isinstance(record, RecordState)
         }
-        records = {node: record for node, record in sorted(latest.items()) if isinstance(record, RecordState)}
-        return {node: tuple(one.value for one in record.siblings or (record,)) for node, record in records.items()}
 
     def holders(self, value: str, at_ms: float = math.inf) -> list[str]:
         """Return the nodes that had a value at this time, or in the end."""
         return [node for node, values in self.stored(at_ms).items() if value in values]
 
 
-def _read(last: OperationState) -> str:
-    values = [one.value for one in last.siblings] or [last.value or TOMBSTONE]
-    return "fail" if last.outcome != "ok" else "nothing" if values == [TOMBSTONE] else _as_result(values)
+def _values_of(record: RecordState) -> tuple[str, ...]:
+    if record.siblings:
+        return tuple(sibling.value for sibling in record.siblings)
+    return (record.value,)
 
 
-def _as_result(values: Iterable[str]) -> str:
-    first, *others = [*values] or ["nothing"]
-    return set_text([first, *others]) if others else first
+def _read_result(read: OperationState) -> str:
+    """Return a read's result as a choice: its values, "nothing", or "fail"."""
+    if read.outcome != "ok":
+        return "fail"
+    values = [sibling.value for sibling in read.siblings] or [read.value or TOMBSTONE]
+    return "nothing" if values == [TOMBSTONE] else _as_result(values)
 
 
-def _tolerated(run: FinishedRun, _: str) -> int:
-    failed_us = next((one.invoked_us for one in run.operations if one.outcome != "ok"), None)
-    crashes = [one.at_us for one in run.start.scenario.script if isinstance(one.command, commands.Crash)]
-    return len(crashes) if failed_us is None else sum(at_us <= failed_us for at_us in crashes) - 1
+def _as_result(values: Sequence[str]) -> str:
+    """Return values as one choice: "nothing", the only value, or a set of them."""
+    if not values:
+        return "nothing"
+    return values[0] if len(values) == 1 else set_text(values)
+
+
+def _crashes_tolerated(run: FinishedRun) -> int:
+    """Return how many nodes could crash while all operations were still OK."""
+    crashes = [step for step in run.start.scenario.script if isinstance(step.command, commands.Crash)]
+    failed = [operation for operation in run.operations if operation.outcome != "ok"]
+    if not failed:
+        return len(crashes)
+    crashes_before = [crash for crash in crashes if crash.at_us <= failed[0].invoked_us]
+    # The last of them was one too many.
+    return len(crashes_before) - 1
+
+
+def _last_duration_ms(run: FinishedRun) -> str:
+    """Return how long the last operation took. Without a response, it lasts to the end of the run."""
+    end_us = run.last.responded_us or run.start.scenario.ends_us
+    return rounded((end_us - run.last.invoked_us) / MS)
 
 
 RESULTS: dict[Asks, Callable[[FinishedRun, str], str | int]] = {
-    "read": lambda run, _: _read(run.last),
+    "read": lambda run, _: _read_result(run.last),
     "outcome": lambda run, _: run.last.outcome,
-    "took": lambda run, _: rounded(((run.last.responded_us or run.start.scenario.ends_us) - run.last.invoked_us) / MS),
+    "took": lambda run, _: _last_duration_ms(run),
     "stored": lambda run, node: _as_result(run.stored().get(node, ())),
     "copies": lambda run, value: len(run.holders(value)),
-    "stale": lambda run, value: sum(reads(one.type) and one.value == value for one in run.operations),
-    "applied": lambda run, _: "".join(sorted(one.client for one in run.operations if one.applied)),
-    "tolerated": _tolerated,
+    "stale": lambda run, value: sum(reads(operation.type) and operation.value == value for operation in run.operations),
+    "applied": lambda run, _: "".join(sorted(operation.client for operation in run.operations if operation.applied)),
+    "tolerated": lambda run, _: _crashes_tolerated(run),
 }
 """What a question can ask about a run, and about its subject: a node, a value, or nothing."""
 
@@ -114,11 +141,18 @@ class Question(Struct, frozen=True):
 
 def ask(run: FinishedRun, asks: Asks, subject: str = "", choices: Iterable[str | int] = ()) -> Question:
     """Return a question. The run's result is always a choice. Without others, those are what the run suggests."""
-    written = sorted({one.value for one in run.operations if writes(one.type) and one.value} - {TOMBSTONE})
-    usual = {"read": [*written, "fail"], "stored": [*written, "nothing"], "outcome": ["ok", "fail", "unknown"]}
+    values = {operation.value for operation in run.operations if writes(operation.type) and operation.value}
+    written_values = sorted(values - {TOMBSTONE})
+    default_choices = {
+        "read": [*written_values, "fail"],
+        "stored": [*written_values, "nothing"],
+        "outcome": ["ok", "fail", "unknown"],
+    }
+    offered = [str(choice) for choice in choices] or default_choices.get(asks, [])
     right = str(RESULTS[asks](run, subject))
-    offered = [*map(str, choices)] or usual.get(asks, [])
-    return Question(run, asks, subject, tuple(offered if right in offered else [*offered, right]), right)
+    if right not in offered:
+        offered.append(right)
+    return Question(run, asks, subject, tuple(offered), right)
 
 
 class StoryEvent(Struct, frozen=True):
@@ -160,11 +194,20 @@ class RightAnswer(Struct, frozen=True):
 
 
 def card_of(question: Question) -> QuestionCard:
-    start, last, subject = question.run.start, question.run.last, question.subject
-    scenario, settings = start.scenario, start.scenario.settings
+    """Return what the page shows before the answer: the cluster at the pause, its rules, the story, and the choices."""
+    start = question.run.start
+    last = question.run.last
+    subject = question.subject
+    scenario = start.scenario
+    settings = start.scenario.settings
     simulation = Simulation(scenario, start.seed)
     simulation.run_until(start.clock_us)
-    n, used = settings.n or scenario.nodes, protocol_of(first_settings(scenario)).settings
+
+    n = settings.n or scenario.nodes
+    quorums = {"n": n}
+    for name in ("w", "r"):
+        if name in protocol_of(first_settings(scenario)).settings:
+            quorums[name] = getattr(settings, name) or majority(n)
     rules = tuple(
         Sentence(f"question.rule.{name}", {name: str(value).lower() if isinstance(value, bool) else value})
         for name, value in named(settings).items()
@@ -174,10 +217,10 @@ def card_of(question: Question) -> QuestionCard:
     return QuestionCard(
         at_us=start.clock_us,
         changes=simulation.snapshot(),
-        quorums={"n": n} | {name: getattr(settings, name) or majority(n) for name in "wr" if name in used},
+        quorums=quorums,
         rules=rules,
-        past=_events(one for one in scenario.script if one.at_us <= start.clock_us),
-        then=_events(one for one in scenario.script if one.at_us > start.clock_us),
+        past=_events(step for step in scenario.script if step.at_us <= start.clock_us),
+        then=_events(step for step in scenario.script if step.at_us > start.clock_us),
         asks=Sentence(
             f"question.asks.{question.asks}", {"client": last.client, "at_us": last.invoked_us, "subject": subject}
         ),
@@ -186,16 +229,24 @@ def card_of(question: Question) -> QuestionCard:
 
 
 def answer_of(question: Question, why: Sentence) -> RightAnswer:
+    """Return the right choice, with a replay that ends soon after it has become clear."""
+    return RightAnswer(question.right, why, question.run.changes, _decided_us(question) + _MARGIN_US)
+
+
+def _decided_us(question: Question) -> Us:
+    """Return when the run has shown the answer."""
     run = question.run
-    failed = [one for one in run.operations if one.outcome != "ok"]
-    deciding = failed[0] if question.asks == "tolerated" and failed else run.last
-    # Repairs and late copies arrive after the last response.
-    last_us = max(change.at_us for change in run.changes if change.kind in ("record", "operation"))
+    script = run.start.scenario.script
+    last_change_us = max(change.at_us for change in run.changes if change.kind in ("record", "operation"))
     is_about_nodes = question.asks in ("stored", "copies", "applied")
-    decided_us = last_us if is_about_nodes else deciding.responded_us or last_us
-    next_us = min(one.at_us for one in run.start.scenario.script if one.at_us > run.start.clock_us)
-    end_us = run.start.scenario.script[-1].at_us if is_about_nodes else next_us
-    return RightAnswer(question.right, why, run.changes, max(decided_us, end_us) + _MARGIN_US)
+    if is_about_nodes:
+        # Repairs and late copies arrive after the last response.
+        return max(last_change_us, script[-1].at_us)
+
+    failed = [operation for operation in run.operations if operation.outcome != "ok"]
+    deciding_operation = failed[0] if question.asks == "tolerated" and failed else run.last
+    next_command_us = min(step.at_us for step in script if step.at_us > run.start.clock_us)
+    return max(deciding_operation.responded_us or last_change_us, next_command_us)
 
 
 def ask_next(
@@ -207,63 +258,106 @@ def ask_next(
         Refused: The cluster doesn't accept the operation, or there's no_outcome soon enough.
     """
     cluster = fork(paused, yield_control)
-    simulation, present, until_work = cluster.simulation, cluster.present(), cluster.work + AHEAD_WORK_MAX
-    at_us = simulation.now_us
-    simulation.apply(operation)
-    changes = cluster.drain()
-    name, last = next((name, one) for name, one in operations_in(changes).items() if one.client == operation.client)
-    while last.outcome == "pending":
-        if (next_us := simulation.next_event_us) is None or cluster.work > until_work:
-            raise Refused("no_outcome", "operation")
-        for _ in cluster.advance(next_us):
-            yield_control()
-        changes += (new := cluster.drain())
-        last = operations_in(new).get(name, last)
+    snapshot = cluster.present()
+    paused_us = cluster.simulation.now_us
+    (settings,) = (entity.fields for entity in snapshot if isinstance(entity.fields, ClusterState))
+    result, changes = _run_to_outcome(cluster, operation, yield_control)
 
-    asks: Asks = "read" if reads(last.type) else "outcome"
-    right = _read(last) if asks == "read" else last.outcome
-    (settings,) = (one.fields for one in present if isinstance(one.fields, ClusterState))
-    choices = _readable(present, settings, operation.key, right) if asks == "read" else ["ok", "fail", "unknown"]
-    used = protocol_of(settings).settings
+    asks: Asks
+    if reads(result.type):
+        asks = "read"
+        right = _read_result(result)
+        choices = _read_choices(snapshot, settings, operation.key, right)
+    else:
+        asks = "outcome"
+        right = result.outcome
+        choices = ["ok", "fail", "unknown"]
+
+    quorums = {name: getattr(settings, name) for name in ("w", "r") if name in protocol_of(settings).settings}
     facts = {name: value for name, value in named(operation).items() if name in ("client", "value", "amount")}
     card = QuestionCard(
-        at_us=at_us,
-        changes=present,
-        quorums={"n": settings.n} | {name: getattr(settings, name) for name in "wr" if name in used},
+        at_us=paused_us,
+        changes=snapshot,
+        quorums={"n": settings.n} | quorums,
         rules=(),
         past=(),
         then=(),
-        asks=Sentence(f"question.asks.next.{last.type}", facts),
+        asks=Sentence(f"question.asks.next.{result.type}", facts),
         choices=[(choice, _label(asks, choice)) for choice in choices],
     )
-    run = sorted([*present, *changes], key=lambda change: change.at_us)
-    return card, RightAnswer(right, None, run, simulation.now_us + _MARGIN_US)
+    replay = sorted([*snapshot, *changes], key=lambda change: change.at_us)
+    return card, RightAnswer(right, None, replay, cluster.simulation.now_us + _MARGIN_US)
 
 
-def _readable(present: list[Change], settings: ClusterState, key: str, right: str) -> list[str]:
+def _run_to_outcome(
+    cluster: MonitoredCluster, operation: NextOperation, yield_control: Callable[[], None]
+) -> tuple[OperationState, list[Change]]:
+    """Start an operation, and return its final state and all changes until then. Raises Refused like ``ask_next``."""
+    work_max = cluster.work + AHEAD_WORK_MAX
+    cluster.simulation.apply(operation)
+    changes = cluster.drain()
+    states = operations_in(changes)
+    operation_id = next(name for name in states if states[name].client == operation.client)
+
+    state = states[operation_id]
+    while state.outcome == "pending":
+        next_us = cluster.simulation.next_event_us
+        if next_us is None or cluster.work > work_max:
+            raise Refused("no_outcome", "operation")
+        for _ in cluster.advance(next_us):
+            yield_control()
+        new_changes = cluster.drain()
+        changes += new_changes
+        state = operations_in(new_changes).get(operation_id, state)
+    return state, changes
+
+
+def _read_choices(snapshot: list[Change], settings: ClusterState, key: str, right: str) -> list[str]:
     """Return what a read could plausibly return, in an order that doesn't give the ``right`` result away."""
-    states = [change.fields for change in present]
-    records = [one for one in states if isinstance(one, RecordState) and one.key == key]
-    pending = [one for one in states if isinstance(one, OperationState) and one.outcome == "pending" and one.key == key]
-    values = [one.value for record in records for one in record.siblings or (record,)]
+    records = [record for record in _states(snapshot, RecordState) if record.key == key]
+    values = [value for record in records for value in _values_of(record)]
     if settings.datatype == "register":
-        values += [one.value for one in pending if writes(one.type) and one.value]
+        values += _values_being_written(snapshot, key)
     # A merged result mustn't only be offered if it's right.
-    distinct = sorted({*values} - {TOMBSTONE})
-    if settings.datatype == "set" and distinct:
-        values.insert(0, set_text({item for value in distinct for item in items_of(value)}))
-    elif settings.datatype == "register" and settings.versions == "vector" and distinct:
-        values.insert(0, _as_result(distinct))
-    if {"fail", "nothing"} & {*values}:
+    merged = _merged(values, settings)
+    if merged is not None:
+        values.insert(0, merged)
+
+    if "fail" in values or "nothing" in values:
         # These choices would stand for two results.
         raise Refused("no_outcome", "operation")
-    if len(records) < sum(isinstance(one, NodeState) for one in states) or TOMBSTONE in values:
+    some_node_lacks_key = len(records) < len(_states(snapshot, NodeState))
+    if some_node_lacks_key or TOMBSTONE in values:
         values.append("nothing")
-    offered = [value for value in dict.fromkeys([right, *values]) if value not in ("fail", TOMBSTONE)][:VALUES_MAX]
-    return [*sorted(offered, key=lambda value: (value == "nothing", value)), "fail"]
+
+    candidates = [value for value in dict.fromkeys([right, *values]) if value not in ("fail", TOMBSTONE)]
+    choices = sorted(candidates[:VALUES_MAX], key=lambda value: (value == "nothing", value))
+    return [*choices, "fail"]
+
+
+def _states(snapshot: list[Change], kind: type[_State]) -> list[_State]:
+    return [entity.fields for entity in snapshot if isinstance(entity.fields, kind)]
+
+
+def _values_being_written(snapshot: list[Change], key: str) -> list[str]:
+    pending = [operation for operation in _states(snapshot, OperationState) if operation.outcome == "pending"]
+    return [write.value for write in pending if writes(write.type) and write.key == key and write.value]
+
+
+def _merged(values: list[str], settings: ClusterState) -> str | None:
+    """Return what a read gets if it merges these values: a union of sets, or siblings. None if nothing is merged."""
+    distinct = sorted(set(values) - {TOMBSTONE})
+    if not distinct:
+        return None
+    if settings.datatype == "set":
+        return set_text({item for value in distinct for item in items_of(value)})
+    if settings.datatype == "register" and settings.versions == "vector":
+        return _as_result(distinct)
+    return None
 
 
 def _label(asks: Asks, choice: str) -> Sentence:
+    """Return the text of a choice, which is a set of values, a count, or a single value."""
     if choice.startswith("{"):
         items = items_of(choice)
         return Sentence("question.choice.values", {"values": ", ".join(sorted(items)), "count": len(items)})
@@ -273,29 +367,35 @@ def _label(asks: Asks, choice: str) -> Sentence:
 
 def _events(script: Iterable[Scripted]) -> tuple[StoryEvent, ...]:
     """Describe commands. If the same thing happens to several nodes at one time, that's one event."""
-    groups = groupby(script, lambda one: (one.at_us, _without_node(one.command)))
-    return tuple(StoryEvent(at_us, _sentence([one.command for one in group])) for (at_us, _), group in groups)
+    events = []
+    for (at_us, _), steps in groupby(script, lambda step: (step.at_us, _without_node(step.command))):
+        events.append(StoryEvent(at_us, _sentence([step.command for step in steps])))
+    return tuple(events)
 
 
 def _without_node(command: Command) -> Command:
+    """Blank out the nodes in a command, so that it equals the same command for other nodes."""
     if isinstance(command, commands.Link):
         # Each client has links to several nodes.
-        return replace(command, **{end: "" for end in ("source", "target") if getattr(command, end).startswith("n")})
+        node_ends = [end for end in ("source", "target") if getattr(command, end).startswith("n")]
+        return replace(command, **dict.fromkeys(node_ends, ""))
     return replace(command, node="") if hasattr(command, "node") else command
 
 
 def _sentence(group: list[Command]) -> Sentence:
     """Describe commands that are the same except for their nodes."""
     first = group[0]
-    event, facts = str(first.__struct_config__.tag), named(first)
+    event = str(first.__struct_config__.tag)
+    facts = named(first)
     match first:
         case commands.Link(cut=cut):
             event = "lost" if cut else "far"
             facts = {end: ", ".join(sorted({getattr(link, end) for link in group})) for end in ("source", "target")}
-        case commands.Partition(groups=(one, other)):
-            facts = {"one": ", ".join(one), "other": ", ".join(other)}
+        case commands.Partition(groups=(first_side, second_side)):
+            facts = {"one": ", ".join(first_side), "other": ", ".join(second_side)}
         case commands.Skew(actor=actor, skew_us=skew_us):
-            event, facts = "ahead" if skew_us > 0 else "behind", {"actor": actor, "ms": rounded(abs(skew_us) / MS)}
+            event = "ahead" if skew_us > 0 else "behind"
+            facts = {"actor": actor, "ms": rounded(abs(skew_us) / MS)}
         case commands.Crash(disk="lost"):
             event = "disk_lost"
         case _ if isinstance(first, commands.OperationCommand) and first.via:

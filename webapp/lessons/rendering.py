@@ -11,43 +11,58 @@ from webapp.lessons.lesson import Lesson
 from webapp.lessons.prose import BLOCKS, CONDITIONAL, Element, plain, source
 
 
-def _section(lesson: Lesson, step: LessonStep, language: Language) -> Element:
+def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Element:
+    """Return a translated copy of a step's text, as HTML for the page. It starts hidden."""
     section = copy.deepcopy(lesson.prose.sections[step.id])
-    for block in [*section.iter(*BLOCKS)]:
+    for block in list(section.iter(*BLOCKS)):
         # The block's attributes stay.
-        translated = _translated(block, lesson, language)
-        block.text, block[:] = translated.text, [*translated]
-    for mark in [*section.iter("q-client", "q-goal", "q-number", "q-run", "q-term")]:
-        _mark(mark, lesson, language)
+        translation = _translated(block, lesson, language)
+        block.text = translation.text
+        block[:] = list(translation)
+    for mark in list(section.iter("q-client", "q-goal", "q-number", "q-run", "q-term")):
+        _render_mark(mark, lesson, language)
     for figure in section.findall(".//figure[@data-figure]"):
-        _figure(figure, lesson)
+        _render_figure(figure, lesson)
+
+    _set_step_attributes(section, lesson, step)
+    if step.kind == "puzzle":
+        _render_puzzle(section, lesson, step, language)
+    for kind in CONDITIONAL:
+        for paragraph in section.iterfind(f".//p[@data-{kind}]"):
+            paragraph.attrib.update({"class": kind, "hidden": ""})
+    for task in section.findall(".//li[@data-task]"):
+        _render_task(task)
+    if choices := section.findall(".//li[@data-choice]"):
+        _render_choices(choices, step, language.words["lesson.unsure"])
+    return section
+
+
+def _set_step_attributes(section: Element, lesson: Lesson, step: LessonStep) -> None:
+    """Give a section and its heading the attributes that the page's script reads."""
     # The prefix avoids clashes with other IDs on the page.
     name = f"step-{step.id}"
     section.attrib.update({"id": name, "class": "step", "data-step": step.id, "data-kind": step.kind, "hidden": ""})
     place = lesson.experiment.place(step.id)
-    if awaited := lesson.experiment.awaited(place):
-        section.set("data-awaits", awaited)
+    if awaited_goal := lesson.experiment.awaited(place):
+        section.set("data-awaits", awaited_goal)
     if lesson.experiment.hides_threshold(place):
         section.set("data-hides-threshold", "")
-    if step.kind == "puzzle":
-        section.set("data-goals", " ".join(goal.id for goal in step.tasks))
-        if why := next((one for one in lesson.experiment.steps if one.kind == "why"), None):
-            section.insert(0, _takeaway(lesson.prose.sections[why.id], lesson, language))
-        for line in section.xpath("p[*[@data-goal]]"):
-            line.set("class", "goal")
     for heading in section.iter("h2"):
         heading.attrib.update({"id": f"{name}-title", "tabindex": "-1"})
-    for kind in CONDITIONAL:
-        for paragraph in section.iterfind(f".//p[@data-{kind}]"):
-            paragraph.attrib.update({"class": kind, "hidden": ""})
-    for item in section.findall(".//li[@data-task]"):
-        _task(item)
-    if choices := section.findall(".//li[@data-choice]"):
-        _choices(choices, step, language.words["lesson.unsure"])
-    return section
+
+
+def _render_puzzle(section: Element, lesson: Lesson, puzzle: LessonStep, language: Language) -> None:
+    """Mark a puzzle's goals, and repeat the lesson's takeaway above them."""
+    section.set("data-goals", " ".join(goal.id for goal in puzzle.tasks))
+    explanation = next((step for step in lesson.experiment.steps if step.kind == "why"), None)
+    if explanation:
+        section.insert(0, _takeaway(lesson.prose.sections[explanation.id], lesson, language))
+    for paragraph in section.xpath("p[*[@data-goal]]"):
+        paragraph.set("class", "goal")
 
 
 def _translated(block: Element, lesson: Lesson, language: Language) -> Element:
+    """Return a new element with a block's translation. Values such as plum keep their English word in an attribute."""
     translated = etree.fromstring(f"<x>{language.text(lesson.context, source(block))}</x>")
     for value in translated.iter("q-value"):
         value.set("data-value", plain(value))
@@ -57,6 +72,7 @@ def _translated(block: Element, lesson: Lesson, language: Language) -> Element:
 
 def _sample(value: str, language: Language) -> str:
     """Return the word that the picture has for a value, like ``sampleText`` in static/js/lib/words.js."""
+    # In the catalog, # stands for the first number in a value.
     number = re.search(r"\d+", value)
     word = language.words.get("sample." + re.sub(r"\d+", "#", value, count=1), value)
     return word.replace("#", number[0]) if number and word != value else word
@@ -64,12 +80,19 @@ def _sample(value: str, language: Language) -> str:
 
 def _add_english_terms(sections: list[Element], language: Language) -> None:
     """Put the English term after the first use of each translated one."""
-    terms = [term for section in sections for term in section.iterfind(".//*[@data-term]")]
-    for name, first in {term.get("data-term"): term for term in reversed(terms)}.items():
+    first_uses: dict[str, Element] = {}
+    for section in sections:
+        for term in section.iterfind(".//*[@data-term]"):
+            first_uses.setdefault(term.get("data-term"), term)
+
+    for name, term in first_uses.items():
         if text := language.english_term(name):
             english = etree.Element("span", {"class": "soft", "lang": "en"})
-            english.text, english.tail, first.tail = text, first.tail, None
-            first.addnext(english)
+            english.text = text
+            # The rest of the sentence has to follow the new element.
+            english.tail = term.tail
+            term.tail = None
+            term.addnext(english)
 
 
 def _takeaway(why: Element, lesson: Lesson, language: Language) -> Element:
@@ -79,18 +102,19 @@ def _takeaway(why: Element, lesson: Lesson, language: Language) -> Element:
     return takeaway
 
 
-def _figure(figure: Element, lesson: Lesson) -> None:
+def _render_figure(figure: Element, lesson: Lesson) -> None:
     """Tell the figure's script which part of the run to draw."""
     if side := figure.attrib.pop("side", ""):
         figure.set("data-side", side)
-    if of := figure.attrib.pop("of", ""):
-        goal = next(goal for goal in lesson.experiment.goals if goal.id == of)
-        figure.attrib.update({"data-until": of, "data-after": goal.after or ""})
+    if goal_id := figure.attrib.pop("of", ""):
+        goal = next(goal for goal in lesson.experiment.goals if goal.id == goal_id)
+        figure.attrib.update({"data-until": goal_id, "data-after": goal.after or ""})
     figure.append(etree.Element("div", {"class": "drawing"}))
 
 
-def _mark(mark: Element, lesson: Lesson, language: Language) -> None:
-    of = mark.attrib.pop("of", "")
+def _render_mark(mark: Element, lesson: Lesson, language: Language) -> None:
+    """Turn one of a lesson's own elements, such as ``<q-term>``, into what the page shows."""
+    name = mark.attrib.pop("of", "")
     side = mark.attrib.pop("side", "")
     match mark.tag:
         case "q-client":
@@ -99,23 +123,26 @@ def _mark(mark: Element, lesson: Lesson, language: Language) -> None:
             mark.set("class", f"client-{place % 2}")
         case "q-goal":
             mark.tag = "b"
-            mark.set("data-goal", of)
+            mark.set("data-goal", name)
         case "q-number":
-            mark.tag, mark.text = "output", "–"
-            mark.attrib.update({"class": "number", "data-number": of, "aria-live": "off"})
-            if after := next(one.after for one in lesson.experiment.measures if one.id == of):
+            mark.tag = "output"
+            mark.text = "–"
+            mark.attrib.update({"class": "number", "data-number": name, "aria-live": "off"})
+            if after := next(measure.after for measure in lesson.experiment.measures if measure.id == name):
                 mark.set("data-after", after)
             if side:
                 mark.set("data-side", side)
         case "q-run":
-            mark.tag, mark.text = "span", _sample(lesson.result(of, in_comparison=bool(side)), language)
+            mark.tag = "span"
+            mark.text = _sample(lesson.result(name, in_comparison=bool(side)), language)
             mark.set("class", "number")
         case "q-term":
             mark.tag = "button"
-            mark.attrib.update({"type": "button", "class": "term", "data-term": of})
+            mark.attrib.update({"type": "button", "class": "term", "data-term": name})
 
 
-def _choices(choices: list[Element], step: LessonStep, unsure: str) -> None:
+def _render_choices(choices: list[Element], step: LessonStep, unsure: str) -> None:
+    """Turn list items into radio buttons. A prediction gets one more, with the text ``unsure``."""
     group = choices[0].getparent()
     group.attrib.update({"class": "choices", "role": "radiogroup", "aria-labelledby": f"step-{step.id}-title"})
     if step.kind == "predict":
@@ -130,7 +157,8 @@ def _choices(choices: list[Element], step: LessonStep, unsure: str) -> None:
         item.append(label)
 
 
-def _task(item: Element) -> None:
+def _render_task(item: Element) -> None:
+    """Give a task's list item a check mark, and a place for its state that only screen readers see."""
     text = _as_span(item)
     text.set("class", "text")
     item.set("class", "task")
@@ -142,7 +170,8 @@ def _task(item: Element) -> None:
 def _as_span(item: Element) -> Element:
     """Move the element's content into a new element."""
     inner = etree.Element("span")
-    inner.text, item.text = item.text, None
+    inner.text = item.text
+    item.text = None
     inner.extend([*item])
     return inner
 
@@ -167,11 +196,13 @@ def _for_paper(section: Element, lesson: Lesson, choices: dict[str, str], if_cho
 
 def render(lesson: Lesson, language: Language = ENGLISH, *, printable: bool = False) -> str:
     """Return a lesson's steps as HTML. If it's ``printable``, it also has what only paper shows."""
-    sections = [_section(lesson, step, language) for step in lesson.experiment.steps]
+    sections = [_render_section(lesson, step, language) for step in lesson.experiment.steps]
     _add_english_terms(sections, language)
     if printable:
         fields = (field for section in sections for field in section.iter("input") if field.get("value") != UNSURE)
         choices = {f"{field.get('name')}:{field.get('value')}": plain(field.getparent()) for field in fields}
         for section in sections:
             _for_paper(section, lesson, choices, language.words["lesson.if_chosen"])
-    return "\n".join(etree.tostring(one, encoding="unicode", method="html", with_tail=False) for one in sections)
+    return "\n".join(
+        etree.tostring(section, encoding="unicode", method="html", with_tail=False) for section in sections
+    )

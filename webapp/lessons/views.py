@@ -5,7 +5,7 @@ from unicodedata import normalize
 
 import msgspec
 
-from engine.model.commands import Workload, Write
+from engine.model.commands import Command, Workload, Write
 from webapp.i18n.languages import current_language
 from webapp.lessons.checking import blocking_problems
 from webapp.lessons.experiment import BrokenLesson, Experiment
@@ -27,13 +27,13 @@ feature = Feature("lessons", requests=LESSON_REQUESTS)
 @feature.setup
 def _set_up(site: Site) -> None:
     """Load the built-in lessons and the site's own. Raises BrokenLesson."""
-    own = site.settings.lessons
+    folder = site.settings.lessons
     # This library only checks the lessons, and is discarded along with their runs.
-    checked = Library(own)
-    if problems := [problem for lesson in checked for problem in blocking_problems(lesson)]:
+    own_lessons = Library(folder)
+    if problems := [problem for lesson in own_lessons for problem in blocking_problems(lesson)]:
         raise BrokenLesson(*problems)
-    lessons = site.add(Library(own, base=built_in()))
-    for lesson in checked:
+    lessons = site.add(Library(folder, base=built_in()))
+    for lesson in own_lessons:
         lessons.get(lesson.slug).measured = lesson.measure()
     site.public_pages += [*(f"lessons/{lesson.slug}" for lesson in lessons), "glossary"]
     site.unlinked_pages += [f"embed/lessons/{lesson.slug}" for lesson in lessons]
@@ -64,8 +64,9 @@ def prose(slug: str) -> str:
 @feature.get("/glossary")
 def glossary() -> str:
     """Show the short answers. Then show all terms in alphabetical order, each with the first lesson that uses it."""
-    words, lessons = current_language().words, site()[Library]
-    first = {term: lesson_summary(lessons.get(slug)) for term, slug in lessons.introduced().items()}
+    words = current_language().words
+    lessons = site()[Library]
+    first_lessons = {term: lesson_summary(lessons.get(slug)) for term, slug in lessons.introduced().items()}
 
     def spelling(term: str) -> str:
         # Accents don't count. A term in another script is found by the English one, which is next to it.
@@ -73,17 +74,17 @@ def glossary() -> str:
         return normalize("NFD", heading).encode("ascii", "ignore").decode().casefold()
 
     terms = sorted(TERMS, key=spelling)
-    return page("lessons/glossary", answers=ANSWERS, numbers=NUMBERS, terms=terms, first=first)
+    return page("lessons/glossary", answers=ANSWERS, numbers=NUMBERS, terms=terms, first=first_lessons)
 
 
 def lesson_boot(lesson: Lesson, *, printable: bool = False) -> dict[str, Any]:
     """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
-    data = lesson_summary(lesson)
+    summary = lesson_summary(lesson)
     steps = [_step(lesson.experiment, place) for place in range(len(lesson.experiment.steps))]
     picture = {"hides_quorums": lesson.experiment.hides_quorums, "prepared_us": begins_us(lesson.experiment, 0)}
-    boot = {"lesson": {"slug": lesson.slug, "title": data["title"], "steps": steps, **picture}}
+    boot = {"lesson": {"slug": lesson.slug, "title": summary["title"], "steps": steps, **picture}}
     text = render(lesson, current_language(), printable=printable)
-    return {"boot": boot, "lesson": data, "prose": text}
+    return {"boot": boot, "lesson": summary, "prose": text}
 
 
 def lesson_summary(lesson: Lesson) -> dict[str, Any]:
@@ -103,13 +104,13 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
     """Return a step for the page. See LessonStep in static/js/app.js."""
     step = experiment.steps[place]
     is_puzzle = step.kind == "puzzle"
-    same = ("id", "kind", "controls", "choices", "view", "cluster", "select", "stops", "actions", "proof")
+    fields = ("id", "kind", "controls", "choices", "view", "cluster", "select", "stops", "actions", "proof")
     tasks = [goal.id for goal in step.tasks]
     commands = [cue.command for cue in step.script]
-    workloads = [one for one in commands if isinstance(one, Workload) and one.rate]
-    return {name: getattr(step, name) for name in same} | {
+    writes = [command for command in commands if isinstance(command, Write)]
+    return {name: getattr(step, name) for name in fields} | {
         "tasks": tasks,
-        "proofs": [goal.id for goal in step.proofs if tasks],
+        "proofs": [goal.id for goal in step.proofs] if tasks else [],
         "moves": msgspec.to_builtins({task: step.moves(task) for task in tasks}),
         "stopped": experiment.is_stopped(place) and not is_puzzle,
         "hides_threshold": experiment.hides_threshold(place),
@@ -117,6 +118,14 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
         "allowed": msgspec.to_builtins(step.options),
         "solution": msgspec.to_builtins(commands if is_puzzle else []),
         "near": [{"id": near.id, "at_least": near.at_least, "until": near.until} for near in step.near],
-        "writes": [{"client": each.client, "value": each.value} for each in commands if isinstance(each, Write)],
-        "workload": next(({"rate": w.rate, "read_share": w.read_share, "keys": w.keys} for w in workloads), None),
+        "writes": [{"client": write.client, "value": write.value} for write in writes],
+        "workload": _first_workload(commands),
     }
+
+
+def _first_workload(commands: list[Command]) -> dict[str, Any] | None:
+    """Return the settings of the first workload that these commands start."""
+    for command in commands:
+        if isinstance(command, Workload) and command.rate:
+            return {"rate": command.rate, "read_share": command.read_share, "keys": command.keys}
+    return None

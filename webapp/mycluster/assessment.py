@@ -1,4 +1,7 @@
-"""Which failures a cluster survives, by arithmetic, and what its operations cost, from runs."""
+"""Which failures a cluster survives, by arithmetic, and what its operations cost, from runs.
+
+A place is a data center, and the client is in the first one. A zone is a rack.
+"""
 
 import math
 from collections.abc import Iterable, Iterator
@@ -105,23 +108,33 @@ class Assessment(Struct, frozen=True):
     report: dict[str, Section]
 
     def __str__(self) -> str:
-        def cells(row: CardRow) -> list[Sentence]:
-            codes = f"guarantees.{row.holds}.{row.guarantee}", f"guarantees.why.{row.reason}"
-            facts: dict[str, Fact] = {"count": row.count, "reason": row.reason}
-            return [_say(f"holds.{row.holds}"), *(Sentence(code, facts) for code in codes)]
+        parts = [self.report["summary"].text(self.scenario.title), _card_text(self.promises)]
+        for name, section in self.report.items():
+            if name != "summary":
+                parts.append(section.text(sentence(f"mycluster.{name}")))
+        return "\n\n".join(parts)
 
-        summary = self.report["summary"].text(self.scenario.title)
-        card = Section([], [*map(cells, self.promises)]).text(sentence("guarantees.heading"))
-        for row in self.promises:
-            title = sentence(f"guarantees.yes.{row.guarantee}") if row.caveats else ""
-            card += "".join(f"\n  {title}. {sentence(f'guarantees.caveat.{name}')}" for name in row.caveats)
-        others = (part.text(sentence(f"mycluster.{name}")) for name, part in self.report.items() if name != "summary")
-        return "\n\n".join([summary, card, *others])
+
+def _card_text(rows: list[NamedRow]) -> str:
+    """Return the guarantees as a table, with their exceptions below it."""
+    table = []
+    caveats = []
+    for row in rows:
+        facts: dict[str, Fact] = {"count": row.count, "reason": row.reason}
+        claim = Sentence(f"guarantees.{row.holds}.{row.guarantee}", facts)
+        reason = Sentence(f"guarantees.why.{row.reason}", facts)
+        table.append([_phrase(f"holds.{row.holds}"), claim, reason])
+        for name in row.caveats:
+            title = sentence(f"guarantees.yes.{row.guarantee}")
+            caveat = sentence(f"guarantees.caveat.{name}")
+            caveats.append(f"{title}. {caveat}")
+    return "\n  ".join([Section([], table).text(sentence("guarantees.heading")), *caveats])
 
 
 def assess(cluster: MyCluster) -> Assessment:
     """Return what a cluster guarantees, survives, and costs. Raises Refused if its settings conflict."""
-    scenario, settings = cluster.scenario, first_settings(cluster.scenario)
+    scenario = cluster.scenario
+    settings = first_settings(cluster.scenario)
     places = cluster.places
     failures = list(failures_of(settings, places))
     samples = min(SAMPLES_MAX, MESSAGES_MAX // settings.n)
@@ -129,47 +142,63 @@ def assess(cluster: MyCluster) -> Assessment:
     writes = _latency(simulation, [Write("A", f"k{number}", "apple") for number in range(samples)])
     reads = _latency(simulation, [Read("A", f"k{number}") for number in range(samples)])
 
-    client = [_say("from", name=places[0].name)] if len(places) > 1 else []
-    words = {word for one in failures for word in (one.reads, one.writes)}
-    caveats = [_say(f"{word}_how") for word in ("failover", "maybe") if word in words]
-    caveats += [_say("any_how")] if settings.write_level == "ANY" else []
-    survived = [
-        [_say(f"down.{one.kind}", name=one.datacenter), _say(f"works.{one.reads}"), _say(f"works.{one.writes}")]
-        for one in failures
+    client_location = [_phrase("from", name=places[0].name)] if len(places) > 1 else []
+    costs = [
+        [_phrase("operation"), _phrase("p50"), _phrase("p99")],
+        [_phrase("reads"), *_latency_cells(reads)],
+        [_phrase("writes"), *_latency_cells(writes)],
     ]
-    costs = [[_say("reads"), *_times(reads)], [_say("writes"), *_times(writes)]]
     report = {
         "summary": _summary(cluster, settings, places),
-        "failures": Section(
-            [*client, _say("failures_how"), *caveats], [[*map(_say, ("down", "reads", "writes"))], *survived]
-        ),
-        "costs": Section(
-            [*client, _say("costs_how", count=samples, latency=settings.latency)],
-            [[*map(_say, ("operation", "p50", "p99"))], *costs],
-        ),
-        "simplified": Section([Sentence(one) for one in ENGLISH.words if f"mycluster.{cluster.preset}." in one]),
+        "failures": Section([*client_location, *_failure_notes(failures, settings)], _failure_table(failures)),
+        "costs": Section([*client_location, _phrase("costs_how", count=samples, latency=settings.latency)], costs),
+        "simplified": Section([Sentence(code) for code in ENGLISH.words if f"mycluster.{cluster.preset}." in code]),
     }
     rows = [NamedRow(**structs.asdict(row), name=_SHORT_NAMES[name]) for name, row in card_rows(settings).items()]
     return Assessment(scenario, settings, rows, failures, reads, writes, report)
 
 
-def _say(code: str, **facts: Fact) -> Sentence:
+def _phrase(code: str, **facts: Fact) -> Sentence:
     return Sentence(f"mycluster.{code}", facts)
 
 
-def _times(cost: Latency | None) -> list[Sentence]:
-    return [_say("ms", ms=f"{ms:.1f}") for ms in structs.astuple(cost)] if cost else [_say("works.no")] * 2
+def _failure_table(failures: list[Failure]) -> list[list[Sentence]]:
+    table = [[_phrase("down"), _phrase("reads"), _phrase("writes")]]
+    for failure in failures:
+        what_is_down = _phrase(f"down.{failure.kind}", name=failure.datacenter)
+        table.append([what_is_down, _phrase(f"works.{failure.reads}"), _phrase(f"works.{failure.writes}")])
+    return table
+
+
+def _failure_notes(failures: list[Failure], settings: ClusterState) -> list[Sentence]:
+    """Explain the table of failures, and each special result that it has."""
+    notes = [_phrase("failures_how")]
+    results = {result for failure in failures for result in (failure.reads, failure.writes)}
+    notes += [_phrase(f"{result}_how") for result in ("failover", "maybe") if result in results]
+    if settings.write_level == "ANY":
+        notes.append(_phrase("any_how"))
+    return notes
+
+
+def _latency_cells(latency: Latency | None) -> list[Sentence]:
+    if latency is None:
+        return [_phrase("works.no"), _phrase("works.no")]
+    return [_phrase("ms", ms=f"{latency.p50_ms:.1f}"), _phrase("ms", ms=f"{latency.p99_ms:.1f}")]
 
 
 def _summary(cluster: MyCluster, settings: ClusterState, places: Datacenters) -> Section:
     """Describe the cluster, our assumptions, and the parts that we ignore."""
-    write, read = f"w = {settings.w}", f"r = {settings.r}"
     if has_levels(settings):
-        write, read = settings.write_level, settings.read_level
-    ignores_zones = not settings.datacenters and 1 < len(places[0].racks) < settings.nodes and settings.n > 1
-    lines = [_say("levels", write_level=write, read_level=read)]
-    lines += [_say("place", name=one.name, n=one.n, nodes=len(one.nodes), zones=len(one.racks)) for one in places]
-    lines += [_say("note.zones_ignored")] if ignores_zones else []
+        lines = [_phrase("levels", write_level=settings.write_level, read_level=settings.read_level)]
+    else:
+        lines = [_phrase("levels", write_level=f"w = {settings.w}", read_level=f"r = {settings.r}")]
+    lines += [
+        _phrase("place", name=place.name, n=place.n, nodes=len(place.nodes), zones=len(place.racks)) for place in places
+    ]
+
+    zones_could_matter = 1 < len(places[0].racks) < settings.nodes and settings.n > 1
+    if zones_could_matter and not settings.datacenters:
+        lines.append(_phrase("note.zones_ignored"))
     return Section(lines + cluster.notes)
 
 
@@ -177,6 +206,7 @@ def failures_of(settings: ClusterState, places: Datacenters) -> Iterator[Failure
     """Yield the worst case of a node, that of a zone, and the loss of each data center, for any key on any ring."""
 
     def worst(outages: Iterable[_Outage]) -> list[Survival]:
+        """Return the worst result of these outages for reads, and the worst for writes."""
         survival = _survival_with_levels if has_levels(settings) else _survival_with_quorums
         results = [survival(settings, outage) for outage in outages]
         return [max(column, key=get_args(Survival).index) for column in zip(*results, strict=True)]
@@ -187,39 +217,52 @@ def failures_of(settings: ClusterState, places: Datacenters) -> Iterator[Failure
         nodes = max(map(len, place.racks))
         return _Outage(place, nodes, min(nodes, copies))
 
-    yield Failure("node", "", *worst(_Outage(one, 1, 1) for one in places))
+    yield Failure("node", "", *worst(_Outage(place, nodes=1, replicas=1) for place in places))
     yield Failure("zone", "", *worst(map(zone, places)))
-    for one in places:
-        yield Failure("datacenter", one.name, *worst([_Outage(one, len(one.nodes), one.n)]))
+    for place in places:
+        yield Failure("datacenter", place.name, *worst([_Outage(place, nodes=len(place.nodes), replicas=place.n)]))
 
 
 def _survival_with_levels(settings: ClusterState, outage: _Outage) -> list[Survival]:
     """Return whether reads and writes have a coordinator near their client, and the replicas that their level needs."""
     places = settings.datacenters or (outage.place,)
-    left = {None: settings.n - outage.replicas} | {one.name: one.n for one in places}
-    left[outage.place.name] -= outage.replicas
+    # By data center. None stands for the whole cluster.
+    replicas_up = {None: settings.n - outage.replicas} | {place.name: place.n for place in places}
+    replicas_up[outage.place.name] -= outage.replicas
 
     def works(level: Level, home: Datacenter) -> bool:
         needs = {} if level == "ANY" else block_for(level, settings.n, settings.datacenters, home.name)
         has_coordinator = home.name != outage.place.name or outage.nodes < len(home.nodes)
-        return has_coordinator and all(left[name] >= needed for name, needed in needs.items())
+        return has_coordinator and all(replicas_up[name] >= needed for name, needed in needs.items())
 
-    return [
-        "yes" if works(level, places[0]) else "failover" if any(works(level, one) for one in places) else "no"
-        for level in (settings.read_level, settings.write_level)
-    ]
+    def survival(level: Level) -> Survival:
+        if works(level, places[0]):
+            return "yes"
+        return "failover" if any(works(level, place) for place in places) else "no"
+
+    return [survival(settings.read_level), survival(settings.write_level)]
 
 
 def _survival_with_quorums(settings: ClusterState, outage: _Outage) -> list[Survival]:
     """Return whether reads and writes get enough answers. Fallback nodes have no value, and may answer first."""
-    replicas = settings.n - outage.replicas
-    answers = min(settings.n, settings.nodes - outage.nodes) if settings.sloppy else replicas
-    needed = max(settings.w, settings.r) if settings.versions == "ask" else settings.w
-    reads = "no" if answers < settings.r or not replicas else "maybe" if answers - replicas >= settings.r else "yes"
-    return [reads, "yes" if answers >= needed else "no"]
+    replicas_up = settings.n - outage.replicas
+    answers = min(settings.n, settings.nodes - outage.nodes) if settings.sloppy else replicas_up
+    fallbacks = answers - replicas_up
+
+    reads: Survival = "yes"
+    if answers < settings.r or not replicas_up:
+        reads = "no"
+    elif fallbacks >= settings.r:
+        reads = "maybe"
+
+    # A write that asks for the version first needs a read quorum, too.
+    write_needs = max(settings.w, settings.r) if settings.versions == "ask" else settings.w
+    writes: Survival = "yes" if answers >= write_needs else "no"
+    return [reads, writes]
 
 
 def _latency(simulation: Simulation, commands: list[OperationCommand]) -> Latency | None:
+    """Run the operations one after another, and return their percentiles, or None if any of them isn't OK."""
     times_us = []
     for command in commands:
         operation = _run(simulation, command)

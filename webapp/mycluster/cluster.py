@@ -27,6 +27,8 @@ GRACE_MAX_US = 365 * DAY
 PLAIN_LEVELS: tuple[Level, ...] = ("ONE", "TWO", "THREE", "QUORUM", "ALL")
 # In the sandbox, a message to another data center takes at most about this many seconds.
 CROSSING_S = 4
+# As in Cassandra.
+_KEYSPACE_NAME_MAX = 48
 
 
 class Choices(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -74,47 +76,89 @@ def has_levels(settings: ClusterState) -> bool:
 
 
 def set_up(choices: Choices, cql: str | None = None) -> MyCluster:
-    """Return the preset, or the keyspace in ``cql``, with these choices. Raises Refused."""
+    """Return the preset, or the keyspace in ``cql``, with these choices.
+
+    Raises:
+        Refused: no_keyspaces, bad_cql, unknown_datacenter, fewer_nodes_than_copies, cluster_too_large, unknown_level,
+            or level_too_high.
+    """
     preset = PRESETS[choices.preset]
-    usual = first_settings(preset)
-    if cql is not None and not has_levels(usual):
+    defaults = first_settings(preset)
+    if cql is not None and not has_levels(defaults):
         raise Refused("no_keyspaces", "preset")
     keyspace = None if cql is None else read_keyspace(cql)
-    own = {one.name: one.n for one in usual.datacenters} or {"": preset.settings.n or choices.nodes or usual.n}
-    copies = keyspace.copies if keyspace else own
-    if (home := choices.datacenter or next(iter(copies))) not in copies:
-        raise Refused("unknown_datacenter", "datacenter", name=home)
-    copies = {home: copies[home]} | copies
-    zones = choices.zones or max(ZONES_DEFAULT, keyspace.racks if keyspace else 0)
-    nodes = [choices.nodes or (max(n, zones) if keyspace else preset.nodes) for n in copies.values()]
-    if choices.nodes and choices.nodes < max(copies.values()):
-        raise Refused("fewer_nodes_than_copies", "nodes", n=max(copies.values()))
-    if sum(nodes) > NODES_MAX:
-        raise Refused("cluster_too_large", "nodes", nodes=sum(nodes), max=NODES_MAX)
 
-    n, places = sum(copies.values()), lay_out(copies, nodes=nodes, racks=zones)
-    settings = structs.replace(preset.settings, n=None if home else n, datacenters=places if home else None)
+    copies = _copies(choices, keyspace, defaults)
+    zones = choices.zones or max(ZONES_DEFAULT, keyspace.racks if keyspace else 0)
+    nodes = _node_counts(choices, keyspace, copies, zones)
+    places = lay_out(copies, nodes=nodes, racks=zones)
+
+    n = sum(copies.values())
+    has_datacenters = "" not in copies
+    if has_datacenters:
+        settings = structs.replace(preset.settings, n=None, datacenters=places)
+    else:
+        settings = structs.replace(preset.settings, n=n, datacenters=None)
     if len(copies) > 1:
         settings = structs.replace(settings, far_us=choices.distance_ms * MS)
-    settings = _with_levels(settings, choices, n, has_levels(usual))
+    settings = _with_levels(settings, choices, n, has_levels(defaults))
+
+    title = preset.title
+    statements = ""
+    notes = []
     if keyspace:
         settings = _with_table(settings, keyspace.weakest)
-    title = f"{preset.title}: {keyspace.name[:48]}" if keyspace and keyspace.name.isprintable() else preset.title
+        statements = "\n".join(keyspace.statements)
+        notes = _notes(keyspace)
+        if keyspace.name.isprintable():
+            title += f": {keyspace.name[:_KEYSPACE_NAME_MAX]}"
     scenario = Scenario(name="my-cluster", title=title, claim="", nodes=sum(nodes), settings=settings)
-    statements, notes = ("\n".join(keyspace.statements), _notes(keyspace)) if keyspace else ("", [])
     return MyCluster(choices.preset, scenario, places, statements, notes)
+
+
+def _copies(choices: Choices, keyspace: Keyspace | None, defaults: ClusterState) -> dict[str, int]:
+    """Return the replication factor of each data center, the client's first. If there are none, its name is empty."""
+    if keyspace:
+        copies = keyspace.copies
+    elif defaults.datacenters:
+        copies = {datacenter.name: datacenter.n for datacenter in defaults.datacenters}
+    else:
+        copies = {"": PRESETS[choices.preset].settings.n or choices.nodes or defaults.n}
+
+    home = choices.datacenter or next(iter(copies))
+    if home not in copies:
+        raise Refused("unknown_datacenter", "datacenter", name=home)
+    return {home: copies[home]} | copies
+
+
+def _node_counts(choices: Choices, keyspace: Keyspace | None, copies: dict[str, int], zones: int) -> list[int]:
+    """Return how many nodes each data center gets. Raises Refused if they're too few or too many."""
+    if choices.nodes:
+        if choices.nodes < max(copies.values()):
+            raise Refused("fewer_nodes_than_copies", "nodes", n=max(copies.values()))
+        counts = [choices.nodes] * len(copies)
+    elif keyspace:
+        counts = [max(n, zones) for n in copies.values()]
+    else:
+        counts = [PRESETS[choices.preset].nodes] * len(copies)
+    if sum(counts) > NODES_MAX:
+        raise Refused("cluster_too_large", "nodes", nodes=sum(counts), max=NODES_MAX)
+    return counts
 
 
 def _notes(keyspace: Keyspace) -> list[Sentence]:
     table = keyspace.weakest
     codes = ["tables" if keyspace.tables else "no_tables", *sorted(keyspace.notes)]
-    codes += ["long_grace"] if table.gc_grace_seconds * SECOND > GRACE_MAX_US else []
-    codes += ["unused"] if keyspace.unused else []
+    if table.gc_grace_seconds * SECOND > GRACE_MAX_US:
+        codes.append("long_grace")
+    if keyspace.unused:
+        codes.append("unused")
     unused = ", ".join(sorted(keyspace.unused))
     return [Sentence(f"mycluster.note.{code}", {"options": str(table), "unused": unused}) for code in codes]
 
 
 def _with_table(settings: Configure, table: CqlTable) -> Configure:
+    """Return the settings with a table's read repair, and its rule for purging tombstones."""
     mode = table.tombstone_gc
     return structs.replace(
         settings,

@@ -27,6 +27,9 @@ _SYSTEMS = ("system", "dse", "solr", "cfs", "dsefs", "opscenter", "hivemetastore
 _BOOLEANS = {"true": True, "yes": True, "1": True, "false": False, "no": False, "0": False}
 _STATEMENT = re.compile(r"(?:CREATE|ALTER)\s+KEYSPACE", re.IGNORECASE)
 _SUBJECTS = {"KEYSPACE": "keyspace", "SCHEMA": "keyspace", "TABLE": "table", "COLUMNFAMILY": "table", "VIEW": "table"}
+# The option of cqlsh that chooses a keyspace.
+_KEYSPACE_OPTION = re.compile(r"""\s(?:-k|--keyspace)[ ='"\\]*+([\w$]+)""")
+_DATACENTER_NAME_MAX = 32
 # Both from the weakest to the strongest.
 _READ_REPAIRS = ("none", "blocking")
 _GC_MODES = ("immediate", "timeout", "repair", "disabled")
@@ -74,8 +77,8 @@ class Keyspace(Struct, kw_only=True):
     def weakest(self) -> CqlTable:
         """A table that only has the guarantees that all tables have."""
         tables = [*self.tables.values()] or [CqlTable()]
-        purges_first = min(tables, key=lambda one: (_GC_MODES.index(one.tombstone_gc), one.gc_grace_seconds))
-        read_repair = min((one.read_repair for one in tables), key=_READ_REPAIRS.index)
+        purges_first = min(tables, key=lambda table: (_GC_MODES.index(table.tombstone_gc), table.gc_grace_seconds))
+        read_repair = min((table.read_repair for table in tables), key=_READ_REPAIRS.index)
         return structs.replace(purges_first, read_repair=read_repair)
 
 
@@ -101,10 +104,25 @@ def read_keyspace(text: str) -> Keyspace:
 
 
 def _printable(text: str) -> str:
-    return "".join(one if one.isprintable() else "�" for one in text[:60])
+    return "".join(character if character.isprintable() else "�" for character in text[:60])
+
+
+def _is_system_keyspace(name: str) -> bool:
+    return name.lower().split("_")[0] in _SYSTEMS
+
+
+def _summarize_tables(keyspace: Keyspace) -> None:
+    """Add one statement that stands for all tables, and a note if they differ."""
+    weakest = keyspace.weakest
+    if weakest != CqlTable():
+        keyspace.statements.append(f"ALTER TABLE any_table WITH {weakest};")
+    if any(table != weakest for table in keyspace.tables.values()):
+        keyspace.notes.add("tables_differ")
 
 
 class _SchemaParser:
+    """A recursive descent parser. ``place`` is the index of the next token. Its methods raise Refused("bad_cql")."""
+
     def __init__(self, text: str) -> None:
         self.text = text
         if len(text) > TEXT_MAX:
@@ -127,10 +145,12 @@ class _SchemaParser:
 
     @property
     def has_ended(self) -> bool:
+        """Whether the current statement has no more tokens."""
         return self.next.text in (";", "")
 
     def refusal(self, code: str, token: Token, **facts: str | int) -> Refused:
-        line, column = self.text.count("\n", 0, token.start) + 1, token.start - self.text.rfind("\n", 0, token.start)
+        line = self.text.count("\n", 0, token.start) + 1
+        column = token.start - self.text.rfind("\n", 0, token.start)
         facts |= {"found": _printable(token.text), "mistake": code}
         reason = sentence(f"mycluster.cql.{code}", facts)
         return Refused("bad_cql", "keyspace", line=line, column=column, reason=reason, **facts)
@@ -144,15 +164,17 @@ class _SchemaParser:
 
     def accept(self, *words: str) -> bool:
         """Take the next token if it's one of these keywords or signs."""
-        is_next = self.next.text.upper() in words
-        self.place += is_next
-        return is_next
+        if self.next.text.upper() not in words:
+            return False
+        self.place += 1
+        return True
 
     def expect(self, word: str) -> None:
         if not self.accept(word):
             raise self.unexpected(f"“{word}”")
 
     def one_of(self, kinds: tuple[str, ...], example: str) -> Token:
+        """Take the next token, which must be of one of these kinds. The refusal says that ``example`` was expected."""
         if self.next.kind not in kinds:
             raise self.unexpected(example)
         return self.take()
@@ -162,67 +184,85 @@ class _SchemaParser:
     def read(self) -> Keyspace:
         """Find the statements, and only read those about one keyspace. Others may use what we can't simulate."""
         heads = list(self.heads())
-        defining = [head for head in heads if head.subject == "keyspace" and head.verb != "DROP"]
-        if not defining and (hidden := _STATEMENT.search(self.text)):
-            raise self.refusal("in_quotes", Token("word", hidden[0], hidden.start()))
-        if not defining:
-            raise self.refusal("no_keyspace", self.tokens[0])
-        chosen = min((head.name.value for head in defining), key=lambda name: name.lower().split("_")[0] in _SYSTEMS)
-        last_start = max(head.start for head in defining if head.keyspace == chosen)
-        keyspace, unread = Keyspace(name=chosen), sum(token.text != ";" for token in self.tokens[:-1])
-        selected = {name.lower() for name in re.findall(r"""\s(?:-k|--keyspace)[ ='"\\]*+([\w$]+)""", self.text)}
+        last_definition = self.choose_keyspace(heads)
+        name = last_definition.name.value
+        keyspace = Keyspace(name=name)
+        shell_selects_another = any(other.lower() != name.lower() for other in _KEYSPACE_OPTION.findall(self.text))
+
+        tokens_read = 0
         for head in heads:
             self.place = head.end
-            if head.keyspace is None and selected - {chosen.lower()}:
+            if head.keyspace is None and shell_selects_another:
                 raise self.refusal("which_keyspace", head.name)
-            if head.keyspace not in (chosen, None):
+            if head.keyspace not in (name, None):
                 keyspace.notes.add("other_keyspaces")
             elif head.subject == "table":
                 self.read_table(keyspace, head)
-                unread -= self.place - head.start
+                tokens_read += self.place - head.start
             elif head.verb == "DROP":
                 # It only matters if the keyspace is created again.
-                if head.start < last_start:
-                    keyspace = Keyspace(name=chosen, notes=keyspace.notes & {"other_keyspaces"})
+                if head.start < last_definition.start:
+                    keyspace = Keyspace(name=name, notes=keyspace.notes & {"other_keyspaces"})
             elif head.verb == "ALTER" or not keyspace.statements:
-                self.read_keyspace_options(keyspace)
-                verb, *rest = self.tokens[head.start : self.place]
-                keyspace.statements.append(verb.text + "".join(one.space + one.text for one in rest) + ";")
-                unread -= self.place - head.start
-                if not keyspace.copies:
-                    raise self.refusal("no_replication", head.name)
+                self.read_definition(keyspace, head)
+                tokens_read += self.place - head.start
             elif not head.has_if:
                 raise self.refusal("twice", head.name)
-        weakest = keyspace.weakest
-        keyspace.statements += [f"ALTER TABLE any_table WITH {weakest};"] if weakest != CqlTable() else []
-        keyspace.notes |= {"tables_differ"} if any(one != weakest for one in keyspace.tables.values()) else set()
-        keyspace.notes |= {"other_statements"} if unread else set()
+
+        _summarize_tables(keyspace)
+        token_count = sum(token.text != ";" for token in self.tokens[:-1])
+        if tokens_read != token_count:
+            keyspace.notes.add("other_statements")
         return keyspace
+
+    def choose_keyspace(self, heads: list[_Head]) -> _Head:
+        """Choose the first keyspace, but prefer one that isn't the system's. Return its last CREATE or ALTER."""
+        definitions = [head for head in heads if head.subject == "keyspace" and head.verb != "DROP"]
+        if not definitions:
+            if quoted := _STATEMENT.search(self.text):
+                raise self.refusal("in_quotes", Token("word", quoted[0], quoted.start()))
+            raise self.refusal("no_keyspace", self.tokens[0])
+        name = min((head.name.value for head in definitions), key=_is_system_keyspace)
+        return next(head for head in reversed(definitions) if head.keyspace == name)
+
+    def read_definition(self, keyspace: Keyspace, head: _Head) -> None:
+        """Apply the rest of a CREATE KEYSPACE or an ALTER KEYSPACE, and keep its text."""
+        self.read_keyspace_options(keyspace)
+        if not keyspace.copies:
+            raise self.refusal("no_replication", head.name)
+        verb, *rest = self.tokens[head.start : self.place]
+        keyspace.statements.append(verb.text + "".join(token.space + token.text for token in rest) + ";")
 
     def heads(self) -> Iterator[_Head]:
         """Yield the head of each statement about a keyspace or a table."""
-        used = None
+        current_keyspace = None
         while self.next.kind != "end":
-            start, first = self.place, self.take()
+            start = self.place
+            first = self.take()
             verb = first.text.upper()
             self.accept("MATERIALIZED")
             if first.kind == "shell":
-                used = None  # Each command has its own connection.
+                current_keyspace = None  # Each command has its own connection.
             elif verb == "USE" and self.next.kind != "end" and self.tokens[self.place + 1].text == ";":
-                used = self.take().value
+                current_keyspace = self.take().value
             elif verb in ("CREATE", "ALTER", "DROP") and self.next.text.upper() in _SUBJECTS:
                 subject = _SUBJECTS[self.take().text.upper()]
-                if has_if := self.accept("IF"):
-                    for word in ("NOT", "EXISTS") if verb == "CREATE" else ("EXISTS",):
-                        self.expect(word)
+                has_if = self.accept("IF")
+                if has_if:
+                    if verb == "CREATE":
+                        self.expect("NOT")
+                    self.expect("EXISTS")
                 name = self.read_name()
-                keyspace = name.value if subject == "keyspace" else used
+                keyspace = name.value if subject == "keyspace" else current_keyspace
                 if subject == "table" and self.accept("."):
-                    keyspace, name = name.value, self.read_name()
+                    keyspace = name.value
+                    name = self.read_name()
                 yield _Head(verb, subject, has_if, keyspace, name, start, self.place)
 
     def read_name(self) -> Token:
-        return self.one_of(() if self.next.text.upper() == "WITH" else ("word", "quoted"), "a name")
+        if self.next.text.upper() == "WITH":
+            raise self.unexpected("a name")
+        return self.one_of(("word", "quoted"), "a name")
 
     def options(self) -> Iterator[Token]:
         """Yield the name of each option, up to the end of the statement. The caller reads its value."""
@@ -241,19 +281,32 @@ class _SchemaParser:
 
     def read_keyspace_options(self, keyspace: Keyspace) -> None:
         for option in self.options():
-            if option.value not in ("replication", "durable_writes", "tablets"):
-                raise self.refusal("option", option)
             if option.value == "replication":
-                self.replicate(keyspace, self.next, self.read_map())
+                brace = self.next
+                self.replicate(keyspace, brace, self.read_map())
             elif option.value == "tablets":
-                _, (enabled, *_) = self.read_map().get("enabled", (option, [option]))
-                keyspace.notes |= {"tablets"} if _BOOLEANS.get(enabled.value.lower(), True) else set()
-            elif self.next.value.lower() not in _BOOLEANS:
-                raise self.unexpected("“true” or “false”")
-            elif _BOOLEANS[self.take().value.lower()]:
-                keyspace.notes.discard("not_durable")
+                if self.read_tablets():
+                    keyspace.notes.add("tablets")
+            elif option.value == "durable_writes":
+                if self.read_boolean():
+                    keyspace.notes.discard("not_durable")
+                else:
+                    keyspace.notes.add("not_durable")
             else:
-                keyspace.notes.add("not_durable")
+                raise self.refusal("option", option)
+
+    def read_tablets(self) -> bool:
+        """Read the map of the option ``tablets``, and return True unless it turns them off."""
+        entries = self.read_map()
+        if "enabled" not in entries:
+            return True
+        _, values = entries["enabled"]
+        return _BOOLEANS.get(values[0].value.lower(), True)
+
+    def read_boolean(self) -> bool:
+        if self.next.value.lower() not in _BOOLEANS:
+            raise self.unexpected("“true” or “false”")
+        return _BOOLEANS[self.take().value.lower()]
 
     def read_map(self) -> _Map:
         self.expect("{")
@@ -266,17 +319,25 @@ class _SchemaParser:
             if name in entries:
                 raise self.refusal("twice", key)
             self.expect(":")
-            values = [self.take() if self.next.text == "[" else self.one_of(("string", "word"), "a value")]
-            while values[0].text == "[" and not self.accept("]"):
-                if len(values) > 1 and not self.accept(","):
-                    raise self.unexpected("“,” or “]”")
-                values.append(self.one_of(("string",), "a rack in single quotes"))
-            entries[name] = key, values
+            entries[name] = key, self.read_map_value()
         return entries
+
+    def read_map_value(self) -> list[Token]:
+        """Return the token of a plain value. For a list, return its "[" and its items."""
+        if self.next.text != "[":
+            return [self.one_of(("string", "word"), "a value")]
+        bracket = self.take()
+        racks: list[Token] = []
+        while not self.accept("]"):
+            if racks and not self.accept(","):
+                raise self.unexpected("“,” or “]”")
+            racks.append(self.one_of(("string",), "a rack in single quotes"))
+        return [bracket, *racks]
 
     # Tables
 
     def read_table(self, keyspace: Keyspace, head: _Head) -> None:
+        """Apply the rest of a statement about a table or a view. Its columns are skipped."""
         name = head.name.value
         if head.verb == "DROP":
             keyspace.tables.pop(name, None)
@@ -295,6 +356,7 @@ class _SchemaParser:
                 self.read_table_options(table, keyspace.unused)
 
     def read_table_options(self, table: CqlTable, unused: set[str]) -> None:
+        """Set the options that we simulate. Add the names of others that may matter to ``unused``."""
         for option in self.options():
             value = self.next
             if option.value == "read_repair":
@@ -322,7 +384,9 @@ class _SchemaParser:
     def skip(self) -> None:
         """Skip a token. If it opens a parenthesis, skip to where that's closed."""
         first = self.take()
-        depth = int(first.text == "(")
+        if first.text != "(":
+            return
+        depth = 1
         while depth:
             if self.has_ended or self.next.text.upper() in ("CREATE", "ALTER"):
                 raise self.refusal("unclosed", first)
@@ -340,34 +404,50 @@ class _SchemaParser:
         kind = strategy.value.lower().removeprefix("org.apache.cassandra.locator.")
         if kind not in ("simplestrategy", "networktopologystrategy"):
             raise self.refusal("strategy", strategy)
-        is_simple, before = kind == "simplestrategy", keyspace.copies
+        is_simple = kind == "simplestrategy"
+
+        previous_copies = keyspace.copies
+        copies = self.stated_copies(entries, is_simple)
+        # Without any number, a keyspace keeps the factor that it had with SimpleStrategy.
+        factor = copies.pop(_FACTOR, None) if copies else previous_copies.get("")
+        keyspace.notes -= {"unnamed", "no_copies"}
+        if factor is None:
+            if not copies:
+                raise self.refusal("missing", brace, key=f"'{_FACTOR}'")
+        elif is_simple:
+            copies = {"": factor}
+        elif previous_copies and "" not in previous_copies:
+            # The factor never changes the data centers that already have copies.
+            copies = previous_copies | copies
+        else:
+            copies = {UNNAMED: factor} | copies
+            keyspace.notes.add("unnamed")
+        self.set_copies(keyspace, copies, brace, entries)
+
+    def stated_copies(self, entries: _Map, is_simple: bool) -> dict[str, int]:
+        """Return the number for each key of a replication map: a data center, or ``replication_factor``."""
         copies: dict[str, int] = {}
         for name, (key, values) in entries.items():
             if is_simple and name != _FACTOR:
                 raise self.refusal("simple", key)
-            if not (name.strip() and name.isprintable() and len(name) <= 32):
-                raise self.refusal("name", key, max=32)
+            if not name.strip() or not name.isprintable() or len(name) > _DATACENTER_NAME_MAX:
+                raise self.refusal("name", key, max=_DATACENTER_NAME_MAX)
             copies[name] = self.count(values)
             if sum(copies.values()) > NODES_MAX:
                 raise self.refusal("copies", values[0], max=NODES_MAX)
-        factor = copies.pop(_FACTOR, None if copies else before.get(""))
-        keyspace.notes -= {"unnamed", "no_copies"}
-        if factor is None and not copies:
-            raise self.refusal("missing", brace, key=f"'{_FACTOR}'")
-        if factor is not None and is_simple:
-            copies = {"": factor}
-        elif factor is not None and before and "" not in before:
-            copies = before | copies  # It never changes the data centers that already have copies.
-        elif factor is not None:
-            copies = {UNNAMED: factor} | copies
-            keyspace.notes.add("unnamed")
+        return copies
+
+    def set_copies(self, keyspace: Keyspace, copies: dict[str, int], brace: Token, entries: _Map) -> None:
+        """Give a keyspace its racks, and the data centers that have copies. There must be some, but not too many."""
         keyspace.copies = {name: n for name, n in copies.items() if n}
-        keyspace.racks = max((len(values) - 1 for _, values in entries.values()), default=0)
-        keyspace.notes |= {"no_copies"} if keyspace.copies != copies else set()
+        keyspace.racks = max((len(racks) for _, (_bracket, *racks) in entries.values()), default=0)
+        if keyspace.copies != copies:
+            keyspace.notes.add("no_copies")
         if not keyspace.copies:
             raise self.refusal("no_copies", brace)
         if len(keyspace.copies) > DATACENTERS_MAX:
-            key, _ = entries.get(list(keyspace.copies)[DATACENTERS_MAX], (brace, []))
+            first_excess = list(keyspace.copies)[DATACENTERS_MAX]
+            key, _ = entries.get(first_excess, (brace, []))
             raise self.refusal("datacenters", key, max=DATACENTERS_MAX)
 
     def count(self, values: list[Token]) -> int:
@@ -378,6 +458,7 @@ class _SchemaParser:
         match = re.fullmatch(r"([0-9]{1,9})(?:/([0-9]{1,9}))?", first.value)
         if match is None:
             raise self.refusal("expected", first, expected="a number of copies")
-        if int(match[2] or 0):
+        copies, transient_copies = map(int, match.groups("0"))
+        if transient_copies:
             raise self.refusal("transient", first)
-        return int(match[1])
+        return copies

@@ -61,7 +61,9 @@ class Token(Struct, frozen=True):
 
 def scan(text: str, places: Sequence[int]) -> Iterator[Token]:
     """Yield the tokens. Those that aren't CQL have the kind "shell". ``places`` has where each character was pasted."""
-    language, start, end = None, 0, 0
+    language = None  # Between two commands, it's not known yet.
+    start = 0
+    previous_end = 0
     while match := (language or _CQL).match(text, start):
         if language is None and match.lastgroup != "skip" and match[0] != "/*":
             language = _CQL if _BEGINNING.match(text, start) else _SHELL
@@ -73,8 +75,8 @@ def scan(text: str, places: Sequence[int]) -> Iterator[Token]:
         if kind == "argument" and _STATEMENT.search(match[0]):
             yield from _scan_argument(match[0], places[start : match.end()])
         elif kind != "skip":
-            yield Token("shell" if kind == "argument" else kind, match[0], places[start], text[end:start])
-            end = match.end()
+            yield Token("shell" if kind == "argument" else kind, match[0], places[start], text[previous_end:start])
+            previous_end = match.end()
         if match[0] == ";" or (language is _SHELL and match[0] == "\n"):
             language = None
         start = match.end()
@@ -84,6 +86,7 @@ def _scan_argument(quoted: str, places: Sequence[int]) -> Iterator[Token]:
     """Yield the tokens in an argument. It may be another command, as for ssh."""
     [text] = shlex.split(quoted)
     # Unquoting only removes characters, so the others can be found in order.
-    pasted = zip(quoted, places, strict=True)
-    yield from scan(text, [next(place for one, place in pasted if one == character) for character in text])
+    remaining = zip(quoted, places, strict=True)
+    unquoted_places = [next(place for pasted, place in remaining if pasted == character) for character in text]
+    yield from scan(text, unquoted_places)
     yield Token("sign", ";", places[-1])

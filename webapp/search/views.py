@@ -31,9 +31,19 @@ def everything() -> str:
 @cache
 def _docs() -> list[dict[str, str]]:
     """Return the sections of the docs as plain text, from the index that Zensical has built."""
+    sections = msgspec.json.decode((DOCS / "search.json").read_bytes())["items"]
     return [
-        {name: " ".join(unescape(re.sub("<[^>]*>", " ", one[name])).split()) for name in ("location", "title", "text")}
-        | {"page": one["path"][-1]}
-        for one in msgspec.json.decode((DOCS / "search.json").read_bytes())["items"]
-        if _DOCS.match(one["location"])
+        {
+            "location": _plain_text(section["location"]),
+            "title": _plain_text(section["title"]),
+            "text": _plain_text(section["text"]),
+            "page": section["path"][-1],
+        }
+        for section in sections
+        if _DOCS.match(section["location"])
     ]
+
+
+def _plain_text(html: str) -> str:
+    without_tags = re.sub("<[^>]*>", " ", html)
+    return " ".join(unescape(without_tags).split())

@@ -63,9 +63,9 @@ def build_site(settings: ServerSettings, create_app: CreateApp) -> Files:
     Raises CannotBuild, BrokenLesson, or BadTranslation.
     """
     docs = _docs()
-    own = {name: getattr(settings, name) for name in ("lessons", "translations", "contact")}
+    site_settings = {name: getattr(settings, name) for name in ("lessons", "translations", "contact")}
     with tempfile.TemporaryDirectory(prefix="quorumscope-site-") as data:
-        app, site = create_app(ServerSettings(data_dir=Path(data), requests="", **own), "threading")
+        app, site = create_app(ServerSettings(data_dir=Path(data), requests="", **site_settings), "threading")
         with closing(site):
             languages = list(app.extensions["languages"])
             content, translations = prepare_content(site[Library], languages)
@@ -75,15 +75,16 @@ def build_site(settings: ServerSettings, create_app: CreateApp) -> Files:
             pages: Files = {}
             language_of: dict[str, str] = {}
             for language in languages:
-                its = render_pages(site, language, runtime, settings.site)
-                its[language.folder + MANIFEST] = _manifest(language)
-                its[f"{language.folder}embed/quorum-scope.js"] = _ELEMENT.read_bytes()
-                pages |= its
-                language_of |= dict.fromkeys([*its, runtime + language_file(language.code)], language.code)
-    static, folder = _static_files(), _static_folder()
+                language_files = render_pages(site, language, runtime, settings.site)
+                language_files[language.folder + MANIFEST] = _manifest(language)
+                language_files[f"{language.folder}embed/quorum-scope.js"] = _ELEMENT.read_bytes()
+                pages |= language_files
+                language_of |= dict.fromkeys([*language_files, runtime + language_file(language.code)], language.code)
+    static = _static_files()
+    folder = _static_folder()
     files = pages | below(folder, static) | below(runtime, python) | below(_DOCS, docs)
-    ours = metadata.distribution("quorumscope").read_text("licenses/LICENSE")
-    files[LICENSES] = f"--- Quorumscope\n\n{ours}\n".encode() + python[LICENSES] + static[f"vendor/{LICENSES}"]
+    our_license = metadata.distribution("quorumscope").read_text("licenses/LICENSE")
+    files[LICENSES] = f"--- Quorumscope\n\n{our_license}\n".encode() + python[LICENSES] + static[f"vendor/{LICENSES}"]
     return files | service_worker(files, (folder, runtime), language_of)
 
 
@@ -99,7 +100,7 @@ def prepare_content(lessons: Library, languages: Iterable[Language]) -> tuple[Fi
     scenarios = [*SCENARIOS.values(), *incident_runs(), *(lesson.scenario for lesson in lessons)]
     translations = {}
     for language in others:
-        titles = {one.title: language.title(one.name, one.title) for one in scenarios}
+        titles = {scenario.title: language.title(scenario.name, scenario.title) for scenario in scenarios}
         book = Phrasebook(_words(language), [language.category(count) for count in range(200)], titles)
         translations[language_file(language.code)] = encode(book)
     data |= {CONTENTS: encode([*data, *translations]), "webapp/content/words/en/all.json": encode(_words(ENGLISH))}
@@ -135,7 +136,8 @@ def _static_folder() -> str:
 
 def _static_files() -> Files:
     """Return the bundles, and the files that have none. Only a contributor needs the sources, and their maps."""
-    files, unused = assets.files(), ("js/", "css/", "vendor/")
+    files = assets.files()
+    unused = ("js/", "css/", "vendor/")
     names = [name for name in files if not name.startswith(unused) and not name.endswith(".map")]
     names.append(f"vendor/{LICENSES}")
     return {name: _SOURCE_MAP.sub(b"", files[name].read_bytes()) for name in names}
@@ -173,7 +175,10 @@ def service_worker(files: Files, folders: tuple[str, str], language_of: Mapping[
 
 def check_folder(folder: Path) -> None:
     """Raise CannotBuild if saving a site there could overwrite someone's files."""
-    if folder.exists() and not (folder / INVENTORY).is_file() and (folder.is_file() or any(folder.glob("[!.]*"))):
+    has_our_site = (folder / INVENTORY).is_file()
+    if has_our_site or not folder.exists():
+        return
+    if folder.is_file() or any(folder.glob("[!.]*")):
         raise CannotBuild(f"{folder} isn't empty. Choose a new folder, or one that has a site from this command.")
 
 
@@ -203,13 +208,18 @@ def render_pages(site: Site, language: Language, runtime: str, address: str | No
         CannotBuild: A link leads nowhere.
     """
     paths = [*site.public_pages, *site.unlinked_pages]
-    home, client = language.folder, site.app.test_client()
+    home = language.folder
+    client = site.app.test_client()
 
     def public_url(path: str, language: Language) -> str | None:
-        return address and f"{address}/{path if '.' in path else language.folder + _as_folder(path)}"
+        if not address:
+            return None
+        is_file = "." in path
+        return f"{address}/{path}" if is_file else f"{address}/{language.folder}{_as_folder(path)}"
 
     def relative(url: re.Match[str]) -> str:
-        its, target = site.app.extensions["languages"].split(url[1])
+        """Return a link as seen from the current page, and make sure that the site gets what it leads to."""
+        link_language, target = site.app.extensions["languages"].split(url[1])
         if target.startswith("words/") and target not in files:
             files[target] = client.get(f"/{target}").data
         if target.startswith(("static/", "words/", _DOCS)):
@@ -218,11 +228,12 @@ def render_pages(site: Site, language: Language, runtime: str, address: str | No
             return top + url[1]
         if target not in paths:
             paths.append(target)
-        return top + its.folder + _as_folder(target)
+        return top + link_language.folder + _as_folder(target)
 
     files: Files = {}
-    for name in ("sitemap.xml", "robots.txt") if address else ():
-        files[name] = client.get(f"/{name}", environ_base={SERVERLESS: {"public_url": public_url}}).data
+    if address:
+        for name in ("sitemap.xml", "robots.txt"):
+            files[name] = client.get(f"/{name}", environ_base={SERVERLESS: {"public_url": public_url}}).data
     # The list grows while links are found.
     for path in paths:
         folder = home + _as_folder(path)
@@ -238,13 +249,19 @@ def render_pages(site: Site, language: Language, runtime: str, address: str | No
         if page.status_code != 200:
             raise CannotBuild(f"a page links to /{path}, which answers {page.status}")
         files[f"{folder}index.html"] = _URL.sub(relative, page.text).encode()
-    # A host of static files can't redirect.
+    files |= _redirects(site, home)
+    # Like a room's page, that of a run is a sandbox that search engines don't list.
+    return files | {f"{home}r/index.html": files[f"{home}run/index.html"]}
+
+
+def _redirects(site: Site, home: str) -> Files:
+    """Return a page for each old address that leads to the new one. A host of static files can't redirect."""
+    files = {}
     for path, target in site.moved.items():
         page_path, mark, query = target.partition("?")
         url = "../" * (path.count("/") + 1) + _as_folder(page_path) + mark + query
         files[f"{home}{path}/index.html"] = _REDIRECT + f'{url}">'.encode()
-    # Like a room's page, that of a run is a sandbox that search engines don't list.
-    return files | {f"{home}r/index.html": files[f"{home}run/index.html"]}
+    return files
 
 
 def _as_folder(path: str) -> str:

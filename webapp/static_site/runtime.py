@@ -111,17 +111,18 @@ def build_runtime(data: Files) -> Files:
     Rooms can read ``data`` without another download.
     """
     pyodide, libraries = _downloaded()
-    ours = read_files(_ROOT, "engine/**/*.py") | read_files(_ROOT, "webapp/**/*.py")
-    ours = {name: text for name, text in ours.items() if not _SERVER_ONLY.match(name)}
-    start, more = _compiled(pyodide, libraries | ours | data, "start", "more")
-    sources = _unzipped(pyodide[_STDLIB]) | libraries
-    more |= {
-        name: text for name, text in sources.items() if name.endswith((".py", "METADATA")) and f"{name}c" not in start
-    }
-    modules = [name.rpartition(".py")[0].removesuffix("/__init__").replace("/", ".") for name in sorted(more)]
+    modules = read_files(_ROOT, "engine/**/*.py") | read_files(_ROOT, "webapp/**/*.py")
+    browser_modules = {name: text for name, text in modules.items() if not _SERVER_ONLY.match(name)}
+    # A browser unpacks ``start`` immediately, and only downloads ``more`` if it imports something else.
+    start, more = _compiled(pyodide, libraries | browser_modules | data, "start", "more")
+    for name, text in (_unzipped(pyodide[_STDLIB]) | libraries).items():
+        is_compiled = f"{name}c" in start
+        if name.endswith((".py", "METADATA")) and not is_compiled:
+            more[name] = text
+    names_in_more = [name.rpartition(".py")[0].removesuffix("/__init__").replace("/", ".") for name in sorted(more)]
     return build_lab() | {
         "pyodide.asm.wasm": b"",
-        "start.bin": _tar_gz(start | _EXTENSION | data | {INDEX: "\n".join(modules).encode()}),
+        "start.bin": _tar_gz(start | _EXTENSION | data | {INDEX: "\n".join(names_in_more).encode()}),
         MORE: zipped(more),
     }
 
@@ -182,7 +183,7 @@ def zipped(files: Files, method: int = ZIP_DEFLATED) -> bytes:
     with ZipFile(content, "w") as archive:
         for name in sorted(files):
             entry = ZipInfo(name)
-            entry.external_attr = 0o100644 << 16
+            entry.external_attr = 0o100644 << 16  # A regular file that everyone can read.
             archive.writestr(entry, files[name], method)
     return content.getvalue()
 

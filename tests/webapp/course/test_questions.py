@@ -15,7 +15,7 @@ from engine.model.sentence import Sentence
 from engine.model.units import MS
 from tests.support.http_client import fetch
 from tests.support.server import Server
-from webapp.course.question_kinds import KINDS, Drawn, draw
+from webapp.course.question_kinds import KINDS, ExplainedQuestion, draw
 from webapp.i18n.catalog import ENGLISH, sentence
 from webapp.lessons.lesson import built_in
 from webapp.lessons.question import FinishedRun, Question, answer_of, ask, card_of
@@ -29,7 +29,7 @@ each_kind = pytest.mark.parametrize("kind", KINDS)
 
 
 @cache
-def drawn(kind: str) -> list[Drawn]:
+def drawn(kind: str) -> list[ExplainedQuestion]:
     return [draw(kind, seed) for seed in range(SEEDS)]
 
 
@@ -122,7 +122,7 @@ def test_the_right_choice_is_what_happens_and_follows_from_what_is_stated(
                 assert observed(question, replayed(as_stated(question, seed))) == right, seed
 
 
-def sentences_of(one: Drawn) -> Iterator[Sentence]:
+def sentences_of(one: ExplainedQuestion) -> Iterator[Sentence]:
     card = card_of(one.question)
     yield from (card.asks, one.why, *card.rules, *dict(card.choices).values())
     yield from (event.sentence for event in card.past)
