@@ -90,12 +90,13 @@ def launch(chromium: "BrowserType") -> tuple["Browser", str | None]:
     """
     from playwright.sync_api import Error
 
-    if named := os.environ.get(VARIABLE):
+    if setting := os.environ.get(VARIABLE):
         try:
-            return chromium.launch(**options(shutil.which(named) or named)), named
+            return chromium.launch(**options(shutil.which(setting) or setting)), setting
         except Error as error:
-            raise BadSetting(f"{VARIABLE} is {named}, which doesn't start: {error.message}") from None
-    installed = [path for name in INSTALLED if (path := shutil.which(name)) and not _is_snap(Path(path))]
+            raise BadSetting(f"{VARIABLE} is {setting}, which doesn't start: {error.message}") from None
+    paths = [shutil.which(name) for name in INSTALLED]
+    installed = [path for path in paths if path and not _is_snap(Path(path))]
     for program in (*installed, None):
         with suppress(Error):
             return chromium.launch(**options(program)), program

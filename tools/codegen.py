@@ -4,7 +4,7 @@
 """
 
 import inspect
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
 import msgspec
 from msgspec import inspect as shapes
@@ -15,7 +15,7 @@ from engine.cluster import first_settings
 from engine.model.changes import STATES, Answer, Change, Sibling
 from engine.model.commands import Configure
 from engine.model.datacenters import Datacenter
-from engine.model.guarantees import GUARANTEES
+from engine.model.guarantees import GUARANTEES, Rule
 from engine.model.inspection import Inspection, KeyPlacement, MerkleLeaf, RingWalk
 from engine.model.operations import OPERATION_TYPES, OperationType
 from engine.model.scenario import Scenario
@@ -61,6 +61,7 @@ def _name(struct: Struct) -> str:
 
 
 def _type(shape: shapes.Type) -> str:
+    """Return a type in TypeScript."""
     match shape:
         case shapes.Metadata():
             return _type(shape.type)
@@ -75,14 +76,7 @@ def _type(shape: shapes.Type) -> str:
         case shapes.LiteralType():
             return " | ".join(f'"{value}"' for value in sorted(map(str, shape.values)))
         case shapes.UnionType():
-            members = {t.cls for t in shape.types if isinstance(t, shapes.StructType)}
-            if members == set(ROOM_COMMANDS):
-                return "RoomCommand | null" if shape.includes_none else "RoomCommand"
-            if members == set(CLASS_COMMANDS):
-                return "ClassCommand"
-            if members == set(STATES):
-                return "State | null"
-            return " | ".join(_type(t) for t in shape.types)
+            return _union(shape)
         case shapes.ListType():
             return f"{_bracketed(_type(shape.item_type))}[]"
         case shapes.VarTupleType():
@@ -96,6 +90,18 @@ def _type(shape: shapes.Type) -> str:
     raise TypeError(f"no declaration for {shape}")
 
 
+def _union(shape: shapes.UnionType) -> str:
+    """Return a union in TypeScript. The long ones have a name."""
+    structs = {member.cls for member in shape.types if isinstance(member, shapes.StructType)}
+    if structs == set(ROOM_COMMANDS):
+        return "RoomCommand | null" if shape.includes_none else "RoomCommand"
+    if structs == set(CLASS_COMMANDS):
+        return "ClassCommand"
+    if structs == set(STATES):
+        return "State | null"
+    return " | ".join(map(_type, shape.types))
+
+
 def _bracketed(text: str) -> str:
     return f"({text})" if "|" in text else text
 
@@ -104,8 +110,8 @@ def _fields(struct: Struct) -> list[tuple[str, str, bool]]:
     """Return each field's name, its type, and whether it's optional."""
     shape = shapes.type_info(struct)
     assert isinstance(shape, shapes.StructType)
-    named = [(field.encode_name, _type(field.type), not field.required) for field in shape.fields]
-    return [(str(shape.tag_field), f'"{shape.tag}"', False), *named] if shape.tag else named
+    fields = [(field.encode_name, _type(field.type), not field.required) for field in shape.fields]
+    return [(str(shape.tag_field), f'"{shape.tag}"', False), *fields] if shape.tag else fields
 
 
 def _doc(struct: Struct) -> str:
@@ -121,7 +127,8 @@ def _declare(struct: Struct, optional: bool) -> str:
     optional = optional or struct.__struct_config__.omit_defaults
     comment = "".join(f"\n * {line}".rstrip() for line in _doc(struct).splitlines())
     fields = "".join(
-        f"  readonly {name}{'?' if optional and may else ''}: {kind};\n" for name, kind, may in _fields(struct)
+        f"  readonly {name}{'?' if optional and has_default else ''}: {kind};\n"
+        for name, kind, has_default in _fields(struct)
     )
     return f"/**{comment}\n */\nexport interface {_name(struct)} {{\n{fields}}}\n"
 
@@ -165,12 +172,12 @@ def operations() -> str:
 
 def guarantees() -> str:
     """Return the text of docs/reference/guarantees.md."""
-    usual = [fault for fault in RULES[0].faults if all(fault in rule.faults for rule in RULES)]
+    common = [fault for fault in RULES[0].faults if all(fault in rule.faults for rule in RULES)]
     parts = [
         "# Guarantees\n",
         "<!-- `make generate` generates this page from engine/protocols/*/guarantees.py. Don't edit it. -->\n",
         "Which settings give you which guarantee? If a cluster meets all [needs](#needs) of a row, the guarantee holds"
-        f" in every run, despite {_names(usual)}, and the faults in the last column. If one need is missing, some run"
+        f" in every run, despite {_names(common)}, and the faults in the last column. If one need is missing, some run"
         " violates it. So does each [exception](#fine-print). To watch one, open *Fine print* on the sandbox's"
         " guarantees card, and click *Show me*.\n",
         "All guarantees assume that no write has its own timestamp, and all but “Stays deleted” that no tombstone is"
@@ -183,24 +190,15 @@ def guarantees() -> str:
         " miss earlier writes until a repair.\n",
     ]
     for guarantee, meaning in GUARANTEES.items():
-        rows = [
-            (
-                " or ".join(f"`{name}`" for name in rule.strategies)
-                + f", a {rule.datatype}" * (rule.datatype != "register"),
-                _names(rule.needs) + ", all coordinators in one data center" * rule.is_local,
-                _names(fault for fault in rule.faults if fault not in usual),
-            )
-            for rule in RULES
-            if rule.guarantee == guarantee
-        ]
-        exceptions = _names(name for name, one in CAVEATS.items() if guarantee in one.guarantees)
+        rows = [_rule_row(rule, common) for rule in RULES if rule.guarantee == guarantee]
+        exceptions = _names(name for name, caveat in CAVEATS.items() if guarantee in caveat.guarantees)
         parts += [
             f"## {_names([guarantee]).capitalize()}\n",
             f"{meaning} Exceptions: {exceptions or 'none'}.\n",
             table(("strategy", "needs", "also holds despite"), rows),
         ]
     for title, terms in (("Needs", NEEDS), ("Fine print", CAVEATS)):
-        parts += [f"## {title}\n", "".join(f"- **{_names([name])}:** {one.meaning}\n" for name, one in terms.items())]
+        parts += [f"## {title}\n", "".join(f"- **{_names([name])}:** {term.meaning}\n" for name, term in terms.items())]
     parts += [
         "## Crashes\n",
         "This is how many nodes can be down at the same time while reads and writes still succeed, whichever nodes they"
@@ -209,6 +207,17 @@ def guarantees() -> str:
         table(("settings", "reads survive", "writes survive"), map(_survived, _EXAMPLES)),
     ]
     return "\n".join(parts)
+
+
+def _rule_row(rule: Rule, common_faults: Collection[str]) -> tuple[str, str, str]:
+    """Return a rule's strategies, its needs, and the faults that it tolerates in addition to the common ones."""
+    strategies = " or ".join(f"`{name}`" for name in rule.strategies)
+    if rule.datatype != "register":
+        strategies += f", a {rule.datatype}"
+    needs = _names(rule.needs)
+    if rule.is_local:
+        needs += ", all coordinators in one data center"
+    return strategies, needs, _names(fault for fault in rule.faults if fault not in common_faults)
 
 
 def _names(codes: Iterable[str]) -> str:
@@ -228,13 +237,14 @@ _EXAMPLES: tuple[dict[str, object], ...] = (
 
 def _survived(settings: dict[str, object]) -> tuple[str, str, str]:
     scenario = Scenario(name="", title="", claim="", nodes=5, settings=msgspec.convert(settings, Configure))
-    found = survives(first_settings(scenario))
-    return ", ".join(f"{name} = {value}" for name, value in settings.items()), str(found.reads), str(found.writes)
+    crashes = survives(first_settings(scenario))
+    return ", ".join(f"{name} = {value}" for name, value in settings.items()), str(crashes.reads), str(crashes.writes)
 
 
 def measured() -> str:
-    found = {lesson.slug: lesson.measure() for lesson in Library(SHIPPED) if lesson.measure()}
-    return msgspec.json.format(msgspec.json.encode(found).decode()) + "\n"
+    """Run the built-in lessons, and return the numbers that their files don't state, as JSON."""
+    results = {lesson.slug: lesson.measure() for lesson in Library(SHIPPED) if lesson.measure()}
+    return msgspec.json.format(msgspec.json.encode(results).decode()) + "\n"
 
 
 FILES = {

@@ -38,10 +38,13 @@ class Preloaded:
     """A process that has imported everything, and waits to be forked."""
 
     def __init__(self) -> None:
-        self._socket, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        with theirs:
+        self._socket, child_socket = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        with child_socket:
             self._process = subprocess.Popen(
-                [sys.executable, "-m", "tools.fork_server"], stdin=theirs.fileno(), cwd=ROOT, start_new_session=True
+                [sys.executable, "-m", "tools.fork_server"],
+                stdin=child_socket.fileno(),
+                cwd=ROOT,
+                start_new_session=True,
             )
 
     def serve(self, environment: dict[str, str]) -> "Forked":
@@ -57,13 +60,14 @@ class Forked:
     """A server process, with the part of ``subprocess.Popen`` that the tests need."""
 
     def __init__(self, preloaded: socket.socket, environment: dict[str, str]) -> None:
-        (out, their_out), (err, their_err) = os.pipe(), os.pipe()
-        self._status, their_status = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        theirs = (their_out, their_err, their_status.detach())
+        out, child_out = os.pipe()
+        err, child_err = os.pipe()
+        self._status, child_status = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        child_files = (child_out, child_err, child_status.detach())
         try:
-            socket.send_fds(preloaded, [json.dumps([str(Path.cwd()), environment]).encode()], theirs)
+            socket.send_fds(preloaded, [json.dumps([str(Path.cwd()), environment]).encode()], child_files)
         finally:
-            for file in theirs:
+            for file in child_files:
                 os.close(file)
         self.stdout: IO[str] = os.fdopen(out)
         self.stderr: IO[str] = os.fdopen(err)
@@ -99,7 +103,8 @@ def main() -> None:
         import_module(module)
     import_module("webapp.lessons.lesson").built_in()
     # Read the scripts of the most common page only once.
-    assets, script = import_module("webapp.server.http.static_files").assets, "js/rooms/sandbox_page.js"
+    assets = import_module("webapp.server.http.static_files").assets
+    script = "js/rooms/sandbox_page.js"
     assets.modules(script)
     assets.topics(script)
     # Translate each template only once, not in each server.
@@ -140,6 +145,11 @@ def _watch(request: tuple[str, dict[str, str]], out: int, err: int, status: int)
             write(status, b"%d" % waitstatus_to_exitcode(waitpid(pid, 0)[1]))
         _exit(0)
     os.close(status)
+    _become_server(request, out, err)
+
+
+def _become_server(request: tuple[str, dict[str, str]], out: int, err: int) -> None:
+    """Run ``quorumscope serve`` in this process, with the request's folder and environment, and these outputs."""
     os.setsid()
     os.dup2(out, 1)
     os.dup2(err, 2)

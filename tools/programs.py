@@ -72,10 +72,12 @@ def program(name: str) -> str:
 
 
 def provide_browser() -> None:
+    """Find a browser that starts. If there's none, try Playwright's installer, and then apt."""
+
     def is_there() -> bool:
-        if found := chromium.describe():
-            print(f"The browser tests use {found}.", flush=True)
-        return found is not None
+        if browser := chromium.describe():
+            print(f"The browser tests use {browser}.", flush=True)
+        return browser is not None
 
     if is_there():
         return
@@ -120,8 +122,9 @@ def garage(version: str) -> str:
     installed = str(home / "bin" / "garage")
     if find(installed):
         return installed
-    if (own := find("garage")) and version in subprocess.check_output([own, "--version"], text=True):
-        return own
+    in_path = find("garage")
+    if in_path and version in subprocess.check_output([in_path, "--version"], text=True):
+        return in_path
     conda = find("micromamba") or find("mamba") or find("conda")
     package = ("--override-channels", "--channel", "conda-forge", f"garage={version}")
     if not (conda and _run(conda, "create", "--yes", "--prefix", str(home), *package)):
@@ -132,7 +135,8 @@ def garage(version: str) -> str:
 
 def _provide_python(home: Path, *packages: str) -> bool:
     """Create a virtual environment with these packages, unless it exists. Return whether it's ready."""
-    uv, ready = (sys.executable, "-m", "uv"), home / "ready"
+    uv = (sys.executable, "-m", "uv")
+    ready = home / "ready"
     if not ready.exists():
         print(f"Installing {packages[0]} into {home} ...", flush=True)
         is_created = _run(*uv, "venv", "--clear", "--python", sys.executable, str(home))
@@ -169,7 +173,7 @@ def _install(*packages: str) -> None:
 
 def _run(*command: str) -> bool:
     """Run an installer, and return whether it succeeded. If not, print its first error."""
-    done = subprocess.run(
+    process = subprocess.run(
         command,
         env=os.environ | {"DEBIAN_FRONTEND": "noninteractive"},
         stdin=subprocess.DEVNULL,
@@ -177,10 +181,10 @@ def _run(*command: str) -> bool:
         text=True,
         check=False,
     )
-    if done.returncode:
-        lines = (done.stderr.strip() or done.stdout.strip() or f"exit code {done.returncode}").splitlines()
+    if process.returncode:
+        lines = (process.stderr.strip() or process.stdout.strip() or f"exit code {process.returncode}").splitlines()
         print(f"That failed: {next((line for line in lines if line.startswith('E')), lines[0])}", flush=True)
-    return done.returncode == 0
+    return process.returncode == 0
 
 
 def main() -> None:

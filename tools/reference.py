@@ -39,26 +39,26 @@ def table(head: tuple[str, ...], rows: Iterable[tuple[str, ...]]) -> str:
 def topics() -> dict[str, dict[str, Any]]:
     """Return the public objects by name, under the topics that the comments in ``__all__`` give them."""
     source = (ROOT / "quorumscope" / "_api.py").read_text()
-    found = {
+    by_topic = {
         topic: {name: getattr(quorumscope, name) for name in re.findall(r'"(\w+)"', names)}
         for topic, names in re.findall(r'^ {4}# (.+)\n((?: {4}"\w+",\n)+)', source, re.M)
     }
-    return found | {"The lab": {f"lab.{name}": getattr(lab, name) for name in lab.__all__}}
+    return by_topic | {"The lab": {f"lab.{name}": getattr(lab, name) for name in lab.__all__}}
 
 
 def _markdown(text: str) -> str:
     """Turn ``code`` and the paths of other pages into Markdown."""
     text = re.sub(r"\bdocs/([\w/-]+\.md)", r"[the guide](../\1)", text.replace("``", "`"))
     # Outside of code, Markdown would take this for HTML.
-    return re.sub(r"(`[^`]*`)|<", lambda found: found[1] or "&lt;", text)
+    return re.sub(r"(`[^`]*`)|<", lambda match: match[1] or "&lt;", text)
 
 
-def docstring(name: str, thing: Any) -> str:
+def docstring(name: str, api_object: Any) -> str:
     """Return a public name's own docstring. A constant can't have one, so the package's docstring describes it."""
-    if inspect.isclass(thing) or inspect.isfunction(thing):
-        return inspect.cleandoc(thing.__doc__ or "")
-    found = re.search(rf"^ {{4}}{name}: (.*(?:\n {{8}}.*)*)", quorumscope.__doc__ or "", re.M)
-    return " ".join(found[1].split()) if found else ""
+    if inspect.isclass(api_object) or inspect.isfunction(api_object):
+        return inspect.cleandoc(api_object.__doc__ or "")
+    match = re.search(rf"^ {{4}}{name}: (.*(?:\n {{8}}.*)*)", quorumscope.__doc__ or "", re.M)
+    return " ".join(match[1].split()) if match else ""
 
 
 def _parts(hint: Any) -> Iterator[Any]:
@@ -80,37 +80,51 @@ def _value(value: object) -> str:
     return "..." if isinstance(value, msgspec.Struct) or callable(value) else repr(value)
 
 
-def parameters(thing: Any) -> list[inspect.Parameter]:
+def parameters(api_object: Any) -> list[inspect.Parameter]:
     """Return the parameters of a function or a constructor."""
-    if inspect.isclass(thing) and issubclass(thing, msgspec.Struct):
-        fields = {field.name: field for field in msgspec.structs.fields(thing)}
-        return [
-            one.replace(
-                annotation=field.type,
-                default=one.default if field.default_factory is msgspec.NODEFAULT else field.default_factory(),
-            )
-            for one in inspect.signature(thing).parameters.values()
-            for field in [fields[one.name]]
-        ]
-    function = thing.__init__ if inspect.isclass(thing) else thing
-    found = inspect.signature(function).parameters.values() if inspect.isfunction(function) else ()
-    return [one for one in found if one.name not in ("self", "cls")]
+    if inspect.isclass(api_object) and issubclass(api_object, msgspec.Struct):
+        return _struct_parameters(api_object)
+    function = api_object.__init__ if inspect.isclass(api_object) else api_object
+    if not inspect.isfunction(function):
+        return []
+    by_name = inspect.signature(function).parameters
+    return [parameter for name, parameter in by_name.items() if name not in ("self", "cls")]
 
 
-def signature(name: str, thing: Any) -> str:
+def _struct_parameters(struct: type[msgspec.Struct]) -> list[inspect.Parameter]:
+    """Return a struct's parameters with the types of its fields. A factory of defaults is replaced by its result."""
+    fields = {field.name: field for field in msgspec.structs.fields(struct)}
+    result = []
+    for name, parameter in inspect.signature(struct).parameters.items():
+        field = fields[name]
+        default = parameter.default if field.default_factory is msgspec.NODEFAULT else field.default_factory()
+        result.append(parameter.replace(annotation=field.type, default=default))
+    return result
+
+
+def signature(name: str, api_object: Any) -> str:
     """Return how to call a function or a constructor."""
     parts: list[str] = []
-    for one in parameters(thing):
-        if one.kind is one.KEYWORD_ONLY and not any(part.startswith("*") for part in parts):
+    for parameter in parameters(api_object):
+        has_star = any(part.startswith("*") for part in parts)
+        if parameter.kind is parameter.KEYWORD_ONLY and not has_star:
             parts.append("*")
-        stars = "*" * (one.kind is one.VAR_POSITIONAL) + "**" * (one.kind is one.VAR_KEYWORD)
-        parts.append(stars + one.name + ("" if one.default is _EMPTY else f"={_value(one.default)}"))
-    return f"{'async ' * inspect.iscoroutinefunction(thing)}{name}({', '.join(parts)})"
+
+        if parameter.kind is parameter.VAR_POSITIONAL:
+            parts.append(f"*{parameter.name}")
+        elif parameter.kind is parameter.VAR_KEYWORD:
+            parts.append(f"**{parameter.name}")
+        elif parameter.default is _EMPTY:
+            parts.append(parameter.name)
+        else:
+            parts.append(f"{parameter.name}={_value(parameter.default)}")
+    prefix = "async " if inspect.iscoroutinefunction(api_object) else ""
+    return f"{prefix}{name}({', '.join(parts)})"
 
 
 def _classes(cls: type) -> list[type]:
     """Return a class, and its bases that the reference doesn't list."""
-    public = [thing for names in topics().values() for thing in names.values() if inspect.isclass(thing)]
+    public = [api_object for names in topics().values() for api_object in names.values() if inspect.isclass(api_object)]
     listed = [base for base in cls.__mro__[1:] if base in public]
     own = [base for base in cls.__mro__ if base.__module__.startswith(_PACKAGES)]
     return [base for base in own if not any(issubclass(other, base) for other in listed)]
@@ -118,17 +132,18 @@ def _classes(cls: type) -> list[type]:
 
 def members(cls: type) -> dict[str, Any]:
     """Return the public methods and properties of a class."""
-    found: dict[str, Any] = {}
+    by_name: dict[str, Any] = {}
     for base in _classes(cls):
         for name, member in vars(base).items():
             is_public = not name.startswith("_") and name not in _INTERNAL.get(base.__name__, "").split()
             if is_public and isinstance(member, types.FunctionType | property | classmethod):
-                found.setdefault(name, getattr(member, "__func__", member))
-    return found
+                by_name.setdefault(name, getattr(member, "__func__", member))
+    return by_name
 
 
 def _setting(field: inspect.Parameter) -> tuple[str, ...]:
-    *_, meaning = (one.description for one in _parts(field.annotation) if getattr(one, "description", None))
+    """Return a setting's row: its name, its default, and its meaning."""
+    *_, meaning = (part.description for part in _parts(field.annotation) if getattr(part, "description", None))
     default = getattr(quorumscope.Simulation().settings, field.name)
     choices = f" Choices: {_choices(field)}." if _choices(field) else ""
     return f"`{field.name}`", f"`{_value(default)}`", _markdown(meaning) + choices
@@ -136,20 +151,22 @@ def _setting(field: inspect.Parameter) -> tuple[str, ...]:
 
 def _command(name: str, command: type[msgspec.Struct]) -> Iterator[str]:
     """Describe a command in full, because authors of lessons may have no Python at hand."""
-    text, fields = _markdown(docstring(name, command)), parameters(command)
+    text = _markdown(docstring(name, command))
+    fields = parameters(command)
     if command is quorumscope.Configure:
         yield f"{text} These defaults are for five nodes."
         yield table(("setting", "default", "meaning"), map(_setting, fields)).rstrip()
         return
     yield f"`{signature(name, command)}`, type `{command.__struct_config__.tag}`"
     # The table of settings has the levels.
-    listed = [one for one in fields if _choices(one) and not one.name.endswith("level")]
-    yield text + "".join(f" Choices for `{one.name}`: {_choices(one)}." for one in listed)
+    with_choices = [field for field in fields if _choices(field) and not field.name.endswith("level")]
+    yield text + "".join(f" Choices for `{field.name}`: {_choices(field)}." for field in with_choices)
 
 
-def _summary(name: str, thing: Any, text: str) -> str:
-    is_called = inspect.isfunction(thing) or bool(parameters(thing))
-    return f"`{signature(name, thing)}`: " * is_called + _markdown(text.partition("\n\n")[0])
+def _summary(name: str, api_object: Any, text: str) -> str:
+    is_called = inspect.isfunction(api_object) or bool(parameters(api_object))
+    first_paragraph = _markdown(text.partition("\n\n")[0])
+    return f"`{signature(name, api_object)}`: {first_paragraph}" if is_called else first_paragraph
 
 
 def python() -> str:
@@ -163,15 +180,15 @@ def python() -> str:
     ]
     for topic, names in topics().items():
         parts.append(f"## {topic}")
-        for name, thing in names.items():
+        for name, api_object in names.items():
             parts.append(f"### `{name}`")
-            if thing in typing.get_args(quorumscope.Command):
-                parts += _command(name, thing)
+            if api_object in typing.get_args(quorumscope.Command):
+                parts += _command(name, api_object)
             else:
-                parts.append(_summary(name, thing, docstring(name, thing)))
+                parts.append(_summary(name, api_object, docstring(name, api_object)))
             # The guide to protocols has the methods that their authors need.
-            if inspect.isclass(thing) and topic != "Your own protocol":
-                for short, member in members(thing).items():
+            if inspect.isclass(api_object) and topic != "Your own protocol":
+                for short, member in members(api_object).items():
                     if member.__doc__:
                         parts += [f"#### `{name}.{short}`", _summary(short, member, inspect.cleandoc(member.__doc__))]
     return "\n\n".join(parts) + "\n"

@@ -114,7 +114,10 @@ class Clip:
     def result(self) -> tuple[str, str | None]:
         """The last operation's outcome, or what's wrong with a read, and its value."""
         stale = self.states(StaleReadState).get(self.operation)
-        return self.last.outcome if not stale else "back" if stale.reason == "inversion" else "stale", self.last.value
+        if not stale:
+            return self.last.outcome, self.last.value
+        anomaly = "back" if stale.reason == "inversion" else "stale"
+        return anomaly, self.last.value
 
     @property
     def shown(self) -> str:
@@ -128,8 +131,9 @@ class Clip:
 
     def quorum(self, operation: OperationState | None = None) -> list[str]:
         """Return the nodes whose replies have counted for an operation, by default the last one."""
-        one = operation or self.last
-        return sorted([answer.node for answer in one.answers if answer.reply_kind != "refused"][: one.needed])
+        operation = operation or self.last
+        nodes = [answer.node for answer in operation.answers if answer.reply_kind != "refused"]
+        return sorted(nodes[: operation.needed])
 
     # Recording
 
@@ -140,12 +144,14 @@ class Clip:
         return self.pause(0)
 
     def pause(self, ms: int = READING_MS) -> Self:
+        """Show the caption for this long, while the run's time doesn't move."""
         if self._caption:
             self.steps = [step for step in self.steps if step.ms or step.until_us != self.run.now_us]
             self.steps.append(ClipStep(self.run.now_us, ms, *self._caption, self.operation))
         return self
 
     def wait(self, time_us: Us, ms: int | None = None) -> Self:
+        """Advance the run. On screen, that takes ``ms``, by default at the usual pace of a message."""
         deque(self.run.advance(self.run.now_us + time_us), maxlen=0)
         self.changes += self.run.drain()[0]
         if self._caption:
@@ -161,12 +167,15 @@ class Clip:
             self.log.append((self.run.now_us, command))
         changes = self.run.drain()[0]
         self.changes += changes
-        going_on = self.operation if self.operation and self.last.outcome == "pending" else ""
-        self.operation = next((change.id for change in changes if change.kind == "operation"), going_on)
+        pending_operation = self.operation if self.operation and self.last.outcome == "pending" else ""
+        self.operation = next((change.id for change in changes if change.kind == "operation"), pending_operation)
         return self
 
     def until(self, is_done: Callable[[], object], hop_ms: int = HOP_MS) -> Self:
-        began_us, caption, self._caption = self.run.now_us, self._caption, None
+        """Run event by event until the condition holds, and record all of that as one step."""
+        began_us = self.run.now_us
+        caption = self._caption
+        self._caption = None
         while not is_done():
             assert self.run.next_event_us is not None
             self.wait(self.run.next_event_us - self.run.now_us)
@@ -175,7 +184,9 @@ class Clip:
 
     def settle(self, hop_ms: int = HOP_MS) -> Self:
         """Wait until no message is in flight."""
-        return self.until(lambda: all(one.fate != "in_flight" for one in self.states(MessageState).values()), hop_ms)
+        return self.until(
+            lambda: all(message.fate != "in_flight" for message in self.states(MessageState).values()), hop_ms
+        )
 
     def start(self, command: Command, first: Iterable[str] = ()) -> Self:
         """Start an operation. If some nodes should reply ``first``, its messages to the others take twice as long."""
@@ -219,15 +230,16 @@ Moves: TypeAlias = Callable[[Clip], Mapping[str, Callable[[Clip], Clip]]]
 
 def explore(start: Clip, moves: Moves, look: Callable[[Clip], object]) -> Clip:
     """Record all ``moves`` from the start on, and return it. Clips with the same ``look`` share their next ones."""
-    known: dict[str, Clip] = {}
+    first_by_look: dict[str, Clip] = {}
     clips = [start]
     # The list grows while moves are recorded.
     for clip in clips:
-        same = known.setdefault(repr(look(clip)), clip)
-        if same is clip:
+        first_alike = first_by_look.setdefault(repr(look(clip)), clip)
+        if first_alike is clip:
             clip.next = {move: [play(clip.branch()).settle()] for move, play in moves(clip).items()}
-            clips += [one for (one,) in clip.next.values()]
-        clip.next, clip.buttons = same.next, same.buttons
+            clips += [next_clip for (next_clip,) in clip.next.values()]
+        clip.next = first_alike.next
+        clip.buttons = first_alike.buttons
     return start
 
 
@@ -255,18 +267,19 @@ class Figure(Struct, frozen=True):
 
     def clips(self) -> list[Clip]:
         """Return the first clip, and all others, each after its parent."""
-        found: list[Clip] = []
-        left = [self.first]
-        while left:
-            clip = left.pop(0)
-            if clip.parent and clip.parent not in found:
-                left = [clip.parent, clip, *left]
-            elif clip not in found:
-                found.append(clip)
-                left += [one for clips in clip.next.values() for one in clips]
-        return found
+        ordered: list[Clip] = []
+        queue = [self.first]
+        while queue:
+            clip = queue.pop(0)
+            if clip.parent and clip.parent not in ordered:
+                queue = [clip.parent, clip, *queue]
+            elif clip not in ordered:
+                ordered.append(clip)
+                queue += [next_clip for clips in clip.next.values() for next_clip in clips]
+        return ordered
 
     def pictured(self) -> Clip:
+        """Return the clip whose end is the figure's picture for paper."""
         clip = self.first
         for move in self.still:
             clip = (self.first if self.is_menu else clip).next[move][0]
@@ -274,7 +287,8 @@ class Figure(Struct, frozen=True):
 
     def encode(self) -> str:
         """Return JSON with a line for each clip."""
-        clips, before = self.clips(), dict[str, Any]()
+        clips = self.clips()
+        before = dict[str, Any]()
         lines = []
         for clip in clips:
             row = clip.row
@@ -283,7 +297,7 @@ class Figure(Struct, frozen=True):
                 **({"parent": clips.index(clip.parent)} if clip.parent else {"header": header}),
                 "steps": clip.steps,
                 "buttons": clip.buttons,
-                "next": {move: [clips.index(one) for one in some] for move, some in clip.next.items()},
+                "next": {move: [clips.index(target) for target in targets] for move, targets in clip.next.items()},
                 "log": clip.log,
                 "changes": list(_differences(clip.changes, before)),
             }
@@ -294,19 +308,22 @@ class Figure(Struct, frozen=True):
 
 def drawn(changes: Iterable[Change]) -> list[Change]:
     """Return the changes that the stage needs: of each entity, only the last one at each time."""
-    needed = {
-        (one.at_us, one.kind, one.id or number): one
-        for number, one in enumerate(changes)
-        if one.kind not in ("verdict", "session")
-        and (not isinstance(one.fields, NoteState) or one.fields.code.startswith("gossip"))
-    }
-    return list(needed.values())
+    latest = {}
+    for number, change in enumerate(changes):
+        if change.kind in ("verdict", "session"):
+            continue
+        if isinstance(change.fields, NoteState) and not change.fields.code.startswith("gossip"):
+            continue
+        # Changes without an ID never replace each other.
+        latest[change.at_us, change.kind, change.id or number] = change
+    return list(latest.values())
 
 
 def _differences(changes: Iterable[Change], before: dict[str, Any]) -> Iterator[list[Any]]:
     """Yield each change with only the fields that differ from that entity's last, or else the last of its kind."""
     for change in drawn(changes):
-        name, fields = f"{change.kind} {change.id}", msgspec.to_builtins(change.fields)
+        name = f"{change.kind} {change.id}"
+        fields = msgspec.to_builtins(change.fields)
         base = before.get(name) or before.get(change.kind, {})
         if fields is None:
             yield [change.at_us, change.kind, change.id, None]
@@ -314,4 +331,5 @@ def _differences(changes: Iterable[Change], before: dict[str, Any]) -> Iterator[
         before[name] = before[change.kind] = fields
         removed = [key for key in base if key not in fields]
         differing = {key: value for key, value in fields.items() if key not in base or base[key] != value}
-        yield [change.at_us, change.kind, change.id, differing, *([removed] if removed else [])]
+        row = [change.at_us, change.kind, change.id, differing]
+        yield [*row, removed] if removed else row

@@ -62,9 +62,9 @@ class OneLine(click.Group):
     def get_command(self, _context: click.Context, name: str) -> click.Command | None:
         if name not in COMMANDS:
             return None
-        module, command = COMMANDS[name].split(":")
-        found: click.Command = getattr(sys.modules.get(module) or _import(module), command)
-        return found
+        module, function = COMMANDS[name].split(":")
+        command: click.Command = getattr(sys.modules.get(module) or _import(module), function)
+        return command
 
     def main(self, *args: Any, **extra: Any) -> Any:
         try:

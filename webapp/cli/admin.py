@@ -82,8 +82,11 @@ def print_facts(facts: Facts, as_json: bool) -> None:
 
 def print_list(items: Iterable[Facts], as_json: bool, line: Callable[[Facts], str]) -> None:
     """Print the facts about several things as one JSON array, or as one line each."""
-    for text in [msgspec.json.encode(list(items))] if as_json else map(line, items):
-        click.echo(text)
+    if as_json:
+        click.echo(msgspec.json.encode(list(items)))
+        return
+    for facts in items:
+        click.echo(line(facts))
 
 
 def format_time(ms: int) -> str:
@@ -107,19 +110,21 @@ def accounts() -> None:
 def list_accounts(as_json: bool) -> None:
     """List all accounts, with their number of classes."""
     with open_stores() as stores:
-        found = stores.accounts.all_accounts()
+        rows = stores.accounts.all_accounts()
     facts = [
         {
             "name": row.name,
             "signs_in": "password" if row.password is not None else row.issuer,
             "made": format_time(row.created_ms)[:10],
-            "classes": classes,
+            "classes": class_count,
             "closed": row.deactivated,
         }
-        for row, classes in found
+        for row, class_count in rows
     ]
     line = "{made}  {classes:>4} classes  {signs_in}  {name}"
-    print_list(facts, as_json, lambda one: line.format_map(one) + ("  deactivated" if one["closed"] else ""))
+    print_list(
+        facts, as_json, lambda account: line.format_map(account) + ("  deactivated" if account["closed"] else "")
+    )
 
 
 @accounts.command()
@@ -201,9 +206,9 @@ def list_classes(as_json: bool) -> None:
     Each line has the ID, the last activity, the number of rooms, and the join code.
     """
     with open_stores() as stores:
-        found = [_class_facts(stores.classes, row) for row in stores.classes.all_classes()]
+        all_facts = [_class_facts(stores.classes, row) for row in stores.classes.all_classes()]
     line = "{id}  {last}  {rooms:>5} rooms  "
-    print_list(found, as_json, lambda one: line.format_map(one) + (one["code"] or "ended"))
+    print_list(all_facts, as_json, lambda facts: line.format_map(facts) + (facts["code"] or "ended"))
 
 
 @classes.command("show")
@@ -231,18 +236,18 @@ def class_link(id_or_code: str, student: str | None, replace: bool) -> None:
         store = stores.classes
         class_id = (store.class_by_code(as_typed(id_or_code)) or _class_row(store, id_or_code)).id
         state = _class_state(store, class_id)
-        member = None
+        member_id = None
         if student is not None:
-            found = state.named(student) or state.members[state.merged(_member(state, student))]
-            if found.removed:
+            member = state.named(student) or state.members[state.merged(_member(state, student))]
+            if member.removed:
                 fail(f"{student} was removed from the class. A teacher can bring them back.", code=1)
-            member = found.id
+            member_id = member.id
         if replace:
-            replaced = replace_links(state, member) if member else [LinkReplaced(new_token_id())]
-            store.append_as_operator(class_id, [msgspec.json.encode(event).decode() for event in replaced])
+            events = replace_links(state, member_id) if member_id else [LinkReplaced(new_token_id())]
+            store.append_as_operator(class_id, [msgspec.json.encode(event).decode() for event in events])
             state = _class_state(store, class_id)
-        page, role = ("class", "student") if member else ("teach", "teacher")
-        token = Tokens(store.secret(TOKEN_SECRET)).issue(class_id, state, role, member)
+        page, role = ("class", "student") if member_id else ("teach", "teacher")
+        token = Tokens(store.secret(TOKEN_SECRET)).issue(class_id, state, role, member_id)
         click.echo(f"{stores.settings.address}/{page}/{class_id}#{role}={token}")
 
 
@@ -252,13 +257,13 @@ def class_link(id_or_code: str, student: str | None, replace: bool) -> None:
 def delete_classes(ids: tuple[str, ...], yes: bool) -> None:
     """Permanently delete classes and their rooms. Anyone who has one open is notified."""
     with open_stores() as stores:
-        found = [_class_row(stores.classes, class_id) for class_id in dict.fromkeys(ids)]
+        rows = [_class_row(stores.classes, class_id) for class_id in dict.fromkeys(ids)]
         if not yes:
-            rooms = sum(stores.classes.class_extent(row.id).rooms for row in found)
-            click.confirm(f"Classes: {len(found)}, rooms: {rooms}. Permanently delete them?", abort=True)
-        for row in found:
+            rooms = sum(stores.classes.class_extent(row.id).rooms for row in rows)
+            click.confirm(f"Classes: {len(rows)}, rooms: {rooms}. Permanently delete them?", abort=True)
+        for row in rows:
             stores.classes.delete_class(row.id)
-    click.echo(f"Deleted classes: {len(found)}")
+    click.echo(f"Deleted classes: {len(rows)}")
 
 
 @classes.command("export-student")
@@ -293,9 +298,10 @@ def delete_student(class_id: str, student: str, yes: bool) -> None:
 
 def _member(state: ClassState, student: str) -> str:
     """Return the ID of a student. If several had the name, that's the latest one."""
-    members, normalized = state.members.values(), lookalike_key(student)
-    found = [member.id for member in members if student == member.id or normalized == lookalike_key(member.name)]
-    return found[-1] if found else fail(f"the class has no student {student}", code=1)
+    members = state.members.values()
+    normalized = lookalike_key(student)
+    matching_ids = [member.id for member in members if student == member.id or normalized == lookalike_key(member.name)]
+    return matching_ids[-1] if matching_ids else fail(f"the class has no student {student}", code=1)
 
 
 def _class_row(store: SqlClassStore, class_id: str) -> ClassRow:
@@ -353,8 +359,10 @@ def list_rooms(as_json: bool) -> None:
     """
     line = "{id}  {used}  {entries:>6}  {scenario}, {kind}"
     with open_stores() as stores:
-        found = map(_room_facts, stores.rooms.all_rooms())
-        print_list(found, as_json, lambda one: line.format_map(one) + (", in memory" if one["in_memory"] else ""))
+        all_facts = map(_room_facts, stores.rooms.all_rooms())
+        print_list(
+            all_facts, as_json, lambda facts: line.format_map(facts) + (", in memory" if facts["in_memory"] else "")
+        )
 
 
 @rooms.command("show")
@@ -363,8 +371,8 @@ def list_rooms(as_json: bool) -> None:
 def show_room(room: str, as_json: bool) -> None:
     """Show a room's details."""
     with open_stores() as stores:
-        [found] = _room_infos(stores.rooms, [room])
-    print_facts(_room_facts(found), as_json)
+        [info] = _room_infos(stores.rooms, [room])
+    print_facts(_room_facts(info), as_json)
 
 
 @rooms.command("delete")
@@ -373,12 +381,12 @@ def show_room(room: str, as_json: bool) -> None:
 def delete_rooms(ids: tuple[str, ...], yes: bool) -> None:
     """Permanently delete rooms and their logs. Anyone who has one open is notified. Branches of these rooms stay."""
     with open_stores() as stores:
-        found = _room_infos(stores.rooms, ids)
+        infos = _room_infos(stores.rooms, ids)
         if not yes:
-            inside = sum(one.owner is not None for one in found)
-            click.confirm(f"Rooms: {len(found)}, in memory: {inside}. Permanently delete them?", abort=True)
-        _delete_in_batches(stores.rooms, [one.row.id for one in found])
-    click.echo(f"Deleted rooms: {len(found)}")
+            in_memory = sum(info.owner is not None for info in infos)
+            click.confirm(f"Rooms: {len(infos)}, in memory: {in_memory}. Permanently delete them?", abort=True)
+        _delete_in_batches(stores.rooms, [info.row.id for info in infos])
+    click.echo(f"Deleted rooms: {len(infos)}")
 
 
 @rooms.command()
@@ -395,16 +403,21 @@ def sweep(days: int | None, yes: bool) -> None:
     does this every hour. It doesn't delete rooms that belong to a class or are in memory.
     """
     with open_stores() as stores:
-        # By whether it's a recording. 0 means forever.
-        kept_days = {False: days or stores.settings.keep_rooms_days, True: days or stores.settings.keep_recordings_days}
-        before_ms = {kind: wall_ms() - kept * DAY_MS for kind, kept in kept_days.items() if kept}
-        if not before_ms:
+        # 0 means forever.
+        room_days = days or stores.settings.keep_rooms_days
+        recording_days = days or stores.settings.keep_recordings_days
+        if not room_days and not recording_days:
             fail("QUORUMSCOPE_KEEP_ROOMS and QUORUMSCOPE_KEEP_RECORDINGS are 0, so nothing expires. Use --days.")
-        due = [room for kind, ms in before_ms.items() for room in stores.rooms.unused(ms, is_recording=kind)]
-        if due and not yes:
-            click.confirm(f"Rooms and recordings: {len(due)}. Permanently delete them?", abort=True)
-        _delete_in_batches(stores.rooms, due)
-    click.echo(f"Deleted rooms and recordings: {len(due)}")
+
+        expired_ids: list[str] = []
+        if room_days:
+            expired_ids += stores.rooms.unused(wall_ms() - room_days * DAY_MS, is_recording=False)
+        if recording_days:
+            expired_ids += stores.rooms.unused(wall_ms() - recording_days * DAY_MS, is_recording=True)
+        if expired_ids and not yes:
+            click.confirm(f"Rooms and recordings: {len(expired_ids)}. Permanently delete them?", abort=True)
+        _delete_in_batches(stores.rooms, expired_ids)
+    click.echo(f"Deleted rooms and recordings: {len(expired_ids)}")
 
 
 def _delete_in_batches(store: SqlLogStore, ids: list[str]) -> None:
@@ -415,16 +428,22 @@ def _delete_in_batches(store: SqlLogStore, ids: list[str]) -> None:
 def _room_infos(store: SqlLogStore, ids: Iterable[str]) -> list[RoomInfo]:
     """Return these rooms. If one doesn't exist, exit before anything is changed."""
     requested = dict.fromkeys(ids)
-    found = {one.row.id: one for one in store.all_rooms() if one.row.id in requested}
+    infos = {info.row.id: info for info in store.all_rooms() if info.row.id in requested}
     for room in requested:
-        if room not in found:
+        if room not in infos:
             fail(f"there is no room {room}", code=1)
-    return list(found.values())
+    return list(infos.values())
 
 
-def _room_facts(one: RoomInfo) -> Facts:
-    row, is_custom = one.row, one.row.scenario.startswith("{")
-    kind = "shared run" if row.is_recording else "room" if row.realm is None else "room of a class"
+def _room_facts(info: RoomInfo) -> Facts:
+    row = info.row
+    is_custom = info.row.scenario.startswith("{")
+    if row.is_recording:
+        kind = "shared run"
+    elif row.realm is None:
+        kind = "room"
+    else:
+        kind = "room of a class"
     return {
         "id": row.id,
         "kind": kind,
@@ -432,13 +451,13 @@ def _room_facts(one: RoomInfo) -> Facts:
         # Rooms may have custom scenarios, or ones that no longer exist.
         "scenario": str(msgspec.json.decode(row.scenario).get("name", "?")) if is_custom else row.scenario,
         "seed": row.seed,
-        "made": one.created_at[:16],
-        "used": format_time(one.used_ms),
-        "entries": one.entries,
+        "made": info.created_at[:16],
+        "used": format_time(info.used_ms),
+        "entries": info.entries,
         "clock_ms": row.clock_us // 1_000,
         "parent": row.parent,
         "class": row.realm,
-        "in_memory": one.owner is not None,
+        "in_memory": info.owner is not None,
     }
 
 
@@ -478,17 +497,20 @@ def backup(file: str, force: bool) -> None:
 
 def _check_target(file: str) -> None:
     """Exit if the name belongs to something that not even --force may replace."""
-    path, database = Path(file), database_file(settings_or_fail())
+    path = Path(file)
+    database = database_file(settings_or_fail())
     with suppress(OSError):
         if file.endswith("/") or (path.exists() and not path.is_file()):
             fail(f"cannot write {file}: it's a folder or a device. Name a file.")
         names = {f"{database.name}{suffix}" for suffix in ("", "-wal", "-shm")}
-        if (path.name.lower() in names and path.parent.samefile(database.parent)) or path.samefile(database):
+        is_sqlite_file = path.name.lower() in names and path.parent.samefile(database.parent)
+        if is_sqlite_file or path.samefile(database):
             fail(f"cannot write {file}: it's the site's database. Choose another name.")
 
 
 def _contents(counts: dict[str, int]) -> str:
-    rooms, classes = counted(counts["rooms"], "room"), counted(counts["classes"], "class")
+    rooms = counted(counts["rooms"], "room")
+    classes = counted(counts["classes"], "class")
     return f"{rooms}, {classes}, and {counted(counts['accounts'], 'account')}"
 
 

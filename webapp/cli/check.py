@@ -70,7 +70,9 @@ def check(files: tuple[str, ...], initial: str, as_json: bool, exit_code: bool) 
                 for line, history in _histories(file, parse_value(initial), progress):
                     if isinstance(history, HistoryError):
                         status = _complain(verdicts.error_sentence(file, line, history))
-                    elif _print_verdict(history, as_json) != "ok" and exit_code:
+                        continue
+                    verdict = _print_verdict(history, as_json)
+                    if verdict != "ok" and exit_code:
                         status = max(status, 1)
             except Refused as refused:
                 status = _complain(f"{file}: {explain(refused, with_field=False)}")
@@ -84,34 +86,49 @@ def _complain(why: str) -> int:
 
 
 def _print_verdict(history: History, as_json: bool) -> str:
+    """Check a history, print the result, and return its verdict: ok, violated, or unknown."""
     judgment = verdicts.judge(history)
-    verdict = judgment.verdict
     if as_json:
-        answer = {
-            "id": history.id,
-            "verdict": verdict.word,
-            "reason": _reason(verdict),
-            **msgspec.structs.asdict(judgment.coverage),
-            "notes": [verdicts.note_sentence(note) for note in judgment.notes],
-            "keys": {key: one.word for key, one in judgment.keys.items()},
-            "witness": [{"id": op.id} | op_json(op) for op in verdicts.witness_of(history, verdict)],
-        }
-        sys.stdout.buffer.write(msgspec.json.encode(answer) + b"\n")
-        return verdict.word
+        _print_json(history, judgment)
+    else:
+        _print_text(history, judgment)
+    return judgment.verdict.word
+
+
+def _print_json(history: History, judgment: verdicts.Judgment) -> None:
+    verdict = judgment.verdict
+    answer = {
+        "id": history.id,
+        "verdict": verdict.word,
+        "reason": _reason(verdict),
+        **msgspec.structs.asdict(judgment.coverage),
+        "notes": [verdicts.note_sentence(note) for note in judgment.notes],
+        "keys": {key: key_verdict.word for key, key_verdict in judgment.keys.items()},
+        "witness": [{"id": op.id} | op_json(op) for op in verdicts.witness_of(history, verdict)],
+    }
+    sys.stdout.buffer.write(msgspec.json.encode(answer) + b"\n")
+
+
+def _print_text(history: History, judgment: verdicts.Judgment) -> None:
+    """Print the verdict and its notes. For each key that isn't ok, print why, and the operations that prove it."""
+    verdict = judgment.verdict
     click.echo(f"{history.id}: {verdict.word} ({verdicts.covered(judgment.coverage)})")
     for note in judgment.notes:
-        is_hint = note.code == "other_initial"
-        option = f" To check that, add --initial {quote(str(note.facts['value']))}" if is_hint else ""
-        click.echo(f"  {verdicts.note_sentence(note)}{option}")
+        text = verdicts.note_sentence(note)
+        if note.code == "other_initial":
+            text += f" To check that, add --initial {quote(str(note.facts['value']))}"
+        click.echo(f"  {text}")
+
     if verdict.code == "no_answers":
         click.echo(f"  {_reason(verdict)}")
     elif verdict.word != "ok":
-        witnesses, rows = verdicts.witnesses_of(history, judgment.keys), verdicts.row_maker(history)
-        for key, one in judgment.keys.items():
-            if one.word != "ok":
-                table = (f"    {row}" for row in verdicts.aligned(rows(witnesses.get(key, []))))
-                click.echo("\n".join(["", f"  {_reason(one)}", *table]))
-    return verdict.word
+        witnesses = verdicts.witnesses_of(history, judgment.keys)
+        rows_of = verdicts.row_maker(history)
+        for key, key_verdict in judgment.keys.items():
+            if key_verdict.word != "ok":
+                rows = rows_of(witnesses.get(key, []))
+                table = [f"    {line}" for line in verdicts.aligned(rows)]
+                click.echo("\n".join(["", f"  {_reason(key_verdict)}", *table]))
 
 
 def _reason(verdict: Verdict) -> str:
@@ -120,11 +137,11 @@ def _reason(verdict: Verdict) -> str:
 
 def _histories(file: str, initial: WriteId | None, progress: ProgressBar) -> Iterator[Found]:
     """Yield the histories in a file. Raises Refused like ``read_file``."""
-    done = 0
+    bytes_read = 0
     # ``sys.stdin`` may be in text mode.
     with open(0, "rb", closefd=False) if file == STDIN else Path(file).open("rb") as raw:
-        for found in read_file(raw, file, initial):
-            yield found
+        for line, history in read_file(raw, file, initial):
+            yield line, history
             if file != STDIN:
-                progress.advance(raw.tell() - done)
-                done = raw.tell()
+                progress.advance(raw.tell() - bytes_read)
+                bytes_read = raw.tell()

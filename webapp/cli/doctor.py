@@ -73,7 +73,8 @@ def doctor() -> None:
     """
     broken = False
     for finding in _findings():
-        broken |= finding.state == "PROBLEM"
+        if finding.state == "PROBLEM":
+            broken = True
         click.echo(f"{finding.state:<9}{finding.sentence}")
     sys.exit(1 if broken else 0)
 
@@ -104,13 +105,13 @@ def _findings() -> Iterator[Finding]:
 
 def check_settings(settings: ServerSettings) -> Iterator[Finding]:
     """Find settings that don't fit together, and passwords that everyone can read."""
-    found = list(_contradictions(settings))
+    problems = list(_contradictions(settings))
     path = settings_file(os.environ)
     has_secrets = any(setting.secret and getattr(settings, field) for field, setting in SETTINGS.items())
     if has_secrets and path.is_file() and path.stat().st_mode & stat.S_IROTH:
-        found.append(problem(f"Every user can read the passwords in {path}. Run: chmod o-r {path}"))
+        problems.append(problem(f"Every user can read the passwords in {path}. Run: chmod o-r {path}"))
     source = f"{path} and environment variables" if path.exists() else f"environment variables. {path} doesn't exist"
-    yield from found or [ok(f"The settings are valid. They come from {source}.")]
+    yield from problems or [ok(f"The settings are valid. They come from {source}.")]
 
 
 def _contradictions(settings: ServerSettings) -> Iterator[Finding]:
@@ -127,7 +128,8 @@ def _contradictions(settings: ServerSettings) -> Iterator[Finding]:
 
 def check_lab() -> Finding:
     """Check that this installation has the files that run the lab's Python in a browser."""
-    if (folder := lab_runtime()) and all((folder / name).is_file() for name in ("lab.bin.gz", "pyodide.wasm.gz")):
+    folder = lab_runtime()
+    if folder and all((folder / name).is_file() for name in ("lab.bin.gz", "pyodide.wasm.gz")):
         return ok("The lab has its Python for browsers.")
     return problem(
         "The lab can't run code, because its Python for browsers is missing. In a checkout, `make run` builds it (see"
@@ -141,14 +143,14 @@ def check_files(settings: ServerSettings) -> Iterator[Finding]:
     try:
         folder = path.parent.stat()
         files = [file for file in (path, Path(f"{path}-wal"), Path(f"{path}-shm")) if file.exists()]
-        found = [finding for file in files for finding in _check_file(file, folder.st_uid)]
+        problems = [finding for file in files for finding in _check_file(file, folder.st_uid)]
         free_mb = shutil.disk_usage(path.parent).free // MEGABYTE
     except OSError:
         # ``check_database`` says why.
         return
     if folder.st_mode & stat.S_IWOTH:
-        found.append(problem(f"Every user can replace the database. Run: chmod o-w {path.parent}"))
-    yield from found or [ok(f"The data in {path.parent} belongs to {_user(folder.st_uid)}, and is private.")]
+        problems.append(problem(f"Every user can replace the database. Run: chmod o-w {path.parent}"))
+    yield from problems or [ok(f"The data in {path.parent} belongs to {_user(folder.st_uid)}, and is private.")]
     if free_mb < FREE_MB_MIN:
         yield problem(f"Only {free_mb} MB are free in {path.parent}. Delete old data, or use a larger disk.")
     else:
@@ -156,13 +158,15 @@ def check_files(settings: ServerSettings) -> Iterator[Finding]:
 
 
 def _check_file(file: Path, owner: int) -> Iterator[Finding]:
-    found = file.stat()
-    if found.st_uid != owner:
+    status = file.stat()
+    if status.st_uid != owner:
         yield problem(
-            f"{file} belongs to {_user(found.st_uid)}, but its folder to {_user(owner)}. So the server may not be able"
+            f"{file} belongs to {_user(status.st_uid)}, but its folder to {_user(owner)}. So the server may not be able"
             f" to use it. Run: chown {_user(owner)} {file}"
         )
-    if found.st_mode & 0o077 or found.st_mode & 0o600 != 0o600:
+    others_have_access = status.st_mode & 0o077 != 0
+    owner_can_read_and_write = status.st_mode & 0o600 == 0o600
+    if others_have_access or not owner_can_read_and_write:
         yield problem(f"Only {_user(owner)} should be able to read and write {file}. Run: chmod 600 {file}")
 
 
@@ -312,7 +316,9 @@ def _diagnose(address: str, secret: bytes) -> Diagnosis | None:
 def check_server(settings: ServerSettings, secret: bytes | None) -> Iterator[Finding]:
     """Check the server at HOST and PORT."""
     host = {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(settings.host, settings.host)
-    address = f"http://{f'[{host}]' if ':' in host else host}:{settings.port}"
+    if ":" in host:
+        host = f"[{host}]"  # IPv6
+    address = f"http://{host}:{settings.port}"
     if settings.port == 0:
         yield unknown("Can't find the server, because PORT is 0. Set PORT to the server's port.")
         return
@@ -326,8 +332,8 @@ def check_server(settings: ServerSettings, secret: bytes | None) -> Iterator[Fin
     except (http.client.HTTPException, ValueError, LookupError, TypeError):
         yield problem(f"Another program answers at {address}. Set HOST and PORT to the server's address.")
         return
-    found = [problem(FAULTS.get(fault, f"The server isn't ready: {fault}.")) for fault in faults or ()]
-    yield from found or [ok(f"The server at {address} is ready.")]
+    problems = [problem(FAULTS.get(fault, f"The server isn't ready: {fault}.")) for fault in faults or ()]
+    yield from problems or [ok(f"The server at {address} is ready.")]
     if secret is None:
         return
     if not diagnosis:
@@ -336,11 +342,20 @@ def check_server(settings: ServerSettings, secret: bytes | None) -> Iterator[Fin
             " another database: set QUORUMSCOPE_DATA or DATABASE_URL to the same value for the server and this command."
         )
         return
+    yield from _check_diagnosis(settings, diagnosis)
+
+
+def _check_diagnosis(settings: ServerSettings, diagnosis: Diagnosis) -> Iterator[Finding]:
+    """Check what the running server says about itself: its version, its settings, and its limit of open files."""
     if diagnosis.version != __version__:
         yield problem(f"The server still runs version {diagnosis.version}. Restart it to use {__version__}.")
-    ours, theirs = changed_settings(settings), diagnosis.settings
-    shared = (field for field in SETTINGS if field not in OF_EACH_WORKER)
-    if different := [SETTINGS[field].variable for field in shared if ours.get(field) != theirs.get(field)]:
+    our_settings = changed_settings(settings)
+    different = [
+        setting.variable
+        for field, setting in SETTINGS.items()
+        if field not in OF_EACH_WORKER and our_settings.get(field) != diagnosis.settings.get(field)
+    ]
+    if different:
         yield problem(
             f"The server runs with other values of {', '.join(different)}. If you have changed them, restart it."
             f" Otherwise, move them to {settings_file(os.environ)}, so that commands see them, too."
@@ -366,7 +381,8 @@ def check_site(settings: ServerSettings, site: str, secret: bytes | None) -> Ite
             )
             return
         with _get(site, "/") as answer:
-            status, date = answer.status, answer.headers["Date"]
+            status = answer.status
+            date = answer.headers["Date"]
         if status >= 400:
             yield problem(
                 f"{site} answers with the error {status}. Check that its proxy forwards requests to the server's"
@@ -394,11 +410,11 @@ def check_site(settings: ServerSettings, site: str, secret: bytes | None) -> Ite
 def check_clock(date: str | None) -> Finding:
     if date is None:
         return unknown("Can't compare the clocks, because the site sends no Date header.")
-    late_s = abs(time.time() - parsedate_to_datetime(date).timestamp())
-    if late_s > CLOCK_S_MAX:
+    difference_s = abs(time.time() - parsedate_to_datetime(date).timestamp())
+    if difference_s > CLOCK_S_MAX:
         return problem(
-            f"The clocks of this computer and the site differ by {late_s:.0f} s. Synchronize them, for example with"
-            " timedatectl set-ntp true."
+            f"The clocks of this computer and the site differ by {difference_s:.0f} s. Synchronize them, for example"
+            " with timedatectl set-ntp true."
         )
     return ok("The clock is right.")
 
@@ -407,7 +423,10 @@ def _check_proxies(settings: ServerSettings, diagnosis: Diagnosis | None) -> Fin
     if diagnosis is None:
         return unknown("Can't count the proxies, because the site's server doesn't know the database's secret.")
     addresses = diagnosis.forwarded_for
-    count = len(addresses[addresses.index(FAKE_ADDRESS) + 1 :] if FAKE_ADDRESS in addresses else addresses)
+    if FAKE_ADDRESS in addresses:
+        addresses = addresses[addresses.index(FAKE_ADDRESS) + 1 :]
+    # Each proxy adds one address.
+    count = len(addresses)
     is_behind_proxy = settings.proxies or (settings.site or "").startswith("https://")
     if count == 0 and is_behind_proxy:
         return problem(

@@ -116,19 +116,17 @@ def check(path: Path, name: str | None, hints: int, details: bool, opens: bool, 
         if opens:
             fail("--open needs a single file, without --csv")
         sys.exit(_print_rows(path, name, seconds, as_csv))
-    printed = 0
+    results_printed = 0
 
     def show(findings: Findings, percent: int) -> None:
-        nonlocal printed
+        nonlocal results_printed
         if sys.stderr.isatty():
-            click.echo(
-                f"{percent:3}%\r" if len(findings.results) == printed and percent < 100 else "    \r",
-                nl=False,
-                err=True,
-            )
-        for result in findings.results[printed:]:
+            # Erase the percentage before other lines follow.
+            is_still_searching = len(findings.results) == results_printed and percent < 100
+            click.echo(f"{percent:3}%\r" if is_still_searching else "    \r", nl=False, err=True)
+        for result in findings.results[results_printed:]:
             click.echo(line_of(result))
-        printed = len(findings.results)
+        results_printed = len(findings.results)
 
     try:
         report = report_on(path.read_text(encoding="utf-8-sig"), name, path.parent, show)
@@ -179,28 +177,46 @@ def _show_in_browser(report: Report) -> None:
 
 def _print_rows(path: Path, name: str | None, seconds: int, as_csv: bool) -> int:
     """Check each file of a folder, except for the exercise, and return the exit status."""
-    name = str(Path(name).resolve()) if name and name.endswith(".py") else name
-    files = sorted(file for file in path.rglob("*.py") if file.is_file()) if path.is_dir() else [path]
-    if not (files := [file for file in files if str(file.resolve()) != name]):
-        fail(f"there are no .py files in {path}")
-    writer, words = csv.DictWriter(sys.stdout, COLUMNS, extrasaction="ignore", lineterminator="\n"), set()
+    if name and name.endswith(".py"):
+        name = str(Path(name).resolve())
+    files = _learner_files(path, name)
+    writer = csv.DictWriter(sys.stdout, COLUMNS, extrasaction="ignore", lineterminator="\n")
     if as_csv:
         writer.writeheader()
+
+    verdicts = set()
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        for file, row in zip(files, pool.map(partial(_row_from_process, name, seconds), files), strict=True):
+        rows = pool.map(partial(_row_from_process, name, seconds), files)
+        for file, row in zip(files, rows, strict=True):
             row["file"] = str(file.relative_to(path) if path.is_dir() else file)
             if as_csv:
                 writer.writerow({column: safe_cell(text) for column, text in row.items()})
             else:
-                # Each file can name another exercise.
-                title = row["file"] if name or not row.get("exercise") else f"{row['file']} ({row['exercise']})"
+                title = row["file"]
+                if not name and row.get("exercise"):
+                    # Each file can name another exercise.
+                    title += f" ({row['exercise']})"
                 click.echo(sentence(f"exercise.file.{row['result']}", {"file": title, "problem": row["problem"]}))
             sys.stdout.flush()
-            words.add(row["result"])
-    return next((_EXIT_CODES[word] for word in ("violated", "unknown") if word in words), 0)
+            verdicts.add(row["result"])
+
+    for worst in ("violated", "unknown"):
+        if worst in verdicts:
+            return _EXIT_CODES[worst]
+    return 0
+
+
+def _learner_files(path: Path, exercise_path: str | None) -> list[Path]:
+    """Return a file, or the Python files in a folder, but not the exercise. If there are none, exit with an error."""
+    candidates = sorted(filter(Path.is_file, path.rglob("*.py"))) if path.is_dir() else [path]
+    files = [file for file in candidates if str(file.resolve()) != exercise_path]
+    if not files:
+        fail(f"there are no .py files in {path}")
+    return files
 
 
 def _row_from_process(name: str | None, seconds: int, file: Path) -> dict[str, str]:
+    """Check one file in a new process. If that crashes or takes too long, the result is unknown."""
     # The process gets none of our secrets, and an empty folder. With a fixed seed, sets have the same order each time.
     environment = {"PYTHONHASHSEED": "0", "PYTHONPATH": os.pathsep.join(sys.path)}
     command = [sys.executable, "-m", __name__, str(file.absolute()), name or ""]
@@ -236,7 +252,7 @@ def _row(file: Path, name: str) -> dict[str, str]:
         report = report_on(file.read_text(encoding="utf-8-sig"), name, file.parent)
     except (OSError, ValueError) as error:
         return {"result": "unknown", "problem": sentence("exercise.mistake.unreadable", {"reason": str(error)})}
-    problem = report.problem or next((outcome_of(one) for one in report.results if one.word != "ok"), None)
+    problem = report.problem or next((outcome_of(result) for result in report.results if result.word != "ok"), None)
     lines = [mark.line for chart in report.charts for mark in chart.marks] + [getattr(problem, "line", 0)]
     return {
         "exercise": Path(report.exercise.name).name,

@@ -51,19 +51,22 @@ def check(paths: tuple[Path, ...]) -> None:
 
     Each problem is printed with its file and line. Exit status: 1 if there's more than warnings, otherwise 0.
     """
-    files = [file for path in paths or (SHIPPED,) for file in (lesson_files(path) if path.is_dir() else [path])]
+    files: list[Path] = []
+    for path in paths or (SHIPPED,):
+        files += lesson_files(path) if path.is_dir() else [path]
     if not files:
         fail("no lessons found. A lesson has two files, NN-slug.html and NN-slug.yaml.")
     problems: list[LessonProblem] = []
     for file in files:
         try:
             lesson = Lesson(file)
-            found = checking.check(lesson)
+            lesson_problems = checking.check(lesson)
         except BrokenLesson as broken:
-            found = list(broken.problems)
-        problems += found
-        if all(problem.is_warning for problem in found):
-            goals, numbers = len(lesson.experiment.goals), len(lesson.experiment.measures)
+            lesson_problems = list(broken.problems)
+        problems += lesson_problems
+        if all(problem.is_warning for problem in lesson_problems):
+            goals = len(lesson.experiment.goals)
+            numbers = len(lesson.experiment.measures)
             click.echo(f"{file.stem}: OK. Goals: {goals}, numbers: {numbers}, digest: {lesson.run.digest}")
     if problems:
         click.echo("\n".join(map(str, problems)), err=True)

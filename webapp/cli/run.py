@@ -16,7 +16,15 @@ from engine.checks import from_changes
 from engine.checks.formats.jepsen import write_edn
 from engine.checks.guarantees import NEEDS, missing, rules_for
 from engine.cluster import first_settings
-from engine.counterexamples import FAULT_KINDS, FAULTS_DEFAULT, RUNS_DEFAULT, SearchResult, SearchSpace, search
+from engine.counterexamples import (
+    FAULT_KINDS,
+    FAULTS_DEFAULT,
+    RUNS_DEFAULT,
+    Counterexample,
+    SearchResult,
+    SearchSpace,
+    search,
+)
 from engine.counterexamples.space import FaultKind, Program
 from engine.model import commands
 from engine.model.changes import (
@@ -99,15 +107,11 @@ def run(
             if digest:
                 click.echo(replay.replay(row, counted_entries, until_us=until_us, run=played).digest())
             elif export:
-                for line in write_edn(from_changes(changes)) if export == "edn" else write_shiviz(changes):
+                lines = write_edn(from_changes(changes)) if export == "edn" else write_shiviz(changes)
+                for line in lines:
                     click.echo(line)
             elif as_json:
-                for change in changes:
-                    # These aren't part of the run. The digest doesn't include them either.
-                    if not isinstance(
-                        change.fields, VerdictState | StaleReadState | SessionState | GoalState | MeasureState
-                    ):
-                        sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")
+                _print_changes(changes)
             else:
                 print_run(changes)
         for note in played.notes:
@@ -116,6 +120,15 @@ def run(
         fail(f"{what}: {explain(refused)}")
     except msgspec.ValidationError as error:
         fail(f"{what}: the log has an unknown command: {error}")
+
+
+def _print_changes(changes: Iterable[Change]) -> None:
+    """Print changes as JSON lines."""
+    # These aren't part of the run. The digest doesn't include them either.
+    results_of_checks = (VerdictState, StaleReadState, SessionState, GoalState, MeasureState)
+    for change in changes:
+        if not isinstance(change.fields, results_of_checks):
+            sys.stdout.buffer.write(msgspec.json.encode(change) + b"\n")
 
 
 def print_run(changes: Iterable[Change]) -> None:
@@ -130,6 +143,7 @@ def print_run(changes: Iterable[Change]) -> None:
 
 
 def _source(what: str, seed: int | None) -> tuple[RoomRow, list[Entry]]:
+    """Return the log to run: a new one for a scenario's name, or the one in a file. Otherwise, exit with an error."""
     if what in SCENARIOS:
         return row_of(what, 1 if seed is None else seed), []
     if not Path(what).is_file():
@@ -156,8 +170,10 @@ def settings_from(options: Iterable[str]) -> Configure:
 def scenarios(as_json: bool) -> None:
     """List the scenarios, and what each one shows. To run one, use `quorumscope run NAME`."""
     if as_json:
-        found = [{"name": one.name, "title": one.title, "claim": one.claim} for one in SCENARIOS.values()]
-        click.echo(msgspec.json.format(msgspec.json.encode(found), indent=2).decode())
+        summaries = [
+            {"name": scenario.name, "title": scenario.title, "claim": scenario.claim} for scenario in SCENARIOS.values()
+        ]
+        click.echo(msgspec.json.format(msgspec.json.encode(summaries), indent=2).decode())
         return
     width = max(map(len, SCENARIOS))
     for scenario in SCENARIOS.values():
@@ -248,13 +264,19 @@ def find(
       quorumscope find --set versions=clock --guarantee no_lost_writes
       quorumscope find --fault loss --fault wipe
     """
-    configure = settings_from((*settings, *(f"{name}={size}" for name in "nwr" if (size := options.pop(name)))))
+    for name in ("n", "w", "r"):
+        if size := options.pop(name):
+            settings += (f"{name}={size}",)
+    configure = settings_from(settings)
+
+    # The other options describe a real cluster.
     choices = {name: value for name, value in options.items() if value is not None}
     assessment = _assessed(choices | {"nodes": nodes}, keyspace, configure) if choices or keyspace else None
     if assessment:
         # Any latency allows the same orders of messages. With the default times, a run is easy to watch.
         plain = structs.replace(assessment.scenario.settings, latency=None, far_us=None, timeout_us=None)
-        nodes, configure = assessment.scenario.nodes, combined(plain, named(configure))
+        nodes = assessment.scenario.nodes
+        configure = combined(plain, named(configure))
         if not as_json:
             click.echo(f"{assessment}\n")
     space = SearchSpace(
@@ -266,31 +288,53 @@ def find(
         seed=seed,
     )
     site = settings_or_fail().address
+    result = _search_or_fail(space, max_faults, max_runs)
+    _print_result(space, result, site, assessment, as_json)
+    if result.counterexample and log:
+        _save_log(result.counterexample, log)
+    if exit_code:
+        sys.exit({"found": 1, "out_of_runs": 3}.get(result.status, 0))
+
+
+def _search_or_fail(space: SearchSpace, max_faults: int, max_runs: int) -> SearchResult:
+    """Search with a progress bar, and return the final result. If that's refused, exit with an error message."""
     try:
         with ProgressBar("Searching", max_runs) as progress:
             results = progress.over(search(space, max_faults, max_runs))
-            result = next(result for result in results if result.status != "searching")
+            return next(result for result in results if result.status != "searching")
     except Refused as refused:
         fail(explain(refused))
-    found = result.counterexample
-    link = f"{site}/run#{replay.pack(*log_of(found.scenario, found.seed))}" if found else None
+
+
+def _print_result(
+    space: SearchSpace, result: SearchResult, site: str, assessment: Assessment | None, as_json: bool
+) -> None:
+    """Print what the search found. A counterexample comes with its run, and a link that plays it on the ``site``."""
+    counterexample = result.counterexample
+    link = None
+    if counterexample:
+        link = f"{site}/run#{replay.pack(*log_of(counterexample.scenario, counterexample.seed))}"
+
     if as_json:
-        more = {"cluster": assessment} if assessment else {}
-        click.echo(msgspec.json.encode(structs.asdict(result) | {"link": link} | more))
-    elif found:
-        print_run(replay.stream(*log_of(found.scenario, found.seed)))
-        click.echo(f"\n{violation_sentence(found.verdict)}\n")
+        output = structs.asdict(result) | {"link": link}
+        if assessment:
+            output["cluster"] = assessment
+        click.echo(msgspec.json.encode(output))
+    elif counterexample:
+        print_run(replay.stream(*log_of(counterexample.scenario, counterexample.seed)))
+        click.echo(f"\n{violation_sentence(counterexample.verdict)}\n")
         _print_search(space, result)
         click.echo(f"\nTo watch it, start `quorumscope serve` and open this link:\n{link}")
     else:
         _print_search(space, result)
-    if found and log:
-        try:
-            log.write_bytes(b"".join(write_log(*log_of(found.scenario, found.seed))))
-        except OSError as error:
-            fail(f"Couldn't save the log: {error}")
-    if exit_code:
-        sys.exit({"found": 1, "out_of_runs": 3}.get(result.status, 0))
+
+
+def _save_log(counterexample: Counterexample, path: Path) -> None:
+    row, entries = log_of(counterexample.scenario, counterexample.seed)
+    try:
+        path.write_bytes(b"".join(write_log(row, entries)))
+    except OSError as error:
+        fail(f"Couldn't save the log: {error}")
 
 
 def _assessed(choices: dict[str, Any], keyspace: IO[bytes] | None, settings: Configure) -> Assessment:
@@ -326,7 +370,9 @@ def parse_operations(text: str) -> Program:
 
 def _operation(text: str) -> OperationCommand:
     for phrase, kind in _PHRASES.items():
-        if match := re.fullmatch(re.sub(r"{(\w+)}", r"(?P<\1>\\w+)", f"(?P<client>[A-Z]) {phrase}"), text):
+        # Each {field} becomes a group with that name.
+        pattern = re.sub(r"{(\w+)}", r"(?P<\1>\\w+)", phrase)
+        if match := re.fullmatch(f"(?P<client>[A-Z]) {pattern}", text):
             return kind(key="x", **match.groupdict())
     return fail(f"--operations: {text!r} isn't an operation. After a client, such as A, write: {', '.join(_PHRASES)}.")
 
@@ -334,19 +380,21 @@ def _operation(text: str) -> OperationCommand:
 def _phrase(operation: OperationCommand) -> str:
     """Return an operation as ``--operations`` has it."""
     fields = named(operation)
-    fitting = [phrase for phrase, kind in _PHRASES.items() if type(operation) is kind]
-    return f"{operation.client} {fitting['expected' in fields].format(**fields)}"
+    phrases = [phrase for phrase, kind in _PHRASES.items() if type(operation) is kind]
+    # A compare-and-set has two: "claims", and "swaps" if it expects a value.
+    phrase = phrases[1] if "expected" in fields else phrases[0]
+    return f"{operation.client} {phrase.format(**fields)}"
 
 
 def _print_search(space: SearchSpace, result: SearchResult) -> None:
     """Print the result, and what it applies to."""
     name = space.guarantee.replace("_", " ")
-    if found := result.counterexample:
-        kinds = ", ".join(f"{fault.kind}: {fault.target}" for fault in found.faults)
-        is_fewest = len(found.faults) == result.depth + 1
+    if counterexample := result.counterexample:
+        faults = ", ".join(f"{fault.kind}: {fault.target}" for fault in counterexample.faults)
+        is_fewest = len(counterexample.faults) == result.depth + 1
         fewer = "No run of this search does it with fewer" if is_fewest else "Another run may do it with fewer"
-        fewest = f" ({kinds}). {fewer}" if kinds else ""
-        click.echo(f'This run violates "{name}" with {counted(len(found.faults), "fault")}{fewest}.')
+        details = f" ({faults}). {fewer}" if faults else ""
+        click.echo(f'This run violates "{name}" with {counted(len(counterexample.faults), "fault")}{details}.')
     elif result.depth >= 0:
         click.echo(f'No run of this search violates "{name}" with up to {counted(result.depth, "fault")}.')
     if result.status == "out_of_runs":
@@ -357,7 +405,8 @@ def _print_search(space: SearchSpace, result: SearchResult) -> None:
         click.echo(f"  Operations: {', '.join(map(_phrase, program))}")
     settings = first_settings(space.scenario(space.programs[0]))
     rule = rules_for(settings).get(space.guarantee)
-    if rule and (needs := missing(rule, settings)):
+    needs = missing(rule, settings) if rule else ()
+    if needs:
         click.echo("\nTo get this guarantee, change the settings so that the following is true:")
         for need in needs:
             click.echo(f"  {NEEDS[need].meaning}")

@@ -58,12 +58,12 @@ def serve(host: str | None, port: int | None, share: bool, opens: bool, protocol
         for sandbox in sandboxes:
             click.echo(f"Try your protocol at {sandbox}")
         if opens:
-            _open_browser([*sandboxes, home][0])
+            _open_browser(sandboxes[0] if sandboxes else home)
 
     try:
         run(settings, backend, create_app, announce)
-    except (CannotServe, SettingError) as cannot:
-        fail(str(cannot))
+    except (CannotServe, SettingError) as error:
+        fail(str(error))
     except BrokenLesson as broken:
         fail(f"cannot use the lesson {broken.problems[0]}")
     except BadTranslation as error:

@@ -51,25 +51,25 @@ def staleness(profile: str, n: int, r: int, w: int, trials: int, at: str, seed: 
         fail(f"--at {at!r}: expected numbers of milliseconds, separated by commas")
     try:
         with ProgressBar("Trials", trials) as progress:
-            found = measure(profile, n=n, r=r, w=w, trials=trials, seed=seed, at_ms=times, progress=progress.advance)
+            result = measure(profile, n=n, r=r, w=w, trials=trials, seed=seed, at_ms=times, progress=progress.advance)
     except Refused as refused:
         option = {"at_ms": "--at", "n": "-n", "r": "-r", "w": "-w"}.get(refused.field or "", f"--{refused.field}")
         fail(f"{option}: {explain(refused, with_field=False)}")
     # As given: "10.0" stays "10.0".
-    shares = {text: found.consistent_at[str(time)] for text, time in zip(texts, times, strict=True)}
-    margins = {text: found.margin[str(time)] for text, time in zip(texts, times, strict=True)}
+    shares = {text: result.consistent_at[str(time)] for text, time in zip(texts, times, strict=True)}
+    margins = {text: result.margin[str(time)] for text, time in zip(texts, times, strict=True)}
     if as_json:
         fields = ("t_visibility_ms", "read_ms", "write_ms", "k_staleness", "trials")
-        others = {name: getattr(found, name) for name in fields}
+        others = {name: getattr(result, name) for name in fields}
         click.echo(msgspec.json.encode({"consistent_at": shares, "margin": margins} | others))
         return
     click.echo(f"{profile}, n = {n}, r = {r}, w = {w}, {trials:,} trials")
     for text, share in shares.items():
         click.echo(f"  a read {text} ms after the commit sees the write: {share:.5f} (± {margins[text]:.5f})")
-    visible_ms = _ms(found.t_visibility_ms)
+    visible_ms = _ms(result.t_visibility_ms)
     click.echo(f"  99.9% of reads see the write if they start about {visible_ms} ms after the commit")
-    click.echo(f"  99.9% of reads end within about {_ms(found.read_ms)} ms, and of writes {_ms(found.write_ms)} ms")
-    within = ", ".join(f"{share:.4f} (k = {k})" for k, share in list(found.k_staleness.items())[:5])
+    click.echo(f"  99.9% of reads end within about {_ms(result.read_ms)} ms, and of writes {_ms(result.write_ms)} ms")
+    within = ", ".join(f"{share:.4f} (k = {k})" for k, share in list(result.k_staleness.items())[:5])
     click.echo(f"  ignoring latencies, a read returns one of the last k versions with probability {within}")
 
 

@@ -39,21 +39,31 @@ def upgrade_effects(logs: SqlLogStore, own_lessons: Path | None) -> Iterator[str
             continue
         if state.live.is_on and state.stage in old_rooms:
             live_classes += 1
-        for place, item in _own_items(state):
-            if not _still_works(item, library):
-                yield f"In the class {row.id}, the {item.kind} in {place} no longer works. Tell its teacher."
-            elif packed := _old_sandbox(item):
-                old_runs["chapter item"] += 1
-                if not _still_applies(packed):
-                    yield f"In the class {row.id}, part of the sandbox in {place} no longer applies. Tell its teacher."
-        assigned = (item for chapter in state.assignments for item in state.assigned(chapter).values())
-        if gone := sorted({f"{item.kind} {item.name}" for item in assigned if _is_gone(item, lessons)}):
-            yield f"The class {row.id} has assigned items that this site no longer has: {', '.join(gone)}."
+        yield from _effects_on_own_items(row.id, state, library, old_runs)
+        if missing := _missing_assigned_items(state, lessons):
+            yield f"The class {row.id} has assigned items that this site no longer has: {', '.join(missing)}."
+
     if old_runs:
         counts = ", ".join(counted(count, noun) for noun, count in old_runs.items())
         yield f"Runs from another engine version open with a note that they may end differently: {counts}."
     if live_classes:
         yield f"The class cluster and the students' copies will be replaced in {counted(live_classes, 'live class')}."
+
+
+def _effects_on_own_items(class_id: str, state: ClassState, library: Library, old_runs: Counter[str]) -> Iterator[str]:
+    """Yield a sentence for each of a teacher's items that breaks. Count those from another engine in ``old_runs``."""
+    for place, item in _own_items(state):
+        if not _still_works(item, library):
+            yield f"In the class {class_id}, the {item.kind} in {place} no longer works. Tell its teacher."
+        elif packed := _old_sandbox(item):
+            old_runs["chapter item"] += 1
+            if not _still_applies(packed):
+                yield f"In the class {class_id}, part of the sandbox in {place} no longer applies. Tell its teacher."
+
+
+def _missing_assigned_items(state: ClassState, lessons: Collection[str]) -> list[str]:
+    items = [item for chapter in state.assignments for item in state.assigned(chapter).values()]
+    return sorted({f"{item.kind} {item.name}" for item in items if _is_gone(item, lessons)})
 
 
 def _own_items(state: ClassState) -> Iterator[tuple[str, Item]]:
@@ -82,10 +92,12 @@ def _old_sandbox(item: Item) -> str:
 
 
 def _still_applies(packed: str) -> bool:
+    """Return True if a packed log replays with no other note than that it's from another engine."""
     return all(note.code == "other_engine" for note in replay_strictly(*unpack(packed)).notes)
 
 
 def _is_gone(item: Item, lessons: Collection[str]) -> bool:
+    """Return True if an item names a part of the course that this site doesn't have."""
     match item:
         case chapters.LessonItem(files=None):
             return item.name not in lessons

@@ -52,29 +52,31 @@ def normalized(form: Literal["NFC", "NFKC"], text: str, field: str | None, longe
 
 def clean(text: str, field: str | None, longest: int = NORMALIZED_MAX) -> str:
     """Return the text on one line, with single spaces. It may be empty. Raises Refused: hidden_text or long_text."""
-    shown = " ".join(normalized("NFC", text, field, longest).split())
+    clean_text = " ".join(normalized("NFC", text, field, longest).split())
     # Checking ASCII is much faster.
-    has_hidden = not shown.isprintable() if shown.isascii() else any(_hidden(shown))
+    has_hidden = not clean_text.isprintable() if clean_text.isascii() else any(_hidden(clean_text))
     if has_hidden:
         raise Refused("hidden_text", field)
-    return shown
+    return clean_text
 
 
 def line(text: str, field: str, longest: int) -> str:
     """Return the text as ``clean`` does. Raises Refused: empty_text, long_text, or hidden_text."""
-    shown = clean(text, field, longest)
-    if not shown:
+    clean_text = clean(text, field, longest)
+    if not clean_text:
         raise Refused("empty_text", field)
-    if len(shown) > longest:
+    if len(clean_text) > longest:
         raise Refused("long_text", field, max=longest)
-    return shown
+    return clean_text
 
 
 def picture(url: str, field: str | None) -> str:
     """Return the ``data:`` URL of a PNG, JPEG, or WebP file. Raises Refused("bad_picture") for any other text."""
-    if len(url) <= PICTURE_MAX and (found := re.fullmatch(r"data:image/(png|jpeg|webp);base64,(.+)", url)):
+    match = re.fullmatch(r"data:image/(png|jpeg|webp);base64,(.+)", url) if len(url) <= PICTURE_MAX else None
+    if match:
+        file_type, content = match.groups()
         with suppress(ValueError):
-            if re.match(_SIGNATURES[found[1]], b64decode(found[2], validate=True)):
+            if re.match(_SIGNATURES[file_type], b64decode(content, validate=True)):
                 return url
     raise Refused("bad_picture", field, max=PICTURE_MAX * 3 // 4_000)
 
@@ -93,10 +95,10 @@ def each_text(value: Any, change: Callable[[str, str], str], field: str = "") ->
             return change(value, field)
         case dict():
             # Without the limit, a long name would be copied for each field below it.
-            above = f"{field[:_PATH_MAX]}." if field else ""
-            return {name: each_text(one, change, above + name) for name, one in value.items()}
+            prefix = f"{field[:_PATH_MAX]}." if field else ""
+            return {name: each_text(child, change, prefix + name) for name, child in value.items()}
         case list() | tuple():
-            return [each_text(one, change, field) for one in value]
+            return [each_text(child, change, field) for child in value]
     return value
 
 
@@ -127,13 +129,14 @@ def name(text: str, longest: int) -> str:
         Refused: name_characters, empty_text, long_text, or hidden_text.
     """
     # NFKC replaces variants of a letter that only computers can tell apart.
-    shown = line(normalized("NFKC", text, "name", longest), "name", longest)
-    categories = {unicodedata.category(character)[0] for character in shown if character not in _JOINERS}
+    nickname = line(normalized("NFKC", text, "name", longest), "name", longest)
+    # L: letters, M: marks, N: numbers
+    categories = {unicodedata.category(character)[0] for character in nickname if character not in _JOINERS}
     if not categories <= set("LMN"):
         raise Refused("name_characters", "name")
     if not categories & set("LN"):
         raise Refused("empty_text", "name")
-    return shown
+    return nickname
 
 
 def lookalike_key(name: str) -> str:

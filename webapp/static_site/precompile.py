@@ -29,6 +29,7 @@ def use_a_room() -> None:
 
 
 def save(folder: str, name: str, source: bytes) -> None:
+    """Compile a module's source, and write it into the folder as a .pyc file."""
     file = Path(folder, f"{name}c")
     file.parent.mkdir(parents=True, exist_ok=True)
     # The header's other fields describe a source file, and the archives have none.
@@ -36,6 +37,7 @@ def save(folder: str, name: str, source: bytes) -> None:
 
 
 def save_imported(folder: str) -> None:
+    """Compile each Python module that has been imported so far into the folder."""
     for spec in [getattr(module, "__spec__", None) for module in list(sys.modules.values())]:
         if spec and str(spec.origin).endswith(".py"):
             name = spec.name.replace(".", "/") + ("/__init__.py" if spec.submodule_search_locations else ".py")

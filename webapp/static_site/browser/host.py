@@ -83,7 +83,8 @@ class BrowserHost(RoomRequests[_Viewer]):
             return _json(rejected(Refused("internal"), viewer.language))
 
     def disconnect(self, number: int) -> None:
-        if (viewer := self._viewers.pop(number, None)) and viewer.room:
+        viewer = self._viewers.pop(number, None)
+        if viewer and viewer.room:
             self.rooms.leave(viewer.room)
 
     def subscribe(self, viewer: _Viewer, keyframe: Frame) -> None:
@@ -158,17 +159,18 @@ class BrowserHost(RoomRequests[_Viewer]):
             _log.warning("cannot restore a room: %s", error)
 
     def _restore(self, saved: SavedRoom) -> None:
+        """Keep the longer of the two logs of a room, ours or the saved one. The saved name always counts."""
         room = saved.row.id
-        known = self._store.saved.get(room)
-        is_changed = known is None or known.row.name != saved.row.name
-        if known and len(known.entries) >= len(saved.entries):
-            known.row = structs.replace(known.row, name=saved.row.name)
+        in_memory = self._store.saved.get(room)
+        is_new_or_renamed = in_memory is None or in_memory.row.name != saved.row.name
+        if in_memory and len(in_memory.entries) >= len(saved.entries):
+            in_memory.row = structs.replace(in_memory.row, name=saved.row.name)
         else:
             self._store.saved[room] = saved
             self.rooms.owned.forget([room])
             for viewer in self._watching([room]):
                 self.rooms.join(room, partial(self.subscribe, viewer))
-        if is_changed:
+        if is_new_or_renamed:
             self.announce(room)
 
 
@@ -192,11 +194,15 @@ def routes() -> Iterator[Route]:
 
 def _handle(call: ApiCall, method: str, path: str, query: dict[str, str]) -> object:
     for route in routes():
+        if route.method != method:
+            continue
+        # Each <name> in a route stands for one segment of the path.
         pattern = re.sub(r"<\w+>", r"(?P\g<0>[^/]+)", re.escape(route.path))
-        if route.method == method and (found := re.fullmatch(pattern, path)):
-            return route.answer(call, query, found.groupdict())
+        if match := re.fullmatch(pattern, path):
+            return route.answer(call, query, match.groupdict())
     raise Refused("invalid", reason=f"{method} {path} needs a server")
 
 
 def _result(job: JobStream) -> Answer:
+    """Run a job here. Its result goes through JSON, as it would from a server's child process."""
     return msgspec.json.decode(msgspec.json.encode(job.make_job().run(lambda _part: None)))

@@ -29,15 +29,17 @@ class RunRequest(Struct, tag="run"):
     moves: list[TimedCommand]
 
 
-def answer(request: str, progress: Callable[[str], None]) -> str:
+def answer(request_json: str, progress: Callable[[str], None]) -> str:
     """Answer a request in JSON (static/js/lab/answers.js). ``progress`` gets the unfinished reports of a check."""
-    asked = msgspec.json.decode(request, type=DescribeRequest | CheckRequest | RunRequest)
-    if isinstance(asked, DescribeRequest):
-        return _description(asked.file)
-    if isinstance(asked, CheckRequest):
-        return _report(investigate(asked.source, asked.file, lambda so_far, done: progress(_report(so_far, done))))
+    request = msgspec.json.decode(request_json, type=DescribeRequest | CheckRequest | RunRequest)
+    if isinstance(request, DescribeRequest):
+        return _description(request.file)
+    if isinstance(request, CheckRequest):
+        return _report(
+            investigate(request.source, request.file, lambda findings, percent: progress(_report(findings, percent)))
+        )
     try:
-        return _report(Findings(recording=record_live(Program(asked.source), Rubric(asked.file), asked.moves)))
+        return _report(Findings(recording=record_live(Program(request.source), Rubric(request.file), request.moves)))
     except Mistake as mistake:
         return _report(Findings(problem=problem_of(mistake)))
 
