@@ -1,6 +1,7 @@
 /** The course's page, the learner's progress, and a chapter's questions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { LESSON_COUNT } from "../support/page/course.js";
 import { openPage, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
@@ -55,7 +56,7 @@ test("the course shows your progress, also that of an earlier version, and says 
     page.window.dispatchEvent(new page.window.Event("storage"));
     await page.reads(STATE, state);
     await page.reads("#go-title", go);
-    await page.reads("#done", `${done} of 23 lessons done`);
+    await page.reads("#done", `${done} of ${LESSON_COUNT} lessons done`);
   }
   const all = page.all("[data-progress]").map(({ dataset }) => [dataset.progress, DONE]);
   page.localStorage.setItem("quorumscope.progress", file(Object.fromEntries(all)));

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { LESSON_COUNT } from "../support/page/course.js";
 import { joinSentences, listed, sampleFor, sampleText, t, useWords } from "../../static/js/lib/words.js";
 import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 
@@ -40,7 +41,7 @@ test("the text of every page is translated", async () => {
   const lessons = [...window.document.querySelectorAll("[data-lesson]")].map(
     ({ dataset }) => `lessons/${dataset.lesson}`,
   );
-  assert.equal(lessons.length, 23);
+  assert.equal(lessons.length, LESSON_COUNT);
   for (const path of [
     ...lessons,
     "",

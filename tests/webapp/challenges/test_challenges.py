@@ -41,7 +41,7 @@ def space_of(
 
 
 # The built-in challenges, and some that a teacher could make.
-SPACES = {one.slug: one.space for one in BREAK} | {
+SPACES = {challenge.slug: challenge.space for challenge in BREAK} | {
     "halves": space_of(WRITE, READ, nodes=4, w=2, r=2),
     "two_leaders": space_of(WRITE, Write("B", "x", "plum"), Read("A", "x"), strategy="leader", failover_us=20_000),
     "followers": space_of(WRITE, Read("A", "x"), guarantee="read_your_writes", strategy="leader", follower_reads=True),
@@ -59,14 +59,15 @@ ONE_SPARE = BuildChallenge(
     ),
     best={"nodes": 3, "w": 2, "r": 2},
 )
-each_break = pytest.mark.parametrize("challenge", BREAK, ids=lambda one: one.slug)
-each_build = pytest.mark.parametrize("challenge", BUILD, ids=lambda one: one.slug)
+each_break = pytest.mark.parametrize("challenge", BREAK, ids=lambda challenge: challenge.slug)
+each_build = pytest.mark.parametrize("challenge", BUILD, ids=lambda challenge: challenge.slug)
 
 
 def sample_of(challenges: tuple, count: int) -> pytest.MarkDecorator:
     """Test the first few challenges always, and the others with the long tests."""
     cases = [
-        pytest.param(one, id=one.slug, marks=[pytest.mark.long] * (i >= count)) for i, one in enumerate(challenges)
+        pytest.param(challenge, id=challenge.slug, marks=[pytest.mark.long] * (i >= count))
+        for i, challenge in enumerate(challenges)
     ]
     return pytest.mark.parametrize("challenge", cases)
 
@@ -76,7 +77,7 @@ def text(feedback: Sentence) -> str:
 
 
 def effects(changes: Iterable[Change]) -> list[Change]:
-    return [one for one in changes if one.kind in ("operation", "record")]
+    return [change for change in changes if change.kind in ("operation", "record")]
 
 
 def faults(*moves: str) -> list[InjectedFault]:
@@ -93,10 +94,12 @@ def designs(challenge: BuildChallenge) -> Iterator[Design]:
 
 def test_each_challenge_has_its_texts() -> None:
     required = {
-        f"challenge.{one.slug}.{part}" for one in BREAK + BUILD for part in ("title", "goal", "hint", "takeaway")
+        f"challenge.{challenge.slug}.{part}"
+        for challenge in BREAK + BUILD
+        for part in ("title", "goal", "hint", "takeaway")
     }
     assert {code for code in ENGLISH.words if code.startswith("challenge.")} == required
-    names = {need.name for one in BUILD for need in one.requirements if isinstance(need, Safety)}
+    names = {need.name for challenge in BUILD for need in challenge.requirements if isinstance(need, Safety)}
     assert {f"challenges.requirement.{name}" for name in names} <= ENGLISH.words.keys()
 
 
@@ -119,8 +122,8 @@ def test_no_moves_of_the_learner_beat_the_par(challenge: BreakChallenge) -> None
             Trial(challenge.space, challenge.space.operations, moves).take_changes()
         )
         if len(moves) + 1 < len(challenge.best):
-            options = [one for point in result.points for one in point.options]
-            attempts += [(*moves, one) for one in options[options.index(moves[-1]) + 1 if moves else 0 :]]
+            options = [fault for point in result.points for fault in point.options]
+            attempts += [(*moves, fault) for fault in options[options.index(moves[-1]) + 1 if moves else 0 :]]
 
 
 @each_break
@@ -171,7 +174,7 @@ def test_a_challenge_that_is_empty_or_too_large_is_refused(change: dict) -> None
 
 def test_a_node_that_crashes_right_after_its_reply_is_mentioned_in_that_order() -> None:
     step = attack(SPACES["sticky"], faults("crash n2 0", "crash n3 2")).walkthrough.steps[2]
-    assert [one.code for one in step.sentences] == ["walkthrough.read", "walkthrough.answered", "note.node_down"]
+    assert [line.code for line in step.sentences] == ["walkthrough.read", "walkthrough.answered", "note.node_down"]
 
 
 @pytest.mark.parametrize("strategy", ["client", "coordinator", "leader"])
@@ -186,7 +189,7 @@ def test_the_best_design_wins_and_the_first_one_does_not(challenge: BuildChallen
     best = judge_design(challenge, challenge.best)
     assert best.won
     changes = replay.stream(*unpack(best.walkthrough.packed))
-    assert {one.id: one.fields.outcome for one in changes if one.kind == "operation"}.popitem()[1] == "ok"
+    assert {change.id: change.fields.outcome for change in changes if change.kind == "operation"}.popitem()[1] == "ok"
     assert not judge_design(challenge, next(designs(challenge))).won
 
 

@@ -17,8 +17,8 @@ def shell(*arguments: str) -> subprocess.CompletedProcess[str]:
 def test_scenarios_are_listed_as_json() -> None:
     output = json.loads(shell("scenarios", "--json").stdout)
     assert len(output) >= 20
-    assert [one["name"] for one in output] == list(SCENARIOS)
-    assert all(set(one) == {"name", "title", "claim"} and all(one.values()) for one in output)
+    assert [scenario["name"] for scenario in output] == list(SCENARIOS)
+    assert all(set(scenario) == {"name", "title", "claim"} and all(scenario.values()) for scenario in output)
     assert "leader-dies" in shell("scenarios").stdout
 
 

@@ -43,7 +43,7 @@ class StoredSite:
 
     @property
     def ids(self) -> list[str]:
-        return [one.row.id for one in self.logs.all_rooms()]
+        return [info.row.id for info in self.logs.all_rooms()]
 
 
 def _room(room_id: str, *, is_recording: bool = False, realm: str | None = None) -> RoomRow:
@@ -75,7 +75,7 @@ def test_commands_find_the_database_through_the_settings_file(stored: StoredSite
 
 def test_rooms_are_listed_and_shown(stored: StoredSite, command: Command) -> None:
     listed = json.loads(command("rooms", "list", "--json").output)
-    assert [(one["id"], one["kind"], one["entries"]) for one in listed] == [
+    assert [(facts["id"], facts["kind"], facts["entries"]) for facts in listed] == [
         ("old", "room", 1),
         ("run", "shared run", 0),
         ("stage", "room of a class", 0),
@@ -87,7 +87,9 @@ def test_rooms_are_listed_and_shown(stored: StoredSite, command: Command) -> Non
 
 def test_classes_are_listed_and_shown_without_names(stored: StoredSite, command: Command) -> None:
     listed = json.loads(command("classes", "list", "--json").output)
-    assert [(one["id"], one["code"], one["rooms"], one["runs"]) for one in listed] == [("klas", "ABC234", 1, 0)]
+    assert [(facts["id"], facts["code"], facts["rooms"], facts["runs"]) for facts in listed] == [
+        ("klas", "ABC234", 1, 0)
+    ]
     assert "klas" in command("classes", "list").output
     shown = json.loads(command("classes", "show", "klas", "--json").output)
     assert (shown["title"], shown["members"], shown["events"]) == ("Quorums", 1, 3)

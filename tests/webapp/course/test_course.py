@@ -24,12 +24,14 @@ def links(server: Server, path: str, where: str = "//a") -> list[str]:
 
 def test_everything_has_exactly_one_place() -> None:
     assert [entry.slug for entry in ENTRIES] == [lesson.slug for lesson in built_in()]
-    assert sorted(name for entry in ENTRIES for name in entry.challenges) == sorted(one.slug for one in BREAK + BUILD)
+    assert sorted(name for entry in ENTRIES for name in entry.challenges) == sorted(
+        challenge.slug for challenge in BREAK + BUILD
+    )
     assert sorted(name for entry in ENTRIES for name in entry.incidents) == sorted(INCIDENTS)
     assert sorted(name for entry in ENTRIES for name in entry.exercises) == sorted(exercises())
     assert [kind for chapter in OUTLINE.chapters for kind in chapter.questions] == list(KINDS)
     assert {len(chapter.questions) for chapter in OUTLINE.chapters} == {3}
-    assert max(len(one.challenges + one.incidents + one.exercises[:1]) for one in ENTRIES) == 3
+    assert max(len(entry.challenges + entry.incidents + entry.exercises[:1]) for entry in ENTRIES) == 3
 
 
 def test_the_next_steps_lead_through_the_whole_course(server: Server) -> None:
@@ -55,7 +57,10 @@ def test_any_lesson_is_two_clicks_from_the_home_page(server: Server) -> None:
 def test_extras_and_their_lessons_link_to_each_other(server: Server) -> None:
     for entry in ENTRIES:
         lesson = f"/lessons/{entry.slug}"
-        paths = [*(f"/challenges/{one}" for one in entry.challenges), *(f"/incidents/{one}" for one in entry.incidents)]
+        paths = [
+            *(f"/challenges/{name}" for name in entry.challenges),
+            *(f"/incidents/{name}" for name in entry.incidents),
+        ]
         exercises = [f"/lab/{name}" for name in entry.exercises]
         assert links(server, lesson, "//a[@class='extra']") == paths + exercises[:1]
         assert all(lesson in links(server, path) for path in paths + exercises), lesson

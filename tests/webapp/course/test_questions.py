@@ -66,18 +66,22 @@ def observed(question: Question, changes: list[Change]) -> str:
         case "copies":
             return counted([*stored.values()].count(subject), "node", "No node")
         case "stale":
-            return counted([one.value for one in operations if one.type == "read"].count(subject), "read", "None")
+            return counted(
+                [operation.value for operation in operations if operation.type == "read"].count(subject), "read", "None"
+            )
         case "applied":
-            winners = {one.client for one in operations if one.applied is True}
+            winners = {operation.client for operation in operations if operation.applied is True}
             return "Both" if len(winners) == 2 else "Only Ada’s" if winners == {"A"} else "Only Ben’s"
         case "tolerated":
             # After each crash, there's a write and a read.
-            failed = [place for place, one in enumerate(operations[1:]) if one.outcome in ("fail", "unknown")]
+            failed = [
+                place for place, operation in enumerate(operations[1:]) if operation.outcome in ("fail", "unknown")
+            ]
             return counted(min(failed, default=len(operations) - 1) // 2, "node", "None")
 
 
-def text_of(one: Sentence) -> str:
-    return sentence(one.code, one.facts)
+def text_of(message: Sentence) -> str:
+    return sentence(message.code, message.facts)
 
 
 def right_label(question: Question) -> str:
@@ -104,17 +108,17 @@ def test_the_right_choice_is_what_happens_and_follows_from_what_is_stated(
     # Messages still take 1 ms, as stated, but those that would arrive together now do so in random order.
     jitter = Uniform(0.98, 1.02)
     for seed in range(seeds):
-        one = draw(kind, seed)
-        question, right = one.question, right_label(one.question)
+        sample = draw(kind, seed)
+        question, right = sample.question, right_label(sample.question)
         changes = replayed(question.run.start)
         script = [step.command for step in question.run.start.scenario.script]
         # A scenario skips a command that's refused. Then the story would be wrong.
         assert len(operations_in(changes)) == sum(isinstance(step, OperationCommand) for step in script), seed
         assert len(changes) < CHANGES_MAX, seed
-        until_us = answer_of(question, one.why).until_us
+        until_us = answer_of(question, sample.why).until_us
         assert observed(question, changes) == right, seed
         assert observed(question, [change for change in changes if change.at_us <= until_us]) == right, seed
-        assert all("{" not in text_of(said) for said in sentences_of(one)), seed
+        assert all("{" not in text_of(said) for said in sentences_of(sample)), seed
         # This one says that its random peers are lucky ones.
         if kind != "gossip_rounds":
             with monkeypatch.context() as patch:
@@ -122,20 +126,22 @@ def test_the_right_choice_is_what_happens_and_follows_from_what_is_stated(
                 assert observed(question, replayed(as_stated(question, seed))) == right, seed
 
 
-def sentences_of(one: ExplainedQuestion) -> Iterator[Sentence]:
-    card = card_of(one.question)
-    yield from (card.asks, one.why, *card.rules, *dict(card.choices).values())
+def sentences_of(sample: ExplainedQuestion) -> Iterator[Sentence]:
+    card = card_of(sample.question)
+    yield from (card.asks, sample.why, *card.rules, *dict(card.choices).values())
     yield from (event.sentence for event in card.past)
-    yield from [one.summary] if one.summary else (event.sentence for event in card.then)
+    yield from [sample.summary] if sample.summary else (event.sentence for event in card.then)
 
 
 @each_kind
 def test_there_are_few_choices_and_none_is_nearly_always_right(kind: str) -> None:
-    for one in drawn(kind):
-        labels = [text_of(label) for _, label in card_of(one.question).choices]
+    for sample in drawn(kind):
+        labels = [text_of(label) for _, label in card_of(sample.question).choices]
         assert 3 <= len(set(labels)) == len(labels) <= 4
-    assert max(Counter(one.why.code + right_label(one.question) for one in drawn(kind)).values()) <= 0.8 * SEEDS
-    assert len({repr(one.question.run.start.scenario) for one in drawn(kind)}) > SEEDS / 2
+    assert (
+        max(Counter(sample.why.code + right_label(sample.question) for sample in drawn(kind)).values()) <= 0.8 * SEEDS
+    )
+    assert len({repr(sample.question.run.start.scenario) for sample in drawn(kind)}) > SEEDS / 2
 
 
 @pytest.mark.long

@@ -55,7 +55,9 @@ def check(folder: Path) -> bool:
             expected = expected_of_file or (in_name[0] if in_name else None)
             is_wrong = expected not in (word, None)
             right, wrong, unrated = right + (word == expected), wrong + is_wrong, unrated + (expected is None)
-            keys = f"{sum(one.word == 'violated' for one in verdicts.values())} of {len(verdicts)} keys violated"
+            keys = (
+                f"{sum(verdict.word == 'violated' for verdict in verdicts.values())} of {len(verdicts)} keys violated"
+            )
             print(f"{'!' if is_wrong else ' '} {history.id}: {word}, {keys}, expected {expected or '?'}, {times}")
             began_s = time.process_time()
     for name in known:

@@ -81,7 +81,9 @@ def test_the_command_writes_a_template_with_every_text(tmp_path: Path, monkeypat
 
 
 def test_the_built_in_translations_have_no_errors() -> None:
-    assert [(one.language.code, one.faults) for one in read_all(TRANSLATIONS) if one.faults] == []
+    assert [
+        (translation.language.code, translation.faults) for translation in read_all(TRANSLATIONS) if translation.faults
+    ] == []
 
 
 def test_every_code_is_in_the_template_once_and_plurals_are_one_message() -> None:
@@ -177,7 +179,9 @@ def test_a_language_has_its_own_name_and_direction(tmp_path: Path) -> None:
 
 def test_a_tag_finds_the_nearest_language() -> None:
     get = Languages(TRANSLATIONS).get
-    found = [(one := get(tag)) and one.code for tag in ("es", "ES-mx", "zh_Hans", "zh-CN", "de", "../..", "", None)]
+    found = [
+        (language := get(tag)) and language.code for tag in ("es", "ES-mx", "zh_Hans", "zh-CN", "de", "../..", "", None)
+    ]
     assert found == ["es", "es", "zh-Hans", "zh-Hans", None, None, None, None]
 
 

@@ -161,7 +161,9 @@ def test_two_copies(run: Run, fixed: Run) -> None:
     assert run.op(2).code == "unavailable" and fixed.values(2) == ["pear"]
     writes: list[Step] = [(1 + 5 * turn, Write("A", f"k{turn}", "pear", via="n1")) for turn in range(20)]
     many = varied(run.scenario, [(0, Crash("n2")), *writes])
-    outcomes = {("n2" in many.sim.replicas_of(one.key), one.outcome) for one in many.operations.values()}
+    outcomes = {
+        ("n2" in many.sim.replicas_of(operation.key), operation.outcome) for operation in many.operations.values()
+    }
     assert outcomes == {(True, "fail"), (False, "ok")}
 
 
@@ -186,9 +188,9 @@ def test_each_quorum(run: Run, fixed: Run) -> None:
 
 
 def test_far_coordinator(run: Run, fixed: Run) -> None:
-    for one, local, took_ms in ((run, {"n4", "n5", "n6"}, 10), (fixed, set(EVERYONE), 4)):
-        counted = one.entity("coordination", f"op1@{one.op(1).via}", took_ms).counted
-        assert one.values(1) == ["apple"] and one.took_ms(1) == took_ms
+    for variant, local, took_ms in ((run, {"n4", "n5", "n6"}, 10), (fixed, set(EVERYONE), 4)):
+        counted = variant.entity("coordination", f"op1@{variant.op(1).via}", took_ms).counted
+        assert variant.values(1) == ["apple"] and variant.took_ms(1) == took_ms
         assert len(counted) == 2 and set(counted) <= local
 
 

@@ -29,7 +29,7 @@ def test_a_page_has_its_steps_its_fix_and_every_source(server: Server) -> None:
         assert main.xpath(".//ol/li/text()") == list(incident.steps) != []
         assert {incident.source, f"/incidents/{name}/fix"} <= {*main.xpath(".//@href")}
         also |= {line.text.removesuffix(" · "): line.find("a").get("href") for line in main.xpath("section/ul/li")}
-    assert also == {one.title: one.source for one in WITHOUT_A_PAGE.values()}
+    assert also == {incident.title: incident.source for incident in WITHOUT_A_PAGE.values()}
     assert [fetch(server, path).status for path in ("/incidents/none", "/incidents/none/fix")] == [404, 404]
 
 

@@ -1,4 +1,4 @@
-"""Every built-in lesson is complete and correct, and matches its transcript."""
+"""Every built-in lesson is complete and correct, and matches its transcript. To test only one, add ``-k SLUG``."""
 
 import re
 import sys
@@ -10,6 +10,7 @@ import pytest
 from engine import Simulation
 from tests.support.lesson_transcripts import FOLDER, transcript, transcript_of
 from webapp.i18n.catalog import sentence
+from webapp.i18n.translations import TRANSLATIONS, Translation, read_all
 from webapp.lessons.checking import check
 from webapp.lessons.experiment import LessonProblem
 from webapp.lessons.lesson import Lesson, begins_us, built_in
@@ -49,10 +50,29 @@ def terms_problems(lessons: Iterable[Lesson]) -> Iterator[LessonProblem]:
                     yield lesson.prose.problem(block, f"{word} is used before a <q-term> explains it")
 
 
-def test_the_files_are_in_the_order_of_the_course() -> None:
-    assert [(lesson.slug, ".".join(str(lesson.place))) for lesson in LESSONS] == list(NUMBERS.items())
-    assert len({lesson.title for lesson in LESSONS}) == len(LESSONS)
+def test_every_entry_of_the_course_and_every_transcript_has_its_lesson() -> None:
+    assert [lesson.slug for lesson in LESSONS] == list(NUMBERS)
     assert {path.stem for path in FOLDER.glob("*.txt")} == {lesson.slug for lesson in LESSONS}, RENEW
+
+
+@each
+def test_a_lesson_has_its_place_in_the_course_and_its_own_title(lesson: Lesson) -> None:
+    assert lesson.slug in NUMBERS, "list it in webapp/content/course.yaml"
+    prefix = lesson.number.replace(".", "")
+    assert str(lesson.place) == prefix, f"it's lesson {lesson.number}, so name its files {prefix}-{lesson.slug}"
+    assert [other.slug for other in LESSONS if other.title == lesson.title] == [lesson.slug]
+
+
+@pytest.fixture(scope="module")
+def translations() -> list[Translation]:
+    return read_all(TRANSLATIONS)
+
+
+@each
+def test_translations_have_the_markup_of_the_english_text(lesson: Lesson, translations: list[Translation]) -> None:
+    for translation in translations:
+        reasons = [reason for context, reason in translation.faults if context == lesson.context]
+        assert reasons == [], translation.language.name
 
 
 @each
@@ -104,6 +124,12 @@ def test_the_nines_are_right() -> None:
     assert round((1 - available[4]) / (1 - available[3])) == 2, "four nodes lose their majority about twice as often"
 
 
-def test_terms_are_explained_before_they_are_used() -> None:
-    assert [str(problem) for problem in terms_problems(LESSONS)] == []
+@pytest.fixture(scope="module")
+def unexplained_terms() -> list[LessonProblem]:
+    return list(terms_problems(LESSONS))
+
+
+@each
+def test_terms_are_explained_before_they_are_used(lesson: Lesson, unexplained_terms: list[LessonProblem]) -> None:
+    assert [str(problem) for problem in unexplained_terms if problem.file == lesson.prose.file] == []
     assert set(built_in().introduced()) <= set(TERMS)

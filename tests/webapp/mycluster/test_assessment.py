@@ -31,7 +31,7 @@ def keyspace(**copies: int) -> str:
 
 def survived(assessment: qs.Assessment) -> str:
     """Return the first letters of what reads and writes survive: a node, a zone, and each data center."""
-    return " ".join(one.reads[0] + one.writes[0] for one in assessment.failures)
+    return " ".join(failure.reads[0] + failure.writes[0] for failure in assessment.failures)
 
 
 def levels(write: str, read: str, **more: Any) -> dict[str, Any]:
@@ -76,7 +76,10 @@ def test_failures(cql: str | None, choices: dict[str, Any], expected: str) -> No
 def test_no_other_node_zone_or_key_is_worse(cql: str, nodes: int, zones: int, level: str) -> None:
     found = qs.assess(cql, **levels(level, level, nodes=nodes, zones=zones))
     places = found.settings.datacenters or lay_out({"all": 3}, nodes=[nodes], racks=zones)
-    singles, racks = [(node,) for one in places for node in one.nodes], [rack for one in places for rack in one.racks]
+    singles, racks = (
+        [(node,) for place in places for node in place.nodes],
+        [rack for place in places for rack in place.racks],
+    )
     replicas_of = qs.Simulation(found.scenario).replicas_of
     keys = {frozenset(replicas_of(key)): key for key in map(str, range(5000))}
     for failure, groups in zip(found.failures, (singles, racks), strict=False):
@@ -109,7 +112,7 @@ def observe(cluster: MyCluster, down: tuple[str, ...]) -> list[list[str]]:
     clients = tuple("ABC"[: len(cluster.places)])
     settings = cluster.scenario.settings
     homes = tuple(
-        structs.replace(one, clients=(c,)) for one, c in zip(settings.datacenters or (), clients, strict=False)
+        structs.replace(place, clients=(c,)) for place, c in zip(settings.datacenters or (), clients, strict=False)
     )
     settings = structs.replace(settings, datacenters=homes, latency="EVEN")
     scenario = structs.replace(cluster.scenario, clients=clients, settings=settings)
@@ -131,7 +134,7 @@ def observe(cluster: MyCluster, down: tuple[str, ...]) -> list[list[str]]:
         runs = [works(command, seed) for seed in range(12 if settings.sloppy else 2)]
         if any(runs):
             return "yes" if all(runs) else "maybe"
-        return "failover" if any(works(structs.replace(command, client=one), 0) for one in clients[1:]) else "no"
+        return "failover" if any(works(structs.replace(command, client=client), 0) for client in clients[1:]) else "no"
 
     keys = {frozenset(replicas_of(key)).intersection(down): key for key in map(str, range(500))}
     return [[word(qs.Read("A", key)), word(qs.Write("A", key, "apple"))] for key in keys.values()]
@@ -141,9 +144,12 @@ def observe(cluster: MyCluster, down: tuple[str, ...]) -> list[list[str]]:
 def test_the_arithmetic_agrees_with_runs_of_every_failure(seed: int) -> None:
     cluster = random_cluster(seed)
     places = cluster.places
-    singles, racks = [(node,) for one in places for node in one.nodes], [rack for one in places for rack in one.racks]
+    singles, racks = (
+        [(node,) for place in places for node in place.nodes],
+        [rack for place in places for rack in place.racks],
+    )
     failures = failures_of(first_settings(cluster.scenario), places)
-    for failure, groups in zip(failures, (singles, racks, *([one.nodes] for one in places)), strict=True):
+    for failure, groups in zip(failures, (singles, racks, *([place.nodes] for place in places)), strict=True):
         seen = zip(*(words for down in groups for words in observe(cluster, down)), strict=True)
         assert [failure.reads, failure.writes] == [max(words, key=get_args(Survival).index) for words in seen], failure
 

@@ -217,3 +217,12 @@ def test_no_text_takes_long(piece: str) -> None:
     with pytest.raises(Refused):
         read_keyspace(piece * (TEXT_MAX // len(piece)))
     assert time.process_time() - began_s < 2
+
+
+def test_a_keyspace_can_be_exactly_at_each_limit() -> None:
+    assert read_keyspace(CREATE + TOPOLOGY + ", 'us': 30, 'eu': 20}").copies == {"us": 30, "eu": 20}
+    six_datacenters = "".join(f", '{name}': 1" for name in "abcdef")
+    assert len(read_keyspace(CREATE + TOPOLOGY + six_datacenters + "}").copies) == 6
+    longest_name = "a" * 32
+    assert read_keyspace(CREATE + TOPOLOGY + f", '{longest_name}': 1}}").copies == {longest_name: 1}
+    assert read_keyspace(SIMPLE.ljust(TEXT_MAX)).copies == {"": 3}
