@@ -1440,6 +1440,8 @@ export interface ConfigureCommand {
 
 /**
  * Start the room's clock.
+ *
+ * Refusals: `already_running`.
  */
 export interface RunClockCommand {
   readonly type: "run";
@@ -1447,6 +1449,8 @@ export interface RunClockCommand {
 
 /**
  * Pause the room's clock. Commands are still accepted, but their effects wait.
+ *
+ * Refusals: `already_paused`.
  */
 export interface PauseCommand {
   readonly type: "pause";
@@ -1454,6 +1458,8 @@ export interface PauseCommand {
 
 /**
  * Pause, and advance to the next moment at which something happens.
+ *
+ * Refusals: `nothing_scheduled`.
  */
 export interface StepCommand {
   readonly type: "step";
@@ -1461,6 +1467,8 @@ export interface StepCommand {
 
 /**
  * Set the speed of the room's clock.
+ *
+ * Refusals: only the common ones.
  */
 export interface SetSpeedCommand {
   readonly type: "set_speed";
@@ -1471,6 +1479,8 @@ export interface SetSpeedCommand {
  * Make the room pause its own clock, once for each list of goals, in order.
  *
  * It pauses when they are all met, before anything else happens. A `pause` from a viewer could arrive too late.
+ *
+ * Refusals: `invalid`.
  */
 export interface SetStopsCommand {
   readonly type: "set_stops";
@@ -1482,6 +1492,9 @@ export interface SetStopsCommand {
  *
  * The second cluster has the same scenario, randomness, and commands from the start. It keeps these settings, whatever
  * is configured later. It replaces an earlier one. If `settings` is null, the comparison ends.
+ *
+ * Refusals: `nothing_compared`, `nothing_to_change`, `too_long`, and any that configuring these settings would
+ * get.
  */
 export interface CompareCommand {
   readonly type: "compare";
@@ -1490,6 +1503,8 @@ export interface CompareCommand {
 
 /**
  * Rename the class.
+ *
+ * Refusals: `empty_text`, `long_text`.
  */
 export interface RenameClass {
   readonly type: "rename_class";
@@ -1500,6 +1515,8 @@ export interface RenameClass {
  * Revoke the links for teachers and projectors, including yours. The answer has the new token for teachers.
  *
  * An answer can get lost, so first store the `next_token` from the class's summary. It works before and afterward.
+ *
+ * Refusals: `bad_token`, `revoked`.
  */
 export interface ReplaceLink {
   readonly type: "replace_link";
@@ -1508,6 +1525,8 @@ export interface ReplaceLink {
 
 /**
  * Let new students in (`open`), make them wait for you (`ask`), or keep them out (`closed`).
+ *
+ * Refusals: only the common ones.
  */
 export interface SetDoor {
   readonly type: "set_door";
@@ -1516,6 +1535,8 @@ export interface SetDoor {
 
 /**
  * Let in the people at the door who have these `numbers`. If `admit` is false, decline their requests.
+ *
+ * Refusals: only the common ones.
  */
 export interface Admit {
   readonly type: "admit";
@@ -1525,6 +1546,9 @@ export interface Admit {
 
 /**
  * Change a student's name and ID. Both must be unique. The ID may be empty.
+ *
+ * Refusals: `empty_text`, `id_taken`, `long_text`, `name_characters`, `name_taken`, `too_many_names`,
+ * `unknown_member`.
  */
 export interface EditMember {
   readonly type: "edit_member";
@@ -1535,6 +1559,8 @@ export interface EditMember {
 
 /**
  * Remove students. Their links stop working. An open door changes to `ask`, so that they cannot just come back.
+ *
+ * Refusals: `unknown_member`.
  */
 export interface RemoveMembers {
   readonly type: "remove_members";
@@ -1543,6 +1569,8 @@ export interface RemoveMembers {
 
 /**
  * Make one student of two. The one named by `into` stays, and gets the other's results, link, and missing ID.
+ *
+ * Refusals: `too_many_names`, `unknown_member`.
  */
 export interface MergeMembers {
   readonly type: "merge_members";
@@ -1552,6 +1580,8 @@ export interface MergeMembers {
 
 /**
  * Delete one of your own chapters, with its assignment.
+ *
+ * Refusals: `unknown_chapter`.
  */
 export interface DeleteChapter {
   readonly type: "delete_chapter";
@@ -1563,6 +1593,8 @@ export interface DeleteChapter {
  *
  * - `due_ms`: The deadline in ms since 1970. Null withdraws the assignment, but its hand-ins stay stored.
  * - `extras`: The keys of its optional items, such as challenges. Null keeps those that it had.
+ *
+ * Refusals: `nothing_to_assign`, `unknown_chapter`, `unknown_item`.
  */
 export interface Assign {
   readonly type: "assign";
@@ -1573,6 +1605,8 @@ export interface Assign {
 
 /**
  * Revoke a student's links on all their devices, and make a new one.
+ *
+ * Refusals: `unknown_member`.
  */
 export interface ReplaceMemberLink {
   readonly type: "replace_member_link";
@@ -1581,6 +1615,8 @@ export interface ReplaceMemberLink {
 
 /**
  * Undo a student's removal or merge. If their name is taken by now, it gets a number. A taken ID is cleared.
+ *
+ * Refusals: `class_full`, `unknown_member`.
  */
 export interface RestoreMember {
   readonly type: "restore_member";
@@ -1591,6 +1627,8 @@ export interface RestoreMember {
  * Say whether a `member` is the student who they say they are. If so, the two are merged.
  *
  * That student can send this, too.
+ *
+ * Refusals: `no_claim`, `rival_answers`, `too_many_names`.
  */
 export interface AnswerClaim {
   readonly type: "answer_claim";
@@ -1600,6 +1638,8 @@ export interface AnswerClaim {
 
 /**
  * Count the hand-ins with these `receipts` in a chapter's assignment although they are late, or undo that.
+ *
+ * Refusals: `chapters_full`, `not_assigned`.
  */
 export interface CountLateWork {
   readonly type: "count_late_work";
@@ -1610,6 +1650,8 @@ export interface CountLateWork {
 
 /**
  * Bring back a deleted chapter, with its assignment.
+ *
+ * Refusals: `chapters_full`, `too_many_chapters`, `unknown_chapter`.
  */
 export interface RestoreChapter {
   readonly type: "restore_chapter";
@@ -1618,6 +1660,8 @@ export interface RestoreChapter {
 
 /**
  * Go live with a `chapter`, or else with a copy of the sandbox in a `room`.
+ *
+ * Refusals: `unknown_chapter`, `unknown_room`.
  */
 export interface StartLive {
   readonly type: "start_live";
@@ -1627,6 +1671,8 @@ export interface StartLive {
 
 /**
  * End the live class. Each chapter remembers where it stopped.
+ *
+ * Refusals: only the common ones.
  */
 export interface EndLive {
   readonly type: "end_live";
@@ -1637,6 +1683,8 @@ export interface EndLive {
  *
  * After a detour, the chapter still continues where it stopped before. With `after`, nothing happens unless that is
  * still the `started` of the current item. So two teachers who press together move on once.
+ *
+ * Refusals: `unknown_chapter`, `unknown_item`, `unknown_lesson`.
  */
 export interface GoToItem {
   readonly type: "go_to_item";
@@ -1649,6 +1697,8 @@ export interface GoToItem {
 
 /**
  * Go to a step of the current lesson. A prediction becomes a question, and students try a puzzle.
+ *
+ * Refusals: `not_live`, `not_now`, `unknown_step`.
  */
 export interface GoToStep {
   readonly type: "go_to_step";
@@ -1657,6 +1707,8 @@ export interface GoToStep {
 
 /**
  * Let students `watch`, try on their own copies (`solo`), or work `together` as clients of the class cluster.
+ *
+ * Refusals: `not_live`, `not_now`.
  */
 export interface SetMode {
   readonly type: "set_mode";
@@ -1665,6 +1717,8 @@ export interface SetMode {
 
 /**
  * Let everyone watch another room of the class, such as a student's copy.
+ *
+ * Refusals: `is_recording`, `not_live`, `other_class`, `unknown_room`.
  */
 export interface SetStage {
   readonly type: "set_stage";
@@ -1680,6 +1734,8 @@ export interface SetStage {
  * - `key`: The selected key of the database.
  * - `view`: The visible part of the page.
  * - `shows_code`: Whether the join code fills the projector.
+ *
+ * Refusals: only the common ones.
  */
 export interface ShareView {
   readonly type: "share_view";
@@ -1696,6 +1752,8 @@ export interface ShareView {
  * Pause the class cluster, and ask how this `operation` will end. A copy runs ahead to find the right answer.
  *
  * Without one, ask a `text` with the choices A to D. It has no right answer.
+ *
+ * Refusals: `long_text`, `no_outcome`, `not_live`, `not_now`, and the operation's own.
  */
 export interface AskQuestion {
   readonly type: "ask_question";
@@ -1707,6 +1765,8 @@ export interface AskQuestion {
  * Take the question to a later `phase`. Nothing happens if it is already there, or has another `number`.
  *
  * After `voting` come `voting_again`, `running` (everyone sees the votes), `answered`, and `closed`. You can skip any.
+ *
+ * Refusals: `not_live`.
  */
 export interface AdvanceQuestion {
   readonly type: "advance_question";
@@ -1716,6 +1776,8 @@ export interface AdvanceQuestion {
 
 /**
  * Go on from this `step` of Be the node. If nodes are still deciding, the algorithm answers for them instead.
+ *
+ * Refusals: `not_live`, `not_now`.
  */
 export interface AdvanceActivity {
   readonly type: "advance_activity";
@@ -1724,6 +1786,8 @@ export interface AdvanceActivity {
 
 /**
  * Replay a challenge's best solution. In Be the node, replay the run of a `group`, or that of the algorithm (0).
+ *
+ * Refusals: `not_live`, `not_now`.
  */
 export interface ShowRun {
   readonly type: "show_run";
@@ -1732,6 +1796,8 @@ export interface ShowRun {
 
 /**
  * Lower a student's hand.
+ *
+ * Refusals: only the common ones.
  */
 export interface LowerHand {
   readonly type: "lower_hand";
@@ -1740,6 +1806,8 @@ export interface LowerHand {
 
 /**
  * Set your student ID. After that, only a teacher can change it.
+ *
+ * Refusals: `empty_text`, `id_is_fixed`, `id_taken`, `long_text`.
  */
 export interface SetStudentId {
   readonly type: "set_student_id";
@@ -1748,6 +1816,8 @@ export interface SetStudentId {
 
 /**
  * Get a place to try: a copy of the class cluster, or a client in it.
+ *
+ * Refusals: only the common ones.
  */
 export interface RequestPlace {
   readonly type: "request_place";
@@ -1755,6 +1825,8 @@ export interface RequestPlace {
 
 /**
  * Choose an answer, counted from 0, to the question with this `number`. You can change it until the vote ends.
+ *
+ * Refusals: `poll_closed`, `unknown_choice`.
  */
 export interface Vote {
   readonly type: "vote";
@@ -1764,6 +1836,8 @@ export interface Vote {
 
 /**
  * Raise or lower your hand.
+ *
+ * Refusals: only the common ones.
  */
 export interface RaiseHand {
   readonly type: "raise_hand";
@@ -1772,6 +1846,8 @@ export interface RaiseHand {
 
 /**
  * Handle the message of this `step` in Be the node. Sending the same answer again changes nothing.
+ *
+ * Refusals: `not_now`, `unknown_choice`.
  */
 export interface AnswerMessage {
   readonly type: "answer_message";

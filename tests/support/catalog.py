@@ -39,3 +39,9 @@ def refusal_codes(files: Iterable[Path]) -> set[str]:
                     choices = (code.body, code.orelse) if isinstance(code, ast.IfExp) else (code,)
                     codes |= {str(choice.value) for choice in choices if isinstance(choice, ast.Constant)}
     return codes
+
+
+def documented_refusals(command: type) -> set[str]:
+    """Return the codes that a command's docstring lists."""
+    _, _, codes = (command.__doc__ or "").partition("Refusals:")
+    return set(re.findall(r"``(\w+)``", codes))

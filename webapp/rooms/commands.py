@@ -1,4 +1,9 @@
-"""The commands to a room: those to its cluster, and those to its clock and its comparison."""
+"""The commands to a room: those to its cluster, and those to its clock and its comparison.
+
+Each docstring ends with the codes of its command's refusals. These are common to all commands: ``invalid``,
+``log_full``, ``is_recording``, and ``moved``. A room can also refuse an operation with ``too_many_keys``, and any
+command to its cluster with ``protocol_failed``.
+"""
 
 from typing import Annotated, TypeAlias, get_args
 
@@ -27,19 +32,31 @@ class _PaceCommand(Struct, frozen=True, tag_field="type", forbid_unknown_fields=
 
 
 class RunClock(_PaceCommand, frozen=True, tag="run"):
-    """Start the room's clock."""
+    """Start the room's clock.
+
+    Refusals: ``already_running``.
+    """
 
 
 class Pause(_PaceCommand, frozen=True, tag="pause"):
-    """Pause the room's clock. Commands are still accepted, but their effects wait."""
+    """Pause the room's clock. Commands are still accepted, but their effects wait.
+
+    Refusals: ``already_paused``.
+    """
 
 
 class Step(_PaceCommand, frozen=True, tag="step"):
-    """Pause, and advance to the next moment at which something happens."""
+    """Pause, and advance to the next moment at which something happens.
+
+    Refusals: ``nothing_scheduled``.
+    """
 
 
 class SetSpeed(_PaceCommand, frozen=True, tag="set_speed"):
-    """Set the speed of the room's clock."""
+    """Set the speed of the room's clock.
+
+    Refusals: only the common ones.
+    """
 
     speed: Speed
 
@@ -48,6 +65,8 @@ class SetStops(_PaceCommand, frozen=True, tag="set_stops"):
     """Make the room pause its own clock, once for each list of goals, in order.
 
     It pauses when they are all met, before anything else happens. A `pause` from a viewer could arrive too late.
+
+    Refusals: ``invalid``.
     """
 
     stops: Annotated[tuple[Stop, ...], Meta(max_length=STOPS_MAX)]
@@ -83,6 +102,9 @@ class Compare(Struct, frozen=True, tag_field="type", tag="compare", forbid_unkno
 
     The second cluster has the same scenario, randomness, and commands from the start. It keeps these settings, whatever
     is configured later. It replaces an earlier one. If ``settings`` is null, the comparison ends.
+
+    Refusals: ``nothing_compared``, ``nothing_to_change``, ``too_long``, and any that configuring these settings would
+    get.
     """
 
     settings: Configure | None = None
