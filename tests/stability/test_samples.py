@@ -54,11 +54,13 @@ def test_every_call_of_the_python_api_still_works() -> None:
             (old_positional, old_named), (positional, named) = arguments(old), arguments(new)
             added = {*positional, *named} - {*old_positional, *old_named}
             assert positional[: len(old_positional)] == old_positional, (old, new)
-            assert old_named <= {*positional, *named} and all("=" in one for one in added), (old, new)
+            assert old_named <= {*positional, *named} and all("=" in parameter for parameter in added), (old, new)
 
 
 def test_built_in_things_keep_their_names() -> None:
-    names = {f"lesson {one.slug}" for one in built_in()} | {f"challenge {one.slug}" for one in (*BREAK, *BUILD)}
+    names = {f"lesson {content.slug}" for content in built_in()} | {
+        f"challenge {content.slug}" for content in (*BREAK, *BUILD)
+    }
     names |= {f"exercise {name}" for name in exercises()} | {f"question {name}" for name in KINDS}
     names |= {f"chapter {name}" for name in BUILT_IN}
     assert set(lines("names.txt")) <= names
@@ -66,8 +68,11 @@ def test_built_in_things_keep_their_names() -> None:
 
 def results(row: RoomRow, entries: list[Entry]) -> list[str]:
     present, _ = replay(row, entries).present()
-    operations = (one.fields for one in present if isinstance(one.fields, OperationState))
-    return [f"{one.client} {one.type} {one.key} {one.value} {one.outcome}" for one in operations]
+    operations = (change.fields for change in present if isinstance(change.fields, OperationState))
+    return [
+        f"{operation.client} {operation.type} {operation.key} {operation.value} {operation.outcome}"
+        for operation in operations
+    ]
 
 
 def test_built_in_scenarios_have_the_same_results() -> None:
@@ -93,8 +98,8 @@ def test_a_database_keeps_its_room_and_its_points_and_a_chapter_file_opens(tmp_p
         assert results(*read_log(io.BytesIO(log), "log")) == lines("results.txt")
         known = Class(server, site["class"], site["code"], site["token"])
         anna = known.ask("GET", "results")["students"][0]["results"]["c1"]
-        assert {key: one["receipt"] for key, one in anna.items()} == site["receipts"]
-        assert sum(one["points"] for one in anna.values()) == 4
+        assert {key: result["receipt"] for key, result in anna.items()} == site["receipts"]
+        assert sum(result["points"] for result in anna.values()) == 4
         assert known.join("Cleo")
         assert "id" in new_class(server).ask("POST", "chapters", chapter)
 

@@ -1,4 +1,4 @@
-"""A site that 2.0.0 has left in the middle of a term goes on. Never change or regenerate the sample.
+"""A site that 2.0.0 has left in the middle of a term still works. Never change or regenerate the sample.
 
 Its class belongs to Grace's account, and its teachers' link was replaced once. Fay was removed, Gus was erased, and a
 second Cam was merged into the first. Eli and Hana haven't handed in anything.

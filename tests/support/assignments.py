@@ -75,4 +75,6 @@ class Assigned:
 
     def results(self) -> dict[str, dict[str, dict[str, Any]]]:
         """Return each student's results by their name, and then by the item's key."""
-        return {one["name"]: one["results"][CHAPTER] for one in self.known.ask("GET", "results")["students"]}
+        return {
+            student["name"]: student["results"][CHAPTER] for student in self.known.ask("GET", "results")["students"]
+        }

@@ -154,8 +154,8 @@ def person(server: Server) -> Iterator[Callable[..., Person]]:
         return made[-1]
 
     yield make
-    for one in made:
-        one.close()
+    for connected in made:
+        connected.close()
 
 
 def post(server: Server, path: str, body: Any) -> dict[str, Any]:

@@ -44,7 +44,11 @@ class Site:
     def outcomes(self, room: str) -> list[tuple[str | None, str]]:
         """Return the value and outcome of each operation in the room."""
         changes, _ = self.rooms.current_run(room).present()
-        return [(each.fields.value, each.fields.outcome) for each in changes if isinstance(each.fields, OperationState)]
+        return [
+            (change.fields.value, change.fields.outcome)
+            for change in changes
+            if isinstance(change.fields, OperationState)
+        ]
 
     def pass_time(self, seconds: float, tick_s: float = 0.05) -> None:
         for _ in range(round(seconds / tick_s)):

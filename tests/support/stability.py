@@ -9,7 +9,7 @@ from tests.support import ROOT
 
 VERSION_2 = ROOT / "tests" / "stability" / "version_2.0.0"
 
-# A site in the middle of a term, and its IDs and tokens. tests/stability/test_term.py says what has happened in it.
+# A site in the middle of a term, and its IDs and tokens. tests/stability/test_term.py tells its story.
 TERM = VERSION_2 / "term"
 TERM_SITE = json.loads((TERM / "site.json").read_bytes())
 

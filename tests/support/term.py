@@ -1,4 +1,4 @@
-"""What people do with a class during a term. Each action goes to the site by HTTP, and into a ledger."""
+"""The actions of a teacher and students during a term. Each action goes to the site by HTTP, and into a ledger."""
 
 import csv
 import json
@@ -65,7 +65,7 @@ def _solution(key: str, own_slug: str, engine_version: int) -> object:
 
 
 class Term:
-    """A new class with a chapter of its own.
+    """A new class with one custom chapter.
 
     Attributes:
         course: The chapters that the site has now.

@@ -85,7 +85,9 @@ def test_the_call_stack_of_a_write(tmp_path: Path, in_class: bool) -> None:
     def record(frame: FrameType, _event: str, _argument: object) -> None:
         touched.add(frame.f_code.co_filename.removeprefix(f"{ROOT}/"))
         if frame.f_code is Simulation.apply.__code__ and not stack:
-            calls = [(one.filename.removeprefix(f"{ROOT}/"), one.function) for one in inspect.getouterframes(frame, 0)]
+            calls = [
+                (call.filename.removeprefix(f"{ROOT}/"), call.function) for call in inspect.getouterframes(frame, 0)
+            ]
             stack.extend(call for call in reversed(calls) if call[0].startswith(("webapp/", "engine/")))
 
     write = {"command": {"type": "write", "client": "A", "key": "x", "value": "pear"}}

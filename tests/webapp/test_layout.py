@@ -31,7 +31,7 @@ def between(imports: dict[str, set[str]], depth: int) -> dict[str, set[str]]:
 
 def test_every_package_is_in_a_layer() -> None:
     contracts = tomllib.loads((ROOT / "tests" / "import_rules.toml").read_text())["tool"]["importlinter"]["contracts"]
-    (contract,) = [one for one in contracts if one["id"] == "webapp-layers"]
+    (contract,) = [contract for contract in contracts if contract["id"] == "webapp-layers"]
     assert contract["exhaustive"]
     # With a colon, the members of a layer could import each other, which would hide more layers.
     assert not any(":" in layer for layer in contract["layers"])

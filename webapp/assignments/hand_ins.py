@@ -1,7 +1,7 @@
 """Take what students hand in, for an assignment or live. No result comes from a browser, except that of the lab.
 
-A student sends a *proof*, which the server judges. If two students were merged, ``access.actor`` is the one who
-remains, and ``access.author`` is the one whose token was used.
+A student sends a *proof*, which the server judges. After a merge, ``access.actor`` is the student who remains, and
+``access.author`` is the student whose token was used.
 """
 
 import hmac

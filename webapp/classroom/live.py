@@ -323,7 +323,7 @@ class Teaching:
         self._record(access, state.live, [ModeChanged("watch"), QuestionAsked(LETTERS, text)])
 
     def _ask_about_operation(self, access: Access, state: ClassState, operation: NextOperation) -> None:
-        """Pause the class cluster, and ask about its next operation. If that's refused, the class goes on as before."""
+        """Pause the class cluster, and ask about its next operation. If that's refused, undo the pause."""
         live = state.live
         room = state.stage
         if isinstance(live.item, LessonItem) or (live.poll and not live.poll.is_answered):

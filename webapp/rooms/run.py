@@ -336,7 +336,7 @@ class Run:
 
     @property
     def stop_us(self) -> Us | None:
-        """Where the running clock must stop, or None if that isn't before the next event."""
+        """The time at which the running clock must stop, or None if that isn't before the next event."""
         if not self.stops or not self.pace.running or not all(map(self._is_met, self.stops[0])):
             return None
         next_us = self.next_event_us

@@ -1,4 +1,4 @@
-"""Who may watch or do what, and whose rate limit counts. ``webapp.app`` chooses the site's policy.
+"""The rules for who may do what, and whose rate limit counts. ``webapp.app`` chooses the site's policy.
 
 Rooms and connections can belong to a *realm*. The policy is only asked about realms and access tokens. All other rooms
 are open to anyone who knows their ID.

@@ -110,7 +110,7 @@ class SqlOwnership:
             self.database.execute(update(self.table).where(is_owned_here).values(owner=None, used_ms=self.now_ms()))
 
     def lost(self, names: Iterable[str]) -> set[str]:
-        """Return the logs that this process no longer owns. Once an hour, also mark all that it owns as used."""
+        """Return the logs that this process no longer owns. Once an hour, also mark its own as used."""
         is_owned_here = self.table.c.owner == self.owner
         now_ms = self.now_ms()
         if now_ms >= self._use_again_ms:

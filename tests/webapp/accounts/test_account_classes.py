@@ -42,7 +42,7 @@ def test_on_another_device_the_classes_have_working_tokens(site: Flask) -> None:
     found = second.classes()
     assert set(found) == set(made)
     received = [listed(second, found[class_id]) for class_id in made]
-    assert [one["title"] for one in received] == ["Monday", "Tuesday"]
+    assert [summary["title"] for summary in received] == ["Monday", "Tuesday"]
     assert second.ask(f"/classes/{made[0]}", "DELETE", found[made[0]]).status_code == 200
     assert set(first.classes()) == {made[1]}
 

@@ -209,8 +209,8 @@ def test_a_reset_link_works_once_and_ends_all_sessions(site: Flask) -> None:
 def test_invitations_and_reset_links_are_not_interchangeable(make_site: MakeSite) -> None:
     site = make_site(sign_up="invited")
     store, now_ms = accounts(site).store, wall_ms()
-    one = Person(site)
-    assert one.sign_up("Margaret", invitation=create_link_token(store, now_ms, 7)).status_code == 303
+    first_visitor = Person(site)
+    assert first_visitor.sign_up("Margaret", invitation=create_link_token(store, now_ms, 7)).status_code == 303
     reset, invitation = (
         create_link_token(store, now_ms, 2, row(site, "Margaret").id),
         create_link_token(store, now_ms, 7),
@@ -219,4 +219,4 @@ def test_invitations_and_reset_links_are_not_interchangeable(make_site: MakeSite
     assert visitor.sign_up("Mallory", invitation=reset).status_code == 403
     visitor.get("/account/new-password")
     assert visitor.post("/account/new-password", invitation=invitation, password=PASSWORD).status_code == 403
-    assert one.name == "Margaret"
+    assert first_visitor.name == "Margaret"

@@ -161,9 +161,9 @@ def test_an_unused_session_expires(site: Flask, monkeypatch: pytest.MonkeyPatch)
 
 
 def test_two_workers_share_sessions(make_site: MakeSite, tmp_path: Path) -> None:
-    one = make_site(tmp_path)
+    first_site = make_site(tmp_path)
     two = make_site(tmp_path)
-    person, elsewhere = Person(one), Person(two)
+    person, elsewhere = Person(first_site), Person(two)
     person.enter("Shared")
     elsewhere.client.set_cookie(COOKIE, cookie(person) or "")
     assert elsewhere.name == "Shared"

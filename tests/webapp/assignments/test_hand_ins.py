@@ -52,7 +52,7 @@ def choice(text: str) -> dict[str, str]:
 
 
 @pytest.mark.parametrize(
-    "slug", [pytest.param(one.slug, marks=pytest.mark.long if one.place > 22 else ()) for one in built_in()]
+    "slug", [pytest.param(lesson.slug, marks=pytest.mark.long if lesson.place > 22 else ()) for lesson in built_in()]
 )
 def test_each_puzzle_is_solved_by_its_solution_but_not_by_waiting_or_watching(slug: str) -> None:
     rules, (start, steps) = puzzle_of(built_in().get(slug)), puzzle(slug)
@@ -71,7 +71,7 @@ def test_the_results_have_what_the_students_did(server: Server) -> None:
         EXERCISE: code(exercises()["one-node"].solution),
     }
     receipts = {key: work.hand_in(ada, key, proof)["receipt"] for key, proof in right.items()}
-    assert {key: one["receipt"] for key, one in work.results()["Ada"].items()} == receipts
+    assert {key: result["receipt"] for key, result in work.results()["Ada"].items()} == receipts
     assert work.hand_in(ada, LESSON, SOLVED)["receipt"] == receipts[LESSON]
     known.do("edit_member", member="m1", name="Ada", student_id="=1/../1")
     work.hand_in(ben, EXERCISE, code("# Exercise: 1\n1 +"))
@@ -162,8 +162,8 @@ def test_each_student_gets_their_own_question_and_one_try(server: Server) -> Non
     work, path = Assigned(server, ITEMS[4:]), f"assignments/{CHAPTER}/{QUESTION}"
     tokens = [work.known.join(name) for name in ("Ada", "Ben", "Cleo")]
     posed = [work.known.ask("GET", path, token=token) for token in tokens]
-    assert len({str(one["card"]) for one in posed}) > 1
-    assert [one["answer"] for one in posed] == [None] * 3
+    assert len({str(question["card"]) for question in posed}) > 1
+    assert [question["answer"] for question in posed] == [None] * 3
     (first, _), (second, _), *_ = posed[0]["card"]["choices"]
     result = work.hand_in(tokens[0], QUESTION, choice(first))["result"]
     assert work.hand_in(tokens[0], QUESTION, choice(second))["error"]["code"] == "already_answered"
@@ -183,7 +183,7 @@ def test_the_answer_to_a_teachers_question_stays_hidden_until_the_deadline(serve
         result = work.hand_in(token, key, choice(text))["result"]
         assert (result["word"], result["points"]) == ("answered", 0)
         hidden = known.call("GET", "assignments", token=token).text + known.call("GET", path, token=token).text
-        assert not [one for one in ('"right"', "Secret", "solved", "wrong", known.code) if one in hidden]
+        assert not [secret for secret in ('"right"', "Secret", "solved", "wrong", known.code) if secret in hidden]
     work.set_deadline(now_ms() - 1)
     assert known.ask("GET", path, token=tokens["fail"])["answer"]["right"] == "ok"
     sheets = [known.ask("GET", "assignments", token=token)["assignments"][0] for token in tokens.values()]

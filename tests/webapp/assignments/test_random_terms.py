@@ -61,7 +61,7 @@ def set_course(course: Iterable[outline.CourseChapter]) -> None:
 
 
 class RandomTerm(RuleBasedStateMachine):
-    """The site's own views and a real store. A restart replaces all that has state, because a new app is slow."""
+    """The site's own views and a real store. A restart replaces the parts with state, because a new app is slow."""
 
     def __init__(self, app: Flask) -> None:
         super().__init__()
@@ -70,7 +70,7 @@ class RandomTerm(RuleBasedStateMachine):
         self.school = School(self.folder)
         self.restart()
         self.term = Term(self.send, self.school.now_ms, outline.OUTLINE.chapters)
-        # Who got each token by joining. A restore doesn't change that.
+        # The person who got each token by joining. A restore doesn't change that.
         self.people: dict[str, tuple[str, str]] = {}
 
     def teardown(self) -> None:

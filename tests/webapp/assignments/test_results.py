@@ -246,7 +246,9 @@ def test_a_merged_student_has_both_links_and_all_results_but_no_second_try(hall:
     cards = []
     for student, is_right in ((spare, False), (ada, True)):
         posed, _ = hall.hand_ins.question(student, chapter, QUESTION)
-        text = next(one for one, _ in posed["card"]["choices"] if (one == posed["answer"]["right"]) == is_right)
+        text = next(
+            choice for choice, _ in posed["card"]["choices"] if (choice == posed["answer"]["right"]) == is_right
+        )
         hall.hand_in(student, chapter, QUESTION, {"type": "choice", "choice": text})
         cards.append(posed["card"])
         hall.wait()
@@ -257,9 +259,9 @@ def test_a_merged_student_has_both_links_and_all_results_but_no_second_try(hall:
     assert hall.out == [("m1", "merged"), ("m2", "merged")]
     hall.restart()
     assert hall.classes.access(hall.classes.tokens.sign(spare)).member == third.member
-    assert {key: one.word for key, one in found(hall, third).items()} == {ATTACK: "solved", QUESTION: "wrong"}
+    assert {key: result.word for key, result in found(hall, third).items()} == {ATTACK: "solved", QUESTION: "wrong"}
     assert hall.hand_ins.question(third, chapter, QUESTION)[0]["card"] == cards[0]
-    assert ([one.student_id for one in hall.state.students], hall.state.users) == (["1001"], {"user": "m3"})
+    assert ([member.student_id for member in hall.state.students], hall.state.users) == (["1001"], {"user": "m3"})
 
 
 def test_the_table_counts_attendance_and_live_answers_but_gives_no_points_for_them(hall: Hall) -> None:

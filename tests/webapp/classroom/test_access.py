@@ -30,26 +30,26 @@ TELLING = (
 @pytest.fixture
 def rooms(server: Server, person: Make) -> dict[str, str]:
     """The class cluster, Anna's copy, a branch of it, and access tokens. Each room has a secret write."""
-    one = new_class(server)
-    one.go_live()
-    teacher = person(one.token)
+    own_class = new_class(server)
+    own_class.go_live()
+    teacher = person(own_class.token)
     teacher.join(teacher.view["stage"])
     teacher.do("write", client="A", key="x", value="secret")
-    anna, ben = one.join("Anna"), one.join("Ben")
+    anna, ben = own_class.join("Anna"), own_class.join("Ben")
     student = person(anna)
     teacher.mode("solo")
     student.until(lambda: student.own["mode"] == "solo")
     copy = student.takes_place()
     branch = student.enter("fork", at_us=0)["room"]
     return {
-        "class": one.id,
+        "class": own_class.id,
         "stage": teacher.view["stage"],
         "copy": copy,
         "branch": branch,
-        "teacher": one.token,
+        "teacher": own_class.token,
         "anna": anna,
         "ben": ben,
-        "viewer": one.projector,
+        "viewer": own_class.projector,
     }
 
 

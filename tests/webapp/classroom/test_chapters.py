@@ -139,13 +139,13 @@ def test_a_chapter_can_change_or_go_while_it_is_live_but_those_of_the_course_can
 
 
 def test_a_chapter_is_a_file_that_another_class_can_open(server: Server) -> None:
-    one, other = new_class(server), new_class(server)
-    one.go_live()
-    stage = one.ask("GET", "export")["rooms"][-1]["id"]
-    packed = one.ask("POST", "sandbox", {"room": stage})["packed"]
-    own = one.add_chapter(POLL, ASKED | {"packed": packed}, {"kind": "challenge", "custom": CUSTOM}, OWN_EXERCISE)
+    own_class, other = new_class(server), new_class(server)
+    own_class.go_live()
+    stage = own_class.ask("GET", "export")["rooms"][-1]["id"]
+    packed = own_class.ask("POST", "sandbox", {"room": stage})["packed"]
+    own = own_class.add_chapter(POLL, ASKED | {"packed": packed}, {"kind": "challenge", "custom": CUSTOM}, OWN_EXERCISE)
     for chapter in ("replication", own):
-        file = one.ask("GET", f"chapters/{chapter}")
+        file = own_class.ask("GET", f"chapters/{chapter}")
         copy = other.ask("POST", "chapters", file)["id"]
         assert other.ask("GET", f"chapters/{copy}") == file
     for place in range(3):

@@ -62,10 +62,10 @@ def answers_of(server: Server, class_id: str) -> list[tuple[str, int]]:
 
 
 def test_accepted_votes_are_stored_exactly_once(server: Server) -> None:
-    one = new_class(server)
-    one.go_live()
-    tokens = {f"m{number}": one.join(f"Student {number}") for number in range(1, STUDENTS + 1)}
-    with Person(server, one.token) as teacher:
+    own_class = new_class(server)
+    own_class.go_live()
+    tokens = {f"m{number}": own_class.join(f"Student {number}") for number in range(1, STUDENTS + 1)}
+    with Person(server, own_class.token) as teacher:
         teacher.does("ask_question", text="Which value?")
         before = teacher.view
     accepted: dict[str, list[int]] = {member: [] for member in tokens}
@@ -81,18 +81,19 @@ def test_accepted_votes_are_stored_exactly_once(server: Server) -> None:
             student.join(10)
             assert not student.is_alive()
         server.start()
-        log = answers_of(server, one.id)
+        log = answers_of(server, own_class.id)
         for member, student in students.items():
             stored = [choice for who, choice in log if who == member]
             received = accepted[member] + student.accepted
             # At most one stored answer wasn't acknowledged. Repeated answers aren't stored.
             possible = [received, [*received, student.in_flight]]
             assert stored in [
-                [one for at, one in enumerate(each) if at == 0 or each[at - 1] != one] for each in possible
+                [choice for at, choice in enumerate(sequence) if at == 0 or sequence[at - 1] != choice]
+                for sequence in possible
             ]
             accepted[member] = stored
     last = Counter(choices[-1] for choices in accepted.values() if choices)
-    with Person(server, one.token) as teacher:
+    with Person(server, own_class.token) as teacher:
         assert teacher.view["poll"]["votes"] == sum(last.values())
         assert (teacher.view["stage"], teacher.view["code"]) == (before["stage"], before["code"])
         teacher.does("advance_question", phase="answered")
@@ -101,10 +102,14 @@ def test_accepted_votes_are_stored_exactly_once(server: Server) -> None:
 
 
 def test_after_a_kill_everyone_is_where_they_were(server: Server) -> None:
-    one = new_class(server)
-    one.go_live()
-    tokens = [one.join(name) for name in ("Anna", "Ben", "Cleo")]
-    with Person(server, one.token) as teacher, Person(server, tokens[0]) as anna, Person(server, tokens[1]) as ben:
+    own_class = new_class(server)
+    own_class.go_live()
+    tokens = [own_class.join(name) for name in ("Anna", "Ben", "Cleo")]
+    with (
+        Person(server, own_class.token) as teacher,
+        Person(server, tokens[0]) as anna,
+        Person(server, tokens[1]) as ben,
+    ):
         teacher.mode("solo")
         copies = [anna.takes_place(), ben.takes_place()]
         anna.do("crash", node="n1")
@@ -114,7 +119,11 @@ def test_after_a_kill_everyone_is_where_they_were(server: Server) -> None:
         before = (teacher.view, teacher.rows, anna.own, ben.own)
     server.kill()
     server.start()
-    with Person(server, one.token) as teacher, Person(server, tokens[0]) as anna, Person(server, tokens[1]) as ben:
+    with (
+        Person(server, own_class.token) as teacher,
+        Person(server, tokens[0]) as anna,
+        Person(server, tokens[1]) as ben,
+    ):
         teacher.until(lambda: [row["here"] for row in teacher.rows] == [True, True])
         anna.until(lambda: anna.view["here"] == ben.view["here"] == teacher.view["here"] == 2)
         assert (teacher.view, teacher.rows, anna.own, ben.own) == before

@@ -82,7 +82,7 @@ def test_a_flood_at_the_door_stores_nothing_and_pushes_no_one_else_away(hall: Ha
         waits(hall, "Anna", returning=True, network="bots")
     late = waits(hall, "Cleo", network="home")
     waiting = hall.sees(hall.teacher, "roster").waiting
-    assert len({one.number for one in waiting}) == len(waiting) == c.WAITING_MAX
+    assert len({request.number for request in waiting}) == len(waiting) == c.WAITING_MAX
     assert hall.log == log
     assert [admitted(hall, "Ben", early), admitted(hall, "Cleo", late)] == ["m2", "m3"]
     hall.wait(EXPIRES_AFTER_S)
@@ -92,7 +92,7 @@ def test_a_flood_at_the_door_stores_nothing_and_pushes_no_one_else_away(hall: Ha
 def test_an_open_door_leaves_places_and_a_teacher_removes_many_at_once(hall: Hall) -> None:
     def add_bots(until: int) -> None:
         numbers = range(len(hall.state.members) + 1, until + 1)
-        hall.classes.record(hall.id, "bots", [events.MemberJoined(f"m{one}", f"Bot {one}") for one in numbers])
+        hall.classes.record(hall.id, "bots", [events.MemberJoined(f"m{number}", f"Bot {number}") for number in numbers])
 
     add_bots(OPEN_MAX - 1)
     last = hall.join("Last bot")
@@ -103,7 +103,7 @@ def test_an_open_door_leaves_places_and_a_teacher_removes_many_at_once(hall: Hal
     bots = tuple(member for member in hall.state.members if member != zoe)
     assert hall.refused(hall.teacher, c.RemoveMembers((*bots, "m9999"))) == "unknown_member"
     hall.teach(c.RemoveMembers(bots))
-    assert ([one.name for one in hall.state.students], hall.out) == (["Zoe"], [(last.actor, "removed")])
+    assert ([student.name for student in hall.state.students], hall.out) == (["Zoe"], [(last.actor, "removed")])
     assert admitted(hall, "Last bot", waits(hall, "Last bot")) == f"m{c.MEMBERS_MAX + 1}"
 
 
@@ -112,9 +112,9 @@ def test_one_network_can_only_send_so_many_through_an_open_door(
 ) -> None:
     monkeypatch.setattr(views, "JOINS_PER_NETWORK", 3)
     app, site = create_app(ServerSettings(data_dir=tmp_path), "threading")
-    one, other = (site[Classes].create("Quorums")[0] for _ in range(2))
+    own_class, other = (site[Classes].create("Quorums")[0] for _ in range(2))
 
-    def joins(name: str, address: str, row: ClassRow = one, **more: str) -> tuple[int, dict[str, str]]:
+    def joins(name: str, address: str, row: ClassRow = own_class, **more: str) -> tuple[int, dict[str, str]]:
         form = {"code": row.code, "name": name, **more}
         answer = app.test_client().post(f"/classes/{row.id}/members", json=form, environ_base={"REMOTE_ADDR": address})
         return answer.status_code, json.loads(answer.text)
@@ -124,9 +124,9 @@ def test_one_network_can_only_send_so_many_through_an_open_door(
     assert [joins(name, f"2001:db8::{at + 1}")[0] for at, name in enumerate(names)] == [200, 409, 200, 200, 202]
     assert joins("Zoe", "192.0.2.1")[0] == joins("Zoe", "2001:db8::1", other)[0] == 200
     wait = joins("Yan", "2001:db8::1")[1]
-    site[Classes].read(one.id).waiting.answer([int(wait["number"])], True)
+    site[Classes].read(own_class.id).waiting.answer([int(wait["number"])], True)
     assert joins("Yan", "2001:db8::1", ticket=wait["ticket"])[0] == 200
-    site[Classes].record(one.id, "teacher", [events.DoorSet("ask"), events.DoorSet("open")])
+    site[Classes].record(own_class.id, "teacher", [events.DoorSet("ask"), events.DoorSet("open")])
     assert joins("Xia", "2001:db8::1")[0] == 200
     site.close()
 
@@ -189,7 +189,7 @@ def test_an_id_is_unique_and_only_a_teacher_can_change_it(hall: Hall) -> None:
         assert hall.refused(student, c.SetStudentId("2002")) == "id_is_fixed"
     hall.teach(c.EditMember(anna.actor, "Anna", ""))
     hall.do(ben, c.SetStudentId("s1001"))
-    assert [one.student_id for one in hall.state.students] == ["", "s1001", ""]
+    assert [student.student_id for student in hall.state.students] == ["", "s1001", ""]
 
 
 def test_a_student_has_a_limited_number_of_names_and_never_that_of_an_erased_one(hall: Hall) -> None:

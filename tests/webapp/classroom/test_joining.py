@@ -71,18 +71,18 @@ def test_the_text_of_a_lesson_can_be_loaded_separately(server: Server) -> None:
 
 
 def test_a_code_finds_its_class_and_lets_you_join_only_that_one(server: Server) -> None:
-    one, other = new_class(server), new_class(server)
-    found = call(server, "POST", "classes/find", {"code": f" {one.code[:3]}-{one.code[3:].lower()} "})
-    assert (found.status, json.loads(found.content)) == (200, {"class_id": one.id})
-    joined = call(server, "POST", f"classes/{one.id}/members", {"code": one.code, "name": "Anna"})
+    own_class, other = new_class(server), new_class(server)
+    found = call(server, "POST", "classes/find", {"code": f" {own_class.code[:3]}-{own_class.code[3:].lower()} "})
+    assert (found.status, json.loads(found.content)) == (200, {"class_id": own_class.id})
+    joined = call(server, "POST", f"classes/{own_class.id}/members", {"code": own_class.code, "name": "Anna"})
     assert joined.status == 200
-    assert json.loads(joined.content)["class_id"] == one.id
+    assert json.loads(joined.content)["class_id"] == own_class.id
     for path, body in (
         ("classes/find", {"code": "222222"}),
-        (f"classes/{one.id}/members", {"code": other.code, "name": "Ben"}),
-        (f"classes/{one.id}/members", {"code": "", "name": "Ben"}),
-        ("classes/no-such-class/members", {"code": one.code, "name": "Ben"}),
+        (f"classes/{own_class.id}/members", {"code": other.code, "name": "Ben"}),
+        (f"classes/{own_class.id}/members", {"code": "", "name": "Ben"}),
+        ("classes/no-such-class/members", {"code": own_class.code, "name": "Ben"}),
     ):
         answer = call(server, "POST", path, body)
         assert (answer.status, answer.error["code"], answer.error["field"]) == (404, "unknown_code", "code"), path
-    assert len(one.ask("GET", "results")["students"]) == 1
+    assert len(own_class.ask("GET", "results")["students"]) == 1

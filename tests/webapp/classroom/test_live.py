@@ -31,7 +31,7 @@ Make = Callable[..., Person]
 
 def down(hall: Hall, room: str) -> list[str]:
     present = hall.site.rooms.current_run(room).first.present()
-    return [one.id for one in present if isinstance(one.fields, NodeState) and one.fields.status == "down"]
+    return [change.id for change in present if isinstance(change.fields, NodeState) and change.fields.status == "down"]
 
 
 def solves(hall: Hall, student: Access, key: str, proof: object) -> bool:
@@ -146,7 +146,7 @@ def test_the_class_sees_the_first_of_the_best_solutions(hall: Hall) -> None:
     assert hall.sees(hall.teacher, "roster").best == "Student 3"
     shown, until_us = fork(hall.run), unpack(best.walkthrough.packed or "")[0].clock_us
     list(shown.advance(until_us))
-    assert any(one.kind == "stale_read" for one in shown.first.present())
+    assert any(change.kind == "stale_read" for change in shown.first.present())
     # Once the class has seen the best solution, its scores are final.
     assert solves(hall, anna, ATTACK, BEST_ATTACK)
     assert hall.sees(anna).scores == [(best.score, 1)]
@@ -190,11 +190,11 @@ def test_raised_hands_come_first_and_keep_their_order(hall: Hall) -> None:
 
 
 def test_two_tabs_are_one_student_and_only_teachers_get_names(server: Server, person: Make) -> None:
-    one = new_class(server)
-    one.go_live()
-    teacher, token = person(one.token), one.join("Anna")
+    own_class = new_class(server)
+    own_class.go_live()
+    teacher, token = person(own_class.token), own_class.join("Anna")
     teacher.does("share_view", at_us=1500, kind="node", id="n2")
-    tabs, viewer = [person(token), person(token)], person(one.projector)
+    tabs, viewer = [person(token), person(token)], person(own_class.projector)
     viewer.until(lambda: bool(viewer.teacher_views))
     assert viewer.teacher_views[-1]["view"]["at_us"] == 1500
     tabs[0].does("raise_hand", up=True)
@@ -208,10 +208,10 @@ def test_two_tabs_are_one_student_and_only_teachers_get_names(server: Server, pe
 
 
 def test_branches_move_the_class_or_a_copy(server: Server, person: Make) -> None:
-    one = new_class(server)
-    one.go_live()
-    token = one.join("Anna")
-    teacher, student = person(one.token), person(token)
+    own_class = new_class(server)
+    own_class.go_live()
+    token = own_class.join("Anna")
+    teacher, student = person(own_class.token), person(token)
     stage = teacher.join(teacher.view["stage"])["room"]
     branch = teacher.enter("fork", at_us=0, command={"type": "crash", "node": "n1"})["room"]
     student.until(lambda: student.own["room"] == branch)

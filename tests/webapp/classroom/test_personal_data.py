@@ -147,22 +147,22 @@ def test_a_deleted_class_is_erased_from_the_file(busy: Hall) -> None:
 
 
 def test_a_teacher_exports_and_deletes_by_http(server: Server) -> None:
-    one, other = new_class(server), new_class(server)
-    anna, _ = one.join("Anna"), one.join("Ben")
-    assert "Anna" in one.call("GET", "members/m1").text
-    assert one.call("DELETE", "members/m9").error["code"] == "unknown_member"
-    assert one.ask("DELETE", "members/m1") == {"deleted": "m1"}
-    assert one.call("GET", "assignments", token=anna).error["code"] == "removed"
-    answer = one.call("GET", "export")
+    own_class, other = new_class(server), new_class(server)
+    anna, _ = own_class.join("Anna"), own_class.join("Ben")
+    assert "Anna" in own_class.call("GET", "members/m1").text
+    assert own_class.call("DELETE", "members/m9").error["code"] == "unknown_member"
+    assert own_class.ask("DELETE", "members/m1") == {"deleted": "m1"}
+    assert own_class.call("GET", "assignments", token=anna).error["code"] == "removed"
+    answer = own_class.call("GET", "export")
     exported = json.loads(answer.content)
     assert "no-store" in answer.headers["cache-control"]
     assert [line["event"]["name"] for line in exported["log"] if "name" in line["event"]] == ["student-1", "Ben"]
-    assert (exported["class"]["id"], len(exported["rooms"])) == (one.id, 1)
-    assert mine(server, one.token)[0] == {"id": one.id, "title": "Quorums", "members": 1}
-    assert one.ask("DELETE") == {"deleted": one.id}
-    listed = mine(server, one.token, other.token, "nonsense")
-    assert [each.get("error", {}).get("code") for each in listed] == ["unknown_class", None, "bad_token"]
-    assert call(server, "GET", f"teach/{one.id}").status == 404
+    assert (exported["class"]["id"], len(exported["rooms"])) == (own_class.id, 1)
+    assert mine(server, own_class.token)[0] == {"id": own_class.id, "title": "Quorums", "members": 1}
+    assert own_class.ask("DELETE") == {"deleted": own_class.id}
+    listed = mine(server, own_class.token, other.token, "nonsense")
+    assert [answer.get("error", {}).get("code") for answer in listed] == ["unknown_class", None, "bad_token"]
+    assert call(server, "GET", f"teach/{own_class.id}").status == 404
 
 
 def test_a_class_of_version_1_0_is_refused_and_the_operator_can_delete_it(server: Server) -> None:

@@ -60,7 +60,9 @@ def random_operation(rng: random.Random, client: str) -> NextOperation:
 def stir(hall: Hall, rng: random.Random) -> list[str]:
     """Send random commands to the class cluster, and return its clients."""
     present = hall.run.first.present()
-    nodes, clients = ([one.id for one in present if isinstance(one.fields, kind)] for kind in (NodeState, ClientState))
+    nodes, clients = (
+        [change.id for change in present if isinstance(change.fields, kind)] for kind in (NodeState, ClientState)
+    )
     for _ in range(rng.randrange(4, 16)):
         node, other, client = rng.choice(nodes), rng.choice(nodes), rng.choice(clients)
         faults: list[RoomCommand] = [
@@ -104,7 +106,7 @@ def test_the_right_answer_is_what_the_class_cluster_does(hall: Hall, seed: int) 
         elif done.outcome != "ok":
             assert shown == "fail" and done.outcome != "pending", name
         elif len(done.siblings) > 1:
-            assert {*items_of(shown)} == {one.value for one in done.siblings}, name
+            assert {*items_of(shown)} == {sibling.value for sibling in done.siblings}, name
         else:
             assert shown == ("nothing" if done.value in (None, TOMBSTONE) else done.value), name
         seen.append(shown)
@@ -165,7 +167,7 @@ def test_a_prepared_question_has_the_same_answer_live_and_in_an_assignment(hall:
     hall.teach(c.Assign(chapter, 2**41), c.GoToItem(chapter, 0), RUN_IT)
     posed, _ = hall.hand_ins.question(hall.join("Anna"), chapter, hall.sees(hall.viewer).item.key)
     assert wait_for_answer(hall, 5) == posed["answer"]["right"] == "fail"
-    assert [one.outcome for one in operations(hall).values()] == ["fail"]
+    assert [operation.outcome for operation in operations(hall).values()] == ["fail"]
 
 
 def test_the_class_sees_the_votes_and_then_the_answer(hall: Hall) -> None:
@@ -257,14 +259,14 @@ def test_run_it_survives_a_crash_before_each_of_its_steps(
     hall.restart()
     watch(hall)
     hall.wait(60)
-    assert "ok" not in [one.outcome for one in operations(hall).values()]
+    assert "ok" not in [operation.outcome for operation in operations(hall).values()]
     # The teacher's page shows either the vote, or a paused clock.
     if hall.sees(hall.teacher).poll.phase == "voting":
         hall.teach(RUN_IT)
     else:
         hall.submit(RunClock())
     assert wait_for_answer(hall) == "ok"
-    assert [one.outcome for one in operations(hall).values()] == ["ok"]
+    assert [operation.outcome for operation in operations(hall).values()] == ["ok"]
 
 
 def test_a_question_ends_with_its_cluster_or_without_its_run(hall: Hall) -> None:

@@ -227,7 +227,7 @@ def test_a_student_who_is_removed_while_the_room_loads_gets_no_frame(entering: E
     assert not entering.ask("enter", token=entering.token)
     rooms.yield_control = once(entering.remove)
     assert (entering.ask("join", room=stage), rooms.owned[stage].viewers) == ("not_in_class", 0)
-    assert {"access_ended", "frame"} & {one["name"] for one in entering.line.get_received()} == {"access_ended"}
+    assert {"access_ended", "frame"} & {event["name"] for event in entering.line.get_received()} == {"access_ended"}
 
 
 def test_a_student_who_is_removed_while_entering_is_not_in_the_class(entering: Entering) -> None:

@@ -78,11 +78,11 @@ def test_the_copies_of_a_large_class_are_soon_back_and_the_teacher_does_not_wait
         with timing(server) as back, ThreadPoolExecutor(1) as pool:
             students = [connections.enter_context(Raw(server)) for _ in range(STUDENTS + 1)]
             late = students.pop()
-            for one, (token, _, _) in zip(students, copies, strict=True):
-                assert one.ask("enter", {"token": token})["accepted"]
-            for one, (_, room, _) in zip(students, copies, strict=True):
-                one.send(f"42{JOIN}{json.dumps(['join', {'room': room}])}")
-            joined = pool.submit(lambda: [one.answer(JOIN) for one in students])
+            for returning, (token, _, _) in zip(students, copies, strict=True):
+                assert returning.ask("enter", {"token": token})["accepted"]
+            for returning, (_, room, _) in zip(students, copies, strict=True):
+                returning.send(f"42{JOIN}{json.dumps(['join', {'room': room}])}")
+            joined = pool.submit(lambda: [student.answer(JOIN) for student in students])
             # The worst case: the teacher comes last, and from the same address.
             with timing(server) as entering:
                 assert late.ask("enter", {"token": made.token})["accepted"]
@@ -103,5 +103,5 @@ def test_the_copies_of_a_large_class_are_soon_back_and_the_teacher_does_not_wait
         assert entering.cpu_s < back.cpu_s / 2, "the teacher waited behind the students"
         assert slowest.cpu_s < ANSWER_WITHIN_S
         assert [answer["room"] for answer in joined.result()] == [room for _, room, _ in copies]
-        assert [one.ask("digest", {}) for one in students] == [digest for _, _, digest in copies]
+        assert [student.ask("digest", {}) for student in students] == [digest for _, _, digest in copies]
         assert server.complaints == ""

@@ -79,8 +79,8 @@ CODES = {why_not(role, action, now) for role in get_args(Role) for action in TAB
 def test_the_table_covers_every_request() -> None:
     # Position reports aren't requests.
     events = {event for event in REQUESTS if event not in ("enter", "class", "command", "seen")}
-    events |= {f"command.{one.__struct_config__.tag}" for one in ROOM_COMMANDS}
-    events |= {f"class.{one.__struct_config__.tag}" for one in CLASS_COMMANDS}
+    events |= {f"command.{command.__struct_config__.tag}" for command in ROOM_COMMANDS}
+    events |= {f"class.{command.__struct_config__.tag}" for command in CLASS_COMMANDS}
     assert set(TABLE) == events | set(OVER_HTTP)
     assert all(set(rules) == set(get_args(Role)) for rules in TABLE.values())
     assert set(ALL_REFUSALS) >= CODES
@@ -88,7 +88,9 @@ def test_the_table_covers_every_request() -> None:
 
 def test_these_tests_cover_every_request() -> None:
     tried = {f"command.{kind}" for kind in (*ROOM_ASKS, *OPERATION_TYPES)}
-    assert tried | set(INSIDE) | set(ELSEWHERE) | set(OVER_HTTP) == {one for one in TABLE if "class." not in one}
+    assert tried | set(INSIDE) | set(ELSEWHERE) | set(OVER_HTTP) == {
+        action for action in TABLE if "class." not in action
+    }
 
 
 class Place(Struct):
@@ -142,12 +144,12 @@ Make = Callable[..., Person]
 
 
 def test_students_can_do_what_the_table_says(server: Server, person: Make) -> None:
-    one = new_class(server)
-    one.go_live()
-    token, teacher = one.join("Anna"), person(one.token)
+    own_class = new_class(server)
+    own_class.go_live()
+    token, teacher = own_class.join("Anna"), person(own_class.token)
     stage = teacher.join(teacher.view["stage"])["room"]
     teacher.mode("solo")
-    student = person(one.join("Ben"))
+    student = person(own_class.join("Ben"))
     other, student = student.takes_place(), person(token)
     for mode in get_args(Mode):
         teacher.mode(mode)
@@ -168,12 +170,15 @@ def test_students_can_do_what_the_table_says(server: Server, person: Make) -> No
 @pytest.mark.parametrize("hold", ["none", "voting"])
 @pytest.mark.parametrize("role", ["teacher", "viewer"])
 def test_teachers_and_viewers_can_do_what_the_table_says(server: Server, person: Make, role: Role, hold: Hold) -> None:
-    one = new_class(server)
-    one.go_live()
-    one.do("set_mode", mode="solo")
-    copy, token = person(one.join("Anna")).takes_place(), one.token if role == "teacher" else one.projector
+    own_class = new_class(server)
+    own_class.go_live()
+    own_class.do("set_mode", mode="solo")
+    copy, token = (
+        person(own_class.join("Anna")).takes_place(),
+        own_class.token if role == "teacher" else own_class.projector,
+    )
     if hold == "voting":
-        one.do("ask_question", operation={"type": "read", "client": "B", "key": "x"})
+        own_class.do("ask_question", operation={"type": "read", "client": "B", "key": "x"})
     asker = person(token)
     trial = Trial(role, Situation(asker.view["mode"], hold=hold), {"other": copy, "stage": asker.view["stage"]})
     trial.elsewhere(asker, token)

@@ -92,8 +92,8 @@ def test_a_name_that_looks_like_another_is_taken(hall: Hall) -> None:
 
 
 def test_names_that_look_different_are_free(hall: Hall) -> None:
-    for one in ("Jose", "José", "Anna", "Anne", "Eli", "Ell", "Иван", "Ivan", "Νίκος", "Nikos", "10", "IO"):
-        hall.join(one)
+    for nickname in ("Jose", "José", "Anna", "Anne", "Eli", "Ell", "Иван", "Ivan", "Νίκος", "Nikos", "10", "IO"):
+        hall.join(nickname)
 
 
 @given(st.text(max_size=60))
@@ -175,9 +175,9 @@ def test_a_changed_token_is_invalid(hall: Hall) -> None:
         for other_key in others:
             payload, _, signature = other_key.partition(".")
             forged += [f"{payload}.{token.partition('.')[2]}", f"{token.partition('.')[0]}.{signature}"]
-        for one in forged:
+        for forgery in forged:
             with pytest.raises(Refused, match="bad_token"):
-                hall.classes.access(one)
+                hall.classes.access(forgery)
 
 
 @given(st.one_of(st.text(max_size=200), st.binary(max_size=100).map(lambda some: some.decode("latin-1"))))

@@ -35,9 +35,9 @@ def server(tmp_path: Path) -> Iterator[Server]:
 @pytest.mark.slow
 def test_a_class_goes_on_next_to_busy_rooms_and_endless_links(server: Server, person: Callable[..., Person]) -> None:
     endless = pack(RoomRow("", ENGINE_VERSION, "five-masters", 1, 10**12), [Entry(1, 0, "", json.dumps(WORKLOAD))])
-    one = new_class(server)
-    one.go_live()
-    teacher, student = person(one.token), person(one.join("Anna"))
+    own_class = new_class(server)
+    own_class.go_live()
+    teacher, student = person(own_class.token), person(own_class.join("Anna"))
     stage = teacher.view["stage"]
     with contextlib.ExitStack() as attackers:
         for _ in range(10):
@@ -53,17 +53,19 @@ def test_a_class_goes_on_next_to_busy_rooms_and_endless_links(server: Server, pe
         teacher.do("write", client="A", key="x", value="plum")
         student.until(lambda: [operation["outcome"] for operation in student.operations()] == ["ok"])
         student.does("raise_hand", up=True)
-        assert call(server, "GET", f"r/{stage}/history", token=one.token).status == 200
+        assert call(server, "GET", f"r/{stage}/history", token=own_class.token).status == 200
 
 
 def test_a_teacher_stops_bots_at_the_address_of_the_class(server: Server, person: Callable[..., Person]) -> None:
-    one, answers, is_over = new_class(server), Counter[str](), threading.Event()
-    teacher = person(one.token)
-    one.join("Anna")
+    own_class, answers, is_over = new_class(server), Counter[str](), threading.Event()
+    teacher = person(own_class.token)
+    own_class.join("Anna")
 
     def bot(number: int) -> None:
         for attempt in count():
-            answer = post(server, f"classes/{one.id}/members", {"code": one.code, "name": f"Bot {number} {attempt}"})
+            answer = post(
+                server, f"classes/{own_class.id}/members", {"code": own_class.code, "name": f"Bot {number} {attempt}"}
+            )
             answers["waiting" if "ticket" in answer else "joined"] += 1
             if is_over.is_set():
                 return
@@ -73,16 +75,18 @@ def test_a_teacher_stops_bots_at_the_address_of_the_class(server: Server, person
         try:
             teacher.until(lambda: teacher.view["members"] > 20)
             teacher.does("set_door", door="ask")
-            teacher.does("remove_members", members=[row["id"] for row in one.ask("GET", "results")["students"][1:]])
+            teacher.does(
+                "remove_members", members=[row["id"] for row in own_class.ask("GET", "results")["students"][1:]]
+            )
             wait_until(lambda: answers["waiting"] > 20)
-            form = {"code": one.code, "name": "Ben"}
-            wait = one.ask("POST", "members", form)
+            form = {"code": own_class.code, "name": "Ben"}
+            wait = own_class.ask("POST", "members", form)
             teacher.does("admit", numbers=[wait["number"]])
-            person(one.ask("POST", "members", form | {"ticket": wait["ticket"]})["token"])
-            assert [row["name"] for row in one.ask("GET", "results")["students"]] == ["Anna", "Ben"]
+            person(own_class.ask("POST", "members", form | {"ticket": wait["ticket"]})["token"])
+            assert [row["name"] for row in own_class.ask("GET", "results")["students"]] == ["Anna", "Ben"]
         finally:
             is_over.set()
-    assert [each.exception() for each in bots] == [None] * len(bots)
+    assert [bot.exception() for bot in bots] == [None] * len(bots)
 
 
 @pytest.mark.slow
@@ -90,18 +94,18 @@ def test_visitors_leave_no_greenlets_files_or_threads_behind(server: Server) -> 
     process = psutil.Process(server.pid)
 
     def visit(students: int) -> None:
-        one = new_class(server)
-        one.go_live()
-        with Person(server, one.token) as teacher:
+        own_class = new_class(server)
+        own_class.go_live()
+        with Person(server, own_class.token) as teacher:
             teacher.mode("solo")
             for number in range(students):
-                with Person(server, one.join(f"Student {number}")) as student:
+                with Person(server, own_class.join(f"Student {number}")) as student:
                     student.takes_place()
                     student.do("write", client="A", key="x", value="plum")
                 # This one loses its network, and doesn't say goodbye.
                 with Raw(server) as stranger:
                     assert stranger.ask("open", {})["accepted"]
-        assert call(server, "DELETE", f"classes/{one.id}", token=one.token).status < 300
+        assert call(server, "DELETE", f"classes/{own_class.id}", token=own_class.token).status < 300
 
     def in_use() -> Counter[str]:
         text = fetch(server, "metrics?greenlets=1").text

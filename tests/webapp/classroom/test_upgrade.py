@@ -1,4 +1,4 @@
-"""A class that was live goes on with a new engine. tests/stability/test_term.py has a lesson, on a real server."""
+"""A class that was live continues with a new engine. tests/stability/test_term.py has a lesson on a real server."""
 
 import pytest
 from sqlalchemy import update

@@ -54,14 +54,14 @@ def test_a_branch_of_a_branch_is_in_the_same_tree(site: Site) -> None:
     second = site.sharing.fork(first, "t", 500, name="two")
     other = site.rooms.open("five-masters", 1)
     branches = site.sharing.branches(first).branches
-    assert [(one.room, one.parent, one.name, one.forked_us) for one in branches] == [
+    assert [(branch.room, branch.parent, branch.name, branch.forked_us) for branch in branches] == [
         (room, None, None, None),
         (first, room, "one", 1_000),
         (second, first, "two", 500),
     ]
-    assert [one.entries for one in branches] == [len(site.store.entries(one.room)) for one in branches]
+    assert [branch.entries for branch in branches] == [len(site.store.entries(branch.room)) for branch in branches]
     assert branches[0].clock_us == site.keyframe(room).now_us
-    assert [one.room for one in site.sharing.branches(other).branches] == [other]
+    assert [branch.room for branch in site.sharing.branches(other).branches] == [other]
 
 
 def test_a_branch_from_before_a_comparison_keeps_the_comparison(site: Site) -> None:
@@ -173,9 +173,9 @@ def test_everyone_in_the_tree_gets_new_branches_and_names(client: Make) -> None:
     branch = first.enter("fork", at_us=0, running=False, name="one")["room"]
     for viewer in (first, second):
         viewer.until(lambda viewer=viewer: len(viewer.branches) == 1)
-        assert [one["name"] for one in viewer.branches[0]["branches"]] == [None, "one"]
+        assert [branch["name"] for branch in viewer.branches[0]["branches"]] == [None, "one"]
     answer = second.ask("rename", {"room": branch, "name": "Zwei 二"})
-    assert [one["name"] for one in answer["branches"]] == [None, "Zwei 二"]
+    assert [branch["name"] for branch in answer["branches"]] == [None, "Zwei 二"]
     for viewer in (first, second):
         viewer.until(lambda viewer=viewer: len(viewer.branches) == 2)
         assert viewer.branches[1] == viewer.ask("branches", {}) == answer

@@ -62,7 +62,7 @@ def test_it_is_a_new_run_with_these_settings(site: Site) -> None:
     do(site, room, Compare(OTHERS), Write("A", "x", "three"), Restart("n2"), Gossip(), AddNode(), Read("B", "x"))
     (emitted,) = comparisons(site.frames)
     row, entries = site.rooms.log(room)
-    fresh = history(row, [one for one in entries if "compare" not in one.command], OTHERS)
+    fresh = history(row, [entry for entry in entries if "compare" not in entry.command], OTHERS)
     assert emitted == fresh
     assert emitted != history(row, entries)
     assert emitted[0].at_us == 0
@@ -72,7 +72,7 @@ def test_the_first_cluster_is_not_affected(site: Site) -> None:
     room = begun(site)
     do(site, room, Write("A", "x", "one"), Compare(OTHERS), Write("B", "x", "two"), Compare(None), Read("A", "x"))
     row, entries = site.rooms.log(room)
-    alone = [one for one in entries if "compare" not in one.command]
+    alone = [entry for entry in entries if "compare" not in entry.command]
     assert site.rooms.digest(room).digest == replay(row, alone).digest() == replay(row, entries).digest()
 
 
@@ -107,10 +107,10 @@ def test_commands_about_a_message_apply_only_to_the_same_message(site: Site) -> 
 
 def test_settings_from_the_script_do_not_change_the_compared_ones(site: Site) -> None:
     scripted = [
-        (name, one.command)
+        (name, step.command)
         for name, scenario in SCENARIOS.items()
-        for one in scenario.script
-        if isinstance(one.command, Configure) and one.command.w is not None
+        for step in scenario.script
+        if isinstance(step.command, Configure) and step.command.w is not None
     ]
     for name, command in scripted:
         other = 1 if command.w != 1 else 2

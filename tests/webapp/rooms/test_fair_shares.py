@@ -25,24 +25,24 @@ def work(site: Site, rooms: list[str]) -> list[int]:
 
 
 def test_many_busy_rooms_share_the_time_of_one_address(site: Site) -> None:
-    many, one = busy_rooms(site, "greedy", 10), busy_rooms(site, "modest", 1)
+    many, modest = busy_rooms(site, "greedy", 10), busy_rooms(site, "modest", 1)
     site.pass_time(0.25)
     assert sum(work(site, many)) < 5 * 1.5 * CHANGES_PER_TENANT
     assert 1_000 < min(work(site, many)) < max(work(site, many)) * 1.5
-    assert work(site, one)[0] > 5_000
+    assert work(site, modest)[0] > 5_000
 
 
 def test_if_memory_is_short_only_the_address_with_too_much_waits(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(registry, "BYTES_PER_TENANT", 900_000)
     is_short = True
     site.ticker = RoomTicker(site.rooms, is_short_of_memory=lambda: is_short)
-    one, (unwatched, *many) = busy_rooms(site, "modest", 1), busy_rooms(site, "greedy", 6)
+    modest, (unwatched, *many) = busy_rooms(site, "modest", 1), busy_rooms(site, "greedy", 6)
     site.rooms.leave(unwatched)
     site.pass_time(0.05)
     assert not site.rooms.is_loaded(unwatched)
-    before = work(site, many + one)
+    before = work(site, many + modest)
     site.pass_time(0.05)
-    assert [now > then for now, then in zip(work(site, many + one), before, strict=True)] == [False] * 5 + [True]
+    assert [now > then for now, then in zip(work(site, many + modest), before, strict=True)] == [False] * 5 + [True]
     for request in (
         lambda: site.rooms.open("five-masters", 1),
         lambda: site.rooms.load(unwatched),

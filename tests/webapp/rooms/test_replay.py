@@ -194,9 +194,9 @@ def test_a_fork_continues_like_the_run_and_does_not_affect_it() -> None:
     run, same = replay(row, entries), replay(row, entries)
     fork = copying.fork(run)
     before = (run.present(), run.digest())
-    for one in (fork, same):
-        one.apply("t", Write("A", "y", "3"))
-        assert list(one.advance(400_000))
+    for candidate in (fork, same):
+        candidate.apply("t", Write("A", "y", "3"))
+        assert list(candidate.advance(400_000))
     assert (run.present(), run.digest()) == before
     assert (fork.present(), fork.digest(), fork.seq) == (same.present(), same.digest(), same.seq)
     assert fork.drain() == same.drain()

@@ -38,10 +38,10 @@ SETTINGS = UNLIMITED
 def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
     data = boot(fetch(server, "/sandbox").text)
     assert [data[name] for name in ("room", "scenario", "seed", "run")] == [None, "five-nodes", None, None]
-    assert [one["name"] for one in data["scenarios"]] == list(SCENARIOS)
+    assert [scenario["name"] for scenario in data["scenarios"]] == list(SCENARIOS)
     assert set(data["scenarios"][0]) == {"name", "title", "claim", "text", "ends_us", "is_start"}
-    assert "LNKD-DISK" in next(one["choices"] for one in data["settings"] if one["name"] == "latency")
-    assert [one["name"] for one in data["settings"]] == [*Settings.__struct_fields__]
+    assert "LNKD-DISK" in next(setting["choices"] for setting in data["settings"] if setting["name"] == "latency")
+    assert [setting["name"] for setting in data["settings"]] == [*Settings.__struct_fields__]
 
 
 def navigation(server: Server, path: str) -> tuple[list[str], set[str]]:

@@ -28,11 +28,13 @@ def open_with(client: Client, strategy: str) -> str:
 
 def write(client: Client, value: str) -> None:
     client.do("write", client="A", key="x", value=value)
-    client.until(lambda: any(one["value"] == value and one["outcome"] == "ok" for one in client.operations()))
+    client.until(
+        lambda: any(operation["value"] == value and operation["outcome"] == "ok" for operation in client.operations())
+    )
 
 
 def failures(changes: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    return [one for one in changes if one["kind"] == "note" and one["fields"]["code"] == "protocol_failed"]
+    return [change for change in changes if change["kind"] == "note" and change["fields"]["code"] == "protocol_failed"]
 
 
 def failure(client: Client, side: str = "changes") -> dict[str, Any]:

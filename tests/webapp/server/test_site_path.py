@@ -34,6 +34,6 @@ def test_everything_on_a_page_is_below_the_path(below_path: Server) -> None:
 
 def test_only_the_sites_own_pages_can_open_a_socket_below_the_path(below_path: Server) -> None:
     origin = below_path.address.removesuffix("/quorumscope/")
-    assert [shake_hands(below_path, Origin=one) for one in (origin, "http://evil.example")] == [101, 403]
+    assert [shake_hands(below_path, Origin=sender) for sender in (origin, "http://evil.example")] == [101, 403]
     refused = ask(below_path, "/quorumscope/course", Host="evil.example")
     assert (refused.status, below_path.address.rstrip("/") in refused.text) == (400, True)

@@ -122,11 +122,11 @@ def test_all_rooms_are_listed(logs: SqlLogStore, database: Database) -> None:
             ],
         )  # fmt: skip
     held = list(logs.all_rooms())
-    assert {each.row.id for each in held} == {f"r{number}" for number in range(many)}
+    assert {info.row.id for info in held} == {f"r{number}" for number in range(many)}
     assert len(held) == many
-    assert [each.used_ms // 3 for each in held] == sorted(number // 3 for number in range(many))
-    assert all(each.row.is_recording == each.used_ms % 2 and each.created_at == "2026-11-27 10:00:00" for each in held)
-    logs.delete_rooms([each.row.id for each in held])
+    assert [info.used_ms // 3 for info in held] == sorted(number // 3 for number in range(many))
+    assert all(info.row.is_recording == info.used_ms % 2 and info.created_at == "2026-11-27 10:00:00" for info in held)
+    logs.delete_rooms([info.row.id for info in held])
     assert list(logs.all_rooms()) == []
 
 
@@ -135,7 +135,7 @@ def test_branches_of_a_deleted_room_become_roots(logs: SqlLogStore) -> None:
     for name, parent in (("left", "root"), ("right", "root"), ("leaf", "left"), ("tip", "leaf")):
         logs.create(room(name, root="root", parent=parent, forked_us=7), [entry(1)])
     logs.delete_rooms(["root", "leaf", "nowhere"])
-    trees = {row.id: (row.root, row.parent, row.forked_us) for row in (each.row for each in logs.all_rooms())}
+    trees = {row.id: (row.root, row.parent, row.forked_us) for row in (info.row for info in logs.all_rooms())}
     assert trees == {"left": ("left", None, None), "right": ("right", None, None), "tip": ("tip", None, None)}
     logs.create(room("twig", root="tip", parent="tip", forked_us=3))
     assert [row.id for row, _ in logs.branch_tree("tip")] == ["tip", "twig"]
@@ -212,7 +212,7 @@ def test_a_class_with_all_its_data(classes: SqlClassStore, logs: SqlLogStore, cl
     classes.delete_class("nowhere")
     assert classes.class_row("c") is None
     assert (classes.class_room_ids("c"), classes.class_entries("c")) == ([], [])
-    assert [each.row.realm for each in logs.all_rooms()] == ["kept"] * 3
+    assert [info.row.realm for info in logs.all_rooms()] == ["kept"] * 3
     for table in (account_classes, class_replays, replaced_codes):
         assert logs.database.fetch_column(select(table.c["class"])) == ["kept"]
     assert (len(secret), classes.secret("class tokens"), classes.secret("other") != secret) == (32, secret, True)
@@ -245,9 +245,9 @@ def test_a_restored_backup_equals_the_original(empty: Empty, logs: SqlLogStore, 
     SqlClassStore(SqlLogStore(again)).secret("class tokens")
     counts = read_backup(again, list(write_backup(logs.database)))
     assert {table: rows for table, rows in counts.items() if rows} == {"classes": 1, "secrets": 1, "rooms": 2, "log": 2}
-    with logs.database.connect() as one, again.connect() as other:
+    with logs.database.connect() as first, again.connect() as other:
         for table in BACKED_UP:
-            rows = [sorted(map(repr, where.execute(table.select()))) for where in (one, other)]
+            rows = [sorted(map(repr, where.execute(table.select()))) for where in (first, other)]
             assert rows[1] == [row.replace(repr(logs.owner), "None") for row in rows[0]]
     assert SqlLogStore(again).owner_of("z-root") is None
     with pytest.raises(NotEmpty):
@@ -263,5 +263,5 @@ def test_old_snapshots_stay_until_their_room_is_deleted_or_erased(database: Data
     ensure_tables(database)
     assert b"snapshots" not in b"".join(write_backup(database))
     logs.delete_rooms(["deleted"])
-    logs.rewrite("erased", lambda one: entry(one.seq), str)
+    logs.rewrite("erased", lambda stored: entry(stored.seq), str)
     assert database.fetch_all(text("SELECT * FROM snapshots")) == [("kept", "anna")]

@@ -251,13 +251,13 @@ def test_every_request_reports_a_full_disk_and_changes_nothing(tmp_path: Path) -
     for act in tries:
         with pytest.raises(StoreFailed, match="full"):
             act()
-    assert [(each.row.id, each.entries) for each in logs.all_rooms()] == [("a", 0)]
+    assert [(info.row.id, info.entries) for info in logs.all_rooms()] == [("a", 0)]
     assert classes.class_entries("c") == []
     with logs.database.connect() as connection:
         connection.exec_driver_sql("PRAGMA max_page_count = 1000000")
     for act in tries[1:]:
         act()
-    assert [(each.row.id, each.entries) for each in logs.all_rooms()] == [("a", 1), ("b", 1)]
+    assert [(info.row.id, info.entries) for info in logs.all_rooms()] == [("a", 1), ("b", 1)]
 
 
 KILLED = """

@@ -89,8 +89,8 @@ def test_two_processes_that_compete_for_a_room_write_one_history(url: str, logs:
     assert faults == []
     assert not any(racer.is_alive() for racer in racers)
     log = logs.entries("a")
-    assert [each.seq for each in log] == list(range(1, len(log) + 1))
-    assert sorted(accepted) == [(each.seq, each.actor) for each in log], "each accepted one, and nothing else"
+    assert [stored.seq for stored in log] == list(range(1, len(log) + 1))
+    assert sorted(accepted) == [(stored.seq, stored.actor) for stored in log], "each accepted one, and nothing else"
     assert len({name for _, name in accepted}) == 3
 
 
@@ -131,7 +131,7 @@ def test_after_a_restart_of_the_database_the_next_call_works(postgres: Postgres,
         logs.entries("a")
     postgres.start()
     logs.append("a", entry(3))
-    assert [each.seq for each in logs.entries("a")] == [1, 2, 3]
+    assert [stored.seq for stored in logs.entries("a")] == [1, 2, 3]
 
 
 class Cut:
@@ -216,7 +216,7 @@ def test_an_append_without_an_answer_is_found_in_the_log(
     way.cut_at = b"the one that is cut off"
     far.append("a", entry(2, actor="the one that is cut off"))
     assert way.cuts == 1
-    assert [each.seq for each in logs.entries("a")] == [1, 2]
+    assert [stored.seq for stored in logs.entries("a")] == [1, 2]
     # If the store can't ask the database, the outcome stays unknown.
     way.cut_at, way.shuts = b"another one", True
     with pytest.raises(StoreFailed):
@@ -227,7 +227,7 @@ def test_an_append_without_an_answer_is_found_in_the_log(
     with pytest.raises(SeqTaken):
         far.append("a", entry(3))
     far.append("a", entry(4))
-    assert [each.actor for each in logs.entries("a")] == ["t", "the one that is cut off", "another one", "t"]
+    assert [stored.actor for stored in logs.entries("a")] == ["t", "the one that is cut off", "another one", "t"]
     far.close()
 
 

@@ -229,7 +229,7 @@ class Limits:
         """Count a socket event of ``size`` bytes. Without an address, only the connection's own limits apply.
 
         Args:
-            holder: Who sends it, if they have an access token.
+            holder: The sender, if they have an access token.
 
         Raises:
             Refused: too_much, too_fast, or too_fast_together.

@@ -81,8 +81,8 @@ def network(server: Server) -> Iterator[Callable[[], Network]]:
         return made[-1]
 
     yield make
-    for one in made:
-        for line in one.lines:
+    for opened in made:
+        for line in opened.lines:
             line.close()
 
 
@@ -260,25 +260,25 @@ def test_pages_get_an_error_page_and_programs_get_json(network: Callable[[], Net
 
 def test_people_in_a_class_have_their_own_allowance(network: Callable[[], Network]) -> None:
     here = network()
-    one = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
+    own_class = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
     lines = [here.line(), here.line()]
     turn = itertools.cycle(lines)
     assert until_refused(lambda: next(turn).ask("open", {}))["code"] in ("too_fast_together", "too_many_rooms")
     while lines[0].ask("digest", {})["accepted"] or lines[1].ask("digest", {})["accepted"]:
         pass
-    assert here.line().ask("enter", {"token": one["token"]})["accepted"]
+    assert here.line().ask("enter", {"token": own_class["token"]})["accepted"]
 
 
 def test_the_rooms_of_a_live_class_count_by_socket_and_by_http(network: Callable[[], Network]) -> None:
     here = network()
-    one = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
+    own_class = json.loads(here.request("POST", "/classes", {"title": "Quorums"}).content)
     line = here.line()
-    assert line.ask("enter", {"token": one["token"]})["accepted"]
+    assert line.ask("enter", {"token": own_class["token"]})["accepted"]
     sandbox = {"command": {"type": "go_to_item", "chapter": "replication", "place": 5}}
     error = until_refused(lambda: line.ask("class", sandbox))
     assert error["code"] == "too_many_rooms"
     by_http = here.request(
-        "POST", f"/classes/{one['class_id']}/commands", sandbox, Authorization=f"Bearer {one['token']}"
+        "POST", f"/classes/{own_class['class_id']}/commands", sandbox, Authorization=f"Bearer {own_class['token']}"
     )
     assert by_http.error["code"] == "too_many_rooms"
     assert line.ask("class", {"command": {"type": "set_mode", "mode": "solo"}})["error"]["code"] == "too_many_rooms"
@@ -290,15 +290,15 @@ def test_the_rooms_of_a_live_class_count_by_socket_and_by_http(network: Callable
 
 def test_join_codes_cannot_be_guessed_for_long(network: Callable[[], Network]) -> None:
     teacher, guesser = network(), network()
-    one = json.loads(teacher.request("POST", "/classes", {"title": "Quorums"}).content)
-    right = {"code": one["code"]}
+    own_class = json.loads(teacher.request("POST", "/classes", {"title": "Quorums"}).content)
+    right = {"code": own_class["code"]}
     for _ in range(3):
         wrong = guesser.request("POST", "/classes/find", {"code": "XXXXXX"})
         assert (wrong.status, wrong.error["code"]) == (404, "unknown_code")
     # Now even the right code is refused.
     response = guesser.request("POST", "/classes/find", right)
     assert (response.status, response.error["code"]) == (429, "too_many_guesses")
-    joining = guesser.request("POST", f"/classes/{one['class_id']}/members", right | {"name": "Ada"})
+    joining = guesser.request("POST", f"/classes/{own_class['class_id']}/members", right | {"name": "Ada"})
     assert joining.status == 429
     assert teacher.request("POST", "/classes/find", right).status == 200
     wait(response.error["retry_s"])

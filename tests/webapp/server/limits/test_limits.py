@@ -223,20 +223,20 @@ def test_many_addresses_do_not_fill_the_memory(clock: Clock) -> None:
 def test_processes_count_together_or_alone_without_redis() -> None:
     with tempfile.TemporaryDirectory() as folder, Redis(Path(folder)) as redis:
         settings = ServerSettings(new_rooms="4/hour", commands="1/hour", redis_url=redis.url)
-        one, other = Limits(settings), Limits(settings)
+        first, other = Limits(settings), Limits(settings)
         for _ in range(2):
-            one.count_created(HERE)
+            first.count_created(HERE)
             other.count_created(HERE)
-        for limits in (one, other):
+        for limits in (first, other):
             too_many = refused(partial(limits.count_created, HERE))
             assert too_many.code == "too_many_rooms"
             assert 3_590 < int(too_many.facts["retry_s"]) <= 3_601
-        one.count_created(ELSEWHERE)
+        first.count_created(ELSEWHERE)
         # A connection only belongs to one process.
-        one.count_event("a", HERE, 100)
+        first.count_event("a", HERE, 100)
         other.count_event("a", HERE, 100)
         redis.kill()
         for _ in range(4):
-            one.count_created(HERE)
-        assert refused(lambda: one.count_created(HERE)).code == "too_many_rooms"
+            first.count_created(HERE)
+        assert refused(lambda: first.count_created(HERE)).code == "too_many_rooms"
         other.count_created(HERE)

@@ -19,11 +19,17 @@ EXAMPLES = 3
 @pytest.fixture
 def known(server: Server) -> Iterator[dict[str, str]]:
     """IDs that exist, so that some requests find something, and the tokens of a teacher and a student."""
-    one = Assigned(server, [{"kind": "question", "name": "newest_reply"}]).known
-    one.go_live()
+    own_class = Assigned(server, [{"kind": "question", "name": "newest_reply"}]).known
+    own_class.go_live()
     with Client(server) as client:
-        ids = {"member": "m1", "room": client.open(), "class_id": one.id, "code": one.code, "name": "five-masters"}
-        tokens = {"teacher": one.token, "student": one.join("Anna")}
+        ids = {
+            "member": "m1",
+            "room": client.open(),
+            "class_id": own_class.id,
+            "code": own_class.code,
+            "name": "five-masters",
+        }
+        tokens = {"teacher": own_class.token, "student": own_class.join("Anna")}
         yield ids | tokens | {"chapter": CHAPTER, "chapter_id": CHAPTER, "key": QUESTION}
 
 

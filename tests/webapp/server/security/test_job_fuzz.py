@@ -39,7 +39,9 @@ def settings(maker: Maker) -> dict[str, Any]:
     """Return a few settings, because many would almost always conflict."""
     # Any text has the type of a strategy, but random ones would all be refused before the job starts.
     made = maker.valid(type_info(Configure)) | {"strategy": maker.rng.choice(list(PROTOCOLS))}
-    return {name: one for name, one in made.items() if name != "type" and one is not None and maker.rng.random() < 0.3}
+    return {
+        name: value for name, value in made.items() if name != "type" and value is not None and maker.rng.random() < 0.3
+    }
 
 
 def search(maker: Maker) -> Job:
@@ -59,7 +61,9 @@ def attack(maker: Maker) -> Job:
     if part == "settings":
         space["settings"] |= settings(maker)
     elif part == "space":
-        space |= {name: one for name, one in maker.valid(type_info(SearchSpace)).items() if maker.rng.random() < 0.3}
+        space |= {
+            name: value for name, value in maker.valid(type_info(SearchSpace)).items() if maker.rng.random() < 0.3
+        }
     fault = InjectedFault(maker.rng.choice(space["faults"] or ["loss"]), maker.rng.choice(("n1", "m1", "m4")), 0)
     return PlayAttack(msgspec.convert(space, SearchSpace), (fault,) * maker.rng.randrange(2) * (part == "faults"))
 
@@ -96,7 +100,9 @@ SAMPLES = [(search, 12), (attack, 12), (embedded, 20), (history, 50)]
 LONG = [(search, 100), (promise, 25), (attack, 50), (design, 50), (embedded, 300), (history, 1_000)]
 
 
-@pytest.mark.parametrize(("make", "count"), [*SAMPLES, *(pytest.param(*one, marks=pytest.mark.long) for one in LONG)])
+@pytest.mark.parametrize(
+    ("make", "count"), [*SAMPLES, *(pytest.param(*sample, marks=pytest.mark.long) for sample in LONG)]
+)
 def test_a_job_is_answered_or_refused(make: Callable[[Maker], Job], count: int) -> None:
     maker, answered = Maker(1), 0
     for _ in range(count):

@@ -88,10 +88,10 @@ def with_holes(value: Any) -> Iterator[Any]:
     if isinstance(value, dict):
         yield value | {"more": _HOLE}
         for name, inner in value.items():
-            yield from (value | {name: each} for each in with_holes(inner))
+            yield from (value | {name: variant} for variant in with_holes(inner))
     elif isinstance(value, list):
         for place, inner in enumerate(value):
-            yield from ([*value[:place], each, *value[place + 1 :]] for each in with_holes(inner))
+            yield from ([*value[:place], variant, *value[place + 1 :]] for variant in with_holes(inner))
 
 
 def read_link(*lines: str) -> None:

@@ -37,7 +37,7 @@ def foreign_of(own: str) -> list[dict[str, str]]:
         f"{scheme}://x.{host}",
     ]
     near += [f"{scheme}://{host}@evil.example", f"{scheme}://{host}.", f"{scheme}://evil.example#{host}"]
-    return [*FOREIGN, *({"Origin": one} for one in near), {"Origin": own, "Sec_Fetch_Site": "cross-site"}]
+    return [*FOREIGN, *({"Origin": origin} for origin in near), {"Origin": own, "Sec_Fetch_Site": "cross-site"}]
 
 
 def own_of(server: Server) -> str:

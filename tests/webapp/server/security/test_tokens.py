@@ -127,7 +127,7 @@ def test_a_revoked_token_says_why(server: Server, person: Make, school: School) 
         assert code_of(nobody.enter_class(token)) == "unknown_class"
         assert over_http(school, token) == (403, "bad_token")
     known = json.loads(call(server, "POST", "classes/mine", {"tokens": [school.revoked[0], school.one.token]}).content)
-    assert [one.get("title") or one["error"]["code"] for one in known] == ["revoked", "Quorums"]
+    assert [summary.get("title") or summary["error"]["code"] for summary in known] == ["revoked", "Quorums"]
 
 
 def test_a_valid_token_opens_what_it_was_made_for(person: Make, school: School) -> None:

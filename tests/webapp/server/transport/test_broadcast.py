@@ -104,11 +104,11 @@ def test_large_frames_count_toward_the_backlog_but_one_is_always_sent() -> None:
 
 def test_a_viewer_who_reads_everything_is_never_behind() -> None:
     feeds = Broadcaster(Metrics())
-    one, its = watching(feeds, "one")
+    first_viewer, its = watching(feeds, "one")
     for number in range(1, 100):
         feeds.publish(frame(number, weight=POLL_BYTES // 2))
         for far in its.read()[1]:
-            assert not feeds.seen(one, one.epoch, far)
+            assert not feeds.seen(first_viewer, first_viewer.epoch, far)
     assert its.last == 99
 
 
@@ -124,8 +124,8 @@ def test_viewers_who_join_together_are_asked_at_different_times() -> None:
 
 def test_viewers_who_left_get_no_more_frames() -> None:
     feeds = Broadcaster(Metrics())
-    one, its = watching(feeds, "one")
-    feeds.leave(one)
+    first_viewer, its = watching(feeds, "one")
+    feeds.leave(first_viewer)
     feeds.publish(frame(1))
     assert its.read()[0] == [0]
     assert feeds.viewers(["room"]) == []
@@ -246,8 +246,8 @@ def drained(raw: Raw) -> list[dict[str, Any]]:
     frames: list[dict[str, Any]] = []
     deadline = time.monotonic() + 20
     try:
-        for one in frames_of(raw):
-            frames.append(one)
+        for received_frame in frames_of(raw):
+            frames.append(received_frame)
             assert time.monotonic() < deadline, "they do not end"
     except websocket.WebSocketTimeoutException:
         raw.socket.settimeout(10.0)

@@ -103,7 +103,11 @@ def test_a_connection_that_does_not_read_its_answer_is_closed(serve: Serving) ->
         with pytest.raises(OSError, match=r"timed out|reset|Broken pipe"):
             line.sendall(requests)
         port = line.getsockname()[1]
-        until(lambda: port not in {one.raddr.port for one in process.net_connections("tcp") if one.raddr})
+        until(
+            lambda: (
+                port not in {connection.raddr.port for connection in process.net_connections("tcp") if connection.raddr}
+            )
+        )
 
 
 def test_a_viewer_and_a_request_in_progress_stay(serve: Serving) -> None:

@@ -77,8 +77,8 @@ BAD_STRINGS = ['""', f'"{MEGABYTE}"', '"\\u0000"', '"../../etc/passwd"', '"\' OR
 
 def _arguments(event: str) -> Iterator[str]:
     """Yield wrong arguments for an event, each with its leading comma, or ""."""
-    for one in (*SCALARS, *LISTS, *OBJECTS):
-        yield f",{one}"
+    for argument in (*SCALARS, *LISTS, *OBJECTS):
+        yield f",{argument}"
     yield ""
     yield ",{},{}"
     yield ",null,null"

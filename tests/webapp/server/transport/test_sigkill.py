@@ -196,7 +196,7 @@ def test_branches_their_names_and_comparisons_survive(server: Server) -> None:
             assert [frame[field] for frame in after] == [frame[field] for frame in before], field
         assert all(frame["comparison"] for frame in after)
         assert client.ask("branches", {}) == branches
-        assert [one["name"] for one in branches["branches"]] == ["as it was", "n1 down"]
+        assert [branch["name"] for branch in branches["branches"]] == ["as it was", "n1 down"]
         assert client.ask("share", {}) == shared
 
 

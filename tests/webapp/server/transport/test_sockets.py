@@ -398,10 +398,10 @@ def test_sigterm_works_under_load(library: str, tmp_path: Path) -> None:
     for attempt in range(ATTEMPTS[library]):
         with Server(tmp_path / str(attempt)) as server:
             hammers = [threading.Thread(target=hammer, args=(server,), daemon=True) for _ in range(3)]
-            for one in hammers:
-                one.start()
+            for thread in hammers:
+                thread.start()
             time.sleep(0.4)
             assert server.stop() == 0
-            for one in hammers:
-                one.join(10)
+            for thread in hammers:
+                thread.join(10)
             assert "Traceback" not in server.errors
