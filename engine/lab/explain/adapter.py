@@ -34,6 +34,8 @@ class Packet(Message, frozen=True, kw_only=True):
 
 
 class CallDue(Timer, frozen=True):
+    """The timeout of the call with this number."""
+
     call: int
 
 
@@ -51,13 +53,15 @@ class Adapter:
     """
 
     def __init__(self, run: ProcessGroup, on_step: Callable[[ProcessStep], None], timeout_us: Us | None) -> None:
-        self.run, self.on_step, self.timeout_us = run, on_step, timeout_us
+        self.run = run
+        self.on_step = on_step
+        self.timeout_us = timeout_us
         self.sent: list[Event] = []
         self.roles: dict[str, ProcessRole] = {}
 
     @contextmanager
     def registered(self) -> Iterator[None]:
-        """Offer the protocol as the ``strategy`` STRATEGY."""
+        """Add the learner's protocol to the engine's, under the name STRATEGY, until the block ends."""
         adapter = self
 
         @register_protocol
@@ -83,54 +87,63 @@ class ProcessRole(Role):
 
     def __init__(self, host: Node[Any] | Client, adapter: Adapter) -> None:
         super().__init__(host)
-        self.adapter, self.process = adapter, adapter.run.process(host.id)
+        self.adapter = adapter
+        self.process = adapter.run.process(host.id)
         adapter.roles[host.id] = self
 
     def handle(self, event: Event) -> None:
-        adapter, count = self.adapter, self.process.count
+        """Let the process handle an event, send its messages as packets, and set timers for its new calls."""
+        adapter = self.adapter
         # After a mistake, the process is in the middle of a step.
         if adapter.run.problem:
             return
+        calls_before = self.process.call_count
         step = adapter.run.step(event)
+
         for output in step.outputs:
             if output.kind != "return":
                 self.out.send(output.target, Packet(operation=str(len(adapter.sent))))
                 adapter.sent.append(output)
         for number, call in self.process.calls.items():
-            if number > count and call.has_timeout and adapter.timeout_us:
+            is_new = number > calls_before
+            if is_new and call.has_timeout and adapter.timeout_us:
                 self.out.wake_after(adapter.timeout_us, CallDue(number))
         adapter.on_step(step)
 
-    def own(self, kind: Any, call: int = 0) -> Event:
+    def local_event(self, kind: Any, call: int = 0) -> Event:
         """Return an event that comes from no other process."""
         return Event(kind, self.host.id, self.host.id, call)
 
     @handles(Packet)
     def on_packet(self, _source: str, packet: Packet) -> None:
-        self.handle(self.adapter.sent[int(str(packet.operation))])
+        index = int(str(packet.operation))
+        self.handle(self.adapter.sent[index])
 
     def expects(self, timer: CallDue) -> bool:
         return timer.call in self.process.calls
 
     @handles(CallDue)
     def on_call_due(self, timer: CallDue) -> None:
-        self.handle(self.own("timeout", timer.call))
+        self.handle(self.local_event("timeout", timer.call))
 
 
 class NodeProcess(ProcessRole):
+    """The engine stops and starts a node for a crash and a restart. A round of gossip fires the learner's timer."""
+
     has_crashed = False
 
     def stop(self) -> None:
         self.has_crashed = True
-        self.adapter.on_step(self.adapter.run.step(self.own("crash")))
+        step = self.adapter.run.step(self.local_event("crash"))
+        self.adapter.on_step(step)
 
     def start(self) -> None:
         if self.has_crashed:
-            self.handle(self.own("restart"))
+            self.handle(self.local_event("restart"))
 
     def gossip(self) -> None:
         if self.process.program.has_timer:
-            self.handle(self.own("timer"))
+            self.handle(self.local_event("timer"))
 
 
 class ClientProcess(ProcessRole, ClientRole):
@@ -138,15 +151,21 @@ class ClientProcess(ProcessRole, ClientRole):
 
     @property
     def pending(self) -> Collection[str]:
-        return [str(one.number) for one in self.adapter.run.history.pending if one.client == self.host.id]
+        operations = self.adapter.run.history.pending
+        return [str(operation.number) for operation in operations if operation.client == self.host.id]
 
     def check(self, command: OperationCommand) -> None:
+        """Raise Refused with ``too_many_pending`` if the client is busy. It does one operation at a time."""
         if self.pending:
             raise Refused("too_many_pending", "client", client=self.host.id, max=1)
 
     def begin(self, operation: str, command: OperationCommand) -> None:
+        """Start the learner's method for a command."""
         run = self.adapter.run
-        payload = Payload(
-            (run.rubric.methods[0], command.key, command.value) if command.value else ("read", command.key)
-        )
-        self.handle(self.own("invoke", len(run.history.operations))._replace(payload=payload))
+        if command.value:
+            write_or_propose = run.rubric.methods[0]
+            payload = Payload((write_or_propose, command.key, command.value))
+        else:
+            payload = Payload(("read", command.key))
+        number = len(run.history.operations)
+        self.handle(Event("invoke", self.host.id, self.host.id, number, payload))

@@ -1,537 +1,737 @@
 """Say where a value was lost, without knowing the protocol.
 
 Each sentence states something that a replay has shown. That's a lead, and often not the line with the bug.
+``RULES`` lists the possible explanations, and tests/engine/lab/test_cause.py has an example of each, with its text.
+
+- A *moment* is one action of the run: the event that a process (its actor) gets, the lines that run, and their changes.
+- A *place* is an attribute of a process, or an entry of its disk or of another dict. All data is compared as text.
+- The *missing value* is the one that should have been read, decided, or kept.
+- The *proof* is the earlier operation that had made that value certain, such as its write.
+- The *deciding replies* are those on which the failing operation has gone wrong. Their senders are the *witnesses*.
+- The *root* of an action is the number of the operation, the timer, or the fault that has led to it.
 """
 
-import ast
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import suppress
-from functools import partial
-from itertools import takewhile
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import NamedTuple
 
 from msgspec import Struct
 
+from engine.lab.explain.alternatives import Alternative
 from engine.lab.explain.narration import brief
-from engine.lab.explain.trace import LINES_MAX, Moment, Place, PlaceChange, trace
+from engine.lab.explain.source_index import IfResult, SourceIndex
+from engine.lab.explain.trace import Moment, Place, PlaceChange, trace
 from engine.lab.runtime.data import mentions
-from engine.lab.runtime.goals import Undecided
-from engine.lab.search.run import Action, ScheduledRun
+from engine.lab.runtime.process import Event
+from engine.lab.search.run import ScheduledRun
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
 
-_ACKNOWLEDGMENTS = ("None", "True", "False")
+_YES_OR_NO = ("None", "True", "False")
+# A normal operation can make a few calls. With more, its client "keeps sending".
+_NORMAL_CALLS_MAX = 3
+# Faults are only mentioned while the explanation is shorter than this.
+_SENTENCES_MAX = 2
 
 
 class Mark(Struct, frozen=True):
-    """What a line has done in a row."""
+    """A note next to the code: what a line has done in a row of the chart."""
 
     line: int
     row: int
     note: Sentence
 
 
-class Alternative(Struct, frozen=True):
-    """A run that passes: without a fault, or with a late request on time. ``index`` is that action's in the failure."""
-
-    name: Sentence
-    index: int
-    run: ScheduledRun
+def _as_code(text: str) -> str:
+    """Format the text of some data for a sentence. A place that doesn't exist has no text, and reads as None."""
+    return f"`{brief(text or 'None')}`"
 
 
-def alternatives(run: ScheduledRun, moments: Sequence[Moment]) -> Iterator[Alternative]:
-    """Yield the small changes that make a run pass. They only count if the same operations still end."""
-    actions, ended = run.actions, {one.number for one in run.history.operations.values() if one.end}
+def _changes_in(moments: Iterable[Moment]) -> list[tuple[Moment, PlaceChange]]:
+    return [(moment, change) for moment in moments for change in moment.changes]
 
-    def passing(changed: list[Action]) -> ScheduledRun | None:
-        with suppress(Undecided):
-            other = run.again().play(changed).finish()
-            if not other.problem and ended <= {n for n, one in other.history.operations.items() if one.end}:
-                return other
-        return None
 
-    for index, one in enumerate(moments if run.settles_at is None else ()):
-        others, fault = actions[:index] + actions[index + 1 :], one.step.fault
-        if fault in ("restart", "duplicate", "timeout"):
-            name, found = Sentence("exercise.chart.without", {"fault": fault}), passing(others)
-        elif one.action.kind == "request" and one.changes and one.row > moments[one.sent_at].row + 1:
-            name = Sentence("exercise.chart.on_time", {"message": one.action.message, "target": one.actor})
-            found = passing([*others[: one.sent_at + 1], one.action, *others[one.sent_at + 1 :]])
-        else:
-            continue
-        if found:
-            yield Alternative(name, index, found)
+def _requests_sent_in(moments: Iterable[Moment]) -> list[tuple[Moment, Event]]:
+    return [(moment, request) for moment in moments for request in moment.outputs("request")]
+
+
+def _places_reset_by(restart: Moment) -> list[Place]:
+    return [place for place, text in restart.before.items() if text != restart.after.get(place)]
+
+
+def _first_different_output(moment: Moment, counterpart: Moment) -> tuple[Event, Event] | None:
+    """Return the first output whose payload differs between two moments: the moment's, then its counterpart's."""
+    for output, other_output in zip(moment.step.outputs, counterpart.step.outputs, strict=False):
+        if output.payload != other_output.payload:
+            return output, other_output
+    return None
 
 
 class Cause:
     """The explanation of a run that fails.
 
+    Args:
+        passing: Runs that only differ from it in one action, and pass.
+
     Attributes:
-        kind: One of ``exercise.CAUSES``, ``other_key``, or empty.
-        rows: Those that the ``sentences`` are about.
-        deciding: The replies on which the failing operation has gone wrong.
+        rule: The first of the RULES that applies.
+        rows: The rows of the chart that the ``sentences`` are about.
         blamed: The moment in which a node has lost the value, or hasn't taken it.
     """
 
     def __init__(self, run: ScheduledRun, moments: Sequence[Moment], passing: Sequence[Alternative]) -> None:
         assert run.problem is not None
-        self.run, self.problem, self.moments, self.passing = run, run.problem, moments, passing
-        self.value = run.problem.missing
-        self.kind = ""
+        self.run = run
+        self.problem = run.problem
+        self.operations = run.history.operations
+        self.moments = moments
+        self.passing = passing
+        self.source = SourceIndex(run.program.source)
+        self.missing_value = run.problem.missing
+        self.deciding_replies = self._find_deciding_replies()
+
         self.sentences: list[Sentence] = []
         self.marks: list[Mark] = []
         self.rows: set[int] = set()
         self.blamed: Moment | None = None
-        self.deciding = self._deciding()
-        tree = list(ast.walk(ast.parse(run.program.source)))
-        # The lines of the body of each "if" whose result a trace can tell.
-        self._tests = {
-            one.lineno: range(one.body[0].lineno, (one.body[-1].end_lineno or 0) + 1)
-            for one in tree
-            if isinstance(one, ast.If)
-            and one.lineno == one.test.end_lineno != one.body[0].lineno
-            and not any(isinstance(part, ast.Await) for part in ast.walk(one.test))
-        }
-        self._reads = {(one.lineno, one.id) for one in tree if isinstance(one, ast.Name) and type(one.ctx) is ast.Load}
-        self._sets = {
-            (one.lineno, one.attr) for one in tree if isinstance(one, ast.Attribute) and type(one.ctx) is ast.Store
-        }
-        # From the most specific one on. Only the first that applies says something.
-        rules: Sequence[Callable[[], str | None]] = (
-            self._mistake,
-            self._waiting,
-            self._giving_up,
-            self._other_key,
-            self._failed,
-            self._written_twice,
-            self._forgotten,
-            partial(self._restart, of_value=True),
-            self._sent_twice,
-            self._ignored,
-            self._withheld,
-            self._restart,
-            partial(self._not_stored, of_proof=True),
-            self._too_few,
-            self._overwritten,
-            self._not_stored,
-            partial(self._too_few, allows_none=True),
-            self._never_arrived,
-            self._last_change,
-        )
-        self.kind = next((kind for rule in rules if (kind := rule()) is not None), "")
+        for rule in RULES:
+            if rule.explain(self):
+                self.rule = rule
+                break
+
+    # Adding sentences
 
     def _say(self, code: str, moment: Moment, line: int = 0, **facts: Fact) -> None:
-        """Add a sentence about a moment. With a line, that gets the sentence's note."""
-        facts = {"row": moment.row, "actor": moment.actor, "missing": self.value, "line": line} | facts
+        """Add a sentence about a moment. If it's the first one about its line, also put a note next to that line."""
+        facts = {"row": moment.row, "actor": moment.actor, "missing": self.missing_value, "line": line} | facts
         self.sentences.append(Sentence(f"exercise.cause.{code}", facts))
         self.rows.add(moment.row)
         if line and all(mark.line != line for mark in self.marks):
             self.marks.append(Mark(line, moment.row, Sentence(f"exercise.note.{code}", facts)))
 
-    # What happened in a moment
-
-    def _has(self, text: str) -> bool:
-        return mentions(text, self.value)
-
-    def _holds(self, state: Mapping[Place, str]) -> bool:
-        return any(map(self._has, state.values()))
-
-    def _is_loss(self, change: PlaceChange) -> bool:
-        return self._has(change.old) and not self._has(change.new)
-
-    def _name(self, text: str) -> str:
-        """Name some data by the value in it, if there is exactly one."""
-        values = [value for value in self.run.written if mentions(text, value)]
-        return values[0] if len(values) == 1 else f"`{brief(text or 'None')}`"
-
-    def _branches(self, moment: Moment) -> list[tuple[int, str]]:
-        """Return each "if" that has run, with its result."""
-        lines = [line for line, _ in moment.lines] if len(moment.lines) < LINES_MAX else []
-        found = []
-        for index, line in enumerate(lines):
-            if line in self._tests and lines[index + 1 : index + 2] != [line]:
-                later = lines[index + 1 :]
-                is_true = any(one in self._tests[line] for one in takewhile(line.__ne__, later))
-                found.append((line, "true" if is_true else "false"))
-        return found
-
-    def _cause_of(self, reply: Moment) -> Moment:
-        return next(one for one in self.moments if reply.event in one.step.outputs)
-
-    def _end_of(self, operation: int) -> tuple[int, Moment]:
-        """Return the moment in which an operation ends, with its index."""
-        return next(
-            (index, one)
-            for index, one in enumerate(self.moments)
-            if any(event.kind == "return" and event.call == operation for event in one.step.outputs)
-        )
-
-    def _returned(self) -> None:
+    def _say_where_operation_ended(self) -> None:
         if self.problem.operation is not None:
-            self._say("returned", self._end_of(self.problem.operation)[1], self.problem.line)
+            self._say("returned", self._end_of(self.problem.operation), self.problem.line)
 
-    def _first_stored(self) -> Moment | None:
-        for one in self.moments:
-            for change in (change for change in one.changes if self._has(change.new)):
-                self._say("stored", one, change.line, place=str(change.place))
-                return one
+    def _say_where_first_stored(self) -> Moment | None:
+        """Say which line has stored the missing value first, and return that moment. Return None if none has."""
+        for moment, change in _changes_in(self.moments):
+            if self._has_missing(change.new):
+                self._say("stored", moment, change.line, place=str(change.place))
+                return moment
         return None
 
-    def _deciding(self) -> list[Moment]:
-        """Return the last replies to the failing operation that say more than yes or no, or else its first ones."""
-        operation, last = self.problem.operation, self.moments[-1].action
-        if self.run.settles_at is not None or self.problem.code.startswith("exercise.mistake."):
+    # Looking at data
+
+    def _has_missing(self, text: str) -> bool:
+        return mentions(text, self.missing_value)
+
+    def _holds_missing(self, state: Mapping[Place, str]) -> bool:
+        """Return whether a process has the missing value in any place."""
+        return any(self._has_missing(text) for text in state.values())
+
+    def _removes_missing(self, change: PlaceChange) -> bool:
+        return self._has_missing(change.old) and not self._has_missing(change.new)
+
+    def _written_values_in(self, text: str) -> list[str]:
+        return [value for value in self.run.written if mentions(text, value)]
+
+    def _short_name(self, text: str) -> str:
+        """Name some data by the written value in it, if there is exactly one. Otherwise, quote it."""
+        values = self._written_values_in(text)
+        return values[0] if len(values) == 1 else _as_code(text)
+
+    # Finding moments
+
+    def _moments_of(self, actor: str) -> list[Moment]:
+        return [moment for moment in self.moments if moment.actor == actor]
+
+    def _moments_with_root(self, root: int | None) -> list[Moment]:
+        return [moment for moment in self.moments if moment.action.root == root]
+
+    def _sending_of(self, reply: Moment) -> Moment:
+        """Given the moment in which a reply arrives, return the one in which a node has sent it."""
+        return next(moment for moment in self.moments if reply.event in moment.step.outputs)
+
+    def _end_of(self, operation: int) -> Moment:
+        """Return the moment in which the operation with this number returns."""
+        ends = {event.call: moment for moment in self.moments for event in moment.outputs("return")}
+        return ends[operation]
+
+    def _restarts_from_last(self) -> list[tuple[int, Moment]]:
+        """Return each restart with its index among the moments, the latest first."""
+        restarts = [(index, moment) for index, moment in enumerate(self.moments) if moment.kind == "restart"]
+        return restarts[::-1]
+
+    def _find_deciding_replies(self) -> list[Moment]:
+        """Return the replies to the one call on which the failing operation has most likely gone wrong."""
+        is_about_the_end = self.run.settles_at is not None
+        if is_about_the_end or self.problem.code.startswith("exercise.mistake."):
             return []
-        root, actor = (last.root, last.target) if operation is None else (operation, None)
-        replies = [one for one in self.moments if one.action.kind == "reply" and one.action.root == root]
-        replies = [one for one in replies if actor in (None, one.actor)]
-        if self.problem.code == "exercise.problem.gives_up":
-            return [one for one in replies if one.action.call == replies[-1].action.call]
-        data = [one for one in replies if not one.event.is_acknowledgment]
-        data = [one for one in data if one.event.payload not in _ACKNOWLEDGMENTS] or data[:1] or replies
-        # If the client has asked a coordinator, the replies to that have decided.
-        inner = [one for one in data if one.actor in self.run.nodes]
-        if len({one.action.call for one in data}) > 1 and inner and len({one.action.source for one in inner}) > 1:
-            data = inner
-        return [one for one in replies if one.action.call == data[-1].action.call]
+
+        if self.problem.operation is not None:
+            related = self._moments_with_root(self.problem.operation)
+        else:
+            # An invariant is broken, so look at the process that has broken it.
+            last = self.moments[-1]
+            related = [moment for moment in self._moments_with_root(last.action.root) if moment.actor == last.actor]
+        replies = [moment for moment in related if moment.kind == "reply"]
+        if not replies:
+            return []
+
+        gave_up = self.problem.code == "exercise.problem.gives_up"
+        deciding_reply = replies[-1] if gave_up else self._most_informative(replies)
+        return [reply for reply in replies if reply.action.call == deciding_reply.action.call]
+
+    def _most_informative(self, replies: list[Moment]) -> Moment:
+        """Return the last reply with data, or else the first with a yes or no, or else the last acknowledgment."""
+        answers = [reply for reply in replies if not reply.event.is_acknowledgment]
+        answers_with_data = [reply for reply in answers if reply.event.payload not in _YES_OR_NO]
+        candidates = answers_with_data or answers[:1] or replies
+
+        # If the client has asked a coordinator, and that has asked several nodes, their replies have decided.
+        replies_to_nodes = [reply for reply in candidates if reply.actor in self.run.nodes]
+        senders = {reply.action.source for reply in replies_to_nodes}
+        return replies_to_nodes[-1] if len(senders) > 1 else candidates[-1]
 
     @property
     def _witnesses(self) -> set[str]:
-        """The nodes that should have had the value."""
+        """The nodes that should have had the value. If no single operation has failed, that's all of them."""
         if self.problem.operation is None:
             return set(self.run.nodes)
-        return {one.action.source for one in self.deciding}
+        return {reply.action.source for reply in self.deciding_replies}
 
-    # Rules. Each returns None if it doesn't apply, or else the kind of cause, which can be empty.
+    # Each explain method is a rule. If it applies, it adds its sentences, and returns True.
 
-    def _mistake(self) -> str | None:
+    # Rules for an operation without a result
+
+    def explain_mistake(self) -> bool:
+        """The code itself has an error, such as an exception. Say where it has stopped, if that's known."""
         if not self.problem.code.startswith("exercise.mistake."):
-            return None
+            return False
         if self.problem.line:
             self._say("stopped", self.moments[-1], self.problem.line)
-        return ""
+        return True
 
-    def _waiting(self) -> str | None:
-        if self.problem.code not in ("exercise.problem.stuck", "exercise.problem.endless"):
-            return None
-        client = str(self.problem.facts["client"])
-        own = [one for one in self.moments if one.action.root == self.problem.operation]
-        sends = [(one, event) for one in own for event in one.step.outputs if event.kind == "request"]
-        if self.problem.code.endswith("endless"):
-            sends = [(one, event) for one, event in sends if one.actor == client]
-        if sends and self.problem.code.endswith("endless"):
-            moment, event = sends[-1]
-            self._say(
-                "repeats" if len({event.call for _, event in sends}) > 3 else "sent",
-                moment,
-                event.line,
-                message=event.payload.type.__name__,
-            )
-        # The client may be waiting for a node that is waiting, too.
-        elif sends := [(one, event) for one, event in sends if event.call in self.run.processes[one.actor].calls]:
-            moment, event = sends[-1]
-            call = self.run.processes[moment.actor].calls[event.call]
-            need, count, caller = call.need, len(call.replies), moment.actor
-            # A call has its own row, unless it's the first of an operation, or reaches no node.
-            moment = next(
-                (
-                    one
-                    for one in own
-                    if one.event.call == event.call and one.event.source == caller and one.row == moment.row + 1
-                ),
-                moment,
-            )
-            facts: dict[str, Fact] = {"message": event.payload.type.__name__, "need": need or 0, "have": count}
-            self._say("waits" if need else "loops", moment, event.line, **facts, actor=caller)
-        for one in self.moments:
-            if one.step.fault in ("crash", "restart", "loss") and len(self.sentences) < 2:
-                self._say(one.step.fault, one, message=one.action.message)
-        return ""
-
-    def _giving_up(self) -> str | None:
-        if self.problem.code != "exercise.problem.gives_up":
-            return None
-        for reply in self.deciding:
-            handled = self._cause_of(reply)
-            if reply.event.payload == "False" and (branches := self._branches(handled)):
-                line, result = branches[-1]
-                self._say("refused", handled, line, result=result, message=brief(handled.event.payload))
+    def explain_stuck(self) -> bool:
+        """An operation waits, and nothing more can happen. Name its last call that is still open, and a fault."""
+        if self.problem.code != "exercise.problem.stuck":
+            return False
+        # That call can be a node's: the client may be waiting for a node that is waiting, too.
+        sends = _requests_sent_in(self._moments_with_root(self.problem.operation))
+        for sending, request in reversed(sends):
+            if request.call in self.run.processes[request.source].calls:
+                self._say_what_call_waits_for(sending, request)
                 break
-        self._returned()
-        return ""
+        self._say_faults()
+        return True
 
-    def _other_key(self) -> str | None:
-        """A read has returned, or was displaced by, a value that was only written to another key."""
-        if self.problem.operation is None:
-            return None
-        operations = self.run.history.operations
-        failed = operations[self.problem.operation]
-        keys = {one.key for one in operations.values() if one.value == failed.result and one.value}
-        if not keys or failed.key in keys:
-            return None
-        for reply in (one for one in self.deciding if mentions(one.event.payload, failed.result)):
-            for one in (one for one in self.moments if one.actor == reply.action.source):
-                for change in (change for change in one.changes if mentions(change.new, failed.result)):
-                    self._say(
-                        "other_key", one, change.line, name=str(failed.result), key=min(keys), place=str(change.place)
-                    )
-                    self._say("sent_as", self._cause_of(reply), reply.event.line, key=failed.key)
-                    return "other_key"
-        return None
+    def _say_what_call_waits_for(self, sending: Moment, request: Event) -> None:
+        """Say how many replies the open call of a request has, and how many it needs."""
+        # A call has the row after its sending, unless it's the first of an operation, or reaches no node.
+        shown_at = sending
+        for moment in self._moments_with_root(sending.action.root):
+            is_same_call = moment.event.source == request.source and moment.event.call == request.call
+            if is_same_call and moment.row == sending.row + 1:
+                shown_at = moment
 
-    def _failed(self) -> str | None:
-        if self.problem.code != "exercise.read.failed":
-            return None
-        self.value = str(self.problem.facts["value"])
-        write = next(
-            one for one in self.run.history.operations.values() if one.value == self.value and one.outcome == "fail"
+        call = self.run.processes[request.source].calls[request.call]
+        self._say(
+            "waits" if call.need else "loops",
+            shown_at,
+            request.line,
+            actor=request.source,
+            message=request.payload.type.__name__,
+            need=call.need or 0,
+            have=len(call.replies),
         )
-        self._say("failed", self._end_of(write.number)[1], write.line)
-        self._first_stored()
-        return ""
 
-    def _written_twice(self) -> str | None:
-        """The other rules follow a value, so they would mix up two writes of it."""
-        operations = self.run.history.operations
-        if self.problem.proof is None or sum(one.value == self.value for one in operations.values()) < 2:
-            return None
-        proof, (_, last) = operations[self.problem.proof], self._end_of(self.problem.proof)
-        own = [one for one in self.moments if one.action.root == proof.number and one.action.kind == "request"]
-        own = [one for one in own if self._has(one.event.payload)]
-        idle = [one for one in own if not any(change.place.is_on_disk for change in one.changes)]
-        if proof.method == "write" and idle:
-            last = next((one for one in idle if one.actor in self._witnesses), idle[0])
-            self._say("disk_unchanged", last, message=brief(last.event.payload))
-        else:
-            self._say("twice", last, method=proof.method)
-        for line, result in self._branches(last)[-1:]:
-            self._say("kept", last, line, result=result, old="")
-        return ""
+    def _say_faults(self) -> None:
+        """Name the first faults that can leave a request without a reply, as far as there's room."""
+        for moment in self.moments:
+            fault = moment.step.fault
+            if fault in ("crash", "restart", "loss") and len(self.sentences) < _SENTENCES_MAX:
+                self._say(fault, moment, message=moment.action.message)
 
-    def _restarts(self) -> Iterator[tuple[int, Moment]]:
-        return ((index, one) for index, one in reversed([*enumerate(self.moments)]) if one.action.kind == "restart")
+    def explain_endless(self) -> bool:
+        """An operation never ends, although things keep happening. Name its client's last request, and a fault."""
+        if self.problem.code != "exercise.problem.endless":
+            return False
+        client = self.problem.facts["client"]
+        moments = [moment for moment in self._moments_with_root(self.problem.operation) if moment.actor == client]
+        sends = _requests_sent_in(moments)
+        if sends:
+            calls = {request.call for _, request in sends}
+            code = "repeats" if len(calls) > _NORMAL_CALLS_MAX else "sent"
+            sending, last_request = sends[-1]
+            self._say(code, sending, last_request.line, message=last_request.payload.type.__name__)
+        self._say_faults()
+        return True
 
-    def _forgotten(self) -> str | None:
-        for index, restart in self._restarts():
-            if not self._holds(restart.before) or self._holds(restart.after):
+    def explain_giving_up(self) -> bool:
+        """An operation has given up without a reason. If a node has answered False, name the ``if`` behind that."""
+        if self.problem.code != "exercise.problem.gives_up":
+            return False
+        for reply in self.deciding_replies:
+            sending = self._sending_of(reply)
+            last_if = self.source.last_if(sending)
+            if reply.event.payload == "False" and last_if:
+                self._say("refused", sending, last_if.line, result=last_if.result, message=brief(sending.event.payload))
+                break
+        self._say_where_operation_ended()
+        return True
+
+    # Rules for a value that shouldn't be there
+
+    def explain_other_key(self) -> bool:
+        """An operation has returned a value that was only written to other keys. Say who has stored and sent it."""
+        if self.problem.operation is None:
+            return False
+        failing = self.operations[self.problem.operation]
+        value = failing.result
+        keys_of_value = {write.key for write in self.operations.values() if write.value == value}
+        if not value or not keys_of_value or failing.key in keys_of_value:
+            return False
+
+        for reply in self.deciding_replies:
+            if not mentions(reply.event.payload, value):
                 continue
-            changes = [
-                (one, change)
-                for one in self.moments[: index + 1]
-                if one.actor == restart.actor
-                for change in one.changes
-            ]
-            on_disk = [(one, change) for one, change in changes if change.place.is_on_disk and self._is_loss(change)]
-            one, change = (on_disk or [(one, change) for one, change in changes if self._has(change.new)])[-1]
-            if on_disk:
-                self._say("overwrote_disk", one, change.line, name=self._name(change.new))
-            elif any(place.is_on_disk and self._has(text) for place, text in restart.before.items()):
-                continue
-            else:
-                self._say("only_memory", one, change.line, place=str(change.place))
-            if one is not restart:
-                self._say("lost", restart)
-            self.blamed = one if on_disk else restart
-            return "forgotten"
-        return None
+            for moment, change in _changes_in(self._moments_of(reply.action.source)):
+                if mentions(change.new, value):
+                    other_key = min(keys_of_value)
+                    self._say("other_key", moment, change.line, name=value, key=other_key, place=str(change.place))
+                    self._say("sent_as", self._sending_of(reply), reply.event.line, key=failing.key)
+                    return True
+        return False
 
-    def _restart(self, *, of_value: bool = False) -> str | None:
-        """Compare with the run without the restart, up to the first line at which that node acts differently."""
-        for index, restart in self._restarts():
-            other = next((one.run for one in self.passing if one.index == index), None)
-            reset = [place for place, text in restart.before.items() if text != restart.after.get(place)]
-            has_value = any(mentions(restart.before[place], value) for place in reset for value in self.run.written)
-            if not other or (of_value and not has_value):
-                continue
-            twins = {one.action: one for one in trace(other)}
-            for later in self.moments[index + 1 :]:
-                twin = twins.get(later.action)
-                if later.actor != restart.actor or not twin or twin.event.payload != later.event.payload:
-                    continue
-                places = [place for place in reset if later.before.get(place) != twin.before.get(place)]
-                turns = [
-                    a
-                    for a, b in zip(self._branches(later), self._branches(twin), strict=False)
-                    if a[0] == b[0] and a != b
-                ]
-                said = [
-                    (a, b)
-                    for a, b in zip(later.step.outputs, twin.step.outputs, strict=False)
-                    if a.payload != b.payload
-                ]
-                if not places or not (turns or said):
-                    continue
-                place = max(places, key=lambda place: self._has(restart.before[place]))
-                line = next((line for line, _ in restart.lines if (line, place.attribute) in self._sets), 0)
-                line = next((one.line for one in reversed(restart.changes) if one.place == place and one.line), line)
-                facts: dict[str, Fact] = {"place": str(place), "old": self._name(restart.before[place])}
-                if new := restart.after.get(place):
-                    self._say("reset", restart, line, **facts, new=self._name(new))
-                else:
-                    self._say("emptied", restart, line, **facts)
-                if not turns:
-                    sent, better = said[0]
-                    self._say(
-                        "so_sent", later, sent.line, new=f"`{brief(sent.payload)}`", old=f"`{brief(better.payload)}`"
-                    )
-                elif lost := [change for change in later.changes if self._is_loss(change)]:
-                    self._say("so_overwrote", later, turns[0][0], result=turns[0][1], name=self._name(lost[0].new))
-                else:
-                    self._say("so_turned", later, turns[0][0], result=turns[0][1], message=brief(later.event.payload))
-                self.blamed = later
-                return ""
-        return None
+    def explain_failed_write(self) -> bool:
+        """A read has returned the value of a write that has failed. Say where it has failed, and who has stored it."""
+        if self.problem.code != "exercise.read.failed":
+            return False
+        # No value is missing here, so the sentences and the chart follow this one.
+        self.missing_value = str(self.problem.facts["value"])
+        writes = [operation for operation in self.operations.values() if operation.value == self.missing_value]
+        failed_write = next(write for write in writes if write.outcome == "fail")
+        self._say("failed", self._end_of(failed_write.number), failed_write.line)
+        self._say_where_first_stored()
+        return True
 
-    def _sent_twice(self) -> str | None:
-        """The write of the value that was read has taken effect in two different forms."""
+    def explain_sent_twice(self) -> bool:
+        """The write of the value that was read has taken effect in two different forms, such as with two versions."""
         if not self.problem.code.startswith("exercise.read."):
-            return None
-        operations, result = self.run.history.operations, self.problem.facts["value"]
-        first: dict[tuple[int, str], Moment] = {}
-        for one in self.moments:
-            write = operations.get(one.action.root)
-            is_carried = write and write.value == result and mentions(one.event.payload, write.value)
-            if write and is_carried and one.action.kind == "request" and one.changes:
-                earlier = first.setdefault((write.number, one.action.message), one)
-                if earlier.event.payload != one.event.payload:
-                    self._say(
-                        "first_sent",
-                        earlier,
-                        earlier.event.line,
-                        client=write.client,
-                        message=brief(earlier.event.payload),
-                    )
-                    self._say("sent_again", one, one.event.line, message=brief(one.event.payload))
-                    return ""
+            return False
+        value = str(self.problem.facts["value"])
+        first_arrivals: dict[tuple[int, str], Moment] = {}
+        for moment in self.moments:
+            write = self.operations.get(moment.action.root)
+            if write is None or write.value != value:
+                continue
+            takes_effect = moment.kind == "request" and mentions(moment.event.payload, value) and moment.changes
+            if not takes_effect:
+                continue
+
+            first = first_arrivals.setdefault((write.number, moment.action.message), moment)
+            if first.event.payload != moment.event.payload:
+                first_form = brief(first.event.payload)
+                self._say("first_sent", first, first.event.line, client=write.client, message=first_form)
+                self._say("sent_again", moment, moment.event.line, message=brief(moment.event.payload))
+                return True
+        return False
+
+    # Rules for restarts
+
+    def explain_forgotten(self) -> bool:
+        """A node had the missing value before a restart, and not afterward. Say why its disk didn't keep it."""
+        for index, restart in self._restarts_from_last():
+            if self._holds_missing(restart.before) and not self._holds_missing(restart.after):
+                node_moments = [moment for moment in self.moments[: index + 1] if moment.actor == restart.actor]
+                self.blamed = self._say_why_not_on_disk(restart, _changes_in(node_moments))
+                return True
+        return False
+
+    def _say_why_not_on_disk(self, restart: Moment, changes: list[tuple[Moment, PlaceChange]]) -> Moment:
+        """Say that the value was overwritten on the disk, or else only kept in memory. Return the moment to blame.
+
+        Args:
+            changes: Those of the node, up to and including its restart.
+        """
+        disk_losses = []
+        stores = []
+        for moment, change in changes:
+            if change.place.is_on_disk and self._removes_missing(change):
+                disk_losses.append((moment, change))
+            elif self._has_missing(change.new):
+                stores.append((moment, change))
+
+        if disk_losses:
+            moment, change = disk_losses[-1]
+            self._say("overwrote_disk", moment, change.line, name=self._short_name(change.new))
+        else:
+            moment, change = stores[-1]
+            self._say("only_memory", moment, change.line, place=str(change.place))
+        if moment is not restart:
+            self._say("lost", restart)
+        return moment if disk_losses else restart
+
+    def explain_reset_value(self) -> bool:
+        """A restart has reset a place that had a written value, and the node then acts differently."""
+        for index, restart in self._restarts_from_last():
+            had_value = any(self._written_values_in(restart.before[place]) for place in _places_reset_by(restart))
+            if had_value and self._say_effect_of_restart(index):
+                return True
+        return False
+
+    def explain_reset_state(self) -> bool:
+        """A restart has reset any place, such as a promise or a counter, and the node then acts differently."""
+        return any(self._say_effect_of_restart(index) for index, _ in self._restarts_from_last())
+
+    def _say_effect_of_restart(self, index: int) -> bool:
+        """Say what the restart at this index has reset, and where its node first acts differently than without it.
+
+        Return False, and say nothing, if the run doesn't pass without that restart, or shows no such difference.
+        """
+        restart = self.moments[index]
+        reset_places = _places_reset_by(restart)
+        for moment, counterpart in self._pairs_without_restart(index):
+            still_reset = [place for place in reset_places if moment.before.get(place) != counterpart.before.get(place)]
+            different_if = self._first_different_if(moment, counterpart)
+            different_outputs = _first_different_output(moment, counterpart)
+            if not still_reset or not (different_if or different_outputs):
+                continue
+
+            self._say_reset(restart, still_reset)
+            if different_if:
+                self._say_different_if(moment, different_if)
+            elif different_outputs:
+                actual, expected = different_outputs
+                self._say("so_sent", moment, actual.line, new=_as_code(actual.payload), old=_as_code(expected.payload))
+            self.blamed = moment
+            return True
+        return False
+
+    def _pairs_without_restart(self, index: int) -> list[tuple[Moment, Moment]]:
+        """Pair a node's moments after the restart at this index with their counterparts in the passing run without it.
+
+        A counterpart is the same action, with the same payload. Without such a run, there are no pairs.
+        """
+        passing_run = next((alternative.run for alternative in self.passing if alternative.index == index), None)
+        if passing_run is None:
+            return []
+        counterparts = {moment.action: moment for moment in trace(passing_run)}
+
+        node = self.moments[index].actor
+        pairs = []
+        for moment in self.moments[index + 1 :]:
+            counterpart = counterparts.get(moment.action)
+            if moment.actor == node and counterpart and counterpart.event.payload == moment.event.payload:
+                pairs.append((moment, counterpart))
+        return pairs
+
+    def _first_different_if(self, moment: Moment, counterpart: Moment) -> IfResult | None:
+        """Return the moment's first ``if`` that has the opposite result in its counterpart."""
+        for actual, expected in zip(self.source.if_results(moment), self.source.if_results(counterpart), strict=False):
+            if actual.line == expected.line and actual.result != expected.result:
+                return actual
         return None
 
-    def _ignored(self) -> str | None:
-        reply = next((one for one in self.deciding if self._has(one.event.payload)), None)
+    def _say_reset(self, restart: Moment, places: list[Place]) -> None:
+        """Say what a restart has done to one of these places, preferably one that had the missing value."""
+        places_with_value = [place for place in places if self._has_missing(restart.before[place])]
+        place = (places_with_value or places)[0]
+        line = self._line_that_resets(restart, place)
+        old = self._short_name(restart.before[place])
+        if place in restart.after:
+            self._say("reset", restart, line, place=str(place), old=old, new=self._short_name(restart.after[place]))
+        else:
+            self._say("emptied", restart, line, place=str(place), old=old)
+
+    def _line_that_resets(self, restart: Moment, place: Place) -> int:
+        """Return the last line of a restart that changes a place, or else the first that sets its attribute, or 0."""
+        for change in reversed(restart.changes):
+            if change.place == place and change.line:
+                return change.line
+        # A line like "self.cache = {}" changes no entry, since the old memory is gone by then.
+        for line in restart.lines:
+            if self.source.sets_attribute(line.number, place.attribute):
+                return line.number
+        return 0
+
+    def _say_different_if(self, moment: Moment, different_if: IfResult) -> None:
+        """Say that an ``if`` went the other way, and what then overwrote the missing value, if anything did."""
+        line, result = different_if
+        losses = [change for change in moment.changes if self._removes_missing(change)]
+        if losses:
+            self._say("so_overwrote", moment, line, result=result, name=self._short_name(losses[0].new))
+        else:
+            self._say("so_turned", moment, line, result=result, message=brief(moment.event.payload))
+
+    # Rules that follow the missing value
+
+    def explain_written_twice(self) -> bool:
+        """Several operations have written the missing value. The other rules would mix them up, so stick to the proof.
+
+        If that's a write, name a request of it that has left a disk unchanged. Otherwise, say where it has ended.
+        """
+        writes = [operation for operation in self.operations.values() if operation.value == self.missing_value]
+        if self.problem.proof is None or len(writes) < 2:
+            return False
+
+        proof = self.operations[self.problem.proof]
+        moment = self._request_without_disk_change(proof.number) if proof.method == "write" else None
+        if moment:
+            self._say("disk_unchanged", moment, message=brief(moment.event.payload))
+        else:
+            moment = self._end_of(proof.number)
+            self._say("twice", moment, method=proof.method)
+
+        last_if = self.source.last_if(moment)
+        if last_if:
+            self._say("kept", moment, last_if.line, result=last_if.result, old="")
+        return True
+
+    def _request_without_disk_change(self, operation: int) -> Moment | None:
+        """Return where an operation's request with the missing value leaves a disk as it is, preferably a witness's."""
+        arrivals = []
+        for moment in self._moments_with_root(operation):
+            changes_disk = any(change.place.is_on_disk for change in moment.changes)
+            if moment.kind == "request" and self._has_missing(moment.event.payload) and not changes_disk:
+                arrivals.append(moment)
+        if not arrivals:
+            return None
+        at_witnesses = [moment for moment in arrivals if moment.actor in self._witnesses]
+        return (at_witnesses or arrivals)[0]
+
+    def explain_ignored(self) -> bool:
+        """A deciding reply had the missing value. Say so, and what the caller did once it had all replies."""
+        reply = next((reply for reply in self.deciding_replies if self._has_missing(reply.event.payload)), None)
         if reply is None:
-            return None
-        last = self.deciding[-1]
-        used = [
-            (line, name)
-            for line, variables in last.lines
-            for name, text in variables.items()
-            if (line, name) in self._reads and self._has(text)
-        ]
+            return False
         self._say("got", reply, source=reply.action.source, reply=brief(reply.event.payload))
-        sent = [event for event in last.step.outputs if event.kind != "reply"]
-        if any(self._has(event.payload) for event in last.step.outputs):
-            self._returned()
-        elif used:
-            self._say("passed_over", last, used[-1][0], name=used[-1][1])
-        elif sent:
-            self._say("went_on", last, sent[-1].line, reply=brief(sent[-1].payload))
-        return "ignored"
 
-    def _withheld(self) -> str | None:
-        for reply in self.deciding:
-            if self._holds((handled := self._cause_of(reply)).before) and handled.action.kind == "request":
-                facts: dict[str, Fact] = {"message": brief(handled.event.payload), "reply": brief(reply.event.payload)}
-                self._say("withheld", handled, reply.event.line, **facts)
+        decision = self.deciding_replies[-1]
+        passes_value_on = any(self._has_missing(output.payload) for output in decision.step.outputs)
+        uses = self._uses_of_missing(decision)
+        next_steps = [output for output in decision.step.outputs if output.kind != "reply"]
+        if passes_value_on:
+            self._say_where_operation_ended()
+        elif uses:
+            line, variable = uses[-1]
+            self._say("passed_over", decision, line, name=variable)
+        elif next_steps:
+            self._say("went_on", decision, next_steps[-1].line, reply=brief(next_steps[-1].payload))
+        return True
+
+    def _uses_of_missing(self, moment: Moment) -> list[tuple[int, str]]:
+        """Return each line that reads a local variable with the missing value in it, and that variable's name."""
+        uses = []
+        for line in moment.lines:
+            for variable, text in line.variables.items():
+                if self.source.reads_variable(line.number, variable) and self._has_missing(text):
+                    uses.append((line.number, variable))
+        return uses
+
+    def explain_withheld(self) -> bool:
+        """A witness had the missing value when it was asked. Its reply didn't, or ``explain_ignored`` would apply."""
+        for reply in self.deciding_replies:
+            sending = self._sending_of(reply)
+            if sending.kind == "request" and self._holds_missing(sending.before):
+                request = brief(sending.event.payload)
+                self._say("withheld", sending, reply.event.line, message=request, reply=brief(reply.event.payload))
                 if self.problem.operation is None:
-                    self._last_change()
-                self.blamed = handled
-                return "withheld"
-        return None
+                    self._say_last_change()
+                self.blamed = sending
+                return True
+        return False
 
-    def _overwritten(self) -> str | None:
-        finals = {one.actor: one.after for one in self.moments}
-        for one in self.moments:
-            if one.actor in self._witnesses and one.action.kind != "restart" and not self._holds(one.after):
-                if self.run.rubric.goal == "convergence" and self._holds(finals[one.actor]):
-                    continue
-                for change in filter(self._is_loss, one.changes):
-                    names = {"old": f"`{brief(change.old)}`", "new": f"`{brief(change.new or 'None')}`"}
-                    self._say("overwritten", one, change.line, message=one.action.message or "on_timer", **names)
-                    self.blamed = one
-                    return "overwritten"
-        return None
-
-    def _not_stored(self, *, of_proof: bool = False) -> str | None:
-        for one in self.moments:
-            if of_proof and one.action.root != self.problem.proof:
+    def explain_overwritten(self) -> bool:
+        """A witness has replaced its last copy of the missing value, other than in a restart."""
+        final_states = {moment.actor: moment.after for moment in self.moments}
+        for moment, change in _changes_in(self.moments):
+            if moment.actor not in self._witnesses or moment.kind == "restart":
                 continue
-            is_offered = one.action.kind == "request" and one.actor in self._witnesses and self._has(one.event.payload)
-            answers = [event.payload for event in one.step.outputs]
-            if not is_offered or answers == ["False"] or any(map(self._has, answers)):
-                continue
-            if any(self._holds(later.after) for later in self.moments if later.actor == one.actor):
-                continue
-            self._say("not_stored", one, message=brief(one.event.payload))
-            kept = [text for text in one.after.values() if any(mentions(text, value) for value in self.run.written)]
-            if branches := self._branches(one):
-                self._say("kept", one, branches[-1][0], result=branches[-1][1], old=brief(kept[0]) if kept else "")
-            elif one.lines:
-                self._say("ended", one, one.lines[-1][0])
-            self.blamed = one
-            return "not_stored"
-        return None
-
-    def _too_few(self, *, allows_none: bool = False) -> str | None:
-        if self.problem.proof is None:
-            return None
-        proof = self.run.history.operations[self.problem.proof]
-        end, last = self._end_of(proof.number)
-        states = {one.actor: one.after for one in self.moments[: end + 1]}
-        holders = [node for node in self.run.nodes if self._holds(states.get(node, {}))]
-        facts: dict[str, Fact] = {"method": proof.method, "nodes": ", ".join(holders)}
-        if self._witnesses & {*holders} or not (holders or allows_none):
-            return None
-        asked = [event for event in self.moments[last.sent_at].step.outputs if event.kind == "request"]
-        if branches := self._branches(last):
-            self._say("few_turned", last, branches[-1][0], **facts, result=branches[-1][1])
-        elif last.action.kind == "reply" and asked and self._has(asked[-1].payload):
-            self._say("few_waited", last, asked[-1].line, **facts)
-        else:
-            self._say("few_returned", last, proof.line, **facts)
-        if self.deciding:
-            reply, nodes = self.deciding[-1], ", ".join(sorted(self._witnesses))
-            line = self._cause_of(reply).event.line if 2 * len(self._witnesses) <= len(self.run.nodes) else 0
-            self._say("heard", reply, line if self._cause_of(reply).action.kind == "request" else 0, nodes=nodes)
-        return "too_few"
-
-    def _never_arrived(self) -> str | None:
-        """In gossip, a node never gets a value."""
-        if self.run.rubric.goal != "convergence" or not self.value:
-            return None
-        run = self.run
-        reached = {
-            event.target
-            for one, event in zip(run.actions, run.events, strict=True)
-            if one.kind != "loss" and self._has(event.payload)
-        }
-        node = next((node for node in run.nodes if node not in reached | run.down), None)
-        if node is None or (stored := self._first_stored()) is None:
-            return None
-        lost = [
-            one
-            for one in self.moments
-            if one.action.kind == "loss" and one.actor == node and self._has(one.event.payload)
-        ]
-        if lost:
-            self._say(
-                "lost_on_the_way",
-                lost[-1],
-                lost[-1].event.line,
-                message=lost[-1].action.message,
-                source=lost[-1].action.source,
-            )
-        else:
-            self._say("never_arrived", stored, node=node)
-        return ""
-
-    def _last_change(self) -> str:
-        if self.problem.operation is not None:
-            self._returned()
-        elif changed := [one for one in self.moments if one.changes]:
-            last, change = changed[-1], changed[-1].changes[-1]
-            if last.action.kind == "reply" and not self.sentences:
-                handled = self._cause_of(last)
+            removes_last_copy = self._removes_missing(change) and not self._holds_missing(moment.after)
+            # For convergence, only the end counts.
+            is_repaired = self.run.rubric.goal == "convergence" and self._holds_missing(final_states[moment.actor])
+            if removes_last_copy and not is_repaired:
                 self._say(
-                    "answered", handled, last.event.line, message=last.action.message, reply=brief(last.event.payload)
+                    "overwritten",
+                    moment,
+                    change.line,
+                    message=moment.action.message or "on_timer",
+                    old=_as_code(change.old),
+                    new=_as_code(change.new),
                 )
-            self._say("changed", last, change.line, place=str(change.place), new=brief(change.new or "None"))
-            self.blamed = last
-        return ""
+                self.blamed = moment
+                return True
+        return False
+
+    def explain_proof_not_stored(self) -> bool:
+        """A witness got the missing value from the proof itself, and didn't store it."""
+        return self._say_first_not_stored(self._moments_with_root(self.problem.proof))
+
+    def explain_not_stored(self) -> bool:
+        """A witness got the missing value in any request, and didn't store it."""
+        return self._say_first_not_stored(self.moments)
+
+    def _say_first_not_stored(self, moments: Sequence[Moment]) -> bool:
+        """Blame the first of these moments that silently drops the missing value. Return whether there is one."""
+        moment = next(filter(self._silently_drops_missing, moments), None)
+        if moment is None:
+            return False
+        self.blamed = moment
+        self._say("not_stored", moment, message=brief(moment.event.payload))
+
+        last_if = self.source.last_if(moment)
+        if last_if:
+            kept_record = next((text for text in moment.after.values() if self._written_values_in(text)), "")
+            self._say("kept", moment, last_if.line, result=last_if.result, old=brief(kept_record))
+        elif moment.lines:
+            self._say("ended", moment, moment.lines[-1].number)
+        return True
+
+    def _silently_drops_missing(self, moment: Moment) -> bool:
+        """Return whether a witness gets a request with the missing value, and neither stores, refuses, nor sends it."""
+        is_request_to_witness = moment.kind == "request" and moment.actor in self._witnesses
+        if not is_request_to_witness or not self._has_missing(moment.event.payload):
+            return False
+        payloads = [output.payload for output in moment.step.outputs]
+        refuses = payloads == ["False"]
+        passes_value_on = any(self._has_missing(payload) for payload in payloads)
+        ever_stores = any(self._holds_missing(other.after) for other in self._moments_of(moment.actor))
+        return not (refuses or passes_value_on or ever_stores)
+
+    def explain_too_few_copies(self) -> bool:
+        """When the proof ended, some nodes had the missing value, but no witness did. The quorums don't overlap."""
+        if self.problem.proof is None:
+            return False
+        holders = self._holders_at_end_of(self.problem.proof)
+        if not holders or self._witnesses.intersection(holders):
+            return False
+        self._say_why_proof_ended(self.problem.proof, holders)
+        self._say_who_replied()
+        return True
+
+    def explain_no_copies(self) -> bool:
+        """When the proof ended, no node had the missing value."""
+        if self.problem.proof is None or self._holders_at_end_of(self.problem.proof):
+            return False
+        self._say_why_proof_ended(self.problem.proof, holders=[])
+        self._say_who_replied()
+        return True
+
+    def _holders_at_end_of(self, operation: int) -> list[str]:
+        """Return the nodes that have the missing value when an operation returns."""
+        end = self._end_of(operation)
+        states = {}
+        for moment in self.moments:
+            states[moment.actor] = moment.after
+            if moment is end:
+                break
+        return [node for node in self.run.nodes if self._holds_missing(states.get(node, {}))]
+
+    def _say_why_proof_ended(self, number: int, holders: list[str]) -> None:
+        """Name the line that let the proof end with so few holders: an ``if``, the value's call, or the ``return``."""
+        proof = self.operations[number]
+        end = self._end_of(number)
+        facts: dict[str, Fact] = {"method": proof.method, "nodes": ", ".join(holders)}
+        last_if = self.source.last_if(end)
+        awaited_requests = self.moments[end.sent_at].outputs("request") if end.kind == "reply" else []
+
+        if last_if:
+            self._say("few_turned", end, last_if.line, **facts, result=last_if.result)
+        elif awaited_requests and self._has_missing(awaited_requests[-1].payload):
+            self._say("few_waited", end, awaited_requests[-1].line, **facts)
+        else:
+            self._say("few_returned", end, proof.line, **facts)
+
+    def _say_who_replied(self) -> None:
+        """Name the witnesses. If they aren't a majority, also mark the line that has asked them."""
+        if not self.deciding_replies:
+            return
+        last_reply = self.deciding_replies[-1]
+        trigger = self._sending_of(last_reply).event
+        is_majority = len(self._witnesses) > len(self.run.nodes) / 2
+        line = trigger.line if trigger.kind == "request" and not is_majority else 0
+        self._say("heard", last_reply, line, nodes=", ".join(sorted(self._witnesses)))
+
+    def explain_never_arrived(self) -> bool:
+        """In gossip, the missing value is stored somewhere, but no message ever brings it to one of the nodes."""
+        if self.run.rubric.goal != "convergence":
+            return False
+        node = self._unreached_node()
+        if node is None:
+            return False
+        first_store = self._say_where_first_stored()
+        if first_store is None:
+            return False
+
+        for moment in reversed(self._moments_of(node)):
+            if moment.kind == "loss" and self._has_missing(moment.event.payload):
+                loss = moment.action
+                self._say("lost_on_the_way", moment, moment.event.line, message=loss.message, source=loss.source)
+                return True
+        self._say("never_arrived", first_store, node=node)
+        return True
+
+    def _unreached_node(self) -> str | None:
+        """Return the first node that is up, and has never received a message with the missing value."""
+        # The moments leave out most of a long run's end, so look at the run itself.
+        receivers = set()
+        for action, event in zip(self.run.actions, self.run.events, strict=True):
+            if action.kind != "loss" and self._has_missing(event.payload):
+                receivers.add(event.target)
+        return next((node for node in self.run.nodes if node not in receivers and node not in self.run.down), None)
+
+    # The last resort
+
+    def explain_last_step(self) -> bool:
+        """Say where the failing operation has ended, or without one, what has changed last. This always applies."""
+        if self.problem.operation is None:
+            self._say_last_change()
+        else:
+            self._say_where_operation_ended()
+        return True
+
+    def _say_last_change(self) -> None:
+        """Blame the run's last change. If a reply has caused it, and nothing is said yet, begin with that reply."""
+        changes = _changes_in(self.moments)
+        if not changes:
+            return
+        moment, change = changes[-1]
+        if moment.kind == "reply" and not self.sentences:
+            reply = moment.event
+            sending = self._sending_of(moment)
+            self._say("answered", sending, reply.line, message=moment.action.message, reply=brief(reply.payload))
+        self._say("changed", moment, change.line, place=str(change.place), new=brief(change.new or "None"))
+        self.blamed = moment
+
+
+class CauseRule(NamedTuple):
+    """One way to explain a failure. Hints depend on its ``kind``: one of ``exercise.CAUSES``, or ``other_key``."""
+
+    explain: Callable[[Cause], bool]
+    kind: str = ""
+
+
+# From the most specific one on. Only the first that applies says something.
+RULES = (
+    CauseRule(Cause.explain_mistake),
+    CauseRule(Cause.explain_stuck),
+    CauseRule(Cause.explain_endless),
+    CauseRule(Cause.explain_giving_up),
+    CauseRule(Cause.explain_other_key, "other_key"),
+    CauseRule(Cause.explain_failed_write),
+    CauseRule(Cause.explain_written_twice),
+    CauseRule(Cause.explain_forgotten, "forgotten"),
+    CauseRule(Cause.explain_reset_value),
+    CauseRule(Cause.explain_sent_twice),
+    CauseRule(Cause.explain_ignored, "ignored"),
+    CauseRule(Cause.explain_withheld, "withheld"),
+    CauseRule(Cause.explain_reset_state),
+    CauseRule(Cause.explain_proof_not_stored, "not_stored"),
+    CauseRule(Cause.explain_too_few_copies, "too_few"),
+    CauseRule(Cause.explain_overwritten, "overwritten"),
+    CauseRule(Cause.explain_not_stored, "not_stored"),
+    CauseRule(Cause.explain_no_copies, "too_few"),
+    CauseRule(Cause.explain_never_arrived),
+    CauseRule(Cause.explain_last_step),
+)

@@ -1,18 +1,22 @@
-"""A run as numbered rows, next to what each node has in its memory and on its disk."""
+"""A run as numbered rows, next to what each node has in its memory and on its disk.
+
+A moment is one action of the run, and a row shows one or more of them. A node's state has a text for each place: an
+attribute, or an entry of its disk or of another dict. A run settles when it gets time to end, without more faults.
+"""
 
 import ast
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby
 from typing import Literal
 
 from msgspec import Struct
 
-from engine.lab.explain.cause import Alternative, Cause, Mark
+from engine.lab.explain.alternatives import Alternative
+from engine.lab.explain.cause import Cause, Mark
 from engine.lab.explain.narration import Label, label_of, sentences_of, short
-from engine.lab.explain.trace import Moment, Place, texts_of, trace
+from engine.lab.explain.trace import Moment, Place, state_of, trace
 from engine.lab.runtime.data import mentions
 from engine.lab.runtime.goals import values_in
-from engine.lab.runtime.process import Event
 from engine.lab.search.run import ScheduledRun
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
@@ -23,6 +27,10 @@ REPLIES_MAX = 8
 DETAILS_MAX = 40
 LINES_MAX = 200
 SETTLING_ROWS_MAX = 8
+# A cell has room for this many places. With more, it only shows those that have changed.
+PLACES_PER_CELL = 2
+
+_NO_LABEL = Label("", "")
 
 
 class RowReply(Struct, frozen=True):
@@ -87,222 +95,331 @@ class RunChart(Struct, frozen=True, kw_only=True):
 
 
 def shown_moments(run: ScheduledRun) -> Sequence[Moment]:
-    """Trace a run. Of the rows in which it settles, only keep the first few that lead somewhere."""
+    """Trace a run. Of the rows in which it settles, only keep the first few that lead somewhere.
+
+    The remaining rows are numbered without gaps, and the moments of the others get row 0.
+    """
     moments = trace(run)
-    if run.settles_at is not None and run.rubric.goal == "convergence":
-        useful = [one for one in moments if one.changes or any(event.kind == "return" for event in one.step.outputs)]
-        # So does the first time that a node doesn't take the value that it lacks in the end.
-        missing = run.problem.missing if run.problem else ""
-        lacking = [node for node in run.nodes if not values_in(run.processes[node].disk, [missing])]
-        useful += [one for one in moments if one.actor in lacking and mentions(one.event.payload, missing)][:1]
-        rows = {row for one in useful for row in (one.row, moments[one.sent_at].row)}
+    if not run.settles_at:
+        return moments
+
+    last_scheduled_row = moments[run.settles_at - 1].row
+    if run.rubric.goal == "convergence":
+        useful_rows = _useful_gossip_rows(run, moments)
     else:
-        rows = {one.row for one in moments}
-    first = moments[run.settles_at - 1].row if run.settles_at else len(moments)
-    kept = sorted({*range(1, first + 1), *sorted(row for row in rows if row > first)[:SETTLING_ROWS_MAX]})
-    numbers = {row: number for number, row in enumerate(kept, 1)}
-    for one in moments:
-        one.row = numbers.get(one.row, 0)
+        useful_rows = {moment.row for moment in moments}
+    settling_rows = sorted(row for row in useful_rows if row > last_scheduled_row)
+
+    kept_rows = [*range(1, last_scheduled_row + 1), *settling_rows[:SETTLING_ROWS_MAX]]
+    new_numbers = {row: number for number, row in enumerate(kept_rows, 1)}
+    for moment in moments:
+        moment.row = new_numbers.get(moment.row, 0)
     return moments
 
 
-def failing_chart(run: ScheduledRun, moments: Sequence[Moment], cause: Cause, operations: int) -> RunChart:
-    """Draw a failure, which had this many ``operations`` before it was shrunk."""
+def _useful_gossip_rows(run: ScheduledRun, moments: Sequence[Moment]) -> set[int]:
+    """Return the rows in which something changes or an operation ends, and those that have sent their messages."""
+    useful_moments = [moment for moment in moments if moment.changes or moment.outputs("return")]
+
+    # Also show the first time that the missing value is sent to a node that lacks it in the end.
+    missing_value = run.problem.missing if run.problem else ""
+    lacking_nodes = [node for node in run.nodes if not values_in(run.processes[node].disk, [missing_value])]
+    for moment in moments:
+        if moment.actor in lacking_nodes and mentions(moment.event.payload, missing_value):
+            useful_moments.append(moment)
+            break
+
+    sending_moments = [moments[moment.sent_at] for moment in useful_moments]
+    return {moment.row for moment in useful_moments + sending_moments}
+
+
+def failing_chart(run: ScheduledRun, moments: Sequence[Moment], cause: Cause, operations_before: int) -> RunChart:
+    """Draw a failure, which had this many operations before it was shrunk."""
     assert run.problem is not None
-    count, rows = len(run.history.operations), tuple(_rows(run, moments, cause))
-    origin = (
-        Sentence("exercise.chart.shortened", {"before": operations, "count": count}) if count < operations else None
-    )
+    rows = _RowBuilder(run, moments, cause).rows()
+    operation_count = len(run.history.operations)
     if len(rows) > ROWS_MAX:
-        origin, rows = Sentence("exercise.chart.cut", {"count": len(rows), "shown": ROWS_MAX}), rows[:ROWS_MAX]
+        origin = Sentence("exercise.chart.cut", {"count": len(rows), "shown": ROWS_MAX})
+    elif operation_count < operations_before:
+        origin = Sentence("exercise.chart.shortened", {"before": operations_before, "count": operation_count})
+    else:
+        origin = None
+
     return RunChart(
         name=Sentence("exercise.chart.failing"),
         passes=False,
-        title=Sentence(run.problem.code, {name: _short(fact) for name, fact in run.problem.facts.items()}),
-        why=(*cause.sentences,),
+        title=Sentence(run.problem.code, {name: _short_fact(fact) for name, fact in run.problem.facts.items()}),
+        why=tuple(cause.sentences),
         origin=origin,
-        marks=(*cause.marks,),
+        marks=tuple(cause.marks),
         nodes=run.nodes,
-        rows=rows,
+        rows=rows[:ROWS_MAX],
     )
 
 
 def passing_chart(failure: ScheduledRun, row: int, alternative: Alternative) -> RunChart:
     """Draw a run that differs from the failure in this row."""
-    run, number = alternative.run, failure.problem.operation if failure.problem else None
-    title = Sentence("exercise.chart.passing")
-    if number is not None and (one := run.history.operations.get(number)) and one.method != "write":
-        facts: dict[str, Fact] = {"client": one.client, "method": one.method, "value": short(str(one.result))}
-        title = Sentence("exercise.chart.passing_with", facts)
-    why = Sentence(
-        f"exercise.chart.why.{alternative.name.code.rpartition('.')[2]}", alternative.name.facts | {"row": row}
-    )
-    rows = tuple(_rows(run, trace(run), None))[:ROWS_MAX]
-    return RunChart(name=alternative.name, passes=True, title=title, why=(why,), nodes=run.nodes, rows=rows)
+    assert failure.problem is not None
+    run = alternative.run
+    difference = alternative.name.code.removeprefix("exercise.chart.")
+    why = Sentence(f"exercise.chart.why.{difference}", alternative.name.facts | {"row": row})
+    title = _passing_title(run, failure.problem.operation)
+    rows = _RowBuilder(run, trace(run), cause=None).rows()
+    return RunChart(name=alternative.name, passes=True, title=title, why=(why,), nodes=run.nodes, rows=rows[:ROWS_MAX])
 
 
-def _short(fact: Fact) -> Fact:
+def _passing_title(run: ScheduledRun, failed_operation: int | None) -> Sentence:
+    """Say that a run passes. If a read or a proposal went wrong in the failure, say what it returns here."""
+    operation = None if failed_operation is None else run.history.operations.get(failed_operation)
+    if operation is None or operation.method == "write":
+        return Sentence("exercise.chart.passing")
+    value = short(str(operation.result))
+    facts: dict[str, Fact] = {"client": operation.client, "method": operation.method, "value": value}
+    return Sentence("exercise.chart.passing_with", facts)
+
+
+def _short_fact(fact: Fact) -> Fact:
     return short(fact) if isinstance(fact, str) else fact
 
 
-def _rows(run: ScheduledRun, moments: Sequence[Moment], cause: Cause | None) -> Iterator[Row]:
-    # What a node has from the start shows in the first row.
-    states = {node: texts_of(process) for node, process in run.again().processes.items()}
-    drawn: dict[str, dict[Place, str]] = {node: {} for node in run.nodes}
-    keys = {one.key for one in run.history.operations.values()}
-    for number, group in groupby((one for one in moments if one.row), lambda one: one.row):
-        row = list(group)
-        first, replies = row[0], [one for one in row if one.action.kind == "reply"]
-        sent_in = _sent_in(first, moments)
-        is_late = first.action.kind == "request" and sent_in < number
-        states |= {one.actor: one.after for one in row if one.actor in run.nodes}
-        cells = [cell for node in run.nodes for cell in _cells(run, node, row, drawn[node], states[node], cause)]
-        drawn = dict(states)
-        decides = [one for one in replies if cause and any(one is other for other in cause.deciding)]
-        text, detail = _heading(run, row, sent_in, keys)
-        if replies and not is_late and not all(one.event.is_acknowledgment for one in replies):
-            code = "exercise.row.decided" if decides and run.rubric.goal != "agreement" else "exercise.row.replies"
-            detail = detail or Sentence(code, {"message": replies[0].action.message})
-        yield Row(
-            text=text,
-            detail=detail,
-            replies=tuple(_reply(run, one, bool(decides), keys) for one in replies[:REPLIES_MAX]),
+class _RowBuilder:
+    """Turns a run's moments into rows. In its methods, a ``row`` is the list of the moments that share one.
+
+    Args:
+        cause: The explanation, which says what to highlight. A run that passes has none.
+    """
+
+    def __init__(self, run: ScheduledRun, moments: Sequence[Moment], cause: Cause | None) -> None:
+        self.run = run
+        self.moments = moments
+        self.written = run.written
+        self.keys = run.keys
+        self.explained_rows = cause.rows if cause else set()
+        self.deciding_rows = {reply.row for reply in cause.deciding_replies} if cause else set()
+        self.blamed = cause.blamed if cause else None
+        self.missing_value = cause.missing_value if cause else ""
+
+    def rows(self) -> tuple[Row, ...]:
+        """Return all rows, each with cells for what has changed on the nodes since the row before."""
+        states = {node: state_of(process) for node, process in self.run.fresh().processes.items()}
+        # These begin empty, so that the first row shows what a node has from the start.
+        drawn_states: dict[str, dict[Place, str]] = {node: {} for node in self.run.nodes}
+        visible_moments = [moment for moment in self.moments if moment.row]
+
+        rows = []
+        for _, moments in groupby(visible_moments, lambda moment: moment.row):
+            row = list(moments)
+            for moment in row:
+                states[moment.actor] = moment.after
+            cells: list[StateCell] = []
+            for node in self.run.nodes:
+                cells += self._cells(row, node, drawn_states[node], states[node])
+                drawn_states[node] = states[node]
+            rows.append(self._build_row(row, cells))
+        return tuple(rows)
+
+    def _build_row(self, row: list[Moment], cells: list[StateCell]) -> Row:
+        first = row[0]
+        sent_in = self._sending_row(first)
+        is_late = first.kind == "request" and sent_in < first.row
+        replies = [moment for moment in row if moment.kind == "reply"]
+        lines = dict.fromkeys(line.number for moment in row for line in moment.lines)
+        details = [sentence for moment in row for sentence in _details(moment)]
+
+        heading = self._heading(row, sent_in)
+        remark = _remark_code(row, is_late)
+        return Row(
+            text=heading,
+            detail=Sentence(f"exercise.row.{remark}", heading.facts) if remark else self._caption(replies),
+            replies=tuple(self._reply(reply) for reply in replies[:REPLIES_MAX]),
             caller=replies[0].actor if replies else "",
-            end=next((_end(run, event) for one in row for event in one.step.outputs if event.kind == "return"), None),
-            is_key=bool(cause and number in cause.rows),
+            end=self._end(row),
+            is_key=first.row in self.explained_rows,
             sent_in=sent_in if is_late else 0,
             target=first.actor if is_late else "",
-            lines=tuple(dict.fromkeys(line for one in row for line, _ in one.lines))[:LINES_MAX],
-            cells=(*cells,),
-            details=tuple(sentence for one in row for sentence in _details(one))[:DETAILS_MAX],
+            lines=tuple(lines)[:LINES_MAX],
+            cells=tuple(cells),
+            details=tuple(details[:DETAILS_MAX]),
         )
 
+    # What happens in a row
 
-def _sent_in(moment: Moment, moments: Sequence[Moment]) -> int:
-    """Return the row that shows the sending of a call. That's the next one, if it's the first about this call."""
-    row = moments[moment.sent_at].row
-    same = (
-        one
-        for one in moments
-        if one.row and (one.sent_at, one.action.message) == (moment.sent_at, moment.action.message)
-    )
-    first = next(same)
-    return first.row if first.row == row + 1 and first.action.kind == "request" else row
+    def _sending_row(self, moment: Moment) -> int:
+        """Return the number of the row that shows the sending of a moment's call.
 
-
-def _heading(
-    run: ScheduledRun, row: list[Moment], sent_in: int, keys: Collection[str]
-) -> tuple[Sentence, Sentence | None]:
-    """Return what a row is about, and a remark."""
-    first = row[0]
-    action, kind = first.action, str(first.action.kind)
-    requests = [one for one in row if one.action.kind == "request"]
-    facts: dict[str, Fact] = {"source": action.source, "target": action.target, "row": sent_in}
-    facts |= {"message": action.message, "nodes": ", ".join(dict.fromkeys(one.actor for one in requests))}
-    if carrier := next((one for one in row if one.action.kind in ("request", "loss")), None):
-        message = carrier.event.payload.value
-        value = label_of(message, run.written, keys).value or ("None" if None in vars(message).values() else "")
-        facts["message"] = f"{carrier.action.message} {value}".strip()
-    remark = ""
-    if kind == "invoke":
-        method, key, *value = first.event.payload.value
-        facts |= {"method": method, "key": key, "value": "".join(value)}
-        kind = "invoke_key" if len(keys) > 1 else kind
-    elif kind == "timer" and (sent := [event for event in first.step.outputs if event.kind == "request"]):
-        kind, facts["message"] = "timer_sends", facts["message"] or sent[0].payload.type.__name__
-    elif kind == "request":
-        kind = "request" if sent_in == first.row else "duplicate" if first.step.fault else "late"
-        remark = "" if kind == "request" else "sent"
-    elif kind in ("restart", "loss", "timeout"):
-        remark = "disk_survives" if kind == "restart" else "sent"
-    if any(one.action.kind == "timeout" for one in row[1:]):
-        remark = "times_out"
-    elif not remark and any(one.step.fault == "duplicate" for one in row):
-        remark = "twice"
-    elif not remark and requests and all(one.action.kind != "reply" for one in row):
-        remark = "reaches" if kind.startswith("invoke") else "arrives"
-    return Sentence(f"exercise.row.{kind}", facts), Sentence(f"exercise.row.{remark}", facts) if remark else None
-
-
-def _reply(run: ScheduledRun, moment: Moment, decides: bool, keys: Collection[str]) -> RowReply:
-    if moment.event.is_acknowledgment:
-        return RowReply(moment.action.source, None, False)
-    data = moment.event.payload.value
-    # A record without a value is usually a placeholder. The row's details have all of it.
-    is_empty = isinstance(data, tuple) and None in data and not values_in(data, run.written)
-    return RowReply(moment.action.source, label_of(None if is_empty else data, run.written, keys), decides)
-
-
-def _end(run: ScheduledRun, event: Event) -> End:
-    one = run.history.operations[event.call]
-    is_wrong = run.problem is not None and run.problem.operation == one.number
-    facts: dict[str, Fact] = {"method": one.method, "value": short(str(one.result))}
-    return End(
-        Sentence(f"exercise.end.{one.outcome}", facts),
-        "wrong" if is_wrong else "ok" if one.outcome == "ok" else "unknown",
-    )
-
-
-def _cells(
-    run: ScheduledRun,
-    node: str,
-    row: list[Moment],
-    old: Mapping[Place, str],
-    new: Mapping[Place, str],
-    cause: Cause | None,
-) -> Iterator[StateCell]:
-    kinds = {one.action.kind for one in row if one.actor == node}
-    is_blamed = bool(cause and cause.blamed and cause.blamed.actor == node and cause.blamed.row == row[0].row)
-    keys = {one.key for one in run.history.operations.values()}
-    for name in ("memory", "disk"):
-        before, after = (
-            {at: text for at, text in one.items() if at.is_on_disk == (name == "disk")} for one in (old, new)
+        That's the row in which the code has made the call, or the very next one if the call's first request is there.
+        """
+        calling_row = self.moments[moment.sent_at].row
+        first_of_call = next(
+            other
+            for other in self.moments
+            if other.row and other.sent_at == moment.sent_at and other.action.message == moment.action.message
         )
-        if "crash" in kinds:
-            yield StateCell(node, name, Label("", ""), "", "down", False)
-        elif before and not after and "restart" in kinds:
-            yield StateCell(node, name, Label("", ""), "", "wiped", is_blamed)
-        elif before != after or (is_blamed and after):
-            changed = {at: text for at, text in after.items() if before.get(at) != text} or after
-            text = "\n".join(f"{at} = {text}" for at, text in after.items())
-            yield StateCell(
-                node,
-                name,
-                _label(changed, after, run.written, keys, cause.value if cause else ""),
-                short(text),
-                "held",
-                is_blamed,
-            )
+        if first_of_call.kind == "request" and first_of_call.row == calling_row + 1:
+            return first_of_call.row
+        return calling_row
 
+    def _heading(self, row: list[Moment], sent_in: int) -> Sentence:
+        """Say what a row is about, which its first moment decides. ``sent_in`` is the row that has sent its call."""
+        first = row[0]
+        receivers = dict.fromkeys(moment.actor for moment in row if moment.kind == "request")
+        facts: dict[str, Fact] = {
+            "source": first.action.source,
+            "target": first.action.target,
+            "row": sent_in,
+            "message": self._message_name(row),
+            "nodes": ", ".join(receivers),
+        }
 
-def _label(
-    changed: Mapping[Place, str], state: Mapping[Place, str], written: list[str], keys: Collection[str], missing: str
-) -> Label:
-    """Name the value that a place holds, and say what has changed. The ``missing`` value wins over others."""
-    held, new = ([value for value in written if mentions(" ".join(one.values()), value)] for one in (state, changed))
-    value = missing if missing in held else new[-1] if new else held[-1] if held else ""
-    parts = []
-    # What hasn't changed would seem to be gone, so it's repeated if there's room.
-    for place, text in (state if len(state) <= 2 else changed).items():
+        code = first.kind
+        if first.kind == "invoke":
+            operation = self.run.history.operations[first.event.call]
+            facts |= {"method": operation.method, "key": operation.key, "value": operation.value or ""}
+            if len(self.keys) > 1:
+                code = "invoke_key"
+        elif first.kind == "timer" and first.outputs("request"):
+            code = "timer_sends"
+            # The name is empty if none of its requests arrives in this row.
+            if not facts["message"]:
+                facts["message"] = first.outputs("request")[0].payload.type.__name__
+        elif first.kind == "request" and sent_in < first.row:
+            code = "duplicate" if first.step.fault else "late"
+        return Sentence(f"exercise.row.{code}", facts)
+
+    def _message_name(self, row: list[Moment]) -> str:
+        """Name a row's type of message. If a request arrives or is lost there, add its value, as in "Put apple"."""
+        request = next((moment for moment in row if moment.kind in ("request", "loss")), None)
+        if request is None:
+            return row[0].action.message
+
+        name = request.action.message
+        message = request.event.payload.value
+        value = label_of(message, self.written, self.keys).value
+        if value:
+            return f"{name} {value}"
+        if None in vars(message).values():
+            return f"{name} None"
+        return name
+
+    def _caption(self, replies: list[Moment]) -> Sentence | None:
+        """Return the words that introduce a row's replies, if any is more than an acknowledgment."""
+        if all(reply.event.is_acknowledgment for reply in replies):
+            return None
+        # In consensus, "decided" would mean something else.
+        is_deciding = replies[0].row in self.deciding_rows and self.run.rubric.goal != "agreement"
+        code = "exercise.row.decided" if is_deciding else "exercise.row.replies"
+        return Sentence(code, {"message": replies[0].action.message})
+
+    def _reply(self, reply: Moment) -> RowReply:
+        node = reply.action.source
+        if reply.event.is_acknowledgment:
+            return RowReply(node, label=None, decides=False)
+        data = reply.event.payload.value
+        # A record without a value, such as (0, None), just shows as None. The row's details have all of it.
+        is_placeholder = isinstance(data, tuple) and None in data and not values_in(data, self.written)
+        label = label_of(None if is_placeholder else data, self.written, self.keys)
+        return RowReply(node, label, decides=reply.row in self.deciding_rows)
+
+    def _end(self, row: list[Moment]) -> End | None:
+        """Return how an operation ends in a row, if one does."""
+        returns = [event for moment in row for event in moment.outputs("return")]
+        if not returns:
+            return None
+        operation = self.run.history.operations[returns[0].call]
+        facts: dict[str, Fact] = {"method": operation.method, "value": short(str(operation.result))}
+        text = Sentence(f"exercise.end.{operation.outcome}", facts)
+
+        if self.run.problem and self.run.problem.operation == operation.number:
+            return End(text, "wrong")
+        return End(text, "ok" if operation.outcome == "ok" else "unknown")
+
+    # What the nodes have
+
+    def _cells(
+        self, row: list[Moment], node: str, old_state: Mapping[Place, str], new_state: Mapping[Place, str]
+    ) -> Iterator[StateCell]:
+        """Yield a cell for a node's memory and one for its disk, each only if it changes in this row or is blamed."""
+        action_kinds = {moment.kind for moment in row if moment.actor == node}
+        is_blamed = self.blamed is not None and self.blamed.actor == node and self.blamed.row == row[0].row
+
+        for storage in ("memory", "disk"):
+            before = _places_in(storage, old_state)
+            after = _places_in(storage, new_state)
+            if "crash" in action_kinds:
+                yield StateCell(node, storage, _NO_LABEL, text="", kind="down", is_blamed=False)
+            elif "restart" in action_kinds and before and not after:
+                yield StateCell(node, storage, _NO_LABEL, text="", kind="wiped", is_blamed=is_blamed)
+            elif before != after or (is_blamed and after):
+                label = self._cell_label(before, after)
+                listing = "\n".join(f"{place} = {text}" for place, text in after.items())
+                yield StateCell(node, storage, label, text=short(listing), kind="held", is_blamed=is_blamed)
+
+    def _cell_label(self, before: Mapping[Place, str], after: Mapping[Place, str]) -> Label:
+        """Sum up a memory or a disk: its most important value, and a line for each place that has changed."""
+        changed = {place: text for place, text in after.items() if before.get(place) != text}
+        values = self._written_values_in(after)
+        new_values = self._written_values_in(changed)
+        if self.missing_value in values:
+            main_value = self.missing_value
+        elif new_values:
+            main_value = new_values[-1]
+        else:
+            main_value = values[-1] if values else ""
+
+        # What hasn't changed would seem to be gone, so it's repeated if there's room.
+        listed = changed if changed and len(after) > PLACES_PER_CELL else after
+        lines = [self._place_line(place, text, names_value=len(values) > 1) for place, text in listed.items()]
+        return Label(main_value, short("\n".join(line for line in lines if line)))
+
+    def _written_values_in(self, state: Mapping[Place, str]) -> list[str]:
+        text = " ".join(state.values())
+        return [value for value in self.written if mentions(text, value)]
+
+    def _place_line(self, place: Place, text: str, *, names_value: bool) -> str:
+        """Return a place's name and a short form of its text. The run's only key goes without saying."""
         try:
-            label = label_of(ast.literal_eval(text), written, keys)
-            rest = f"{label.value} {label.rest}".strip() if len(held) > 1 else label.rest
+            label = label_of(ast.literal_eval(text), self.written, self.keys)
+            summary = f"{label.value} {label.rest}".strip() if names_value else label.rest
+        # The text of a learner's own object isn't a literal.
         except (ValueError, SyntaxError, RecursionError, MemoryError, TypeError):
-            rest = text
+            summary = text
+
         name = place.key.strip("'") or place.attribute
-        parts.append(rest if name in keys and len(keys) == 1 else f"{name} {rest}".strip())
-    return Label(value, short("\n".join(filter(None, parts))))
+        if self.keys == {name}:
+            return summary
+        return f"{name} {summary}".strip()
+
+
+def _places_in(storage: Literal["memory", "disk"], state: Mapping[Place, str]) -> dict[Place, str]:
+    wants_disk = storage == "disk"
+    return {place: text for place, text in state.items() if place.is_on_disk == wants_disk}
+
+
+def _remark_code(row: list[Moment], is_late: bool) -> str | None:
+    """Choose the remark below the heading of the row with these moments, if it needs one."""
+    kinds = [moment.kind for moment in row]
+    first_kind, *later_kinds = kinds
+    if "timeout" in later_kinds:
+        return "times_out"
+    if first_kind == "restart":
+        return "disk_survives"
+    # These refer to the row in which their call was sent.
+    if is_late or first_kind in ("loss", "timeout"):
+        return "sent"
+    if any(moment.step.fault == "duplicate" for moment in row):
+        return "twice"
+    # Without replies, nothing else would show which nodes got the request.
+    if "request" in kinds and "reply" not in kinds:
+        return "reaches" if first_kind == "invoke" else "arrives"
+    return None
 
 
 def _details(moment: Moment) -> Iterator[Sentence]:
+    """Yield everything that happens in a moment: its step, what its lines put in memory, and what they print."""
     yield from sentences_of(moment.step)
     for change in moment.changes:
         if not change.place.is_on_disk and change.line and change.new:
-            facts: dict[str, Fact] = {
-                "line": change.line,
-                "place": short(str(change.place)),
-                "payload": short(change.new),
-            }
-            yield Sentence("exercise.step.sets", facts)
+            place = short(str(change.place))
+            yield Sentence("exercise.step.sets", {"line": change.line, "place": place, "payload": short(change.new)})
     for text in moment.step.printed:
         yield Sentence("exercise.step.prints", {"target": moment.actor, "text": text})

@@ -7,7 +7,9 @@ from msgspec import Struct
 
 from engine.lab.runtime.api import Message
 from engine.lab.runtime.data import encodable, shown
+from engine.lab.runtime.exercise import Fault
 from engine.lab.runtime.goals import values_in
+from engine.lab.runtime.process import Event
 from engine.lab.runtime.process_group import ProcessStep
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
@@ -25,29 +27,44 @@ class Label(Struct, frozen=True):
 
 
 def label_of(data: object, written: Collection[str], keys: Collection[str]) -> Label:
-    """If a run has only one of these ``keys``, its label leaves that out."""
+    """Return the label of some data, given the run's ``written`` values. If it has just one key, leave that out."""
     values = values_in(data, written)
     value = values[0] if len(values) == 1 else ""
-    parts = vars(data).values() if isinstance(data, Message) else (data,)
-    hidden = [repr(one) for one in (value, *(keys if len(keys) == 1 else ())) if one]
-    return Label(value, short(" ".join(text for part in parts for text in _around(value, part, hidden))))
+
+    hidden_texts = [repr(value)] if value else []
+    if len(keys) == 1:
+        hidden_texts += map(repr, keys)
+
+    fields = vars(data).values() if isinstance(data, Message) else [data]
+    texts: list[str] = []
+    for field in fields:
+        texts += _texts_around(value, field, hidden_texts)
+    return Label(value, rest=short(" ".join(texts)))
 
 
-def _around(value: str, data: object, hidden: list[str]) -> Iterator[str]:
-    """Yield the texts of everything that is next to a value."""
+def _texts_around(value: str, data: object, hidden_texts: list[str]) -> Iterator[str]:
+    """Take apart the containers that have a value in them, and yield a compact text for each part that isn't hidden.
+
+    If ``'apple'`` is the value and hidden, ``((1, 'A'), 'apple')`` yields ``(1,'A')``.
+    """
     text = shown(data)
-    if text in hidden:
+    if text in hidden_texts:
         return
-    if value and repr(value) in text and isinstance(data, dict | list | tuple | set) and "…" not in text:
-        for part in data.values() if isinstance(data, dict) else data:
-            yield from _around(value, part, hidden)
+    has_value = value and repr(value) in text
+    may_contain_itself = "…" in text
+    if has_value and isinstance(data, dict | list | tuple | set) and not may_contain_itself:
+        parts = data.values() if isinstance(data, dict) else data
+        for part in parts:
+            yield from _texts_around(value, part, hidden_texts)
     else:
         yield text.replace(", ", ",")
 
 
-def short(text: str, most: int = TEXT_MAX) -> str:
+def short(text: str, length_max: int = TEXT_MAX) -> str:
     """Return a plain string of limited length, which JSON can hold. It has no backticks, since these mark code."""
-    return encodable(text if len(text) <= most else f"{text[:most]}…").replace("`", "'")
+    if len(text) > length_max:
+        text = f"{text[:length_max]}…"
+    return encodable(text).replace("`", "'")
 
 
 def brief(text: str) -> str:
@@ -57,31 +74,51 @@ def brief(text: str) -> str:
 
 def sentences_of(step: ProcessStep) -> Iterator[Sentence]:
     """Yield what happens in a step. A reply gets its sentence when it arrives."""
-
-    def says(code: str, **facts: Fact) -> Sentence:
-        return Sentence(f"exercise.step.{code}", facts)
-
     for event in step.events:
-        payload = short(event.payload)
-        if event.kind == "invoke":
-            method, key, *value = event.payload.value
-            payload = " ".join((method, " = ".join((key, *value))))
-        facts = {"source": event.source, "target": event.target, "fault": step.fault or ""}
-        kind = "loss" if step.fault == "loss" else "acknowledgment" if event.is_acknowledgment else event.kind
-        yield says(kind, payload=payload, line=event.line, **facts)
+        yield _event_sentence(event, step.fault)
     if step.disk:
-        yield says("disk", disk=short(step.disk))
+        yield _sentence("disk", disk=short(step.disk))
     if step.fault == "duplicate":
-        yield says("duplicate")
+        yield _sentence("duplicate")
+
     actor = step.events[0].target
-    requests = [one for one in step.outputs if one.kind == "request"]
-    sends = [list(alike) for _, alike in groupby(requests, lambda one: (one.payload, one.line))]
-    for alike in sends[:SENDS_MAX]:
-        targets = short(", ".join(one.target for one in alike))
-        yield says("sends", source=actor, payload=short(alike[0].payload), line=alike[0].line, targets=targets)
-    if more := sum(map(len, sends[SENDS_MAX:])):
-        yield says("sends_more", source=actor, count=more)
-    for one in step.outputs:
-        if one.kind == "return":
-            outcome = "done" if one.is_acknowledgment else one.outcome
-            yield says("returns", source=actor, payload=short(one.payload), line=one.line, outcome=outcome)
+    requests = [output for output in step.outputs if output.kind == "request"]
+    yield from _send_sentences(actor, requests)
+    for output in step.outputs:
+        if output.kind == "return":
+            outcome = "done" if output.is_acknowledgment else output.outcome
+            yield _sentence("returns", source=actor, payload=short(output.payload), line=output.line, outcome=outcome)
+
+
+def _sentence(code: str, **facts: Fact) -> Sentence:
+    return Sentence(f"exercise.step.{code}", facts)
+
+
+def _event_sentence(event: Event, fault: Fault | None) -> Sentence:
+    """Say that an event reaches its process, or is lost."""
+    if fault == "loss":
+        code = "loss"
+    elif event.is_acknowledgment:
+        code = "acknowledgment"
+    else:
+        code = event.kind
+
+    if event.kind == "invoke":
+        # As in "write x = apple", or "read x".
+        method, *arguments = event.payload.value
+        text = f"{method} {' = '.join(arguments)}"
+    else:
+        text = short(event.payload)
+    return _sentence(code, payload=text, line=event.line, source=event.source, target=event.target, fault=fault or "")
+
+
+def _send_sentences(sender: str, requests: list[Event]) -> Iterator[Sentence]:
+    """Yield a sentence for each batch of equal requests from one line. After SENDS_MAX batches, only count the rest."""
+    batches = [list(batch) for _, batch in groupby(requests, lambda request: (request.payload, request.line))]
+    for batch in batches[:SENDS_MAX]:
+        targets = short(", ".join(request.target for request in batch))
+        yield _sentence("sends", source=sender, payload=short(batch[0].payload), line=batch[0].line, targets=targets)
+
+    omitted_count = sum(len(batch) for batch in batches[SENDS_MAX:])
+    if omitted_count:
+        yield _sentence("sends_more", source=sender, count=omitted_count)

@@ -1,8 +1,12 @@
-"""Run a learner's protocol in a simulation, and record what the lab's page shows of it."""
+"""Run a learner's protocol in a simulation, and record what the lab's page shows of it.
+
+In a live run, the learner gives commands, and the simulated network decides when messages arrive. A failure is
+reenacted instead: each of its steps takes one millisecond, and every message is held until its step comes.
+"""
 
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from itertools import zip_longest
+from copy import copy
 from typing import Annotated, Literal
 
 from msgspec import Meta, Struct, structs
@@ -18,7 +22,7 @@ from engine.lab.runtime.process_group import ProcessGroup, ProcessStep
 from engine.lab.runtime.program import Program
 from engine.lab.search.run import ScheduledRun
 from engine.model import commands
-from engine.model.changes import Change, MessageState
+from engine.model.changes import Change, Fact, MessageState
 from engine.model.outcomes import Refused
 from engine.model.scenario import Scenario
 from engine.model.sentence import Sentence
@@ -112,7 +116,7 @@ class Recording(Struct, frozen=True):
     """A run. It can be shown without its code.
 
     Attributes:
-        kind: A failure only has the messages that matter.
+        kind: A failure is ``short``: it only has the messages that matter.
         changes: Those of the nodes, the links, and the messages.
         problem: The problem at its last moment.
     """
@@ -134,224 +138,342 @@ def record_live(program: Program, rubric: Rubric, moves: Iterable[TimedCommand])
     Raises Mistake if a process can't start.
     """
     program.on_call = rubric.on_call
-    recorder = _Recorder(ProcessGroup(program, rubric, rubric.first), ("A", "B"), {"x"}, TIMEOUT_US)
+    group = ProcessGroup(program, rubric, rubric.first_check)
+    recorder = _Recorder(group, clients=("A", "B"), keys={"x"}, timeout_us=TIMEOUT_US)
     with recorder.adapter.registered(), suppress(Undecided):
-        recorder.start("UNIFORM")
+        recorder.start(latency="UNIFORM")
         for move in sorted(moves, key=lambda move: move.at_us):
-            recorder.play(move.at_us)
+            recorder.play(until_us=move.at_us)
             if not recorder.is_over:
-                recorder.command(move)
-        recorder.play(None)
-    return recorder.recording("live", recorder.run.problem or recorder.cutoff, rubric.methods)
+                recorder.apply(move)
+        recorder.play(until_us=None)
+
+    problem = group.problem
+    if not problem and recorder.is_too_long:
+        problem = LabProblem("exercise.problem.too_long")
+    return recorder.recording("live", problem, rubric.methods)
 
 
 def record_failure(run: ScheduledRun, moments: Sequence[Moment]) -> Recording | None:
-    """Show the moments of a failure that have a row. Return None if the stage can't, as with too many messages."""
-    last = max(index for index, one in enumerate(moments) if one.row)
-    steps = [*_with_quorums([one.step for one in moments[: last + 1]])]
-    if len(steps) > MOMENTS_MAX or sum(len(step.outputs) for step in steps) > MESSAGES_MAX:
-        return None
-    operations = run.history.operations.values()
-    clients, keys = sorted({one.client for one in operations}), {one.key for one in operations}
-    recorder = _Recorder(ProcessGroup(run.program, run.rubric, run.check, run.seed), clients or ["A"], keys, None)
+    """Reenact a failure, up to the last moment in its chart. Return None if it's too long, or can't be reenacted."""
     assert run.problem is not None
+    last_shown = max(index for index, moment in enumerate(moments) if moment.row)
+    steps = _merge_quorum_replies([moment.step for moment in moments[: last_shown + 1]])
+    output_count = sum(len(step.outputs) for step in steps)
+    if len(steps) > MOMENTS_MAX or output_count > MESSAGES_MAX:
+        return None
+
+    group = ProcessGroup(run.program, run.rubric, run.check, run.seed)
+    clients = sorted({operation.client for operation in run.history.operations.values()})
+    recorder = _Recorder(group, clients or ["A"], run.keys, timeout_us=None)
     with recorder.adapter.registered(), suppress(Mistake, Refused):
-        recorder.start("EVEN")
-        for index, step in enumerate(steps, 1):
-            recorder.enact(step, {later.events[0] for later in steps[index:] if later.fault == "duplicate"})
-        recorder.hide_bystanders(is_stuck=run.problem.code == "exercise.problem.stuck")
-        return recorder.recording("short", run.problem, ())
+        recorder.start(latency="EVEN")
+        for index, step in enumerate(steps):
+            later_duplicates = {later.events[0] for later in steps[index + 1 :] if later.fault == "duplicate"}
+            recorder.reenact(step, later_duplicates)
+        recorder.hide_irrelevant_messages(is_stuck=run.problem.code == "exercise.problem.stuck")
+        return recorder.recording("short", run.problem, operations=())
     return None
 
 
-def _call_of(step: ProcessStep) -> tuple[str, str, int]:
-    return step.events[0].kind, step.events[0].target, step.events[0].call
+def _merge_quorum_replies(steps: Sequence[ProcessStep]) -> list[ProcessStep]:
+    """Let the replies of a quorum arrive in one step.
+
+    They keep their order, because the simulation delivers messages with the same time in the order of their release.
+    """
+    merged: list[ProcessStep] = []
+    for step in steps:
+        if merged and _continues_quorum(merged[-1], step):
+            merged[-1] = structs.replace(step, events=merged[-1].events + step.events)
+        else:
+            merged.append(step)
+    return merged
 
 
-def _with_quorums(steps: Sequence[ProcessStep]) -> Iterable[ProcessStep]:
-    """Let the replies of a quorum arrive in one step."""
-    events: tuple[Event, ...] = ()
-    for step, following in zip_longest(steps, steps[1:]):
-        events += step.events
-        # The simulation delivers messages with the same time in the order of their release.
-        is_silent = step.events[0].kind == "reply" and not (step.outputs or step.printed or step.disk or step.fault)
-        is_continued = following and not following.fault and _call_of(following) == _call_of(step)
-        if not (is_silent and is_continued):
-            yield structs.replace(step, events=events)
-            events = ()
+def _continues_quorum(previous: ProcessStep, step: ProcessStep) -> bool:
+    """Return whether two steps deliver replies to the same call without a fault, and the first shows no effect."""
+    has_effect = previous.outputs or previous.printed or previous.disk
+    if has_effect or previous.fault or step.fault:
+        return False
+    first = previous.events[0]
+    second = step.events[0]
+    return first.kind == second.kind == "reply" and first.target == second.target and first.call == second.call
+
+
+def _sent_index(message: MessageState) -> int:
+    """Return where a simulated message's event is in ``Adapter.sent``. The adapter puts that in its ``operation``."""
+    return int(str(message.operation))
 
 
 class _Recorder:
+    """Runs some processes in a simulation, and adds a keyframe after each of their steps."""
+
     def __init__(self, run: ProcessGroup, clients: Sequence[str], keys: set[str], timeout_us: Us | None) -> None:
-        self.run, self._clients, self._keys = run, (*clients,), keys
-        # A learner can cause any fault, and a failure has been judged already.
+        self.run = run
+        # Operations may give up: a learner can cause any fault, and a failure has been judged already.
         run.had_fault = True
-        self.adapter = Adapter(self.run, self._on_step, timeout_us)
-        self.moments: list[Keyframe] = []
+        self.adapter = Adapter(run, self._on_step, timeout_us)
+        self._clients = tuple(clients)
+        self._keys = keys
+
+        self._keyframes: list[Keyframe] = []
         self._changes: list[Change] = []
+        # The latest state of each message, by its ID in the simulation.
         self._messages: dict[str, MessageState] = {}
         self._views = {name: ActorView(name) for name in (*run.nodes, *clients)}
-        # The latest call of each client.
-        self._calls: dict[str, int] = {}
+        self._latest_call_of: dict[str, int] = {}
 
     def start(self, latency: str) -> None:
-        size, settings = len(self.run.nodes), commands.Configure(strategy=STRATEGY, latency=latency)
-        scenario = Scenario(name="", title="", claim="", nodes=size, clients=self._clients, settings=settings)
-        self._simulation = Simulation(scenario, 1)
-        self._add_moment("", 0, ())
+        """Create the simulation, and add the first keyframe."""
+        settings = commands.Configure(strategy=STRATEGY, latency=latency)
+        node_count = len(self.run.nodes)
+        scenario = Scenario(name="", title="", claim="", nodes=node_count, clients=self._clients, settings=settings)
+        self._simulation = Simulation(scenario, seed=1)
+        self._add_keyframe(sentences=[])
 
     def recording(
         self, kind: Literal["live", "short"], problem: LabProblem | None, operations: Iterable[str]
     ) -> Recording:
-        messages = [self._contents(name) for name in self._take_changes()]
-        changes = [one for one in self._changes if one.kind != "message" or one.id in self._messages]
-        cluster = self.run.nodes, self._clients, self.run.program.has_timer, (*operations,)
-        return Recording(kind, *cluster, changes, messages, self.moments, problem)
+        """Return everything so far, without the changes of hidden messages."""
+        self._collect_changes()
+        return Recording(
+            kind=kind,
+            nodes=self.run.nodes,
+            clients=self._clients,
+            has_timer=self.run.program.has_timer,
+            operations=tuple(operations),
+            changes=[change for change in self._changes if change.kind != "message" or change.id in self._messages],
+            messages=[self._contents(message_id) for message_id in self._messages],
+            moments=self._keyframes,
+            problem=problem,
+        )
 
     # Live runs
 
     @property
-    def cutoff(self) -> LabProblem | None:
-        is_long = len(self.moments) >= MOMENTS_MAX or len(self.adapter.sent) >= MESSAGES_MAX
-        return LabProblem("exercise.problem.too_long") if is_long else None
+    def is_too_long(self) -> bool:
+        return len(self._keyframes) >= MOMENTS_MAX or len(self.adapter.sent) >= MESSAGES_MAX
 
     @property
     def is_over(self) -> bool:
-        return bool(self.run.problem or self.cutoff)
+        return self.run.problem is not None or self.is_too_long
 
     def play(self, until_us: Us | None) -> None:
-        simulation = self._simulation
-        while not self.is_over and (next_us := simulation.next_event_us) is not None:
+        """Run the simulation's events up to a time, or with None all of them. Stop as soon as the run is over."""
+        while not self.is_over:
+            next_us = self._simulation.next_event_us
+            if next_us is None:
+                return
             if until_us is not None and next_us > until_us:
-                break
-            simulation.run_until(next_us)
+                return
+            self._simulation.run_until(next_us)
 
-    def command(self, move: TimedCommand) -> None:
+    def apply(self, move: TimedCommand) -> None:
+        """Apply a learner's command at its time, unless the simulation refuses it."""
         command = move.command
         self._simulation.run_until(move.at_us)
-        with suppress(Refused):
+        try:
             self._simulation.apply(command)
-            if isinstance(command, commands.Partition):
-                groups = " | ".join(", ".join(group) for group in command.groups)
-                self._add_moment("", 0, [Sentence("exercise.step.partition", {"groups": groups})])
-            elif isinstance(command, commands.MessageCommand):
-                self._take_changes()
-                event, verb = self._event(command.message), type(command).__name__.lower()
-                facts = {"payload": short(event.payload), "source": event.source, "target": event.target}
-                self._add_moment("", 0, [Sentence(f"exercise.step.by_hand.{verb}", {**facts})])
+        except Refused:
+            return
+
+        # Commands to the network cause no step of a process, so they need their own keyframes.
+        if isinstance(command, commands.Partition):
+            groups = " | ".join(", ".join(group) for group in command.groups)
+            self._add_keyframe([Sentence("exercise.step.partition", {"groups": groups})])
+        elif isinstance(command, commands.MessageCommand):
+            self._collect_changes()
+            event = self._event_of(command.message)
+            verb = type(command).__name__.lower()
+            facts: dict[str, Fact] = {"payload": short(event.payload), "source": event.source, "target": event.target}
+            self._add_keyframe([Sentence(f"exercise.step.by_hand.{verb}", facts)])
 
     # Failures
 
-    def enact(self, step: ProcessStep, repeated: set[Event]) -> None:
-        """Let one step happen, and hold all other messages. Those that are ``repeated`` later leave a copy behind."""
-        simulation, event, before = self._simulation, step.events[0], len(self.moments)
+    def reenact(self, step: ProcessStep, later_duplicates: set[Event]) -> None:
+        """Let one step happen within the next millisecond, and then hold the messages that it has sent."""
+        simulation = self._simulation
+        event = step.events[0]
+        keyframes_before = len(self._keyframes)
         end_us = simulation.now_us + MS
-        messages = [self._held(one) for one in step.events if one.kind in ("request", "reply")]
-        for message in messages:
-            simulation.apply(commands.Release(message))
+        arrival_us = end_us - WAITS_AFTER_US
+
+        # Its messages travel the rest of their way. A node that restarts is down for that time.
+        messages = [message for message in step.events if message.kind in ("request", "reply")]
+        message_ids = [self._id_of_held(message) for message in messages]
+        for message_id in message_ids:
+            simulation.apply(commands.Release(message_id))
         simulation.run_until(simulation.now_us + 1)
         if event.kind == "restart":
             simulation.apply(commands.Crash(event.target))
-        simulation.run_until(end_us - WAITS_AFTER_US - 1)
-        for message, sent in zip(messages, step.events, strict=False):
-            if step.fault == "loss" or sent in repeated:
-                simulation.apply((commands.Drop if step.fault == "loss" else commands.Duplicate)(message))
-        simulation.run_until(end_us - WAITS_AFTER_US)
-        self._cause(event)
-        line = self.moments[-1].line if len(self.moments) > before else 0
-        del self.moments[before:]
-        self._add_moment(event.target, line, sentences_of(step), step.printed)
+
+        # Just before it arrives, a message can get lost, or leave a copy behind for a later step.
+        simulation.run_until(arrival_us - 1)
+        for message, message_id in zip(messages, message_ids, strict=True):
+            if step.fault == "loss":
+                simulation.apply(commands.Drop(message_id))
+            elif message in later_duplicates:
+                simulation.apply(commands.Duplicate(message_id))
+
+        simulation.run_until(arrival_us)
+        self._trigger(event)
+        self._merge_keyframes(keyframes_before, step)
+
         simulation.run_until(end_us)
-        for name, state in self._take_changes().items():
-            if state.fate == "in_flight":
-                simulation.apply(commands.Hold(name))
+        for message_id in self._ids_with_fate("in_flight"):
+            simulation.apply(commands.Hold(message_id))
 
-    def _cause(self, event: Event) -> None:
-        """Cause an event that isn't a message."""
-        apply, name = self._simulation.apply, event.target
-        if event.kind == "invoke":
-            _, key, *value = event.payload.value
-            apply(commands.Write(name, key, value[0]) if value else commands.Read(name, key))
-        elif event.kind == "timeout":
-            self.adapter.roles[name].handle(event)
-        elif event.kind in ("timer", "restart", "crash"):
-            apply({"timer": commands.Gossip, "restart": commands.Restart, "crash": commands.Crash}[event.kind](name))
+    def _trigger(self, event: Event) -> None:
+        """Make an event happen in the simulation, unless it's a message, which the network delivers."""
+        simulation = self._simulation
+        match event.kind:
+            case "invoke":
+                method, *arguments = event.payload.value
+                command = commands.Read if method == "read" else commands.Write
+                simulation.apply(command(event.target, *arguments))
+            case "timeout":
+                self.adapter.roles[event.target].handle(event)
+            case "timer":
+                simulation.apply(commands.Gossip(event.target))
+            case "restart":
+                simulation.apply(commands.Restart(event.target))
+            case "crash":
+                simulation.apply(commands.Crash(event.target))
 
-    def _held(self, event: Event) -> str:
-        for name, state in self._take_changes().items():
-            if state.fate == "held" and self._event(name) == event:
-                return name
+    def _merge_keyframes(self, start: int, step: ProcessStep) -> None:
+        """Replace the keyframes from an index on with a single one for their step. It keeps the last one's line."""
+        replaced = self._keyframes[start:]
+        del self._keyframes[start:]
+        line = replaced[-1].line if replaced else 0
+        self._add_keyframe(sentences_of(step), step.events[0].target, line, step.printed)
+
+    def _id_of_held(self, event: Event) -> str:
+        """Return the ID of the held message with an event. Raises Mistake if the code hasn't sent it this time."""
+        for message_id in self._ids_with_fate("held"):
+            if self._event_of(message_id) == event:
+                return message_id
         raise Mistake("not_repeatable", event.line)
 
-    def hide_bystanders(self, *, is_stuck: bool) -> None:
-        """Leave out the messages that never arrive, unless they take a value to a node, or someone is stuck."""
-        for name, state in list(self._take_changes().items()):
-            event = self._event(name)
-            is_awaited = is_stuck and event.call in self.run.processes[event.source].calls
-            matters = event.kind == "request" and (is_awaited or self._contents(name).label.value)
-            if state.fate == "held" and not matters:
-                del self._messages[name]
+    def hide_irrelevant_messages(self, *, is_stuck: bool) -> None:
+        """Leave out the messages that never arrive, except requests that have a value or that a stuck run waits for."""
+        for message_id in self._ids_with_fate("held"):
+            event = self._event_of(message_id)
+            if event.kind == "request":
+                has_value = self._message_label(event).value
+                is_awaited = event.call in self.run.processes[event.source].calls
+                if has_value or (is_stuck and is_awaited):
+                    continue
+            del self._messages[message_id]
 
-    # The picture
+    # Messages
 
-    def _take_changes(self) -> dict[str, MessageState]:
-        """Return the latest state of each message."""
+    def _collect_changes(self) -> None:
+        """Keep the simulation's new changes to nodes, links, and the first MESSAGES_MAX messages."""
         for change in self._simulation.take_changes():
             if isinstance(change.fields, MessageState):
-                if int(str(change.fields.operation)) >= MESSAGES_MAX:
+                if _sent_index(change.fields) >= MESSAGES_MAX:
                     continue
                 self._messages[change.id] = change.fields
             if change.kind in ("node", "link", "message"):
                 self._changes.append(change)
-        return self._messages
 
-    def _event(self, message: str) -> Event:
-        return self.adapter.sent[int(str(self._messages[message].operation))]
+    def _ids_with_fate(self, fate: str) -> list[str]:
+        self._collect_changes()
+        return [message_id for message_id, message in self._messages.items() if message.fate == fate]
 
-    def _contents(self, message: str) -> Contents:
-        event = self._event(message)
-        name = type(event.payload.value).__name__ if event.kind == "request" else ""
-        return Contents(message, name, short(event.payload), self._message_label(event), event.line)
+    def _event_of(self, message_id: str) -> Event:
+        return self.adapter.sent[_sent_index(self._messages[message_id])]
 
-    def _message_label(self, event: Event) -> Label:
-        """Name the request that an acknowledgment answers, so that it doesn't look like the reply to an empty read."""
-        if event.is_acknowledgment:
-            call = "request", event.target, event.call
-            request = next(one for one in self.adapter.sent if (one.kind, one.source, one.call) == call)
-            return Label("", f"✓ {request.payload.type.__name__}")
-        return self._label(event.payload.value)
+    def _contents(self, message_id: str) -> Contents:
+        event = self._event_of(message_id)
+        name = event.payload.type.__name__ if event.kind == "request" else ""
+        return Contents(message_id, name, short(event.payload), self._message_label(event), event.line)
+
+    def _message_label(self, message: Event) -> Label:
+        """Label a message by its data. An acknowledgment names its request, so it doesn't look like an empty read."""
+        if not message.is_acknowledgment:
+            return self._label(message.payload.value)
+        request = next(
+            event
+            for event in self.adapter.sent
+            if event.kind == "request" and event.source == message.target and event.call == message.call
+        )
+        return Label("", f"✓ {request.payload.type.__name__}")
 
     def _label(self, data: object) -> Label:
         return label_of(data, self.run.written, self._keys)
 
+    # Keyframes
+
     def _on_step(self, step: ProcessStep) -> None:
+        """Update the view of the process that has taken a step, and add a keyframe."""
         event = step.events[0]
-        name, view = event.target, self._views[event.target]
-        if event.kind == "invoke":
-            view.operation, _, *value = event.payload.value
-            view.is_pending, view.replies, view.value = True, (), Label(value[0], "") if value else None
-        elif event.kind == "reply" and view.is_pending and event.call == self._calls.get(name):
-            others = [reply for reply in view.replies if reply.node != event.source]
-            view.replies = (*others, ReplyView(event.source, self._message_label(event)))
+        view = self._views[event.target]
+        self._show_input(view, event)
         for output in step.outputs:
-            if output.kind == "return":
-                view.is_pending = False
-                view.value = view.value if view.operation == "write" else self._label(output.payload.value)
-            elif output.kind == "request":
-                self._calls[name], view.replies = output.call, ()
-        self._add_moment(name, step.outputs[-1].line if step.outputs else 0, sentences_of(step), step.printed)
+            self._show_output(view, output)
+        line = step.outputs[-1].line if step.outputs else 0
+        self._add_keyframe(sentences_of(step), event.target, line, step.printed)
 
-    def _add_moment(self, actor: str, line: int, sentences: Iterable[Sentence], printed: tuple[str, ...] = ()) -> None:
+    def _show_input(self, view: ActorView, event: Event) -> None:
+        """Show a client's new operation, or a reply to its latest call. Of each node, only the last reply stays."""
+        if event.kind == "invoke":
+            operation = self.run.history.operations[event.call]
+            view.operation = operation.method
+            view.value = Label(operation.value, "") if operation.value else None
+            view.is_pending = True
+            view.replies = ()
+        elif event.kind == "reply" and view.is_pending and event.call == self._latest_call_of.get(view.id):
+            other_replies = [reply for reply in view.replies if reply.node != event.source]
+            view.replies = (*other_replies, ReplyView(event.source, self._message_label(event)))
+
+    def _show_output(self, view: ActorView, output: Event) -> None:
+        """Show that an operation has ended, or that a new call has no replies yet."""
+        if output.kind == "return":
+            view.is_pending = False
+            # A write keeps showing the value that it has written.
+            if view.operation != "write":
+                view.value = self._label(output.payload.value)
+        elif output.kind == "request":
+            self._latest_call_of[view.id] = output.call
+            view.replies = ()
+
+    def _add_keyframe(
+        self, sentences: Iterable[Sentence], actor: str = "", line: int = 0, printed: tuple[str, ...] = ()
+    ) -> None:
+        """Bring all views up to date, and record a copy of them. Without an ``actor``, it's about the whole cluster."""
+        is_first = not self._keyframes
         for name, view in self._views.items():
-            process = self.run.processes[name]
-            call = next((call for call in reversed(process.calls.values()) if call.task), None)
-            view.waits_at, view.need = (call.line, call.need or 0) if call else (0, 0)
-            view.printed = (printed if name == actor else ()) if self.moments else (*self.run.printed_at_start[name],)
-            if process.is_node and actor in (name, ""):
-                view.disk, entries = short(shown(process.disk)), list(process.disk.items())[:DISK_ENTRIES_MAX]
-                view.entries = tuple(DiskEntry(self._name_of(key), self._label(data)) for key, data in entries)
-        views = tuple(structs.replace(view) for view in self._views.values())
-        self.moments.append(Keyframe(self._simulation.now_us, actor, line, (*sentences,), views))
+            self._show_waiting(view)
+            if is_first:
+                view.printed = tuple(self.run.printed_at_start[name])
+            else:
+                view.printed = printed if name == actor else ()
+            may_have_changed = name == actor or not actor
+            if name in self.run.nodes and may_have_changed:
+                self._show_disk(view)
 
-    def _name_of(self, key: object) -> str:
-        return "" if {key} == self._keys else short(key if isinstance(key, str) else shown(key))
+        copies = tuple(copy(view) for view in self._views.values())
+        self._keyframes.append(Keyframe(self._simulation.now_us, actor, line, tuple(sentences), copies))
+
+    def _show_waiting(self, view: ActorView) -> None:
+        """Show the latest call that the code of a process is waiting for, if there is one."""
+        awaited_calls = [call for call in self.run.processes[view.id].calls.values() if call.task]
+        if awaited_calls:
+            view.waits_at = awaited_calls[-1].line
+            view.need = awaited_calls[-1].need or 0
+        else:
+            view.waits_at = 0
+            view.need = 0
+
+    def _show_disk(self, view: ActorView) -> None:
+        disk = self.run.processes[view.id].disk
+        view.disk = short(shown(disk))
+        first_entries = list(disk.items())[:DISK_ENTRIES_MAX]
+        view.entries = tuple(DiskEntry(self._entry_name(key), self._label(data)) for key, data in first_entries)
+
+    def _entry_name(self, key: object) -> str:
+        """Return the name to show for a key of a disk. The run's only key needs none."""
+        if self._keys == {key}:
+            return ""
+        return short(key if isinstance(key, str) else shown(key))

@@ -2,6 +2,7 @@
 
 import sys
 from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from types import FrameType
 from typing import Any, NamedTuple
 
@@ -42,12 +43,21 @@ class PlaceChange(NamedTuple):
     new: str
 
 
+class TracedLine(NamedTuple):
+    """A line that has run, with the texts of the local variables just before it."""
+
+    number: int
+    variables: dict[str, str]
+
+
 class Moment(Struct):
     """One action of a run.
 
     Attributes:
+        row: Its row in the chart, from 1 on, or 0 if the chart leaves it out.
+        sent_at: The index of the moment that has made its message's call. Without a message, it's its own index.
         before: The text of each place of its process. ``after`` is the same for afterward.
-        lines: Those that have run, in their order, each with the texts of its local variables.
+        lines: Those that have run, in their order.
     """
 
     action: Action
@@ -56,7 +66,7 @@ class Moment(Struct):
     step: ProcessStep
     before: dict[Place, str]
     after: dict[Place, str]
-    lines: list[tuple[int, dict[str, str]]]
+    lines: list[TracedLine]
     changes: list[PlaceChange]
 
     @property
@@ -67,66 +77,110 @@ class Moment(Struct):
     def actor(self) -> str:
         return self.action.target
 
+    @property
+    def kind(self) -> str:
+        return self.action.kind
 
-def places_of(process: Process) -> Iterator[tuple[Place, object]]:
-    for name, value in list(vars(process.actor).items()):
+    def outputs(self, kind: str) -> list[Event]:
+        """Return the events of one kind that the process sends: ``request``, ``reply``, or ``return``."""
+        return [output for output in self.step.outputs if output.kind == kind]
+
+
+def state_of(process: Process) -> dict[Place, str]:
+    """Return the text of each place of a process. Leave out the lab's own attributes, and any that isn't data."""
+    state = {}
+    for attribute, value in list(vars(process.actor).items()):
         if isinstance(value, dict):
-            yield from ((Place(name, shown(key)), item) for key, item in list(value.items()))
-        elif name not in WIRING and shown(value) != "…":
-            yield Place(name), value
+            for key, entry in list(value.items()):
+                state[Place(attribute, shown(key))] = shown(entry)
+        elif attribute not in WIRING and shown(value) != "…":
+            state[Place(attribute)] = shown(value)
+    return state
 
 
-def texts_of(process: Process) -> dict[Place, str]:
-    return {place: shown(value) for place, value in places_of(process)}
-
-
-class _Watcher:
-    """A function for ``sys.settrace``."""
+class _LineTracer:
+    """A function for ``sys.settrace``. It collects the ``lines`` that run in one step, and their ``changes``."""
 
     def __init__(self, process: Process) -> None:
-        self.process, self.state, self.line = process, texts_of(process), 0
-        self.lines: list[tuple[int, dict[str, str]]] = []
+        self.process = process
+        self.state = state_of(process)
+        self.lines: list[TracedLine] = []
         self.changes: list[PlaceChange] = []
+        self._running_line = 0
 
-    def __call__(self, frame: FrameType, kind: str, _: object) -> Any:
+    def __call__(self, frame: FrameType, trace_event: str, _argument: object) -> Any:
+        """Note what the previous line has changed, and which one runs next. Return None to skip a function."""
         code = frame.f_code
-        if code.co_filename != FILENAME or code.co_name.startswith("<"):
+        is_lambda_or_comprehension = code.co_name.startswith("<")
+        if code.co_filename != FILENAME or is_lambda_or_comprehension:
             return None
         if len(self.lines) >= LINES_MAX:
-            self.line = 0
+            self._running_line = 0
             return None
-        self.compare()
-        if kind == "return" and frame.f_back and frame.f_back.f_code.co_filename == FILENAME:
-            self.line = frame.f_back.f_lineno
-        elif kind != "return" and frame.f_lineno != code.co_firstlineno:
-            self.line = frame.f_lineno
-            self.lines.append((self.line, {name: shown(value) for name, value in frame.f_locals.items()}))
+
+        self.note_changes()
+        if trace_event == "return":
+            # The caller's line continues, and may store the result.
+            caller = frame.f_back
+            if caller and caller.f_code.co_filename == FILENAME:
+                self._running_line = caller.f_lineno
+        elif frame.f_lineno != code.co_firstlineno:
+            self._running_line = frame.f_lineno
+            variables = {name: shown(value) for name, value in frame.f_locals.items()}
+            self.lines.append(TracedLine(frame.f_lineno, variables))
         return self
 
-    def compare(self) -> None:
-        old, self.state = self.state, texts_of(self.process)
-        self.changes += [
-            PlaceChange(self.line, place, old.get(place, ""), self.state.get(place, ""))
-            for place in old | self.state
-            if old.get(place) != self.state.get(place)
-        ]
+    def note_changes(self) -> None:
+        """Attribute each change since the last call to the line that has been running."""
+        previous_state = self.state
+        self.state = state_of(self.process)
+        for place in previous_state | self.state:
+            old = previous_state.get(place, "")
+            new = self.state.get(place, "")
+            if old != new:
+                self.changes.append(PlaceChange(self._running_line, place, old, new))
+
+
+@contextmanager
+def _tracing(tracer: _LineTracer) -> Iterator[None]:
+    """Trace a block, and then restore the trace function of any debugger."""
+    debugger = sys.gettrace()
+    sys.settrace(tracer)
+    try:
+        yield
+    finally:
+        sys.settrace(debugger)
 
 
 @without_collecting_garbage()
 def trace(run: ScheduledRun) -> Sequence[Moment]:
     """Return the moments of a run, from a replay on fresh processes."""
-    replay, moments = run.again(), []
-    count = len(run.actions) if run.settles_at is None else run.settles_at + SETTLING_MAX
-    for index, (action, row) in enumerate(zip(run.actions[:count], run.rows(), strict=False)):
-        event, fault = run.events[index], run.faults.get(index)
-        watcher = _Watcher(replay.process(action.target))
-        before, debugger = watcher.state, sys.gettrace()
-        sys.settrace(watcher)
-        try:
-            step = ProcessStep(fault, (event,)) if fault == "loss" else replay.step(event, fault)
-        finally:
-            sys.settrace(debugger)
-        watcher.compare()
-        sent_at = run.sent_at(action) if action.call else index
-        moments.append(Moment(action, row, sent_at, step, before, watcher.state, watcher.lines, watcher.changes))
+    actions = run.actions if run.settles_at is None else run.actions[: run.settles_at + SETTLING_MAX]
+    rows = run.rows()
+    replay = run.fresh()
+
+    moments = []
+    for index, action in enumerate(actions):
+        event = run.events[index]
+        fault = run.faults.get(index)
+        tracer = _LineTracer(replay.process(action.target))
+        state_before = tracer.state
+        if fault == "loss":
+            step = ProcessStep(fault, (event,))
+        else:
+            with _tracing(tracer):
+                step = replay.step(event, fault)
+            tracer.note_changes()
+
+        moment = Moment(
+            action=action,
+            row=rows[index],
+            sent_at=run.sent_at(action) if action.call else index,
+            step=step,
+            before=state_before,
+            after=tracer.state,
+            lines=tracer.lines,
+            changes=tracer.changes,
+        )
+        moments.append(moment)
     return moments

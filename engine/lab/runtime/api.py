@@ -1,4 +1,4 @@
-"""The classes that a learner builds on. There is no asyncio: ``await`` hands a call to the process."""
+"""The classes that a learner builds on. There is no asyncio: ``await`` passes a call to the process."""
 
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import dataclass
@@ -63,11 +63,13 @@ class Actor:
 
     async def ask(self, node: str, message: Message, timeout: bool = False) -> Any:
         """Send a request to one node, and return its reply. See ``quorum`` for ``timeout``."""
-        return (await self._process.call("ask", message, [node], 1, timeout))[0]
+        replies = await self._process.call("ask", message, [node], need=1, has_timeout=timeout)
+        return replies[0]
 
     def send(self, node: str, message: Message) -> None:
         """Send a request to one node, and don't wait for its reply."""
-        self._process.call("send", message, [node], 1, False).is_open = False
+        call = self._process.call("send", message, [node], need=1, has_timeout=False)
+        call.is_open = False
 
     def broadcast(self, message: Message, to: Sequence[str] | None = None) -> AsyncIterator[tuple[str, Any]]:
         """Send a request to all nodes, or to those in ``to``.
@@ -75,7 +77,7 @@ class Actor:
         ``async for node, reply in self.broadcast(...)`` gets each reply as it arrives, including duplicates. The loop
         only ends with ``break`` or ``return``.
         """
-        return _Replies(self._process.call("broadcast", message, to, None, False))
+        return _Replies(self._process.call("broadcast", message, to, need=None, has_timeout=False))
 
 
 class Node(Actor):
@@ -99,6 +101,8 @@ class Client(Actor):
 
 
 class _Replies:
+    """The iterator of a broadcast. Each turn of the loop awaits the same call again, and gets its next reply."""
+
     def __init__(self, call: Any) -> None:
         self._call = call
 

@@ -1,9 +1,12 @@
-"""A learner's data: its text, its copies, and the error for code that can't continue."""
+"""A learner's data: its text, its copies, and the error for code that can't continue.
+
+Data is a plain value, a collection or a dict of data, or an object of one of the learner's classes that holds data.
+"""
 
 import marshal
 import re
 from collections import deque
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from copy import deepcopy
 from enum import Enum
 from functools import partial
@@ -29,7 +32,9 @@ class Mistake(BaseException):
 
     def __init__(self, code: str, line: int = 0, /, **facts: Fact) -> None:
         super().__init__(code)
-        self.code, self.line, self.facts = code, line, facts
+        self.code = code
+        self.line = line
+        self.facts = facts
 
 
 class Opaque(BaseException):
@@ -52,8 +57,9 @@ class Payload(str):
         return super().__new__(cls, text_of(value))
 
     def __init__(self, value: object) -> None:
-        # Unpacking is much quicker than a deep copy.
-        self.type, self._packed = type(value), packed(value)
+        self.type = type(value)
+        # Unpacking is much quicker than a deep copy, which is only for data that can't be packed.
+        self._packed = packed(value)
         self._value = None if self._packed else deepcopy(value)
 
     @property
@@ -70,7 +76,8 @@ class Payload(str):
     @property
     def arguments(self) -> Iterable[object]:
         """New copies of a message's fields."""
-        return (marshal.loads(self._packed) if self._packed else vars(self.value)).values()
+        fields = marshal.loads(self._packed) if self._packed else vars(self.value)
+        return fields.values()
 
 
 def text_of(value: object, *, sorts_dicts: bool = False) -> str:
@@ -80,40 +87,57 @@ def text_of(value: object, *, sorts_dicts: bool = False) -> str:
     """
     if isinstance(value, PLAIN):
         return repr(value)
-    return _joined(value, partial(text_of, sorts_dicts=True) if sorts_dicts else text_of, sorts_dicts)
+    text_of_part = partial(text_of, sorts_dicts=True) if sorts_dicts else text_of
+    return _container_text(value, text_of_part, sorts_dicts)
 
 
-def shown(value: object, within: tuple[int, ...] = ()) -> str:
-    """Return a text for people. It has an ellipsis for anything that isn't data, or that contains itself."""
+def shown(value: object, ancestor_ids: tuple[int, ...] = ()) -> str:
+    """Return a text for people. It has an ellipsis for anything that isn't data, contains itself, or is too deep."""
     try:
         if isinstance(value, PLAIN):
             return repr(value)
-        if id(value) not in within and len(within) <= _DEPTH_SHOWN:
-            return _joined(value, partial(shown, within=(*within, id(value))), False)
+        if id(value) in ancestor_ids or len(ancestor_ids) > _DEPTH_SHOWN:
+            return "…"
+        show_part = partial(shown, ancestor_ids=(*ancestor_ids, id(value)))
+        return _container_text(value, show_part, sorts_dicts=False)
     # Even repr can fail, as it does for a huge number.
     except (Mistake, Exception):
-        pass
-    return "…"
+        return "…"
 
 
-def _joined(value: object, text: Any, sorts_dicts: bool) -> str:
-    kind = type(value)
-    if isinstance(value, dict):
-        entries = [f"{text(key)}: {text(item)}" for key, item in value.items()]
-        return "{" + ", ".join(sorted(entries) if sorts_dicts else entries) + "}"
-    if isinstance(value, set | frozenset):
-        return "{" + ", ".join(sorted(map(text, value))) + "}" if value else "set()"
-    if isinstance(value, COLLECTIONS):
-        items = ", ".join(map(text, value))
-        return f"[{items}]" if kind is list else f"{'' if kind is tuple else kind.__name__}({items})"
-    return f"{kind.__name__}({', '.join(f'{name}={text(item)}' for name, item in fields_of(value).items())})"
+def _container_text(container: object, text_of_part: Callable[[object], str], sorts_dicts: bool) -> str:
+    """Write a dict, a collection, or a learner's object much as ``repr`` does, but with sets in a fixed order."""
+    if isinstance(container, dict):
+        entries = [f"{text_of_part(key)}: {text_of_part(value)}" for key, value in container.items()]
+        if sorts_dicts:
+            entries.sort()
+        return "{" + ", ".join(entries) + "}"
+
+    if isinstance(container, set | frozenset):
+        members = ", ".join(sorted(map(text_of_part, container)))
+        return "{" + members + "}" if container else "set()"
+
+    kind = type(container)
+    if isinstance(container, COLLECTIONS):
+        items = ", ".join(map(text_of_part, container))
+        if kind is list:
+            return f"[{items}]"
+        if kind is tuple:
+            return f"({items})"
+        return f"{kind.__name__}({items})"
+
+    fields = ", ".join(f"{name}={text_of_part(value)}" for name, value in fields_of(container).items())
+    return f"{kind.__name__}({fields})"
 
 
 def mentions(text: str, value: str | None) -> bool:
-    """Return whether a text has a written value, perhaps inside a longer string. A short one could be a version."""
+    """Return whether the text of some data has a value that a client has written: in quotes, or as a whole word."""
     if not value or value not in text:
         return False
-    return repr(value) in text or (len(value) > 2 and bool(re.search(rf"\b{re.escape(value)}\b", text)))
+    if repr(value) in text:
+        return True
+    # Without its quotes, a value as short as "12" could be a version.
+    return len(value) > 2 and bool(re.search(rf"\b{re.escape(value)}\b", text))
 
 
 def encodable(text: str) -> str:
@@ -123,12 +147,13 @@ def encodable(text: str) -> str:
 
 def fields_of(value: Any) -> dict[str, Any]:
     """Return the attributes of an object of the learner's. Raises Mistake for any other."""
-    if type(value).__module__ in (LEARNER_MODULE, "types") and not isinstance(value, Actor):
-        if hasattr(value, "__dict__"):
-            return dict(vars(value))
-        slots = [name for kind in type(value).__mro__ for name in getattr(kind, "__slots__", ())]
-        return {name: getattr(value, name) for name in slots if hasattr(value, name)}
-    raise Mistake("not_data", kind=type(value).__name__)
+    # SimpleNamespace is from "types".
+    if type(value).__module__ not in (LEARNER_MODULE, "types") or isinstance(value, Actor):
+        raise Mistake("not_data", kind=type(value).__name__)
+    if hasattr(value, "__dict__"):
+        return dict(vars(value))
+    slots = [name for base in type(value).__mro__ for name in getattr(base, "__slots__", ())]
+    return {name: getattr(value, name) for name in slots if hasattr(value, name)}
 
 
 def mutables_in(value: object) -> Iterator[object]:
@@ -137,11 +162,14 @@ def mutables_in(value: object) -> Iterator[object]:
         return
     if not isinstance(value, tuple | Message):
         yield value
-    if not isinstance(value, set):
-        parts = (
-            value
-            if isinstance(value, COLLECTIONS)
-            else (value if isinstance(value, dict) else fields_of(value)).values()
-        )
-        for part in parts:
-            yield from mutables_in(part)
+    if isinstance(value, set):
+        return
+
+    if isinstance(value, COLLECTIONS):
+        parts = value
+    elif isinstance(value, dict):
+        parts = value.values()
+    else:
+        parts = fields_of(value).values()
+    for part in parts:
+        yield from mutables_in(part)

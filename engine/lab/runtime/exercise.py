@@ -7,6 +7,7 @@ from difflib import get_close_matches
 from functools import lru_cache
 from inspect import iscoroutinefunction, isgeneratorfunction
 from traceback import walk_tb
+from types import FunctionType
 from typing import Any, Literal, TypeAlias, TypeVar, get_args
 
 from msgspec import Struct, structs
@@ -20,7 +21,10 @@ CHECKS_MAX = 20
 NODES_MAX = 7
 OPERATIONS_MAX = 100
 HINT_STEPS_MAX = 5
-_NAMES = ("CHECKS", "GOAL", "HINTS", "INVARIANTS", "SOLUTION", "START")
+_REASON_CHARACTERS_MAX = 400
+# From this similarity on, a name counts as a typo. "CHECK" and "CHECKS" have 0.91.
+_TYPO_SIMILARITY = 0.85
+_KNOWN_NAMES = ("CHECKS", "GOAL", "HINTS", "INVARIANTS", "SOLUTION", "START")
 _OPERATION = re.compile(r"[A-H] (read \w{1,20}|(write|propose) \w{1,20} \w{1,20})", re.ASCII)
 
 T = TypeVar("T")
@@ -53,29 +57,37 @@ def _require(condition: object, sentence: str) -> None:
         raise ValueError(sentence)
 
 
-def _require_one(name: str, value: object, allowed: Sequence[object]) -> None:
+def _require_choice(name: str, value: object, allowed: Sequence[object]) -> None:
     _require(
         value in allowed and isinstance(value, int | str),
         f"{name} can’t be {value!r}. Choose from {', '.join(map(repr, allowed))}",
     )
 
 
-def _require_list(name: str, values: Any, allowed: Sequence[object]) -> None:
+def _require_choices(name: str, values: Any, allowed: Sequence[object]) -> None:
     _require(isinstance(values, list | tuple), f"{name} has to be a list, as in [{values!r}]")
     for value in values:
-        _require_one(f"An item of {name}", value, allowed)
+        _require_choice(f"An item of {name}", value, allowed)
+
+
+def _is_list_of(values: object, kind: Any) -> bool:
+    return isinstance(values, list | tuple) and all(isinstance(value, kind) for value in values)
 
 
 def invokes_of(operations: Sequence[str]) -> list[Event]:
     """Return the events that start some operations. Raises ValueError if they aren't written correctly."""
-    is_list = isinstance(operations, list | tuple) and all(isinstance(one, str) for one in operations)
-    is_list = is_list and 0 < len(operations) <= OPERATIONS_MAX
-    _require(is_list, f"The operations have to be a list of 1 to {OPERATIONS_MAX} strings")
-    return [Event("invoke", text[0], text[0], number, _call_in(text)) for number, text in enumerate(operations)]
+    is_valid = _is_list_of(operations, str) and 0 < len(operations) <= OPERATIONS_MAX
+    _require(is_valid, f"The operations have to be a list of 1 to {OPERATIONS_MAX} strings")
+    invokes = []
+    for number, text in enumerate(operations):
+        client = text[0]
+        invokes.append(Event("invoke", client, client, number, _parse_operation(text)))
+    return invokes
 
 
 @lru_cache(1000)
-def _call_in(text: str) -> Payload:
+def _parse_operation(text: str) -> Payload:
+    """Turn ``"A write x apple"`` into the payload of ``("write", "x", "apple")``. Raises ValueError."""
     is_valid = _OPERATION.fullmatch(text)
     _require(is_valid, f"{text!r} isn’t an operation like 'A write x apple', 'B read x', or 'C propose x pear'")
     return Payload(tuple(text.split()[1:]))
@@ -106,8 +118,8 @@ class Check(Struct, frozen=True):
 
     def __post_init__(self) -> None:
         invokes_of(self.operations)
-        _require_one("nodes", self.nodes, range(1, NODES_MAX + 1))
-        _validate(self)
+        _require_choice("nodes", self.nodes, range(1, NODES_MAX + 1))
+        _validate_common_fields(self)
 
     @property
     def down_max(self) -> int:
@@ -141,15 +153,15 @@ class LongRuns(Struct, frozen=True):
         if isinstance(self.nodes, int):
             structs.force_setattr(self, "nodes", [self.nodes])
         _require(self.workload is None or callable(self.workload), "The workload has to be a function")
-        _require_list("nodes", self.nodes or [None], range(1, NODES_MAX + 1))
-        _validate(self)
+        _require_choices("nodes", self.nodes or [None], range(1, NODES_MAX + 1))
+        _validate_common_fields(self)
 
 
-def _validate(check: Check | LongRuns) -> None:
+def _validate_common_fields(check: Check | LongRuns) -> None:
     _require(isinstance(check.name, str) and check.name, "A check needs a name")
-    _require_list("faults", check.faults, get_args(Fault))
-    _require_one("overlap", check.overlap, get_args(Overlap))
-    _require_list("may_wait", check.may_wait, ("read", "write", "propose"))
+    _require_choices("faults", check.faults, get_args(Fault))
+    _require_choice("overlap", check.overlap, get_args(Overlap))
+    _require_choices("may_wait", check.may_wait, ("read", "write", "propose"))
     _require(type(check.faults_max) is int and check.faults_max >= 0, "faults_max has to be a whole number")
     _require(type(check.steps) is int and check.steps >= 1000, "steps has to be a whole number, and at least 1000")
 
@@ -166,9 +178,18 @@ class Hint(Struct, frozen=True):
     when: Sequence[str | Callable[[Any], object]] = ()
 
     def __post_init__(self) -> None:
-        are_texts = isinstance(self.steps, list | tuple) and all(isinstance(step, str) for step in self.steps)
-        _require(are_texts and 0 < len(self.steps) <= HINT_STEPS_MAX, "A hint needs a list of one to five strings")
+        has_valid_steps = _is_list_of(self.steps, str) and 0 < len(self.steps) <= HINT_STEPS_MAX
+        _require(has_valid_steps, "A hint needs a list of one to five strings")
         _require(isinstance(self.when, list | tuple), "“when” has to be a list")
+
+
+def _reject_typos(definitions: dict[str, Any]) -> None:
+    """Raise ValueError for a name such as INVARIANT. It would be silently ignored, and wrong code would pass."""
+    for name, value in definitions.items():
+        if not isinstance(value, list | tuple | str):
+            continue
+        for intended in get_close_matches(name.upper(), _KNOWN_NAMES, n=1, cutoff=_TYPO_SIMILARITY):
+            _require(intended in definitions, f"{name} has to be spelled {intended}")
 
 
 class Rubric:
@@ -176,47 +197,54 @@ class Rubric:
 
     def __init__(self, file: str) -> None:
         self.modules = Modules(lambda _: None, API | {"Check": Check, "Hint": Hint, "LongRuns": LongRuns})
-        own = {"__import__": self.modules.load, "print": lambda *_, **__: None}
-        self._names: dict[str, Any] = {"__name__": LEARNER_MODULE, "__builtins__": vars(builtins) | own}
+        replaced = {"__import__": self.modules.load, "print": lambda *_, **__: None}
+        self._globals: dict[str, Any] = {"__name__": LEARNER_MODULE, "__builtins__": vars(builtins) | replaced}
         self.run(self._load, file)
 
     def _load(self, file: str) -> None:
-        names = self._names
+        """Run the text of the file, and read its definitions."""
         # Its assertions are its rules, so they have to stay even if Python optimizes.
-        exec(compile(file, FILENAME, "exec", optimize=0), names)
-        # Otherwise, its checks would silently not run, and wrong code would pass.
-        for name, value in names.items():
-            similar = get_close_matches(name.upper(), _NAMES, 1, 0.85) if isinstance(value, list | tuple | str) else []
-            if similar and similar[0] not in names:
-                raise ValueError(f"{name} has to be spelled {similar[0]}")
-        self.goal: Goal = names.get("GOAL", "linearizability")
-        self.checks: Sequence[Check | LongRuns] = names.get("CHECKS", ())
-        self.hints: Sequence[Hint] = names.get("HINTS", ())
-        self.invariants: Sequence[Callable[[Any], object]] = names.get("INVARIANTS", ())
-        self.solution: str = names.get("SOLUTION", "")
-        _require_one("GOAL", self.goal, get_args(Goal))
-        for name, kind in (("CHECKS", Check | LongRuns), ("HINTS", Hint), ("INVARIANTS", type(_require))):
-            found = names.get(name, ())
-            is_valid = isinstance(found, list | tuple) and all(isinstance(one, kind) for one in found)
-            _require(is_valid, f"{name} has to be a list of {name.lower()}")
-        is_plain = not any(isgeneratorfunction(one) or iscoroutinefunction(one) for one in self.invariants)
-        _require(is_plain, "An invariant can’t be async, or yield")
-        _require(0 < len(self.checks) <= CHECKS_MAX, f"CHECKS needs 1 to {CHECKS_MAX} checks")
-        known = (*PROBLEMS, *CAUSES, *get_args(Fault), *(check.name for check in self.checks))
-        _require_list("a hint’s “when”", [one for hint in self.hints for one in hint.when if not callable(one)], known)
-        for check in self.checks:
-            methods = {one.split()[1] for one in getattr(check, "operations", ())}
-            self._require_methods(methods)
+        exec(compile(file, FILENAME, "exec", optimize=0), self._globals)
+        _reject_typos(self._globals)
 
-    def _require_methods(self, methods: set[str]) -> None:
-        """An operation that the goal knows nothing about would always pass."""
-        _require(
-            methods <= {*self.methods}, f"With the GOAL {self.goal!r}, clients can only {' and '.join(self.methods)}"
-        )
+        self.goal: Goal = self._globals.get("GOAL", "linearizability")
+        self.checks: Sequence[Check | LongRuns] = self._globals.get("CHECKS", ())
+        self.hints: Sequence[Hint] = self._globals.get("HINTS", ())
+        self.invariants: Sequence[Callable[[Any], object]] = self._globals.get("INVARIANTS", ())
+        self.solution: str = self._globals.get("SOLUTION", "")
+        self._validate()
+
+    def _validate(self) -> None:
+        """Raise ValueError for the first definition that is wrong."""
+        _require_choice("GOAL", self.goal, get_args(Goal))
+        _require(_is_list_of(self.checks, Check | LongRuns), "CHECKS has to be a list of checks")
+        _require(_is_list_of(self.hints, Hint), "HINTS has to be a list of hints")
+        _require(_is_list_of(self.invariants, FunctionType), "INVARIANTS has to be a list of invariants")
+        for invariant in self.invariants:
+            is_plain = not isgeneratorfunction(invariant) and not iscoroutinefunction(invariant)
+            _require(is_plain, "An invariant can’t be async, or yield")
+        _require(0 < len(self.checks) <= CHECKS_MAX, f"CHECKS needs 1 to {CHECKS_MAX} checks")
+
+        check_names = [check.name for check in self.checks]
+        known_conditions = (*PROBLEMS, *CAUSES, *get_args(Fault), *check_names)
+        for hint in self.hints:
+            named_conditions = [condition for condition in hint.when if not callable(condition)]
+            _require_choices("a hint’s “when”", named_conditions, known_conditions)
+
+        for check in self.checks:
+            if isinstance(check, Check):
+                self._validate_operations(check.operations)
+
+    def _validate_operations(self, operations: Sequence[str]) -> None:
+        """Raise ValueError if an operation doesn't fit the goal. Nothing would judge it, so it would always pass."""
+        sentence = f"With the GOAL {self.goal!r}, clients can only {' and '.join(self.methods)}"
+        for invoke in invokes_of(operations):
+            method, *_ = invoke.payload.value
+            _require(method in self.methods, sentence)
 
     @property
     def methods(self) -> tuple[str, ...]:
-        """Those of a client. The first one takes a value."""
+        """The methods that a client needs for this goal. The first one takes a value."""
         return {"linearizability": ("write", "read"), "agreement": ("propose",), "convergence": ("write",)}[self.goal]
 
     def run(self, function: Callable[..., T], *arguments: object) -> T:
@@ -229,24 +257,24 @@ class Rubric:
             raise self.mistake_of(error) from None
 
     def mistake_of(self, error: BaseException, code: str = "exercise") -> Mistake:
-        lines = [line for frame, line in walk_tb(error.__traceback__) if frame.f_code.co_filename == FILENAME]
+        """Turn an error in the exercise's own code into a Mistake, with the exercise's line that it comes from."""
         if isinstance(error, Mistake):
             reason = f"It can’t use {error.facts.get('name', error.code)}"
+        elif type(error) is ValueError:
+            # This module's validation raises these, with a whole sentence.
+            reason = str(error)
         else:
-            reason = str(error) if type(error) is ValueError else f"{type(error).__name__}: {error}"
-        return Mistake(code, at=lines[-1] if lines else 0, reason=encodable(reason)[:400])
+            reason = f"{type(error).__name__}: {error}"
+        lines = [line for frame, line in walk_tb(error.__traceback__) if frame.f_code.co_filename == FILENAME]
+        return Mistake(code, at=lines[-1] if lines else 0, reason=encodable(reason)[:_REASON_CHARACTERS_MAX])
 
     def operations_of(self, long_runs: LongRuns, seed: int) -> Sequence[str]:
-        """Return the operations of an exercise's own workload."""
-
-        def valid() -> Sequence[str]:
-            assert long_runs.workload is not None
-            operations = long_runs.workload()
-            self._require_methods({one.payload.value[0] for one in invokes_of(operations)})
-            return operations
-
+        """Return the operations of an exercise's own workload. Raises Mistake if it fails, or they aren't valid."""
+        assert long_runs.workload is not None
         self.modules.random = self.modules.generator(seed)
-        return self.run(valid)
+        operations = self.run(long_runs.workload)
+        self.run(self._validate_operations, operations)
+        return operations
 
     @property
     def on_call(self) -> Callable[[str, Any], None] | None:
@@ -254,18 +282,23 @@ class Rubric:
 
         def guarded(method: str, message: object) -> None:
             try:
-                self._names["on_call"](method, message)
+                self._globals["on_call"](method, message)
             except AssertionError as error:
                 raise Mistake("rule", text=encodable(str(error))) from None
             except Exception as error:
                 raise self.mistake_of(error) from None
 
-        return guarded if "on_call" in self._names else None
+        return guarded if "on_call" in self._globals else None
 
     @property
-    def first(self) -> Check:
+    def first_check(self) -> Check:
         """The cluster and the operations for a live run, and for counting costs."""
-        if isinstance(check := self.checks[0], Check):
+        check = self.checks[0]
+        if isinstance(check, Check):
             return check
-        second = "B read x" if "read" in self.methods else f"B {self.methods[0]} x plum"
-        return Check(check.name, [f"A {self.methods[0]} x apple", second], check.nodes[0])
+
+        # Long runs have no fixed operations, so make up two.
+        write = self.methods[0]
+        first = f"A {write} x apple"
+        second = "B read x" if "read" in self.methods else f"B {write} x plum"
+        return Check(check.name, [first, second], nodes=check.nodes[0])

@@ -1,4 +1,4 @@
-"""What a learner's code can import. Three modules have stand-ins, because a run has no clock and has to repeat."""
+"""What a learner's code can import. Some modules have stand-ins, because a run has no clock and has to repeat."""
 
 import dataclasses
 from collections.abc import Callable, Coroutine, Generator, Iterable, Iterator
@@ -15,7 +15,8 @@ MODULES = (
     *("heapq", "itertools", "json", "math", "operator", "random", "string", "types", "typing", "zlib"),
 )
 API = {name: getattr(api, name) for name in ("Client", "Failed", "Message", "Node", "Timeout")}
-_REASONS = {"time": "clock", "datetime": "clock", "secrets": "chance", "uuid": "chance"}
+# Importing one of these gets a more helpful sentence than other modules that are missing.
+_MISTAKE_CODES = {"time": "clock", "datetime": "clock", "secrets": "chance", "uuid": "chance"}
 
 
 class CancelledError(Exception):
@@ -23,6 +24,8 @@ class CancelledError(Exception):
 
 
 class _StandIn(SimpleNamespace):
+    """A module with only some of its names. Using any other public name is a Mistake."""
+
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_"):
             raise AttributeError(name)
@@ -38,8 +41,13 @@ class _Logger:
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_"):
             raise AttributeError(name)
-        is_level = name in ("debug", "info", "warning", "error", "exception", "critical")
-        return self._log if is_level else 0 if name.isupper() else lambda *_, **__: self
+        if name in ("debug", "info", "warning", "error", "exception", "critical"):
+            return self._log
+        # A constant, such as logging.INFO.
+        if name.isupper():
+            return 0
+        # Any other function, such as getLogger or basicConfig.
+        return lambda *_, **__: self
 
     def _log(self, text: object, *arguments: object, **_: object) -> None:
         with suppress(TypeError, ValueError):
@@ -47,7 +55,7 @@ class _Logger:
 
 
 def _dataclass(cls: type | None = None, **options: Any) -> Any:
-    """A message is a dataclass already."""
+    """Stand in for ``@dataclass``, with or without options. It leaves a message alone, which is one already."""
     if cls is None:
         return partial(_dataclass, **options)
     return cls if issubclass(cls, api.Message) else dataclasses.dataclass(cls, **options)
@@ -74,38 +82,51 @@ class Modules:
             "random": self._random,
         }
 
-    def load(self, name: str, _globals: object = None, _locals: object = None, names: Any = (), _: int = 0) -> object:
-        """Stand in for ``__import__``."""
+    def load(
+        self, name: str, _globals: object = None, _locals: object = None, fromlist: Any = (), _level: int = 0
+    ) -> object:
+        """Stand in for ``__import__``. Raises Mistake for a module that the lab doesn't offer."""
         self.imported.add(name)
+        if name == "quorumscope.lab" and fromlist:
+            return self._lab
         if name in ("quorumscope", "quorumscope.lab"):
-            return self._lab if names and name != "quorumscope" else SimpleNamespace(lab=self._lab)
+            return SimpleNamespace(lab=self._lab)
         if name in self._stand_ins:
             return self._stand_ins[name]()
-        if name.partition(".")[0] not in MODULES:
-            raise Mistake(_REASONS.get(name, "import"), name=name)
-        return __import__(name, fromlist=names)
+        package = name.partition(".")[0]
+        if package not in MODULES:
+            raise Mistake(_MISTAKE_CODES.get(name, "import"), name=name)
+        return __import__(name, fromlist=fromlist)
 
     def generator(self, seed: object) -> Any:
-        """Return a new generator with a seed, or None if the file has no use for one."""
+        """Return a new ``random.Random`` with a seed, or None if the file hasn't imported ``random``."""
         return type(self.random)(seed) if self.random else None
 
     def _random(self) -> object:
+        """Build a ``random`` whose functions use the generator that is in ``self.random`` when they're called."""
         module = __import__("random")
         self.random = self.random or module.Random(0)
 
-        def draw(name: str) -> Callable[..., object]:
+        def forward(name: str) -> Callable[..., object]:
             return lambda *arguments, **options: getattr(self.random, name)(*arguments, **options)
 
+        def new_generator(seed: object = None) -> object:
+            return module.Random(self.random.random() if seed is None else seed)
+
+        functions = {name: forward(name) for name in module.__all__ if name.islower()}
         # The run chooses the seed.
-        own = {name: draw(name) for name in module.__all__ if name.islower()} | {"seed": lambda *_: None}
-        return _StandIn(**own, Random=lambda seed=None: module.Random(self.random.random() if seed is None else seed))
+        functions["seed"] = lambda *_: None
+        return _StandIn(**functions, Random=new_generator)
 
     def _asyncio(self) -> object:
+        """Build an ``asyncio`` that can only start tasks in the current process, and wait for them."""
+
         def create_task(awaitable: Any, **_: object) -> Any:
             return self.process.spawn(awaitable)
 
         def gather(*awaitables: Any, return_exceptions: bool = False) -> Any:
-            return create_task(_gather([*map(create_task, awaitables)], return_exceptions))
+            tasks = [create_task(awaitable) for awaitable in awaitables]
+            return create_task(_gather(tasks, return_exceptions))
 
         async def wait(awaitables: Iterable[Any], return_when: str = "ALL_COMPLETED", timeout: object = None) -> Any:
             if timeout is not None:
@@ -113,17 +134,18 @@ class Modules:
             return await _wait({*map(create_task, awaitables)}, return_when)
 
         def as_completed(awaitables: Iterable[Any]) -> Iterator[Coroutine[Any, Any, Any]]:
-            left = {*map(create_task, awaitables)}
+            remaining = {*map(create_task, awaitables)}
 
-            async def first() -> Any:
-                done, _ = await _wait(left, "FIRST_COMPLETED")
+            async def next_result() -> Any:
+                done, _ = await _wait(remaining, "FIRST_COMPLETED")
+                # A task's hash is its number, so this is the oldest one.
                 task: Any = min(done, key=hash)
-                left.remove(task)
+                remaining.remove(task)
                 return task.result()
 
-            return (first() for _ in range(len(left)))
+            return (next_result() for _ in range(len(remaining)))
 
-        functions = {one.__name__: one for one in (create_task, gather, wait, as_completed)}
+        functions = {function.__name__: function for function in (create_task, gather, wait, as_completed)}
         constants = {name: name for name in ("ALL_COMPLETED", "FIRST_COMPLETED", "FIRST_EXCEPTION")}
         return _StandIn(
             **functions,
@@ -135,19 +157,29 @@ class Modules:
         )
 
 
-async def _wait(tasks: set[Any], until: str) -> tuple[set[Any], set[Any]]:
+async def _wait(tasks: set[Any], return_when: str) -> tuple[set[Any], set[Any]]:
+    """Wait as ``asyncio.wait`` does. Return the tasks that are done, and those that are pending."""
     while True:
         done = {task for task in tasks if task.done()}
-        has_error = any(task.exception() for task in done)
-        if done == tasks or (done and until == "FIRST_COMPLETED") or (has_error and until == "FIRST_EXCEPTION"):
-            return done, tasks - done
-        await AnyOf(tasks - done)
+        pending = tasks - done
+        if not pending:
+            return done, pending
+        if return_when == "FIRST_COMPLETED" and done:
+            return done, pending
+        if return_when == "FIRST_EXCEPTION" and any(task.exception() for task in done):
+            return done, pending
+        await AnyOf(pending)
 
 
 async def _gather(tasks: list[Any], returns_exceptions: bool) -> list[Any]:
-    await _wait(set(tasks), "ALL_COMPLETED" if returns_exceptions else "FIRST_EXCEPTION")
-    if not returns_exceptions and (error := next((task.error for task in tasks if task.error), None)):
-        raise error
+    """Return the results of some tasks in their order, as ``asyncio.gather`` does."""
+    if returns_exceptions:
+        await _wait(set(tasks), "ALL_COMPLETED")
+    else:
+        await _wait(set(tasks), "FIRST_EXCEPTION")
+        for task in tasks:
+            if task.error:
+                raise task.error
     return [task.error or task.result() for task in tasks]
 
 

@@ -1,18 +1,15 @@
-"""The processes of one run, with their history. The caller carries their messages."""
+"""The processes (nodes and clients) of one run, with their history. The caller carries their messages."""
 
-from collections import deque
-from collections.abc import Iterable
 from typing import Any
 
 from msgspec import Struct
 
 from engine.lab.runtime.data import Mistake, encodable, mentions, shown
-from engine.lab.runtime.exercise import Check, Fault, Rubric, invokes_of
-from engine.lab.runtime.goals import ClientHistory, ClientOperation, LabProblem, Undecided, judge, problem_of, values_in
+from engine.lab.runtime.exercise import Check, Fault, Rubric
+from engine.lab.runtime.goals import ClientHistory, ClientOperation, LabProblem, judge, problem_of, values_in
 from engine.lab.runtime.process import Event, Process
-from engine.lab.runtime.program import Program
-
-MESSAGES_MAX = 1_000
+from engine.lab.runtime.program import CHARACTERS_MAX, Program
+from engine.model.changes import Fact
 
 
 class ProcessStep(Struct, frozen=True):
@@ -47,50 +44,53 @@ class RunView:
         notes: A dict that lasts for the run.
     """
 
-    def __init__(self, cluster: "ProcessGroup") -> None:
-        self._cluster = cluster
+    def __init__(self, group: "ProcessGroup") -> None:
+        self._group = group
         self.notes: dict[Any, Any] = {}
 
     @property
     def nodes(self) -> list[Any]:
         """The objects of the learner's class, with all of their attributes. One that is down stays as it was."""
-        return [self._cluster.processes[name].actor for name in self._cluster.nodes]
+        return [self._group.processes[name].actor for name in self._group.nodes]
 
     @property
     def down(self) -> list[str]:
         """The names of the nodes that are down."""
-        return sorted(self._cluster.down)
+        return sorted(self._group.down)
 
     @property
     def operations(self) -> list[ClientOperation]:
         """Those that have started, in their order."""
-        return list(self._cluster.history.operations.values())
+        return list(self._group.history.operations.values())
 
     @property
     def deliveries(self) -> list[Delivery]:
         """The requests that the nodes have handled, in their order."""
-        return [
-            Delivery(
-                event.source,
-                event.target,
-                event.payload.value,
-                next((one.payload.value for one in outputs if one.kind == "reply" and one.call == event.call), None),
-            )
-            for event, outputs in self._cluster.handled
-            if event.kind == "request"
-        ]
+        deliveries = []
+        for event, outputs in self._group.handled:
+            if event.kind == "request":
+                replies = [output for output in outputs if output.kind == "reply" and output.call == event.call]
+                reply = replies[0].payload.value if replies else None
+                deliveries.append(Delivery(event.source, event.target, event.payload.value, reply))
+        return deliveries
 
 
 class ProcessGroup:
-    """Creating one raises Mistake if a process can't start.
+    """Nodes and clients without a network. Creating one raises Mistake if a node can't start.
 
     Attributes:
+        handled: Each event so far, with the outputs that it has caused.
         problem: Is set by the event that fails.
         had_fault: Whether operations may give up. The caller sets that, because it causes the faults.
     """
 
     def __init__(self, program: Program, rubric: Rubric, check: Check, seed: int = 0) -> None:
-        self.program, self.rubric, self.check, self.seed, self.nodes = program, rubric, check, seed, check.node_names
+        self.program = program
+        self.rubric = rubric
+        self.check = check
+        self.seed = seed
+        self.nodes = check.node_names
+
         self.processes: dict[str, Process] = {}
         self.printed_at_start: dict[str, list[str]] = {}
         self.down: set[str] = set()
@@ -103,14 +103,14 @@ class ProcessGroup:
             self.process(name)
 
     def process(self, name: str) -> Process:
-        """Return a process. A client only starts when it's needed."""
+        """Return a process, and start it if this is its first use. Raises Mistake if it can't start."""
         if name not in self.processes:
             self.processes[name] = Process(self.program, name, self.nodes, self.seed)
             self.printed_at_start[name] = self.program.printed
         return self.processes[name]
 
     def handle(self, event: Event) -> list[Event]:
-        """Give an event to its process, judge the result, and return the outputs.
+        """Give an event to its process, and return the outputs. Set ``problem`` if the run fails with this event.
 
         Raises Undecided, or Mistake if the exercise has an error.
         """
@@ -120,9 +120,10 @@ class ProcessGroup:
             process.calls = {}
             return []
         if event.kind == "invoke":
-            self._begin(event)
+            self._begin_operation(event)
         elif event.kind == "restart":
             self.down.discard(event.target)
+
         try:
             outputs = process.step(event)
         except Mistake as mistake:
@@ -131,89 +132,74 @@ class ProcessGroup:
             self.problem = problem_of(mistake)
             return []
         self.handled.append((event, outputs))
-        has_ended = False
-        if not process.is_node:
-            for one in outputs:
-                if one.kind == "return":
-                    last = self.history.add(one)
-                    self.problem = judge(self.rubric.goal, self.check, self.history, last, had_fault=self.had_fault)
-                    has_ended = True
-        if self.rubric.invariants and (process.is_node or has_ended) and not self.problem:
+
+        # Invariants look at the nodes, and at how operations have ended.
+        affects_invariants = process.is_node
+        for output in outputs:
+            if output.kind == "return":
+                self._end_operation(output)
+                affects_invariants = True
+        if self.rubric.invariants and affects_invariants and not self.problem:
             self.problem = self._broken_invariant()
         return outputs
 
     def step(self, event: Event, fault: Fault | None = None) -> ProcessStep:
-        """Handle an event, and describe what has happened. That's much slower."""
+        """Handle an event, and describe what has happened. That's much slower than ``handle`` alone."""
         process = self.process(event.target)
-        before, self.program.printed = shown(process.disk), []
-        outputs, disk = self.handle(event), shown(process.disk)
-        return ProcessStep(fault, (event,), (*outputs,), (*self.program.printed,), None if disk == before else disk)
+        disk_before = shown(process.disk)
+        self.program.printed = []
+        outputs = self.handle(event)
+        disk_after = shown(process.disk)
+        return ProcessStep(
+            fault=fault,
+            events=(event,),
+            outputs=tuple(outputs),
+            printed=tuple(self.program.printed),
+            disk=None if disk_after == disk_before else disk_after,
+        )
 
     @property
     def written(self) -> list[str]:
-        """The values that clients have written or proposed."""
-        return [*dict.fromkeys(one.value for one in self.history.operations.values() if one.value)]
+        """The values that clients have written or proposed, in their order and without repeats."""
+        values = [operation.value for operation in self.history.operations.values() if operation.value]
+        return list(dict.fromkeys(values))
 
-    def _begin(self, invoke: Event) -> None:
-        one = self.history.add(invoke)
+    @property
+    def keys(self) -> set[str]:
+        """The keys that clients have used."""
+        return {operation.key for operation in self.history.operations.values()}
+
+    def _begin_operation(self, invoke: Event) -> None:
+        """Add an operation to the history. For convergence, it replaces the values that all disks have for its key."""
+        operation = self.history.add(invoke)
         if self.rubric.goal == "convergence":
-            held = self.written
+            common_values = self.written
             for node in self.nodes:
-                held = values_in(self.processes[node].disk.get(one.key), held)
-            one.replaces = (*held,)
+                entry = self.processes[node].disk.get(operation.key)
+                common_values = values_in(entry, common_values)
+            operation.replaces = tuple(common_values)
+
+    def _end_operation(self, return_event: Event) -> None:
+        """Add an operation's end to the history, and judge whether that still meets the goal."""
+        operation = self.history.add(return_event)
+        self.problem = judge(self.rubric.goal, self.check, self.history, operation, had_fault=self.had_fault)
 
     def _broken_invariant(self) -> LabProblem | None:
+        """Return the problem of the first invariant that fails an assertion, or returns a false value other than None.
+
+        Raises Mistake if an invariant has any other error.
+        """
         for invariant in self.rubric.invariants:
             try:
-                if (result := invariant(self.view)) is not None and not result:
+                result = invariant(self.view)
+                if result is not None and not result:
                     raise AssertionError
             except AssertionError as error:
-                text = encodable(str(error))[:300]
+                text = encodable(str(error))[:CHARACTERS_MAX]
+                # If the assertion's text names a written value, the explanation follows that value.
                 missing = next((value for value in self.written if mentions(text, value)), "")
-                return LabProblem(
-                    "exercise.problem.invariant", {"name": invariant.__name__, "text": text}, missing=missing
-                )
+                facts: dict[str, Fact] = {"name": invariant.__name__, "text": text}
+                return LabProblem("exercise.problem.invariant", facts, missing=missing)
             except Exception as error:
                 raise self.rubric.mistake_of(error, "invariant") from None
         return None
-
-
-class OperationCost(Struct, frozen=True):
-    """What an operation takes if nothing fails or overlaps.
-
-    ``round_trips`` is half of the longest chain of messages before it returns, rounded up. ``messages`` counts all
-    requests that it causes, and the replies that were asked for.
-    """
-
-    operation: str
-    round_trips: int
-    messages: int
-
-
-def costs(program: Program, rubric: Rubric) -> Iterable[OperationCost]:
-    """Return the cost of each kind of operation in the first check, unless it needs a timer or a timeout to end.
-
-    The clients take turns, and each operation starts after all messages have arrived, in the order of their sending.
-    """
-    cluster, found = ProcessGroup(program, rubric, rubric.first), dict[str, OperationCost]()
-    for invoke in invokes_of(rubric.first.operations):
-        queue, hops, messages = deque([(invoke, 0)]), 0, 0
-        awaited: set[tuple[str, int]] = set()
-        while queue and messages < MESSAGES_MAX and not cluster.problem:
-            event, length = queue.popleft()
-            try:
-                outputs = cluster.handle(event)
-            except Undecided:
-                return found.values()
-            awaited |= {(event.target, call) for call in cluster.processes[event.target].calls}
-            for output in outputs:
-                if output.kind == "return":
-                    hops = length
-                elif output.kind == "request" or (output.target, output.call) in awaited:
-                    queue.append((output, length + 1))
-                    messages += 1
-        if cluster.history.open or cluster.problem:
-            break
-        method = invoke.payload.value[0]
-        found.setdefault(method, OperationCost(method, (hops + 1) // 2, messages))
-    return found.values()

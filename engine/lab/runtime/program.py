@@ -1,4 +1,8 @@
-"""Load a learner's source, with guards against typical mistakes. The guards are not a sandbox."""
+"""Load a learner's source, with guards against typical mistakes. The guards are not a sandbox.
+
+A step is one call into the learner's code. It starts with a fixed amount of fuel, and each turn of a loop and each call
+of a function uses one unit. The hooks that count them come from ``syntax.py``.
+"""
 
 import ast
 import builtins
@@ -8,10 +12,10 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from functools import partial
 from traceback import walk_tb
-from types import BuiltinMethodType, CellType, FunctionType, MethodType
+from types import BuiltinMethodType, CellType, CodeType, FunctionType, MethodType
 from typing import Any, TypeVar
 
-from engine.lab.runtime import api
+from engine.lab.runtime import api, syntax
 from engine.lab.runtime.data import COLLECTIONS, LEARNER_MODULE, PLAIN, Mistake, Opaque, Payload, encodable, packed
 from engine.lab.runtime.modules import Modules
 
@@ -20,12 +24,18 @@ FILENAME = "<protocol>"
 FUEL = 100_000
 # This many turns take about as long as the lab's own part of a step.
 TURNS_PER_STEP = 50
-PROGRESS_EVERY = 2_000
-PRINTED_MAX = 20
-PAYLOADS_MAX = 20_000
+# A new payload counts as steps, too: by its size if it can be packed, and as a fixed number if it needs a deep copy.
+PACKED_BYTES_PER_STEP = 100
+STEPS_PER_DEEP_COPY = 2
+STEPS_PER_PROGRESS_REPORT = 2_000
+PRINTED_LINES_MAX = 20
+CACHED_PAYLOADS_MAX = 20_000
+# Of a printed line, or the text of an error.
+CHARACTERS_MAX = 300
 
 # Their results differ between runs, or they reach outside of the simulation.
 _BUILTINS_REFUSED = ("breakpoint", "hash", "id", "input", "open")
+# These keep other objects inside, which can change.
 _HOLDERS = (BuiltinMethodType, CellType, MethodType, classmethod, partial, property, staticmethod)
 
 T = TypeVar("T")
@@ -33,7 +43,10 @@ T = TypeVar("T")
 
 @contextmanager
 def without_collecting_garbage() -> Iterator[None]:
-    """A search keeps its states, so that would waste time. And a trace would see the coroutines of other runs end."""
+    """Pause the garbage collector.
+
+    A search keeps its states, so collecting would waste time. And a trace would see the coroutines of other runs end.
+    """
     was_enabled = gc.isenabled()
     gc.disable()
     try:
@@ -43,78 +56,11 @@ def without_collecting_garbage() -> Iterator[None]:
             gc.enable()
 
 
-def _hook(name: str, line: int, *arguments: ast.expr) -> ast.Call:
-    return ast.Call(ast.Name(name, ast.Load()), [ast.Constant(line), *arguments], [])
-
-
 def _unwind(_line: int) -> None:
     """Skip an ``except`` or ``finally`` that would hide a Mistake, or run when a crashed coroutine is collected."""
-    if isinstance(error := sys.exc_info()[1], Mistake | GeneratorExit):
+    error = sys.exception()
+    if isinstance(error, Mistake | GeneratorExit):
         raise error
-
-
-class _Instrument(ast.NodeTransformer):
-    """Charge fuel for each turn of a loop and each call, and record where a function returns."""
-
-    def _charge(self, node: Any) -> Any:
-        self.generic_visit(node)
-        node.body.insert(0, ast.copy_location(ast.Expr(_hook("_charge_", node.lineno)), node))
-        return node
-
-    def _function(self, node: Any) -> Any:
-        node.body.append(ast.copy_location(ast.Expr(_hook("_return_", node.end_lineno, ast.Constant(None))), node))
-        return self._charge(node)
-
-    visit_While = visit_For = visit_AsyncFor = _charge  # noqa: N815
-    visit_FunctionDef = visit_AsyncFunctionDef = _function  # noqa: N815
-
-    def visit_Try(self, node: ast.Try) -> ast.Try:
-        self.generic_visit(node)
-        for body in filter(None, (node.finalbody, *(handler.body for handler in node.handlers))):
-            body.insert(0, ast.copy_location(ast.Expr(_hook("_unwind_", node.lineno)), node))
-        return node
-
-    def visit_comprehension(self, node: ast.comprehension) -> ast.comprehension:
-        self.generic_visit(node)
-        node.ifs.insert(0, ast.copy_location(_hook("_charge_", node.iter.lineno), node.iter))
-        return node
-
-    def visit_Return(self, node: ast.Return) -> ast.Return:
-        self.generic_visit(node)
-        if node.value:
-            node.value = ast.copy_location(_hook("_return_", node.lineno, node.value), node)
-        return node
-
-
-def _check_awaits(tree: ast.Module, *, has_tasks: bool) -> None:
-    """Raise Mistake if the code calls one of its async methods without ``await``."""
-    nodes = list(ast.walk(tree))
-    plain = [node for node in nodes if isinstance(node, ast.FunctionDef)]
-    names = {"quorum", "ask"} | {node.name for node in nodes if isinstance(node, ast.AsyncFunctionDef)}
-    names -= {function.name for function in plain}
-    awaited: set[ast.AST] = set()
-    for node in nodes:
-        match node:
-            case ast.Await(ast.Call() as call) | ast.AsyncFor(iter=call) | ast.comprehension(iter=call, is_async=1):
-                awaited.add(call)
-            case ast.Lambda():
-                awaited.update(ast.walk(node))
-            # It awaits something that it has created before, which may be any of its calls.
-            case ast.AsyncFunctionDef() if any(
-                isinstance(one, ast.Await) and not isinstance(one.value, ast.Call) for one in ast.walk(node)
-            ):
-                awaited.update(ast.walk(node))
-    # Any call whose result is used may become a task.
-    if has_tasks:
-        awaited |= set(nodes) - {node.value for node in nodes if isinstance(node, ast.Expr)}
-    # A plain function can leave the waiting to its caller.
-    awaited |= {node.value for one in plain for node in ast.walk(one) if isinstance(node, ast.Return) and node.value}
-    for node in nodes:
-        match node:
-            case ast.Await(ast.Subscript(ast.Call(ast.Attribute(ast.Name("self"), name)))) if name in names:
-                raise Mistake("await_order", node.lineno, name=name)
-            case ast.Call(ast.Attribute(ast.Name("self"), name)) if name in names and node not in awaited:
-                raise Mistake("no_await", node.lineno, name=name)
 
 
 def _refuse(name: str, *_: object, **__: object) -> None:
@@ -122,7 +68,7 @@ def _refuse(name: str, *_: object, **__: object) -> None:
 
 
 def _public(names: Mapping[str, Any]) -> dict[str, Any]:
-    """Leave out what Python keeps for itself."""
+    """Leave out the names that begin and end with an underscore: those of Python, and the hooks."""
     return {name: value for name, value in names.items() if not name[0] == name[-1] == "_"}
 
 
@@ -141,98 +87,110 @@ class Program:
     """
 
     def __init__(self, source: str) -> None:
-        self.source, self.returned_at = source, 0
+        self.source = source
+        self.returned_at = 0
         self.printed: list[str] = []
-        self.work = self._reported = 0
+        self.work = 0
         self.on_work: Callable[[], None] = lambda: None
         self.on_call: Callable[[str, api.Message], None] | None = None
         self.modules = Modules(self._print)
+        self._reported_work = 0
         self._fuel = FUEL
         self._payloads: dict[Hashable, Payload] = {}
-        own = {name: partial(_refuse, name) for name in _BUILTINS_REFUSED} | {
-            "print": self._print,
-            "__import__": self.modules.load,
+
+        self._globals = self._initial_globals()
+        self.run(exec, self._compile(), self._globals)
+
+        classes = [value for value in self._globals.values() if isinstance(value, type)]
+        self._classes = [cls for cls in classes if cls.__module__ == LEARNER_MODULE]
+        self.node = self._last_subclass(api.Node)
+        self.client = self._last_subclass(api.Client)
+        self._initial_snapshots = self.run(self._snapshot_shared_data)
+
+    def _initial_globals(self) -> dict[str, Any]:
+        refused = {name: partial(_refuse, name) for name in _BUILTINS_REFUSED}
+        replaced = {"print": self._print, "__import__": self.modules.load}
+        return {
+            "__name__": LEARNER_MODULE,
+            "__builtins__": vars(builtins) | refused | replaced,
+            "_charge_": self._charge,
+            "_return_": self._note_return,
+            "_unwind_": _unwind,
         }
-        # Dataclasses look up the module of their class, so it has to be one that exists.
-        self._names: dict[str, Any] = {"__name__": LEARNER_MODULE, "__builtins__": vars(builtins) | own}
-        self._names |= {"_charge_": self._charge, "_return_": self._return, "_unwind_": _unwind}
+
+    def _compile(self) -> CodeType:
+        """Check the source, note what its syntax reveals, and compile it with the hooks. Raises Mistake."""
         try:
-            tree = ast.parse(source, FILENAME)
-            imported = {one.name for one in ast.walk(tree) if isinstance(one, ast.alias)}
-            imported |= {one.module for one in ast.walk(tree) if isinstance(one, ast.ImportFrom) and one.module}
+            tree = ast.parse(self.source, FILENAME)
             # The search has to know about these before a method gets to import them.
-            for name in imported & {"asyncio", "random"}:
+            for name in syntax.imported_names(tree) & {"asyncio", "random"}:
                 self.modules.load(name)
-            _check_awaits(tree, has_tasks="asyncio" in self.modules.imported)
-            self.without_return = {
-                function.name
-                for function in ast.walk(tree)
-                if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef)
-                and not any(isinstance(one, ast.Return) and one.value for one in ast.walk(function))
-            }
-            code = compile(ast.fix_missing_locations(_Instrument().visit(tree)), FILENAME, "exec")
+            syntax.check_awaits(tree, has_tasks="asyncio" in self.modules.imported)
+            self.without_return = syntax.functions_without_return(tree)
+            self._definition_lines = syntax.definition_lines(tree)
+            return compile(syntax.with_hooks(tree), FILENAME, "exec")
         except (SyntaxError, ValueError, RecursionError) as error:
-            line, reason = getattr(error, "lineno", None) or 0, getattr(error, "msg", str(error))
+            line = getattr(error, "lineno", None) or 0
+            reason = getattr(error, "msg", str(error))
             raise Mistake("syntax", line, reason=reason) from None
-        self.run(exec, code, self._names)
-        self._classes = [
-            one for one in self._names.values() if isinstance(one, type) and one.__module__ == LEARNER_MODULE
-        ]
-        self.node, self.client = self._last(api.Node), self._last(api.Client)
-        self._assigned_at = {
-            node.id: node.lineno
-            for node in reversed(list(ast.walk(tree)))
-            if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)
-        } | {
-            node.name: node.lineno
-            for node in ast.walk(tree)
-            if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
-        }
-        self._shared_at_first = self.run(self._shared)
 
     @property
     def has_timer(self) -> bool:
         return hasattr(self.node, "on_timer")
 
-    def _last(self, base: type[T]) -> type[T]:
-        if found := [one for one in self._classes if issubclass(one, base)]:
-            return found[-1]
-        raise Mistake("no_class", name=base.__name__)
+    def _last_subclass(self, base: type[T]) -> type[T]:
+        subclasses = [cls for cls in self._classes if issubclass(cls, base)]
+        if not subclasses:
+            raise Mistake("no_class", name=base.__name__)
+        return subclasses[-1]
 
     def payload(self, value: object) -> Payload:
-        """Return the payload of some data. Most of it is sent many times, so it's kept."""
-        if not (data := packed(value)):
-            self.work += 2
+        """Return the payload of some data. Most of it is sent many times, so it's cached if it can be packed.
+
+        Raises Mistake if the value isn't data.
+        """
+        packed_value = packed(value)
+        if not packed_value:
+            self.work += STEPS_PER_DEEP_COPY
             return Payload(value)
-        if (found := self._payloads.get(key := (type(value), data))) is None:
-            if len(self._payloads) > PAYLOADS_MAX:
+
+        key = (type(value), packed_value)
+        payload = self._payloads.get(key)
+        if payload is None:
+            if len(self._payloads) > CACHED_PAYLOADS_MAX:
                 self._payloads.clear()
-            self.work += len(data) // 100
-            found = self._payloads[key] = Payload(value)
-        return found
+            self.work += len(packed_value) // PACKED_BYTES_PER_STEP
+            payload = self._payloads[key] = Payload(value)
+        return payload
 
     def spend(self, work: int) -> None:
+        """Count some work, and call ``on_work`` if a progress report is due."""
         self.work += work
-        if self.work > self._reported + PROGRESS_EVERY:
-            self._reported = self.work
+        if self.work > self._reported_work + STEPS_PER_PROGRESS_REPORT:
+            self._reported_work = self.work
             self.on_work()
 
     def run(self, function: Callable[..., T], *arguments: object) -> T:
         """Run one step of the learner's code. Whatever goes wrong becomes a Mistake with a line."""
-        self.spend(1 + (FUEL - self._fuel) // TURNS_PER_STEP)
-        self._fuel, self.printed, self.returned_at = FUEL, [], 0
+        turns_of_previous_step = FUEL - self._fuel
+        self.spend(1 + turns_of_previous_step // TURNS_PER_STEP)
+        self._fuel = FUEL
+        self.printed = []
+        self.returned_at = 0
+
         try:
             return function(*arguments)
         except (KeyboardInterrupt, Opaque):
             raise
-        except BaseException as error:
-            if not isinstance(error, Mistake):
-                reason = type(error).__name__
-                with suppress(Exception):
-                    reason = encodable(f"{reason}: {error}").removesuffix(": ")
-                raise Mistake("exception", self.line_of(error), reason=reason[:300]) from None
-            error.line = error.line or self.line_of(error)
+        except Mistake as mistake:
+            mistake.line = mistake.line or self.line_of(mistake)
             raise
+        except BaseException as error:
+            reason = type(error).__name__
+            # A learner's own exception can have a broken __str__.
+            with suppress(Exception):
+                reason = encodable(f"{reason}: {error}").removesuffix(": ")
+            raise Mistake("exception", self.line_of(error), reason=reason[:CHARACTERS_MAX]) from None
 
     def line_of(self, error: BaseException) -> int:
         """Return the learner's line that an error comes from."""
@@ -240,64 +198,83 @@ class Program:
         return lines[-1] if lines else self.returned_at
 
     def _charge(self, line: int) -> bool:
+        """Use one unit of fuel. This returns True, so that it can be a condition in a comprehension."""
         self._fuel -= 1
         if self._fuel < 0:
             raise Mistake("endless_loop", line, turns=FUEL)
         return True
 
-    def _return(self, line: int, value: T) -> T:
+    def _note_return(self, line: int, value: T) -> T:
         self.returned_at = line
         return value
 
     def _print(self, *values: object, sep: str = " ", **_: object) -> None:
-        if len(self.printed) < PRINTED_MAX:
-            self.printed.append(encodable(sep.join(map(str, values)))[:300])
+        if len(self.printed) < PRINTED_LINES_MAX:
+            text = sep.join(map(str, values))
+            self.printed.append(encodable(text)[:CHARACTERS_MAX])
 
-    def _shared(self) -> dict[tuple[int, str], object]:
-        """Return the data that all processes can reach from the globals and the classes."""
-        classes = (*self._classes, api.Actor, api.Client, api.Message, api.Node, api.Timeout)
-        seen = set(map(id, classes))
-        return {
-            (place, name): self._snapshot(value, name, seen)
-            for place, names in enumerate((self._names, *map(vars, classes)))
-            for name, value in _public(names).items()
-        }
-
-    def _snapshot(self, value: Any, name: str, seen: set[int]) -> object:
-        """Return something that is different once a value has changed, even in a closure or a default argument."""
-        if isinstance(value, PLAIN):
-            return repr(value)
-        if id(value) in seen:
-            return id(value)
-        parts: Iterable[object] = ()
-        if isinstance(value, FunctionType):
-            if value.__code__.co_filename != FILENAME:
-                return value
-            parts = [*(value.__defaults__ or ()), *(value.__closure__ or ())]
-            parts += [*(value.__kwdefaults__ or {}).values(), *vars(value).values()]
-        elif isinstance(value, dict):
-            parts = [*value, *value.values()]
-        elif isinstance(value, COLLECTIONS):
-            parts = value
-        elif isinstance(value, type):
-            parts = _public(vars(value)).values() if value.__module__ == LEARNER_MODULE else ()
-        elif isinstance(value, Iterator):
-            raise Mistake("shared_iterator", self._assigned_at.get(name, 0), name=name)
-        elif type(value).__module__ == LEARNER_MODULE:
-            # This moves its attributes into a dict, where they stay.
-            getattr(value, "__dict__", None)
-            parts = gc.get_referents(value)
-        elif isinstance(value, _HOLDERS):
-            parts = gc.get_referents(value)
-        elif hasattr(type(value), "cache_info"):
-            return value.cache_info().currsize
-        elif type(value).__name__ == "Random":
-            return value.getstate()
-        seen.add(id(value))
-        return [self._snapshot(part, name, seen) for part in parts]
+    # Data that all processes share
 
     def check_shared(self) -> None:
         """Raise Mistake if something has changed that all nodes share. It would replicate without any message."""
-        for (place, name), snapshot in self.run(self._shared).items():
-            if (place, name) not in self._shared_at_first or self._shared_at_first[place, name] != snapshot:
-                raise Mistake("shared", self._assigned_at.get(name, 0), name=name)
+        for (namespace, name), snapshot in self.run(self._snapshot_shared_data).items():
+            is_new = (namespace, name) not in self._initial_snapshots
+            if is_new or snapshot != self._initial_snapshots[namespace, name]:
+                raise Mistake("shared", self._definition_lines.get(name, 0), name=name)
+
+    def _snapshot_shared_data(self) -> dict[tuple[int, str], object]:
+        """Return a snapshot of each global and each attribute of a class, by its namespace's number and its name."""
+        classes = (*self._classes, api.Actor, api.Client, api.Message, api.Node, api.Timeout)
+        namespaces = [self._globals, *map(vars, classes)]
+        seen_ids = set(map(id, classes))
+        snapshots = {}
+        for number, namespace in enumerate(namespaces):
+            for name, value in _public(namespace).items():
+                snapshots[number, name] = self._snapshot(value, name, seen_ids)
+        return snapshots
+
+    def _snapshot(self, value: Any, name: str, seen_ids: set[int]) -> object:
+        """Return something that is different once a value has changed, even in a closure or a default argument.
+
+        Raises Mistake for an iterator, whose position can't be seen. ``name`` is the variable to blame for that.
+        """
+        if isinstance(value, PLAIN):
+            return repr(value)
+        if id(value) in seen_ids:
+            return id(value)
+        if isinstance(value, FunctionType) and value.__code__.co_filename != FILENAME:
+            return value
+        if isinstance(value, Iterator) and not isinstance(value, (dict, *COLLECTIONS)):
+            raise Mistake("shared_iterator", self._definition_lines.get(name, 0), name=name)
+
+        # Two kinds of objects from libraries have a hidden state: cached functions, and random generators.
+        if type(value).__module__ != LEARNER_MODULE:
+            if hasattr(type(value), "cache_info"):
+                return value.cache_info().currsize
+            if type(value).__name__ == "Random":
+                return value.getstate()
+
+        seen_ids.add(id(value))
+        return [self._snapshot(part, name, seen_ids) for part in _parts_of(value)]
+
+
+def _parts_of(value: Any) -> Iterable[object]:
+    """Return the objects directly inside a value, in which a learner's code could keep data."""
+    if isinstance(value, FunctionType):
+        defaults = value.__defaults__ or ()
+        closure = value.__closure__ or ()
+        keyword_defaults = value.__kwdefaults__ or {}
+        return [*defaults, *closure, *keyword_defaults.values(), *vars(value).values()]
+    if isinstance(value, dict):
+        return [*value, *value.values()]
+    if isinstance(value, COLLECTIONS):
+        return value
+    if isinstance(value, type):
+        return _public(vars(value)).values() if value.__module__ == LEARNER_MODULE else ()
+    if type(value).__module__ == LEARNER_MODULE:
+        # Python creates an object's dict on first use. If that happened later, it would look like a change.
+        getattr(value, "__dict__", None)
+        return gc.get_referents(value)
+    if isinstance(value, _HOLDERS):
+        return gc.get_referents(value)
+    return ()

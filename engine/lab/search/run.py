@@ -1,41 +1,16 @@
-"""A run is a list of actions. This replays such a list, and lets a run come to its end without more faults."""
+"""A run is a list of actions, such as starting an operation, delivering a message, or restarting a node.
 
-from collections.abc import Iterable, Sequence
-from typing import Literal, NamedTuple, TypeVar
+A call is one request to some nodes, with their replies. It's open for as long as its caller waits for them.
+"""
 
-from engine.kernel.rng import Streams
-from engine.lab.runtime.data import Mistake, Payload
+from collections.abc import Sequence
+from typing import Literal, NamedTuple
+
+from engine.lab.runtime.data import Payload
 from engine.lab.runtime.exercise import Check, Fault, Rubric
-from engine.lab.runtime.goals import LabProblem, Undecided, judge_disks, problem_of
 from engine.lab.runtime.process import NOTHING, Event
 from engine.lab.runtime.process_group import ProcessGroup
 from engine.lab.runtime.program import Program
-from engine.model.changes import Fact
-
-T = TypeVar("T")
-
-# A run fails if it settles for this many steps, and no operation ends or the disks still differ.
-PATIENCE = 3_000
-# If more messages than this are in flight by then, they multiply, and patience proves nothing.
-BACKLOG_MAX = 200
-# While a run settles, a timer fires after this many steps for each node, at the latest.
-TIMER_EVERY = 12
-# After this many steps without an end, the next client gets to go on alone.
-TURN = 100
-FINISH_STEPS = 20
-
-
-class Chance:
-    """Random choices that are the same on every computer."""
-
-    def __init__(self, seed: int, name: str) -> None:
-        self.number = Streams(seed).endless(("lab", name)).__next__
-
-    def pick(self, options: Sequence[T]) -> T:
-        return options[int(self.number() * len(options))]
-
-    def shuffled(self, items: Iterable[T]) -> list[T]:
-        return sorted(items, key=lambda _: self.number())
 
 
 class Action(NamedTuple):
@@ -45,7 +20,8 @@ class Action(NamedTuple):
 
     Attributes:
         root: Numbers the operation, the timer, or the fault with which it all began.
-        call: Numbers the calls that have this root. ``message`` is the type of that call's request.
+        call: Numbers the calls that have this root. It's 0 if the action isn't about a call.
+        message: The type of that call's request.
         copy: Tells the replies to duplicates apart.
         operation: The payload of an ``invoke``.
     """
@@ -65,12 +41,12 @@ class Action(NamedTuple):
 
     def is_like(self, other: "Action") -> bool:
         """Return whether two messages only differ in their calls."""
-        return (self.kind, self.source, self.target, self.message) == (
-            other.kind,
-            other.source,
-            other.target,
-            other.message,
-        )
+        has_same_route = self.source == other.source and self.target == other.target
+        return has_same_route and self.kind == other.kind and self.message == other.message
+
+    def as_loss(self) -> "Action":
+        """Return the action that loses this request, instead of delivering it."""
+        return self._replace(kind="loss")
 
 
 class ScheduledRun(ProcessGroup):
@@ -78,8 +54,9 @@ class ScheduledRun(ProcessGroup):
 
     Attributes:
         in_flight: The messages that haven't arrived, and the timeouts that can happen, from the oldest on.
+        arrived: The actions that have reached their processes. Taking a message again makes it a duplicate.
         actions: Those taken so far. Each has its event in ``events``, and its fault in ``faults``, by its index.
-        settles_at: The index of the first action that ``settle`` has chosen, if the problem is about the run's end.
+        settles_at: If the run was left to settle, and then judged by its end: the index of the first action of that.
     """
 
     def __init__(self, program: Program, rubric: Rubric, check: Check, seed: int = 0) -> None:
@@ -90,202 +67,189 @@ class ScheduledRun(ProcessGroup):
         self.events: list[Event] = []
         self.faults: dict[int, Fault] = {}
         self.settles_at: int | None = None
-        self._roots: dict[int, int] = {}
-        self._calls: dict[tuple[str, int], tuple[int, int, str]] = {}
+        self._call_counts_by_root: dict[int, int] = {}
+        # An event names a call by its caller and a number. This has the same call's root, call, and message in actions.
+        self._call_names: dict[tuple[str, int], tuple[int, int, str]] = {}
         self._sent_at: dict[tuple[int, int], int] = {}
 
-    def again(self, check: Check | None = None) -> "ScheduledRun":
-        """Return a run that starts in the same way."""
+    def fresh(self, check: Check | None = None) -> "ScheduledRun":
+        """Return a run with the same code and seed, in which nothing has happened yet."""
         return ScheduledRun(self.program, self.rubric, check or self.check, self.seed)
 
+    @property
+    def schedule(self) -> list[Action]:
+        """A new list of the actions that lead to the problem, without those of settling, which follow from these."""
+        return self.actions[: self.settles_at]
+
+    @property
+    def faults_left(self) -> int:
+        return self.check.faults_max - len(self.faults)
+
     def take(self, action: Action) -> list[Action] | None:
-        """Take an action, and return those that it makes possible. Return None if it's impossible or does nothing."""
-        kind, target, fault = action.kind, action.target, None
-        if target in self.down:
+        """Take an action, and return those that it makes possible. Return None if it's impossible or does nothing.
+
+        Raises Undecided, or Mistake if a client can't start or the exercise has an error.
+        """
+        if action.target in self.down:
             return None
-        if not action.call:
-            event = Event(kind, target, target, action.root, action.operation)  # type: ignore[arg-type]
-            if kind == "invoke" and not self.history.allows(event, self.check.overlap):
-                return None
-            if kind == "crash" and len(self.down) >= self.check.down_max:
-                return None
-            fault = kind if kind in ("restart", "crash") else None
-        else:
-            sent = action._replace(kind="request") if kind == "loss" else action
-            if (found := self.in_flight.get(sent)) is None:
-                found, fault = self.arrived.get(action), "duplicate"
-            if found is None or (kind in ("reply", "timeout") and not self._is_expected(found, bool(fault))):
-                return None
-            event = found
-            if kind == "loss" or (kind == "timeout" and self.is_early(action)):
-                fault = kind
+        event = self._message_event(action) if action.call else self._local_event(action)
+        if event is None:
+            return None
+
+        fault = self._fault_of(action)
         if fault:
-            if fault not in self.check.faults or len(self.faults) >= self.check.faults_max:
+            if fault not in self.check.faults or self.faults_left <= 0:
                 return None
             self.faults[len(self.actions)] = fault
-            self.had_fault |= fault != "crash"
-        if action.call:
-            self.in_flight.pop(sent, None)
+            # A protocol has to work while a minority is down, so that's no reason for an operation to give up.
+            if fault != "crash":
+                self.had_fault = True
+
         self.actions.append(action)
         self.events.append(event)
-        if kind == "loss":
+        if fault == "loss":
+            del self.in_flight[action._replace(kind="request")]
             return []
+        self.in_flight.pop(action, None)
         self.arrived[action] = event
-        return self._send(action, self.handle(event))
+        outputs = self.handle(event)
+        return self._put_in_flight(outputs, action.root)
 
-    def _is_expected(self, event: Event, is_duplicate: bool) -> bool:
+    def _local_event(self, action: Action) -> Event | None:
+        """Return the event of an invoke, a timer, a restart, or a crash, or None if the check doesn't allow it now."""
+        event = Event(action.kind, action.target, action.target, action.root, action.operation)  # type: ignore[arg-type]
+        if action.kind == "invoke" and not self.history.allows(event, self.check.overlap):
+            return None
+        if action.kind == "crash" and len(self.down) >= self.check.down_max:
+            return None
+        return event
+
+    def _message_event(self, action: Action) -> Event | None:
+        """Return the message or the timeout that an action is about, or None if it wasn't sent or would be ignored."""
+        if action.kind == "loss":
+            return self.in_flight.get(action._replace(kind="request"))
+        event = self.in_flight.get(action)
+        is_duplicate = event is None
+        if is_duplicate:
+            event = self.arrived.get(action)
+        if event is None or action.kind == "request":
+            return event
+
+        # A reply or a timeout needs an open call, and a quorum counts each node once.
         call = self.processes[event.target].calls.get(event.call)
-        # A quorum counts each node once.
-        return call is not None and not (is_duplicate and call.need)
+        if call is None or (is_duplicate and call.need):
+            return None
+        return event
 
-    def _send(self, cause: Action, outputs: list[Event]) -> list[Action]:
-        new, calls = [], self._calls
+    def _fault_of(self, action: Action) -> Fault | None:
+        """Return the fault that a possible action would count as, or None if it's normal."""
+        kind = action.kind
+        if kind in ("restart", "crash", "loss"):
+            return kind
+        if kind == "timeout" and self.is_early(action):
+            return "timeout"
+        if action.call and action not in self.in_flight:
+            return "duplicate"
+        return None
+
+    def _put_in_flight(self, outputs: list[Event], root: int) -> list[Action]:
+        """Send the requests, and the replies that someone waits for. Return their actions, and any new timeouts."""
+        new_actions = []
         for event in outputs:
-            kind, source, target, number = event[:4]
+            kind, source, target, call = event[:4]
             if kind == "request":
-                if (source, number) not in calls:
-                    call = self._roots[cause.root] = self._roots.get(cause.root, 0) + 1
-                    calls[source, number] = name = cause.root, call, event.payload.type.__name__
-                    self._sent_at[cause.root, call] = len(self.actions) - 1
-                    if (waiting := self.processes[source].calls.get(number)) and waiting.has_timeout:
-                        new.append(Action("timeout", source, source, *name))
-                        self.in_flight[new[-1]] = Event("timeout", source, source, number)
-                action = Action("request", source, target, *calls[source, number])
-            elif kind == "reply" and number in self.processes[target].calls:
-                action = Action("reply", source, target, *calls[target, number])
+                if (source, call) not in self._call_names:
+                    timeout = self._register_call(event, root)
+                    if timeout:
+                        new_actions.append(timeout)
+                action = Action("request", source, target, *self._call_names[source, call])
+            elif kind == "reply" and call in self.processes[target].calls:
+                action = Action("reply", source, target, *self._call_names[target, call])
+                # A request that arrives twice gets two replies.
                 while action in self.in_flight or action in self.arrived:
                     action = action._replace(copy=action.copy + 1)
             else:
                 continue
             self.in_flight[action] = event
-            new.append(action)
-        return new
+            new_actions.append(action)
+        return new_actions
+
+    def _register_call(self, request: Event, root: int) -> Action | None:
+        """Name a new call, given its first request. If it can time out, put that in flight, and return the action."""
+        caller = request.source
+        message = request.payload.type.__name__
+        number = self._call_counts_by_root.get(root, 0) + 1
+        self._call_counts_by_root[root] = number
+        self._call_names[caller, request.call] = (root, number, message)
+        self._sent_at[root, number] = len(self.actions) - 1
+
+        call = self.processes[caller].calls.get(request.call)
+        if call is None or not call.has_timeout:
+            return None
+        timeout = Action("timeout", caller, caller, root, number, message)
+        self.in_flight[timeout] = Event("timeout", caller, caller, request.call)
+        return timeout
 
     def sent_at(self, action: Action) -> int:
         """Return the index of the action that has made a message's call."""
         return self._sent_at[action.call_id]
 
     def is_awaited(self, action: Action) -> bool:
-        """Return whether someone waits for a message that is in flight and can arrive, or for its reply."""
+        """Return whether a message is in flight, can arrive, and belongs to a call that is still open."""
         event = self.in_flight.get(action)
+        if event is None or action.target in self.down:
+            return False
         caller = action.source if action.kind == "request" else action.target
-        return event is not None and action.target not in self.down and event.call in self.processes[caller].calls
+        return event.call in self.processes[caller].calls
 
     def is_early(self, timeout: Action) -> bool:
-        """Return whether the replies could still come."""
+        """Return whether replies could still come, because an awaited message with the same root is in flight."""
         return any(
-            one.root == timeout.root and one.kind != "timeout" and self.is_awaited(one) for one in self.in_flight
+            action.root == timeout.root and action.kind != "timeout" and self.is_awaited(action)
+            for action in self.in_flight
         )
 
     def play(self, actions: Sequence[Action]) -> "ScheduledRun":
-        """Take the actions that are possible, up to a problem. For a message that wasn't sent, a similar one does."""
-        named = set(actions)
+        """Take the actions that are possible, up to a problem, and return this run. It raises what ``take`` does.
+
+        The list can be an edited one. If it has a message that wasn't sent in this run, a similar one takes its place.
+        """
+        planned = set(actions)
         for action in actions:
             if self.problem:
                 break
             self.program.work += 1
-            if action.call and action.kind != "loss" and action not in self.in_flight and action not in self.arrived:
-                alike = (one for one in reversed(self.in_flight) if one.is_like(action) and one not in named)
-                self.take(next(alike, action))
+            is_delivery = action.call and action.kind != "loss"
+            if is_delivery and action not in self.in_flight and action not in self.arrived:
+                self.take(self._substitute_for(action, planned))
             else:
                 self.take(action)
         return self
 
+    def _substitute_for(self, unsent: Action, planned: set[Action]) -> Action:
+        """Return the newest message in flight that is like the unsent one and isn't planned, or else the unsent one."""
+        for action in reversed(self.in_flight):
+            if action.is_like(unsent) and action not in planned:
+                return action
+        return unsent
+
     def rows(self) -> list[int]:
-        """Return the row of each action, from 1 on. A row is a call with its replies, a timer, or a fault."""
-        rows, row, last = [], 0, None
+        """Return each action's row in a chart, from 1 on. A row is a call with its replies, a timer, or a fault."""
+        rows = []
+        row = 0
+        previous_topic = None
         for index, action in enumerate(self.actions):
-            name = (self.sent_at(action), action.message, action.kind == "loss") if action.call else (index,)
-            # An operation or a timer is in the row of its first call.
-            row += name != last and not (last == name[:1] and action.kind == "request")
-            rows.append(row)
-            last = name
-        return rows
-
-    # The end of a run
-
-    def finish(self, steps: int = FINISH_STEPS) -> "ScheduledRun":
-        """Let the operations end in few steps: only deliver what someone waits for, the newest first."""
-        for _ in range(steps):
-            if self.problem or not self.history.pending:
-                break
-            awaited = [one for one in reversed(self.in_flight) if self.is_awaited(one)]
-            awaited.sort(key=lambda one: (one.kind == "timeout", one.kind != "reply"))
-            if not any(self.take(one) is not None for one in awaited):
-                break
-        return self
-
-    def settle(self, patience: int = PATIENCE) -> "ScheduledRun":
-        """Give everything its time, without more faults or operations, and judge the end. Can raise Undecided."""
-        start, chance = len(self.actions), Chance(self.seed, "settling")
-        waiting, idle, next_timer, timers = self.finish().history.pending, 0, TIMER_EVERY, 0
-        converges, has_timer, was_converged = self.rubric.goal == "convergence", self.program.has_timer, False
-        while not self.problem and idle < patience:
-            if not (waiting or converges or (self.rubric.invariants and self.in_flight)):
-                return self
-            # Clients that keep outbidding each other are only unlucky (Fischer et al. 1985), so they take turns.
-            alone = waiting[idle // TURN % len(waiting)].client if idle > TURN and waiting else ""
-            is_quiet = not self._deliver(alone, chance)
-            idle += 1
-            if len(pending := self.history.pending) < len(waiting):
-                waiting, idle, next_timer = pending, 0, TIMER_EVERY * len(self.nodes)
-            if self.problem or not (is_quiet or idle > next_timer):
-                continue
-            if is_quiet and not has_timer:
-                break
-            if timers % len(self.nodes) == 0 and all(one.method in self.check.may_wait for one in waiting):
-                # Equal disks have to last for a round of timers.
-                is_converged = not converges or self._judge_disks() is None
-                if is_converged and was_converged:
-                    return self
-                was_converged = is_converged
-            next_timer = idle + TIMER_EVERY * len(self.nodes)
-            if has_timer:
-                # Elections need chance, or the nodes would depose each other forever.
-                node = self.nodes[timers % len(self.nodes)] if converges else chance.pick(self.nodes)
-                self.take(Action("timer", node, node, -1 - len(self.actions)))
-                timers += 1
-        if not self.problem:
-            self.problem = self._judge_end(is_quiet=idle < patience)
-            self.settles_at = start
-            if self.problem and len(self.in_flight) > BACKLOG_MAX:
-                raise Undecided
-        return self
-
-    def _deliver(self, alone: str, chance: Chance) -> bool:
-        """Deliver the oldest message, or else let a call time out. Other clients than ``alone`` come last."""
-        useless, timeouts, later, found = [], [], [], None
-        for action in self.in_flight:
-            if action.target in self.down or (action.kind != "request" and not self.is_awaited(action)):
-                useless.append(action)
-            elif action.kind == "timeout":
-                timeouts.append(action)
-            elif alone and action.target != alone and action.target not in self.nodes:
-                later.append(action)
+            # Neighbors with the same topic share a row. An action without a call is its own topic.
+            if action.call:
+                sender_index = self.sent_at(action)
+                topic = (sender_index, action.message, action.kind == "loss")
+                # An operation or a timer also shares its row with its first call.
+                follows_its_sender = action.kind == "request" and previous_topic == sender_index
+                if topic != previous_topic and not follows_its_sender:
+                    row += 1
             else:
-                found = action
-                break
-        for action in useless:
-            del self.in_flight[action]
-        due = [one for one in timeouts if not self.is_early(one)]
-        if due and (found is None or chance.number() < 0.2):
-            found = chance.pick(due)
-        found = found or next(iter(later), None)
-        return found is not None and self.take(found) is not None
-
-    def _judge_disks(self) -> LabProblem | None:
-        disks = {node: self.processes[node].disk for node in self.nodes if node not in self.down}
-        self.program.work += len(disks)
-        try:
-            return self.program.run(judge_disks, self.history, disks) if disks else None
-        except Mistake as mistake:
-            return problem_of(mistake)
-
-    def _judge_end(self, *, is_quiet: bool) -> LabProblem | None:
-        for one in self.history.pending:
-            if one.method not in self.check.may_wait:
-                calls = [*self.processes[one.client].calls.values()]
-                facts: dict[str, Fact] = {"client": one.client, "method": one.method}
-                code = "exercise.problem.stuck" if is_quiet else "exercise.problem.endless"
-                return LabProblem(code, facts, line=calls[-1].line if calls else 0, operation=one.number)
-        return self._judge_disks() if self.rubric.goal == "convergence" else None
+                topic = index
+                row += 1
+            rows.append(row)
+            previous_topic = topic
+        return rows

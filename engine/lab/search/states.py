@@ -1,126 +1,62 @@
 """The states of a cluster that runs a learner's protocol, and the moves between them.
 
-A coroutine can't be copied, so a process is rebuilt from its inputs. But that happens only once for each pair of state
-and input. What a process can do with its inbox is computed only once, too. So a move of the cluster is a few look-ups.
+What a process can do with its inbox is computed only once, so a move of the cluster is a few look-ups. For the same
+reason, events and ended calls are replaced by IDs: small numbers, which are quick to hash.
 
 Two reductions keep the states few. A quorum of replies arrives in one move, since the code can't see a part of it. And
-a request that no one waits for anymore is dropped if it would change nothing. That's an assumption about the node's
-later states, which ``wrongly_dropped`` checks.
+a late request, which no one waits for anymore, is dropped if it would change nothing. That's an assumption about the
+node's later states, which ``wrongly_dropped`` checks.
 """
 
 from collections import defaultdict
 from collections.abc import Hashable, Iterator
-from functools import partial
+from dataclasses import dataclass, field
 from itertools import combinations
 from typing import Any, NamedTuple, TypeAlias
 
 from engine.lab.runtime.data import Mistake
 from engine.lab.runtime.exercise import Check, Fault, Goal, invokes_of
 from engine.lab.runtime.goals import ClientHistory, judge
-from engine.lab.runtime.process import Event, Process
-from engine.lab.runtime.program import Program
-
-# A step of a random run takes about as long as visiting this many states, or a third as long as a step here.
-STATES_PER_STEP = 4
-STEP_COST = 3
+from engine.lab.runtime.process import Event
+from engine.lab.search.process_table import ProcessState, ProcessTable
 
 CallId: TypeAlias = tuple[str, int]
+"""A caller's name, and the number of one of its calls."""
 
+State: TypeAlias = tuple[Any, ...]
+"""A ProcessWithInbox for each node and then each client, the HistoryState, and how many faults may still happen.
 
-class OutOfSteps(Exception):
-    """The search has taken too many steps."""
-
-
-class ProcessState:
-    """A state of one process. ``inputs`` lead to it, and ``steps`` are its known successors with their outputs."""
-
-    def __init__(self, process: Process, inputs: tuple[Event, ...]) -> None:
-        self.name, self.inputs, self.count = process.name, inputs, process.count
-        self.needs = {number: call.need for number, call in process.calls.items()}
-        self.timeouts = [number for number, call in process.calls.items() if call.has_timeout]
-        self.steps: dict[Event, tuple[ProcessState, list[Event]] | Mistake] = {}
-        # The first step from here needs no replay.
-        self.process: Process | None = process
-
-
-class Processes:
-    """All known states of the processes of a program, in a cluster of these nodes.
-
-    Args:
-        budget: How much work the search may add to the program's, before anything raises OverBudget.
-    """
-
-    def __init__(self, program: Program, nodes: tuple[str, ...], budget: int) -> None:
-        self.program, self.nodes = program, nodes
-        self._stop, self._visits = program.work + budget, 0
-        # Code with a counter never repeats a state. That shows long before the whole budget is spent.
-        self._steps_left = budget // (2 * STEP_COST)
-        self._states: dict[Hashable, ProcessState] = {}
-
-    def visit(self) -> None:
-        """Count the work for one state of the cluster."""
-        self._visits += 1
-        if not self._visits % (100 * STATES_PER_STEP):
-            self._spend(100)
-
-    def _spend(self, work: int) -> None:
-        self.program.spend(work)
-        if self.program.work > self._stop or self._steps_left < 0:
-            raise OutOfSteps
-
-    def first(self, name: str) -> ProcessState:
-        return self._state_of(Process(self.program, name, self.nodes, is_comparable=True), ())
-
-    def _state_of(self, process: Process, inputs: tuple[Event, ...]) -> ProcessState:
-        fingerprint = process.fingerprint()
-        if fingerprint not in self._states:
-            self._states[fingerprint] = ProcessState(process, inputs)
-        return self._states[fingerprint]
-
-    def step(self, state: ProcessState, event: Event) -> tuple[ProcessState, list[Event]] | Mistake:
-        """Return the next state and the outputs, or what went wrong."""
-        if event not in state.steps:
-            process, state.process, before = state.process, None, self.program.work
-            try:
-                if process is None:
-                    process = Process(self.program, state.name, self.nodes, is_comparable=True)
-                    for earlier in state.inputs:
-                        process.step(earlier)
-                outputs = process.step(event)
-                state.steps[event] = self._state_of(process, (*state.inputs, event)), outputs
-            except Mistake as mistake:
-                state.steps[event] = mistake
-            self._steps_left -= self.program.work - before
-            self._spend((STEP_COST - 1) * (self.program.work - before))
-        return state.steps[event]
-
-    def is_idle(self, state: ProcessState, request: Event) -> bool:
-        """Return True if a request changes nothing, and causes nothing but its own reply."""
-        found = self.step(state, request)
-        return not isinstance(found, Mistake) and found[0] is state and [one.kind for one in found[1]] == ["reply"]
+It's a flat tuple, because the search spends most of its time copying and hashing these.
+"""
+PROCESSES = slice(-2)
+HISTORY = -2
+FAULTS_LEFT = -1
 
 
 class Move(NamedTuple):
     """What one process does next: it handles ``events``, which is a ``fault`` unless that's None.
 
-    ``effects`` are the places of other processes, each with a message that it gets or a call that has ended.
-    ``history`` is what the clients see of it. If it only starts an operation, or answers a request without any change,
-    ``asks`` is that call.
+    Attributes:
+        process_index: Where that process is in a State. ``after`` takes its place there.
+        effects: Pairs of a process's index, and the ID of a message that it gets or of a call that has ended.
+        history_ids: The IDs of its ``invoke`` and ``return`` events.
+        read_only_call: Its call, if it only starts an operation, or answers a request without any change.
     """
 
-    place: int
+    process_index: int
     events: tuple[Event, ...]
     fault: Fault | None
     after: "ProcessWithInbox"
     effects: tuple[tuple[int, int], ...] = ()
-    history: tuple[int, ...] = ()
-    asks: CallId | None = None
+    history_ids: tuple[int, ...] = ()
+    read_only_call: CallId | None = None
     is_mistake: bool = False
 
-
-def _caller_in(move: Move) -> str:
-    event = move.events[0]
-    return event.source if event.kind == "request" else event.target
+    @property
+    def caller(self) -> str:
+        """The process whose call or operation this move is about."""
+        event = self.events[0]
+        return event.source if event.kind == "request" else event.target
 
 
 class Moves(NamedTuple):
@@ -131,277 +67,381 @@ class Moves(NamedTuple):
     timeouts: list[Move]
 
 
+@dataclass(eq=False, slots=True)
 class ProcessWithInbox:
-    """A process with the messages that are on their way to it. No one waits for the ``late`` ones anymore.
+    """A process with the messages in flight to it. Equal ones are the same object, so they're quick to compare.
 
-    ``state`` is None if the node stays down. Equal ones are the same object, so that they're quick to compare.
+    Attributes:
+        state: Is None if the node stays down.
+        inbox: The IDs of the messages. No one waits for the ``late`` ones anymore.
     """
 
-    __slots__ = ("affected", "inbox", "invokes", "late", "moves", "state")
+    state: ProcessState | None
+    inbox: tuple[int, ...]
+    late: frozenset[int]
+    # These are caches, which StateSpace fills. Their keys are IDs.
+    moves: Moves | None = None
+    invoke_moves: dict[int, Move] = field(default_factory=dict)
+    after_effect: dict[int, "ProcessWithInbox"] = field(default_factory=dict)
 
-    def __init__(self, state: ProcessState | None, inbox: tuple[int, ...], late: frozenset[int]) -> None:
-        self.state, self.inbox, self.late = state, inbox, late
-        self.affected: dict[int, ProcessWithInbox] = {}
-        self.invokes: dict[int, Move] = {}
-        self.moves: Moves | None = None
 
-
+@dataclass(eq=False, slots=True)
 class HistoryState:
-    """The ``invoke`` and ``return`` events of a run, with what follows from them. Equal ones are the same object."""
+    """The ``invoke`` and ``return`` events of a run, with what follows from them. Equal ones are the same object.
 
-    __slots__ = ("events", "following", "is_complete", "is_waiting", "is_wrong", "latest", "needs_fault", "startable")
+    Attributes:
+        next_invoke: The operation that can start now, if one can: its client's index, and its event's ID.
+        latest_client: The one that has started an operation last.
+        is_waiting: Whether an operation is in progress that has to end.
+        is_complete: Whether no operation is in progress, and none can start.
+        is_wrong: Whether these events violate the goal.
+        needs_fault: Whether an operation has given up, so that the run is only right after a fault.
+        after_event: A cache of the histories that follow, by the ID of their next event.
+    """
 
-    def __init__(self, events: tuple[Event, ...], startable: list[tuple[int, int]], waiting: list[bool]) -> None:
-        """``waiting`` says for each operation in progress whether it has to end."""
-        self.events, self.startable = events, startable
-        self.latest = max(events, key=lambda event: event.call).source if events else ""
-        # If an operation has given up, the run is only right after a fault.
-        self.is_wrong = self.needs_fault = False
-        self.is_waiting, self.is_complete = any(waiting), not startable and not waiting
-        self.following: dict[int, HistoryState] = {}
+    events: tuple[Event, ...]
+    next_invoke: tuple[int, int] | None
+    latest_client: str
+    is_waiting: bool
+    is_complete: bool
+    is_wrong: bool = False
+    needs_fault: bool = False
+    after_event: dict[int, "HistoryState"] = field(default_factory=dict)
 
 
 def appended(events: tuple[Event, ...], event: Event) -> tuple[Event, ...]:
-    """Add an event, in a form that is the same for more runs.
+    """Add an event to a history, in a form that is the same for more runs.
 
-    Neighbors of the same kind are sorted, because their order changes no verdict.
+    It loses its line, and neighbors of the same kind are sorted, because neither changes a verdict.
     """
     start = len(events)
-    while start and events[start - 1].kind == event.kind:
+    while start > 0 and events[start - 1].kind == event.kind:
         start -= 1
-    return (*events[:start], *sorted((*events[start:], event._replace(line=0))))
-
-
-State: TypeAlias = tuple[Any, ...]
-"""A Local for each actor of the check, then the Progress, and then how many faults may still happen."""
+    same_kind = [*events[start:], event._replace(line=0)]
+    return (*events[:start], *sorted(same_kind))
 
 
 class StateSpace:
-    """The states of one check. Events and ended calls have numbers here, because these are quick to hash.
+    """The states of one check. Its methods can raise OutOfSteps, Opaque, and Undecided.
 
     Args:
-        kept: The late requests that must not be dropped. With None, none is dropped.
+        kept_requests: The late requests that must not be dropped. With None, none is dropped.
 
     Attributes:
         has_timed_out: Whether a call could time out because no reply can come. That may also happen earlier, while
             other operations have messages in flight, so some orders are missing then.
     """
 
-    def __init__(self, processes: Processes, goal: Goal, check: Check, kept: set[Event] | None) -> None:
-        self.processes, self.goal, self.check, self.kept = processes, goal, check, kept
+    def __init__(self, table: ProcessTable, goal: Goal, check: Check, kept_requests: set[Event] | None) -> None:
+        self.table = table
+        self.goal = goal
+        self.check = check
+        self.kept_requests = kept_requests
         self.has_timed_out = False
+
         self._invokes = invokes_of(check.operations)
-        actors = dict.fromkeys((*processes.nodes, *(one.source for one in self._invokes)))
-        self._places = {name: place for place, name in enumerate(actors)}
-        self._numbers: dict[Event | CallId, int] = {}
-        self._numbered: list[Any] = []
-        self._locals: dict[Hashable, ProcessWithInbox] = {}
-        self._progress: dict[tuple[Event, ...], HistoryState] = {}
-        # In their order, so that the work is the same in every search.
-        self._dropped: defaultdict[Event, dict[ProcessState, None]] = defaultdict(dict)
-        self._down = ProcessWithInbox(None, (), frozenset())
-        first = [self._local(processes.first(name), (), frozenset()) for name in actors]
-        self.first: State = (*first, self._progress_of(()), check.faults_max if check.faults else 0)
+        clients = dict.fromkeys(invoke.source for invoke in self._invokes)
+        names = [*table.nodes, *clients]
+        self._index_of = {name: index for index, name in enumerate(names)}
+
+        self._ids: dict[Event | CallId, int] = {}
+        self._by_id: list[Any] = []
+        self._known_processes: dict[Hashable, ProcessWithInbox] = {}
+        self._known_histories: dict[tuple[Event, ...], HistoryState] = {}
+        # The states in which each request was dropped. A dict keeps their order, so every search does the same work.
+        self._dropped_in: defaultdict[Event, dict[ProcessState, None]] = defaultdict(dict)
+        self._crashed_node = ProcessWithInbox(None, (), frozenset())
+
+        processes = [self._with_inbox(table.initial_state(name), (), frozenset()) for name in names]
+        faults_left = check.faults_max if check.faults else 0
+        self.initial: State = (*processes, self._history_state(()), faults_left)
 
     # The cluster
 
-    def moves(self, state: State) -> list[Move]:
+    def normal_moves(self, state: State) -> list[Move]:
         """Return what can happen next without a fault. Calls only time out once all messages have arrived."""
-        found: list[Move] = []
-        for local in state[:-2]:
-            found += (local.moves or self._moves_of(local)).deliveries
-        if not found:
-            found += self.special(state, "timeouts")
-            self.has_timed_out |= bool(found)
-        for place, invoke in state[-2].startable:
-            local = state[place]
-            found.append(local.invokes.get(invoke) or self._invoke(local, invoke))
-        return found
+        moves: list[Move] = []
+        for process in state[PROCESSES]:
+            process_moves = process.moves or self._cache_moves(process)
+            moves += process_moves.deliveries
 
-    def special(self, state: State, kind: str) -> list[Move]:
-        """Return the ``faults`` or the ``timeouts`` of all processes."""
-        if kind == "faults" and not state[-1]:
+        if not moves:
+            for process in state[PROCESSES]:
+                moves += process.moves.timeouts
+            if moves:
+                self.has_timed_out = True
+
+        if state[HISTORY].next_invoke:
+            client_index, invoke_id = state[HISTORY].next_invoke
+            client = state[client_index]
+            if invoke_id not in client.invoke_moves:
+                client.invoke_moves[invoke_id] = self._move(client, (self._by_id[invoke_id],))
+            moves.append(client.invoke_moves[invoke_id])
+        return moves
+
+    def fault_moves(self, state: State) -> list[Move]:
+        """Return the faults that can happen next, within the check's limits."""
+        if state[FAULTS_LEFT] == 0:
             return []
-        moves = [move for local in state[:-2] for move in getattr(local.moves or self._moves_of(local), kind)]
-        may_crash = state.count(self._down) < self.check.down_max
-        return moves if may_crash else [move for move in moves if move.fault != "crash"]
+        moves: list[Move] = []
+        for process in state[PROCESSES]:
+            process_moves = process.moves or self._cache_moves(process)
+            moves += process_moves.faults
+        if state.count(self._crashed_node) >= self.check.down_max:
+            return [move for move in moves if move.fault != "crash"]
+        return moves
 
     def apply(self, state: State, move: Move) -> State:
-        parts = list(state)
-        parts[move.place] = move.after
-        for place, effect in move.effects:
-            local = parts[place]
-            parts[place] = local.affected.get(effect) or self._affect(local, effect)
-        for event in move.history:
-            parts[-2] = parts[-2].following.get(event) or self._follow(parts[-2], event)
+        """Return the state after a move."""
+        successor = list(state)
+        successor[move.process_index] = move.after
+        for index, effect_id in move.effects:
+            process = successor[index]
+            successor[index] = process.after_effect.get(effect_id) or self._cache_effect(process, effect_id)
+        for event_id in move.history_ids:
+            history = successor[HISTORY]
+            successor[HISTORY] = history.after_event.get(event_id) or self._cache_next_history(history, event_id)
         if move.fault:
-            parts[-1] -= 1
-        return tuple(parts)
+            successor[FAULTS_LEFT] -= 1
+        return tuple(successor)
 
-    def is_current(self, state: State, move: Move, last: Move) -> bool:
-        """Return False if a move is about a call that has ended, or about another client's than the last move."""
-        caller, nodes = _caller_in(move), self.processes.nodes
-        if move.events[0].kind not in ("request", "reply") or caller in nodes:
+    def continues_operation(self, state: State, move: Move, previous: Move) -> bool:
+        """Return False for a message of a client's call that has ended, or of another client than the current one."""
+        event = move.events[0]
+        caller = move.caller
+        if event.kind not in ("request", "reply") or caller in self.table.nodes:
             return True
-        current = state[-2].latest if _caller_in(last) in nodes else _caller_in(last)
-        return caller == current and move.events[0].call in state[self._places[caller]].state.needs
+
+        current_client = previous.caller
+        if current_client in self.table.nodes:
+            current_client = state[HISTORY].latest_client
+        if caller != current_client:
+            return False
+        client = state[self._index_of[caller]]
+        return event.call in client.state.open_calls
 
     def is_wrong(self, state: State) -> bool:
-        progress, faults_left = state[-2:]
-        if not progress.needs_fault:
-            return bool(progress.is_wrong)
-        return bool(progress.is_wrong or self.first[-1] - faults_left == state.count(self._down))
-
-    def is_waiting(self, state: State) -> bool:
-        """Return whether an operation is in progress that has to end."""
-        return bool(state[-2].is_waiting)
-
-    def is_complete(self, state: State) -> bool:
-        return bool(state[-2].is_complete)
+        """Return whether the history violates the goal, or an operation has given up without a reason."""
+        history = state[HISTORY]
+        if history.is_wrong:
+            return True
+        if not history.needs_fault:
+            return False
+        # Any fault but a crash is a reason.
+        fault_count: int = self.initial[FAULTS_LEFT] - state[FAULTS_LEFT]
+        crash_count = state.count(self._crashed_node)
+        return fault_count == crash_count
 
     def wrongly_dropped(self) -> set[Event]:
         """Return the dropped requests that would have had an effect on a later state of their node."""
-        found = set()
-        for request, first in self._dropped.items():
-            states, seen = list(first), set(first)
-            for state in states:
-                if not self.processes.is_idle(state, request):
-                    found.add(request)
-                    break
-                following = dict.fromkeys(step[0] for step in state.steps.values() if not isinstance(step, Mistake))
-                states += [one for one in following if one not in seen]
-                seen.update(following)
-        return found
+        return {
+            request
+            for request, states in self._dropped_in.items()
+            if not self.table.stays_read_only(list(states), request)
+        }
 
-    def _number(self, thing: Event | CallId) -> int:
-        if thing not in self._numbers:
-            self._numbers[thing] = len(self._numbered)
-            self._numbered.append(thing)
-        return self._numbers[thing]
+    def _id_of(self, event_or_call: Event | CallId) -> int:
+        """Return the ID of an event or a call. A new one gets the next free number."""
+        if event_or_call not in self._ids:
+            self._ids[event_or_call] = len(self._by_id)
+            self._by_id.append(event_or_call)
+        return self._ids[event_or_call]
 
     # Histories
 
-    def _progress_of(self, events: tuple[Event, ...]) -> HistoryState:
-        if events not in self._progress:
+    def _history_state(self, events: tuple[Event, ...]) -> HistoryState:
+        """Return the only object for these events. A new one isn't judged yet."""
+        if events not in self._known_histories:
             history = ClientHistory(events)
-            left = [one for one in self._invokes if one.call not in history.operations]
-            first = [one for one in left if not history.has_retired(one.source)][:1]
-            startable = [
-                (self._places[one.target], self._number(one))
-                for one in first
-                if history.allows(one, self.check.overlap)
-            ]
-            waiting = [one.method not in self.check.may_wait for one in history.pending]
-            self._progress[events] = HistoryState(events, startable, waiting)
-        return self._progress[events]
+            next_invoke = self._next_invoke(history)
+            self._known_histories[events] = HistoryState(
+                events=events,
+                next_invoke=next_invoke,
+                latest_client=max(events, key=lambda event: event.call).source if events else "",
+                is_waiting=any(operation.method not in self.check.may_wait for operation in history.pending),
+                is_complete=next_invoke is None and not history.pending,
+            )
+        return self._known_histories[events]
 
-    def _follow(self, progress: HistoryState, number: int) -> HistoryState:
-        event, history = self._numbered[number], ClientHistory(progress.events)
-        after = progress.following[number] = self._progress_of(appended(progress.events, event))
+    def _next_invoke(self, history: ClientHistory) -> tuple[int, int] | None:
+        """If the check's next operation can start now, return its client's index and its event's ID."""
+        for invoke in self._invokes:
+            has_started = invoke.call in history.operations
+            if has_started or history.has_retired(invoke.source):
+                continue
+            if not history.allows(invoke, self.check.overlap):
+                return None
+            return self._index_of[invoke.target], self._id_of(invoke)
+        return None
+
+    def _cache_next_history(self, before: HistoryState, event_id: int) -> HistoryState:
+        """Return the history after one more event, and cache it. If an operation ends with that event, judge it."""
+        event = self._by_id[event_id]
+        after = self._history_state(appended(before.events, event))
+        before.after_event[event_id] = after
+
         if event.kind == "return":
-            judged = partial(judge, self.goal, self.check, history, history.add(event))
-            after.is_wrong |= bool(judged(had_fault=True))
-            after.needs_fault |= event.outcome != "ok" and bool(judged(had_fault=False))
+            history = ClientHistory(before.events)
+            operation = history.add(event)
+            # Runs with and without faults share this history, so it gets both verdicts.
+            if judge(self.goal, self.check, history, operation, had_fault=True):
+                after.is_wrong = True
+            if event.outcome != "ok" and judge(self.goal, self.check, history, operation, had_fault=False):
+                after.needs_fault = True
         return after
 
-    # One process
+    # Inboxes
 
-    def _local(self, state: ProcessState, inbox: tuple[int, ...], late: frozenset[int]) -> ProcessWithInbox:
-        inbox = tuple(sorted(number for number in inbox if self._matters(state, number, number in late)))
-        key = state, inbox, late.intersection(inbox)
-        if key not in self._locals:
-            self._locals[key] = ProcessWithInbox(*key)
-        return self._locals[key]
+    def _with_inbox(self, state: ProcessState, inbox: tuple[int, ...], late: frozenset[int]) -> ProcessWithInbox:
+        """Return the only object for a process with this inbox, without the messages that can't matter."""
+        kept_ids = [message_id for message_id in inbox if self._keeps(state, message_id, is_late=message_id in late)]
+        fields = (state, tuple(sorted(kept_ids)), late.intersection(kept_ids))
+        if fields not in self._known_processes:
+            self._known_processes[fields] = ProcessWithInbox(*fields)
+        return self._known_processes[fields]
 
-    def _matters(self, state: ProcessState, number: int, is_late: bool) -> bool:
-        message = self._numbered[number]
+    def _keeps(self, state: ProcessState, message_id: int, is_late: bool) -> bool:
+        """Return whether a message stays in the inbox. Note each request that doesn't, for ``wrongly_dropped``."""
+        message = self._by_id[message_id]
         if message.kind == "reply":
-            return message.call in state.needs
-        if not is_late or self.kept is None or message in self.kept or not self.processes.is_idle(state, message):
-            return True
-        self._dropped[message][state] = None
-        return False
+            return message.call in state.open_calls
 
-    def _affect(self, local: ProcessWithInbox, effect: int) -> ProcessWithInbox:
-        after = local
-        if local.state and isinstance(self._numbered[effect], Event):
-            after = self._local(local.state, (*local.inbox, effect), local.late)
-        elif local.state:
-            messages = ((number, self._numbered[number]) for number in local.inbox)
-            ended = ("request", *self._numbered[effect])
-            late = [number for number, one in messages if (one.kind, one.source, one.call) == ended]
-            after = self._local(local.state, local.inbox, local.late.union(late))
-        local.affected[effect] = after
+        may_drop = is_late and self.kept_requests is not None and message not in self.kept_requests
+        if may_drop and self.table.is_read_only(state, message):
+            self._dropped_in[message][state] = None
+            return False
+        return True
+
+    def _cache_effect(self, process: ProcessWithInbox, effect_id: int) -> ProcessWithInbox:
+        """Return a process after an effect, and cache it.
+
+        A message joins its inbox. A call that has ended makes its requests late. A node that is down ignores both.
+        """
+        effect = self._by_id[effect_id]
+        if process.state is None:
+            after = process
+        elif isinstance(effect, Event):
+            after = self._with_inbox(process.state, (*process.inbox, effect_id), process.late)
+        else:
+            late = set(process.late)
+            for message_id in process.inbox:
+                message = self._by_id[message_id]
+                if message.kind == "request" and (message.source, message.call) == effect:
+                    late.add(message_id)
+            after = self._with_inbox(process.state, process.inbox, frozenset(late))
+        process.after_effect[effect_id] = after
         return after
 
-    def _invoke(self, local: ProcessWithInbox, number: int) -> Move:
-        local.invokes[number] = self._move(local, (self._numbered[number],))
-        return local.invokes[number]
+    def _distinct_messages(self, inbox: tuple[int, ...]) -> list[Event]:
+        return [self._by_id[message_id] for message_id in dict.fromkeys(inbox)]
 
-    def _moves_of(self, local: ProcessWithInbox) -> Moves:
-        moves = Moves([], [], [])
-        if state := local.state:
-            name = state.name
-            moves.deliveries.extend(self._move(local, events) for events in self._deliverable(state, local.inbox))
-            moves.timeouts.extend(self._move(local, (Event("timeout", name, name, call),)) for call in state.timeouts)
-            moves.faults.extend(move for fault in self.check.faults for move in self._faults(local, moves, fault))
-        local.moves = moves
+    def _inbox_without(self, inbox: tuple[int, ...], events: tuple[Event, ...]) -> tuple[int, ...]:
+        """Remove one copy of each message among the events."""
+        remaining = list(inbox)
+        for event in events:
+            if event.kind in ("request", "reply"):
+                remaining.remove(self._ids[event])
+        return tuple(remaining)
+
+    # The moves of one process
+
+    def _cache_moves(self, process: ProcessWithInbox) -> Moves:
+        """Return everything that can happen to a process, other than a new operation, and cache it."""
+        moves = Moves(deliveries=[], faults=[], timeouts=[])
+        state = process.state
+        if state is not None:
+            for events in self._deliverable(state, process.inbox):
+                moves.deliveries.append(self._move(process, events))
+            for call in state.calls_with_timeout:
+                timeout = Event("timeout", state.name, state.name, call)
+                moves.timeouts.append(self._move(process, (timeout,)))
+            for fault in self.check.faults:
+                moves.faults.extend(self._moves_with_fault(process, fault, moves.timeouts))
+        process.moves = moves
         return moves
 
     def _deliverable(self, state: ProcessState, inbox: tuple[int, ...]) -> Iterator[tuple[Event, ...]]:
-        quorums: defaultdict[tuple[int, int], list[Event]] = defaultdict(list)
-        for message in (self._numbered[number] for number in dict.fromkeys(inbox)):
-            if message.kind == "reply" and (need := state.needs[message.call]):
-                quorums[message.call, need].append(message)
+        """Yield what can arrive in one move: a single message, or just enough replies for a quorum."""
+        quorum_replies: defaultdict[tuple[int, int], list[Event]] = defaultdict(list)
+        for message in self._distinct_messages(inbox):
+            need = state.open_calls[message.call] if message.kind == "reply" else None
+            if need:
+                quorum_replies[message.call, need].append(message)
             else:
                 yield (message,)
-        for (_, need), replies in quorums.items():
-            yield from (
-                some for some in combinations(sorted(replies), need) if len({one.source for one in some}) == need
-            )
 
-    def _faults(self, local: ProcessWithInbox, moves: Moves, fault: Fault) -> Iterator[Move]:
-        assert local.state is not None
-        name, nodes = local.state.name, self.processes.nodes
-        if fault == "timeout":
-            yield from (move._replace(fault=fault) for move in moves.timeouts)
-        elif fault == "restart" and name in nodes:
-            yield self._move(local, (Event("restart", name, name),), fault)
-        elif fault == "crash" and name in nodes:
-            yield Move(self._places[name], (Event("crash", name, name),), fault, self._down)
-        elif fault in ("duplicate", "loss"):
-            for message in (self._numbered[number] for number in dict.fromkeys(local.inbox)):
-                if fault == "loss" and message.kind == "request":
-                    after = self._local(local.state, self._without(local.inbox, (message,)), local.late)
-                    yield Move(self._places[name], (message,), fault, after)
-                # A quorum counts each node once.
-                elif fault == "duplicate" and (message.kind == "request" or not local.state.needs[message.call]):
-                    yield self._move(local, (message,), fault)
+        for (_, need), replies in quorum_replies.items():
+            for quorum in combinations(sorted(replies), need):
+                # After a duplicate request, one node can have sent two different replies.
+                senders = {reply.source for reply in quorum}
+                if len(senders) == need:
+                    yield quorum
 
-    def _without(self, inbox: tuple[int, ...], events: tuple[Event, ...]) -> tuple[int, ...]:
-        left = list(inbox)
+    def _moves_with_fault(self, process: ProcessWithInbox, fault: Fault, timeouts: list[Move]) -> Iterator[Move]:
+        """Yield each way in which one kind of fault can hit a process that is up."""
+        state = process.state
+        assert state is not None
+        index = self._index_of[state.name]
+        is_node = state.name in self.table.nodes
+
+        match fault:
+            case "timeout":
+                for timeout in timeouts:
+                    yield timeout._replace(fault=fault)
+            case "restart" if is_node:
+                restart = Event("restart", state.name, state.name)
+                yield self._move(process, (restart,), fault)
+            case "crash" if is_node:
+                crash = Event("crash", state.name, state.name)
+                yield Move(index, (crash,), fault, after=self._crashed_node)
+            case "loss":
+                for message in self._distinct_messages(process.inbox):
+                    if message.kind == "request":
+                        inbox = self._inbox_without(process.inbox, (message,))
+                        yield Move(index, (message,), fault, after=self._with_inbox(state, inbox, process.late))
+            case "duplicate":
+                for message in self._distinct_messages(process.inbox):
+                    # A quorum counts each node once.
+                    is_for_quorum = message.kind == "reply" and state.open_calls[message.call]
+                    if not is_for_quorum:
+                        yield self._move(process, (message,), fault)
+
+    def _move(self, process: ProcessWithInbox, events: tuple[Event, ...], fault: Fault | None = None) -> Move:
+        """Return the move in which a process that is up handles these events."""
+        assert process.state is not None
+        index = self._index_of[process.state.name]
+
+        state = process.state
+        outputs: list[Event] = []
         for event in events:
-            if event.kind in ("request", "reply"):
-                left.remove(self._numbers[event])
-        return tuple(left)
+            transition = self.table.step(state, event)
+            if isinstance(transition, Mistake):
+                return Move(index, events, fault, after=process, is_mistake=True)
+            state = transition.state
+            outputs += transition.outputs
 
-    def _move(self, local: ProcessWithInbox, events: tuple[Event, ...], fault: Fault | None = None) -> Move:
-        before = state = local.state
-        assert before is not None and state is not None
-        place, outputs = self._places[state.name], []
-        for event in events:
-            found = self.processes.step(state, event)
-            if isinstance(found, Mistake):
-                return Move(place, events, fault, local, is_mistake=True)
-            state = found[0]
-            outputs += found[1]
-        effects = [(self._places[one.target], self._number(one)) for one in outputs if one.kind != "return"]
-        calls = (*before.needs, *range(before.count + 1, state.count + 1))
-        ended = [self._number((state.name, call)) for call in calls if call not in state.needs]
-        effects += [(node, call) for call in ended for node in range(self.check.nodes)]
-        history = tuple(self._number(one) for one in (*events, *outputs) if one.kind in ("invoke", "return"))
-        inbox = local.inbox if fault == "duplicate" else self._without(local.inbox, events)
-        first = events[0]
-        is_idle = first.kind == "request" and state is before and not fault
-        asks = (first.source, first.call) if is_idle else (state.name, state.count) if first.kind == "invoke" else None
-        return Move(place, events, fault, self._local(state, inbox, local.late), tuple(effects), history, asks)
+        first_event = events[0]
+        read_only_call = None
+        if first_event.kind == "invoke":
+            read_only_call = (state.name, state.call_count)
+        elif first_event.kind == "request" and state is process.state and not fault:
+            read_only_call = (first_event.source, first_event.call)
+
+        effects = self._effects(process.state, state, outputs)
+        history_ids = tuple(self._id_of(event) for event in (*events, *outputs) if event.kind in ("invoke", "return"))
+        # A duplicate stays in the inbox, so that it arrives again.
+        inbox = process.inbox if fault == "duplicate" else self._inbox_without(process.inbox, events)
+        after = self._with_inbox(state, inbox, process.late)
+        return Move(index, events, fault, after, effects, history_ids, read_only_call)
+
+    def _effects(self, before: ProcessState, after: ProcessState, outputs: list[Event]) -> tuple[tuple[int, int], ...]:
+        """Return the effects of a move: each message goes to its target, and each call that has ended to all nodes."""
+        messages = [output for output in outputs if output.kind != "return"]
+        effects = [(self._index_of[message.target], self._id_of(message)) for message in messages]
+
+        new_calls = range(before.call_count + 1, after.call_count + 1)
+        for call in (*before.open_calls, *new_calls):
+            if call not in after.open_calls:
+                call_id = self._id_of((after.name, call))
+                effects += [(node_index, call_id) for node_index in range(self.check.nodes)]
+        return tuple(effects)

@@ -51,7 +51,7 @@ def test_a_broken_exercise_is_not_blamed_on_the_learner(checks: str, more: str, 
     [
         ("assert all(node.disk.get('x') in (None, 'apple') for node in run.nodes)", "ok"),
         ("assert not run.nodes[0].disk", "exercise.problem.invariant"),
-        ("return all(one.outcome != 'ok' for one in run.operations)", "exercise.problem.invariant"),
+        ("return all(operation.outcome != 'ok' for operation in run.operations)", "exercise.problem.invariant"),
     ],
 )
 def test_an_invariant_is_checked_after_each_step(body: str, word: str) -> None:
@@ -73,7 +73,7 @@ def test_the_guide_has_the_example() -> None:
 
 
 @pytest.mark.parametrize(
-    "missing", ["votes", "late messages", *(pytest.param(one, marks=pytest.mark.long) for one in ("figure 8", ""))]
+    "missing", ["votes", "late messages", *(pytest.param(name, marks=pytest.mark.long) for name in ("figure 8", ""))]
 )
 def test_the_example_needs_each_rule_of_raft(missing: str) -> None:
     source = read_exercise(RAFT).start

@@ -35,8 +35,11 @@ def last_view(recording: Any) -> dict[str, Any]:
 
 
 def fates(recording: Recording) -> list[tuple[str, str, str, str]]:
-    states = {one.id: one.fields for one in recording.changes if isinstance(one.fields, MessageState)}
-    return [(one.name, states[one.id].source, states[one.id].target, states[one.id].fate) for one in recording.messages]
+    states = {change.id: change.fields for change in recording.changes if isinstance(change.fields, MessageState)}
+    return [
+        (message.name, states[message.id].source, states[message.id].target, states[message.id].fate)
+        for message in recording.messages
+    ]
 
 
 def test_a_live_read_finds_what_was_written() -> None:
@@ -152,9 +155,9 @@ def test_a_failure_shows_only_the_messages_that_matter() -> None:
 
 
 WRONG = [
-    *(pytest.param(name, one.start, id=name) for name, one in exercises().items()),
+    *(pytest.param(name, exercise.start, id=name) for name, exercise in exercises().items()),
     pytest.param("restarts", PRIMARY_BACKUP, id="timeout"),
-    *(pytest.param(one[0], solution(*one), marks=pytest.mark.long, id=one[2]) for one in MUTATIONS),
+    *(pytest.param(name, solution(name, old, new), marks=pytest.mark.long, id=new) for name, old, new in MUTATIONS),
 ]
 
 

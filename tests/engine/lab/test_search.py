@@ -8,9 +8,11 @@ from engine.lab.findings import investigate
 from engine.lab.runtime.exercise import Check, Rubric, invokes_of
 from engine.lab.runtime.process import Event
 from engine.lab.runtime.program import Program
-from engine.lab.search.run import Chance, ScheduledRun
+from engine.lab.search.chance import Chance
+from engine.lab.search.process_table import ProcessTable
+from engine.lab.search.run import ScheduledRun
 from engine.lab.search.scheduler import Scheduler
-from engine.lab.search.states import Processes, StateSpace, appended
+from engine.lab.search.states import HISTORY, StateSpace, appended
 from tests.support.lab_protocols import ABD, MUTATIONS, PRIMARY_BACKUP, exercise_with, outcomes, solution
 from webapp.lab.exercises import exercises
 from webapp.lab.feedback import report_on
@@ -19,18 +21,20 @@ TWO_WRITES = ["A write x apple", "A write x pear", "B read x"]
 
 
 def _histories(source: str, check: Check, drops_late_requests: bool) -> set[tuple[Event, ...]]:
-    processes, kept = Processes(Program(source), check.node_names, 10**9), set() if drops_late_requests else None
+    table = ProcessTable(Program(source), check.node_names, 10**9)
+    kept = set() if drops_late_requests else None
     while True:
-        space = StateSpace(processes, "linearizability", check, kept)
-        queue, seen = deque([space.first]), {space.first}
+        space = StateSpace(table, "linearizability", check, kept)
+        queue = deque([space.initial])
+        seen = {space.initial}
         while queue:
             state = queue.popleft()
-            moves = space.moves(state) + space.special(state, "faults")
+            moves = space.normal_moves(state) + space.fault_moves(state)
             found = {space.apply(state, move) for move in moves} - seen
             seen |= found
             queue += found
         if not (wrong := space.wrongly_dropped()):
-            return {state[-2].events for state in seen}
+            return {state[HISTORY].events for state in seen}
         kept |= wrong
 
 
@@ -39,7 +43,7 @@ def _random_history(program: Program, check: Check, seed: int) -> tuple[Event, .
     run = ScheduledRun(program, Rubric(exercises()["restarts"].file), check)
     Scheduler(run, invokes_of(check.operations), Chance(seed, "test"), may_overtake=False).explore(100)
     history: tuple[Event, ...] = ()
-    for event in (one for cause, outputs in run.handled for one in (cause, *outputs)):
+    for event in (event for cause, outputs in run.handled for event in (cause, *outputs)):
         history = appended(history, event) if event.kind in ("invoke", "return") else history
     return history
 
@@ -59,7 +63,7 @@ SMALL = (
 
 @pytest.mark.parametrize("name", SOURCES)
 @pytest.mark.parametrize(
-    "check", [pytest.param(one, id=one.name, marks=pytest.mark.long if one.nodes > 2 else ()) for one in SMALL]
+    "check", [pytest.param(check, id=check.name, marks=pytest.mark.long if check.nodes > 2 else ()) for check in SMALL]
 )
 def test_the_reductions_lose_no_history(name: str, check: Check) -> None:
     found = _histories(SOURCES[name], check, drops_late_requests=True)
@@ -109,7 +113,9 @@ def test_a_shrunk_run_only_has_messages_that_were_sent_and_faults_that_are_allow
 ) -> None:
     result = report_on(solution(name, old, new), name).failed
     assert result and result.run
-    run, sent, arrived = result.run, [], []
+    run = result.run
+    sent = []
+    arrived = []
     for event, outputs in run.handled:
         if event.kind in ("request", "reply"):
             assert event in sent and ("duplicate" in result.check.faults or event not in arrived)

@@ -28,7 +28,7 @@ def _protocol(node: str, client: str = "pass") -> str:
 def _after(program: Program, *requests: str) -> Process:
     process = Process(program, "n1", NODES, is_comparable=True)
     for what in requests:
-        process.step(Event("request", "A", "n1", 1, Payload(program._names["Do"](what))))
+        process.step(Event("request", "A", "n1", 1, Payload(program._globals["Do"](what))))
     return process
 
 
@@ -53,7 +53,7 @@ def test_shared_data_is_found_wherever_it_is(top: str, use: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("code", "one", "other"),
+    ("code", "requests", "other_requests"),
     [
         ("self.a = []\nself.b = self.a if what == 'same' else []", ["same"], ["copy"]),
         ("self.a = {} if what == 'plain' else __import__('collections').Counter()", ["plain"], ["counter"]),
@@ -66,9 +66,11 @@ def test_shared_data_is_found_wherever_it_is(top: str, use: str) -> None:
         ),
     ],
 )
-def test_processes_that_can_behave_differently_differ(code: str, one: list[str], other: list[str]) -> None:
+def test_processes_that_can_behave_differently_differ(
+    code: str, requests: list[str], other_requests: list[str]
+) -> None:
     program = Program(_protocol(f"async def on_do(self, what):\n{indent(code, '    ')}"))
-    assert _after(program, *one).fingerprint() != _after(program, *other).fingerprint()
+    assert _after(program, *requests).fingerprint() != _after(program, *other_requests).fingerprint()
 
 
 def test_a_crash_runs_no_cleanup() -> None:
