@@ -1,0 +1,154 @@
+"""Each rule that explains a failure, and each of its sentences, has an example in cause_examples.yaml."""
+
+from pathlib import Path
+from textwrap import indent
+
+import msgspec
+import pytest
+
+from engine.lab.explain.alternatives import alternatives
+from engine.lab.explain.cause import RULES, Cause
+from engine.lab.explain.chart import shown_moments
+from engine.lab.runtime.data import Payload
+from engine.lab.runtime.exercise import Check, Rubric
+from engine.lab.runtime.program import Program
+from engine.lab.search.run import Action, ScheduledRun
+from engine.lab.search.settling import settle
+from tests.support.lab_protocols import exercise_with
+from webapp.i18n.catalog import ENGLISH
+from webapp.lab.feedback import text_of
+
+# An example adds methods to the last two classes.
+PROTOCOL = """\
+from quorumscope.lab import Client, Failed, Message, Node, Timeout
+
+class Get(Message):
+    key: str
+
+class Put(Message):
+    key: str
+    value: str
+
+class Forward(Put):
+    pass
+
+class Query(Get):
+    pass
+
+class PlainNode(Node):
+    def on_get(self, key):
+        return self.disk.get(key)
+
+    def on_put(self, key, value):
+        self.disk[key] = value
+
+class PlainClient(Client):
+    async def write(self, key, value):
+        await self.quorum(Put(key, value), self.majority)
+
+    async def read(self, key):
+        replies = await self.quorum(Get(key), self.majority)
+        return replies[0]
+
+class ExampleNode(PlainNode):
+{node}
+class ExampleClient(PlainClient):
+{client}
+"""
+FAULTS = ("restart", "crash", "duplicate", "loss", "timeout")
+
+
+class Example(msgspec.Struct, kw_only=True, forbid_unknown_fields=True):
+    """The first lines of cause_examples.yaml explain these fields."""
+
+    rule: str
+    kind: str = ""
+    nodes: int = 1
+    node: str = "pass"
+    client: str = "pass"
+    exercise: str = ""
+    schedule: list[str]
+    text: list[str]
+    notes: dict[str, str] = {}
+    blames: str = ""
+
+
+EXAMPLES = msgspec.yaml.decode(Path(__file__).with_name("cause_examples.yaml").read_bytes(), type=dict[str, Example])
+
+
+def take(run: ScheduledRun, action: Action) -> None:
+    """Take an action, and deliver the replies that follow from it."""
+    assert not run.problem
+    new_actions = run.take(action)
+    assert new_actions is not None, action
+    for new_action in new_actions:
+        if new_action.kind == "reply" and not run.problem:
+            take(run, new_action)
+
+
+def request_with(run: ScheduledRun, word: str, node: str) -> Action:
+    """Return the newest request to a node with a word in it. If none is in flight, it's a duplicate."""
+    for action, event in reversed((run.arrived | run.in_flight).items()):
+        if action.kind == "request" and action.target == node and word in event.payload:
+            return action
+    raise AssertionError(f"No {word} was sent to {node}")
+
+
+def play(run: ScheduledRun, schedule: list[str]) -> None:
+    for root, step in enumerate(schedule):
+        match step.split():
+            case ["settle"]:
+                settle(run, patience=20)
+            case ["restart" | "crash" | "timer" as kind, node]:
+                take(run, Action(kind, node, node, root))
+            case ["lose", word, "to", node]:
+                take(run, request_with(run, word, node).as_loss())
+            case [word, "to", *nodes]:
+                for node in nodes:
+                    take(run, request_with(run, word, node))
+            case [client, *operation]:
+                take(run, Action("invoke", client, client, root, operation=Payload(tuple(operation))))
+
+
+def cause_in(example: Example) -> Cause:
+    source = PROTOCOL.format(node=indent(example.node, "    "), client=indent(example.client, "    "))
+    rubric = Rubric(exercise_with("LongRuns()", example.exercise))
+    check = Check("Any fault", ["A read x"], nodes=example.nodes, faults=FAULTS, faults_max=10)
+    run = ScheduledRun(Program(source), rubric, check)
+    play(run, example.schedule)
+    moments = shown_moments(run)
+    return Cause(run, [moment for moment in moments if moment.row], list(alternatives(run, moments)))
+
+
+def notes_of(cause: Cause) -> dict[str, str]:
+    lines = cause.run.program.source.splitlines()
+    return {lines[mark.line - 1].strip(): text_of(mark.note) for mark in cause.marks}
+
+
+def blame_of(cause: Cause) -> str:
+    return f"{cause.blamed.actor} in step {cause.blamed.row}" if cause.blamed else ""
+
+
+@pytest.mark.parametrize("example", EXAMPLES.values(), ids=list(EXAMPLES))
+def test_a_failure_gets_its_explanation(example: Example) -> None:
+    cause = cause_in(example)
+    assert [text_of(sentence) for sentence in cause.sentences] == example.text
+    assert cause.rule.explain.__name__ == f"explain_{example.rule}"
+    assert cause.rule.kind == example.kind
+    assert notes_of(cause) == example.notes
+    assert blame_of(cause) == example.blames
+    assert cause.rows == {sentence.facts["row"] for sentence in cause.sentences}
+
+
+def test_every_rule_has_an_example() -> None:
+    rules_with_example = {f"explain_{example.rule}" for example in EXAMPLES.values()}
+    assert rules_with_example == {rule.explain.__name__ for rule in RULES}
+
+
+def test_every_sentence_and_every_note_has_an_example() -> None:
+    used_codes = set()
+    for cause in map(cause_in, EXAMPLES.values()):
+        for sentence in cause.sentences + [mark.note for mark in cause.marks]:
+            variants = {f"{sentence.code}.{name}={fact}" for name, fact in sentence.facts.items()}
+            used_codes |= (variants & ENGLISH.words.keys()) or {sentence.code}
+    assert used_codes == {code for code in ENGLISH.words if code.startswith(("exercise.cause.", "exercise.note."))}
