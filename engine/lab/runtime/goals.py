@@ -1,7 +1,18 @@
-"""What the clients have seen in a run, and whether that meets the goal of an exercise."""
+"""What the clients have seen in a run, and whether that meets the goal of an exercise.
+
+An operation's outcome is pending, ok, fail, or unknown. A write that ends with fail must never take effect. One that is
+pending or unknown may take effect at any later time. There are three goals:
+
+- linearizability: a single copy of each key could have given all answers.
+- agreement: all clients decide the same value for a key, and one of them has proposed it.
+- convergence: in the end, all disks have the same entry for a key, and it has the newest writes.
+
+``judge`` checks the first two whenever an operation ends. ``judge_disks`` checks the third at the end of a run.
+"""
 
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
+from operator import attrgetter
 from typing import Any
 
 from msgspec import Struct
@@ -12,6 +23,13 @@ from engine.lab.runtime.exercise import Check, Goal
 from engine.lab.runtime.process import Event, Outcome
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
+
+# A search reaches the same history through many orders of messages.
+_VERDICTS_CACHED = 10_000
+
+
+class Undecided(Exception):
+    """A run has no verdict, because judging or ending it would take too long."""
 
 
 class LabProblem(Sentence, frozen=True):
@@ -72,120 +90,174 @@ class ClientHistory:
             self.add(event)
 
     def add(self, event: Event) -> ClientOperation:
-        """Add an ``invoke`` or a ``return``."""
+        """Add an ``invoke`` or a ``return``, and return its operation."""
         self._now += 1
-        if event.kind == "invoke":
-            method, key, *value = event.payload.value
-            one = ClientOperation(event.call, event.source, method, key, value[0] if value else None, self._now)
-            self.operations[one.number] = self.open[one.client] = one
-            return one
-        one, result = self.operations[event.call], event.payload.value
-        one.end, one.outcome, one.line = self._now, event.outcome, event.line
-        if one.method != "write" and result is not None:
-            one.result = encodable(result if isinstance(result, str) else str(event.payload))
-        if one.outcome != "unknown":
-            del self.open[one.client]
-        return one
+        return self._begin(event) if event.kind == "invoke" else self._end(event)
+
+    def _begin(self, invoke: Event) -> ClientOperation:
+        method, key, *arguments = invoke.payload.value
+        value = arguments[0] if arguments else None
+        operation = ClientOperation(invoke.call, invoke.source, method, key, value, start=self._now)
+        self.operations[operation.number] = operation
+        self.open[operation.client] = operation
+        return operation
+
+    def _end(self, response: Event) -> ClientOperation:
+        operation = self.operations[response.call]
+        operation.end = self._now
+        operation.outcome = response.outcome
+        operation.line = response.line
+
+        result = response.payload.value
+        if operation.method != "write" and result is not None:
+            operation.result = encodable(result if isinstance(result, str) else str(response.payload))
+        if operation.outcome != "unknown":
+            del self.open[operation.client]
+        return operation
 
     @property
     def pending(self) -> list[ClientOperation]:
-        return [one for one in self.open.values() if one.outcome == "pending"]
+        return [operation for operation in self.open.values() if operation.outcome == "pending"]
 
     def has_retired(self, client: str) -> bool:
+        """Return whether a client does no more, because its last operation has ended as unknown."""
         return client in self.open and self.open[client].outcome == "unknown"
 
     def allows(self, invoke: Event, overlap: str) -> bool:
-        """Return whether an operation can start now."""
+        """Return whether an operation can start now. ``overlap`` says which may be concurrent: all, writes, or none."""
         if invoke.source in self.open:
             return False
         if overlap == "all" or not self.open:
             return True
-        methods = {invoke.payload.value[0], *(one.method for one in self.open.values())}
-        return overlap == "writes" and "read" not in methods
+        method, *_ = invoke.payload.value
+        involves_read = method == "read" or any(operation.method == "read" for operation in self.open.values())
+        return overlap == "writes" and not involves_read
 
 
 def judge(
     goal: Goal, check: Check, history: ClientHistory, last: ClientOperation, *, had_fault: bool
 ) -> LabProblem | None:
-    """Return what is wrong right after an operation has ended.
+    """Return what is wrong right after the operation ``last`` has ended, or None.
 
     Args:
         had_fault: Whether there was a fault other than a crash. That's a reason to give up.
     """
-    others = [one for one in history.operations.values() if one.key == last.key and one is not last]
-    if last.outcome != "ok" and not (had_fault or last.method in check.may_wait or _has_rival(goal, others, last)):
-        facts: dict[str, Fact] = {"client": last.client, "method": last.method}
-        return LabProblem("exercise.problem.gives_up", facts, line=last.line, operation=last.number)
+    others = [other for other in history.operations.values() if other.key == last.key and other is not last]
+    if last.outcome != "ok":
+        may_give_up = had_fault or last.method in check.may_wait or _has_rival(goal, others, last)
+        if not may_give_up:
+            return _problem_at(last, "exercise.problem.gives_up", {"client": last.client, "method": last.method})
+
     if goal == "agreement":
         return _disagreement(others, last)
+    # Only a new result can spoil a history, or the failure of a write whose value someone may have read.
     if goal == "linearizability" and (last.method, last.outcome) in (("read", "ok"), ("write", "fail")):
         return _wrong_read([*others, last])
     return None
 
 
+def _problem_at(operation: ClientOperation, code: str, facts: dict[str, Fact]) -> LabProblem:
+    return LabProblem(code, facts, line=operation.line, operation=operation.number)
+
+
+def _contradiction(
+    operation: ClientOperation, code: str, facts: dict[str, Fact], proof: ClientOperation, missing: str
+) -> LabProblem:
+    """Return the problem that an operation lacks the value ``missing``, which ``proof`` had made certain."""
+    facts = facts | {"other": proof.client, "other_value": missing}
+    return LabProblem(code, facts, line=operation.line, operation=operation.number, missing=missing, proof=proof.number)
+
+
 def _has_rival(goal: Goal, others: list[ClientOperation], last: ClientOperation) -> bool:
-    # An earlier proposer can have left a higher ballot behind.
-    rivals = [one for one in others if one.client != last.client]
-    return any(
-        goal == "agreement" or one.outcome in ("pending", "unknown") or (one.end or 0) > last.start for one in rivals
-    )
+    """Return whether another client's operation on the same key can have been in the way of ``last``."""
+    rivals = [other for other in others if other.client != last.client]
+    if goal == "agreement":
+        # Even a proposer that has long finished can have left a higher ballot behind.
+        return bool(rivals)
+    return any(rival.end is None or rival.outcome == "unknown" or rival.end > last.start for rival in rivals)
 
 
-@lru_cache(10_000)
+# Linearizability
+
+
+def _wrong_read(operations: list[ClientOperation]) -> LabProblem | None:
+    """If the operations on one key aren't linearizable, return which read is to blame, and why."""
+    # A read without a result says nothing, and a failed write must have no effect.
+    effective = [
+        operation
+        for operation in operations
+        if operation.outcome == "ok" or (operation.method == "write" and operation.outcome != "fail")
+    ]
+    witness = _witness(tuple(map(_checker_fields, effective)))
+    if not witness:
+        return None
+
+    suspects = [operation for operation in effective if operation.number in witness and operation.method == "read"]
+    read = max(suspects, key=attrgetter("end"))
+    facts: dict[str, Fact] = {"client": read.client, "value": str(read.result), "key": read.key}
+    if read.result is not None and all(operation.value != read.result for operation in effective):
+        is_from_failed_write = any(operation.value == read.result for operation in operations)
+        return _problem_at(read, "exercise.read.failed" if is_from_failed_write else "exercise.read.unwritten", facts)
+
+    proof = _missed_operation(read, effective, witness)
+    if proof is None:
+        return _problem_at(read, "exercise.read.no_order", facts)
+    if proof.value:
+        return _contradiction(read, "exercise.read.stale", facts, proof, missing=proof.value)
+    return _contradiction(read, "exercise.read.went_back", facts, proof, missing=str(proof.result))
+
+
+def _missed_operation(
+    read: ClientOperation, operations: list[ClientOperation], witness: tuple[int, ...]
+) -> ClientOperation | None:
+    """Return an operation that had written or read another value, and was OK, before a read began.
+
+    If there are several, prefer those in the witness, and of these the one that ended last.
+    """
+    missed = []
+    for operation in operations:
+        was_ok_before = operation.outcome == "ok" and operation.end is not None and operation.end < read.start
+        value = operation.value or operation.result
+        if was_ok_before and value is not None and value != read.result:
+            missed.append(operation)
+    return max(missed, key=lambda operation: (operation.number in witness, operation.end), default=None)
+
+
+def _checker_fields(operation: ClientOperation) -> tuple[Any, ...]:
+    """Return the fields of a ``checks.Operation``. The key is left empty, so that all keys share the cache."""
+    value = operation.value or operation.result
+    end = operation.end if operation.outcome == "ok" else None
+    return operation.number, operation.client, operation.method, "", value, operation.start, end
+
+
+@lru_cache(_VERDICTS_CACHED)
 def _witness(operations: tuple[tuple[Any, ...], ...]) -> tuple[int, ...]:
+    """Return the numbers of the operations that prove a violation of linearizability, if any. Raises Undecided."""
     verdict = checks.linearizable(checks.Operation(str(number), *fields) for number, *fields in operations)
     if verdict.word == "unknown":
         raise Undecided
     return tuple(map(int, verdict.witness))
 
 
-class Undecided(Exception):
-    """A run has no verdict, because judging or ending it would take too long."""
-
-
-def _wrong_read(operations: list[ClientOperation]) -> LabProblem | None:
-    counted = [one for one in operations if one.outcome == "ok" or (one.method == "write" and one.outcome != "fail")]
-    witness = _witness(
-        tuple(
-            (one.number, one.client, one.method, "", one.value or one.result, one.start, _end_of(one))
-            for one in counted
-        )
-    )
-    if not witness:
-        return None
-    read = max((one for one in counted if one.number in witness and one.method == "read"), key=lambda one: one.end or 0)
-    facts: dict[str, Fact] = {"client": read.client, "value": str(read.result), "key": read.key}
-    where: dict[str, Any] = {"line": read.line, "operation": read.number}
-    if read.result is not None and all(one.value != read.result for one in counted):
-        has_failed = any(one.value == read.result for one in operations)
-        return LabProblem("exercise.read.failed" if has_failed else "exercise.read.unwritten", facts, **where)
-    earlier = [one for one in counted if (_end_of(one) or read.start) < read.start]
-    earlier = [one for one in earlier if (one.value or one.result) not in (None, read.result)]
-    if not earlier:
-        return LabProblem("exercise.read.no_order", facts, **where)
-    proof = max(earlier, key=lambda one: (one.number in witness, one.end))
-    missing = str(proof.value or proof.result)
-    code = "exercise.read.stale" if proof.value else "exercise.read.went_back"
-    facts |= {"other": proof.client, "other_value": missing}
-    return LabProblem(code, facts, missing=missing, proof=proof.number, **where)
-
-
-def _end_of(operation: ClientOperation) -> int | None:
-    return operation.end if operation.outcome == "ok" else None
+# Agreement
 
 
 def _disagreement(others: list[ClientOperation], last: ClientOperation) -> LabProblem | None:
-    if last.result is None:
+    """Return a problem if ``last`` has decided a value that no one proposed, or that differs from another decision."""
+    decision = last.result
+    if decision is None:
         return None
-    facts: dict[str, Fact] = {"client": last.client, "value": last.result}
-    where: dict[str, Any] = {"line": last.line, "operation": last.number}
-    if all(one.value != last.result for one in (*others, last)):
-        return LabProblem("exercise.problem.not_proposed", facts, **where)
-    for one in others:
-        if one.result is not None and one.result != last.result:
-            facts |= {"other": one.client, "other_value": one.result}
-            return LabProblem("exercise.problem.two_decisions", facts, missing=one.result, proof=one.number, **where)
+
+    facts: dict[str, Fact] = {"client": last.client, "value": decision}
+    if all(proposal.value != decision for proposal in (*others, last)):
+        return _problem_at(last, "exercise.problem.not_proposed", facts)
+    for other in others:
+        if other.result is not None and other.result != decision:
+            return _contradiction(last, "exercise.problem.two_decisions", facts, proof=other, missing=other.result)
     return None
+
+
+# Convergence
 
 
 def values_in(data: object, values: Iterable[str | None]) -> list[str]:
@@ -194,44 +266,96 @@ def values_in(data: object, values: Iterable[str | None]) -> list[str]:
     return [value for value in dict.fromkeys(values) if value and mentions(text, value)]
 
 
-def judge_disks(history: ClientHistory, disks: Mapping[str, dict[Any, Any]]) -> LabProblem | None:
-    """Return why the disks of the nodes that are up haven't converged on the newest writes.
+class _DiskEntry(Struct):
+    """What a node's disk has for one key.
 
-    A write is outdated if its client has written again, or if all nodes had it when another write started. An entry
-    keeps one of the other writes, or, as a set or a list, all of them. Raises Mistake if a disk isn't data.
+    Attributes:
+        data: It has any form that the learner has chosen, such as ``(3, "apple")``.
+        text: It's the same for the same data.
+        values: The written values that are somewhere in the data.
     """
-    keys = dict.fromkeys(one.key for one in history.operations.values())
+
+    node: str
+    data: object
+    text: str
+    values: list[str]
+
+
+def judge_disks(history: ClientHistory, disks: Mapping[str, dict[Any, Any]]) -> LabProblem | None:
+    """Return why the disks of the nodes that are up haven't converged on the newest writes, or None if they have.
+
+    Raises Mistake if a disk isn't data.
+    """
+    operations = history.operations.values()
+    keys = dict.fromkeys(operation.key for operation in operations)
     for key in keys:
-        writes = [one for one in history.operations.values() if one.key == key and one.outcome != "fail"]
-        entries = {node: text_of(disk.get(key), sorts_dicts=True) for node, disk in disks.items()}
-        held = {node: values_in(disk.get(key), (one.value for one in writes)) for node, disk in disks.items()}
-        first, *others = disks
-        for node in (node for node in others if entries[node] != entries[first]):
-            names = {
-                one: ", ".join(held[one]) or "None" if held[first] != held[node] else entries[one] for one in disks
-            }
-            facts: dict[str, Fact] = {"node": first, "value": names[first], "peer": node, "other_value": names[node]}
-            missing = [one.value for one in writes if (one.value in held[first]) != (one.value in held[node])]
-            facts["key"] = key if len(keys) > 1 else ""
-            return LabProblem("exercise.problem.diverged", facts, missing=str(missing[-1]) if missing else "")
-        done = [one for one in writes if one.outcome == "ok"]
-        newest = [
-            one
-            for one in writes
-            if not any(
-                later.start > one.start and (later.client == one.client or one.value in later.replaces)
-                for later in done
-            )
-        ]
-        lost = [one for one in newest if one.outcome == "ok" and one.value not in held[first]]
-        entry = disks[first].get(key)
-        keeps_all = isinstance(entry, set | frozenset | list) and all(values_in(part, held[first]) for part in entry)
-        if lost and ((keeps_all and len(held[first]) > 1) or all(one.value not in held[first] for one in newest)):
-            missing = str(lost[-1].value)
-            facts = {
-                "value": ", ".join(held[first]) or entries[first],
-                "other": lost[-1].client,
-                "other_value": missing,
-            }
-            return LabProblem("exercise.problem.outdated", facts, missing=missing)
+        writes = [write for write in operations if write.key == key and write.outcome != "fail"]
+        first, *others = (_disk_entry(node, disk.get(key), writes) for node, disk in disks.items())
+        for other in others:
+            if other.text != first.text:
+                return _divergence(first, other, writes, shown_key=key if len(keys) > 1 else "")
+        if problem := _lost_write(first, writes):
+            return problem
     return None
+
+
+def _disk_entry(node: str, data: object, writes: list[ClientOperation]) -> _DiskEntry:
+    text = text_of(data, sorts_dicts=True)
+    return _DiskEntry(node, data, text, values_in(data, (write.value for write in writes)))
+
+
+def _divergence(entry: _DiskEntry, other: _DiskEntry, writes: list[ClientOperation], shown_key: str) -> LabProblem:
+    """Describe how two entries differ: by their values, or if those are the same, by their whole text."""
+    if entry.values == other.values:
+        text = entry.text
+        other_text = other.text
+        missing = ""
+    else:
+        text = ", ".join(entry.values) or "None"
+        other_text = ", ".join(other.values) or "None"
+        on_only_one_disk = set(entry.values) ^ set(other.values)
+        missing = next(str(write.value) for write in reversed(writes) if write.value in on_only_one_disk)
+    facts: dict[str, Fact] = {
+        "node": entry.node,
+        "value": text,
+        "peer": other.node,
+        "other_value": other_text,
+        "key": shown_key,
+    }
+    return LabProblem("exercise.problem.diverged", facts, missing=missing)
+
+
+def _lost_write(entry: _DiskEntry, writes: list[ClientOperation]) -> LabProblem | None:
+    """Return a problem if the entry that all nodes agree on lacks an acknowledged write that it should have.
+
+    Of the writes that aren't superseded, it can keep any one as the winner. If it keeps siblings, it needs them all.
+    """
+    newest = [write for write in writes if not _is_superseded(write, writes)]
+    absent = [write for write in newest if write.outcome == "ok" and write.value not in entry.values]
+    if not absent:
+        return None
+    has_winner = any(write.value in entry.values for write in newest)
+    if has_winner and not _has_siblings(entry):
+        return None
+
+    lost = absent[-1]
+    missing = str(lost.value)
+    facts: dict[str, Fact] = {
+        "value": ", ".join(entry.values) or entry.text,
+        "other": lost.client,
+        "other_value": missing,
+    }
+    return LabProblem("exercise.problem.outdated", facts, missing=missing)
+
+
+def _is_superseded(write: ClientOperation, writes: list[ClientOperation]) -> bool:
+    """Return whether a later write is OK that is from the same client, or began when all nodes had this one."""
+    later_writes = (later for later in writes if later.outcome == "ok" and later.start > write.start)
+    return any(later.client == write.client or write.value in later.replaces for later in later_writes)
+
+
+def _has_siblings(entry: _DiskEntry) -> bool:
+    """Return whether an entry is a set or a list with several values, and has one in each of its items."""
+    if not isinstance(entry.data, set | frozenset | list):
+        return False
+    return len(entry.values) > 1 and all(values_in(sibling, entry.values) for sibling in entry.data)
