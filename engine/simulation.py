@@ -61,8 +61,10 @@ class Simulation:
     @property
     def next_event_us(self) -> Us | None:
         """The time of the next event, or None if nothing happens until the next command."""
-        while (event := self._schedule.peek()) is not None and not self._cluster.is_expected(event):
-            self._schedule.discard()
+        while (event := self._schedule.peek()) is not None:
+            if self._cluster.is_expected(event):
+                break
+            self._schedule.discard()  # It's void, like a timer from before a crash.
         return self._schedule.next_us()
 
     def run_until(self, at_us: Us) -> None:
@@ -73,7 +75,8 @@ class Simulation:
         """
         schedule = self._schedule
         _check_time(at_us, schedule.now_us)
-        pop, dispatch = schedule.pop_until, self._dispatch
+        pop = schedule.pop_until
+        dispatch = self._dispatch
         while (event := pop(at_us)) is not None:
             dispatch(event)
         schedule.now_us = at_us
@@ -121,6 +124,7 @@ class Simulation:
         return True
 
     def _dispatch(self, event: object) -> None:
+        """Run one event: a message, a timer, a command of the script, or a workload's next operation."""
         cluster = self._cluster
         if type(event) is Envelope:
             cluster.deliver(event)
@@ -156,7 +160,8 @@ class Simulation:
         """Run a command now, without advancing the clock. So an operation only starts.
 
         Raises:
-            Refused: The command is invalid, or isn't possible now. Nothing has changed.
+            Refused: A field has the wrong type or range ("invalid"), or the command isn't possible now. Each command's
+                docstring lists the codes for that. Nothing has changed.
         """
         self.check(command)
         self._execute(command)

@@ -66,7 +66,9 @@ class ChainNode(Role):
         return self.host.members[place] if 0 <= place < len(self.host.members) else None
 
     def describe(self):
-        return {"role": "tail" if not self.neighbor(1) else "middle" if self.neighbor(-1) else "head"}
+        if not self.neighbor(1):
+            return {"role": "tail"}
+        return {"role": "middle" if self.neighbor(-1) else "head"}
 
     def start(self):
         for update in self.host.storage.unacknowledged.values():
@@ -86,7 +88,8 @@ class ChainNode(Role):
 
     @handles(Update)
     def on_update(self, source, update):
-        storage, key = self.host.storage, update.key
+        storage = self.host.storage
+        key = update.key
         # Messages can overtake each other, so an older update may arrive later.
         if key not in storage.records or storage.records[key][0].version < update.records[0].version:
             self.host.store(key, update.records)

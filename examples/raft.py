@@ -23,7 +23,8 @@ def committed(run):
     """Return the longest log that any node has committed so far, and the term in which that happened."""
     for node in run.nodes:
         if node.commit > len(run.notes.get("log", [])):
-            run.notes["log"], run.notes["term"] = node.disk["log"][: node.commit], node.disk["term"]
+            run.notes["log"] = node.disk["log"][: node.commit]
+            run.notes["term"] = node.disk["term"]
     return run.notes.get("log", []), run.notes.get("term", 0)
 
 
@@ -33,7 +34,8 @@ def first_missing(node, log):
     if own[: len(log)] == log:
         return None
     place, entry = next((place, entry) for place, entry in enumerate(log) if own[place : place + 1] != [entry])
-    return f"entry {place + 1} ({entry[3] or 'a read'})"
+    *_, value = entry
+    return f"entry {place + 1} ({value or 'a read'})"
 
 
 def leaders_have_committed_entries(run):

@@ -99,6 +99,24 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
     Raises:
         TypeError: The subject isn't a simulation, a history, or operations.
         ValueError: The condition is unknown, or it can't be checked on this subject.
+
+    Example:
+        B reads from a follower that was down during A's write.
+
+        >>> import quorumscope as qs
+        >>> sim = qs.Simulation(nodes=3, strategy="leader", follower_reads=True)
+        >>> sim.apply(qs.Crash("n3"))
+        >>> sim.apply(qs.Write("A", "x", "apple"))
+        >>> sim.run()
+        >>> sim.apply(qs.Partition((("n1", "n2"), ("n3",))))
+        >>> sim.apply(qs.Restart("n3"))
+        >>> sim.apply(qs.Read("B", "x", via="n3"))
+        >>> sim.run()
+        >>> verdict = qs.check(sim)
+        >>> verdict.word, verdict.witness
+        ('violated', ('op2', 'op1'))
+        >>> qs.check(sim, "read_your_writes").word
+        'ok'
     """
     if condition not in get_args(Condition):
         raise ValueError(
@@ -109,7 +127,8 @@ def check(subject: Simulation | History | Iterable[Operation], condition: Condit
     notes = history.notes
     if condition == "linearizability":
         judgment = judge(history)
-        verdict, notes = judgment.verdict, judgment.notes
+        verdict = judgment.verdict
+        notes = judgment.notes
     elif not isinstance(subject, Simulation):
         raise ValueError(f"Only a simulation can be checked for {condition}, because that needs the nodes' versions.")
     elif condition == "convergence":
@@ -165,11 +184,11 @@ def read_histories(path: str | os.PathLike[str], *, initial: WriteId | None = No
         raise TypeError(f"The initial value must be a whole number or text, got {type(initial).__name__}.")
     histories = []
     with Path(path).open("rb") as file:
-        for line, found in read_file(file, str(path), initial):
-            if isinstance(found, HistoryError):
-                found.args = (error_sentence(str(path), line, found),)
-                raise found
-            histories.append(found)
+        for line, result in read_file(file, str(path), initial):
+            if isinstance(result, HistoryError):
+                result.args = (error_sentence(str(path), line, result),)
+                raise result
+            histories.append(result)
     return histories
 
 

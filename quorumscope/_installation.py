@@ -11,9 +11,12 @@ def check() -> None:
         if name in sys.modules:
             file = getattr(sys.modules[name], "__file__", None)
         else:
-            file = spec.origin if (spec := find_spec(name)) else None
-        if file is None or Path(file).resolve() == (Path(__file__).parents[1] / name / "__init__.py").resolve():
+            spec = find_spec(name)
+            file = spec.origin if spec else None
+        our_file = Path(__file__).parents[1] / name / "__init__.py"
+        if file is None or Path(file).resolve() == our_file.resolve():
             continue
+
         other = Path(file).parent if Path(file).stem == "__init__" else file
         message = f"{other} hides a part of Quorumscope that is also called {name!r}. Please rename it."
         is_command = Path(sys.argv[0]).name == "quorumscope" or sys.orig_argv[1:3] == ["-m", "quorumscope"]

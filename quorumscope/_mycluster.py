@@ -20,7 +20,18 @@ def assess(keyspace: str | None = None, **choices: Any) -> Assessment:
             40), and the client's ``datacenter``.
 
     Raises:
-        Refused: An argument is invalid. For a mistake in the CQL, the facts have its ``line`` and ``column``.
+        Refused: An argument is invalid ("invalid", "unknown_level", or "unknown_datacenter"), or the arguments don't
+            fit together ("level_too_high", "fewer_nodes_than_copies", "cluster_too_large", or "no_keyspaces"). For a
+            mistake in the CQL ("bad_cql"), the facts have its ``line`` and ``column``.
+
+    Example:
+        With a single copy, one node that is down stops reads and writes, even at ONE.
+
+        >>> import quorumscope as qs
+        >>> cql = "CREATE KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', 'us': 1};"
+        >>> failure = qs.assess(cql, write_level="ONE", read_level="ONE").failures[0]
+        >>> failure.kind, failure.reads, failure.writes
+        ('node', 'no', 'no')
     """
     if not isinstance(keyspace, str | None):
         raise Refused("invalid", "keyspace", reason="Expected `str`")

@@ -48,7 +48,18 @@ def find(space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = R
         runs_max: Give up after this many runs, with the status out_of_runs.
 
     Raises:
-        Refused: The search space or a limit is invalid.
+        Refused: The search space or a limit is invalid, or a single run takes too long ("invalid"). Conflicting
+            settings and impossible operations have the codes of their commands.
+
+    Example:
+        If w + r isn't more than n, one fault is enough for a stale read.
+
+        >>> import quorumscope as qs
+        >>> result = qs.find(qs.SearchSpace(nodes=3, settings=qs.Configure(w=1, r=1)))
+        >>> result.status, len(result.counterexample.faults)
+        ('found', 1)
+        >>> qs.check(result.counterexample.replay()).word
+        'violated'
     """
     return deque(search(space, faults_max, runs_max), maxlen=1)[0]
 
@@ -56,7 +67,11 @@ def find(space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = R
 def search(
     space: SearchSpace, faults_max: int = FAULTS_DEFAULT, runs_max: int = RUNS_DEFAULT
 ) -> Iterator[SearchResult]:
-    """Search like ``find``, but yield the progress after each run, and then the result."""
+    """Search like ``find``, but yield the progress after each run, and then the result.
+
+    Raises:
+        Refused: As in ``find``, but only once you iterate.
+    """
     with explained():
         if not isinstance(space, SearchSpace):
             raise Refused("invalid", "space", reason=f"Expected a SearchSpace, got `{type(space).__name__}`")
@@ -64,15 +79,18 @@ def search(
             if type(value) is not int or value < least:
                 raise Refused("invalid", field, reason=f"Expected `int` >= {least}")
         for result in counterexamples.search(space, faults_max, runs_max):
-            counterexample = None
-            if found := result.counterexample:
-                reason, history = violation_sentence(found.verdict), history_of(_replay(found))
-                verdict = Verdict(*structs.astuple(found.verdict), sentence=reason, history=history)
-                counterexample = Counterexample(found.scenario, found.seed, found.faults, verdict)
+            counterexample = _with_sentence(result.counterexample) if result.counterexample else None
             yield SearchResult(result.status, result.runs, result.depth, counterexample)
 
 
-def _replay(found: counterexamples.Counterexample) -> Simulation:
-    simulation = Simulation(found.scenario, found.seed)
-    simulation.run_until(found.scenario.ends_us)
+def _with_sentence(run: counterexamples.Counterexample) -> Counterexample:
+    """Return the engine's counterexample with a verdict that can describe itself."""
+    sentence = violation_sentence(run.verdict)
+    verdict = Verdict(*structs.astuple(run.verdict), sentence=sentence, history=history_of(_replay(run)))
+    return Counterexample(run.scenario, run.seed, run.faults, verdict)
+
+
+def _replay(run: counterexamples.Counterexample) -> Simulation:
+    simulation = Simulation(run.scenario, run.seed)
+    simulation.run_until(run.scenario.ends_us)
     return simulation

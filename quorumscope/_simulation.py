@@ -48,7 +48,23 @@ class Simulation(engine.Simulation):
             docs/reference/python.md has the defaults.
 
     Raises:
-        Refused: An argument is invalid, or the settings conflict. The methods raise it, too, and then change nothing.
+        Refused: An argument is invalid ("invalid", "out_of_range", "unknown_scenario", or "named_twice"), or the
+            settings conflict, as in ``Configure``. The methods raise it, too, and then change nothing.
+        TypeError: Your own protocol uses the engine incorrectly. Any method that runs its code can raise this.
+
+    Example:
+        A write survives the crash of one of three nodes.
+
+        >>> import quorumscope as qs
+        >>> sim = qs.Simulation(nodes=3, w=2, r=2)
+        >>> sim.apply(qs.Write("A", "x", "apple"))
+        >>> sim.run()
+        >>> sim.apply(qs.Crash("n1"))
+        >>> sim.apply(qs.Read("B", "x"))
+        >>> sim.run()
+        >>> read = sim.operations["op2"]
+        >>> read.outcome, read.value
+        ('ok', 'apple')
     """
 
     @explained()
@@ -101,7 +117,8 @@ class Simulation(engine.Simulation):
         The clock then stops at the next full millisecond. So the next operation starts after these have ended, and a
         check doesn't count them as concurrent. Messages that no client waits for may still be in flight.
         """
-        self.run_until(max(self.now_us, self.scenario.ends_us, *(one.at_us for one in self.scenario.script)))
+        script_times_us = [step.at_us for step in self.scenario.script]
+        self.run_until(max(self.now_us, self.scenario.ends_us, *script_times_us))
         for name in self.in_progress:
             while self._operations[name].outcome == "pending" and self.step():
                 self._collect()
@@ -112,7 +129,7 @@ class Simulation(engine.Simulation):
         """Run everything that is due by ``at_us``, in microseconds since the start, and advance the clock to it.
 
         Raises:
-            Refused: The time has passed, or isn't a whole number.
+            Refused: The time has passed ("time_runs_forward"), or isn't a whole number ("invalid").
         """
         # 1.5 * SECOND is a float.
         is_whole = isinstance(at_us, float) and at_us.is_integer()
@@ -123,15 +140,16 @@ class Simulation(engine.Simulation):
         """Return a node's internal state: its clock, its Merkle tree, and what it believes about the leader.
 
         Raises:
-            Refused: There is no such node.
+            Refused: There is no such node ("unknown_node").
         """
         return super().inspect(node)
 
     def take_changes(self) -> list[Change]:
         """Return the changes since the last call, in order. Checks still see the whole run afterward."""
         self._collect()
-        taken, self._changes = self._changes, []
-        return taken
+        changes = self._changes
+        self._changes = []
+        return changes
 
     def fork(self) -> "Simulation":
         """Return an independent copy that continues from here. It has the same operations."""
@@ -143,6 +161,7 @@ class Simulation(engine.Simulation):
         return from_events(self._events)
 
     def _collect(self) -> None:
+        """Take the engine's new changes, and update the operations and the history with them."""
         changes = super().take_changes()
         self._changes += changes
         self._events += [event for change in changes for event in self._recorder.observe(change)]
@@ -163,7 +182,8 @@ class Simulation(engine.Simulation):
         return as_html(*self._description())
 
     def _summary(self) -> str:
-        settings, now_ms = self.settings, f"{self.now_us / MS:,.3f}".rstrip("0").removesuffix(".")
+        settings = self.settings
+        now_ms = f"{self.now_us / MS:,.3f}".rstrip("0").removesuffix(".")
         quorums = f"n={settings.n}, w={settings.w}, r={settings.r}"
         operations = counted(len(self.operations), "operation")
         return f"at {now_ms} ms: {counted(settings.nodes, 'node')}, {quorums}, {operations}"
@@ -187,8 +207,8 @@ class Simulation(engine.Simulation):
 
     def _node_rows(self) -> list[tuple[str, str, str]]:
         snapshot = self.snapshot()
-        nodes = {one.id: one.fields for one in snapshot if isinstance(one.fields, NodeState)}
-        records = [one.fields for one in snapshot if isinstance(one.fields, RecordState)]
+        nodes = {change.id: change.fields for change in snapshot if isinstance(change.fields, NodeState)}
+        records = [change.fields for change in snapshot if isinstance(change.fields, RecordState)]
         # k2 comes before k10.
         records.sort(key=lambda record: (len(record.key), record.key))
         rows: list[tuple[str, str, str]] = []
@@ -202,5 +222,7 @@ class Simulation(engine.Simulation):
 
 
 def _describe(record: RecordState) -> str:
-    values = (f"{one.value} (v{one.version.counter}·{one.version.writer})" for one in record.siblings or (record,))
+    """Return a key with its value and version, or with all its siblings, as in ``x = apple (v1·A)``."""
+    siblings = record.siblings or (record,)
+    values = [f"{sibling.value} (v{sibling.version.counter}·{sibling.version.writer})" for sibling in siblings]
     return f"{record.key} = {' or '.join(values)}"

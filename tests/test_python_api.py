@@ -1,5 +1,6 @@
 """What Python programs get from ``import quorumscope``. tests/test_docs.py runs the examples."""
 
+import doctest
 import gzip
 import os
 import pickle
@@ -27,6 +28,13 @@ def played(name: str) -> qs.Simulation:
     sim = qs.Simulation(name)
     sim.run()
     return sim
+
+
+@pytest.mark.parametrize("name", ["Simulation", "check", "find", "staleness", "assess"])
+def test_the_example_in_a_docstring_works(name: str) -> None:
+    example = doctest.DocTestParser().get_doctest(getattr(qs, name).__doc__, {}, name, None, None)
+    result = doctest.DocTestRunner(verbose=False).run(example)
+    assert result.attempted > 0 and result.failed == 0
 
 
 def cells(shown: qs.Simulation | qs.Verdict) -> list[list[str]]:

@@ -98,7 +98,11 @@ class Outbox:
         return self.clock_us + settings.skipped_us
 
     def wake_after(self, delay_us: Us, timer: Timer) -> None:
-        """Call the timer's handler after this many microseconds. That must be a positive integer."""
+        """Call the timer's handler after this many microseconds. That must be a positive integer.
+
+        Raises:
+            ProtocolError: The delay isn't one, or the timer isn't an instance of ``Timer``.
+        """
         if type(delay_us) is not int or delay_us < 1:
             raise ProtocolError("a timer's delay must be a positive integer of microseconds")
         if not isinstance(timer, Timer):
@@ -121,9 +125,9 @@ class Outbox:
         """Return ``count`` random members of the population, in their original order, or all if there aren't more."""
         if count >= len(population):
             return tuple(population)
-        left = list(population)
-        drawn = {left.pop(self.pick(len(left), purpose)) for _ in range(count)}
-        return tuple(one for one in population if one in drawn)
+        remaining = list(population)
+        drawn = {remaining.pop(self.pick(len(remaining), purpose)) for _ in range(count)}
+        return tuple(member for member in population if member in drawn)
 
     def show(self, entity: str, state: State) -> None:
         """Report the new state of an entity."""
@@ -156,6 +160,7 @@ def handles_refusal(*kinds: type[Message]) -> Callable[[Handler], Handler]:
 
 
 def _mark(events: tuple[object, ...], handler: Handler) -> Handler:
+    """Add events to those that a method handles. ``Role`` collects them when a subclass is defined."""
     vars(handler)["events"] = (*getattr(handler, "events", ()), *events)
     return handler
 
@@ -182,8 +187,12 @@ class Role:
 
     def __init_subclass__(cls) -> None:
         super().__init_subclass__()
-        methods = [item for base in reversed(cls.__mro__) for item in vars(base).items()]
-        cls.handlers = {event: name for name, method in methods for event in getattr(method, "events", ())}
+        cls.handlers = {}
+        # Base classes come first, so that a subclass can replace their handlers.
+        for base in reversed(cls.__mro__):
+            for name, method in vars(base).items():
+                for event in getattr(method, "events", ()):
+                    cls.handlers[event] = name
 
     def start(self) -> None:
         """Start with the node's process, for the first time or after a crash."""
@@ -270,14 +279,18 @@ class Actor(Generic[S]):
         return tuple(dict.fromkeys(replicas + self.placements[1].replicas(key)))
 
     def role(self, kind: type[R]) -> R:
-        """Return its role of this class."""
+        """Return its role of this class. Raises LookupError if it has none."""
         for role in self.roles:
             if isinstance(role, kind):
                 return role
         raise LookupError(f"{self.id} has no role {kind.__name__}")
 
     def attach(self, out: Outbox) -> None:
-        """Connect the actor to the simulation, and find the handler of each message and timer."""
+        """Connect the actor to the simulation, and find the handler of each message and timer.
+
+        Raises:
+            ProtocolError: Two roles handle the same one.
+        """
         self.out = out
         self._handlers: dict[object, Any] = {}
         for role in self.roles:
@@ -314,7 +327,8 @@ class Actor(Generic[S]):
             return False
         if kind not in self._handlers:
             raise ProtocolError(f"no role of {self.id} handles {kind.__name__}")
-        return bool(self._handlers[kind].__self__.expects(wake.timer))
+        role = self._handlers[kind].__self__
+        return bool(role.expects(wake.timer))
 
     def wake(self, wake: Wake) -> None:
         self._handlers[type(wake.timer)](wake.timer)
@@ -323,6 +337,8 @@ class Actor(Generic[S]):
         self.out.cancel(*(kind for kind in self._handlers if isinstance(kind, type) and issubclass(kind, Timer)))
 
     def configure(self, settings: Settings, placements: tuple[Placement, ...]) -> None:
-        before, self.settings, self.placements = self.settings, settings, placements
+        before = self.settings
+        self.settings = settings
+        self.placements = placements
         for role in self.roles:
             role.configured(before)

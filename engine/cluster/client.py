@@ -69,27 +69,34 @@ class ClientRequest(Message, frozen=True, gc=False, kw_only=True):
         return OPERATION_TYPES[self.kind].writes
 
     def record(self, version: Version) -> Record:
-        """Return what an operation that ``writes`` stores, with this version."""
+        """Return what an operation that ``writes`` stores, with this version.
+
+        Raises:
+            ProtocolError: The version isn't a ``Version``.
+        """
         assert self.value is not None
         if not isinstance(version, Version):
             raise ProtocolError("a record needs a Version(counter, writer)")
         return Record(self.value, version, self.operation)
 
     def reply(self, records: Siblings) -> ClientReply:
-        """Return the reply that says OK, with the records that were read or written."""
+        """Return the reply that says OK, with the records that were read or written.
+
+        Raises:
+            ProtocolError: The records aren't a tuple of ``Record``, or a write has none.
+        """
         _check_records(records, is_required=self.writes)
         return ClientReply(operation=self.operation, key=self.key, records=records)
 
     def invocation(self, client: str, settings: Settings, now_us: Us) -> tuple[Any, ...]:
         """Return the first fields of the operation's ``Invocation``, as the node that handles it knows them."""
         quorum = self.quorum if isinstance(self.quorum, int) and self.chosen_for == settings.quorums else None
-        kind, key = self.kind, self.key
         return (
             self.operation,
             client,
-            kind,
-            OPERATION_TYPES[kind],
-            key,
+            self.kind,
+            OPERATION_TYPES[self.kind],
+            self.key,
             self.value,
             settings,
             self.context,
@@ -139,26 +146,32 @@ class Invocation(Struct, eq=False):
         """Whether the operation gives the key a new version."""
         return self.type.writes
 
-    def client_value(self, found: Record | None) -> str | None:
+    def client_value(self, newest: Record | None) -> str | None:
         """Return the value that the client writes, or that it reads from the newest record that was found."""
         if self.type.writes:
             return self.value
-        return visible(found) if found else None
+        return visible(newest) if newest else None
 
-    def allows(self, found: Siblings) -> bool:
+    def allows(self, records: Siblings) -> bool:
         """Return True if an operation may write after it has found these records."""
-        return not self.type.compares or visible(found[-1] if found else None) == self.options.expected
+        if not self.type.compares:
+            return True
+        newest = records[-1] if records else None
+        return visible(newest) == self.options.expected
 
     def add_answer(self, node: str, at_us: Us, number: int, reply_kind: ReplyKind, records: Siblings) -> None:
         """Add a node's answer in the round with this number."""
-        value, version = None, None
         if records and reply_kind == "value":
-            found = as_read(records)[-1]
-            value, version = found.value, found.version
-        self.answers += (Answer(node, at_us, number, reply_kind, value, version),)
+            newest = as_read(records)[-1]
+            answer = Answer(node, at_us, number, reply_kind, newest.value, newest.version)
+        else:
+            answer = Answer(node, at_us, number, reply_kind, None, None)
+        self.answers += (answer,)
 
     def conclude(self, code: str, at_us: Us) -> None:
-        self.code, self.pending, self.responded_us = code, False, at_us
+        self.code = code
+        self.pending = False
+        self.responded_us = at_us
 
 
 class OperationRole(Role):
@@ -210,7 +223,8 @@ class ClientRole(OperationRole):
 
     def with_details(self, operation: Invocation, state: OperationState, result: Siblings) -> OperationState:
         """Add the fields that only some operations have. ``result`` is what it has written, or else what it returns."""
-        options, compares = operation.options, operation.type.compares
+        options = operation.options
+        compares = operation.type.compares
         state = structs.replace(
             state,
             level=options.level or UNSET,
@@ -220,18 +234,31 @@ class ClientRole(OperationRole):
         )
         if not compares or state.outcome != "ok":
             return state
-        found = result[-1] if result else None
-        if found and found.write == operation.id:
+
+        # A compare-and-set was applied if its result is its own record.
+        if not result:
+            return structs.replace(state, applied=False, found=None, write=None, version=None)
+        newest = result[-1]
+        if newest.write == operation.id:
             return structs.replace(state, applied=True, found=options.expected)
-        write, version = (found.write, found.version) if found else (None, None)
-        return structs.replace(state, applied=False, found=visible(found), write=write, version=version)
+        return structs.replace(state, applied=False, found=visible(newest), write=newest.write, version=newest.version)
 
     def invocation(self, operation: str, command: OperationCommand) -> tuple[Any, ...]:
         """Return the first fields of an operation's ``Invocation``."""
-        kind, key = command.kind, command.key
-        what = kind, OPERATION_TYPES[kind], key, command.value
-        how = self.host.settings, self.context(key), command.own_quorum, command.asks_one, self.options(command)
-        return operation, self.host.id, *what, *how, self.out.now_us
+        return (
+            operation,
+            self.host.id,
+            command.kind,
+            OPERATION_TYPES[command.kind],
+            command.key,
+            command.value,
+            self.host.settings,
+            self.context(command.key),
+            command.own_quorum,
+            command.asks_one,
+            self.options(command),
+            self.out.now_us,
+        )
 
 
 class Client(Actor[Any]):
@@ -305,6 +332,7 @@ class ClientRPC(ClientRole):
         self.conclude(self.requests[operation], "interrupted")
 
     def check(self, command: OperationCommand) -> None:
+        """Raise Refused("wrong_node") if an operation's ``via`` isn't among ``nodes_for``."""
         # A node that is joining or leaving can be chosen, too, if all members can.
         if command.via is not None:
             nodes = self.nodes_for(Request(*self.invocation("", command)))
@@ -317,8 +345,9 @@ class ClientRPC(ClientRole):
         self.send(request, command.via or self.first_node(request))
 
     def untried(self, request: Request) -> Sequence[str]:
-        """Return the nodes that the client can ask next."""
-        if isinstance(nodes := self.nodes_for(request), str):
+        """Return the nodes that the client can ask next. Raises ProtocolError if ``nodes_for`` returns one name."""
+        nodes = self.nodes_for(request)
+        if isinstance(nodes, str):
             raise ProtocolError("nodes_for must return a list of nodes, not one name")
         return [node for node in nodes if node not in request.tried]
 
@@ -328,12 +357,14 @@ class ClientRPC(ClientRole):
         return untried[self.out.pick(len(untried), "contact")] if untried else None
 
     def _wait(self, request: Request) -> None:
+        """Set the deadline of the current attempt."""
         timeout_us = round(request.settings.timeout_us * CLIENT_TIMEOUT_FACTOR)
         self.out.wake_after(timeout_us, DeadlineDue(request.id, request.attempt))
 
     def send(self, request: Request, node: str) -> None:
         request.via = node
-        request.tried += (node,) if node not in request.tried else ()
+        if node not in request.tried:
+            request.tried += (node,)
         self._show(request)
         self.note("requests", request, node=node, key=request.key)
         self.out.send(
@@ -356,25 +387,29 @@ class ClientRPC(ClientRole):
 
     @handles(ClientReply)
     def on_client_reply(self, node: str, reply: ClientReply) -> None:
+        """End an operation with a node's outcome. Raises ProtocolError for records that ``reply`` wouldn't accept."""
         request = self.requests.get(reply.operation)
         if request is None:
             return
         has_written = request.writes and not request.type.compares and reply.code == "quorum_reached"
         _check_records(reply.records, is_required=has_written)
         request.add_answer(node, self.out.now_us, 1, request.type.reply_kind, reply.records)
-        request.records, request.replied_by = reply.records, node
+        request.records = reply.records
+        request.replied_by = node
         if reply.code == "quorum_reached":
             self.learned(request.key, reply.records)
         self.conclude(request, reply.code)
 
     @handles_refusal(ClientRequest)
     def on_refusal(self, node: str, refused: ClientRequest) -> None:
+        """Ask another node if that's safe, or else give up. Ignore the refusals of earlier requests."""
         request = self.requests.get(refused.operation)
         if request is None or refused.attempt != request.attempt or node != request.via:
             return
         request.add_answer(node, self.out.now_us, 1, "refused", ())
         self.note("refused", request, node=node)
-        other = None if self.is_bound(request) and request.may_have_begun else self._another(request)
+        must_stay = self.is_bound(request) and request.may_have_begun
+        other = None if must_stay else self._another(request)
         if other is not None:
             self.send(request, other)
         elif request.may_have_begun:
@@ -390,6 +425,7 @@ class ClientRPC(ClientRole):
 
     @handles(DeadlineDue)
     def on_deadline_due(self, timer: DeadlineDue) -> None:
+        """Send the operation again, or end it as UNKNOWN if no retry is left."""
         request = self.requests[timer.operation]
         if request.attempt > request.settings.retries:
             self.conclude(request, "no_answer")
@@ -398,35 +434,42 @@ class ClientRPC(ClientRole):
         request.may_have_begun = True
         self._wait(request)
         self.note("retries", request, attempt=request.attempt)
-        last, request.tried = request.via, ()
+        request.tried = ()
         another = None if self.is_bound(request) else self._another(request)
-        self.send(request, another or last)
+        self.send(request, another or request.via)
 
     # Outcomes
 
     def conclude(self, request: Request, code: str) -> None:
+        """End an operation with a code of OUTCOMES, add a note about its result, and forget it."""
         request.conclude(code, self.out.now_us)
         state = self._show(request)
-        word, key, records = OUTCOMES[code].word, request.key, as_read(request.records)
+        word = OUTCOMES[code].word
+        key = request.key
+        records = as_read(request.records)
         node = request.replied_by or request.via
         if word == "fail":
             self.note("result_fail", request, key=key, node=node, code=code)
         elif state.applied is False:
             self.note("not_applied", request, key=key, saw=state.found or "")
-        elif word != "ok" or not records:
-            self.note("result_empty" if word == "ok" else "result_unknown", request, key=key, node=node)
+        elif word != "ok":
+            self.note("result_unknown", request, key=key, node=node)
+        elif not records:
+            self.note("result_empty", request, key=key, node=node)
         elif len(records) > 1:
             values = ", ".join(record.value for record in records)
             self.note("read_siblings", request, key=key, values=values, count=len(records))
         else:
-            value, counter = records[0].value, records[0].version.counter
-            self.note("result_ok", request, key=key, value=value, counter=counter, node=node)
+            (record,) = records
+            self.note("result_ok", request, key=key, value=record.value, counter=record.version.counter, node=node)
         del self.requests[request.id]
 
     def _show(self, request: Request) -> OperationState:
+        """Report an operation's current state, and return it."""
         records = as_read(request.records) if request.records else ()
         newest = records[-1] if records else None
-        read = request.type.reads
+        newest_write = newest.write if newest else None
+        is_read = request.type.reads
         # Arguments by position are much faster.
         state = OperationState(
             self.host.id,
@@ -434,19 +477,19 @@ class ClientRPC(ClientRole):
             request.key,
             request.client_value(newest),
             newest.version if newest else None,
-            (newest.write if newest else None) if read else request.id,
+            newest_write if is_read else request.id,
             (request.via,),
             1,
             1,
             request.answers,
             OUTCOMES[request.code].word,
             request.code,
-            request.replied_by if read and newest else None,
+            request.replied_by if is_read and newest else None,
             request.invoked_us,
             request.responded_us,
             request.attempt,
             request.via,
-            siblings(records) if read else (),
+            siblings(records) if is_read else (),
         )
         if self.has_details or request.options is not NO_OPTIONS or request.type.compares:
             state = self.with_details(request, state, request.records)

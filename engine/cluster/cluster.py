@@ -1,12 +1,15 @@
-"""The nodes, the clients, and the network between them, and how they carry out commands."""
+"""The nodes, the clients, and the network between them, and how they carry out commands.
 
-from operator import attrgetter
+An *actor* is a node or a client. To *show* something is to record its new state in the journal, which the page draws.
+A *note* is a line in the log panel. The *fate* of a message is how it ends: delivered, refused, or lost.
+"""
+
 from string import ascii_uppercase
 from typing import Any
 
 from msgspec import structs
 
-from engine.cluster.actor import Actor, Outbox, Refusal, Wake
+from engine.cluster.actor import Actor, Outbox, Refusal, Storage, Wake
 from engine.cluster.client import Client, ClientRequest
 from engine.cluster.connections import ClientConnections
 from engine.cluster.node import Node
@@ -32,6 +35,7 @@ class Cluster:
 
     Attributes:
         nodes: All nodes by name, including those that are leaving.
+        operations: How many have begun so far.
         is_changing: Whether nodes are joining or leaving, or the replicas of keys are changing.
     """
 
@@ -39,12 +43,14 @@ class Cluster:
         """Create a cluster. Raises Refused if the scenario's settings conflict."""
         self.settings = first_settings(scenario)
         self.operations = 0
-        self._joined = scenario.nodes
+        self._nodes_created = scenario.nodes
         members = tuple(f"n{place + 1}" for place in range(scenario.nodes))
         self.topology = Topology(members, self.settings)
-        known = self.topology.placements, self.settings
-        self.nodes: dict[str, Node[Any]] = {node: Node(node, place, *known) for place, node in enumerate(members)}
-        self.clients = {client: Client(client, *known) for client in scenario.clients}
+        placements = self.topology.placements
+        self.nodes: dict[str, Node[Any]] = {
+            node: Node(node, place, placements, self.settings) for place, node in enumerate(members)
+        }
+        self.clients = {client: Client(client, placements, self.settings) for client in scenario.clients}
         self.is_changing = False
         self.generator = WorkloadGenerator()
         self._connections = ClientConnections()
@@ -59,7 +65,9 @@ class Cluster:
 
     def attach(self, schedule: Schedule, streams: Streams, journal: Journal) -> None:
         """Connect the cluster to the simulation, before the first event."""
-        self._schedule, self._streams, self._journal = schedule, streams, journal
+        self._schedule = schedule
+        self._streams = streams
+        self._journal = journal
         self.network.attach(schedule, streams, journal)
         # Nodes come first, whenever they joined, so that a copy goes through the actors in the same order.
         self.actors: dict[str, Node[Any] | Client] = {**self.nodes, **self.clients}
@@ -83,23 +91,34 @@ class Cluster:
         protocol.network = self.network
         for actor in self.actors.values():
             actor.cancel_timers()
-            actor.settings, actor.placements = self.settings, self.topology.placements
-            storage = protocol.storage()
-            if previous and self.operations:
-                keeps_all = issubclass(protocol.storage, previous.storage)
-                vars(storage).update(vars(actor.storage) if keeps_all else {"records": actor.storage.records})
-            actor.storage = storage
+            actor.settings = self.settings
+            actor.placements = self.topology.placements
+            actor.storage = self._new_storage(actor, previous)
         if previous:
             protocol.shared_counter = previous.shared_counter
             protocol.take_over(previous, self.actors.values())
-        drivers = {client: client.driver for client in self.clients.values() if previous}
+
+        previous_drivers = {client: client.driver for client in self.clients.values() if previous}
         for actor in self.actors.values():
             self._install(actor)
-        for client, driver in drivers.items():
+        for client, driver in previous_drivers.items():
             client.driver.take_over(driver)
+
         for node in self.nodes.values():
-            node.set_up_us, node.waiting = self._schedule.now_us, []
+            node.set_up_us = self._schedule.now_us
+            node.waiting = []
             node.start()
+
+    def _new_storage(self, actor: Actor[Any], previous: Protocol | None) -> Storage:
+        """Return a disk for the current protocol, with as much of the actor's data as it can hold."""
+        storage = self.protocol.storage()
+        if previous is None or self.operations == 0:
+            return storage
+        if isinstance(storage, previous.storage):
+            vars(storage).update(vars(actor.storage))
+        else:
+            storage.records = actor.storage.records
+        return storage
 
     def __del__(self) -> None:
         # Actors and their roles refer to each other. Break these cycles, because the garbage collector rarely runs when
@@ -112,7 +131,9 @@ class Cluster:
         self._journal.show(self._schedule.now_us, client, state)
 
     def _note(self, code: str, /, **facts: str | int) -> None:
-        next(iter(self.clients.values())).out.note(code, **facts)
+        # A note has no author, so any actor's outbox will do.
+        any_client = next(iter(self.clients.values()))
+        any_client.out.note(code, **facts)
 
     # Events
 
@@ -126,14 +147,22 @@ class Cluster:
         return not isinstance(event, ArrivalDue) or self.generator.expects(event)
 
     def deliver(self, envelope: Envelope) -> None:
+        """Hand a message to its target, unless its link loses it, or it's a copy of a client's request.
+
+        A frozen node gets it later. A node that is down refuses requests, and loses replies.
+        """
         if self._connections.is_full:
             self._connections.forget_finished(self.network, self.nodes.values(), self.clients.values())
-        source, target, body = envelope.source, envelope.target, envelope.body
-        actor, request = self.actors.get(target), body if type(body) is ClientRequest else None
+        source = envelope.source
+        target = envelope.target
+        body = envelope.body
+        actor = self.actors.get(target)
+        request = body if type(body) is ClientRequest else None
         if request and self._connections.is_copy(target, request):
             if self.network.arrive(envelope, "lost"):
                 self._note("copy_ignored", node=target, client=source, operation=request.operation)
             return
+
         fate = "delivered" if actor is not None and actor.listens else self._fate_unheard(envelope)
         if not self.network.arrive(envelope, fate):
             return
@@ -149,7 +178,7 @@ class Cluster:
     def _fate_unheard(self, envelope: Envelope) -> Fate:
         """Return what happens to a message for a node that is frozen, down, or gone."""
         node = self.nodes.get(envelope.target)
-        if node is None and envelope.target not in (f"n{place + 1}" for place in range(self._joined)):
+        if node is None and envelope.target not in (f"n{place + 1}" for place in range(self._nodes_created)):
             raise ProtocolError(f"{envelope.source} sent a message, but its target isn't a node or a client")
         if node is not None and node.frozen:
             return "delivered" if len(node.waiting) < MESSAGES_MAX else "lost"
@@ -177,33 +206,15 @@ class Cluster:
             case commands.Workload():
                 self._set_workload(command)
             case commands.AddClient():
-                name = next(letter for letter in ascii_uppercase if letter not in self.clients)
-                self.clients[name] = self.actors[name] = Client(name, self.topology.placements, self.settings)
-                self.clients[name].storage = self.protocol.storage()
-                self._install(self.clients[name])
-                self._note("client_joins", client=name)
-                self._show_client(name)
+                self._add_client()
             case commands.Configure():
-                before = self.settings
-                self._set(changed_settings(before, named(command), self.topology.members), self.topology.members)
-                self._note_settings(before, self.settings)
-                if before.datacenters != self.settings.datacenters:
-                    for node in self.nodes.values():
-                        node.show()
+                self._change_settings(command)
             case commands.Crash():
-                node = self.nodes[command.node]
-                waiting, node.waiting = node.waiting, []
-                node.crash(command.disk)
-                for one in waiting:
-                    if isinstance(one, tuple) and one[1].role == "request":
-                        self._refuse(command.node, *one)
+                self._crash(command)
             case commands.Restart():
                 self.nodes[command.node].restart()
             case commands.RestartAll():
-                down = [node for node in self.nodes.values() if not node.up]
-                for node in down:
-                    node.restart()
-                self._note("all_up", nodes=", ".join(node.id for node in down), count=len(down))
+                self._restart_all()
             case commands.Wipe():
                 self.nodes[command.node].wipe()
             case commands.Freeze():
@@ -211,31 +222,11 @@ class Cluster:
             case commands.Thaw():
                 self.nodes[command.node].thaw()
             case commands.Slow():
-                node = self.nodes[command.node]
-                node.slow = command.factor
-                self.network.slow.pop(command.node, None)
-                if command.factor > 1:
-                    self.network.slow[command.node] = command.factor
-                node.show()
-                self._note("node_slow", node=command.node, factor=command.factor)
+                self._slow(command)
             case commands.Skew():
-                actor = self.actors[command.actor]
-                actor.skew_us = command.skew_us
-                if isinstance(actor, Node):
-                    actor.show()
-                else:
-                    self._show_client(command.actor)
-                self._note("skewed", actor=command.actor, skew_us=command.skew_us)
-                if self.protocol.has_dates:
-                    # What expires when depends on the clock.
-                    actor.configure(self.settings, self.topology.placements)
+                self._skew(command)
             case commands.Partition():
-                groups = tuple(group for group in command.groups if group)
-                self._change_links(self.network.links.faults, groups)
-                if groups:
-                    self._note("partitioned", groups=" | ".join(" ".join(group) for group in groups))
-                else:
-                    self._note("healed")
+                self._partition(command)
             case commands.Link():
                 self._set_link(command)
             case commands.Heal():
@@ -268,27 +259,94 @@ class Cluster:
             case commands.AddNode():
                 self._add_node(command.datacenter)
             case commands.RemoveNode():
-                node = self.nodes[command.node]
-                if not self.protocol.decommission(node):
-                    self._remove(node)
-                members = tuple(member for member in self.topology.members if member != command.node)
-                self._change_members(members, without_node(self.settings.datacenters, command.node))
+                self._decommission(command)
             case _:
                 self.protocol.run(command)
         if "detect_after_us" in self.protocol.settings:
             self._detect_failures()
 
+    def _add_client(self) -> None:
+        name = next(letter for letter in ascii_uppercase if letter not in self.clients)
+        self.clients[name] = self.actors[name] = Client(name, self.topology.placements, self.settings)
+        self.clients[name].storage = self.protocol.storage()
+        self._install(self.clients[name])
+        self._note("client_joins", client=name)
+        self._show_client(name)
+
+    def _change_settings(self, command: commands.Configure) -> None:
+        before = self.settings
+        self._reconfigure(changed_settings(before, named(command), self.topology.members), self.topology.members)
+        self._note_settings(before, self.settings)
+        if before.datacenters != self.settings.datacenters:
+            for node in self.nodes.values():
+                node.show()
+
+    def _crash(self, command: commands.Crash) -> None:
+        """Crash a node. If it was frozen, its host refuses the requests that were waiting."""
+        node = self.nodes[command.node]
+        waiting = node.waiting_messages()
+        node.waiting = []
+        node.crash(command.disk)
+        for source, message in waiting:
+            if message.role == "request":
+                self._refuse(node.id, source, message)
+
+    def _restart_all(self) -> None:
+        down = [node for node in self.nodes.values() if not node.up]
+        for node in down:
+            node.restart()
+        self._note("all_up", nodes=", ".join(node.id for node in down), count=len(down))
+
+    def _slow(self, command: commands.Slow) -> None:
+        node = self.nodes[command.node]
+        node.slow = command.factor
+        self.network.slow.pop(command.node, None)
+        if command.factor > 1:
+            self.network.slow[command.node] = command.factor
+        node.show()
+        self._note("node_slow", node=command.node, factor=command.factor)
+
+    def _skew(self, command: commands.Skew) -> None:
+        actor = self.actors[command.actor]
+        actor.skew_us = command.skew_us
+        if isinstance(actor, Node):
+            actor.show()
+        else:
+            self._show_client(command.actor)
+        self._note("skewed", actor=command.actor, skew_us=command.skew_us)
+        if self.protocol.has_dates:
+            # What expires when depends on the clock.
+            actor.configure(self.settings, self.topology.placements)
+
+    def _partition(self, command: commands.Partition) -> None:
+        groups = tuple(group for group in command.groups if group)
+        self._change_links(self.network.links.faults, groups)
+        if groups:
+            self._note("partitioned", groups=" | ".join(" ".join(group) for group in groups))
+        else:
+            self._note("healed")
+
+    def _decommission(self, command: commands.RemoveNode) -> None:
+        node = self.nodes[command.node]
+        leaves_later = self.protocol.decommission(node)
+        if not leaves_later:
+            self._remove(node)
+        members = tuple(member for member in self.topology.members if member != command.node)
+        self._change_members(members, without_node(self.settings.datacenters, command.node))
+
     def _skip_time(self, duration_us: int) -> None:
+        """Let days pass without moving the clock. Current outages get longer, and past ones are forgotten."""
         for node in self.nodes.values():
             node.unreachable = {peer: since_us - duration_us for peer, since_us in node.unreachable.items()}
             node.last_outages = {}
         self._note("time_skipped", duration_us=duration_us)
         skipped_us = self.settings.skipped_us + duration_us
-        self._set(structs.replace(self.settings, skipped_us=skipped_us), self.topology.members)
+        self._reconfigure(structs.replace(self.settings, skipped_us=skipped_us), self.topology.members)
 
     def _detect_failures(self) -> None:
         """Tell each node which others it can't reach."""
-        now_us, is_cut = self._schedule.now_us, self.network.links.is_cut
+        now_us = self._schedule.now_us
+        is_cut = self.network.links.is_cut
         recovery_us = self.protocol.recovery_us(self.settings)
         for name, node in self.nodes.items():
             unreachable = (
@@ -301,33 +359,45 @@ class Cluster:
     def _locate(self) -> None:
         """Tell the network which data center each actor is in."""
         datacenters = self.settings.datacenters
-        places = {actor: place for place, one in enumerate(datacenters) for actor in (*one.nodes, *one.clients)}
-        leaving = {name: self.network.places.get(name, 0) for name, node in self.nodes.items() if node.leaving}
-        self.network.places = leaving | places if len(datacenters) > 1 else {}
+        places: dict[str, int] = {}
+        if len(datacenters) > 1:
+            # A leaving node is no longer listed, but it stays where it was.
+            places = {name: self.network.places.get(name, 0) for name, node in self.nodes.items() if node.leaving}
+            for place, datacenter in enumerate(datacenters):
+                for actor in (*datacenter.nodes, *datacenter.clients):
+                    places[actor] = place
+        self.network.places = places
         self.network.far_us = self.settings.far_us
 
     def _note_settings(self, before: ClusterState, after: ClusterState) -> None:
         """Add the notes about changed settings."""
         if before.quorums != after.quorums:
             self._note("settings", n=after.n, w=after.w, r=after.r, sum=after.w + after.r)
-        old = {one.name: one.default for one in self.protocol.own_settings} | named(before)
+        old_values = {setting.name: setting.default for setting in self.protocol.own_settings} | named(before)
         for field, value in named(after).items():
-            if field in ("n", "w", "r", "overlap", "earlier_operations") or value == old.get(field):
-                continue
-            if field == "strategy":
+            has_own_note = field not in ("n", "w", "r", "overlap", "earlier_operations")
+            if has_own_note and value != old_values.get(field):
+                self._note_setting(field, value)
+
+    def _note_setting(self, field: str, value: Any) -> None:
+        match field:
+            case "strategy":
                 self._note("switched", strategy=value)
-            elif field == "datacenters":
-                self._note("copies_set", copies=", ".join(f"{one.name}: {one.n}" for one in value) or after.n)
-            elif field == "gossip_every_us" and value:
+            case "datacenters":
+                copies = ", ".join(f"{datacenter.name}: {datacenter.n}" for datacenter in value)
+                self._note("copies_set", copies=copies or self.settings.n)
+            case "gossip_every_us" if value:
                 self._note("gossip_runs", every_us=value)
-            elif field == "gossip_every_us":
+            case "gossip_every_us":
                 self._note("gossip_by_hand")
-            elif field == "timeout_us":
+            case "timeout_us":
                 self._note("timeout_set", timeout_us=value)
-            elif field == "latency":
+            case "latency":
                 self._note("latency_set", latency=value)
-            else:
-                self._note("setting", name=field, value=("on" if value else "off") if type(value) is bool else value)
+            case _ if isinstance(value, bool):
+                self._note("setting", name=field, value="on" if value else "off")
+            case _:
+                self._note("setting", name=field, value=value)
 
     def _set_workload(self, command: commands.Workload) -> None:
         self.generator.begin(command, self._schedule, self._streams)
@@ -340,14 +410,17 @@ class Cluster:
             self._note("workload_stops", invoked=self.generator.invoked, skipped=self.generator.skipped)
 
     def _set_link(self, command: commands.Link) -> None:
+        """Replace the faults of one link. A command without any restores it."""
         source, target = command.source, command.target
-        faults = self.network.links.faults | {(source, target): command}
-        is_restored = command == commands.Link(source, target)
-        if is_restored:
-            del faults[source, target]
+        faults = dict(self.network.links.faults)
+        if command == commands.Link(source, target):
+            faults.pop((source, target), None)
+            note = "link_restored"
+        else:
+            faults[source, target] = command
+            note = "link_cut" if command.cut else "link_faulty"
         self._change_links(faults, self.network.links.groups)
-        kind = "link_restored" if is_restored else "link_cut" if command.cut else "link_faulty"
-        self._note(kind, source=source, target=target)
+        self._note(note, source=source, target=target)
 
     def _change_links(self, faults: Faults, groups: Groups) -> None:
         self.network.links.change(self._schedule.now_us, self.actors, faults, groups)
@@ -355,7 +428,8 @@ class Cluster:
 
     def _show_faults(self) -> None:
         """Show the partition and the links that have changed."""
-        now_us, before = self._schedule.now_us, self._shown_faults
+        now_us = self._schedule.now_us
+        before = self._shown_faults
         self._shown_faults = self.network.links.states(self.actors)
         for entity, state in self._shown_faults.items():
             if before.get(entity) != state:
@@ -370,8 +444,10 @@ class Cluster:
         self._note(code, message=message, type=envelope.body.type, source=envelope.source, target=envelope.target)
 
     def _add_node(self, datacenter: str | None) -> None:
-        self._joined += 1
-        node: Node[Any] = Node(f"n{self._joined}", self._joined - 1, self.topology.placements, self.settings)
+        self._nodes_created += 1
+        node: Node[Any] = Node(
+            f"n{self._nodes_created}", self._nodes_created - 1, self.topology.placements, self.settings
+        )
         self.nodes[node.id] = node
         self.actors = {**self.nodes, **self.clients}
         node.storage = self.protocol.storage()
@@ -388,10 +464,12 @@ class Cluster:
     def _change_members(self, members: tuple[str, ...], datacenters: Datacenters) -> None:
         n = self.settings.n if "n" in self.protocol.settings else len(members)
         settings = structs.replace(self.settings, nodes=len(members), n=n, datacenters=datacenters)
-        self._set(self.protocol.derive(settings), members)
+        self._reconfigure(self.protocol.derive(settings), members)
 
-    def _set(self, settings: ClusterState, members: tuple[str, ...]) -> None:
-        is_same_protocol, topology = settings.strategy == self.settings.strategy, self.topology
+    def _reconfigure(self, settings: ClusterState, members: tuple[str, ...]) -> None:
+        """Switch to these settings and members. This can start another protocol, or begin to move data."""
+        is_same_protocol = settings.strategy == self.settings.strategy
+        topology = self.topology
         if not is_same_protocol:
             self._interrupt()
             self.protocol.hand_over()
@@ -400,13 +478,16 @@ class Cluster:
         self._locate()
         self.network.use(self.settings.latency)
         self._journal.show(self._schedule.now_us, "cluster", self.settings)
-        before = topology.placements
+
+        old_placements = topology.placements
+        was_changing = topology.is_changing
         has_data = is_same_protocol and (self.operations > 0 or self.protocol.has_state)
         moves_data = settings.moves_data or "moves_data" not in self.protocol.settings
         topology.change(members, settings, self.nodes, has_data=has_data, moves_data=moves_data)
+
         if is_same_protocol:
-            self._configure()
-            if topology.placements != before and (topology.is_changing or len(before) > 1):
+            self._configure_actors()
+            if topology.placements != old_placements and (topology.is_changing or was_changing):
                 self.protocol.rebalance()
         else:
             self._start_protocol(self.protocol)
@@ -419,7 +500,7 @@ class Cluster:
         for envelope in self.network.envelopes():
             self.network.drop(envelope.id)
 
-    def _configure(self) -> None:
+    def _configure_actors(self) -> None:
         for actor in self.actors.values():
             actor.configure(self.settings, self.topology.placements)
 
@@ -431,13 +512,16 @@ class Cluster:
         """Finish the changes of members and replicas that are complete."""
         if self.topology.is_changing and self.protocol.is_rebalanced():
             joined = self.topology.finish(len(self.stored_keys()))
-            self._configure()
+            self._configure_actors()
             self.protocol.rebalance()
-            for node in map(self.nodes.__getitem__, joined):
+            for name in joined:
+                node = self.nodes[name]
                 node.show()
                 self._note("node_joined", node=node.id, records=len(node.storage.records))
         self.is_changing = self.topology.is_changing
-        for node in tuple(filter(attrgetter("leaving"), self.nodes.values())):
+
+        leaving = [node for node in self.nodes.values() if node.leaving]
+        for node in leaving:
             if node.is_member(node.id) or self.protocol.is_needed(node):
                 self.is_changing = True
             else:

@@ -41,12 +41,21 @@ class ClientConnections:
 
         This changes nothing in a run: nodes behave as if they remembered every request forever.
         """
-        bodies = [envelope.body for envelope in network.envelopes()]
-        bodies += [one[1] for node in nodes for one in node.waiting if isinstance(one, tuple)]
-        operations = {body.operation for body in bodies if type(body) is ClientRequest}
-        operations.update(*(client.driver.pending for client in clients))
+        messages = [envelope.body for envelope in network.envelopes()]
+        for node in nodes:
+            messages += [message for _, message in node.waiting_messages()]
+        unfinished = {message.operation for message in messages if type(message) is ClientRequest}
+        for client in clients:
+            unfinished.update(client.driver.pending)
+
         for node in nodes:
             for role in node.roles:
-                role.forget_except(operations)
-        self._attempts = {key: attempt for key, attempt in self._attempts.items() if key[0] in operations}
-        self._kept_max, self.is_full = KEPT_MIN + 2 * len(self._attempts), False
+                role.forget_except(unfinished)
+        self._attempts = {
+            (operation, node): attempt
+            for (operation, node), attempt in self._attempts.items()
+            if operation in unfinished
+        }
+        # Waiting for twice as many keeps the cost per request constant.
+        self._kept_max = KEPT_MIN + 2 * len(self._attempts)
+        self.is_full = False

@@ -60,15 +60,24 @@ class Node(Actor[S]):
     def detect(self, unreachable: Iterable[str], recovery_us: Us) -> None:
         """Set which peers this node can't reach. An outage only ends if its peer is back for ``recovery_us``."""
         now_us = self.out.now_us
-        outages = {
-            peer: since_us for peer, (end_us, since_us) in self.last_outages.items() if now_us < end_us + recovery_us
-        }
-        outages |= self.unreachable
-        self.last_outages |= {peer: (now_us, outages[peer]) for peer in outages if self.downtime_us(peer) is not None}
-        self.unreachable = {peer: outages.get(peer, now_us) for peer in unreachable}
+        # When each outage began that may continue: the recent ones, and the current ones.
+        began_us = {}
+        for peer, (end_us, since_us) in self.last_outages.items():
+            if now_us < end_us + recovery_us:
+                began_us[peer] = since_us
+        began_us |= self.unreachable
+
+        for peer, since_us in began_us.items():
+            if self.downtime_us(peer) is not None:
+                self.last_outages[peer] = (now_us, since_us)
+        self.unreachable = {peer: began_us.get(peer, now_us) for peer in unreachable}
 
     def store(self, key: str, records: Siblings) -> None:
-        """Replace the records of a key on the disk and in the picture. An empty tuple removes the key."""
+        """Replace the records of a key on the disk and in the picture. An empty tuple removes the key.
+
+        Raises:
+            KeyError: The key to remove isn't stored.
+        """
         entity = f"{self.id}/{key}"
         if records:
             self.storage.records[key] = records
@@ -78,23 +87,37 @@ class Node(Actor[S]):
             self.out.gone("record", entity)
 
     def show(self) -> None:
-        """Update the node in the picture. Call this when the result of a role's ``describe`` has changed."""
-        status: Literal["up", "down", "frozen", "joining", "leaving"] = "up"
-        if not self.up or self.frozen:
-            status = "frozen" if self.frozen else "down"
-        elif self.leaving or self.is_joining:
-            status = "leaving" if self.leaving else "joining"
+        """Update the node in the picture. Call this when the result of a role's ``describe`` has changed.
+
+        Raises:
+            ProtocolError: A role describes something other than a role, a term, or a leader.
+        """
         fields = {name: value for role in self.roles for name, value in role.describe().items()}
         if not fields.keys() <= {"role", "term", "leader"}:
             raise ProtocolError("describe can only return a role, a term, and a leader")
         # A node that has left the ring is still drawn where it was.
         if not self.leaving:
-            racks = home.racks if (home := self.datacenter) else ()
-            rack = next((number for number, nodes in enumerate(racks) if self.id in nodes), 0)
-            self._location = {"datacenter": home.name, "rack": rack} if home else {}
+            self._location = self._find_location()
         fields |= self._location
-        state = NodeState(place=self.place, status=status, slow=self.slow, skew_us=self.skew_us, **fields)
+        state = NodeState(place=self.place, status=self._status(), slow=self.slow, skew_us=self.skew_us, **fields)
         self.out.show(self.id, state)
+
+    def _status(self) -> Literal["up", "down", "frozen", "joining", "leaving"]:
+        if self.frozen:
+            return "frozen"
+        if not self.up:
+            return "down"
+        if self.leaving:
+            return "leaving"
+        return "joining" if self.is_joining else "up"
+
+    def _find_location(self) -> dict[str, Any]:
+        """Return the node's ``datacenter`` and the number of its ``rack``, or nothing without data centers."""
+        datacenter = self.datacenter
+        if datacenter is None:
+            return {}
+        rack = next((number for number, nodes in enumerate(datacenter.racks) if self.id in nodes), 0)
+        return {"datacenter": datacenter.name, "rack": rack}
 
     def leave(self) -> None:
         """Mark the node as leaving. The cluster removes it when the protocol no longer needs it."""
@@ -103,10 +126,15 @@ class Node(Actor[S]):
 
     # For the cluster
 
+    def waiting_messages(self) -> list[tuple[str, Message]]:
+        """Return the messages that have reached the frozen process, each after its sender."""
+        return [event for event in self.waiting if not isinstance(event, Wake)]
+
     def configure(self, settings: Settings, placements: tuple[Placement, ...]) -> None:
         if self.frozen:
             # Its process finds out when it continues.
-            self.settings, self.placements = settings, placements
+            self.settings = settings
+            self.placements = placements
         else:
             super().configure(settings, placements)
 
@@ -121,13 +149,16 @@ class Node(Actor[S]):
             role.gossip()
 
     def start(self) -> None:
-        for role in self.roles if self.up else ():
-            role.start()
+        if self.up:
+            for role in self.roles:
+                role.start()
         self.show()
 
     def crash(self, disk: Literal["kept", "lost"]) -> None:
         """End the process. Everything that it hadn't written to disk is lost."""
-        self.up, self.frozen, self.listens = False, False, False
+        self.up = False
+        self.frozen = False
+        self.listens = False
         self.cancel_timers()
         for role in self.roles:
             role.stop()
@@ -155,7 +186,8 @@ class Node(Actor[S]):
 
     def restart(self) -> None:
         """Start a new process with what is on the disk. If gossip is automatic, catch up right away."""
-        self.up, self.listens = True, True
+        self.up = True
+        self.listens = True
         self.out.note("node_up", node=self.id, records=len(self.storage.records))
         self.start()
         if self.settings.gossip_every_us:
@@ -163,23 +195,27 @@ class Node(Actor[S]):
 
     def freeze(self) -> None:
         """Pause the process, as a long garbage collection would. Unlike in a crash, no one gets a refusal."""
-        self.frozen, self.listens, self._froze_with = True, False, self.settings
+        self.frozen = True
+        self.listens = False
+        self._froze_with = self.settings
         self.show()
         self.out.note("node_frozen", node=self.id)
 
     def thaw(self) -> None:
         """Continue with the messages and timers that have waited. Void timers are dropped."""
-        self.frozen, self.listens = False, True
+        self.frozen = False
+        self.listens = True
         for role in self.roles:
             role.configured(self._froze_with)
         self.show()
-        waiting, self.waiting = self.waiting, []
+        waiting = self.waiting
+        self.waiting = []
         self.out.note("node_thawed", node=self.id, waiting=len(waiting))
-        for one in waiting:
-            if isinstance(one, tuple):
-                self.receive(*one)
-            elif self.expects(one):
-                self.wake(one)
+        for event in waiting:
+            if isinstance(event, tuple):
+                self.receive(*event)
+            elif self.expects(event):
+                self.wake(event)
 
 
 class GossipDue(Timer, frozen=True, gc=False):

@@ -33,7 +33,7 @@ class HashRing:
     """Each node has ``vnodes`` tokens on the ring. A key belongs to the nodes that follow its own token clockwise."""
 
     def __init__(self, nodes: tuple[str, ...], vnodes: int) -> None:
-        self._nodes = len(nodes)
+        self._node_count = len(nodes)
         tokens = sorted((token, node) for node in nodes for token in _tokens_of(node, vnodes))
         self.tokens = [token for token, _ in tokens]
         self._owners = [node for _, node in tokens]
@@ -41,20 +41,20 @@ class HashRing:
 
     def order(self, key: str) -> tuple[str, ...]:
         """Return all nodes, in the order in which they follow the key: its preference list, then the fallbacks."""
-        known = self._orders.get(key)
-        if known is None:
-            known = self._orders[key] = self.after(token_of(key), self._nodes)
-        return known
+        order = self._orders.get(key)
+        if order is None:
+            order = self._orders[key] = self.after(token_of(key), self._node_count)
+        return order
 
     def after(self, token: int, n: int) -> tuple[str, ...]:
         """Return the first ``n`` nodes clockwise from a token, or all if there are fewer."""
         start = bisect_left(self.tokens, token)
-        found: dict[str, None] = {}
+        nodes: dict[str, None] = {}
         for owner in islice(self._owners + self._owners, start, start + len(self._owners)):
-            found[owner] = None
-            if len(found) == n:
+            nodes[owner] = None
+            if len(nodes) == n:
                 break
-        return tuple(found)
+        return tuple(nodes)
 
     def distance(self, token: int, node: str) -> int:
         """Return how far it is clockwise from a token to a node's next virtual node."""
@@ -102,8 +102,9 @@ class Placement(Struct, frozen=True):
 
     def has_replicas_of(self, other: "Placement") -> bool:
         """Return True if every key has the same replicas in both."""
-        copies = [[(one.n, one.racks) for one in placement.datacenters] for placement in (self, other)]
-        return (self.members, self.n, copies[0]) == (other.members, other.n, copies[1])
+        layout = [(datacenter.n, datacenter.racks) for datacenter in self.datacenters]
+        other_layout = [(datacenter.n, datacenter.racks) for datacenter in other.datacenters]
+        return self.members == other.members and self.n == other.n and layout == other_layout
 
     @property
     def repaired(self) -> int:
@@ -145,18 +146,30 @@ class Topology:
 
         Without ``moves_data``, another number of copies takes effect immediately, and the data stays where it is.
         """
-        old, latest = self.placements[0], self.placements[-1]
+        old = self.placements[0]
         new = Placement(members, settings.vnodes, *settings.quorums, old.epoch, settings.datacenters)
+        keeps_replicas = old.has_replicas_of(new)
+        moves_nothing = keeps_replicas or (not moves_data and old.members == new.members)
+        is_immediate = not has_data or old == new or (moves_nothing and not self.is_changing)
+        if is_immediate:
+            self.placements = (new,)
+            if not keeps_replicas:
+                self.earlier = None
+            return
+
+        # A move in progress only starts over if it has another target, or has lost another source.
+        target = self.placements[-1]
+        has_new_target = structs.replace(new, epoch=target.epoch) != target
         lost = [node for node in old.members if node not in nodes]
-        moves_nothing = old.has_replicas_of(new) or (not moves_data and old.members == new.members)
-        if not has_data or (moves_nothing and not self.is_changing) or old == new:
-            self.placements, self.earlier = (new,), self.earlier if old.has_replicas_of(new) else None
-        elif structs.replace(new, epoch=latest.epoch) != latest or lost != self.lost:
+        if has_new_target or lost != self.lost:
             self._epoch += 1
-            self.placements, self.lost = (old, structs.replace(new, epoch=self._epoch)), lost
+            self.placements = (old, structs.replace(new, epoch=self._epoch))
+            self.lost = lost
 
     def finish(self, keys: int) -> tuple[str, ...]:
         """End the change for this many keys, and return the nodes that have joined."""
         old, new = self.placements
-        self.placements, self.earlier, self.earlier_keys = (new,), old, keys
+        self.placements = (new,)
+        self.earlier = old
+        self.earlier_keys = keys
         return tuple(node for node in new.members if node not in old.members)

@@ -12,7 +12,7 @@ from engine.model import commands
 from engine.model.changes import ClusterState
 from engine.model.datacenters import datacenter_of
 from engine.model.operations import OPERATION_TYPES
-from engine.model.outcomes import Refused
+from engine.model.outcomes import Refused, check_unique
 from engine.model.settings import CLIENTS_MAX, NODES_MAX, is_fixed, named
 
 _NEEDS_PROCESS = commands.Gossip | commands.Promote | commands.ProtocolCommand
@@ -20,9 +20,12 @@ _NEEDS_PROCESS = commands.Gossip | commands.Promote | commands.ProtocolCommand
 
 def check(command: commands.Command, cluster: Cluster) -> None:
     """Raise Refused if the command can't run. The protocol has the last word."""
-    protocol, settings = cluster.protocol, cluster.settings
-    if (name := getattr(command, "node", None)) is not None:
-        _check_node(command, _member(cluster, name))
+    protocol = cluster.protocol
+    settings = cluster.settings
+    node = getattr(command, "node", None)
+    if node is not None:
+        _check_node(command, _member(cluster, node))
+
     match command:
         case _ if isinstance(command, commands.OperationCommand):
             _check_operation(command, cluster)
@@ -48,28 +51,17 @@ def check(command: commands.Command, cluster: Cluster) -> None:
         case commands.Skew():
             _check_actors(cluster, (command.actor,), "actor")
         case commands.Link(source, target):
-            if source == target:
-                raise Refused("named_twice", "target", actor=target)
+            check_unique((source, target), "target")
             _check_actors(cluster, (source,), "source")
             _check_actors(cluster, (target,), "target")
         case commands.Partition():
             actors = [actor for group in command.groups for actor in group]
-            for place, actor in enumerate(actors):
-                if actor in actors[:place]:
-                    raise Refused("named_twice", "groups", actor=actor)
+            check_unique(actors, "groups")
             _check_actors(cluster, actors, "groups")
-        case commands.AddNode() | commands.RemoveNode() if not protocol.can_change_members:
-            raise Refused("unsupported", strategy=settings.strategy)
-        case commands.AddNode() if len(cluster.nodes) >= NODES_MAX:
-            raise Refused("too_many_nodes", max=NODES_MAX)
-        case commands.AddNode(name) if name and name not in [one.name for one in settings.datacenters]:
-            raise Refused("unknown_datacenter", "datacenter", name=name)
+        case commands.AddNode():
+            _check_add_node(command, cluster)
         case commands.RemoveNode():
-            if (home := datacenter_of(settings.datacenters, command.node)) and len(home.nodes) <= home.n:
-                raise Refused("too_many_copies", "node", name=home.name, n=home.n, count=len(home.nodes) - 1)
-            needed = settings.n if "n" in protocol.settings else max(settings.w, settings.r)
-            if settings.nodes <= needed and not cluster.nodes[command.node].leaving:
-                raise Refused("too_few_nodes", "node", needed=needed)
+            _check_remove_node(command, cluster)
         case commands.Configure():
             _check_configure(command, cluster)
     protocol.check(command)
@@ -94,6 +86,28 @@ def _check_node(command: commands.Command, node: Node[Any]) -> None:
         case _:
             return
     raise Refused(code, "node", node=node.id)
+
+
+def _check_add_node(command: commands.AddNode, cluster: Cluster) -> None:
+    _check_support(cluster, cluster.protocol.can_change_members)
+    if len(cluster.nodes) >= NODES_MAX:
+        raise Refused("too_many_nodes", max=NODES_MAX)
+    names = [datacenter.name for datacenter in cluster.settings.datacenters]
+    if command.datacenter and command.datacenter not in names:
+        raise Refused("unknown_datacenter", "datacenter", name=command.datacenter)
+
+
+def _check_remove_node(command: commands.RemoveNode, cluster: Cluster) -> None:
+    """Check that enough nodes remain, in the node's data center and in the whole cluster."""
+    _check_support(cluster, cluster.protocol.can_change_members)
+    settings = cluster.settings
+    datacenter = datacenter_of(settings.datacenters, command.node)
+    if datacenter and len(datacenter.nodes) <= datacenter.n:
+        raise Refused("too_many_copies", "node", name=datacenter.name, n=datacenter.n, count=len(datacenter.nodes) - 1)
+    needed = settings.n if "n" in cluster.protocol.settings else max(settings.w, settings.r)
+    # A node that is already leaving no longer counts in ``settings.nodes``.
+    if settings.nodes <= needed and not cluster.nodes[command.node].leaving:
+        raise Refused("too_few_nodes", "node", needed=needed)
 
 
 def _check_message(command: commands.MessageCommand, cluster: Cluster) -> None:
@@ -126,7 +140,8 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
     if datatype not in (None, cluster.settings.datatype):
         raise Refused("wrong_datatype", "type", operation=command.kind, datatype=cluster.settings.datatype)
     client.driver.check(command)
-    if (options := command.options) is not commands.NO_OPTIONS:
+    options = command.options
+    if options is not commands.NO_OPTIONS:
         _check_options(options, cluster)
     if OPERATION_TYPES[command.kind].compares:
         _check_support(cluster, cluster.protocol.has_compare_and_set, "type")
@@ -135,12 +150,17 @@ def _check_operation(command: commands.OperationCommand, cluster: Cluster) -> No
     if command.asks_one:
         _check_read_from_one(command, cluster)
     if command.own_quorum is not None:
-        field = OPERATION_TYPES[command.kind].quorum
-        if field == "r" and cluster.protocol.has_leader and field not in cluster.protocol.settings:
-            raise Refused("no_read_quorum", field)
-        _check_support(cluster, field in cluster.protocol.settings, field)
-        if command.own_quorum > cluster.settings.n:
-            raise Refused("out_of_range", field, min=1, max=cluster.settings.n, value=command.own_quorum)
+        _check_own_quorum(OPERATION_TYPES[command.kind].quorum, command.own_quorum, cluster)
+
+
+def _check_own_quorum(field: str, size: int, cluster: Cluster) -> None:
+    """Check an operation's own w or r."""
+    has_quorum = field in cluster.protocol.settings
+    if field == "r" and cluster.protocol.has_leader and not has_quorum:
+        raise Refused("no_read_quorum", field)
+    _check_support(cluster, has_quorum, field)
+    if size > cluster.settings.n:
+        raise Refused("out_of_range", field, min=1, max=cluster.settings.n, value=size)
 
 
 # The setting that a protocol has if it offers an option.
@@ -166,30 +186,44 @@ def _check_configure(command: commands.Configure, cluster: Cluster) -> None:
     changed = named(command)
     if not changed:
         raise Refused("nothing_to_change")
-    before = named(cluster.settings)
-    for field, declaration in declared_settings().items() if cluster.operations else ():
+    has_data = cluster.operations > 0
+    if has_data:
+        _check_fixed_settings(named(cluster.settings), changed)
+    after = changed_settings(cluster.settings, changed, cluster.topology.members)
+    if has_data and after.strategy != cluster.settings.strategy and not _can_switch(cluster, after):
+        raise Refused("not_portable", "strategy", strategy=after.strategy)
+
+
+def _check_fixed_settings(before: dict[str, Any], changed: dict[str, Any]) -> None:
+    """Refuse to change how data is stored, or where the nodes are. The number of copies in a place may change."""
+    for field, declaration in declared_settings().items():
         if field in changed and is_fixed(declaration) and changed[field] != before.get(field):
             raise Refused("too_late", field, setting=field)
-    places = [[(one.name, one.racks) for one in settings["datacenters"]] for settings in (before, before | changed)]
-    if cluster.operations and places[0] != places[1]:
-        raise Refused("too_late", "datacenters", setting="datacenters")
-    after = changed_settings(cluster.settings, changed, cluster.topology.members)
-    if cluster.operations and after.strategy != cluster.settings.strategy and not _can_switch(cluster, after):
-        raise Refused("not_portable", "strategy", strategy=after.strategy)
+    if "datacenters" in changed:
+        old_layout = [(datacenter.name, datacenter.racks) for datacenter in before["datacenters"]]
+        new_layout = [(datacenter.name, datacenter.racks) for datacenter in changed["datacenters"]]
+        if new_layout != old_layout:
+            raise Refused("too_late", "datacenters", setting="datacenters")
 
 
 def _can_switch(cluster: Cluster, after: ClusterState) -> bool:
     """Return True if the protocol of these settings can use everything that the nodes store, where it is."""
-    old, new = cluster.protocol, protocol_of(after)
+    old = cluster.protocol
+    new = protocol_of(after)
     if not (old.is_portable and new.is_portable) or cluster.is_changing:
         return False
     if issubclass(new.storage, old.storage):
         return after.n == cluster.settings.n
     # Another kind of disk only takes plain records, with versions that count up.
-    disks = [(name, node.storage) for name, node in cluster.nodes.items()]
-    has_more = any(kind != "record" for name, disk in disks for kind, _ in disk.entities(name))
-    has_ttl = any(one.expires_us for _, disk in disks for records in disk.records.values() for one in records)
-    return after.versions in ("counter", "ask") and after.n == after.nodes and not has_more and not has_ttl
+    are_plain = all(map(_has_only_plain_records, cluster.nodes.values()))
+    return are_plain and after.versions in ("counter", "ask") and after.n == after.nodes
+
+
+def _has_only_plain_records(node: Node[Any]) -> bool:
+    """Return False if a node stores anything but records, or a record that expires."""
+    if any(kind != "record" for kind, _ in node.storage.entities(node.id)):
+        return False
+    return not any(record.expires_us for records in node.storage.records.values() for record in records)
 
 
 def _member(cluster: Cluster, node: str, field: str = "node") -> Node[Any]:

@@ -152,19 +152,28 @@ def register_protocol(protocol: type[Protocol]) -> type[Protocol]:
         raise ValueError(f"the settings of {protocol.__name__} must be a tuple. With only one, it needs a comma")
     if protocol.has_leader and protocol.promote is Protocol.promote:
         raise ValueError(f"{protocol.__name__} has a leader, so it needs the method promote")
-    if unknown := set(protocol.settings) - set(SETTINGS):
-        raise ValueError(f"{protocol.__name__} names settings that don't exist: {', '.join(sorted(unknown))}")
-    taken = {one.name: one for other in PROTOCOLS.values() if other.name != name for one in other.own_settings}
-    for one in protocol.own_settings:
-        if not _NAME.fullmatch(one.name):
-            raise ValueError("a setting needs a name of up to 32 lowercase letters, digits, and underscores")
-        if one.name in _RESERVED or taken.setdefault(one.name, one) != one:
-            raise ValueError(f"{one.name} is already taken by a built-in setting or another protocol's. Rename it")
+    _check_setting_names(protocol)
     # A notebook defines its classes again whenever their cell runs.
     if PROTOCOLS.get(name, protocol).__module__ != protocol.__module__:
         raise ValueError(f"another protocol is already called {name}")
     PROTOCOLS[name] = protocol
     return protocol
+
+
+def _check_setting_names(protocol: type[Protocol]) -> None:
+    """Raise ValueError if a protocol uses a setting that doesn't exist, or adds one with an invalid or taken name."""
+    if unknown := set(protocol.settings) - set(SETTINGS):
+        raise ValueError(f"{protocol.__name__} names settings that don't exist: {', '.join(sorted(unknown))}")
+
+    others = [other for other in PROTOCOLS.values() if other.name != protocol.name]
+    declared = {setting.name: setting for other in others for setting in other.own_settings}
+    for setting in protocol.own_settings:
+        if not _NAME.fullmatch(setting.name):
+            raise ValueError("a setting needs a name of up to 32 lowercase letters, digits, and underscores")
+        # Protocols can share a setting if they declare it in the same way.
+        first_declaration = declared.setdefault(setting.name, setting)
+        if setting.name in _RESERVED or first_declaration != setting:
+            raise ValueError(f"{setting.name} is already taken by a built-in setting or another protocol's. Rename it")
 
 
 def protocol_of(settings: Settings) -> type[Protocol]:
@@ -176,18 +185,19 @@ def protocol_of(settings: Settings) -> type[Protocol]:
 
 def own_settings() -> dict[str, Setting]:
     """Return the settings that protocols have added, by name."""
-    return {one.name: one for protocol in PROTOCOLS.values() for one in protocol.own_settings}
+    return {setting.name: setting for protocol in PROTOCOLS.values() for setting in protocol.own_settings}
 
 
 def declared_settings() -> dict[str, Any]:
     """Return the declarations of all settings, as in ``SETTINGS``: the built-in ones, then those of protocols."""
-    return SETTINGS | {name: one.declaration for name, one in own_settings().items()}
+    return SETTINGS | {name: setting.declaration for name, setting in own_settings().items()}
 
 
 def check_declared(names: Iterable[str]) -> None:
     """Raise Refused("invalid") for a name that isn't a setting."""
     for name in names:
-        if name not in (declared := declared_settings()):
+        declared = declared_settings()
+        if name not in declared:
             raise Refused("invalid", name, reason=f"Expected one of the settings {', '.join(declared)}")
 
 
@@ -199,9 +209,9 @@ def has_siblings(settings: Settings) -> bool:
 def first_settings(scenario: Scenario) -> ClusterState:
     """Return a scenario's initial settings. Raises Refused if they conflict."""
     changes = named(scenario.settings)
-    n = changes.get("n") or sum(one.n for one in changes.get("datacenters", ())) or scenario.nodes
-    usual = ClusterState(nodes=scenario.nodes, overlap=False, n=n, w=majority(n), r=majority(n))
-    return changed_settings(usual, changes, [f"n{place + 1}" for place in range(scenario.nodes)])
+    n = changes.get("n") or sum(datacenter.n for datacenter in changes.get("datacenters", ())) or scenario.nodes
+    defaults = ClusterState(nodes=scenario.nodes, overlap=False, n=n, w=majority(n), r=majority(n))
+    return changed_settings(defaults, changes, [f"n{place + 1}" for place in range(scenario.nodes)])
 
 
 def changed_settings(settings: ClusterState, changes: Mapping[str, Any], nodes: Collection[str]) -> ClusterState:
@@ -212,7 +222,7 @@ def changed_settings(settings: ClusterState, changes: Mapping[str, Any], nodes: 
     if after.datacenters:
         if "datacenters" not in protocol_of(after).settings:
             raise Refused("unsupported", "datacenters", strategy=after.strategy)
-        n = sum(one.n for one in after.datacenters)
+        n = sum(datacenter.n for datacenter in after.datacenters)
         if changes.get("n", n) != n:
             raise Refused("copies_by_datacenter", "n", n=n)
         after = structs.replace(after, n=n)
@@ -225,7 +235,7 @@ def changed_settings(settings: ClusterState, changes: Mapping[str, Any], nodes: 
 
 def _with_own(settings: ClusterState, changes: Mapping[str, Any]) -> ClusterState:
     """Change the settings that protocols have added, and fill in the defaults of this cluster's protocol."""
-    defaults = {one.name: one.default for one in protocol_of(settings).own_settings}
+    defaults = {setting.name: setting.default for setting in protocol_of(settings).own_settings}
     check_declared(changes)
     for name, value in changes.items():
         own_settings()[name].check(value)

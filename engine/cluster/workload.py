@@ -14,6 +14,8 @@ from engine.model.outcomes import Refused
 from engine.model.units import SECOND
 
 ITEMS = ("apple", "plum", "fig", "kiwi")
+# Of the changes of a set. With more adds than removes, it usually has some items.
+ADD_SHARE = 0.6
 
 
 class ArrivalDue(Struct, frozen=True, gc=False):
@@ -33,7 +35,7 @@ class WorkloadGenerator:
         self.invoked = 0
         self.skipped = 0
         self._run = 0
-        self._values = 0
+        self._change_count = 0
         self._template = ""
 
     def begin(self, command: Workload, schedule: Schedule, streams: Streams) -> None:
@@ -43,9 +45,10 @@ class WorkloadGenerator:
         if self.workload is None:
             self.invoked = self.skipped = 0
         self.workload = WorkloadState(command.rate, float(command.read_share), command.keys) if command.rate else None
-        self._plan(schedule, streams)
+        self._schedule_next(schedule, streams)
 
-    def _plan(self, schedule: Schedule, streams: Streams) -> None:
+    def _schedule_next(self, schedule: Schedule, streams: Streams) -> None:
+        """Schedule the next operation. The gaps are exponential, as in a Poisson process."""
         if self.workload is not None:
             gap_us = round(-log(1 - streams.uniform(("workload", "gap"))) * SECOND / self.workload.rate)
             schedule.push(schedule.now_us + max(1, gap_us), TIMER, ArrivalDue(self._run))
@@ -57,15 +60,15 @@ class WorkloadGenerator:
         """Return the next operation, or None if its client is too busy, or would refuse it."""
         workload = self.workload
         assert workload is not None
-        self._plan(schedule, streams)
+        self._schedule_next(schedule, streams)
         client = clients[streams.below(len(clients), ("workload", "client"))]
-        reads = streams.uniform(("workload", "kind")) < workload.read_share
+        is_read = streams.uniform(("workload", "kind")) < workload.read_share
         number = streams.below(workload.keys, ("workload", "key"))
         key = f"k{number + 1}" if workload.keys > 1 else "x"
         if len(client.driver.pending) >= PENDING_MAX:
             self.skipped += 1
             return None
-        command = Read(client.id, key) if reads else self._change(client, key, streams)
+        command = Read(client.id, key) if is_read else self._change(client, key, streams)
         try:
             client.driver.check(command)
         except Refused:
@@ -75,10 +78,11 @@ class WorkloadGenerator:
         return command
 
     def _change(self, client: Client, key: str, streams: Streams) -> OperationCommand:
-        self._values += 1
+        """Return an operation that changes a key, as fits the cluster's datatype."""
+        self._change_count += 1
         if client.settings.datatype == "counter":
             return Increment(client.id, key)
         if client.settings.datatype == "set":
-            change = AddItem if streams.uniform(("workload", "change")) < 0.6 else RemoveItem
+            change = AddItem if streams.uniform(("workload", "change")) < ADD_SHARE else RemoveItem
             return change(client.id, key, ITEMS[streams.below(len(ITEMS), ("workload", "item"))])
-        return Write(client.id, key, self._template.replace("#", str(self._values)))
+        return Write(client.id, key, self._template.replace("#", str(self._change_count)))

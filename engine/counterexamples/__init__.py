@@ -23,8 +23,10 @@ def search(
     """
     if isinstance(target, SearchSpace):
         yield from deepen(target, faults_max, runs_max)
-    elif (known := target.known_violation()) or target.space is None:
-        yield SearchResult("found" if known else "out_of_runs", 0, -1, known)
+    elif counterexample := target.known_violation():
+        yield SearchResult("found", runs=0, depth=-1, counterexample=counterexample)
+    elif target.space is None:
+        yield SearchResult("out_of_runs", runs=0, depth=-1)
     else:
         yield from deepen(target.space, faults_max, runs_max)
 

@@ -20,7 +20,7 @@ from engine.model.scenario import Scenario
 # The code of such a run's verdict.
 KNOWN = "known_violation"
 
-# Elections, and requests that go to random replicas, need a lucky seed. Stop trying after this many changes.
+# Elections, and requests that go to random replicas, only work with some seeds. Stop trying after this many changes.
 EFFORT_MAX = 150_000
 SHRINK_EFFORT_MAX = 30_000
 
@@ -28,7 +28,7 @@ SHRINK_EFFORT_MAX = 30_000
 def known_violation(name: Guarantee, cluster: Scenario, reason: str, caveat: str | None = None) -> PlannedRun | None:
     """Return a run that breaks a guarantee, or None. ``Attempt`` describes the arguments."""
     settings = first_settings(cluster)
-    stated = protocol_of(settings).guarantees
+    guarantees = protocol_of(settings).guarantees
     seed = effort = 0
 
     def play(plan: Plan) -> PlannedRun:
@@ -38,33 +38,43 @@ def known_violation(name: Guarantee, cluster: Scenario, reason: str, caveat: str
         return run
 
     def recipients(plan: Plan, kind: str, operation: str) -> list[str]:
-        sent = (change.fields for change in play(plan).changes if isinstance(change.fields, MessageState))
-        return [*dict.fromkeys(one.target for one in sent if (one.type, one.operation) == (kind, operation))]
+        messages = (change.fields for change in play(plan).changes if isinstance(change.fields, MessageState))
+        targets = [message.target for message in messages if message.type == kind and message.operation == operation]
+        return list(dict.fromkeys(targets))
 
-    while stated and effort < EFFORT_MAX:
+    while guarantees and effort < EFFORT_MAX:
         seed += 1
         replicas = play([]).simulation.replicas_of("x")
         attempt = Attempt(name, reason, caveat, settings, cluster.clients, replicas, seed, recipients)
-        if not (runs := [*map(play, stated.known_violations(attempt))]):
+        runs = [play(plan) for plan in guarantees.known_violations(attempt)]
+        if not runs:
             break
-        if broken := [_shrunk(name, run) for run in runs if breach(name, run) is not None]:
-            return min(broken, key=lambda run: len(faults_in(plan_of(run.scenario, seed))))
+        violations = [_shrunk(name, run) for run in runs if breach(name, run) is not None]
+        if violations:
+            return min(violations, key=lambda run: len(faults_in(plan_of(run.scenario, seed))))
     return None
 
 
 def _shrunk(name: Guarantee, run: PlannedRun) -> PlannedRun:
     """Leave out one fault after another, until the run needs all the remaining ones or the effort is used up."""
-    plan, effort = plan_of(run.scenario, run.simulation.seed), 0
-    untried, needed = faults_in(plan), []
+    seed = run.simulation.seed
+    plan = plan_of(run.scenario, seed)
+    untried = faults_in(plan)
+    needed: list[PlanStep] = []
+    effort = 0
     while untried and effort < SHRINK_EFFORT_MAX:
         fault = untried.pop()
-        shorter = [step for step in plan if step != fault]
-        attempt = PlannedRun(run.scenario, run.simulation.seed, shorter)
-        effort += len(attempt.changes)
-        if breach(name, attempt) is None:
+        shorter_plan = [step for step in plan if step != fault]
+        shorter_run = PlannedRun(run.scenario, seed, shorter_plan)
+        effort += len(shorter_run.changes)
+        if breach(name, shorter_run) is None:
             needed.append(fault)
-        else:
-            run, plan, untried, needed = attempt, shorter, needed + untried, []
+            continue
+        run = shorter_run
+        plan = shorter_plan
+        # Without this fault, the others may no longer be needed.
+        untried = needed + untried
+        needed = []
     return run
 
 
@@ -74,29 +84,65 @@ def faults_in(plan: Iterable[PlanStep]) -> list[PlanStep]:
 
 
 def breach(name: Guarantee, run: PlannedRun) -> dict[str, Fact] | None:
-    """Return the ``client`` and the ``value`` that a run lets down in the end, or None if it keeps the guarantee."""
-    *earlier, (last_id, last) = run.operations.items()
-    if name == "availability":
-        has_worked = not earlier or earlier[0][1].outcome == "ok"
-        return {"client": last.client} if last.outcome != "ok" and has_worked else None
-    if name in ("stays_deleted", "one_winner", "changes_count_once"):
-        history, sim = from_changes(run.changes), run.simulation
-        verdict = (
-            stays_deleted(history, sim.snapshot(), sim.replicas_of)
-            if name == "stays_deleted"
-            else linearizable(history)
-        )
-        return verdict.facts if verdict.word == "violated" else None
-    watched = LiveStaleReads().watch(run.changes)
-    stale = next((one.fields for one in watched if one.id == last_id and isinstance(one.fields, StaleReadState)), None)
-    if name == "no_lost_writes":
-        stored = [one.fields for one in run.simulation.snapshot() if isinstance(one.fields, RecordState | HintState)]
-        on_disk = {(one.write, one.value) for state in stored for one in (state, *getattr(state, "siblings", ()))}
-        write = [state for state in run.operations.values() if writes(state.type)][-1]
-        is_lost = (write.write, write.value) not in on_disk or (stale is not None and stale.reason == "outranked")
-        return {"client": write.client, "value": write.value or ""} if write.outcome == "ok" and is_lost else None
+    """Return the facts of how a run breaks a guarantee in the end, such as ``client`` and ``value``, or None."""
+    match name:
+        case "availability":
+            return _failed_operation(run)
+        case "no_lost_writes":
+            return _lost_write(run)
+        case "stays_deleted":
+            verdict = stays_deleted(from_changes(run.changes), run.simulation.snapshot(), run.simulation.replicas_of)
+        case "one_winner" | "changes_count_once":
+            verdict = linearizable(from_changes(run.changes))
+        case _:
+            return _missed_write(name, run)
+    return verdict.facts if verdict.word == "violated" else None
+
+
+def _failed_operation(run: PlannedRun) -> dict[str, Fact] | None:
+    """Return the last operation's client if it got no OK. If there are several, the first one must have worked."""
+    *earlier, last = run.operations.values()
+    has_worked = not earlier or earlier[0].outcome == "ok"
+    return {"client": last.client} if last.outcome != "ok" and has_worked else None
+
+
+def _lost_write(run: PlannedRun) -> dict[str, Fact] | None:
+    """Return the last write's client and value if it was OK, but no disk has it, or an older write outranks it."""
+    write = [operation for operation in run.operations.values() if writes(operation.type)][-1]
+    if write.outcome != "ok":
+        return None
+
+    on_disk = set()
+    for change in run.simulation.snapshot():
+        if isinstance(change.fields, RecordState | HintState):
+            records = (change.fields, *getattr(change.fields, "siblings", ()))
+            on_disk |= {(record.write, record.value) for record in records}
+    stale = _last_read_if_stale(run)
+    is_outranked = stale is not None and stale.reason == "outranked"
+    if is_outranked or (write.write, write.value) not in on_disk:
+        return {"client": write.client, "value": write.value or ""}
+    return None
+
+
+def _missed_write(name: Guarantee, run: PlannedRun) -> dict[str, Fact] | None:
+    """Return the last read's client, and the value that it missed, if the guarantee promises it that value."""
+    stale = _last_read_if_stale(run)
     if stale is None:
         return None
-    was_read = any(reads(state.type) and (state.outcome, state.write) == ("ok", stale.write) for _, state in earlier)
-    has_broken = was_read if name == "monotonic_reads" else stale.reason != "inversion"
-    return {"client": last.client, "value": stale.value} if has_broken else None
+    *earlier, last = run.operations.values()
+    if name == "monotonic_reads":
+        earlier_reads = [operation for operation in earlier if reads(operation.type) and operation.outcome == "ok"]
+        was_promised = any(read.write == stale.write for read in earlier_reads)
+    else:
+        # In an inversion, the missed write had only been read, not acknowledged.
+        was_promised = stale.reason != "inversion"
+    return {"client": last.client, "value": stale.value} if was_promised else None
+
+
+def _last_read_if_stale(run: PlannedRun) -> StaleReadState | None:
+    """Return what the last operation has missed, or None if it isn't a stale read."""
+    *_, last_id = run.operations
+    for change in LiveStaleReads().watch(run.changes):
+        if change.id == last_id and isinstance(change.fields, StaleReadState):
+            return change.fields
+    return None

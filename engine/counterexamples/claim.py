@@ -21,8 +21,14 @@ from engine.model.scenario import Scenario
 from engine.model.settings import SETTINGS
 from engine.model.units import MS
 
+# A run takes its steps one after another, which a timeout that was chosen for watching may not allow.
 TIMEOUT_MIN_US = 200 * MS
-NEAR_US, FAR_MIN_US, FAR_MAX_US = 3 * MS, 20 * MS, 100 * MS
+TIMEOUT_MIN_FAR_HOPS = 20
+# Data centers are either near or far. At a middle distance, a write would arrive just after a read has missed it, and
+# the picture wouldn't show why.
+NEAR_US = 3 * MS
+FAR_MIN_US = 20 * MS
+FAR_MAX_US = 100 * MS
 
 # The card is about everyone's writes, not just a client's own.
 _PROGRAMS: dict[Guarantee, tuple[CheckedGuarantee, Program]] = {
@@ -44,51 +50,65 @@ class Claim(Struct, frozen=True):
         if self.caveat or self.guarantee not in PROGRAMS:
             return None
         guarantee, operations = _PROGRAMS.get(self.guarantee, (self.guarantee, ()))
-        return structs.replace(_even(self.settings), guarantee=guarantee, operations=operations)
+        return structs.replace(_with_even_latency(self.settings), guarantee=guarantee, operations=operations)
 
     @property
     def cluster(self) -> Scenario:
         """The cluster in which known violations run."""
         if self.guarantee != "availability":
-            return _even(self.settings).scenario((NEW, READ))
+            return _with_even_latency(self.settings).scenario((NEW, READ))
         # The levels need the same replicas for any value.
         settings = structs.replace(_with_clients_everywhere(self.settings), datatype="register")
-        others = [Read(one.clients[0], "x") for one in settings.datacenters if one.clients]
-        return _even(settings).scenario((NEW, READ, *others))
+        local_reads = [Read(datacenter.clients[0], "x") for datacenter in settings.datacenters if datacenter.clients]
+        return _with_even_latency(settings).scenario((NEW, READ, *local_reads))
 
     def known_violation(self) -> Counterexample | None:
         """Return a run from the protocol's plans. It lists no ``faults``. Raises Refused if there's no such caveat."""
-        name, caveat = self.guarantee, self.caveat
+        name = self.guarantee
+        caveat = self.caveat
         row = winner(self.settings) if name == "one_winner" else card_rows(self.settings).get(name)
         if caveat and not (row and caveat in row.caveats):
             raise Refused("invalid", "caveat", reason="Expected one of this guarantee's caveats with these settings")
-        # The search finds a race, or a wrong merge, with its first runs.
-        if row is None or not (caveat or (row.holds == "no" and name not in ("one_winner", "changes_count_once"))):
+        if row is None:
             return None
-        if (run := known_violation(name, self.cluster, row.reason, caveat)) is None:
+        # The search finds a race, or a wrong merge, with its first runs.
+        is_left_to_search = row.holds != "no" or name in ("one_winner", "changes_count_once")
+        if is_left_to_search and not caveat:
+            return None
+
+        run = known_violation(name, self.cluster, row.reason, caveat)
+        if run is None:
             return None
         verdict = Verdict("violated", KNOWN, (breach(name, run) or {}) | {"reason": row.reason})
         return Counterexample(run.scenario, run.simulation.seed, (), verdict)
 
 
-def _even(settings: ClusterState) -> SearchSpace:
+def _with_even_latency(settings: ClusterState) -> SearchSpace:
     """Return a cluster with even latency. Any latency allows the same orders, and that's the easiest to follow."""
-    fields: dict[str, Any] = {field: getattr(settings, field) for field in SETTINGS} | {"own": settings.own or None}
-    # A run takes its steps one after another, which a timeout that was chosen for watching may not allow.
-    # At a middle distance, a write would arrive just after a read has missed it, and the picture wouldn't show why.
-    far_us = min(settings.far_us, FAR_MAX_US if settings.far_us >= FAR_MIN_US else NEAR_US)
-    # Without levels, a far replica counts like any other.
-    far_us = far_us if "read_level" in protocol_of(settings).settings or not settings.datacenters else 0
-    timeout_us = max(settings.timeout_us, TIMEOUT_MIN_US, 20 * far_us if len(settings.datacenters) > 1 else 0)
-    even = structs.replace(Configure(**fields), latency="EVEN", timeout_us=timeout_us, far_us=far_us)
-    return SearchSpace(nodes=settings.nodes, settings=even)
+    if settings.datacenters and "read_level" not in protocol_of(settings).settings:
+        far_us = 0  # Without levels, a far replica counts like any other.
+    elif settings.far_us >= FAR_MIN_US:
+        far_us = min(settings.far_us, FAR_MAX_US)
+    else:
+        far_us = min(settings.far_us, NEAR_US)
+
+    timeout_us = max(settings.timeout_us, TIMEOUT_MIN_US)
+    if len(settings.datacenters) > 1:
+        timeout_us = max(timeout_us, TIMEOUT_MIN_FAR_HOPS * far_us)
+
+    fields: dict[str, Any] = {field: getattr(settings, field) for field in SETTINGS}
+    fields.update(own=settings.own or None, latency="EVEN", timeout_us=timeout_us, far_us=far_us)
+    return SearchSpace(nodes=settings.nodes, settings=Configure(**fields))
 
 
 def _with_clients_everywhere(settings: ClusterState) -> ClusterState:
     """Give each data center with copies a client. What stops a cluster may only stop the clients of one of them."""
-    names = (name for name in map("C{}".format, count(1)) if not datacenter_of(settings.datacenters, name))
-    places = (
-        structs.replace(one, clients=(next(names),)) if one.n and not one.clients else one
-        for one in settings.datacenters
-    )
-    return structs.replace(settings, datacenters=tuple(places))
+    names = (f"C{number}" for number in count(1))
+    free_names = (name for name in names if not datacenter_of(settings.datacenters, name))
+    datacenters = []
+    for datacenter in settings.datacenters:
+        if datacenter.n and not datacenter.clients:
+            datacenters.append(structs.replace(datacenter, clients=(next(free_names),)))
+        else:
+            datacenters.append(datacenter)
+    return structs.replace(settings, datacenters=tuple(datacenters))

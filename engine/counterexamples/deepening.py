@@ -11,7 +11,7 @@ If the runs with some number of faults are too many, they get half of the remain
 import sys
 from collections.abc import Hashable, Iterator
 from itertools import islice
-from typing import Literal, TypeAlias
+from typing import Literal, NamedTuple, TypeAlias
 
 import msgspec
 from msgspec import Struct
@@ -24,8 +24,19 @@ from engine.model.outcomes import Refused, validated
 from engine.model.scenario import Scenario
 
 _Faults: TypeAlias = tuple[InjectedFault, ...]
-# A program, the faults of one of its runs, and the faults that can be added to them.
-_Parent: TypeAlias = tuple[Program, _Faults, list[InjectedFault]]
+
+# How hard a fault is to explain.
+_ACTOR_RANK = 0
+_MESSAGE_RANK = 1
+_LASTING_RANK = 2
+
+
+class _Parent(NamedTuple):
+    """A run that has been tried. Each of its children has one of the ``next_faults``, too."""
+
+    program: Program
+    faults: _Faults
+    next_faults: list[InjectedFault]
 
 
 class Counterexample(Struct, frozen=True):
@@ -56,11 +67,7 @@ class SearchResult(Struct, frozen=True):
 def deepen(space: SearchSpace, faults_max: int, runs_max: int) -> Iterator[SearchResult]:
     """Yield the progress after each run, and then the result. Raises Refused if the search space is invalid."""
     space = validated(msgspec.to_builtins(space), SearchSpace)
-    if len({operation.key for operation in space.operations}) > 1:
-        raise Refused("invalid", "operations", reason="Expected the same key in all operations")
-    fits = (space.settings.datatype in MERGING_PROGRAMS) == (space.guarantee == "changes_count_once")
-    if not fits and space.guarantee not in ("linearizability", "convergence"):
-        raise Refused("invalid", "guarantee", reason="Expected one that applies to this datatype")
+    _check(space)
     runs = 0
     for depth, trial in trials(space, faults_max, set(), runs_max):
         if runs >= runs_max:
@@ -68,11 +75,23 @@ def deepen(space: SearchSpace, faults_max: int, runs_max: int) -> Iterator[Searc
             return
         runs += 1
         if trial.is_violation and len(trial.faults) <= faults_max:
-            found = Counterexample(trial.recording, space.seed, trial.faults, trial.verdict)
-            yield SearchResult("found", runs, depth, found)
+            counterexample = Counterexample(trial.recording, space.seed, trial.faults, trial.verdict)
+            yield SearchResult("found", runs, depth, counterexample)
             return
         yield SearchResult("searching", runs, depth)
     yield SearchResult("none", runs, faults_max)
+
+
+def _check(space: SearchSpace) -> None:
+    """Raise Refused if the operations have several keys, or if the guarantee doesn't apply to the datatype."""
+    if len({operation.key for operation in space.operations}) > 1:
+        raise Refused("invalid", "operations", reason="Expected the same key in all operations")
+    if space.guarantee in ("linearizability", "convergence"):
+        return
+    is_counter_or_set = space.settings.datatype in MERGING_PROGRAMS
+    needs_counter_or_set = space.guarantee == "changes_count_once"
+    if is_counter_or_set != needs_counter_or_set:
+        raise Refused("invalid", "guarantee", reason="Expected one that applies to this datatype")
 
 
 def trials(
@@ -81,30 +100,50 @@ def trials(
     """Yield each run with the depth that is complete. Without a set for the ``seen`` states, none is skipped."""
     actor_faults = {program: space.actor_faults(program) for program in space.programs}
     candidates: Iterator[tuple[Program, _Faults]] = ((program, ()) for program in space.programs)
-    count = len(space.programs)
+    candidate_count = len(space.programs)
     for depth in range(faults_max + 1):
+        complete_depth = depth - 1
+        if candidate_count > runs_left:
+            for program, faults in islice(candidates, (runs_left + 1) // 2):
+                yield complete_depth, Trial(space, program, faults, seen)
+            for trial in samples(space):  # These never end: the caller stops when it's out of runs.
+                yield complete_depth, trial
+
         parents: list[_Parent] = []
-        for program, faults in candidates if count <= runs_left else islice(candidates, (runs_left + 1) // 2):
+        for program, faults in candidates:
             trial = Trial(space, program, faults, seen)
-            yield depth - 1, trial
-            if depth < faults_max and count <= runs_left:
-                possible, turns = actor_faults[program], trial.later_turns
-                if faults and not faults[-1].is_of_message:
-                    possible, turns = possible[possible.index(faults[-1]) + 1 :], [faults[-1].turn, *turns]
-                further = [fault for fault in possible if fault.turn in turns] + trial.further[trial.earlier :]
-                parents.append((program, faults, further))
-        if count > runs_left:
-            yield from ((depth - 1, trial) for trial in samples(space))
-        candidates, count, runs_left = _children(parents), sum(len(one[2]) for one in parents), runs_left - count
+            yield complete_depth, trial
+            if depth < faults_max:
+                parents.append(_Parent(program, faults, _next_faults(trial, actor_faults[program])))
+
+        runs_left -= candidate_count
+        candidates = _children(parents)
+        candidate_count = sum(len(parent.next_faults) for parent in parents)
+
+
+def _next_faults(trial: Trial, actor_faults: _Faults) -> list[InjectedFault]:
+    """Return the faults that come after a run's last one, in the order in which sets of faults are built."""
+    turns = trial.later_turns
+    if trial.faults and not trial.faults[-1].is_of_message:
+        # Other nodes and clients can still fail in the same turn.
+        last = trial.faults[-1]
+        actor_faults = actor_faults[actor_faults.index(last) + 1 :]
+        turns = [last.turn, *turns]
+    message_faults = trial.further[trial.earlier :]
+    return [fault for fault in actor_faults if fault.turn in turns] + message_faults
 
 
 def _children(parents: list[_Parent]) -> Iterator[tuple[Program, _Faults]]:
     """Yield every run with one more fault. Those that are easiest to explain come first."""
-    for rank in range(3):
-        for program, faults, further in parents:
-            so_far = max(map(_rank, faults), default=0)
-            yield from ((program, (*faults, fault)) for fault in further if max(so_far, _rank(fault)) == rank)
+    for rank in (_ACTOR_RANK, _MESSAGE_RANK, _LASTING_RANK):
+        for parent in parents:
+            parent_rank = max(map(_rank, parent.faults), default=_ACTOR_RANK)
+            for fault in parent.next_faults:
+                if max(parent_rank, _rank(fault)) == rank:
+                    yield parent.program, (*parent.faults, fault)
 
 
 def _rank(fault: InjectedFault) -> int:
-    return fault.is_of_message + (fault.kind in LASTING_DELAYS)
+    if fault.kind in LASTING_DELAYS:
+        return _LASTING_RANK
+    return _MESSAGE_RANK if fault.is_of_message else _ACTOR_RANK

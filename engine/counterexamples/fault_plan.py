@@ -1,4 +1,8 @@
-"""Run a plan, and turn a run into one."""
+"""Run a plan, and turn a run into one.
+
+A plan is like a script, but it works with any settings. It waits for operations instead of naming times, and an
+``Intercept`` names messages by their type and target instead of their IDs.
+"""
 
 from collections.abc import Iterable
 
@@ -55,14 +59,18 @@ class PlannedRun:
                 pass  # A shorter plan has left out the crash.
             case _ if isinstance(step, OperationCommand):
                 self._perform(Overlapping(step))
-                # In a race, wait for all that began together.
-                begun = "pending", self.simulation.now_us
-                while any((one.outcome, one.invoked_us) == begun for one in self.operations.values()):
-                    self._wait_until(self.simulation.next_event_us or 0)
+                self._wait_for_outcomes()
                 self._wait_until(self.simulation.now_us + MS)
             case _:
                 self._last_command_us = self.simulation.now_us
                 self._apply(step.operation if isinstance(step, Overlapping) else step)
+
+    def _wait_for_outcomes(self) -> None:
+        """Wait for the operations that have just begun. In a race, there are several."""
+        now_us = self.simulation.now_us
+        racing = [name for name, operation in self.operations.items() if operation.invoked_us == now_us]
+        while any(self.operations[name].outcome == "pending" for name in racing):
+            self._wait_until(self.simulation.next_event_us or 0)
 
     def _apply(self, command: Command) -> None:
         self.simulation.apply(command)
@@ -70,6 +78,7 @@ class PlannedRun:
         self._observe()
 
     def _wait_until(self, until_us: Us) -> None:
+        """Advance the time event by event, and hold or drop each caught message when it's halfway."""
         simulation = self.simulation
         while simulation.now_us < until_us:
             halfway_us = [at_us for at_us, _ in self._caught.values()]
@@ -82,45 +91,60 @@ class PlannedRun:
                     self._apply(intercept.action(message))
 
     def _observe(self) -> None:
+        """Record the latest changes, and catch the new messages that an intercept matches."""
         self.simulation.run_until(self.simulation.now_us)
         changes = self.simulation.take_changes()
         self.changes += changes
         self.operations |= operations_in(changes)
         for change in changes:
-            if isinstance(state := change.fields, MessageState) and state.fate == "in_flight":
+            state = change.fields
+            if isinstance(state, MessageState) and state.fate == "in_flight":
                 for operation in (None, state.operation):
                     if intercept := self._intercepts.get((state.type, state.target, operation)):
-                        self._caught[change.id] = (change.at_us + state.due_us) // 2, intercept
+                        halfway_us = (change.at_us + state.due_us) // 2
+                        self._caught[change.id] = halfway_us, intercept
         if len(self.changes) > CHANGES_MAX:
             raise Refused("too_long", max=CHANGES_MAX)
 
 
 def plan_of(scenario: Scenario, seed: int) -> list[PlanStep]:
     """Return the operations and faults of a scripted run, so that they can run again with other settings."""
-    # Apply the script like a room's log: after the events of each moment.
-    simulation = Simulation(structs.replace(scenario, script=()), seed)
-    for step in scenario.script:
-        simulation.run_until(step.at_us)
-        simulation.apply(step.command)
-    simulation.run_until(scenario.ends_us)
-    changes = simulation.take_changes()
+    changes = _replay(scenario, seed)
     messages = {change.id: change.fields for change in changes if isinstance(change.fields, MessageState)}
-    operations = [*operations_in(changes).values()]
+    upcoming = list(operations_in(changes).values())
+
     plan: list[PlanStep] = []
-    last_us, last_place = 0, 0
+    last_command_us = 0
+    last_command_index = 0
     for step in scenario.script:
         command = step.command
         if isinstance(command, Hold | Drop | Release):
             message = messages[command.message]
             intercept = Intercept(type(command), message.type, message.target, message.operation)
-            plan.insert(len(plan) if isinstance(command, Release) else last_place, intercept)
+            if isinstance(command, Release):
+                plan.append(intercept)
+            else:
+                # It has to be in place before the command that causes the message.
+                plan.insert(last_command_index, intercept)
             continue
-        plan.append(Gap(step.at_us - last_us))
-        last_us, last_place = step.at_us, len(plan)
+
+        plan.append(Gap(step.at_us - last_command_us))
+        last_command_us = step.at_us
+        last_command_index = len(plan)
         if isinstance(command, OperationCommand):
-            responded_us = operations.pop(0).responded_us
-            overlaps = operations and (responded_us is None or responded_us > operations[0].invoked_us)
-            plan.append(Overlapping(command) if overlaps else command)
+            responded_us = upcoming.pop(0).responded_us
+            overlaps_next = upcoming and (responded_us is None or responded_us > upcoming[0].invoked_us)
+            plan.append(Overlapping(command) if overlaps_next else command)
         else:
             plan.append(command)
-    return [*plan, Gap(scenario.ends_us - last_us)]
+    return [*plan, Gap(scenario.ends_us - last_command_us)]
+
+
+def _replay(scenario: Scenario, seed: int) -> list[Change]:
+    """Return the changes of a run. Apply its script like a room's log: after the events of each moment."""
+    simulation = Simulation(structs.replace(scenario, script=()), seed)
+    for step in scenario.script:
+        simulation.run_until(step.at_us)
+        simulation.apply(step.command)
+    simulation.run_until(scenario.ends_us)
+    return simulation.take_changes()

@@ -33,8 +33,10 @@ Program: TypeAlias = tuple[OperationCommand, ...]
 """Operations that take turns: each starts after the one before it has ended or timed out."""
 
 _UNSCRIPTED = Scenario(name="counterexample", title="Counterexample", claim="")
-_A_WRITES, _B_WRITES = Write("A", "x", "apple"), Write("B", "x", "pear")
-_A_READS, _B_READS = Read("A", "x"), Read("B", "x")
+_A_WRITES = Write("A", "x", "apple")
+_B_WRITES = Write("B", "x", "pear")
+_A_READS = Read("A", "x")
+_B_READS = Read("B", "x")
 _A_BOOKS = CompareAndSet("A", "x", "apple")
 
 PROGRAMS: dict[CheckedGuarantee, tuple[Program, ...]] = {
@@ -48,7 +50,8 @@ PROGRAMS: dict[CheckedGuarantee, tuple[Program, ...]] = {
     "changes_count_once": (),
     "convergence": ((_A_WRITES,), (_A_WRITES, _B_WRITES)),
 }
-_ADD, _REMOVE = AddItem("A", "x", "apple"), RemoveItem("A", "x", "apple")
+_ADD = AddItem("A", "x", "apple")
+_REMOVE = RemoveItem("A", "x", "apple")
 # The same for every guarantee that counters and sets can have.
 MERGING_PROGRAMS: dict[str | None, tuple[Program, ...]] = {
     "counter": ((Increment("A", "x"),), (Increment("A", "x"), Increment("B", "x"))),
@@ -121,28 +124,14 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
 
     def actor_faults(self, program: Program) -> tuple[InjectedFault, ...]:
         """Return the faults of nodes and clients by turn, except those that have no effect with these settings."""
-        scenario = self.scenario(program)
-        settings = first_settings(scenario)
-        nodes = tuple(f"n{place + 1}" for place in range(self.nodes))
-        direct = not protocol_of(settings).has_coordinator
-        # A data center that is cut off is one fault, however many nodes it has.
-        places = tuple(" ".join(one.nodes) for one in settings.datacenters[1:] if len(one.nodes) > 1)
-        by_item = (settings.datatype, settings.merge) == ("set", "timestamps")
-        clocks = scenario.clients if direct or by_item or settings.timestamps == "client" else nodes
-        targets: dict[FaultKind, tuple[str, ...]] = {
-            "crash": nodes,
-            "partition": places + nodes if not direct or settings.sloppy or settings.gossip_every_us else (),
-            "reroute": () if direct else nodes,
-            "skew": clocks if by_item or settings.versions == "clock" else (),
-            "wipe": nodes,
-        }
-        return tuple(
-            InjectedFault(kind, target, turn)
-            for turn in range(len(program))
-            for kind, actors in targets.items()
-            if kind in self.faults and (kind != "skew" or turn == 0)
-            for target in actors
-        )
+        targets = _fault_targets(self.scenario(program))
+        faults: list[InjectedFault] = []
+        for turn in range(len(program)):
+            for kind, actors in targets.items():
+                is_possible_now = kind != "skew" or turn == 0  # A clock is wrong from the start.
+                if kind in self.faults and is_possible_now:
+                    faults += [InjectedFault(kind, actor, turn) for actor in actors]
+        return tuple(faults)
 
     def message_faults(self, message: Envelope, turn: int, turns: int) -> Iterator[InjectedFault]:
         """Yield the faults of a message that is sent during an operation.
@@ -155,10 +144,41 @@ class SearchSpace(Struct, frozen=True, kw_only=True):
             yield InjectedFault("loss", message.id, turn)
         if "delay" in self.faults and body.role == "request" and body.type != "get_request":
             # For clients, a message that arrives after the last operation is the same as a lost one.
-            after_last = "loss" not in self.faults or self.checks_disks
-            for later in range(turn + 1, turns + after_last):
+            may_arrive_last = "loss" not in self.faults or self.checks_disks
+            latest_turn = turns if may_arrive_last else turns - 1
+            for later in range(turn + 1, latest_turn + 1):
                 yield InjectedFault("delay", message.id, later)
         # Lasting delays double the choices. Unless the cluster sends things again, a loss does almost the same.
         resends = self.settings.retries or self.settings.gossip_every_us or self.settings.failover_us
         if body.role == "request" and (resends or "loss" not in self.faults):
             yield from (InjectedFault(kind, message.id, turn) for kind in LASTING_DELAYS if kind in self.faults)
+
+
+def _fault_targets(scenario: Scenario) -> dict[FaultKind, tuple[str, ...]]:
+    """Return the nodes or clients on which each kind of fault has an effect in this cluster."""
+    settings = first_settings(scenario)
+    nodes = tuple(f"n{place + 1}" for place in range(scenario.nodes))
+    has_coordinator = protocol_of(settings).has_coordinator
+
+    # Clients reach both sides of a partition, so it only matters if nodes send messages to each other.
+    nodes_talk = has_coordinator or settings.sloppy or settings.gossip_every_us
+    # A data center that is cut off is one fault, however many nodes it has.
+    remote = [datacenter.nodes for datacenter in settings.datacenters[1:]]
+    whole_datacenters = tuple(" ".join(members) for members in remote if len(members) > 1)
+
+    if settings.datatype == "set" and settings.merge == "timestamps":
+        clock_owners = scenario.clients
+    elif settings.versions != "clock":
+        clock_owners = ()
+    elif has_coordinator and settings.timestamps == "coordinator":
+        clock_owners = nodes
+    else:
+        clock_owners = scenario.clients
+
+    return {
+        "crash": nodes,
+        "partition": whole_datacenters + nodes if nodes_talk else (),
+        "reroute": nodes if has_coordinator else (),
+        "skew": clock_owners,
+        "wipe": nodes,
+    }

@@ -1,7 +1,12 @@
-"""One run of a search: play a program with some faults, and check the guarantee."""
+"""One run of a search: play a program with some faults, and check the guarantee.
+
+A *program* is a few operations that run one after another. A *turn* is the index of one of them. Each fault has a turn,
+and hits either a message or an *actor*, which is a node or a client.
+"""
 
 from collections.abc import Hashable, Sequence
 from contextlib import suppress
+from functools import partial
 from hashlib import blake2b
 
 import msgspec
@@ -64,9 +69,11 @@ class Trial(Simulation):
         """
         self._work_left = TRIAL_WORK_MAX
         super().__init__(space.scenario(program), space.seed)
-        self._space, self._program, self.faults = space, program, faults
-        self._by_message = {fault.target: fault for fault in faults if fault.is_of_message}
-        last_turn = max((fault.turn for fault in faults if not fault.is_of_message), default=-1)
+        self._space = space
+        self._program = program
+        self.faults = faults
+        # The faults of messages that haven't been sent yet, by ID.
+        self._awaited_faults = {fault.target: fault for fault in faults if fault.is_of_message}
         self._isolated: list[str] = []
         # Delayed messages, each with the turn before which it arrives.
         self._held: list[tuple[Envelope, int]] = []
@@ -77,30 +84,13 @@ class Trial(Simulation):
         self.later_turns: list[int] = []
         self.earlier = 0
         self.is_repeat = False
+
         if space.old_value is not None:
             self._complete(commands.Write(program[0].client, program[0].key, space.old_value))
-        for turn, operation in enumerate(program):
-            if turn == last_turn:
-                self.earlier = len(self.further)
-            if not self._by_message and turn > last_turn:
-                if turn and seen is not None:
-                    if (state := self._state(turn)) in seen:
-                        self.is_repeat = True
-                        return
-                    seen.add(state)
-                self.later_turns.append(turn)
-            self._prepare(turn)
-            self._operate(turn, operation)
-            for node in self._targets("crash", turn):
-                self._do(commands.Restart(node))
-            for node in self._targets("wipe", turn):
-                self._partition(turn + 1)  # Otherwise, it would always recover from the nodes that it was with.
-                self._do(commands.Wipe(node))
-        if self._isolated:
-            self._do(commands.Heal())
-        self._stalled.clear()
-        self._prepare(len(program))
-        self.verdict = self._judge()
+        self._play(seen)
+        if not self.is_repeat:
+            self._end_faults()
+            self.verdict = self._judge()
 
     @property
     def is_violation(self) -> bool:
@@ -112,7 +102,42 @@ class Trial(Simulation):
         """The scenario that replays this run."""
         return structs.replace(self.scenario, script=tuple(self.script), ends_us=self.now_us)
 
+    def _play(self, seen: set[Hashable] | None) -> None:
+        """Play each turn. Once all faults are over, stop in any state that another run has ``seen``."""
+        last_actor_fault_turn = max((fault.turn for fault in self.faults if not fault.is_of_message), default=-1)
+        for turn, operation in enumerate(self._program):
+            if turn == last_actor_fault_turn:
+                self.earlier = len(self.further)
+            is_past_all_faults = turn > last_actor_fault_turn and not self._awaited_faults
+            if is_past_all_faults:
+                if turn > 0 and seen is not None:
+                    state = self._state(turn)
+                    if state in seen:
+                        self.is_repeat = True
+                        return
+                    seen.add(state)
+                self.later_turns.append(turn)
+            self._prepare(turn)
+            self._operate(turn, operation)
+            self._end_turn(turn)
+
+    def _end_turn(self, turn: int) -> None:
+        """Restart the nodes that were down during a turn, and wipe the disks that are lost after it."""
+        for node in self._targets("crash", turn):
+            self._do(commands.Restart(node))
+        for node in self._targets("wipe", turn):
+            self._partition(turn + 1)  # Otherwise, it would always recover from the nodes that it was with.
+            self._do(commands.Wipe(node))
+
+    def _end_faults(self) -> None:
+        """Heal the network, and deliver the messages that were held until the end."""
+        if self._isolated:
+            self._do(commands.Heal())
+        self._stalled.clear()
+        self._prepare(len(self._program))
+
     def _dispatch(self, event: object) -> None:
+        """Run an event. Raises Refused once events and journal lines together exceed TRIAL_WORK_MAX."""
         self._work_left -= 1
         if self._work_left < len(self._journal.lines):
             raise Refused("invalid", "settings", reason="Expected fewer nodes, longer intervals, or shorter timeouts")
@@ -120,10 +145,17 @@ class Trial(Simulation):
 
     def _state(self, turn: int) -> Hashable:
         """Return everything that the rest of the run and its verdict depend on."""
-        held = [one for one in self._held if one[1] < len(self._program) or self._space.checks_disks]
+        held = self._held
+        if not self._space.checks_disks:
+            # No client notices a message that arrives after the last operation.
+            held = [(message, until_turn) for message, until_turn in held if until_turn < len(self._program)]
         cluster = _fingerprint(self._cluster, self._schedule, self._streams, [message for message, _ in held])
-        results = tuple((one.id, one.value, one.version, one.siblings, one.end_us is None) for one in self._history())
-        return self._program, turn, results, cluster, tuple(until for _, until in held), frozenset(self._stalled)
+        release_turns = tuple(until_turn for _, until_turn in held)
+        results = tuple(
+            (operation.id, operation.value, operation.version, operation.siblings, operation.end_us is None)
+            for operation in self._history()
+        )
+        return self._program, turn, results, cluster, release_turns, frozenset(self._stalled)
 
     def _do(self, command: commands.Command) -> None:
         self.run_until(self.now_us)  # A replay also runs all due events before a command.
@@ -137,9 +169,13 @@ class Trial(Simulation):
         while self._cluster.clients[operation.client].driver.pending:
             self.step()
 
-    def _wait(self, us: Us) -> None:
-        until_us = self.now_us + us
-        while self._stalled and (next_us := self.next_event_us) is not None and next_us <= until_us:
+    def _wait(self, duration_us: Us) -> None:
+        """Let time pass. While links are stalled, go event by event, so that ``step`` can hold their messages."""
+        until_us = self.now_us + duration_us
+        while self._stalled:
+            next_us = self.next_event_us
+            if next_us is None or next_us > until_us:
+                break
             self.step()
         self.run_until(until_us)
 
@@ -163,8 +199,10 @@ class Trial(Simulation):
             self._do(commands.Drop(message.id))
         elif fault.kind == "delay":
             self._hold(message, fault.turn)
+        elif fault.kind == "link_delay":
+            self._stalled.add((message.source, message.target))
         else:
-            self._stalled.add((message.source if fault.kind == "link_delay" else None, message.target))
+            self._stalled.add((None, message.target))
 
     def _wait_for_messages(self) -> None:
         until_us = self.now_us + QUIET_US
@@ -172,14 +210,19 @@ class Trial(Simulation):
             self.step()
 
     def _targets(self, kind: FaultKind, turn: int) -> list[str]:
-        return [name for one in self.faults if one.turn == turn and one.kind == kind for name in one.target.split()]
+        """Return the actors that have this kind of fault in a turn. One fault can name a whole data center's nodes."""
+        actors: list[str] = []
+        for fault in self.faults:
+            if fault.turn == turn and fault.kind == kind:
+                actors += fault.target.split()
+        return actors
 
     def _prepare(self, turn: int) -> None:
         """Deliver the delayed messages, start the turn's faults, and leave time for an election."""
         for message, until_turn in self._held:
             if until_turn == turn:
                 self._do(commands.Release(message.id))
-        self._held = [one for one in self._held if one[1] != turn]
+        self._held = [(message, until_turn) for message, until_turn in self._held if until_turn != turn]
         self._wait_for_messages()
         for actor in self._targets("skew", turn):
             self._do(commands.Skew(actor, SKEW_US))
@@ -190,33 +233,47 @@ class Trial(Simulation):
         self._wait(MS + ELECTION_TIMEOUTS * self._cluster.settings.failover_us)
 
     def _partition(self, turn: int) -> None:
-        if more := [node for node in self._targets("partition", turn) if node not in self._isolated]:
-            self._isolated += more
-            members = self._cluster.topology.members
-            apart = tuple(node for node in members if node in self._isolated)
-            self._do(commands.Partition((apart, tuple(node for node in members if node not in apart))))
+        """Move the nodes that are cut off in this turn to the far side, where they join those of earlier turns."""
+        newly_isolated = [node for node in self._targets("partition", turn) if node not in self._isolated]
+        if not newly_isolated:
+            return
+        self._isolated += newly_isolated
+        members = self._cluster.topology.members
+        far_side = tuple(node for node in members if node in self._isolated)
+        near_side = tuple(node for node in members if node not in self._isolated)
+        self._do(commands.Partition((far_side, near_side)))
 
     def _operate(self, turn: int, operation: commands.OperationCommand) -> None:
         """Run an operation to its outcome, and apply the faults of the messages that are sent until then."""
-        in_flight, rivals = self._cluster.network.in_flight, () if turn else self._space.rivals(self._program)
-        drivers = [self._cluster.clients[one.client].driver for one in (operation, *rivals)]
-        seen = set(in_flight)
-        for node in self._targets("reroute", turn):
-            with suppress(Refused):  # In some protocols, only one node can handle it.
-                self.check(rerouted := structs.replace(operation, via=node))
-                operation = rerouted
-        for one in (operation, *rivals):
-            self._do(one)
+        in_flight = self._cluster.network.in_flight
+        known_ids = set(in_flight)
+        rivals = self._space.rivals(self._program) if turn == 0 else ()
+        drivers = []
+        for command in (self._routed(turn, operation), *rivals):
+            self._do(command)
+            drivers.append(self._cluster.clients[command.client].driver)
+
         while True:
-            for message in [message for name, message in in_flight.items() if name not in seen]:
-                seen.add(message.id)
-                if fault := self._by_message.pop(message.id, None):
+            new_messages = [message for message in in_flight.values() if message.id not in known_ids]
+            for message in new_messages:
+                known_ids.add(message.id)
+                if fault := self._awaited_faults.pop(message.id, None):
                     self._inject(fault, message)
-                elif not (self._by_message or self._is_stalled(message)):
+                elif not self._awaited_faults and not self._is_stalled(message):
                     self.further += self._space.message_faults(message, turn, len(self._program))
-            if not (any(driver.pending for driver in drivers) and self.step()):
+            is_pending = any(driver.pending for driver in drivers)
+            if not is_pending or not self.step():
                 break
         self._wait_for_messages()
+
+    def _routed(self, turn: int, operation: commands.OperationCommand) -> commands.OperationCommand:
+        """Return an operation with the node that a reroute sends it to, if there is one."""
+        for node in self._targets("reroute", turn):
+            rerouted = structs.replace(operation, via=node)
+            with suppress(Refused):  # In some protocols, only one node can handle it.
+                self.check(rerouted)
+                operation = rerouted
+        return operation
 
     # Verdicts
 
@@ -225,11 +282,12 @@ class Trial(Simulation):
         kinds = OperationState, ClusterState, NoteState
         lines = self._journal.lines
         return from_changes(
-            Change(at_us, one.kind, str(name), one) for at_us, name, one in lines if isinstance(one, kinds)
+            Change(at_us, state.kind, str(name), state) for at_us, name, state in lines if isinstance(state, kinds)
         )
 
     def _judge(self) -> Verdict:
-        guarantee, settings = self._space.guarantee, self._cluster.settings
+        guarantee = self._space.guarantee
+        settings = self._cluster.settings
         if not self._space.checks_disks:
             history = self._history()
             is_global = guarantee in ("linearizability", "one_winner")
@@ -243,7 +301,8 @@ class Trial(Simulation):
 
     def _no_lost_writes(self) -> Verdict:
         """Check that acknowledged writes are on a disk, and that a last read of all replicas returns the latest."""
-        settings, first = self._cluster.settings, self._program[0]
+        settings = self._cluster.settings
+        first = self._program[0]
         writes = [operation for operation in self._history() if operation.writes]
         if has_siblings(settings) and settings.datatype == "register":
             disks = [replica.storage.records.get(first.key, ()) for replica in self._cluster.nodes.values()]
@@ -270,12 +329,15 @@ class Trial(Simulation):
         return stays_deleted(self._history(), self.snapshot(), self.replicas_of)
 
     def _convergence(self) -> Verdict:
+        """Wait until the replicas agree, or until they've had enough rounds of gossip or heartbeats."""
         settings = self._cluster.settings
         period_us = max(settings.gossip_every_us, settings.failover_us)
         until_us = self.now_us + max(SECOND, ROUNDS_PER_NODE * self._space.nodes * period_us)
-        while (verdict := converged(self.snapshot(), self.replicas_of)).word != "ok" and self.now_us < until_us:
+        while True:
+            verdict = converged(self.snapshot(), self.replicas_of)
+            if verdict.word == "ok" or self.now_us >= until_us:
+                return verdict
             self._wait(period_us or SECOND)
-        return verdict
 
 
 def _fingerprint(cluster: Cluster, schedule: Schedule, streams: Streams, held: Sequence[Envelope]) -> bytes:
@@ -289,38 +351,55 @@ def _fingerprint(cluster: Cluster, schedule: Schedule, streams: Streams, held: S
     """
     events = [(at_us - schedule.now_us, event) for at_us, event in schedule.upcoming() if cluster.is_expected(event)]
     events += [(message.due_us - message.sent_us, message) for message in held]
-    referred: set[str | None] = set()
+    referred_operations = {_operation_of(event) for _, event in events}
 
-    def of_event(event: object) -> object:
-        if isinstance(event, Wake):
-            referred.add(getattr(event.timer, "operation", None))
-            return event.owner, repr(event.timer)
-        assert isinstance(event, Envelope)
-        referred.add(event.body.operation)
-        is_cut = cluster.network.links.is_cut(event.source, event.target, event.sent_us)
-        return event.source, event.target, repr(event.body), is_cut
+    streams_used = streams.positions()
+    if cluster.settings.latency == "EVEN":
+        # Every random number gives the same latency.
+        streams_used = [(name, position) for name, position in streams_used if name[0] != "latency"]
 
-    def of_part(part: object) -> object:
-        fields = {
-            name: value for name, value in vars(part).items() if name not in _WIRING and not isinstance(value, Role)
-        }
-        if isinstance(part, QuorumRequest):
-            relevant = (one for one in part.operations.values() if one.pending or one.id in referred)
-            fields["operations"] = [_of_operation(operation, schedule.now_us) for operation in relevant]
-        return fields
-
-    is_even = cluster.settings.latency == "EVEN"
     state = (
-        [(in_us, of_event(event)) for in_us, event in events],
+        [(due_in_us, _event_state(event, cluster)) for due_in_us, event in events],
         cluster.actors,
         cluster.network.links.groups,
-        sorted(stream for stream in streams.positions() if not (is_even and stream[0][0] == "latency")),
-        cluster.settings.versions == "clock" and schedule.now_us,
+        sorted(streams_used),
+        schedule.now_us if cluster.settings.versions == "clock" else None,
     )
-    return blake2b(msgspec.msgpack.encode(state, enc_hook=of_part), digest_size=16).digest()
+    encoded = msgspec.msgpack.encode(state, enc_hook=partial(_part_state, referred_operations, schedule.now_us))
+    return blake2b(encoded, digest_size=16).digest()
 
 
-def _of_operation(operation: QuorumOperation, now_us: int) -> object:
+def _operation_of(event: object) -> str | None:
+    """Return the ID of the operation that a timer or a message is about, if any."""
+    if isinstance(event, Wake):
+        return getattr(event.timer, "operation", None)
+    assert isinstance(event, Envelope)
+    return event.body.operation
+
+
+def _event_state(event: object, cluster: Cluster) -> object:
+    """Return what a fingerprint includes of a timer or a message."""
+    if isinstance(event, Wake):
+        return event.owner, repr(event.timer)
+    assert isinstance(event, Envelope)
+    is_cut = cluster.network.links.is_cut(event.source, event.target, event.sent_us)
+    return event.source, event.target, repr(event.body), is_cut
+
+
+def _part_state(referred_operations: set[str | None], now_us: Us, part: object) -> object:
+    """Return what a fingerprint includes of an actor, a role, or a disk."""
+    fields = {name: value for name, value in vars(part).items() if name not in _WIRING and not isinstance(value, Role)}
+    if isinstance(part, QuorumRequest):
+        fields["operations"] = [
+            _operation_state(operation, now_us)
+            for operation in part.operations.values()
+            if operation.pending or operation.id in referred_operations
+        ]
+    return fields
+
+
+def _operation_state(operation: QuorumOperation, now_us: Us) -> object:
+    """Return what a fingerprint includes of an operation."""
     if operation.pending:
         return structs.replace(operation, placements=()), now_us
     # A late answer can still cause a repair or a hint, but it doesn't matter who answered when.

@@ -56,14 +56,17 @@ class _NeverChanges(dict[type, bool]):
     """Whether the values of a type never change, computed once per type."""
 
     def __missing__(self, kind: type) -> bool:
-        found = self[kind] = kind is str or (issubclass(kind, Struct) and bool(kind.__struct_config__.frozen))
-        return found
+        is_frozen_struct = issubclass(kind, Struct) and bool(kind.__struct_config__.frozen)
+        self[kind] = kind is str or is_frozen_struct
+        return self[kind]
 
 
 _never_changes = _NeverChanges()
 
 
 class _SharingPickler(pickle.Pickler):
+    """A pickler that puts values that never change into ``shared``, and only writes their index."""
+
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
         self.shared: list[object] = []

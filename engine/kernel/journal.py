@@ -30,7 +30,7 @@ _encoder = msgspec.json.Encoder()
 _hash = partial(hashlib.blake2b, digest_size=16)
 
 
-class _Message(Protocol):
+class _LazyMessage(Protocol):
     """A message in the journal. Its state is built only when someone reads it."""
 
     @property
@@ -41,7 +41,7 @@ class _Message(Protocol):
 
 # A new state, a message and its fate, or an entity that is gone and its kind. A note gets its ID later. Lines have no
 # lists or dicts, so the garbage collector doesn't keep scanning them.
-_Line: TypeAlias = tuple[Us, str, State] | tuple[Us, _Message, Fate] | tuple[Us, str, str]
+_Line: TypeAlias = tuple[Us, str, State] | tuple[Us, _LazyMessage, Fate] | tuple[Us, str, str]
 
 
 class World:
@@ -58,11 +58,15 @@ class World:
         self._notes: deque[Change] = deque(maxlen=NOTES_KEPT)
 
     def record(self, change: Change) -> None:
+        """Apply a change. A coordinator's view of an operation is only kept as long as that operation."""
         fields = change.fields
         if change.kind == "note":
             self._notes.append(change)
         elif isinstance(fields, OperationState):
-            self._ended += _has_ended(change) - _has_ended(self._operations.get(change.id))
+            if _has_ended(self._operations.get(change.id)):
+                self._ended -= 1
+            if fields.outcome != "pending":
+                self._ended += 1
             self._operations[change.id] = change
             if self._ended and len(self._operations) > OPERATIONS_KEPT:
                 self._forget_oldest_operation()
@@ -72,8 +76,10 @@ class World:
             self._entities[change.kind, change.id] = change
 
     def _forget_oldest_operation(self) -> None:
+        """Forget the oldest operation that has ended, and its coordinator's view of it."""
         for operation, change in self._operations.items():
-            if isinstance(state := change.fields, OperationState) and state.outcome != "pending":
+            state = change.fields
+            if isinstance(state, OperationState) and state.outcome != "pending":
                 del self._operations[operation]
                 self._ended -= 1
                 self._entities.pop(("coordination", f"{operation}@{state.via}"), None)
@@ -145,12 +151,16 @@ class Journal:
         changes = self._settled[first:]
         for change in changes:
             self._world.record(change)
+        self._add_to_digest(changes)
+
+    def _add_to_digest(self, changes: list[Change]) -> None:
+        """Hash each complete block of the encoded changes. The remaining bytes wait for the next call."""
         hashed = [_without_defaults(change) if change.kind == "cluster" else change for change in changes]
         self._unhashed += _encoder.encode_lines(hashed)
-        complete = len(self._unhashed) // BLOCK * BLOCK
-        for start in range(0, complete, BLOCK):
+        complete_bytes = len(self._unhashed) // BLOCK * BLOCK
+        for start in range(0, complete_bytes, BLOCK):
             self._hashed = _hash(self._hashed + self._unhashed[start : start + BLOCK]).digest()
-        del self._unhashed[:complete]
+        del self._unhashed[:complete_bytes]
 
     @property
     def world(self) -> World:
@@ -160,7 +170,8 @@ class Journal:
     def drain(self) -> list[Change]:
         """Return the changes since the last call, in order."""
         self._settle()
-        drained, self._settled = self._settled, []
+        drained = self._settled
+        self._settled = []
         return drained
 
     def digest(self) -> str:

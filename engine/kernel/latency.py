@@ -3,6 +3,9 @@
 The legs come from the WARS model (Bailis et al., "Probabilistically Bounded Staleness for Practical Partial
 Quorums", VLDB 2012): W is a write request, A its acknowledgment, R a read request, and S its response. Models use
 milliseconds, as in the paper's Table 3.
+
+``sample_ms`` turns two random numbers in [0, 1) into a latency. ``choice`` picks a part of a mixture, and ``quantile``
+is the share of that distribution's latencies that are shorter.
 """
 
 import math
@@ -18,7 +21,7 @@ class Constant(Struct, frozen=True):
 
     ms: float
 
-    def sample_ms(self, choice: float, u: float) -> float:
+    def sample_ms(self, choice: float, quantile: float) -> float:
         return self.ms
 
 
@@ -28,8 +31,8 @@ class Uniform(Struct, frozen=True):
     low: float
     high: float
 
-    def sample_ms(self, choice: float, u: float) -> float:
-        return self.low + (self.high - self.low) * u
+    def sample_ms(self, choice: float, quantile: float) -> float:
+        return self.low + (self.high - self.low) * quantile
 
 
 class Exponential(Struct, frozen=True):
@@ -37,8 +40,8 @@ class Exponential(Struct, frozen=True):
 
     rate: float
 
-    def sample_ms(self, choice: float, u: float) -> float:
-        return -math.log1p(-u) / self.rate
+    def sample_ms(self, choice: float, quantile: float) -> float:
+        return -math.log1p(-quantile) / self.rate
 
 
 class Pareto(Struct, frozen=True):
@@ -47,9 +50,9 @@ class Pareto(Struct, frozen=True):
     xm: float
     alpha: float
 
-    def sample_ms(self, choice: float, u: float) -> float:
+    def sample_ms(self, choice: float, quantile: float) -> float:
         # The type of float ** float is Any, since a negative base could give a complex number.
-        return self.xm * math.pow(1.0 - u, -1.0 / self.alpha)
+        return self.xm * math.pow(1.0 - quantile, -1.0 / self.alpha)
 
 
 Simple: TypeAlias = Constant | Uniform | Exponential | Pareto
@@ -62,8 +65,8 @@ class Mixture(Struct, frozen=True):
     first: Simple
     second: Simple
 
-    def sample_ms(self, choice: float, u: float) -> float:
-        return (self.first if choice < self.weight else self.second).sample_ms(choice, u)
+    def sample_ms(self, choice: float, quantile: float) -> float:
+        return (self.first if choice < self.weight else self.second).sample_ms(choice, quantile)
 
 
 Model: TypeAlias = Simple | Mixture

@@ -34,24 +34,34 @@ class Links:
         return (fault is not None and fault.cut) or self._is_partitioned(source, target)
 
     def _is_partitioned(self, source: str, target: str) -> bool:
-        here = next((group for group in self.groups if source in group), None)
-        return here is not None and target not in here and any(target in group for group in self.groups)
+        """Return True if two actors are in different groups. One that is in no group reaches everyone."""
+        for group in self.groups:
+            if source in group:
+                return target not in group and any(target in other for other in self.groups)
+        return False
 
     def change(self, now_us: Us, actors: Collection[str], faults: Faults, groups: Groups) -> None:
         """Replace all faults and the partition."""
-        before = [pair for pair in permutations(actors, 2) if self._is_cut_now(*pair)]
-        self.faults, self.groups = faults, groups
-        self._cut_until_us |= {pair: now_us for pair in before if not self._is_cut_now(*pair)}
+        cut_before = [pair for pair in permutations(actors, 2) if self._is_cut_now(*pair)]
+        self.faults = faults
+        self.groups = groups
+        self._cut_until_us |= {pair: now_us for pair in cut_before if not self._is_cut_now(*pair)}
         self.faulty = bool(self.faults or self.groups or self._cut_until_us)
 
     def states(self, actors: Collection[str]) -> dict[str, LinkState | PartitionState]:
         """Return the partition of these actors, and the state of every link between them that has a fault."""
-        shown: dict[str, LinkState | PartitionState] = {}
-        groups = tuple(tuple(actor for actor in group if actor in actors) for group in self.groups)
-        if sum(map(bool, groups)) > 1:
-            shown["partition"] = PartitionState(tuple(filter(None, groups)))
+        states: dict[str, LinkState | PartitionState] = {}
+        # Nodes may have left since the partition began.
+        groups = [tuple(actor for actor in group if actor in actors) for group in self.groups]
+        sides = tuple(group for group in groups if group)
+        if len(sides) > 1:
+            states["partition"] = PartitionState(sides)
+
         for source, target in permutations(actors, 2):
-            fault, cut = self.faults.get((source, target), Link(source, target)), self._is_cut_now(source, target)
-            if cut or (source, target) in self.faults:
-                shown[f"{source}>{target}"] = LinkState(source, target, cut, fault.loss, fault.duplicate, fault.reorder)
-        return shown
+            is_cut = self._is_cut_now(source, target)
+            if is_cut or (source, target) in self.faults:
+                link = self.faults.get((source, target), Link(source, target))
+                states[f"{source}>{target}"] = LinkState(
+                    source, target, is_cut, link.loss, link.duplicate, link.reorder
+                )
+        return states

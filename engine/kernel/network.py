@@ -123,7 +123,9 @@ class Network:
         self._schedule = schedule
         self._streams = streams
         # Bound once, because these three are called for every message.
-        self._pair, self._push, self._write = streams.pair, schedule.push, journal.lines.append
+        self._pair = streams.pair
+        self._push = schedule.push
+        self._write = journal.lines.append
         self.use(self.profile.name)
 
     def use(self, latency: str) -> None:
@@ -135,14 +137,19 @@ class Network:
     def send(self, source: str, target: str, body: Message, is_copy: bool = False) -> None:
         """Send a message. A faulty link may duplicate it, unless it's a copy already."""
         self._sent += 1
-        now_us, leg, is_faulty = self._schedule.now_us, body.leg, self.links.faulty
-        choice, u = self._pair(("latency", source, target, leg))
+        now_us = self._schedule.now_us
+        leg = body.leg
+        is_faulty = self.links.faulty
+
+        choice, quantile = self._pair(("latency", source, target, leg))
         # Choosing the model here saves a call for every message.
         mixture = self._mixtures[leg]
-        ms = (mixture.first if choice < mixture.weight else mixture.second).sample_ms(choice, u)
+        model = mixture.first if choice < mixture.weight else mixture.second
+        latency_ms = model.sample_ms(choice, quantile)
         if is_faulty or self.slow or self._has_sites or self.places:
-            ms = self._delayed_ms(ms, source, target, body)
-        due_us = now_us + (round(ms * 1000) or 1)
+            latency_ms = self._delayed_ms(latency_ms, source, target, body)
+        due_us = now_us + (round(latency_ms * 1000) or 1)  # No message arrives in the moment of its sending.
+
         name = f"m{self._sent}"
         envelope = Envelope(name, source, target, body, now_us, due_us)
         if len(self._in_flight) + len(self._held) >= MESSAGES_MAX:
@@ -163,7 +170,8 @@ class Network:
         """Add the effects of distance, slow actors, and reordering to a latency."""
         profile = self.profile
         if self.places:
-            ms += self.far_us / 1000 * (self.places.get(source, 0) != self.places.get(target, 0))
+            if self.places.get(source, 0) != self.places.get(target, 0):
+                ms += self.far_us / 1000
         elif profile.sites > 1 and self._site(source, body.operation) != self._site(target, body.operation):
             ms += profile.far_ms
         if self.slow:

@@ -9,8 +9,10 @@ import hashlib
 import struct
 from collections.abc import Iterator
 
-_NUMBERS = 32
-_BLOCK = struct.Struct(f"<{_NUMBERS}Q")
+_NUMBERS_PER_BLOCK = 32
+_BLOCK = struct.Struct(f"<{_NUMBERS_PER_BLOCK}Q")
+# A float has 53 bits, so the rest of each 64-bit word is dropped.
+_SPARE_BITS = 64 - 53
 _UNIT = 2.0**-53
 
 
@@ -51,7 +53,9 @@ class Streams:
 
     def positions(self) -> list[tuple[tuple[str, ...], int]]:
         """Return the name of each stream that was used, and how many numbers it has given."""
-        return [(name, self._blocks_drawn[name] * _NUMBERS - len(ready)) for name, ready in self._ready.items()]
+        return [
+            (name, self._blocks_drawn[name] * _NUMBERS_PER_BLOCK - len(ready)) for name, ready in self._ready.items()
+        ]
 
     def _draw_block(self, name: tuple[str, ...]) -> list[float]:
         block = self._blocks_drawn.get(name, 0)
@@ -61,4 +65,4 @@ class Streams:
     def _numbers(self, name: tuple[str, ...], block: int) -> list[float]:
         text = "\x1f".join((str(self.seed), *name, str(block)))
         digest = hashlib.shake_128(text.encode()).digest(_BLOCK.size)
-        return [(word >> 11) * _UNIT for word in _BLOCK.unpack(digest)]
+        return [(word >> _SPARE_BITS) * _UNIT for word in _BLOCK.unpack(digest)]

@@ -17,6 +17,7 @@ class Schedule:
 
     def __init__(self) -> None:
         self.now_us: Us = 0
+        # Each entry has the time, the priority, a sequence number, and the event.
         self._heap: list[tuple[Us, int, int, object]] = []
         self._seq = 0
 
@@ -33,6 +34,7 @@ class Schedule:
         return [(at_us, event) for at_us, _, _, event in sorted(self._heap)]
 
     def peek(self) -> object | None:
+        """Return the next event without removing it, or None."""
         return self._heap[0][3] if self._heap else None
 
     def discard(self) -> None:

@@ -80,14 +80,16 @@ class Sibling(Struct, frozen=True, gc=False):
 
 def siblings(records: Siblings) -> tuple[Sibling, ...]:
     """Return siblings in the form that's shown, or nothing for a single value."""
-    return tuple(Sibling(one.value, one.version, one.write) for one in records) if len(records) > 1 else ()
+    if len(records) <= 1:
+        return ()
+    return tuple(Sibling(record.value, record.version, record.write) for record in records)
 
 
 def parts(records: Siblings) -> tuple[Sibling, ...] | UnsetType:
     """Return the records of a counter or a set in the form that's shown. Other values have no parts."""
     if not records or type(records[0]) is Record or not isinstance(records[0], Part):
         return UNSET
-    return tuple(Sibling(one.value, one.version, one.write) for one in records)
+    return tuple(Sibling(record.value, record.version, record.write) for record in records)
 
 
 class RecordState(Struct, frozen=True, gc=False, tag_field="kind", tag="record"):

@@ -2,6 +2,8 @@
 
 Input is parsed into one of these types, or refused. The simulation then checks what depends on the cluster, such as
 whether there is a node n7, or whether w is at most n.
+
+Each docstring ends with the codes of its command's refusals. Any command can also be refused as ``invalid``.
 """
 
 from collections.abc import Mapping
@@ -96,6 +98,9 @@ class Write(_Operation, frozen=True, tag="write"):
 
     Without a leader, the value can expire after ``ttl_us``. If versions come from clocks, ``timestamp_us`` replaces the
     clock. These are USING TTL and USING TIMESTAMP in CQL.
+
+    Refusals: ``no_timestamps``, ``out_of_range``, ``too_many_messages``, ``too_many_pending``, ``unknown_client``,
+    ``unknown_node``, ``unsupported``, ``wrong_datatype``, ``wrong_node``.
     """
 
     value: LiveValue
@@ -117,6 +122,9 @@ class Read(_Operation, frozen=True, tag="read"):
     With ``read_from``, this read asks one random replica, and can't have an ``r``. Like any read with r = 1, it may
     miss a write that was OK, whatever the cluster guarantees for its other reads. A single leader allows it only if
     ``follower_reads`` is on. The cluster's ``session`` still applies.
+
+    Refusals: ``no_read_quorum``, ``not_serial``, ``out_of_range``, ``too_many_messages``, ``too_many_pending``,
+    ``unknown_client``, ``unknown_node``, ``unsupported``, ``wrong_node``.
     """
 
     via: NodeId | None = None
@@ -134,6 +142,9 @@ class Delete(_Operation, frozen=True, tag="delete"):
     Nodes store and repair a tombstone like any other record. If they purge it (see ``tombstone_gc``), a replica that
     missed the delete can bring the old value back. With version vectors, it only replaces what its client has seen, and
     is a sibling of any other value. The other fields work as in a write.
+
+    Refusals: ``no_timestamps``, ``out_of_range``, ``too_many_messages``, ``too_many_pending``, ``unknown_client``,
+    ``unknown_node``, ``unsupported``, ``wrong_datatype``, ``wrong_node``.
     """
 
     via: NodeId | None = None
@@ -150,6 +161,9 @@ class Increment(_Operation, frozen=True, tag="increment"):
 
     An increment isn't idempotent. If its coordinator is silent, a client with ``retries`` sends it to another one, and
     both may count it.
+
+    Refusals: ``counter_level``, ``out_of_range``, ``too_many_messages``, ``too_many_pending``, ``unknown_client``,
+    ``unknown_node``, ``unsupported``, ``wrong_datatype``.
     """
 
     amount: Annotated[int, Meta(ge=-1_000_000, le=1_000_000)] = 1
@@ -173,19 +187,31 @@ class _ItemOperation(_Operation, frozen=True):
 
 
 class AddItem(_ItemOperation, frozen=True, tag="add_item"):
-    """Add an item to a set. The optional fields work as in a write. By default, the client's clock is the timestamp."""
+    """Add an item to a set. The optional fields work as in a write. By default, the client's clock is the timestamp.
+
+    Refusals: ``no_timestamps``, ``out_of_range``, ``too_many_items``, ``too_many_messages``, ``too_many_pending``,
+    ``unknown_client``, ``unknown_node``, ``unsupported``, ``wrong_datatype``.
+    """
 
     kind = "add_item"
 
 
 class RemoveItem(_ItemOperation, frozen=True, tag="remove_item"):
-    """Remove an item from a set. In an observed-remove set, it only undoes the adds that its client has seen."""
+    """Remove an item from a set. In an observed-remove set, it only undoes the adds that its client has seen.
+
+    Refusals: ``no_timestamps``, ``out_of_range``, ``too_many_items``, ``too_many_messages``, ``too_many_pending``,
+    ``unknown_client``, ``unknown_node``, ``unsupported``, ``wrong_datatype``.
+    """
 
     kind = "remove_item"
 
 
 class Clear(_Operation, frozen=True, tag="clear"):
-    """Remove all items from a set. In Cassandra, an INSERT of a whole set begins with this, even in a new row."""
+    """Remove all items from a set. In Cassandra, an INSERT of a whole set begins with this, even in a new row.
+
+    Refusals: ``no_timestamps``, ``out_of_range``, ``too_many_messages``, ``too_many_pending``, ``unknown_client``,
+    ``unknown_node``, ``unsupported``, ``wrong_datatype``.
+    """
 
     via: NodeId | None = None
     w: Count | None = None
@@ -202,6 +228,9 @@ class CompareAndSet(_Operation, frozen=True, tag="cas"):
     An OK says whether it was applied, and what it saw. With quorums alone, it is a read and then a write, so two
     clients can both succeed. The strategy cassandra runs Paxos at ``serial_level``, and commits at ``level``. ``via``
     and ``w`` work as in a write. It is refused with a single leader, and with version vectors.
+
+    Refusals: ``needs_timestamps``, ``no_single_value``, ``out_of_range``, ``too_many_messages``, ``too_many_pending``,
+    ``unknown_client``, ``unknown_node``, ``unsupported``, ``wrong_datatype``, ``wrong_node``.
     """
 
     value: LiveValue
@@ -225,6 +254,8 @@ class Workload(_Command, frozen=True, tag="workload"):
     of them are reads. Each operation has a random client and a random key: k1, k2, and so on, or x if ``keys`` is 1. If
     the client is busy or can't run it, the operation is skipped. Writes store ``value``, with their number in place of
     the #. On a counter, they add 1 instead. On a set, they add and remove four items.
+
+    Refusals: ``no_workload``.
     """
 
     rate: Annotated[int, Meta(ge=0, le=20_000)]
@@ -234,56 +265,82 @@ class Workload(_Command, frozen=True, tag="workload"):
 
 
 class AddClient(_Command, frozen=True, tag="add_client"):
-    """Add a client. Its name is the next letter."""
+    """Add a client. Its name is the next letter.
+
+    Refusals: ``too_many_clients``.
+    """
 
 
 class Crash(_Command, frozen=True, tag="crash"):
-    """Crash a node. Requests that reach it are refused. Its disk is kept or lost, with all data on it."""
+    """Crash a node. Requests that reach it are refused. Its disk is kept or lost, with all data on it.
+
+    Refusals: ``already_down``, ``unknown_node``.
+    """
 
     node: NodeId
     disk: Literal["kept", "lost"] = "kept"
 
 
 class Restart(_Command, frozen=True, tag="restart"):
-    """Restart a node that is down, with the data on its disk."""
+    """Restart a node that is down, with the data on its disk.
+
+    Refusals: ``already_up``, ``unknown_node``.
+    """
 
     node: NodeId
 
 
 class RestartAll(_Command, frozen=True, tag="restart_all"):
-    """Restart every node that is down. It is refused if there is none. Frozen nodes stay frozen."""
+    """Restart every node that is down. It is refused if there is none. Frozen nodes stay frozen.
+
+    Refusals: ``no_node_down``.
+    """
 
 
 class Wipe(_Command, frozen=True, tag="wipe"):
     """Wipe a node's disk.
 
     If the node is up, its process crashes and restarts immediately, without data. A node that is down stays down.
+
+    Refusals: ``frozen``, ``leaving``, ``unknown_node``.
     """
 
     node: NodeId
 
 
 class Freeze(_Command, frozen=True, tag="freeze"):
-    """Freeze a node's process, as in a long garbage collection. Incoming messages wait; none are refused."""
+    """Freeze a node's process, as in a long garbage collection. Incoming messages wait; none are refused.
+
+    Refusals: ``already_frozen``, ``node_down``, ``unknown_node``.
+    """
 
     node: NodeId
 
 
 class Thaw(_Command, frozen=True, tag="thaw"):
-    """Unfreeze a node. It handles the waiting messages first."""
+    """Unfreeze a node. It handles the waiting messages first.
+
+    Refusals: ``not_frozen``, ``unknown_node``.
+    """
 
     node: NodeId
 
 
 class Slow(_Command, frozen=True, tag="slow"):
-    """Make all messages to and from a node take ``factor`` times as long. 1 is the normal speed."""
+    """Make all messages to and from a node take ``factor`` times as long. 1 is the normal speed.
+
+    Refusals: ``unknown_node``.
+    """
 
     node: NodeId
     factor: Annotated[int, Meta(ge=1, le=1000)]
 
 
 class Skew(_Command, frozen=True, tag="skew"):
-    """Set how far the wall clock of a node or client is ahead of the true time. A negative value puts it behind."""
+    """Set how far the wall clock of a node or client is ahead of the true time. A negative value puts it behind.
+
+    Refusals: ``unknown_actor``.
+    """
 
     actor: ActorId
     skew_us: Annotated[Us, Meta(ge=-60 * SECOND, le=60 * SECOND)]
@@ -293,6 +350,8 @@ class Partition(_Command, frozen=True, tag="partition"):
     """Partition the network into groups that cannot reach each other. This replaces an earlier partition.
 
     Nodes and clients that are in no group can still reach everyone. Without any groups, the partition heals.
+
+    Refusals: ``named_twice``, ``unknown_actor``.
     """
 
     groups: Annotated[tuple[Annotated[tuple[ActorId, ...], Meta(max_length=100)], ...], Meta(max_length=10)]
@@ -303,6 +362,8 @@ class Link(_Command, frozen=True, tag="link"):
 
     ``cut`` stops all messages. ``loss``, ``duplicate``, and ``reorder`` are the probabilities that a message is lost,
     arrives twice, or is delayed so that later messages overtake it.
+
+    Refusals: ``named_twice``, ``unknown_actor``.
     """
 
     source: ActorId
@@ -314,35 +375,53 @@ class Link(_Command, frozen=True, tag="link"):
 
 
 class Heal(_Command, frozen=True, tag="heal"):
-    """Heal the network: end the partition, and remove the faults of all links."""
+    """Heal the network: end the partition, and remove the faults of all links.
+
+    Refusals: none.
+    """
 
 
 class Hold(_Command, frozen=True, tag="hold"):
-    """Hold a message until it is released, delivered, or dropped."""
+    """Hold a message until it is released, delivered, or dropped.
+
+    Refusals: ``already_held``, ``unknown_message``.
+    """
 
     message: MessageId
 
 
 class Release(_Command, frozen=True, tag="release"):
-    """Release a held message. It continues from where it stopped."""
+    """Release a held message. It continues from where it stopped.
+
+    Refusals: ``not_held``, ``unknown_message``.
+    """
 
     message: MessageId
 
 
 class Drop(_Command, frozen=True, tag="drop"):
-    """Drop a message."""
+    """Drop a message.
+
+    Refusals: ``unknown_message``.
+    """
 
     message: MessageId
 
 
 class Duplicate(_Command, frozen=True, tag="duplicate"):
-    """Duplicate a message. The copy has its own latency. Of a client_request, only the first to arrive counts."""
+    """Duplicate a message. The copy has its own latency. Of a client_request, only the first to arrive counts.
+
+    Refusals: ``too_many_messages``, ``unknown_message``.
+    """
 
     message: MessageId
 
 
 class Deliver(_Command, frozen=True, tag="deliver"):
-    """Deliver a message now, before all others."""
+    """Deliver a message now, before all others.
+
+    Refusals: ``unknown_message``.
+    """
 
     message: MessageId
 
@@ -352,6 +431,8 @@ class Mishandle(_Command, frozen=True, tag="mishandle"):
 
     ``skip_write`` acknowledges a put_request without storing it. ``overwrite`` stores one even if the node has a newer
     record. ``hide_record`` answers a get_request as if the node had no record.
+
+    Refusals: ``frozen``, ``node_down``, ``unknown_message``, ``unknown_node``, ``unsupported``.
     """
 
     message: MessageId
@@ -363,6 +444,8 @@ class Gossip(_Command, frozen=True, tag="gossip"):
 
     Each node compares versions with ``gossip_fanout`` random peers. With a single leader, a follower asks the leader
     for the writes that it missed.
+
+    Refusals: ``frozen``, ``node_down``, ``too_many_messages``, ``unknown_node``, ``unsupported``.
     """
 
     node: NodeId | None = None
@@ -372,13 +455,18 @@ class Repair(_Command, frozen=True, tag="repair"):
     """Run a full repair, as with nodetool: collect the records of all replicas, and send each one what it lacks.
 
     It covers the keys of one node, or else all keys. A key is left out if one of its replicas doesn't answer.
+
+    Refusals: ``frozen``, ``no_node_up``, ``node_down``, ``too_many_messages``, ``unknown_node``, ``unsupported``.
     """
 
     node: NodeId | None = None
 
 
 class Compact(_Command, frozen=True, tag="compact"):
-    """Purge the tombstones that ``tombstone_gc`` allows, on one node or on every node that is up."""
+    """Purge the tombstones that ``tombstone_gc`` allows, on one node or on every node that is up.
+
+    Refusals: ``frozen``, ``no_node_up``, ``node_down``, ``too_many_messages``, ``unknown_node``, ``unsupported``.
+    """
 
     node: NodeId | None = None
 
@@ -387,6 +475,8 @@ class SkipTime(_Command, frozen=True, tag="skip_time"):
     """Skip hours or days in which nothing happens. Tombstones, values with a TTL, hints, and outages get older.
 
     The time of the run and the timestamps of writes don't jump. A message in flight arrives that much later.
+
+    Refusals: ``too_many_messages``, ``unsupported``.
     """
 
     duration_us: Duration
@@ -396,6 +486,9 @@ class Promote(_Command, frozen=True, tag="promote"):
     """Promote a node to leader by hand. The old leader is not asked.
 
     A node that has lost its log can only be promoted if no other node has one.
+
+    Refusals: ``already_leader``, ``frozen``, ``joining``, ``leaving``, ``lost_its_log``, ``no_leader_here``,
+    ``node_down``, ``unknown_node``.
     """
 
     node: NodeId
@@ -406,6 +499,9 @@ class AddNode(_Command, frozen=True, tag="add_node"):
 
     With a single leader, nodes join and leave one at a time, and only while the leader and a majority are up.
     If there are data centers, it joins the smallest rack of ``datacenter``, or of the first one.
+
+    Refusals: ``members_changing``, ``no_majority``, ``no_working_leader``, ``too_many_nodes``, ``unknown_datacenter``,
+    ``unsupported``.
     """
 
     datacenter: DatacenterName | None = None
@@ -416,6 +512,9 @@ class RemoveNode(_Command, frozen=True, tag="remove_node"):
 
     A node that is down cannot be removed while it has the only copy of a value. With a single leader, the conditions
     of ``add_node`` apply instead.
+
+    Refusals: ``leads``, ``leaving``, ``members_changing``, ``no_majority``, ``no_working_leader``, ``only_copy``,
+    ``too_few_nodes``, ``too_many_copies``, ``unknown_node``, ``unsupported``.
     """
 
     node: NodeId
@@ -438,7 +537,12 @@ class Configure(_OptionalSettings, frozen=True, tag="configure"):
     operations in progress end as UNKNOWN. It's refused if the new protocol can't use the data, as with siblings
     under a leader.
 
-    The settings that protocols from files have added are in ``own``, as in ``own={"fanout": 3}``.
+    The settings that protocols from files have added are in ``own``, as in ``own={"fanout": 3}``. A built-in
+    setting in there raises ValueError.
+
+    Refusals: ``copies_by_datacenter``, ``named_twice``, ``nodes_without_rack``, ``not_portable``,
+    ``nothing_to_change``, ``out_of_range``, ``too_late``, ``too_many_copies``, ``unknown_latency``,
+    ``unknown_strategy``, ``unsupported``.
     """
 
     def __post_init__(self) -> None:
@@ -457,9 +561,10 @@ def combined(settings: Configure, changes: Mapping[str, Any]) -> Configure:
 
     Every name that isn't built in goes to ``own``. The simulation checks those.
     """
-    given = {name: value for name, value in {**named(settings), **changes}.items() if value is not None}
-    own = {name: given.pop(name) for name in list(given) if name not in SETTINGS}
-    return Configure(**given, own=own or None)
+    values = {name: value for name, value in {**named(settings), **changes}.items() if value is not None}
+    built_in = {name: value for name, value in values.items() if name in SETTINGS}
+    own = {name: value for name, value in values.items() if name not in SETTINGS}
+    return Configure(**built_in, own=own or None)
 
 
 FaultCommand: TypeAlias = Crash | Restart | RestartAll | Wipe | Freeze | Thaw | Slow | Skew | Partition | Link | Heal

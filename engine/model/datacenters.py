@@ -1,11 +1,12 @@
 """Data centers: where nodes and clients are, and how many copies each place keeps."""
 
 from collections.abc import Collection, Mapping, Sequence
+from itertools import cycle
 from typing import Annotated, TypeAlias
 
 from msgspec import Meta, Struct, structs
 
-from engine.model.outcomes import Refused
+from engine.model.outcomes import Refused, check_unique
 from engine.model.values import ClientId, NodeId
 
 DATACENTERS_MAX = 6
@@ -45,40 +46,56 @@ def lay_out(
         racks: How many racks each one has, if it has enough nodes. Their sizes differ by at most one.
         clients: The first one is in the first data center, the second one in the last, and others in between.
     """
-    made: list[Datacenter] = []
-    homes = [0, *range(len(copies) - 1, 0, -1)]
-    first = 1
-    for place, ((name, n), count) in enumerate(zip(copies.items(), nodes or copies.values(), strict=True)):
-        parts = max(1, min(racks, count))
-        own = [[f"n{first + i}" for i in range(count) if i * parts // count == rack] for rack in range(parts)]
-        local = tuple(client for i, client in enumerate(clients) if homes[i % len(homes)] == place)
-        made.append(Datacenter(name, n, tuple(map(tuple, own)), local))
-        first += count
-    return tuple(made)
+    # Clients take turns: the first data center, and then the others from the last one backward.
+    homes = [0, *reversed(range(1, len(copies)))]
+    node_counts = nodes or copies.values()
+
+    datacenters: list[Datacenter] = []
+    first_number = 1
+    for place, (name, node_count) in enumerate(zip(copies, node_counts, strict=True)):
+        members = [f"n{first_number + offset}" for offset in range(node_count)]
+        local_clients = tuple(client for client, home in zip(clients, cycle(homes)) if home == place)
+        datacenters.append(Datacenter(name, copies[name], _split_into_racks(members, racks), local_clients))
+        first_number += node_count
+    return tuple(datacenters)
+
+
+def _split_into_racks(nodes: Sequence[str], racks_max: int) -> tuple[Rack, ...]:
+    """Split nodes evenly, in their order. There's always one rack, even without any nodes."""
+    rack_count = max(1, min(racks_max, len(nodes)))
+    racks: list[list[str]] = [[] for _ in range(rack_count)]
+    for index, node in enumerate(nodes):
+        racks[index * rack_count // len(nodes)].append(node)
+    return tuple(map(tuple, racks))
 
 
 def datacenter_of(datacenters: Datacenters, actor: str) -> Datacenter | None:
     """Return the data center that lists a node or client, or None."""
-    return next((one for one in datacenters if actor in one.clients or actor in one.nodes), None)
+    for datacenter in datacenters:
+        if actor in datacenter.clients or actor in datacenter.nodes:
+            return datacenter
+    return None
 
 
 def with_node(datacenters: Datacenters, node: str, name: str | None) -> Datacenters:
     """Add a node to the smallest rack of a data center. The default is the first one."""
-
-    def grown(one: Datacenter) -> Datacenter:
-        smallest = one.racks.index(min(one.racks, key=len))
-        racks = tuple((*rack, node) if place == smallest else rack for place, rack in enumerate(one.racks))
-        return structs.replace(one, racks=racks)
-
-    return tuple(grown(one) if one.name == (name or datacenters[0].name) else one for one in datacenters)
+    changed = []
+    for datacenter in datacenters:
+        racks = list(datacenter.racks)
+        if datacenter.name == (name or datacenters[0].name):
+            smallest = racks.index(min(racks, key=len))
+            racks[smallest] = (*racks[smallest], node)
+        changed.append(structs.replace(datacenter, racks=tuple(racks)))
+    return tuple(changed)
 
 
 def without_node(datacenters: Datacenters, node: str) -> Datacenters:
     """Remove a node. Its rack stays, even if it's empty, so that the others keep their numbers."""
-    return tuple(
-        structs.replace(one, racks=tuple(tuple(other for other in rack if other != node) for rack in one.racks))
-        for one in datacenters
-    )
+    changed = []
+    for datacenter in datacenters:
+        racks = [tuple(other for other in rack if other != node) for rack in datacenter.racks]
+        changed.append(structs.replace(datacenter, racks=tuple(racks)))
+    return tuple(changed)
 
 
 def spread(order: Sequence[str], datacenters: Datacenters) -> tuple[str, ...]:
@@ -87,28 +104,35 @@ def spread(order: Sequence[str], datacenters: Datacenters) -> tuple[str, ...]:
     Each data center takes the first node of each rack. A rack is only used again if there are more copies than racks
     (Cassandra, NetworkTopologyStrategy.calculateNaturalReplicas).
     """
-    chosen: set[str] = set()
-    for one in datacenters:
-        racks = {node: number for number, rack in enumerate(one.racks) for node in rack}
-        seen: set[int] = set()
-        left, repeats = one.n, one.n - len(set(racks.values()))
+    replicas: set[str] = set()
+    for datacenter in datacenters:
+        rack_of = {node: number for number, rack in enumerate(datacenter.racks) for node in rack}
+        used_racks: set[int] = set()
+        copies_left = datacenter.n
+        repeats_left = datacenter.n - len(set(rack_of.values()))
         for node in order:
-            if left and node in racks and (racks[node] not in seen or repeats > 0):
-                repeats -= racks[node] in seen
-                left -= 1
-                seen.add(racks[node])
-                chosen.add(node)
-    return tuple(node for node in order if node in chosen)
+            if copies_left == 0 or node not in rack_of:
+                continue
+            if rack_of[node] in used_racks:
+                if repeats_left <= 0:
+                    continue
+                repeats_left -= 1
+            used_racks.add(rack_of[node])
+            replicas.add(node)
+            copies_left -= 1
+    return tuple(node for node in order if node in replicas)
 
 
 def check_datacenters(datacenters: Datacenters, nodes: Collection[str]) -> None:
     """Raise Refused unless each of these nodes is in exactly one rack, and each data center can hold its copies."""
-    listed = [node for one in datacenters for node in one.nodes]
-    for names in ([one.name for one in datacenters], listed + [name for one in datacenters for name in one.clients]):
-        if twice := next((name for place, name in enumerate(names) if name in names[:place]), None):
-            raise Refused("named_twice", "datacenters", actor=twice)
-    if datacenters and set(listed) != set(nodes):
+    listed_nodes = [node for datacenter in datacenters for node in datacenter.nodes]
+    listed_clients = [client for datacenter in datacenters for client in datacenter.clients]
+    check_unique([datacenter.name for datacenter in datacenters], "datacenters")
+    check_unique(listed_nodes + listed_clients, "datacenters")
+    if datacenters and set(listed_nodes) != set(nodes):
         raise Refused("nodes_without_rack", "datacenters", nodes=", ".join(nodes))
-    for one in datacenters:
-        if one.n > len(one.nodes):
-            raise Refused("too_many_copies", "datacenters", name=one.name, n=one.n, count=len(one.nodes))
+    for datacenter in datacenters:
+        if datacenter.n > len(datacenter.nodes):
+            raise Refused(
+                "too_many_copies", "datacenters", name=datacenter.name, n=datacenter.n, count=len(datacenter.nodes)
+            )

@@ -21,7 +21,7 @@ ITEMS_MAX = 12
 
 def set_text(items: Iterable[str]) -> str:
     """Return a set as a value, such as ``{apple, plum}``."""
-    return f"{{{', '.join(sorted(set(items)))}}}"
+    return "{" + ", ".join(sorted(set(items))) + "}"
 
 
 def items_of(text: str | None) -> list[str]:
@@ -85,13 +85,15 @@ class Cell(Part, frozen=True, gc=False):
     @staticmethod
     def combine(parts: Siblings) -> str:
         # Parts are sorted by version, so the latest of each change counts.
-        latest = {part.value: part.version.counter for part in parts}
-        added = {change[1:]: at_us for change, at_us in latest.items() if change[0] == "+"}
-        return set_text(
-            item
-            for item, at_us in added.items()
-            if all(latest.get(end, at_us - 1) < at_us for end in ("-", f"-{item}"))
-        )
+        timestamps = {part.value: part.version.counter for part in parts}
+        items = []
+        for change, added_us in timestamps.items():
+            if change.startswith("+"):
+                item = change.removeprefix("+")
+                removals_us = [timestamps[removal] for removal in ("-", f"-{item}") if removal in timestamps]
+                if all(removed_us < added_us for removed_us in removals_us):
+                    items.append(item)
+        return set_text(items)
 
 
 class WholeNumber(Part, frozen=True, gc=False):
@@ -123,12 +125,18 @@ PARTS: dict[str, dict[Merge, type[Part]]] = {
 
 def as_read(records: Siblings) -> Siblings:
     """Return records as a client reads them: parts become one record, with the version of the last."""
+    if not records:
+        return records
+    last = records[-1]
     # This runs for every reply, and comparing the type is several times faster than isinstance.
-    if not records or type(last := records[-1]) is Record or not isinstance(last, Part):
+    if type(last) is Record or not isinstance(last, Part):
         return records
     return (Record(last.combine(records), last.version, last.write),)
 
 
 def as_shown(records: Siblings) -> Siblings:
     """Return records as the picture shows them on a node or a message. Whole values remain siblings."""
-    return as_read(records) if records and isinstance(last := records[-1], Part) and not last.is_whole else records
+    last = records[-1] if records else None
+    if isinstance(last, Part) and not last.is_whole:
+        return as_read(records)
+    return records

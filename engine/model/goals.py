@@ -12,6 +12,8 @@ from engine.model.outcomes import Word
 
 # Only for our own types, which are few. Fields come from unknown users.
 _type_info = cache(shapes.type_info)
+_NUMBER_TYPES = (shapes.IntType, shapes.FloatType)
+_TEXT_TYPES = (shapes.StrType, shapes.LiteralType)
 
 # Limit for goals and measures together. It bounds the cost of a scenario from an unknown user.
 GOALS_MAX = 100
@@ -113,29 +115,34 @@ def problems(goals: Sequence[Goal], measures: Sequence[Measure]) -> list[Problem
     Returns:
         Pairs of a place, such as ``goals[0].after``, and a reason.
     """
-    found: list[Problem] = []
+    mistakes: list[Problem] = []
     if len(goals) + len(measures) > GOALS_MAX:
-        found.append(("goals", f"there are more than {GOALS_MAX} goals and measures"))
-    references = {goal.id: goal for goal in goals}
+        mistakes.append(("goals", f"there are more than {GOALS_MAX} goals and measures"))
+    goals_by_id = {goal.id: goal for goal in goals}
     for group, patterns in (("goals", goals), ("measures", measures)):
-        seen: set[str] = set()
+        used_ids: set[str] = set()
         for place, pattern in enumerate(patterns):
             path = f"{group}[{place}]"
-            if pattern.id in seen:
-                found.append((f"{path}.id", f"the ID {pattern.id} is used twice"))
-            seen.add(pattern.id)
-            for name, reference in (("after", pattern.after), ("until", pattern.until)):
-                if reference is not None and reference not in references:
-                    found.append((f"{path}.{name}", f"unknown goal {reference}"))
-            if isinstance(pattern, Goal) and _waits_for_itself(pattern, references):
-                found.append((path, f"{pattern.id} would have to be met before itself"))
-            found += _where_problems(f"{path}.where", pattern.kind, pattern.where)
+            if pattern.id in used_ids:
+                mistakes.append((f"{path}.id", f"the ID {pattern.id} is used twice"))
+            used_ids.add(pattern.id)
+            mistakes += _reference_problems(path, pattern, goals_by_id)
+            mistakes += _where_problems(f"{path}.where", pattern.kind, pattern.where)
             if isinstance(pattern, Measure):
-                found += _measure_problems(path, pattern)
-    return found
+                mistakes += _measure_problems(path, pattern)
+    return mistakes
+
+
+def _reference_problems(path: str, pattern: Pattern, goals: dict[str, Goal]) -> Iterator[Problem]:
+    for field, goal_id in (("after", pattern.after), ("until", pattern.until)):
+        if goal_id is not None and goal_id not in goals:
+            yield f"{path}.{field}", f"unknown goal {goal_id}"
+    if isinstance(pattern, Goal) and _waits_for_itself(pattern, goals):
+        yield path, f"{pattern.id} would have to be met before itself"
 
 
 def _waits_for_itself(goal: Goal, goals: dict[str, Goal]) -> bool:
+    """Return True if following ``after`` and ``until`` leads back to this goal."""
     seen: set[str] = set()
     waiting = [goal.after, goal.until]
     while waiting:
@@ -149,21 +156,27 @@ def _waits_for_itself(goal: Goal, goals: dict[str, Goal]) -> bool:
 
 
 def _measure_problems(path: str, measure: Measure) -> Iterator[Problem]:
-    if (measure.among is None) == (measure.what == "share"):
+    needs_among = measure.what == "share"
+    if needs_among != (measure.among is not None):
         yield f"{path}.among", "a share needs `among`, and nothing else can have it"
     yield from _where_problems(f"{path}.among", measure.kind, measure.among or {})
-    if (measure.of is None) != (measure.what in ("count", "share")):
+
+    needs_of = measure.what not in ("count", "share")
+    if needs_of != (measure.of is not None):
         yield f"{path}.of", "count and share can't have `of`, and everything else needs it"
     elif measure.of is not None:
         types = _types_of(measure.kind, measure.of)
-        texts = (shapes.StrType, shapes.LiteralType) if measure.what == "last" else ()
-        if not any(isinstance(one, (shapes.IntType, shapes.FloatType, *texts)) for one in types):
-            yield f"{path}.of", f"{measure.of} isn't a number" if types else f"{measure.kind} has no field {measure.of}"
+        allowed = _NUMBER_TYPES + _TEXT_TYPES if measure.what == "last" else _NUMBER_TYPES
+        if not types:
+            yield f"{path}.of", f"{measure.kind} has no field {measure.of}"
+        elif not any(isinstance(shape, allowed) for shape in types):
+            yield f"{path}.of", f"{measure.of} isn't a number"
 
 
 def _where_problems(path: str, kind: str, where: Where) -> Iterator[Problem]:
     for field, test in where.items():
-        if not (types := _types_of(kind, field)):
+        types = _types_of(kind, field)
+        if not types:
             fields = next(state.__struct_fields__ for state in STATES if state.kind == kind)
             known = ", ".join(("id", *fields, *DERIVED.get(kind, ())))
             yield f"{path}.{field}", f"{kind} has no field {field}. Choose from {known}"
@@ -175,6 +188,7 @@ def _where_problems(path: str, kind: str, where: Where) -> Iterator[Problem]:
 
 
 def _scalars(test: Test) -> tuple[Scalar, ...]:
+    """Return the exact values that a test names."""
     if isinstance(test, Bounds):
         return () if test.other_than is UNSET else (test.other_than,)
     return test if isinstance(test, tuple) else (test,)
@@ -190,6 +204,7 @@ def _types_of(kind: str, field: str) -> list[shapes.Type]:
 
 
 def _inside(types: list[shapes.Type], name: str) -> list[shapes.Type]:
+    """Return the types of the field ``name`` in a value of one of these types, or none if it has no such field."""
     for shape in types:
         if isinstance(shape, shapes.StructType):
             for field in shape.fields:
@@ -205,12 +220,20 @@ def _inside(types: list[shapes.Type], name: str) -> list[shapes.Type]:
 def _members(shape: shapes.Type) -> list[shapes.Type]:
     """Return the types that a value can have, without annotations."""
     if isinstance(shape, shapes.UnionType):
-        return [member for one in shape.types for member in _members(one)]
+        return [member for alternative in shape.types for member in _members(alternative)]
     return _members(shape.type) if isinstance(shape, shapes.Metadata) else [shape]
 
 
 def _choices(types: list[shapes.Type]) -> set[Scalar] | None:
     """Return all values that a field can have, or None if there is no short list of them."""
-    fixed: dict[type, tuple[Scalar, ...]] = {shapes.BoolType: (True, False), shapes.NoneType: (None,)}
-    choices = [one.values if isinstance(one, shapes.LiteralType) else fixed.get(type(one), ()) for one in types]
-    return {value for values in choices for value in values} if all(choices) else None
+    choices: set[Scalar] = set()
+    for shape in types:
+        if isinstance(shape, shapes.LiteralType):
+            choices.update(shape.values)
+        elif isinstance(shape, shapes.BoolType):
+            choices.update((True, False))
+        elif isinstance(shape, shapes.NoneType):
+            choices.add(None)
+        else:
+            return None
+    return choices

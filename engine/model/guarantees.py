@@ -107,7 +107,7 @@ class Attempt(Struct, frozen=True):
         reason: The card's code for why the guarantee doesn't hold.
         caveat: If it does hold, the exception to show.
         replicas: Those of the key x.
-        seed: Counts the attempts from 1. Elections, and requests to random replicas, need a lucky one.
+        seed: Counts the attempts from 1. Elections, and requests to random replicas, only work with some seeds.
         recipients: Plays a plan, and returns the nodes that got a type of message in an operation, such as op2. They
             answer in the same order.
     """
@@ -123,7 +123,8 @@ class Attempt(Struct, frozen=True):
 
     def others(self, nodes: Collection[str] = ()) -> list[str]:
         """Return all nodes but these."""
-        return [node for place in range(self.settings.nodes) if (node := f"n{place + 1}") not in nodes]
+        all_nodes = [f"n{place + 1}" for place in range(self.settings.nodes)]
+        return [node for node in all_nodes if node not in nodes]
 
 
 class Guarantees:
@@ -183,11 +184,18 @@ class Guarantees:
 
     def lacks(self, guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...]:
         """Return the needs of a guarantee that this cluster neither meets nor can do without."""
-        waivers = self.waivers.get(guarantee, {})
-        waived = {need for needs, applies in waivers.items() if applies(settings) for need in needs}
-        unmet = [
-            tuple(need for need in rule.needs if need not in waived and not self.needs[need].is_met(settings))
-            for rule in self.rules
-            if rule.guarantee == guarantee and rule.is_on_card and rule.applies_to(settings)
-        ]
-        return unmet[0] if all(unmet) else ()
+        waived: set[str] = set()
+        for needs, applies in self.waivers.get(guarantee, {}).items():
+            if applies(settings):
+                waived.update(needs)
+
+        unmet_by_rule = []
+        for rule in self.rules:
+            if rule.guarantee == guarantee and rule.is_on_card and rule.applies_to(settings):
+                unmet = tuple(
+                    need for need in rule.needs if need not in waived and not self.needs[need].is_met(settings)
+                )
+                if not unmet:
+                    return ()  # One rule is enough.
+                unmet_by_rule.append(unmet)
+        return unmet_by_rule[0]

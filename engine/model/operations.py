@@ -18,9 +18,9 @@ TOMBSTONE = "∅"
 """The value that a delete stores. No client can write it, and a read that finds it returns nothing."""
 
 
-def visible(found: Record | None) -> str | None:
+def visible(record: Record | None) -> str | None:
     """Return the value that a client sees in a record, or None if there is no record, or it is a tombstone."""
-    return found.value if found and found.value != TOMBSTONE else None
+    return record.value if record and record.value != TOMBSTONE else None
 
 
 class OperationType(Struct, frozen=True, kw_only=True, gc=False):

@@ -6,6 +6,7 @@ accepted the request.
 """
 
 import re
+from collections.abc import Sequence
 from typing import Literal, TypeVar
 
 from msgspec import Struct, ValidationError, convert
@@ -64,16 +65,20 @@ class Refused(Exception):
 
 # The parser's paths are short. A longer one is user input that looks like a path.
 _AT = re.compile(r" - at `(?P<path>\$[^`]{0,60})`$")
+# Don't repeat long user input in an error message.
+_REASON_LENGTH_MAX = 200
 
 
 def invalid(error: ValidationError) -> Refused:
     """Convert a validation error to a refusal that names the invalid field."""
-    text = str(error)
-    match = _AT.search(text)
-    reason, path = (text[: match.start()], match["path"]) if match else (text, "")
-    # Don't repeat long user input in an error message.
-    reason = reason if len(reason) <= 200 else reason[:197] + "..."
-    return Refused("invalid", path.removeprefix("$.") or None, reason=reason)
+    reason = str(error)
+    field = None
+    if match := _AT.search(reason):
+        field = match["path"].removeprefix("$.") or None
+        reason = reason[: match.start()]
+    if len(reason) > _REASON_LENGTH_MAX:
+        reason = reason[: _REASON_LENGTH_MAX - len("...")] + "..."
+    return Refused("invalid", field, reason=reason)
 
 
 def validated(value: object, shape: type[T], *, strict: bool = True) -> T:
@@ -82,3 +87,10 @@ def validated(value: object, shape: type[T], *, strict: bool = True) -> T:
         return convert(value, shape, strict=strict)
     except ValidationError as error:
         raise invalid(error) from None
+
+
+def check_unique(names: Sequence[str], field: str) -> None:
+    """Raise Refused("named_twice") if a field repeats a name."""
+    for place, name in enumerate(names):
+        if name in names[:place]:
+            raise Refused("named_twice", field, actor=name)

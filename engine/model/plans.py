@@ -36,7 +36,9 @@ PlanStep: TypeAlias = Command | Intercept | Gap | Overlapping
 Plan: TypeAlias = list[PlanStep]
 
 # What most plans are made of.
-OLD, NEW, READ = Write("A", "x", "apple"), Write("A", "x", "pear"), Read("B", "x")
+OLD = Write("A", "x", "apple")
+NEW = Write("A", "x", "pear")
+READ = Read("B", "x")
 # Long enough for a write to reach the replicas, also through a coordinator.
 STORED = Gap(7 * MS)
 
@@ -53,4 +55,4 @@ def intercept(action: type[Hold | Drop], kind: str, nodes: Iterable[str], operat
 
 def released(held: Iterable[Intercept]) -> list[Intercept]:
     """Release what these steps hold."""
-    return [structs.replace(one, action=Release) for one in held]
+    return [structs.replace(hold, action=Release) for hold in held]

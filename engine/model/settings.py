@@ -225,8 +225,9 @@ class Setting(Struct, frozen=True):
     is_fixed: bool = False
 
     def __post_init__(self) -> None:
-        if self.group not in get_args(Group)[1:]:
-            raise ValueError(f"the group of {self.name} must be one of {', '.join(get_args(Group)[1:])}")
+        groups = [group for group in get_args(Group) if group != "quorums"]
+        if self.group not in groups:
+            raise ValueError(f"the group of {self.name} must be one of {', '.join(groups)}")
         if isinstance(self.default, str) and not self.choices:
             raise ValueError(f"the default of {self.name} is a str, so it needs choices")
         try:

@@ -1009,6 +1009,9 @@ export interface Error {
  *
  * Without a leader, the value can expire after `ttl_us`. If versions come from clocks, `timestamp_us` replaces the
  * clock. These are USING TTL and USING TIMESTAMP in CQL.
+ *
+ * Refusals: `no_timestamps`, `out_of_range`, `too_many_messages`, `too_many_pending`, `unknown_client`,
+ * `unknown_node`, `unsupported`, `wrong_datatype`, `wrong_node`.
  */
 export interface WriteCommand {
   readonly type: "write";
@@ -1031,6 +1034,9 @@ export interface WriteCommand {
  * With `read_from`, this read asks one random replica, and can't have an `r`. Like any read with r = 1, it may
  * miss a write that was OK, whatever the cluster guarantees for its other reads. A single leader allows it only if
  * `follower_reads` is on. The cluster's `session` still applies.
+ *
+ * Refusals: `no_read_quorum`, `not_serial`, `out_of_range`, `too_many_messages`, `too_many_pending`,
+ * `unknown_client`, `unknown_node`, `unsupported`, `wrong_node`.
  */
 export interface ReadCommand {
   readonly type: "read";
@@ -1048,6 +1054,9 @@ export interface ReadCommand {
  * Nodes store and repair a tombstone like any other record. If they purge it (see `tombstone_gc`), a replica that
  * missed the delete can bring the old value back. With version vectors, it only replaces what its client has seen, and
  * is a sibling of any other value. The other fields work as in a write.
+ *
+ * Refusals: `no_timestamps`, `out_of_range`, `too_many_messages`, `too_many_pending`, `unknown_client`,
+ * `unknown_node`, `unsupported`, `wrong_datatype`, `wrong_node`.
  */
 export interface DeleteCommand {
   readonly type: "delete";
@@ -1065,6 +1074,9 @@ export interface DeleteCommand {
  * An OK says whether it was applied, and what it saw. With quorums alone, it is a read and then a write, so two
  * clients can both succeed. The strategy cassandra runs Paxos at `serial_level`, and commits at `level`. `via`
  * and `w` work as in a write. It is refused with a single leader, and with version vectors.
+ *
+ * Refusals: `needs_timestamps`, `no_single_value`, `out_of_range`, `too_many_messages`, `too_many_pending`,
+ * `unknown_client`, `unknown_node`, `unsupported`, `wrong_datatype`, `wrong_node`.
  */
 export interface CompareAndSetCommand {
   readonly type: "cas";
@@ -1083,6 +1095,9 @@ export interface CompareAndSetCommand {
  *
  * An increment isn't idempotent. If its coordinator is silent, a client with `retries` sends it to another one, and
  * both may count it.
+ *
+ * Refusals: `counter_level`, `out_of_range`, `too_many_messages`, `too_many_pending`, `unknown_client`,
+ * `unknown_node`, `unsupported`, `wrong_datatype`.
  */
 export interface IncrementCommand {
   readonly type: "increment";
@@ -1096,6 +1111,9 @@ export interface IncrementCommand {
 
 /**
  * Add an item to a set. The optional fields work as in a write. By default, the client's clock is the timestamp.
+ *
+ * Refusals: `no_timestamps`, `out_of_range`, `too_many_items`, `too_many_messages`, `too_many_pending`,
+ * `unknown_client`, `unknown_node`, `unsupported`, `wrong_datatype`.
  */
 export interface AddItemCommand {
   readonly type: "add_item";
@@ -1110,6 +1128,9 @@ export interface AddItemCommand {
 
 /**
  * Remove an item from a set. In an observed-remove set, it only undoes the adds that its client has seen.
+ *
+ * Refusals: `no_timestamps`, `out_of_range`, `too_many_items`, `too_many_messages`, `too_many_pending`,
+ * `unknown_client`, `unknown_node`, `unsupported`, `wrong_datatype`.
  */
 export interface RemoveItemCommand {
   readonly type: "remove_item";
@@ -1124,6 +1145,9 @@ export interface RemoveItemCommand {
 
 /**
  * Remove all items from a set. In Cassandra, an INSERT of a whole set begins with this, even in a new row.
+ *
+ * Refusals: `no_timestamps`, `out_of_range`, `too_many_messages`, `too_many_pending`, `unknown_client`,
+ * `unknown_node`, `unsupported`, `wrong_datatype`.
  */
 export interface ClearCommand {
   readonly type: "clear";
@@ -1142,6 +1166,8 @@ export interface ClearCommand {
  * of them are reads. Each operation has a random client and a random key: k1, k2, and so on, or x if `keys` is 1. If
  * the client is busy or can't run it, the operation is skipped. Writes store `value`, with their number in place of
  * the #. On a counter, they add 1 instead. On a set, they add and remove four items.
+ *
+ * Refusals: `no_workload`.
  */
 export interface WorkloadCommand {
   readonly type: "workload";
@@ -1153,6 +1179,8 @@ export interface WorkloadCommand {
 
 /**
  * Add a client. Its name is the next letter.
+ *
+ * Refusals: `too_many_clients`.
  */
 export interface AddClientCommand {
   readonly type: "add_client";
@@ -1160,6 +1188,8 @@ export interface AddClientCommand {
 
 /**
  * Crash a node. Requests that reach it are refused. Its disk is kept or lost, with all data on it.
+ *
+ * Refusals: `already_down`, `unknown_node`.
  */
 export interface CrashCommand {
   readonly type: "crash";
@@ -1169,6 +1199,8 @@ export interface CrashCommand {
 
 /**
  * Restart a node that is down, with the data on its disk.
+ *
+ * Refusals: `already_up`, `unknown_node`.
  */
 export interface RestartCommand {
   readonly type: "restart";
@@ -1177,6 +1209,8 @@ export interface RestartCommand {
 
 /**
  * Restart every node that is down. It is refused if there is none. Frozen nodes stay frozen.
+ *
+ * Refusals: `no_node_down`.
  */
 export interface RestartAllCommand {
   readonly type: "restart_all";
@@ -1186,6 +1220,8 @@ export interface RestartAllCommand {
  * Wipe a node's disk.
  *
  * If the node is up, its process crashes and restarts immediately, without data. A node that is down stays down.
+ *
+ * Refusals: `frozen`, `leaving`, `unknown_node`.
  */
 export interface WipeCommand {
   readonly type: "wipe";
@@ -1194,6 +1230,8 @@ export interface WipeCommand {
 
 /**
  * Freeze a node's process, as in a long garbage collection. Incoming messages wait; none are refused.
+ *
+ * Refusals: `already_frozen`, `node_down`, `unknown_node`.
  */
 export interface FreezeCommand {
   readonly type: "freeze";
@@ -1202,6 +1240,8 @@ export interface FreezeCommand {
 
 /**
  * Unfreeze a node. It handles the waiting messages first.
+ *
+ * Refusals: `not_frozen`, `unknown_node`.
  */
 export interface ThawCommand {
   readonly type: "thaw";
@@ -1210,6 +1250,8 @@ export interface ThawCommand {
 
 /**
  * Make all messages to and from a node take `factor` times as long. 1 is the normal speed.
+ *
+ * Refusals: `unknown_node`.
  */
 export interface SlowCommand {
   readonly type: "slow";
@@ -1219,6 +1261,8 @@ export interface SlowCommand {
 
 /**
  * Set how far the wall clock of a node or client is ahead of the true time. A negative value puts it behind.
+ *
+ * Refusals: `unknown_actor`.
  */
 export interface SkewCommand {
   readonly type: "skew";
@@ -1230,6 +1274,8 @@ export interface SkewCommand {
  * Partition the network into groups that cannot reach each other. This replaces an earlier partition.
  *
  * Nodes and clients that are in no group can still reach everyone. Without any groups, the partition heals.
+ *
+ * Refusals: `named_twice`, `unknown_actor`.
  */
 export interface PartitionCommand {
   readonly type: "partition";
@@ -1241,6 +1287,8 @@ export interface PartitionCommand {
  *
  * `cut` stops all messages. `loss`, `duplicate`, and `reorder` are the probabilities that a message is lost,
  * arrives twice, or is delayed so that later messages overtake it.
+ *
+ * Refusals: `named_twice`, `unknown_actor`.
  */
 export interface LinkCommand {
   readonly type: "link";
@@ -1254,6 +1302,8 @@ export interface LinkCommand {
 
 /**
  * Heal the network: end the partition, and remove the faults of all links.
+ *
+ * Refusals: none.
  */
 export interface HealCommand {
   readonly type: "heal";
@@ -1261,6 +1311,8 @@ export interface HealCommand {
 
 /**
  * Hold a message until it is released, delivered, or dropped.
+ *
+ * Refusals: `already_held`, `unknown_message`.
  */
 export interface HoldCommand {
   readonly type: "hold";
@@ -1269,6 +1321,8 @@ export interface HoldCommand {
 
 /**
  * Release a held message. It continues from where it stopped.
+ *
+ * Refusals: `not_held`, `unknown_message`.
  */
 export interface ReleaseCommand {
   readonly type: "release";
@@ -1277,6 +1331,8 @@ export interface ReleaseCommand {
 
 /**
  * Drop a message.
+ *
+ * Refusals: `unknown_message`.
  */
 export interface DropCommand {
   readonly type: "drop";
@@ -1285,6 +1341,8 @@ export interface DropCommand {
 
 /**
  * Duplicate a message. The copy has its own latency. Of a client_request, only the first to arrive counts.
+ *
+ * Refusals: `too_many_messages`, `unknown_message`.
  */
 export interface DuplicateCommand {
   readonly type: "duplicate";
@@ -1293,6 +1351,8 @@ export interface DuplicateCommand {
 
 /**
  * Deliver a message now, before all others.
+ *
+ * Refusals: `unknown_message`.
  */
 export interface DeliverCommand {
   readonly type: "deliver";
@@ -1304,6 +1364,8 @@ export interface DeliverCommand {
  *
  * `skip_write` acknowledges a put_request without storing it. `overwrite` stores one even if the node has a newer
  * record. `hide_record` answers a get_request as if the node had no record.
+ *
+ * Refusals: `frozen`, `node_down`, `unknown_message`, `unknown_node`, `unsupported`.
  */
 export interface MishandleCommand {
   readonly type: "mishandle";
@@ -1316,6 +1378,8 @@ export interface MishandleCommand {
  *
  * Each node compares versions with `gossip_fanout` random peers. With a single leader, a follower asks the leader
  * for the writes that it missed.
+ *
+ * Refusals: `frozen`, `node_down`, `too_many_messages`, `unknown_node`, `unsupported`.
  */
 export interface GossipCommand {
   readonly type: "gossip";
@@ -1326,6 +1390,8 @@ export interface GossipCommand {
  * Run a full repair, as with nodetool: collect the records of all replicas, and send each one what it lacks.
  *
  * It covers the keys of one node, or else all keys. A key is left out if one of its replicas doesn't answer.
+ *
+ * Refusals: `frozen`, `no_node_up`, `node_down`, `too_many_messages`, `unknown_node`, `unsupported`.
  */
 export interface RepairCommand {
   readonly type: "repair";
@@ -1334,6 +1400,8 @@ export interface RepairCommand {
 
 /**
  * Purge the tombstones that `tombstone_gc` allows, on one node or on every node that is up.
+ *
+ * Refusals: `frozen`, `no_node_up`, `node_down`, `too_many_messages`, `unknown_node`, `unsupported`.
  */
 export interface CompactCommand {
   readonly type: "compact";
@@ -1344,6 +1412,8 @@ export interface CompactCommand {
  * Skip hours or days in which nothing happens. Tombstones, values with a TTL, hints, and outages get older.
  *
  * The time of the run and the timestamps of writes don't jump. A message in flight arrives that much later.
+ *
+ * Refusals: `too_many_messages`, `unsupported`.
  */
 export interface SkipTimeCommand {
   readonly type: "skip_time";
@@ -1354,6 +1424,9 @@ export interface SkipTimeCommand {
  * Promote a node to leader by hand. The old leader is not asked.
  *
  * A node that has lost its log can only be promoted if no other node has one.
+ *
+ * Refusals: `already_leader`, `frozen`, `joining`, `leaving`, `lost_its_log`, `no_leader_here`,
+ * `node_down`, `unknown_node`.
  */
 export interface PromoteCommand {
   readonly type: "promote";
@@ -1365,6 +1438,9 @@ export interface PromoteCommand {
  *
  * With a single leader, nodes join and leave one at a time, and only while the leader and a majority are up.
  * If there are data centers, it joins the smallest rack of `datacenter`, or of the first one.
+ *
+ * Refusals: `members_changing`, `no_majority`, `no_working_leader`, `too_many_nodes`, `unknown_datacenter`,
+ * `unsupported`.
  */
 export interface AddNodeCommand {
   readonly type: "add_node";
@@ -1376,6 +1452,9 @@ export interface AddNodeCommand {
  *
  * A node that is down cannot be removed while it has the only copy of a value. With a single leader, the conditions
  * of `add_node` apply instead.
+ *
+ * Refusals: `leads`, `leaving`, `members_changing`, `no_majority`, `no_working_leader`, `only_copy`,
+ * `too_few_nodes`, `too_many_copies`, `unknown_node`, `unsupported`.
  */
 export interface RemoveNodeCommand {
   readonly type: "remove_node";
@@ -1392,7 +1471,12 @@ export interface RemoveNodeCommand {
  * operations in progress end as UNKNOWN. It's refused if the new protocol can't use the data, as with siblings
  * under a leader.
  *
- * The settings that protocols from files have added are in `own`, as in `own={"fanout": 3}`.
+ * The settings that protocols from files have added are in `own`, as in `own={"fanout": 3}`. A built-in
+ * setting in there raises ValueError.
+ *
+ * Refusals: `copies_by_datacenter`, `named_twice`, `nodes_without_rack`, `not_portable`,
+ * `nothing_to_change`, `out_of_range`, `too_late`, `too_many_copies`, `unknown_latency`,
+ * `unknown_strategy`, `unsupported`.
  */
 export interface ConfigureCommand {
   readonly type: "configure";
