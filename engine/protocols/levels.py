@@ -1,6 +1,8 @@
 """Consistency levels: how many replicas each one waits for, and where.
 
 The rules follow ``blockFor`` and ``blockForWrite`` in Cassandra's ConsistencyLevel.java.
+A *pending* replica is a node that is about to become a replica of a key. While there are any, the cluster has two
+placements: the old one and the new one.
 """
 
 from collections.abc import Collection
@@ -13,7 +15,7 @@ from engine.model.settings import Settings, majority
 from engine.model.values import Level
 from engine.protocols.tally import Quorum, TalliedOperation, Tally
 
-_FIXED: dict[Level, int] = {"ANY": 1, "ONE": 1, "TWO": 2, "THREE": 3, "LOCAL_ONE": 1}
+_FIXED_COUNTS: dict[Level, int] = {"ANY": 1, "ONE": 1, "TWO": 2, "THREE": 3, "LOCAL_ONE": 1}
 
 
 def is_local(level: Level) -> bool:
@@ -31,10 +33,14 @@ def block_for(level: Level, n: int, datacenters: Datacenters, local: str | None)
     """
     copies: dict[str | None, int] = {None: n}
     if datacenters and level == "EACH_QUORUM":
-        copies = {one.name: one.n for one in datacenters if one.n}
+        copies = {datacenter.name: datacenter.n for datacenter in datacenters if datacenter.n}
     elif datacenters and is_local(level):
-        copies = {one.name: one.n for one in datacenters if one.name == local}
-    return {name: _FIXED.get(level) or (count if level == "ALL" else majority(count)) for name, count in copies.items()}
+        copies = {datacenter.name: datacenter.n for datacenter in datacenters if datacenter.name == local}
+    if level in _FIXED_COUNTS:
+        return dict.fromkeys(copies, _FIXED_COUNTS[level])
+    if level == "ALL":
+        return copies
+    return {name: majority(count) for name, count in copies.items()}
 
 
 def quorums_of(
@@ -53,12 +59,12 @@ def quorums_of(
             quorum is large enough before and after the change.
         down: The replicas that aren't asked.
     """
-    nodes = {one.name: one.nodes for one in datacenters}
+    nodes_in = {datacenter.name: datacenter.nodes for datacenter in datacenters}
     quorums = []
     for name, needed in block_for(level, len(replicas), datacenters, local).items():
-        there = [node for node in replicas + pending if name is None or node in nodes[name]]
-        more = 0 if level == "ANY" else sum(node in pending for node in there)
-        quorums.append(Quorum(tuple(node for node in there if node not in down), needed + more))
+        candidates = [node for node in replicas + pending if name is None or node in nodes_in[name]]
+        extra = 0 if level == "ANY" else sum(node in pending for node in candidates)
+        quorums.append(Quorum(tuple(node for node in candidates if node not in down), needed + extra))
     return tuple(quorums)
 
 
@@ -66,25 +72,32 @@ def level_quorums(
     level: Level, key: str, placements: tuple[Placement, ...], local: str | None, down: tuple[str, ...], *, writes: bool
 ) -> tuple[Quorum, ...]:
     """Return the quorums of a request for a key. Only a request that ``writes`` involves pending replicas."""
-    old, new = placements[0], placements[-1]
+    old = placements[0]
+    new = placements[-1]
     if not writes or old is new:
         return quorums_of(level, old.replicas(key), old.datacenters, local, down=down)
     # The write needs a quorum before the change and after it. That's the same, unless the number of copies changes.
-    needed: dict[frozenset[str], Quorum] = {}
-    for own, other in ((old, new), (new, old)):
-        replicas = own.replicas(key)
+    by_replicas: dict[frozenset[str], Quorum] = {}
+    for placement, other in ((old, new), (new, old)):
+        replicas = placement.replicas(key)
         pending = tuple(node for node in other.replicas(key) if node not in replicas)
-        # A node that is joining or leaving only has its place in one of them.
-        places = {one.name: one.racks for one in other.datacenters}
-        datacenters = tuple(structs.replace(one, racks=one.racks + places[one.name]) for one in own.datacenters)
+        datacenters = _with_nodes_of(placement.datacenters, other.datacenters)
         for quorum in quorums_of(level, replicas, datacenters, local, pending=pending, down=down):
-            known = needed.setdefault(nodes := frozenset(quorum.replicas), quorum)
-            needed[nodes] = Quorum(known.replicas, max(known.needed, quorum.needed))
-    return tuple(needed.values())
+            # Of two quorums of the same nodes, the larger one is enough.
+            nodes = frozenset(quorum.replicas)
+            earlier = by_replicas.get(nodes, quorum)
+            by_replicas[nodes] = Quorum(earlier.replicas, max(earlier.needed, quorum.needed))
+    return tuple(by_replicas.values())
+
+
+def _with_nodes_of(datacenters: Datacenters, others: Datacenters) -> Datacenters:
+    """Add another placement's racks to each data center. A node that is joining or leaving is only in one of them."""
+    racks = {other.name: other.racks for other in others}
+    return tuple(structs.replace(own, racks=own.racks + racks[own.name]) for own in datacenters)
 
 
 def shared(settings: Settings, write: Level, read: Level, places: Collection[str] = ()) -> int:
-    """Return how many replicas that acknowledged a write at one level a read at the other hears from, at least.
+    """Return the fewest replicas that a write and a read at these levels can have in common.
 
     Args:
         places: The data centers in which the coordinators may be. By default, that's all of them.
@@ -92,15 +105,19 @@ def shared(settings: Settings, write: Level, read: Level, places: Collection[str
     datacenters = settings.datacenters
     if write == "ANY":
         return 0
-    copies: dict[str | None, int] = {one.name: one.n for one in datacenters} or {None: settings.n}
+    copies: dict[str | None, int] = {None: settings.n}
+    if datacenters:
+        copies = {datacenter.name: datacenter.n for datacenter in datacenters}
 
-    def in_both(written: dict[str | None, int], asked: dict[str | None, int]) -> int:
-        # They share what doesn't fit into the replicas side by side: in each data center, or in total.
-        in_places = sum(max(0, written.get(name, 0) + asked.get(name, 0) - n) for name, n in copies.items())
-        return max(in_places, sum(written.values()) + sum(asked.values()) - settings.n)
+    def in_both(acks: dict[str | None, int], replies: dict[str | None, int]) -> int:
+        # As with w + r - n, they share what doesn't fit into the replicas side by side.
+        by_datacenter = sum(max(0, acks.get(name, 0) + replies.get(name, 0) - n) for name, n in copies.items())
+        in_total = sum(acks.values()) + sum(replies.values()) - settings.n
+        return max(by_datacenter, in_total)
 
-    needs = [[block_for(level, settings.n, datacenters, name) for name in places or copies] for level in (write, read)]
-    return min(in_both(written, asked) for written in needs[0] for asked in needs[1])
+    writes = [block_for(write, settings.n, datacenters, local) for local in places or copies]
+    reads = [block_for(read, settings.n, datacenters, local) for local in places or copies]
+    return min(in_both(acks, replies) for acks in writes for replies in reads)
 
 
 def overlaps(settings: Settings, write: Level, read: Level, places: Collection[str] = ()) -> bool:
@@ -110,7 +127,9 @@ def overlaps(settings: Settings, write: Level, read: Level, places: Collection[s
 
 def homes(settings: Settings) -> Datacenters:
     """Return the data centers that have copies or clients. The first one has all clients that aren't listed."""
-    return tuple(one for place, one in enumerate(settings.datacenters) if one.n or one.clients or not place)
+    first = settings.datacenters[:1]
+    others = settings.datacenters[1:]
+    return first + tuple(datacenter for datacenter in others if datacenter.n or datacenter.clients)
 
 
 def spare(settings: Settings, level: Level, places: Datacenters = ()) -> int:
@@ -118,10 +137,11 @@ def spare(settings: Settings, level: Level, places: Datacenters = ()) -> int:
 
     The coordinator is in one of ``places``, or by default in any of ``homes``.
     """
-    copies = {None: settings.n} | {one.name: one.n for one in settings.datacenters}
+    copies = {None: settings.n} | {datacenter.name: datacenter.n for datacenter in settings.datacenters}
+    coordinator_places = [datacenter.name for datacenter in places or homes(settings)]
     return min(
         copies[name] - needed
-        for local in [one.name for one in places or homes(settings)] or [None]
+        for local in coordinator_places or [None]
         for name, needed in block_for(level, settings.n, settings.datacenters, local).items()
     )
 
@@ -130,31 +150,35 @@ class LevelTally(Tally):
     """The answers for a level. Its quorums are in different data centers, so ``have`` and ``needed`` are sums."""
 
     def recount(self) -> None:
-        self.have, self.needed = len(counted(self)), sum(quorum.needed for quorum in self.quorums)
+        self.have = len(counted(self))
+        self.needed = sum(quorum.needed for quorum in self.quorums)
 
 
 def counted(tally: Tally) -> tuple[str, ...]:
     """Return the nodes whose answers count: the first ones of each quorum."""
-    return tuple(
-        node
-        for quorum in tally.quorums
-        for node in [node for node in tally.yes if node in quorum.replicas][: quorum.needed]
-    )
+    nodes: list[str] = []
+    for quorum in tally.quorums:
+        responders = [node for node in tally.yes if node in quorum.replicas]
+        nodes += responders[: quorum.needed]
+    return tuple(nodes)
 
 
 def surroundings(node: Node) -> tuple[str | None, tuple[str, ...]]:
     """Return the name of a node's data center, and the nodes that it believes to be down."""
     home = node.datacenter
-    return home.name if home else None, tuple(peer for peer in node.unreachable if node.downtime_us(peer) is not None)
+    local = home.name if home else None
+    down = tuple(peer for peer in node.unreachable if node.downtime_us(peer) is not None)
+    return local, down
 
 
 def is_unavailable(role: OperationRole, operation: TalliedOperation, level: Level, quorums: tuple[Quorum, ...]) -> bool:
-    """Return True if one of a level's quorums has too few replicas that are up, and say which one."""
-    short = next((quorum for quorum in quorums if len(quorum.replicas) < quorum.needed), None)
-    if short:
-        operation.tally = LevelTally(quorums, ())
-        role.note("unavailable", operation, level=level, up=len(short.replicas), needed=short.needed)
-    return short is not None
+    """Return True if one of a level's quorums has too few replicas that are up, and add a note about it."""
+    for quorum in quorums:
+        if len(quorum.replicas) < quorum.needed:
+            operation.tally = LevelTally(quorums, asked=())
+            role.note("unavailable", operation, level=level, up=len(quorum.replicas), needed=quorum.needed)
+            return True
+    return False
 
 
 def can_be_left_out(datacenter: Datacenter, settings: Settings) -> bool:

@@ -41,12 +41,9 @@ def is_too_old(found: Siblings, at_least: Siblings, both: Siblings) -> bool:
 
     Finding nothing is as good as finding a tombstone, which the replicas may have purged.
     """
-    return both != found and (bool(found) or any(record.value != TOMBSTONE for record in at_least))
-
-
-def _is_written_below_a_tombstone(operation: Invocation, records: Siblings, known: Siblings) -> bool:
-    is_written = any(record.write == operation.id and record.value != TOMBSTONE for record in records)
-    return is_written and all(record.value == TOMBSTONE for record in known)
+    if both == found:
+        return False
+    return bool(found) or any(record.value != TOMBSTONE for record in at_least)
 
 
 class SessionClient(ClientRole):
@@ -54,17 +51,21 @@ class SessionClient(ClientRole):
 
     def __init__(self, host: Client) -> None:
         super().__init__(host)
+        # By key: the newest records that it has written or read, and the replica that its sticky reads go to.
         self._newest: dict[str, Siblings] = {}
         self._homes: dict[str, str] = {}
 
     def take_over(self, previous: ClientRole) -> None:
         if isinstance(previous, SessionClient):
-            self._newest, self._homes = previous._newest, previous._homes
+            self._newest = previous._newest
+            self._homes = previous._homes
 
     @staticmethod
     def merged(stored: Siblings, new: Siblings) -> Siblings:
         """Return what remains of these records, as on a node."""
-        return new if new and (not stored or new[-1].version > stored[-1].version) else stored
+        if not stored or not new:
+            return stored or new
+        return new if new[-1].version > stored[-1].version else stored
 
     def options(self, command: OperationCommand) -> Options:
         options = command.options
@@ -85,51 +86,83 @@ class SessionClient(ClientRole):
 
     def ended(self, operation: Invocation, records: Siblings, answered: Sequence[str]) -> None:
         """Remember what an operation wrote or read. If a sticky read got no answer from its replica, switch."""
-        key, is_ok = operation.key, operation.code == "quorum_reached"
+        is_ok = operation.code == "quorum_reached"
         if is_ok:
-            known = self._newest.get(key, ())
-            self._newest[key] = self.merged(known, records)
-            if self._newest[key] == known and _is_written_below_a_tombstone(operation, records, known):
-                # The counter has started over. From now on, a read must not return that tombstone, or nothing.
-                above = structs.replace(known[-1].version, tie=(*known[-1].version.tie, 0))
-                self._newest[key] = (structs.replace(records[-1], version=above),)
-        if operation.settings.session != "sticky" or not operation.type.reads:
+            self._remember(operation, records)
+        if operation.settings.session == "sticky" and operation.type.reads:
+            self._update_home(operation, answered if is_ok else ())
+
+    def _remember(self, operation: Invocation, records: Siblings) -> None:
+        """Add the records of a successful operation to the newest ones that this session knows."""
+        known = self._newest.get(operation.key, ())
+        newest = self._newest[operation.key] = self.merged(known, records)
+        if newest != known:
             return
-        before, homes = self._homes.get(key), self.homes_for(operation)
-        served = [node for node in answered if is_ok and node in homes]
-        if before not in served:
-            following = homes[(homes.index(before) + 1) % len(homes)] if before in homes else homes[0]
-            home = self._homes[key] = served[0] if served else following
-            if before and before != home:
-                self.out.note("session_switches", client=self.host.id, operation=operation.id, node=home, before=before)
+        wrote_value = any(record.write == operation.id and record.value != TOMBSTONE for record in records)
+        if wrote_value and all(record.value == TOMBSTONE for record in known):
+            # The write ranks below an earlier tombstone, so the counter has started over. From now on, a read must not
+            # return that tombstone, or nothing.
+            tombstone = known[-1].version
+            just_above = structs.replace(tombstone, tie=(*tombstone.tie, 0))
+            self._newest[operation.key] = (structs.replace(records[-1], version=just_above),)
+
+    def _update_home(self, read: Invocation, responders: Sequence[str]) -> None:
+        """Keep the sticky replica if it has served a read. Otherwise, switch to one that has, or to the next one."""
+        before = self._homes.get(read.key)
+        homes = self.homes_for(read)
+        working_homes = [node for node in responders if node in homes]
+        if before in working_homes:
+            return
+
+        if working_homes:
+            home = working_homes[0]
+        elif before in homes:
+            home = homes[(homes.index(before) + 1) % len(homes)]
+        else:
+            home = homes[0]
+        self._homes[read.key] = home
+        if before and before != home:
+            self.out.note("session_switches", client=self.host.id, operation=read.id, node=home, before=before)
 
 
 class SessionRPC(SessionClient, ClientRPC):
     """A client with a session that sends each operation to one node. If the answer is too old, it asks another."""
 
     def homes_for(self, read: Invocation) -> Sequence[str]:
+        """Return the nodes that the client may ask. If some of them are replicas of the key, return only those."""
         assert isinstance(read, Request)
-        nodes, replicas = self.nodes_for(read), super().homes_for(read)
-        return [node for node in nodes if node in replicas] or nodes or replicas
+        nodes = self.nodes_for(read)
+        replicas = super().homes_for(read)
+        allowed_replicas = [node for node in nodes if node in replicas]
+        return allowed_replicas or nodes or replicas
 
     def first_node(self, request: Request) -> str:
         is_sticky = request.settings.session == "sticky" and request.type.reads
         return self.home(request) if is_sticky else super().first_node(request)
 
     def on_client_reply(self, node: str, reply: ClientReply) -> None:
-        request, found = self.requests.get(reply.operation), reply.records
-        at_least = request.options.at_least if request and reply.code == "quorum_reached" else None
-        if not request or not at_least or not is_too_old(found, at_least, self.merged(found, at_least)):
+        """Accept a reply, unless it's older than what the session has seen. In that case, ask another node."""
+        request = self.requests.get(reply.operation)
+        if request is None or not self._is_too_old(reply, request.options.at_least):
             super().on_client_reply(node, reply)
-        elif node == request.via:  # Otherwise, the client has already moved on.
-            request.add_answer(node, self.out.now_us, 1, "value", found)
-            self.note("session_rejects", request, node=node)
-            if other := self._another(request):
-                self.send(request, other)
-            else:
-                self.conclude(request, "too_old")
+            return
+        if node != request.via:
+            return  # The client has already moved on.
+
+        request.add_answer(node, self.out.now_us, 1, "value", reply.records)
+        self.note("session_rejects", request, node=node)
+        if other := self._another(request):
+            self.send(request, other)
+        else:
+            self.conclude(request, "too_old")
+
+    def _is_too_old(self, reply: ClientReply, at_least: Siblings | None) -> bool:
+        if not at_least or reply.code != "quorum_reached":
+            return False
+        return is_too_old(reply.records, at_least, self.merged(reply.records, at_least))
 
     def conclude(self, request: Request, code: str) -> None:
+        """Conclude an operation, and update the session. If a reply was rejected, that's why it ran out of nodes."""
         if code == self.all_refused and any(answer.reply_kind == "value" for answer in request.answers):
             code = "too_old"
         request.code = code

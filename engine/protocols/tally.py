@@ -27,6 +27,9 @@ class Tally:
     key's replicas change, a write needs a quorum of the old ones and one of the new ones, so there can be two quorums.
 
     Attributes:
+        yes: The nodes that have answered positively, in order.
+        no: The nodes that have refused or rejected the request.
+        fallback_for: The replica that each fallback fills in for.
         have: The number of positive answers for the quorum that lacks the most, counted by replica.
         needed: The size of that quorum.
     """
@@ -50,11 +53,14 @@ class Tally:
         """Count a node's answer. Return False if it has already answered or was never asked."""
         if node in self.yes or node in self.no or node not in self.asked:
             return False
-        (self.yes if positive else self.no).append(node)
+        if positive:
+            self.yes.append(node)
+        else:
+            self.no.append(node)
         if len(self.quorums) > 1 or self.fallback_for:
             self.recount()
         elif positive and node in self.quorums[0].replicas:
-            self.have += 1
+            self.have += 1  # The same as a recount, but faster.
         return True
 
     def recount(self) -> None:
@@ -62,7 +68,8 @@ class Tally:
         hardest = self.quorums[0]
         if len(self.quorums) > 1:
             hardest = max(self.quorums, key=lambda quorum: quorum.needed - self.have_of(quorum))
-        self.have, self.needed = self.have_of(hardest) if self.yes else 0, hardest.needed
+        self.have = self.have_of(hardest) if self.yes else 0
+        self.needed = hardest.needed
 
     def ask(self, nodes: tuple[str, ...]) -> None:
         """Add nodes to those asked."""
@@ -78,15 +85,17 @@ class Tally:
         """Ask this many more replicas of each quorum, the preferred ones first. Return the new ones."""
         more: dict[str, None] = {}
         for quorum, count in zip(self.quorums, counts, strict=True):
-            left = [node for node in quorum.replicas if node not in self.asked]
-            left.sort(key=lambda node: (node not in more, node not in preferred))
-            more |= dict.fromkeys(left[: max(0, count)])
+            candidates = [node for node in quorum.replicas if node not in self.asked]
+            # A node that was just chosen for another quorum comes first, because its answer counts for both.
+            candidates.sort(key=lambda node: (node not in more, node not in preferred))
+            more |= dict.fromkeys(candidates[: max(0, count)])
         self.ask(tuple(more))
         return tuple(more)
 
     def ask_instead(self, nodes: tuple[str, ...], preferred: Collection[str]) -> tuple[str, ...]:
         """Ask another replica instead of each of these nodes. Return the new ones."""
-        return self.ask_more([sum(node in quorum.replicas for node in nodes) for quorum in self.quorums], preferred)
+        counts = [sum(node in quorum.replicas for node in nodes) for quorum in self.quorums]
+        return self.ask_more(counts, preferred)
 
     def ask_fallbacks(self, nodes: tuple[str, ...], preference_list: tuple[str, ...]) -> tuple[str, ...]:
         """Choose a fallback for the replica of each node: the next node that wasn't asked. Return the fallbacks."""
@@ -129,6 +138,7 @@ class Tally:
 
     @property
     def verdict(self) -> Verdict:
+        """Whether all quorums are reached, one of them has lost too many replicas, or neither."""
         if self.have >= self.needed:
             return "reached"
         for quorum in self.quorums:
@@ -139,6 +149,7 @@ class Tally:
 
     @property
     def complete(self) -> bool:
+        """Whether every node that was asked has answered."""
         return len(self.yes) + len(self.no) == len(self.asked)
 
 
@@ -156,7 +167,8 @@ class TalliedOperation(Invocation, eq=False):
     @property
     def version(self) -> Version | None:
         """The version that the picture shows."""
-        return result[-1].version if (result := self.result) else None
+        records = self.result
+        return records[-1].version if records else None
 
     def reply(self) -> ClientReply:
         """Return the outcome for the client."""

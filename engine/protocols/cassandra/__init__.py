@@ -42,8 +42,13 @@ class Driver(CoordinatorClient):
         return [node for node in self.host.members if not home or node in home.nodes]
 
     def check(self, command: OperationCommand) -> None:
-        """Allow any coordinator, also a far one. Counters need a replica (ConsistencyLevel.validateCounterForWrite)."""
-        datatype, level = self.host.settings.datatype, self.options(command).level
+        """Allow any coordinator, also a far one. Counters need a replica (ConsistencyLevel.validateCounterForWrite).
+
+        Raises:
+            Refused: "counter_level", "not_serial", or "needs_timestamps".
+        """
+        datatype = self.host.settings.datatype
+        level = self.options(command).level
         if datatype == "counter" and level == "ANY":
             raise Refused("counter_level", "level")
         if datatype != "register" and level in ("SERIAL", "LOCAL_SERIAL"):
@@ -53,15 +58,17 @@ class Driver(CoordinatorClient):
 
     def conclude(self, request: Request, code: str) -> None:
         """Conclude an operation. Unavailable is only about one attempt: another one may store a write after all."""
-        is_open = code == "unavailable" and request.writes and request.may_have_begun
-        super().conclude(request, "quorum_impossible" if is_open else code)
+        may_be_stored = code == "unavailable" and request.writes and request.may_have_begun
+        super().conclude(request, "quorum_impossible" if may_be_stored else code)
 
     def options(self, command: OperationCommand) -> Options:
-        options, settings = super().options(command), self.host.settings
-        usual = settings.write_level if writes(command.kind) else settings.read_level
+        """Return an operation's options, with the cluster's levels unless the command has its own."""
+        options = super().options(command)
+        settings = self.host.settings
+        default_level = settings.write_level if writes(command.kind) else settings.read_level
         if OPERATION_TYPES[command.kind].compares:
             options = structs.replace(options, serial_level=options.serial_level or settings.serial_level)
-        return structs.replace(options, level=options.level or usual)
+        return structs.replace(options, level=options.level or default_level)
 
 
 class Cassandra(Coordinated):
@@ -80,11 +87,13 @@ class Cassandra(Coordinated):
     @classmethod
     def derive(cls, settings: ClusterState) -> ClusterState:
         """Set w and r to what the levels need in the first data center, as far as there are replicas."""
-        n, datacenters = settings.n, settings.datacenters
+        n = settings.n
+        datacenters = settings.datacenters
         local = datacenters[0].name if datacenters else None
 
         def size(level: Level) -> int:
-            return max(1, min(n, sum(block_for(level, n, datacenters, local).values())))
+            needed = sum(block_for(level, n, datacenters, local).values())
+            return max(1, min(n, needed))
 
         return structs.replace(
             super().derive(settings),

@@ -38,10 +38,22 @@ class LevelOperation(QuorumOperation, eq=False):
 
     @property
     def _has_to_be_monotonic(self) -> bool:
+        """Whether this read found a record during a change of replicas, at a level at which any two reads overlap."""
         if len(self.placements) == 1 or not self.found:
             return False
         old = structs.replace(self.settings, n=self.placements[0].n, datacenters=self.placements[0].datacenters)
         return overlaps(old, self.level, self.level, (self.local,) if self.local else ())
+
+    def required_phases(self) -> list[Phase]:
+        """Return the phases that can't succeed without enough live replicas."""
+        if self.type.reads:
+            return ["get"]
+        phases: list[Phase] = []
+        if self.record is None and self.settings.versions == "ask":
+            phases.append("ask")
+        if self.level != "ANY":
+            phases.append("put")
+        return phases
 
     def state_at(self, node: str) -> CoordinationState:
         return structs.replace(super().state_at(node), level=self.level, counted=counted(self.tally))
@@ -68,13 +80,11 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
     def run(self, operation: LevelOperation) -> None:
         """Answer Unavailable without sending anything if too few replicas are known to be up."""
         operation.local, operation.down = surroundings(self.host)
-        phases: list[Phase] = ["get"] if operation.type.reads else [] if operation.level == "ANY" else ["put"]
-        if operation.type.writes and operation.record is None and operation.settings.versions == "ask":
-            phases.insert(0, "ask")
-        if any(is_unavailable(self, operation, operation.level, operation.quorums(phase)) for phase in phases):
-            # If the write has a version, this is a retry after a crash, and replicas may have it.
-            self.conclude(operation, "quorum_impossible" if operation.record else "unavailable")
-            return
+        for phase in operation.required_phases():
+            if is_unavailable(self, operation, operation.level, operation.quorums(phase)):
+                # If the write has a version, this is a retry after a crash, and replicas may have it.
+                self.conclude(operation, "quorum_impossible" if operation.record else "unavailable")
+                return
         super().run(operation)
 
     def tally_for(self, operation: LevelOperation, phase: Phase, *, sampled: bool) -> Tally:
@@ -87,16 +97,18 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
 
     def _nearest(self, nodes: tuple[str, ...], count: int) -> list[str]:
         """Choose this node, then random ones in its data center, then any."""
-        local = home.nodes if (home := self.host.datacenter) else nodes
+        datacenter = self.host.datacenter
+        local = datacenter.nodes if datacenter else nodes
         chosen: list[str] = []
-        for near in ((self.host.id,), local, nodes):
-            left = [node for node in nodes if node in near and node not in chosen]
-            chosen += self.out.sample(left, count - len(chosen), "replicas")
+        for group in ((self.host.id,), local, nodes):
+            candidates = [node for node in nodes if node in group and node not in chosen]
+            chosen += self.out.sample(candidates, count - len(chosen), "replicas")
         return chosen
 
     # Replicas that don't answer
 
     def patience_us(self, operation: LevelOperation) -> Us:
+        """Return how long a silent replica has until it gets a hint, or until another is asked. 0: neither happens."""
         settings = operation.settings
         if operation.phase == "put":
             return settings.timeout_us if settings.hint_window_us else 0
@@ -112,19 +124,27 @@ class CassandraCoordinator(Coordinator[LevelOperation]):
         elif operation.phase == "write_back":
             super().replace(operation, nodes)
         elif len(tally.asked) == tally.needed:
-            waiting = next(quorum for quorum in tally.quorums if nodes[0] in quorum.replicas)
-            for node in self._nearest(tuple(node for node in waiting.replicas if node not in tally.asked), 1):
-                tally.ask((node,))
-                self.note("speculates", operation, node=node, silent=nodes[0])
-                self.send_to(operation, (node,))
+            self._speculate(operation, silent_node=nodes[0])
+
+    def _speculate(self, operation: LevelOperation, silent_node: str) -> None:
+        """Ask the nearest other replica that counts for the same quorum as a silent node, if there is one."""
+        tally = operation.tally
+        quorum = next(quorum for quorum in tally.quorums if silent_node in quorum.replicas)
+        unasked = tuple(node for node in quorum.replicas if node not in tally.asked)
+        for node in self._nearest(unasked, 1):
+            tally.ask((node,))
+            self.note("speculates", operation, node=node, silent=silent_node)
+            self.send_to(operation, (node,))
 
     def send_to(self, operation: LevelOperation, nodes: tuple[str, ...]) -> None:
+        """Send the round's request. A write also leaves hints for the replicas that are known to be down."""
         super().send_to(operation, nodes)
         if operation.phase == "put":
             replicas = self.host.replicas(operation.key)
             self._keep_hints(operation, tuple(node for node in replicas if node not in operation.tally.asked))
 
     def on_attempt_timeout(self, timer: AttemptTimeout) -> None:
+        """Keep hints for a write's silent replicas first, because at ANY, that makes it OK."""
         operation = self.operations[timer.operation]
         if operation.phase == "put":
             self._keep_hints(operation, operation.tally.silent)

@@ -13,7 +13,6 @@ from msgspec import structs
 from engine.model.changes import ClusterState
 from engine.model.datacenters import Datacenters
 from engine.model.guarantees import (
-    KEPT_DISKS,
     LOST_DISKS,
     Caveat,
     Guarantee,
@@ -31,7 +30,7 @@ from engine.protocols.sessions import SESSION_NEEDS, session_rules
 
 def _overlap_locally(settings: ClusterState, first: Level) -> bool:
     """Return True if a level overlaps with that of reads whenever both coordinators are in the same data center."""
-    places = [(one.name,) for one in settings.datacenters] or [()]
+    places = [(datacenter.name,) for datacenter in settings.datacenters] or [()]
     return all(overlaps(settings, first, settings.read_level, place) for place in places)
 
 
@@ -45,7 +44,7 @@ NEEDS: dict[str, Need] = {
     "one_majority": Need(
         "All compare-and-sets of a key run Paxos with the same replicas: SERIAL, or LOCAL_SERIAL if only one data"
         " center has copies.",
-        lambda s: s.serial_level == "SERIAL" or sum(one.n > 0 for one in s.datacenters) < 2,
+        lambda s: s.serial_level == "SERIAL" or sum(datacenter.n > 0 for datacenter in s.datacenters) < 2,
     ),
     "levels_overlap": Need(
         "The levels of writes and reads share a replica, wherever their coordinators are: QUORUM and QUORUM,"
@@ -79,7 +78,9 @@ CAVEATS: dict[str, Caveat] = {
         ("one_winner",),
         "A key is read at LOCAL_SERIAL while a commit is unfinished. That read runs Paxos in one data center, which may"
         " have missed the proposal. Its own, empty proposal is newer, so no one finishes the first one.",
-        lambda s: s.read_level == "LOCAL_SERIAL" and any(can_be_left_out(one, s) for one in s.datacenters),
+        lambda s: (
+            s.read_level == "LOCAL_SERIAL" and any(can_be_left_out(datacenter, s) for datacenter in s.datacenters)
+        ),
     ),
     "unfinished_proposal": Caveat(
         ("monotonic_reads", "read_your_writes", "stays_deleted"),
@@ -108,7 +109,7 @@ RULES = (
     *session_rules(WITH_LEVELS, "one_value"),
     *map(_on_replica, quorum.delete_rules(WITH_LEVELS, "on_replica")),
     # What the replicas have promised and accepted doesn't move to new ones (CASSANDRA-17164 changes that).
-    Rule("one_winner", WITH_LEVELS, ("one_majority",), tuple(one for one in KEPT_DISKS if one != "member_changes")),
+    Rule("one_winner", WITH_LEVELS, ("one_majority",), quorum.SAME_MEMBERS),
     Rule("convergence", WITH_LEVELS, needs=("gossip",), faults=LOST_DISKS),
     *map(_on_replica, quorum.merge_rules(WITH_LEVELS)),
 )
@@ -125,8 +126,8 @@ def _needs_no_blocking_repair(settings: ClusterState) -> bool:
 
 def _acks(settings: ClusterState) -> list[int]:
     """Return how many replicas a write waits for, for each data center in which its coordinator may be."""
-    places = [one.name for one in settings.datacenters if one.n] or [None]
-    return [sum(block_for(settings.write_level, settings.n, settings.datacenters, one).values()) for one in places]
+    places = [datacenter.name for datacenter in settings.datacenters if datacenter.n] or [None]
+    return [sum(block_for(settings.write_level, settings.n, settings.datacenters, local).values()) for local in places]
 
 
 def _spare_replicas(settings: ClusterState) -> int:
@@ -136,10 +137,25 @@ def _spare_replicas(settings: ClusterState) -> int:
 def _survives(settings: ClusterState, places: Datacenters) -> Survives:
     """Return how many crashes the clients in all of these data centers survive."""
     # A client only asks the nodes of its own data center to coordinate.
-    coordinators = min((len(one.nodes) for one in places), default=settings.nodes)
+    coordinators = min((len(datacenter.nodes) for datacenter in places), default=settings.nodes)
     reads = min(coordinators - 1, spare(settings, settings.read_level, places))
     writes = min(coordinators - 1, spare(settings, settings.write_level, places))
-    return Survives(max(0, reads), max(0, min(reads, writes) if settings.versions == "ask" else writes))
+    if settings.versions == "ask":
+        writes = min(reads, writes)  # A write begins with a read.
+    return Survives(max(0, reads), max(0, writes))
+
+
+def _availability_reason(settings: ClusterState) -> str:
+    """Return the card's code for what a crash stops, or for what limits the crashes that the cluster survives."""
+    crashes = _survives(settings, homes(settings))
+    if crashes.reason != "enough_left":
+        works_somewhere = any(_survives(settings, (home,)).reason == "enough_left" for home in homes(settings))
+        return "small_datacenter" if works_somewhere else crashes.reason
+    if settings.detect_after_us:
+        return "once_detected"
+    if min(crashes.reads, crashes.writes) < _spare_replicas(settings):
+        return "local_coordinator"
+    return "enough_left"
 
 
 # A read that returns siblings has the latest write among them.
@@ -164,6 +180,7 @@ class CassandraGuarantees(Guarantees):
         return settings.r
 
     def copies(self, settings: ClusterState) -> int:
+        """Return on how many replicas a write is when it's OK, at least."""
         return 0 if settings.write_level == "ANY" else min(_acks(settings))
 
     def shared(self, settings: ClusterState) -> int:
@@ -177,33 +194,30 @@ class CassandraGuarantees(Guarantees):
         return _survives(settings, homes(settings))
 
     def survives_datacenter(self, settings: ClusterState) -> bool:
-        n, places = settings.n, [one for one in settings.datacenters if one.n]
-        return len(places) > 1 and all(
-            name != lost.name and (name is not None or needed <= n - lost.n)
-            for home, lost in permutations(places, 2)
-            for level in (settings.write_level, settings.read_level)
-            for name, needed in block_for(level, n, settings.datacenters, home.name).items()
-        )
+        """Return True if any data center with copies can fail, while the others still read and write."""
+        with_copies = [datacenter for datacenter in settings.datacenters if datacenter.n]
+        for home, lost in permutations(with_copies, 2):
+            for level in (settings.write_level, settings.read_level):
+                needed_from = block_for(level, settings.n, settings.datacenters, home.name)
+                needed_anywhere = needed_from.get(None, 0)
+                if lost.name in needed_from or needed_anywhere > settings.n - lost.n:
+                    return False
+        return len(with_copies) > 1
 
     def reason(self, name: Guarantee, settings: ClusterState) -> str:
+        """Return the card's code for why a guarantee holds, or for availability also why it doesn't."""
         if name == "availability":
-            survived = self.survives(settings)
-            reason = survived.reason
-            local = {_survives(settings, (one,)).reason for one in homes(settings)}
-            if reason != "enough_left":
-                return "small_datacenter" if "enough_left" in local else reason
-            if settings.detect_after_us:
-                return "once_detected"
-            return "local_coordinator" if min(survived.reads, survived.writes) < _spare_replicas(settings) else reason
+            return _availability_reason(settings)
         if name == "monotonic_reads":
             return "asks_all" if _asks_all(settings) else "repairs"
         if self.lacks("no_lost_writes", settings):
-            return f"shared_but_{self.risk('no_lost_writes', 'ask_first', settings)[0]}"
+            return f"shared_but_{quorum.lost_write_risk(settings)}"
         return "shared"
 
     def risk(self, name: Guarantee, need: str, settings: ClusterState) -> tuple[str, bool]:
+        """Return the code for a missing need, and whether the cluster has enough nodes for a run that exploits it."""
         if name == "no_lost_writes":
-            return "clocks" if settings.versions == "clock" else "outranked", settings.nodes > 1
+            return quorum.lost_write_risk(settings), settings.nodes > 1
         if need == "write_back":
             return need, True
         if NEEDS[f"{need}_locally"].is_met(settings):
@@ -213,6 +227,7 @@ class CassandraGuarantees(Guarantees):
         return "only_hint" if overlaps(settings, "ONE", settings.read_level) else "overlap", True
 
     def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
+        """Return the settings to try in order to get a guarantee."""
         levels = ["QUORUM", "LOCAL_QUORUM", "EACH_QUORUM", "ONE", "ALL"]
         # In a tie, the later setting changes: EACH_QUORUM is usually for writes, so that reads stay local.
         return {"read_level": levels, "write_level": levels, "read_repair": ["blocking"], "versions": ["ask"]}

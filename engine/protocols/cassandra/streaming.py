@@ -16,14 +16,27 @@ def strict_transfers(old: Placement, new: Placement, lost: Collection[str]) -> t
     If a replica is ``lost``, or the number of copies changes, it takes the data of all old replicas. That's stricter
     than Cassandra, which asks any one of them, and leaves the rest to a repair.
     """
-    has_same_copies = old.n == new.n and [one.n for one in old.datacenters] == [one.n for one in new.datacenters]
-    found: dict[Transfer, None] = {}
+    has_same_copies = _copies(old) == _copies(new)
+    distinct: dict[Transfer, None] = {}
     for token in sorted({*old.ring.tokens, *new.ring.tokens}):
-        before, after = old.after(token), new.after(token)
-        sources = tuple(node for node in before if node not in after)
-        if not has_same_copies or any(node in lost for node in sources):
-            sources = tuple(node for node in before if node not in lost)
-        receivers = tuple(node for node in after if node not in before or not has_same_copies)
+        before = old.after(token)
+        after = new.after(token)
+        if has_same_copies:
+            receivers = _without(after, before)
+            leaving = _without(before, after)
+            sources = _without(before, lost) if any(node in lost for node in leaving) else leaving
+        else:
+            receivers = after
+            sources = _without(before, lost)
         if receivers:
-            found[Transfer(sources, receivers, len(sources), len(receivers))] = None
-    return tuple(found)
+            distinct[Transfer(sources, receivers, quorum=len(sources), enough=len(receivers))] = None
+    return tuple(distinct)
+
+
+def _copies(placement: Placement) -> tuple[int, list[int]]:
+    """Return the number of copies in total, and in each data center."""
+    return placement.n, [datacenter.n for datacenter in placement.datacenters]
+
+
+def _without(nodes: tuple[str, ...], excluded: Collection[str]) -> tuple[str, ...]:
+    return tuple(node for node in nodes if node not in excluded)

@@ -6,10 +6,11 @@ from engine.cluster import Actor, Client, ClientRole, GossipTimer, Protocol, Rol
 from engine.model.commands import AddNode, Command, Promote, RemoveNode
 from engine.model.outcomes import Refused
 from engine.model.settings import majority
+from engine.model.values import Record, Version
 from engine.protocols.leader.client import LeaderClient
 from engine.protocols.leader.election import Election
 from engine.protocols.leader.guarantees import LeaderGuarantees
-from engine.protocols.leader.log import NO_BALLOT, LogEntry, LogNode, LogStorage
+from engine.protocols.leader.log import NO_BALLOT, Ballot, LogEntry, LogNode, LogStorage
 from engine.protocols.leader.log_replication import Leadership
 
 
@@ -41,18 +42,24 @@ class SingleLeader(Protocol):
         Each node gets the log up to its newest record. With several keys, that can bring it others that it lacked.
         """
         nodes = self.nodes.values()
-        stored = {(one.version, key): one for node in nodes for key, (one,) in node.storage.records.items()}
-        places = {name: place for place, name in enumerate(sorted(stored), 1)}
-        lengths = {
-            node: max((places[one.version, key] for key, (one,) in node.storage.records.items()), default=0)
-            for node in nodes
-        }
-        self._first_leader = max(nodes, key=lambda node: (lengths[node], node.listens)).id
-        ballot = (1, self._first_leader, 1)
-        log = [LogEntry(ballot, key, stored[version, key]) for version, key in places]
+        records: dict[tuple[Version, str], Record] = {}
         for node in nodes:
-            node.storage.ballot, node.storage.log = ballot, log[: lengths[node]]
-            for key, record in {entry.key: entry.record for entry in node.storage.log}.items():
+            for key, (record,) in node.storage.records.items():
+                records[record.version, key] = record
+        positions = {version_and_key: position for position, version_and_key in enumerate(sorted(records), 1)}
+
+        def log_length(node: LogNode) -> int:
+            return max((positions[record.version, key] for key, (record,) in node.storage.records.items()), default=0)
+
+        self._first_leader = max(nodes, key=lambda node: (log_length(node), node.listens)).id
+        ballot = Ballot(term=1, leader=self._first_leader, disk=1)
+        log = [LogEntry(ballot, key, records[version, key]) for version, key in positions]
+
+        for node in nodes:
+            node.storage.ballot = ballot
+            node.storage.log = log[: log_length(node)]
+            newest_records = {entry.key: entry.record for entry in node.storage.log}
+            for key, record in newest_records.items():
                 if node.storage.records.get(key) != (record,):
                     node.store(key, (record,))
 
@@ -77,19 +84,31 @@ class SingleLeader(Protocol):
     # Preconditions
 
     def check(self, command: Command) -> None:
+        """Check whether a promotion or a change of members can happen now.
+
+        Raises:
+            Refused: "already_leader", "leaving", "joining", or "lost_its_log" for a promotion. "leaving" or "leads" for
+                a removal. "no_working_leader", "members_changing", or "no_majority" for any change of members.
+        """
         match command:
             case Promote():
                 self._check_promotion(self.nodes[command.node])
             case AddNode():
                 self._check_reconfiguration()
             case RemoveNode():
-                node = self.nodes[command.node]
-                if node.leaving or _leads(node) or node.id == self._newest_leader:
-                    raise Refused("leaving" if node.leaving else "leads", "node", node=node.id)
-                if not node.is_joining:
-                    self._check_reconfiguration()
+                self._check_removal(self.nodes[command.node])
+
+    def _check_removal(self, node: LogNode) -> None:
+        if node.leaving:
+            raise Refused("leaving", "node", node=node.id)
+        if _leads(node) or node.id == self._newest_leader:
+            raise Refused("leads", "node", node=node.id)
+        # Removing a node that is still joining only undoes that change.
+        if not node.is_joining:
+            self._check_reconfiguration()
 
     def _check_promotion(self, node: LogNode) -> None:
+        """Refuse a node that leads. One that is joining, leaving, or without its log only leads if no other can."""
         if _leads(node):
             raise Refused("already_leader", "node", node=node.id)
         staying = [other for other in self.nodes.values() if not other.leaving and not other.is_joining]
@@ -107,7 +126,7 @@ class SingleLeader(Protocol):
             raise Refused("no_working_leader")
         changing = [node.id for node in self.nodes.values() if node.leaving or node.is_joining]
         if changing or self.topology.is_changing:
-            raise Refused("members_changing", node=[*changing, leader.id][0])
+            raise Refused("members_changing", node=changing[0] if changing else leader.id)
         members = len(self.topology.members)
         if sum(node.up for node in self.nodes.values()) < majority(members):
             raise Refused("no_majority", needed=majority(members), nodes=members)
@@ -116,7 +135,7 @@ class SingleLeader(Protocol):
     def _newest_leader(self) -> str:
         """The leader with the newest ballot that any node knows, even if it's down, or "" if there's none."""
         ballots = (node.storage.ballot for node in self.nodes.values())
-        return max((ballot for ballot in ballots if ballot[1]), default=NO_BALLOT)[1]
+        return max((ballot for ballot in ballots if ballot.leader), default=NO_BALLOT).leader
 
     # Changes of members
 

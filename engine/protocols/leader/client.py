@@ -29,12 +29,14 @@ class LeaderClient(SessionRPC):
         if request is None:
             return
         if reply.code != "not_leader":
-            self._leader = self._leader if self.may_ask_anyone(request) else node
+            if not self.may_ask_anyone(request):
+                self._leader = node
             super().on_client_reply(node, reply)
         elif node == request.via:  # Otherwise, it's a copy, and the client has already moved on.
             self._redirect(request, node, reply.leader)
 
     def _redirect(self, request: Request, node: str, leader: str | None) -> None:
+        """Ask the leader that a node has named. Give up if it knows none, or if that one was already tried."""
         if leader is None:
             self.note("no_leader_known", request, node=node)
         else:
@@ -47,6 +49,7 @@ class LeaderClient(SessionRPC):
             self.conclude(request, "no_answer" if request.may_have_begun else "no_leader")
 
     def on_refusal(self, node: str, refused: ClientRequest) -> None:
+        """Forget the leader if it's down, and try another node."""
         request = self.requests.get(refused.operation)
         if request and refused.attempt == request.attempt and node == request.via == self._leader:
             self._leader = None

@@ -27,59 +27,69 @@ class Election(Role):
 
     @handles(ElectionDue)
     def on_election_due(self, timer: ElectionDue) -> None:
-        storage, leadership = self.host.storage, self._leadership
+        """Become a candidate in the next term, and ask all other nodes for their votes."""
+        storage = self.host.storage
         # A leaving node does stand: its log may be the only one that can win.
         if storage.has_lost_log or self.host.is_joining:
             self._leadership.restart_timer()
             return
         storage.vote = storage.next_ballot(self.host.id)
-        leadership.role, leadership.leader = "candidate", None
-        self._votes, self._voters = (self.host.id,), self.host.placements
-        self.out.note("campaigns", node=self.host.id, term=storage.vote[0])
+        self._leadership.role = "candidate"
+        self._leadership.leader = None
+        self._votes = (self.host.id,)
+        self._voters = self.host.placements
+        self.out.note("campaigns", node=self.host.id, term=storage.vote.term)
         self.host.show()
         self._leadership.restart_timer()
         last, length = self._log_end()
-        for node in leadership.others:
+        for node in self._leadership.others:
             self.out.send(node, VoteRequest(ballot=storage.vote, last=last, length=length))
-        self._count()
+        self._lead_if_elected()
 
     def _log_end(self) -> tuple[Ballot, int]:
+        """Return the last entry's ballot and the log's length. The log with the higher pair is more up to date."""
         log = self.host.storage.log
         return (log[-1].ballot if log else NO_BALLOT, len(log))
 
     @handles(VoteRequest)
     def on_vote_request(self, source: str, request: VoteRequest) -> None:
+        """Vote for a candidate if its term is new, and its log is at least as up to date as this node's."""
+        term = request.ballot.term
         storage = self.host.storage
         deserves_vote = (request.last, request.length) >= self._log_end() and not storage.is_recovering
-        granted = request.ballot[0] > storage.term and deserves_vote
+        granted = term > storage.term and deserves_vote
         if granted:
             storage.vote = request.ballot
-            self.out.note("votes", node=self.host.id, candidate=source, term=request.ballot[0])
+            self.out.note("votes", node=self.host.id, candidate=source, term=term)
             # Refuse older leaders from now on. The candidate may win without the entries that they still add.
-            undecided = (request.ballot[0], "", 0)
+            undecided = Ballot(term)
             if self._leadership.role == "leader":
                 self._leadership.adopt(undecided)
             else:
                 storage.ballot = undecided
                 self._leadership.restart_timer()
-        elif request.ballot[0] > storage.term:
+        elif term > storage.term:
             # Deny the vote but adopt the term, so that the next candidate uses a later one.
-            storage.vote = (request.ballot[0], "", 0)
+            storage.vote = Ballot(term)
         self.out.send(source, VoteReply(ballot=request.ballot, granted=granted, term=storage.term))
 
     @handles(VoteReply)
     def on_vote_reply(self, source: str, reply: VoteReply) -> None:
         storage = self.host.storage
         if reply.term > storage.term:
-            storage.vote = (reply.term, "", 0)
+            storage.vote = Ballot(reply.term)
         if self._leadership.role == "candidate" and reply.granted and reply.ballot == storage.vote:
             if source not in self._votes:
                 self._votes += (source,)
-            self._count()
+            self._lead_if_elected()
 
-    def _count(self) -> None:
+    def _lead_if_elected(self) -> None:
+        """Lead if a majority has voted for this node. While members change, that takes one of the old and the new."""
         # If the members have changed, the votes are void: another node may have won this term before the change.
-        if self._voters == self.host.placements and all(
-            sum(node in self._votes for node in voters.members) >= majority(voters.n) for voters in self._voters
-        ):
-            self._leadership.lead(self.host.storage.vote)
+        if self._voters != self.host.placements:
+            return
+        for placement in self._voters:
+            votes = sum(node in self._votes for node in placement.members)
+            if votes < majority(placement.n):
+                return
+        self._leadership.lead(self.host.storage.vote)

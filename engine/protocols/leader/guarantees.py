@@ -54,25 +54,34 @@ class LeaderGuarantees(Guarantees):
     known_violations = staticmethod(plans)
 
     def survives(self, settings: ClusterState) -> Survives:
+        """Return how many nodes can be down, whichever they are, while reads and writes still succeed."""
         # Without failover, nothing works while the leader is down.
-        elected = settings.nodes - majority(settings.nodes) if settings.failover_us else 0
-        reads = settings.nodes - 1 if settings.follower_reads else elected
-        return Survives(reads, min(elected, settings.nodes - settings.w))
+        spare_voters = settings.nodes - majority(settings.nodes) if settings.failover_us else 0
+        reads = settings.nodes - 1 if settings.follower_reads else spare_voters
+        return Survives(reads, min(spare_voters, settings.nodes - settings.w))
 
     def reason(self, name: Guarantee, settings: ClusterState) -> str:
-        if name != "availability":
-            if name == "read_your_writes" and settings.w == settings.n:
-                return "everywhere"
-            return "confirmed" if settings.confirmed_reads and settings.failover_us else "one_leader"
-        if self.survives(settings).writes:
-            return "election"
-        return "no_election" if settings.w < settings.n else "writes_stop"
+        """Return the card's code for why a guarantee holds, or for availability also why it doesn't."""
+        if name == "availability":
+            if self.survives(settings).writes:
+                return "election"
+            return "no_election" if settings.w < settings.n else "writes_stop"
+        if name == "read_your_writes" and settings.w == settings.n:
+            return "everywhere"
+        return "confirmed" if settings.confirmed_reads and settings.failover_us else "one_leader"
 
     def risk(self, name: Guarantee, need: str, settings: ClusterState) -> tuple[str, bool]:
-        outvoted = settings.nodes - majority(settings.nodes)
+        """Return the code for a missing need, and whether the cluster has enough nodes for a run that exploits it."""
         if need == "same_leader" and settings.confirmed_reads and not settings.follower_reads:
             need = "leader_knows_all"  # An old leader no longer answers, so that's what is left.
-        return need, {"same_leader": outvoted > 0, "leader_knows_all": outvoted >= settings.w}.get(need, True)
+        # This many nodes can be cut off while the others elect a new leader.
+        minority = settings.nodes - majority(settings.nodes)
+        if need == "same_leader":
+            return need, minority > 0
+        if need == "leader_knows_all":
+            return need, minority >= settings.w
+        return need, True
 
     def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
+        """Return the settings to try in order to get a guarantee. ``sizes`` has quorum sizes."""
         return {"w": [*sizes, n], "follower_reads": [False], "failover_us": [0, 50_000], "confirmed_reads": [True]}

@@ -1,8 +1,11 @@
-"""The known ways to break a guarantee with a single leader, scaled to any cluster."""
+"""The known ways to break a guarantee with a single leader, scaled to any cluster.
+
+A *plan* is a list of operations and faults. OLD and NEW are two writes of client A, and READ is a read of client B.
+"""
 
 from collections.abc import Iterator
 
-from engine.model.commands import Crash, Heal, Hold, Partition, Wipe
+from engine.model.commands import Crash, Heal, Hold, Partition, Wipe, Write
 from engine.model.guarantees import Attempt
 from engine.model.plans import NEW, OLD, READ, STORED, Gap, Overlapping, Plan, intercept, via
 from engine.model.units import MS, SECOND
@@ -10,28 +13,38 @@ from engine.protocols.leader.log_replication import Append
 
 
 def plans(attempt: Attempt) -> Iterator[Plan]:
-    """Yield the plans for an attempt."""
-
-    def split(size: int) -> Partition:
-        return Partition((tuple(nodes[:size]), tuple(nodes[size:])))
-
-    name, settings, nodes = attempt.guarantee, attempt.settings, attempt.others()
-    old, read_first = via(OLD, "n1"), via(READ, "n1")
-    write_last, read_last = via(NEW, nodes[-1]), via(READ, nodes[-1])
+    """Yield the plans for an attempt. Each begins with a write through n1, which is the first leader."""
+    guarantee = attempt.guarantee
+    settings = attempt.settings
+    nodes = attempt.others()
+    follower = nodes[-1]
+    first_write = via(OLD, "n1")
+    # A follower waits for up to twice the election timeout, and then needs its votes.
     election = Gap(MS + 3 * settings.failover_us)
-    if name == "availability":
-        yield [old, Crash(nodes[-1] if settings.w == settings.n else "n1"), election, Gap(SECOND // 5), NEW]
+
+    def cut_off(count: int) -> Partition:
+        """Separate this many nodes, including the leader, from the others."""
+        return Partition((tuple(nodes[:count]), tuple(nodes[count:])))
+
+    def make_known(write: Write, node: str) -> Plan:
+        """Let a client learn about a write: by its OK, or for monotonic reads, by a read from a node."""
+        return [write] if guarantee == "read_your_writes" else [Overlapping(write), STORED, via(READ, node)]
+
+    if guarantee == "availability":
+        needed_node = follower if settings.w == settings.n else "n1"
+        yield [first_write, Crash(needed_node), election, Gap(SECOND // 5), NEW]
     elif attempt.reason == "one_copy":
-        yield [old, split(1), Gap(MS), NEW, Wipe("n1")]
-    elif name == "no_lost_writes":
-        yield [old, split(settings.w), Gap(MS), NEW, election, Heal(), election, READ]
+        yield [first_write, cut_off(1), Gap(MS), NEW, Wipe("n1")]
+    elif guarantee == "no_lost_writes":
+        yield [first_write, cut_off(settings.w), Gap(MS), NEW, election, Heal(), election, READ]
     elif settings.follower_reads:
-        seen = [NEW] if name == "read_your_writes" else [Overlapping(NEW), STORED, read_first]
-        # Only hold the heartbeats, too, if they would let the follower catch up.
+        # A follower lags. Only hold the heartbeats, too, if they would let it catch up.
         for operation in ("op2", None):
-            yield [old, *intercept(Hold, Append.type, nodes[-1:], operation), *seen, read_last]
+            lag = intercept(Hold, Append.type, [follower], operation)
+            yield [first_write, *lag, *make_known(NEW, "n1"), via(READ, follower)]
     elif settings.confirmed_reads:
-        yield [old, split(settings.w), Gap(MS), via(NEW, "n1"), election, read_last]
+        # The new leader lacks a write of the old one.
+        yield [first_write, cut_off(settings.w), Gap(MS), via(NEW, "n1"), election, via(READ, follower)]
     else:
-        seen = [write_last] if name == "read_your_writes" else [Overlapping(write_last), STORED, read_last]
-        yield [old, split(1), election, *seen, read_first]
+        # The old leader still answers reads.
+        yield [first_write, cut_off(1), election, *make_known(via(NEW, follower), follower), via(READ, "n1")]

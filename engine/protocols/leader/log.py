@@ -1,19 +1,26 @@
 """The replication log on a node's disk, and the messages that copy it and choose its leader."""
 
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from msgspec import Struct
 
 from engine.cluster import Message, Node, Storage
 from engine.model.values import Record, Version
 
-Ballot = tuple[int, str, int]
-"""A term, the node that leads in it, and that node's disk. Terms are compared first.
 
-A node that has lost its disk may use a term again. Its new disk keeps followers from confusing the two logs.
-"""
+class Ballot(NamedTuple):
+    """A term, the node that leads in it, and that node's disk. Terms are compared first.
 
-NO_BALLOT: Ballot = (0, "", 0)
+    A node that has lost its disk may use a term again. Its new disk keeps followers from confusing the two logs.
+    ``Ballot(term)`` is a term whose leader isn't known yet. It's lower than that of any leader of the term.
+    """
+
+    term: int
+    leader: str = ""
+    disk: int = 0
+
+
+NO_BALLOT = Ballot(0)
 
 
 class LogEntry(Struct, frozen=True, gc=False):
@@ -46,11 +53,11 @@ class LogStorage(Storage):
     @property
     def term(self) -> int:
         """The newest term that this node knows about."""
-        return max(self.ballot[0], self.vote[0])
+        return max(self.ballot.term, self.vote.term)
 
     def next_ballot(self, node: str) -> Ballot:
         """Return the ballot with which this node would lead in the next term. Term 1 is the first leader's."""
-        return max(self.term, 1) + 1, node, self.disk
+        return Ballot(max(self.term, 1) + 1, node, self.disk)
 
 
 LogNode: TypeAlias = Node[LogStorage]

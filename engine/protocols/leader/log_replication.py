@@ -11,7 +11,6 @@ A node that has lost its disk only follows until a leader has sent it the log ag
 """
 
 from collections.abc import Mapping
-from itertools import takewhile
 from typing import Any, Literal
 
 from engine.cluster import ClientReply, ClientRequest, Invocation, Role, Timer, handles, handles_refusal
@@ -44,7 +43,7 @@ class ConfirmationDue(Timer, frozen=True, gc=False):
     """Time to ask the followers again to confirm a change of members."""
 
 
-class Waiting(TalliedOperation, eq=False, kw_only=True):
+class LeaderOperation(TalliedOperation, eq=False, kw_only=True):
     """An operation that waits for followers. A follower has its ``records`` if its log has this ``length``.
 
     For a read, a follower only counts if it has also ``confirmed`` the leader since the read began.
@@ -60,7 +59,8 @@ class Waiting(TalliedOperation, eq=False, kw_only=True):
 
     def acknowledge(self, node: str, at_us: Us) -> bool:
         """Count a node that has the records. Return False if it was already counted."""
-        if is_new := self.tally.count(node, positive=True):
+        is_new = self.tally.count(node, positive=True)
+        if is_new:
             self.add_answer(node, at_us, 1, self.type.reply_kind, self.records)
         return is_new
 
@@ -83,21 +83,29 @@ class Leadership(Role):
         self._sent: dict[str, int] = {}
         self._matched: dict[str, int] = {}
         self._disks: dict[str, int] = {}
-        self._waiting: dict[str, Waiting] = {}
+        self._waiting: dict[str, LeaderOperation] = {}
         # The last operation that was OK. The picture shows its late answers.
-        self._answered: tuple[Waiting, ...] = ()
+        self._last_ok: tuple[LeaderOperation, ...] = ()
         self.confirmations = Confirmations(host.id, 0)
 
     def describe(self) -> dict[str, Any]:
         host = self.host
-        term, leader, disk = host.storage.ballot
+        ballot = host.storage.ballot
         # Until it learns about a newer ballot, its disk says that it leads.
-        role = "leader" if not host.up and (leader, disk) == (host.id, host.storage.disk) else self.role
-        follows = role == "follower" and leader not in ("", host.id)
-        return {"role": role, "term": term} | ({"leader": leader} if follows else {})
+        role = "leader" if not host.up and self._has_own_ballot else self.role
+        fields = {"role": role, "term": ballot.term}
+        if role == "follower" and ballot.leader not in ("", host.id):
+            fields["leader"] = ballot.leader
+        return fields
+
+    @property
+    def _has_own_ballot(self) -> bool:
+        """Whether the newest ballot that it knows names this node, with the disk that it has now."""
+        storage = self.host.storage
+        return storage.ballot.leader == self.host.id and storage.ballot.disk == storage.disk
 
     def inspect(self) -> dict[str, Any]:
-        return {"log": len(self._log), "term": self.host.storage.ballot[0], "leader": self.leader}
+        return {"log": len(self._log), "term": self.host.storage.ballot.term, "leader": self.leader}
 
     @property
     def _log(self) -> list[LogEntry]:
@@ -112,12 +120,13 @@ class Leadership(Role):
     # Starting, stopping, and changing the leader
 
     def start(self) -> None:
+        """Lead or follow, as the disk says. With automatic failover, a leader restarts as a follower."""
         storage = self.host.storage
         is_setup = self.out.now_us == self.host.set_up_us and storage.disk == 1
         if is_setup and storage.ballot == NO_BALLOT:
             # The first leader is part of the setup, as in a configuration file.
-            storage.ballot = (1, self.host.members[0], 1)
-        if storage.ballot[1:] == (self.host.id, storage.disk) and (is_setup or not self.host.settings.failover_us):
+            storage.ballot = Ballot(term=1, leader=self.host.members[0], disk=1)
+        if self._has_own_ballot and (is_setup or not self.host.settings.failover_us):
             # A leader that restarts still believes that it leads, because it doesn't know better.
             self._become_leader(storage.ballot)
         else:
@@ -126,8 +135,13 @@ class Leadership(Role):
                 self.gossip()
 
     def stop(self) -> None:
-        self.role, self.leader = "follower", None
-        self._sent, self._matched, self._disks, self._waiting, self._answered = {}, {}, {}, {}, ()
+        self.role = "follower"
+        self.leader = None
+        self._sent = {}
+        self._matched = {}
+        self._disks = {}
+        self._waiting = {}
+        self._last_ok = ()
 
     def configured(self, before: Settings) -> None:
         if before.failover_us != self.host.settings.failover_us and self.host.up:
@@ -139,34 +153,39 @@ class Leadership(Role):
     def lead(self, ballot: Ballot) -> None:
         """Become the leader, and notify all other nodes."""
         self._become_leader(ballot)
-        self.out.note("leads", node=self.host.id, term=ballot[0], entries=len(self._log))
+        self.out.note("leads", node=self.host.id, term=ballot.term, entries=len(self._log))
         self.send_log_to_all()
         self.host.show()
 
     def _become_leader(self, ballot: Ballot) -> None:
-        self.host.storage.ballot, self.host.storage.is_recovering = ballot, False
-        self.role, self.leader = "leader", self.host.id
+        self.host.storage.ballot = ballot
+        self.host.storage.is_recovering = False
+        self.role = "leader"
+        self.leader = self.host.id
         self._sent = dict.fromkeys(self.others, len(self._log))
         self._matched = dict.fromkeys(self.others, 0)
         self.restart_timer()
         self._collect_confirmations()
 
     def _follow(self) -> None:
-        leader = self.host.storage.ballot[1]
-        self.role, self.leader = "follower", leader if leader in self.others else None
-        self._sent, self._matched, self._answered = {}, {}, ()
+        leader = self.host.storage.ballot.leader
+        self.role = "follower"
+        self.leader = leader if leader in self.others else None
+        self._sent = {}
+        self._matched = {}
+        self._last_ok = ()
         self.restart_timer()
 
     def adopt(self, ballot: Ballot) -> None:
         """Follow the leader of a newer ballot. During an election, it names no leader."""
-        led = self.role == "leader"
+        was_leader = self.role == "leader"
         self.host.storage.ballot = ballot
         self._follow()
-        if led:
+        if was_leader:
             if self.leader:
-                self.out.note("steps_down", node=self.host.id, leader=ballot[1], term=ballot[0])
-            for waiting in list(self._waiting.values()):
-                self._conclude(waiting, "leader_changed")
+                self.out.note("steps_down", node=self.host.id, leader=ballot.leader, term=ballot.term)
+            for operation in list(self._waiting.values()):
+                self._conclude(operation, "leader_changed")
         self.host.show()
 
     # Heartbeats, and changes of members
@@ -205,30 +224,43 @@ class Leadership(Role):
     def expects(self, timer: Timer) -> bool:
         if isinstance(timer, LeaderTimeout):
             return timer.operation in self._waiting
-        return self._is_reconfiguring if isinstance(timer, ConfirmationDue) else bool(self.host.settings.failover_us)
+        if isinstance(timer, ConfirmationDue):
+            return self._is_reconfiguring
+        return bool(self.host.settings.failover_us)
 
     # Client requests
 
     @handles(ClientRequest)
     def on_client_request(self, client: str, request: ClientRequest) -> None:
-        operation, key = request.operation, request.key
+        """Answer a read from the disk, redirect the client, or begin an operation that needs the followers."""
         may_read = self.role == "leader" or (request.anyone and not self.host.is_joining)
-        if may_read and not request.writes and (request.anyone or not self.host.settings.confirmed_reads):
-            self.out.send(client, request.reply(self.host.storage.records.get(key, ())))
+        needs_followers = request.writes or (self.host.settings.confirmed_reads and not request.anyone)
+        if may_read and not needs_followers:
+            self.out.send(client, request.reply(self.host.storage.records.get(request.key, ())))
         elif self.role != "leader":
-            self.out.send(client, ClientReply(operation=operation, key=key, code="not_leader", leader=self.leader))
-        elif operation not in self._waiting:
-            (self._write if request.writes else self._confirm)(client, request)
+            redirect = ClientReply(operation=request.operation, key=request.key, code="not_leader", leader=self.leader)
+            self.out.send(client, redirect)
+        elif request.operation in self._waiting:
+            return  # It's a retry of an operation in progress.
+        elif request.writes:
+            self._write(client, request)
+        else:
+            self._confirm(client, request)
 
     def _confirm(self, client: str, request: ClientRequest) -> None:
         """Begin a read that returns what the log has now, once it's sure that this log is the newest and will stay."""
-        host, log, now_us = self.host, self._log, self.out.now_us
+        host = self.host
+        log = self._log
+        now_us = self.out.now_us
         if log and log[-1].ballot != host.storage.ballot:
             # An earlier leader's entries are only safe once a majority has an entry of this one (Raft, 5.4.2).
             log.append(LogEntry(host.storage.ballot, "", log[-1].record))
-        tally = Tally(tuple(Quorum(one.members, majority(one.n)) for one in host.placements))
-        invoked, records = request.invocation(client, host.settings, now_us), host.storage.records.get(request.key, ())
-        read = self._waiting[request.operation] = Waiting(*invoked, records=records, length=len(log), tally=tally)
+        tally = Tally(tuple(Quorum(placement.members, majority(placement.n)) for placement in host.placements))
+        invocation = request.invocation(client, host.settings, now_us)
+        records = host.storage.records.get(request.key, ())
+        read = LeaderOperation(*invocation, records=records, length=len(log), tally=tally)
+        self._waiting[read.id] = read
+
         self.out.note("leader_confirms", node=host.id, operation=read.id, needed=tally.needed)
         self.out.wake_after(read.settings.timeout_us, LeaderTimeout(read.id))
         for node in self.others:
@@ -236,51 +268,67 @@ class Leadership(Role):
         read.acknowledge(host.id, now_us)
         self._settle(read)
 
-    def _write(self, client: str, request: ClientRequest) -> None:
-        host, key, now_us = self.host, request.key, self.out.now_us
-        stored = host.storage.records.get(key)
-        # This may be a retry of a write that is already in the log.
-        known = [entry for entry in self._log if entry.record.write == request.operation]
+    def _log_write(self, request: ClientRequest) -> Record:
+        """Add a write to the log, unless it's a retry that is already there. Return its record."""
+        key = request.key
+        ballot = self.host.storage.ballot
+        stored = self.host.storage.records.get(key)
+        earlier_entries = [entry for entry in self._log if entry.record.write == request.operation]
+        if earlier_entries:
+            entry = earlier_entries[-1]
+            if entry.ballot != ballot:
+                # Copies of an earlier leader's entry don't make it safe (Raft, 5.4.2). So add an entry of this leader
+                # that changes nothing. A follower that has this one has both.
+                self._log.append(LogEntry(ballot, key, stored[-1] if stored else entry.record))
+                self._apply({key})
+            return entry.record
+
+        last_counter = max(stored[-1].version.counter if stored else 0, self._earlier_versions.get(key, 0))
         # A node that leads again may repeat a number, whose first write some follower still has.
-        term = host.storage.ballot[0]
-        last = max(stored[-1].version.counter if stored else 0, self._earlier_versions.get(key, 0))
-        version = Version(last + 1, host.id, (term,) if term > 1 else ())
-        record = known[-1].record if known else request.record(version)
-        if not known or known[-1].ballot != host.storage.ballot:
-            # Copies of an earlier leader's entry don't make it safe (Raft, 5.4.2). So add an entry of this leader that
-            # changes nothing. A follower that has this one has both.
-            self._log.append(LogEntry(host.storage.ballot, key, stored[-1] if known and stored else record))
-            self._apply({key})
-        invoked = request.invocation(client, host.settings, now_us)
-        own = Invocation(*invoked).quorum
-        tally = Tally(tuple(Quorum(one.members, min(own or one.w, one.n)) for one in host.placements))
-        write = Waiting(*invoked, records=(record,), length=len(self._log), tally=tally)
-        self._note_record("leader_accepts", key, record, needed=write.tally.needed)
+        tie = (ballot.term,) if ballot.term > 1 else ()
+        record = request.record(Version(last_counter + 1, self.host.id, tie))
+        self._log.append(LogEntry(ballot, key, record))
+        self._apply({key})
+        return record
+
+    def _write(self, client: str, request: ClientRequest) -> None:
+        """Log a write, send it to the followers, and wait until w nodes have it."""
+        host = self.host
+        now_us = self.out.now_us
+        record = self._log_write(request)
+
+        invocation = request.invocation(client, host.settings, now_us)
+        own_w = Invocation(*invocation).quorum
+        quorums = [Quorum(placement.members, min(own_w or placement.w, placement.n)) for placement in host.placements]
+        write = LeaderOperation(*invocation, records=(record,), length=len(self._log), tally=Tally(tuple(quorums)))
+        self._note_record("leader_accepts", request.key, record, needed=write.tally.needed)
         self._waiting[write.id] = write
         self.out.wake_after(write.settings.timeout_us, LeaderTimeout(write.id))
+
         for node in self.others:
             self._send_log(node)
             if self._matched.get(node, 0) >= write.length:
-                write.acknowledge(node, now_us)
+                write.acknowledge(node, now_us)  # It has the entry from an earlier attempt.
         write.acknowledge(host.id, now_us)
         self._settle(write)
 
     def _note_record(self, code: str, key: str, record: Record, **facts: int) -> None:
-        node, counter = self.host.id, record.version.counter
+        node = self.host.id
+        counter = record.version.counter
         self.out.note(code, node=node, operation=record.write, key=key, value=record.value, counter=counter, **facts)
 
-    def _settle(self, waiting: Waiting) -> None:
-        if waiting.pending and waiting.tally.verdict == "reached":
-            self._conclude(waiting, "quorum_reached")
-            self._answered = (waiting,)
+    def _settle(self, operation: LeaderOperation) -> None:
+        if operation.pending and operation.tally.verdict == "reached":
+            self._conclude(operation, "quorum_reached")
+            self._last_ok = (operation,)
         else:
-            waiting.show_at(self.host)
+            operation.show_at(self.host)
 
-    def _conclude(self, waiting: Waiting, code: str) -> None:
-        del self._waiting[waiting.id]
-        waiting.conclude(code, self.out.now_us)
-        waiting.show_at(self.host)
-        self.out.send(waiting.client, waiting.reply())
+    def _conclude(self, operation: LeaderOperation, code: str) -> None:
+        del self._waiting[operation.id]
+        operation.conclude(code, self.out.now_us)
+        operation.show_at(self.host)
+        self.out.send(operation.client, operation.reply())
 
     @handles(LeaderTimeout)
     def on_leader_timeout(self, timer: LeaderTimeout) -> None:
@@ -298,52 +346,65 @@ class Leadership(Role):
         after = self._log[sent - 1].ballot if sent else NO_BALLOT
         entries = tuple(self._log[sent:])
         self._sent[node] = len(self._log)
-        ballot, disk, epoch = self.host.storage.ballot, self._disks.get(node, 1), self.host.placements[-1].epoch
-        name = read or (entries[-1].record.write if entries and entries[-1].key else None)
-        append = Append(operation=name, ballot=ballot, index=sent, after=after, entries=entries, disk=disk, epoch=epoch)
+        last_write = entries[-1].record.write if entries and entries[-1].key else None
+        append = Append(
+            operation=read or last_write,
+            ballot=self.host.storage.ballot,
+            index=sent,
+            after=after,
+            entries=entries,
+            disk=self._disks.get(node, 1),
+            epoch=self.host.placements[-1].epoch,
+        )
         self.out.send(node, append)
 
     def _is_on_known_disk(self, node: str, disk: int) -> bool:
         """Return False if a follower's message is about another disk. If that's a new one, send it the whole log."""
-        known = self._disks.get(node, 1)
-        if disk > known:
-            self._disks[node], self._sent[node], self._matched[node] = disk, 0, 0
+        known_disk = self._disks.get(node, 1)
+        if disk > known_disk:
+            self._disks[node] = disk
+            self._sent[node] = 0
+            self._matched[node] = 0
             self._send_log(node)
-        return disk == known
+        return disk == known_disk
 
     @handles(AppendReply)
     def on_append_reply(self, source: str, reply: AppendReply) -> None:
+        """Step down for a newer ballot, resend entries that didn't fit, or count the follower for what it now has."""
         if reply.ballot > self.host.storage.ballot:
             self.adopt(reply.ballot)
             self.gossip()
         is_current = self.role == "leader" and reply.ballot == self.host.storage.ballot
         if not is_current or not self._is_on_known_disk(source, reply.disk):
             return
-        operations = [*self._answered, *self._waiting.values()]
-        for waiting in operations:
-            if waiting.id == reply.operation:
-                waiting.confirmed += (source,)
+
+        operations = [*self._last_ok, *self._waiting.values()]
+        for operation in operations:
+            if operation.id == reply.operation:
+                operation.confirmed += (source,)
         if not reply.accepted:
             self._sent[source] = reply.matched
             self._send_log(source)
             return
         self._matched[source] = max(self._matched.get(source, 0), reply.matched)
         self.confirmations.add(source, reply.epoch)
-        for waiting in operations:
-            counts = waiting.length <= reply.matched and (waiting.type.writes or source in waiting.confirmed)
-            if counts and waiting.acknowledge(source, self.out.now_us):
-                self._settle(waiting)
+        for operation in operations:
+            has_entries = operation.length <= reply.matched
+            is_confirmed = operation.type.writes or source in operation.confirmed
+            if has_entries and is_confirmed and operation.acknowledge(source, self.out.now_us):
+                self._settle(operation)
 
     @handles_refusal(Append)
     def on_refused_append(self, source: str, append: Append) -> None:
+        """The follower is down. Next time, send everything that it isn't known to have."""
         self._sent[source] = min(self._sent.get(source, 0), self._matched.get(source, 0))
 
     @handles(CatchUp)
-    def on_catch_up(self, source: str, ask: CatchUp) -> None:
-        if ask.ballot > self.host.storage.ballot:
-            self.adopt(ask.ballot)
-        if self.role == "leader" and self._is_on_known_disk(source, ask.disk):
-            self._sent[source] = ask.length
+    def on_catch_up(self, source: str, request: CatchUp) -> None:
+        if request.ballot > self.host.storage.ballot:
+            self.adopt(request.ballot)
+        if self.role == "leader" and self._is_on_known_disk(source, request.disk):
+            self._sent[source] = request.length
             self._send_log(source)
 
     # The log, on a follower
@@ -361,19 +422,32 @@ class Leadership(Role):
     @handles(Append)
     def on_append(self, source: str, append: Append) -> None:
         storage = self.host.storage
-        accepted, matched = self._append(append) if append.ballot >= storage.ballot else (False, 0)
-        name, ballot, disk, epoch = append.operation, storage.ballot, storage.disk, append.epoch
-        reply = AppendReply(operation=name, ballot=ballot, accepted=accepted, matched=matched, disk=disk, epoch=epoch)
+        accepted, matched = self._append(append)
+        reply = AppendReply(
+            operation=append.operation,
+            ballot=storage.ballot,
+            accepted=accepted,
+            matched=matched,
+            disk=storage.disk,
+            epoch=append.epoch,
+        )
         self.out.send(source, reply)
 
     def _append(self, append: Append) -> tuple[bool, int]:
         """Follow the sender. Return whether its entries fit this log, and how much of the log may match its own."""
-        storage, log, index = self.host.storage, self._log, append.index
-        if append.ballot > storage.ballot or self.leader != append.ballot[1]:
+        storage = self.host.storage
+        log = self._log
+        index = append.index
+        if append.ballot < storage.ballot:
+            return False, 0  # The sender has been replaced.
+        if append.ballot > storage.ballot or self.leader != append.ballot.leader:
             self.adopt(append.ballot)
         self.restart_timer()
-        if index and (len(log) < index or log[index - 1].ballot != append.after):
+
+        has_previous_entry = index == 0 or (index <= len(log) and log[index - 1].ballot == append.after)
+        if not has_previous_entry:
             return False, min(len(log), index - 1)
+
         matched = index + len(append.entries)
         self._store_entries(index, append.entries)
         # A leader always sends everything that it has. So it lacks any older entries beyond that.
@@ -385,20 +459,25 @@ class Leadership(Role):
         return True, matched
 
     def _store_entries(self, index: int, entries: tuple[LogEntry, ...]) -> None:
-        touched: set[str] = set()
+        """Put the leader's entries into the log from ``index``. A conflicting entry goes, with all that follow it."""
+        changed_keys: set[str] = set()
         for place, entry in enumerate(entries, index):
             if place < len(self._log):
                 if self._log[place].ballot == entry.ballot:
                     continue
-                touched |= self._discard_entries(place)
+                changed_keys |= self._discard_entries(place)
             self._log.append(entry)
-            touched.add(entry.key)
-        self._apply(touched)
+            changed_keys.add(entry.key)
+        self._apply(changed_keys)
 
     def keep_only(self, log: list[LogEntry]) -> None:
         """Discard the entries from the first one that's not in a newer leader's log."""
-        same = takewhile(lambda pair: pair[0].ballot == pair[1].ballot, zip(self._log, log, strict=False))
-        self._apply(self._discard_entries(len(list(same))))
+        common_length = 0
+        for own_entry, leader_entry in zip(self._log, log, strict=False):
+            if own_entry.ballot != leader_entry.ballot:
+                break
+            common_length += 1
+        self._apply(self._discard_entries(common_length))
 
     def _discard_entries(self, place: int) -> set[str]:
         """Discard entries that the leader lacks, even acknowledged ones. Return their keys."""
@@ -416,7 +495,7 @@ class Leadership(Role):
                 newest[entry.key] = entry.record
                 if len(newest) == len(keys):
                     break
-        for key in sorted(keys - {""}):
-            stored = (newest[key],) if key in newest else ()
-            if self.host.storage.records.get(key, ()) != stored:
-                self.host.store(key, stored)
+        for key in sorted(keys - {""}):  # An entry without a key only marks the start of a term.
+            records = (newest[key],) if key in newest else ()
+            if self.host.storage.records.get(key, ()) != records:
+                self.host.store(key, records)

@@ -23,10 +23,11 @@ class Confirmations:
 
     def suffice(self, old: Placement, new: Placement) -> bool:
         """Return True if the new members can do without the old: enough of them have the log, including a new node."""
-        have_old, have_new = (sum(node in self._nodes for node in one.members) for one in (old, new))
+        have_old = sum(node in self._nodes for node in old.members)
+        have_new = sum(node in self._nodes for node in new.members)
         return (
             self.epoch == new.epoch
             and have_old >= majority(old.n)
             and have_new >= max(majority(new.n), new.w)
-            and all(node in self._nodes or node in old.members for node in new.members)
+            and all(node in self._nodes for node in new.members if node not in old.members)
         )

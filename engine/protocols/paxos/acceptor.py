@@ -50,10 +50,12 @@ class Acceptor(Role):
         return self.host.storage.paxos.setdefault(key, PaxosState())
 
     def show(self, key: str) -> None:
-        node, state = self.host.id, self.state(key)
-        ballot, records = state.accepted.ballot, state.accepted.records
-        accepted = (None if ballot == NO_BALLOT else ballot), (records[-1].value if records else None)
-        self.out.show(f"{node}/{key}", AcceptorState(node, key, state.promised, *accepted))
+        node = self.host.id
+        state = self.state(key)
+        proposal = state.accepted
+        ballot = None if proposal.ballot == NO_BALLOT else proposal.ballot
+        value = proposal.records[-1].value if proposal.records else None
+        self.out.show(f"{node}/{key}", AcceptorState(node, key, state.promised, ballot, value))
 
     @handles(messages.Prepare)
     def on_prepare(self, source: str, prepare: messages.Prepare) -> None:
@@ -72,9 +74,12 @@ class Acceptor(Role):
 
     @handles(messages.Propose)
     def on_propose(self, source: str, propose: messages.Propose) -> None:
-        state, ballot = self.state(propose.key), propose.ballot
+        """Accept a proposal, unless a higher ballot was promised. A copy of an accepted record is confirmed again."""
+        state = self.state(propose.key)
+        ballot = propose.ballot
         if ballot >= state.promised:
-            state.promised, state.accepted = ballot, Proposal(ballot, propose.records, propose.skipped_us)
+            state.promised = ballot
+            state.accepted = Proposal(ballot, propose.records, propose.skipped_us)
             self.show(propose.key)
             if propose.records:
                 state.ballots.add(ballot)
@@ -85,6 +90,7 @@ class Acceptor(Role):
 
     @handles(messages.Commit)
     def on_commit(self, source: str, commit: messages.Commit) -> None:
+        """Store the chosen records, and remember the newest commit for later promises."""
         state = self.state(commit.key)
         if commit.chosen > state.committed.ballot:
             state.committed = Proposal(commit.chosen, commit.records, commit.skipped_us)

@@ -1,4 +1,9 @@
-"""A coordinator's side of Paxos."""
+"""A coordinator's side of Paxos.
+
+A transaction is a series of rounds. The usual steps are *prepare*, *read*, *propose*, and *commit*. Others come in
+between if needed: *finish* proposes an earlier transaction's record again, *catch_up* repeats the last commit for
+replicas that missed it, *repair* is a read repair, and *back_off* is a pause after a rejection.
+"""
 
 from collections.abc import Collection
 from operator import attrgetter
@@ -32,6 +37,7 @@ class Transaction(TalliedOperation, eq=False):
         ballots: The ballot of each of these rounds.
         proposal: What the current round proposes or commits.
         replies: The replies of this round, by node.
+        promisers: The nodes whose promises made up the majority for the current ballot.
         found: The newest records that the read has found.
         rival: The highest ballot of any rejection.
     """
@@ -78,15 +84,18 @@ class Transaction(TalliedOperation, eq=False):
     @property
     def unconfirmed(self) -> tuple[str, ...]:
         """The replicas that were sent the transaction's own commit, and haven't acknowledged it."""
-        asked = self.tally.asked if self.is_own and self.step == "commit" else ()
-        return tuple(node for node in asked if node not in self.tally.yes)
+        if not self.is_own or self.step != "commit":
+            return ()
+        return tuple(node for node in self.tally.asked if node not in self.tally.yes)
 
     def request(self) -> PaxosMessage:
         """Return the current round's request."""
         proposal = self.proposal
         fields: dict[str, Any] = {"operation": self.id, "key": self.key, "round": self.round, "ballot": self.ballot}
-        if self.step in ("prepare", "read"):
-            return (messages.Prepare if self.step == "prepare" else messages.PaxosRead)(**fields)
+        if self.step == "prepare":
+            return messages.Prepare(**fields)
+        if self.step == "read":
+            return messages.PaxosRead(**fields)
         fields |= {"records": proposal.records, "skipped_us": proposal.skipped_us}
         if self.step in ("propose", "finish"):
             return messages.Propose(**fields)
@@ -137,8 +146,10 @@ class Proposer(OperationRole):
 
     def _is_unavailable(self, transaction: Transaction) -> bool:
         """Also check the commit's level first, as Paxos v2 does. With v1, a chosen write could end as Unavailable."""
-        levels = filter(None, (transaction.serial_level, transaction.options.level))
-        return any(is_unavailable(self, transaction, one, self._tally(transaction, one).quorums) for one in levels)
+        for level in (transaction.serial_level, transaction.options.level):
+            if level and is_unavailable(self, transaction, level, self._tally(transaction, level).quorums):
+                return True
+        return False
 
     # The rounds
 
@@ -152,7 +163,8 @@ class Proposer(OperationRole):
             return
         transaction = Transaction(*request.invocation(client, self.host.settings, self.out.now_us))
         self.transactions[transaction.id] = transaction
-        if transaction.id in storage.proposed or (request.writes and request.attempt > 1 and storage.disk > 1):
+        may_have_forgotten = request.writes and request.attempt > 1 and storage.disk > 1
+        if transaction.id in storage.proposed or may_have_forgotten:
             # An attempt before a crash may have been chosen. Comparing again could apply it twice, or deny it.
             self.conclude(transaction, "preempted")
         elif self._is_unavailable(transaction):
@@ -163,9 +175,11 @@ class Proposer(OperationRole):
 
     def prepare(self, transaction: Transaction) -> None:
         """Take a ballot from the clock, but above any rival's and earlier one (ClientState.getTimestampForPaxos)."""
-        storage, least = self.host.storage, max(self.out.clock_us, transaction.rival.counter + 1)
+        storage = self.host.storage
+        least = max(self.out.clock_us, transaction.rival.counter + 1)
         transaction.ballot = Version(storage.issue(transaction.key, least), storage.writer(self.host.id))
-        transaction.proposal, transaction.found = Proposal(), ()
+        transaction.proposal = Proposal()
+        transaction.found = ()
         self._begin_round(transaction, "prepare", self._tally(transaction, transaction.serial_level))
 
     def promised(self, transaction: Transaction) -> None:
@@ -190,7 +204,9 @@ class Proposer(OperationRole):
 
         That's the TTL of Cassandra's table system.paxos (SystemKeyspace.legacyPaxosTtlSec, CASSANDRA-12043).
         """
-        settings, age_us = self.host.settings, self.out.date_us - proposal.ballot.counter - (proposal.skipped_us or 0)
+        settings = self.host.settings
+        proposed_us = proposal.ballot.counter + (proposal.skipped_us or 0)
+        age_us = self.out.date_us - proposed_us
         return settings.tombstone_gc != "never" and age_us >= max(settings.gc_grace_us, KEPT_MIN_US)
 
     def read(self, transaction: Transaction) -> None:
@@ -222,7 +238,7 @@ class Proposer(OperationRole):
         """
         record = None
         if transaction.value is not None and transaction.allows(transaction.found):
-            is_tie = any(one.version.counter == transaction.ballot.counter for one in transaction.found)
+            is_tie = any(stored.version.counter == transaction.ballot.counter for stored in transaction.found)
             if is_tie and transaction.settings.ties == "cassandra":
                 # The greater value would win, even if it was chosen first.
                 self.prepare(transaction)
@@ -236,10 +252,12 @@ class Proposer(OperationRole):
         records = (structs.replace(record, version=transaction.ballot),) if record else ()
         if transaction.settings.ties == "cassandra":
             records = tuple(map(with_tie, records))
-        transaction.proposal = Proposal(transaction.ballot, records, self.out.date_us - self.out.clock_us or UNSET)
+        skipped_us = self.out.date_us - self.out.clock_us
+        transaction.proposal = Proposal(transaction.ballot, records, skipped_us or UNSET)
         self._begin_round(transaction, step, self._tally(transaction, transaction.serial_level))
 
     def _commit(self, transaction: Transaction) -> None:
+        """Send the chosen record to all replicas. If it's the transaction's own, those that are down get hints."""
         tally = self._tally(transaction, transaction.commit_level, is_commit=True)
         self._begin_round(transaction, "commit", tally)
         if transaction.is_own:
@@ -249,6 +267,7 @@ class Proposer(OperationRole):
                 self.conclude(transaction, "quorum_reached")
 
     def _reached(self, transaction: Transaction) -> None:
+        """The round has its quorum. Begin the next step, or say OK."""
         match transaction.step:
             case "prepare":
                 self.promised(transaction)
@@ -269,14 +288,18 @@ class Proposer(OperationRole):
         """Try again after a random pause, unless a replica may have accepted the transaction's record."""
         tally = transaction.tally
         rejections = sum(isinstance(reply, messages.Reject) for reply in transaction.replies.values())
+        # A node that refuses this request may have accepted a copy of it before its crash.
+        may_be_accepted = len(tally.yes) + len(tally.no) > rejections
         if not transaction.is_own or rejections == len(tally.asked):
             self.back_off(transaction)
-        elif tally.verdict == "impossible" and rejections < len(tally.yes) + len(tally.no):
+        elif tally.verdict == "impossible" and may_be_accepted:
             self.conclude(transaction, "preempted")
 
     def back_off(self, transaction: Transaction) -> None:
         """Let the rival finish. Cassandra waits for up to 100 ms. Here, the pause grows with the time spent so far."""
-        longest_us = 1 + min(4 * (self.out.now_us - transaction.invoked_us), transaction.settings.timeout_us // 4)
+        spent_us = self.out.now_us - transaction.invoked_us
+        # A quarter of the timeout leaves time for a few more tries.
+        longest_us = 1 + min(4 * spent_us, transaction.settings.timeout_us // 4)
         transaction.proposal = Proposal()
         self._begin_round(transaction, "back_off", Tally(transaction.tally.quorums, asked=()))
         self.out.wake_after(1 + self.out.pick(longest_us, "back off"), RoundDue(transaction.id, transaction.round))
@@ -287,7 +310,8 @@ class Proposer(OperationRole):
         transaction.steps += (step,)
         transaction.ballots += (transaction.ballot,)
         transaction.round += 1
-        transaction.tally, transaction.replies = tally, {}
+        transaction.tally = tally
+        transaction.replies = {}
         records = transaction.proposal.records
         name = "propose_nothing" if step == "propose" and not records else step
         self.note("paxos", transaction, step=name, value=records[-1].value if records else "", needed=tally.needed)
@@ -307,6 +331,7 @@ class Proposer(OperationRole):
         self._count(node, request, "refused")
 
     def _count(self, node: str, message: PaxosMessage, kind: ReplyKind) -> None:
+        """Record a node's reply or refusal, if it's new and belongs to the current round."""
         transaction = self.transactions.get(message.operation)
         # After a crash, rounds have the same numbers again, but not the same ballots.
         if transaction is None or (message.round, message.ballot) != (transaction.round, transaction.ballot):
@@ -321,8 +346,12 @@ class Proposer(OperationRole):
         else:
             transaction.add_answer(node, self.out.now_us, message.round, kind, message.records)
         transaction.show_at(self.host)
-        if not transaction.pending:
-            return
+        if transaction.pending:
+            self._advance(transaction, kind)
+
+    def _advance(self, transaction: Transaction, kind: ReplyKind) -> None:
+        """Decide how to continue after an answer of this kind."""
+        tally = transaction.tally
         if tally.verdict == "reached":
             self._reached(transaction)
         elif any(isinstance(reply, messages.Reject) for reply in transaction.replies.values()):
@@ -341,6 +370,7 @@ class Proposer(OperationRole):
     # Timeouts
 
     def expects(self, timer: TransactionTimeout | RoundDue) -> bool:
+        """Return True if a timer still matters. After the outcome, the timeout still leaves hints for a commit."""
         transaction = self.transactions.get(timer.operation)
         if transaction is None:
             return False
@@ -365,8 +395,11 @@ class Proposer(OperationRole):
 
     def configured(self, before: Settings) -> None:
         """Give up if the replicas change. Their promises don't move with the data, as in Cassandra before 4.1."""
-        epochs, self._epochs = self._epochs, [placement.epoch for placement in self.host.placements]
-        for transaction in self.transactions.values() if epochs != self._epochs else ():
+        epochs = [placement.epoch for placement in self.host.placements]
+        if epochs == self._epochs:
+            return
+        self._epochs = epochs
+        for transaction in self.transactions.values():
             if transaction.pending:
                 self.conclude(transaction, "quorum_impossible")
 

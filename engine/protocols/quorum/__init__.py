@@ -74,7 +74,7 @@ class Leaderless(Protocol):
         if isinstance(previous, Leaderless):
             self._items = previous._items
         if issubclass(self.storage, previous.storage):
-            return
+            return  # The disks have kept their counters.
         for node in self.nodes.values():
             for key, records in node.storage.records.items():
                 self.shared_counter[key] = max(self.shared_counter.get(key, 0), largest_counter(records))
@@ -84,9 +84,16 @@ class Leaderless(Protocol):
     def node_roles(self, node: Replica) -> tuple[Role, ...]:
         rebalancing = Rebalancing(node)
         hints = Hints(node, rebalancing)
-        store, anti_entropy = ReplicaStore(node, rebalancing, hints), AntiEntropy(node, rebalancing)
-        upkeep = Compaction(node), FullRepair(node)
-        return store, *self.coordinators(node), GossipTimer(node), *upkeep, anti_entropy, hints, rebalancing
+        return (
+            ReplicaStore(node, rebalancing, hints),
+            *self.coordinators(node),
+            GossipTimer(node),
+            Compaction(node),
+            FullRepair(node),
+            AntiEntropy(node, rebalancing),
+            hints,
+            rebalancing,
+        )
 
     def coordinators(self, node: Replica) -> tuple[Role, ...]:
         """Create the roles with which a node handles operations for clients."""
@@ -95,10 +102,12 @@ class Leaderless(Protocol):
     # Commands
 
     def admit(self, command: OperationCommand) -> None:
+        """Count an item toward the limit of its set."""
         if type(command) in _NAMES_AN_ITEM:
             self._items.setdefault(command.key, {})[command.value or ""] = None
 
     def run(self, command: ProtocolCommand) -> None:
+        """Make a node mishandle a message, begin a repair on one node, or compact the nodes that are running."""
         if isinstance(command, Mishandle):
             envelope = self.network.pull_forward(command.message)
             if self.network.arrive(envelope, "delivered"):
@@ -112,6 +121,12 @@ class Leaderless(Protocol):
                 node.role(Compaction).compact()
 
     def check(self, command: Command) -> None:
+        """Check whether a command can run now.
+
+        Raises:
+            Refused: "too_many_items" or "no_timestamps" for an operation, "no_node_up" for a repair or a compaction,
+                "invalid" for a message that can't be mishandled this way, and "leaving" or "only_copy" for a removal.
+        """
         if isinstance(command, OperationCommand):
             self._check_operation(command)
         elif isinstance(command, Repair | Compact) and not any(node.listens for node in self.nodes.values()):
@@ -125,11 +140,14 @@ class Leaderless(Protocol):
             self._check_removal(command)
 
     def _check_operation(self, command: OperationCommand) -> None:
-        if type(command) in _NAMES_AN_ITEM and len({*self._items.get(command.key, ()), command.value}) > ITEMS_MAX:
-            raise Refused("too_many_items", "value", max=ITEMS_MAX)
+        if type(command) in _NAMES_AN_ITEM:
+            items = {*self._items.get(command.key, ()), command.value}
+            if len(items) > ITEMS_MAX:
+                raise Refused("too_many_items", "value", max=ITEMS_MAX)
         if getattr(command, "timestamp_us", None) is not None:
             settings = next(iter(self.nodes.values())).settings
-            if settings.versions != "clock" and (settings.datatype, settings.merge) != ("set", "timestamps"):
+            items_have_timestamps = settings.datatype == "set" and settings.merge == "timestamps"
+            if settings.versions != "clock" and not items_have_timestamps:
                 raise Refused("no_timestamps", "timestamp_us")
 
     # Changes of members
@@ -145,13 +163,16 @@ class Leaderless(Protocol):
     def _check_other_copies(self, node: Replica) -> None:
         """Refuse to remove a node that's down if it has a value that no other replica of the key has."""
         storage = node.storage
-        for key in (*storage.records, *(key for _, key in storage.hints)):
-            others = (self.nodes.get(name) for name in self.topology.placements[0].replicas(key) if name != node.id)
-            copies = tuple(record for other in others if other for record in other.storage.records.get(key, ()))
+        hinted_keys = [key for _, key in storage.hints]
+        for key in (*storage.records, *hinted_keys):
+            replicas = self.topology.placements[0].replicas(key)
+            others = [self.nodes[name] for name in replicas if name != node.id and name in self.nodes]
+            copies = tuple(record for other in others for record in other.storage.records.get(key, ()))
             if lacks(copies, storage.with_hints(key)):
                 raise Refused("only_copy", "node", node=node.id, key=key)
 
     def decommission(self, node: Replica) -> bool:
+        """Let a node that is up hand over its data first. Return False if it's down, and can go immediately."""
         if node.up:
             node.leave()
             node.out.note("node_leaves", node=node.id, records=len(node.storage.records))
@@ -161,7 +182,9 @@ class Leaderless(Protocol):
         return bool(node.storage.records or node.storage.hints)
 
     def rebalance(self) -> None:
-        old, new = self.topology.placements[0], self.topology.placements[-1]
+        """Make each node fetch the data that it gains, and offer the records that now belong elsewhere."""
+        old = self.topology.placements[0]
+        new = self.topology.placements[-1]
         self._transfers = self.transfers(old, new, self.topology.lost) if self.topology.is_changing else ()
         self._progress = []
         for node in self.nodes.values():
@@ -170,7 +193,8 @@ class Leaderless(Protocol):
                 node.role(Rebalancing).hand_over()
 
     def is_rebalanced(self) -> bool:
-        # This runs after every event of a change, and a large ring has thousands of transfers.
+        """Return True if the last transfer has just finished."""
+        # This runs after every event, and a large ring has thousands of transfers. So only check them after progress.
         before = self._progress
         self._progress = [(node.up, node.role(Rebalancing).has_data) for node in self.nodes.values()]
         return before != self._progress and all(map(self._is_done, self._transfers))

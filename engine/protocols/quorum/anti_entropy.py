@@ -17,16 +17,20 @@ from engine.protocols.quorum.storage import Replica, shared_versions
 
 
 class AntiEntropy(Role):
+    """The part of a node that starts gossip rounds, and answers those of its peers."""
+
     host: Replica
 
     def __init__(self, host: Replica, rebalancing: Rebalancing) -> None:
         super().__init__(host)
         self._rebalancing = rebalancing
+        # The peers of the current round that it still waits for, and those that it could ask next.
         self._asked: list[str] = []
         self._untried: list[str] = []
 
     def stop(self) -> None:
-        self._asked, self._untried = [], []
+        self._asked = []
+        self._untried = []
 
     def inspect(self) -> dict[str, Any]:
         tree = Tree(self.host.storage.versions())
@@ -50,6 +54,7 @@ class AntiEntropy(Role):
             self._ask_next()
 
     def _ask_next(self) -> None:
+        """Start an exchange with a random peer that this round hasn't tried."""
         if not self._untried:
             if not self._asked:
                 self.out.note("gossip_alone", node=self.host.id)
@@ -71,14 +76,18 @@ class AntiEntropy(Role):
             self._ask_next()
 
     def _send_digest(self, peer: str, buckets: tuple[int, ...] | None) -> None:
-        versions, mode = self._versions(peer, buckets), self.host.settings.gossip_mode
+        versions = self._versions(peer, buckets)
+        mode = self.host.settings.gossip_mode
         digest = messages.GossipDigest(versions=versions, pull=mode != "push", push=mode != "pull", buckets=buckets)
         self.out.send(peer, digest)
 
     def _versions(self, peer: str, buckets: tuple[int, ...] | None) -> dict[str, tuple[Version, ...]]:
         """Return the versions of the keys that are shared with a peer, or only of those in some leaves."""
-        shared, leaves = shared_versions(self.host, peer), set(buckets or ())
-        return shared if buckets is None else {key: shared[key] for key in shared if leaf(key) in leaves}
+        versions = shared_versions(self.host, peer)
+        if buckets is None:
+            return versions
+        leaves = set(buckets)
+        return {key: versions[key] for key in versions if leaf(key) in leaves}
 
     # Comparing Merkle trees
 
@@ -86,12 +95,13 @@ class AntiEntropy(Role):
         return Tree(shared_versions(self.host, peer))
 
     @handles(messages.MerkleHashes)
-    def on_merkle_hashes(self, source: str, theirs: messages.MerkleHashes) -> None:
-        nodes = self._tree(source).differing(theirs.level, theirs.hashes)
-        self.out.send(source, messages.MerkleDiffers(level=theirs.level, nodes=nodes))
+    def on_merkle_hashes(self, source: str, request: messages.MerkleHashes) -> None:
+        nodes = self._tree(source).differing(request.level, request.hashes)
+        self.out.send(source, messages.MerkleDiffers(level=request.level, nodes=nodes))
 
     @handles(messages.MerkleDiffers)
     def on_merkle_differs(self, source: str, differs: messages.MerkleDiffers) -> None:
+        """Go one level down where the trees differ. At the leaves, compare the versions of their keys."""
         if source not in self._asked:
             return
         if not differs.nodes:
@@ -107,20 +117,21 @@ class AntiEntropy(Role):
 
     @handles(messages.GossipDigest)
     def on_gossip_digest(self, source: str, digest: messages.GossipDigest) -> None:
-        mine = self._versions(source, digest.buckets)
-        records = self.host.storage.records
+        """Reply with the records that the peer lacks (pull), and the keys for which it has something new (push)."""
+        host = self.host
+        own_versions = self._versions(source, digest.buckets)
         missed: dict[str, Siblings] = {}
-        requested: tuple[str, ...] = ()
         if digest.pull:
-            theirs = digest.versions
-            missed = {key: records[key] for key, stored in mine.items() if self._adds(stored, theirs.get(key, ()))}
+            for key, versions in own_versions.items():
+                if self._adds(versions, digest.versions.get(key, ())):
+                    missed[key] = host.storage.records[key]
+
+        requested: list[str] = []
         if digest.push:
-            requested = tuple(
-                key
-                for key, theirs in digest.versions.items()
-                if self.host.id in self.host.replicas(key) and self._adds(theirs, mine.get(key, ()))
-            )
-        self.out.send(source, messages.GossipDelta(missed=missed, requested=requested, change=digest.change))
+            for key, versions in digest.versions.items():
+                if host.id in host.replicas(key) and self._adds(versions, own_versions.get(key, ())):
+                    requested.append(key)
+        self.out.send(source, messages.GossipDelta(missed=missed, requested=tuple(requested), change=digest.change))
 
     def _adds(self, offered: tuple[Version, ...], stored: tuple[Version, ...]) -> bool:
         """Return True if a node with the ``stored`` versions may lack one of those offered."""
@@ -131,6 +142,7 @@ class AntiEntropy(Role):
 
     @handles(messages.GossipDelta)
     def on_gossip_delta(self, source: str, delta: messages.GossipDelta) -> None:
+        """Store what the peer has sent, and push what it asks for. With a ``change``, it answers a new replica."""
         pulled = self._rebalancing.store_all(delta.missed)
         if delta.change:
             self._rebalancing.received(source, delta.change)
@@ -139,19 +151,22 @@ class AntiEntropy(Role):
         if requested:
             self.out.note("gossip_pushes", node=self.host.id, peer=source, records=len(requested))
             self.out.send(source, messages.GossipPush(missed=requested))
-        if pulled or not (requested or delta.change):
+        found_no_difference = not requested and not delta.change
+        if pulled or found_no_difference:
             self._done(source, pulled)
 
     @handles(messages.GossipPush)
     def on_gossip_push(self, source: str, push: messages.GossipPush) -> None:
-        stored = self._rebalancing.store_all(push.missed)
-        if stored:
-            self.out.note("gossip_received", node=self.host.id, peer=source, records=stored)
+        """Store the records. If they have moved here, confirm them, so that the sender can delete its own."""
+        updated_keys = self._rebalancing.store_all(push.missed)
+        if updated_keys:
+            self.out.note("gossip_received", node=self.host.id, peer=source, records=updated_keys)
         if push.moved is not None:
             versions = {key: tuple(record.version for record in records) for key, records in push.missed.items()}
             self.out.send(source, messages.TransferAck(versions=versions, moved=push.moved))
 
     def _done(self, peer: str, pulled: int) -> None:
+        """End the exchange with a peer, which has brought something new for ``pulled`` keys."""
         if peer in self._asked:
             self._asked.remove(peer)
         if pulled:

@@ -36,7 +36,9 @@ class CausalClient(SessionClient, MergingRole):
     def take_over(self, previous: ClientRole) -> None:
         super().take_over(previous)
         if isinstance(previous, CausalClient):
-            self._seen, self._parts, self.has_details = previous._seen, previous._parts, previous.has_details
+            self._seen = previous._seen
+            self._parts = previous._parts
+            self.has_details = previous.has_details
 
     def configured(self, before: Settings) -> None:
         super().configured(before)
@@ -44,7 +46,9 @@ class CausalClient(SessionClient, MergingRole):
         self.has_details |= _has_details(self.host.settings)
 
     def with_details(self, operation: Invocation, state: OperationState, result: Siblings) -> OperationState:
-        settings = operation.settings if operation.type.writes and not operation.type.compares else self.host.settings
+        """Add the parts that a read has merged, and the skipped time: at the start of a plain write, or else now."""
+        is_plain_write = operation.type.writes and not operation.type.compares
+        settings = operation.settings if is_plain_write else self.host.settings
         assert isinstance(settings, ClusterState)
         return structs.replace(
             super().with_details(operation, state, result),
@@ -62,7 +66,9 @@ class CausalClient(SessionClient, MergingRole):
         return self._seen.get(key, ())
 
     def options(self, command: OperationCommand) -> Options:
-        options, settings = super().options(command), self.host.settings
+        """Return an operation's options. A change of a counter or a set gets a draft of the record to store."""
+        options = super().options(command)
+        settings = self.host.settings
         if settings.datatype == "register" or not OPERATION_TYPES[command.kind].writes:
             return options
         known = self._parts.get(command.key, ())
@@ -75,6 +81,7 @@ def _shows_dates(settings: ClusterState) -> bool:
 
 
 def _has_details(settings: Settings) -> bool:
+    """Return True if operations have to show dates or parts. Otherwise, ``with_details`` can be skipped."""
     assert isinstance(settings, ClusterState)
     return _shows_dates(settings) or settings.datatype != "register"
 
@@ -91,18 +98,23 @@ class CoordinatorClient(CausalClient, SessionRPC):
     def begin(self, operation: str, command: OperationCommand) -> None:
         """Add a timestamp if that's up to the client. Like those of Cassandra's drivers, it never goes back."""
         settings = self.host.settings
-        has_clock = settings.timestamps == "client" and settings.versions == "clock"
-        if has_clock and getattr(command, "timestamp_us", UNSET) is None:
+        uses_own_clock = settings.timestamps == "client" and settings.versions == "clock"
+        # A command that can't have a timestamp, such as a read, lacks the field.
+        if uses_own_clock and getattr(command, "timestamp_us", UNSET) is None:
             self._timestamp_us = max(self._timestamp_us + 1, self.out.clock_us)
             command = structs.replace(command, timestamp_us=self._timestamp_us)
         super().begin(operation, command)
 
     def is_bound(self, request: Request) -> bool:
+        """Return True if a retry has to go to the same coordinator."""
         return request.type.writes and not _is_increment(request)
 
     def untried(self, request: Request) -> Sequence[str]:
+        """Return the nodes to ask next. The retry of an increment avoids the coordinator that was silent."""
         nodes = super().untried(request)
-        return [node for node in nodes if node != request.via] if request.via and _is_increment(request) else nodes
+        if request.via and _is_increment(request):
+            return [node for node in nodes if node != request.via]
+        return nodes
 
 
 def _is_increment(request: Request) -> bool:
@@ -129,30 +141,37 @@ class FanOutClient(CausalClient, QuorumRequest[QuorumOperation]):
 
     def show(self, operation: QuorumOperation) -> None:
         # Show a read's result only once it has its answer. Until then, a newer value may still arrive.
-        writes = operation.type.writes
-        done = not writes and operation.code == "quorum_reached"
-        found = as_read(operation.found) if done else ()
-        record = operation.record if writes else found[-1] if found else None
+        has_read = operation.type.reads and operation.code == "quorum_reached"
+        records_read = as_read(operation.found) if has_read else ()
+        write: str | None
+        if operation.type.writes:
+            record = operation.record
+            write = operation.id
+        else:
+            record = records_read[-1] if records_read else None
+            write = record.write if record else None
+
         tally = operation.tally
+        # Arguments by position are much faster.
         state = OperationState(
             operation.client,
             operation.kind,
             operation.key,
-            operation.client_value(record) if done else operation.value,
+            operation.client_value(record) if has_read else operation.value,
             record.version if record else None,
-            operation.id if writes else record.write if record else None,
+            write,
             tally.asked,
             tally.needed,
             operation.round,
             operation.answers,
             OUTCOMES[operation.code].word,
             operation.code,
-            operation.winner if done else None,
+            operation.winner if has_read else None,
             operation.invoked_us,
             operation.responded_us,
             operation.attempt,
             None,
-            siblings(found) if done else (),
+            siblings(records_read) if has_read else (),
             tally.fallback_for.copy(),
             tally.have,
         )
@@ -170,19 +189,20 @@ class FanOutClient(CausalClient, QuorumRequest[QuorumOperation]):
             self._note_failure(operation)
 
     def _note_success(self, operation: QuorumOperation) -> None:
-        key, found = operation.key, as_read(operation.found)
+        key = operation.key
+        records = as_read(operation.found)
         needed = operation.tally.needed if operation.type.writes else len(operation.replies)
         if operation.type.writes and not operation.record:
-            self.note("not_applied", operation, key=key, saw=found[-1].value if found else "")
+            self.note("not_applied", operation, key=key, saw=records[-1].value if records else "")
         elif operation.type.writes:
             self.note("write_ok", operation, key=key, **newest(operation.result), needed=needed)
-        elif not found:
+        elif not records:
             self.note("read_empty", operation, key=key, needed=needed)
-        elif len(found) > 1:
-            values = ", ".join(record.value for record in found)
-            self.note("read_siblings", operation, key=key, values=values, count=len(found))
+        elif len(records) > 1:
+            values = ", ".join(record.value for record in records)
+            self.note("read_siblings", operation, key=key, values=values, count=len(records))
         else:
-            self.note("read_ok", operation, key=key, **newest(found), needed=needed, winner=operation.winner or "")
+            self.note("read_ok", operation, key=key, **newest(records), needed=needed, winner=operation.winner or "")
 
     def _note_failure(self, operation: QuorumOperation) -> None:
         facts: dict[str, Fact] = {"key": operation.key}

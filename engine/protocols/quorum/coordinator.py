@@ -22,21 +22,23 @@ class Coordinator(QuorumRequest[Op]):
     @handles(ClientRequest)
     def on_client_request(self, client: str, request: ClientRequest) -> None:
         """Handle a client's request. A repeated request doesn't start a second operation."""
-        operation, storage = request.operation, self.host.storage
+        operation = request.operation
+        storage = self.host.storage
         if operation in self.operations:
             return
         if operation in storage.replies:
             self.out.send(client, storage.replies[operation])
             return
-        chosen = storage.chosen.get(operation)
-        if request.writes and not chosen and request.attempt > 1 and storage.disk > 1:
+        earlier_record = storage.chosen.get(operation)
+        if request.writes and not earlier_record and request.attempt > 1 and storage.disk > 1:
             # The disk that may have known about an earlier attempt is lost. A second version of the same write could
             # replace a newer value with an old one, so the client gets no answer.
             return
-        invoked = request.invocation(client, self.host.settings, self.out.now_us)
-        self.run(self.operation_type(*invoked, placements=self.host.placements, record=chosen))
+        invocation = request.invocation(client, self.host.settings, self.out.now_us)
+        self.run(self.operation_type(*invocation, placements=self.host.placements, record=earlier_record))
 
     def choose(self, operation: Op) -> None:
+        """Give the write its version, and store that on the disk, for a retry after a crash."""
         super().choose(operation)
         assert operation.record is not None
         self.host.storage.chosen[operation.id] = operation.record

@@ -1,4 +1,8 @@
-"""Which settings give which guarantee without a leader."""
+"""Which settings give which guarantee without a leader.
+
+A *rule* lists the *needs* of a guarantee, which are conditions on the settings. A *waiver* says when a cluster can do
+without some of them, and a *caveat* is an exception to a rule. The *card* shows the result, with a code for its reason.
+"""
 
 from typing import Any
 
@@ -84,14 +88,17 @@ CAVEATS: dict[str, Caveat] = {
 }
 
 
+# The usual faults, but no node joins or leaves.
+SAME_MEMBERS = tuple(fault for fault in KEPT_DISKS if fault != "member_changes")
+
+
 def delete_rules(strategies: tuple[str, ...], on_replica: str) -> tuple[Rule, ...]:
     """Return the rows for "stays_deleted". Hints expire, so ``on_replica`` is the need that no delete relies on them.
 
     A node that is no longer a replica takes no part in repairs, but may hand over an old value much later.
     """
-    same_members = tuple(fault for fault in KEPT_DISKS if fault != "member_changes")
     return (
-        Rule("stays_deleted", strategies, ("purges_after_repair", on_replica), (*same_members, "skipped_days")),
+        Rule("stays_deleted", strategies, ("purges_after_repair", on_replica), (*SAME_MEMBERS, "skipped_days")),
         Rule("stays_deleted", strategies, ("keeps_tombstones",), (*KEPT_DISKS, "skipped_days")),
     )
 
@@ -133,6 +140,11 @@ def _orders_writes(settings: ClusterState) -> bool:
     return has_one_clock or settings.versions == "counter"
 
 
+def lost_write_risk(settings: ClusterState) -> str:
+    """Return the card's code for why a later write can get a lower version."""
+    return "clocks" if settings.versions == "clock" else "outranked"
+
+
 def _fallbacks(settings: ClusterState) -> int:
     """Return how many nodes a write doesn't ask at first."""
     return settings.nodes - (settings.n if settings.write_to == "all" else settings.w)
@@ -159,6 +171,7 @@ class QuorumGuarantees(Guarantees):
         return _replies(settings)
 
     def survives(self, settings: ClusterState) -> Survives:
+        """Return how many nodes can be down, whichever they are, while reads and writes still succeed."""
         # With sloppy quorums, any node can be a fallback for a replica.
         available = settings.nodes if settings.sloppy else settings.n
         reads = available - _replies(settings)
@@ -170,32 +183,38 @@ class QuorumGuarantees(Guarantees):
             reads = min(reads, settings.r - 1)
         # If a request goes to no more nodes than it needs, none of them can be down, unless others are asked next.
         tries_other_nodes = settings.sloppy or settings.retries > 0
-        return Survives(
-            reads if tries_other_nodes or settings.read_from == "all" or settings.session == "sticky" else 0,
-            writes if tries_other_nodes or settings.write_to == "all" else 0,
-        )
+        if not tries_other_nodes:
+            if settings.read_from != "all" and settings.session != "sticky":
+                reads = 0
+            if settings.write_to != "all":
+                writes = 0
+        return Survives(reads, writes)
 
     def reason(self, name: Guarantee, settings: ClusterState) -> str:
+        """Return the card's code for why a guarantee holds, or for availability also why it doesn't."""
         if name == "availability":
-            reason, has_fallbacks = self.survives(settings).reason, settings.sloppy and settings.n < settings.nodes
+            reason = self.survives(settings).reason
+            has_fallbacks = settings.sloppy and settings.n < settings.nodes
             return "fallbacks" if reason == "enough_left" and has_fallbacks else reason
         if name == "monotonic_reads":
             return "asks_all" if settings.r == settings.n else "repairs"
         # A read that finds the highest version has done its part. If a later write got a lower one, that write is lost.
         if {"overlap", "ask_first"} & set(self.lacks("no_lost_writes", settings)):
-            return f"shared_but_{self.risk('no_lost_writes', 'overlap', settings)[0]}"
+            return f"shared_but_{lost_write_risk(settings)}"
         return "shared"
 
     def risk(self, name: Guarantee, need: str, settings: ClusterState) -> tuple[str, bool]:
+        """Return the code for a missing need, and whether the cluster has enough nodes for a run that exploits it."""
         if need == "strict_quorums" and name == "monotonic_reads":
             return need, settings.n < settings.nodes
         if need == "strict_quorums":
             readers = _replies(settings) if name == "read_your_writes" else _consulted(settings)
             return need, settings.w + readers <= settings.nodes
         if name == "no_lost_writes" and need in ("overlap", "ask_first"):
-            return "clocks" if settings.versions == "clock" else "outranked", True
+            return lost_write_risk(settings), True
         return need, True
 
     def options(self, n: int, sizes: list[int]) -> dict[str, list[Any]]:
+        """Return the settings to try in order to get a guarantee. ``sizes`` has quorum sizes."""
         strict: dict[str, list[Any]] = {"sloppy": [False], "read_from": ["all"], "write_to": ["all"]}
         return {"w": sizes, "r": sizes, **strict, "read_repair": ["blocking"], "versions": ["ask"]}

@@ -27,22 +27,25 @@ class Hints(MergingRole):
     def __init__(self, host: Replica, rebalancing: Rebalancing) -> None:
         super().__init__(host)
         self._rebalancing = rebalancing
-        self._planned = False
+        self._has_timer = False
 
     def inspect(self) -> dict[str, Any]:
         return {"hints": len(self.host.storage.hints)}
 
     def store(self, target: str, key: str, records: Siblings) -> None:
         """Store records as a hint for another node."""
-        hints, holder = self.host.storage.hints, self.host.id
-        before = hints.get((target, key), ())
-        hints[target, key] = merge_all(before, records)
-        if not any(record in before for record in hints[target, key]):
-            self.host.storage.hinted_us[target, key] = self.out.date_us
-        self.host.storage.undelivered_us.setdefault((target, key), self.out.date_us)
-        last = hints[target, key][-1]
+        storage = self.host.storage
+        before = storage.hints.get((target, key), ())
+        merged = storage.hints[target, key] = merge_all(before, records)
+        # A hint expires with its oldest record, so it only gets a new date if all of them are new.
+        if not any(record in before for record in merged):
+            storage.hinted_us[target, key] = self.out.date_us
+        storage.undelivered_us.setdefault((target, key), self.out.date_us)
+
+        holder = self.host.id
+        last = merged[-1]
         self.out.show(f"{holder}/{target}/{key}", HintState(holder, target, key, last.value, last.version, last.write))
-        self._plan()
+        self._start_timer()
 
     def keep(self, operation: Invocation, records: Siblings, nodes: tuple[str, ...]) -> bool:
         """Store hints as a write's coordinator, unless their nodes' hint window is over (StorageProxy.shouldHint).
@@ -50,16 +53,22 @@ class Hints(MergingRole):
         Returns:
             True if it has stored any.
         """
-        settings, key, has_stored = operation.settings, operation.key, False
+        settings = operation.settings
+        if not settings.hint_window_us:
+            return False
+
+        has_stored = False
         # A node that has left in the meantime would never take its hint.
-        for node in filter(self.host.is_member, nodes if settings.hint_window_us else ()):
-            home = datacenter_of(settings.datacenters, node)
-            if (home and not home.gets_hints) or self.host.storage.hints.get((node, key)) == records:
+        for node in filter(self.host.is_member, nodes):
+            datacenter = datacenter_of(settings.datacenters, node)
+            if datacenter and not datacenter.gets_hints:
+                continue
+            if self.host.storage.hints.get((node, operation.key)) == records:
                 continue
             if self._missing_us(node) > settings.hint_window_us:
                 self.note("no_hint", operation, node=node)
                 continue
-            self.store(node, key, records)
+            self.store(node, operation.key, records)
             self.note("keeps_hint", operation, node=node)
             has_stored = True
         return has_stored
@@ -67,13 +76,14 @@ class Hints(MergingRole):
     def _missing_us(self, node: str) -> Us:
         """Return how long a node has been down, or a hint for it has waited, whichever is longer (CASSANDRA-14309)."""
         dates_us = (date_us for (target, _), date_us in self.host.storage.undelivered_us.items() if target == node)
-        return max(self.host.downtime_us(node) or 0, self.out.date_us - min(dates_us, default=self.out.date_us))
+        waited_us = self.out.date_us - min(dates_us, default=self.out.date_us)
+        return max(self.host.downtime_us(node) or 0, waited_us)
 
     def start(self) -> None:
-        self._unplan()
+        self._stop_timer()
         self._expire()
         self._redirect()
-        self._plan()
+        self._start_timer()
 
     def configured(self, before: Settings) -> None:
         if self.host.listens:
@@ -82,8 +92,11 @@ class Hints(MergingRole):
 
     def _expire(self) -> None:
         """Drop the hints that are older than the grace period. They could bring a deleted value back (Hint.isLive)."""
-        storage, settings = self.host.storage, self.host.settings
-        for target, key in list(storage.hints) if settings.tombstone_gc != "never" else ():
+        storage = self.host.storage
+        settings = self.host.settings
+        if settings.tombstone_gc == "never":
+            return
+        for target, key in list(storage.hints):
             if storage.hinted_us[target, key] + settings.gc_grace_us <= self.out.date_us:
                 self._remove(target, key)
                 self.out.note("hint_expired", node=self.host.id, target=target, key=key)
@@ -99,25 +112,25 @@ class Hints(MergingRole):
             if not self.host.is_member(target):
                 self._rebalancing.store(key, self._remove(target, key))
         if not self.host.storage.hints:
-            self._unplan()
+            self._stop_timer()
 
-    def _plan(self) -> None:
-        if self.host.storage.hints and not self._planned:
-            self._planned = True
+    def _start_timer(self) -> None:
+        if self.host.storage.hints and not self._has_timer:
+            self._has_timer = True
             self.out.wake_after(self.host.settings.handoff_every_us, HandoffDue())
 
-    def _unplan(self) -> None:
-        self._planned = False
+    def _stop_timer(self) -> None:
+        self._has_timer = False
         self.out.cancel(HandoffDue)
 
     @handles(HandoffDue)
     def on_handoff_due(self, timer: HandoffDue) -> None:
-        self._unplan()
+        self._stop_timer()
         self._expire()
         for (target, key), records in self.host.storage.hints.items():
             if self.host.downtime_us(target) is None:
                 self.out.send(target, Handoff(key=key, records=records))
-        self._plan()
+        self._start_timer()
 
     @handles(Handoff)
     def on_handoff(self, source: str, handoff: Handoff) -> None:
@@ -127,7 +140,9 @@ class Hints(MergingRole):
 
     @handles(HandoffAck)
     def on_handoff_ack(self, source: str, ack: HandoffAck) -> None:
-        storage, hint = self.host.storage, (source, ack.key)
+        """Delete a delivered hint. If it has gotten a newer record since, keep it, and count its wait from that one."""
+        storage = self.host.storage
+        hint = (source, ack.key)
         if hint not in storage.hints:
             return
         if lacks(ack.records, storage.hints[hint]):
@@ -135,4 +150,4 @@ class Hints(MergingRole):
         else:
             self._remove(*hint)
             if not storage.hints:
-                self._unplan()
+                self._stop_timer()

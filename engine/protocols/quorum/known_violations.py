@@ -1,4 +1,9 @@
-"""The known ways to break a guarantee without a leader, scaled to any cluster."""
+"""The known ways to break a guarantee without a leader, scaled to any cluster.
+
+A *plan* is a list of operations and faults. Its operations are called op1, op2, and so on, and each waits for the one
+before, unless that is ``Overlapping``. OLD and NEW are two writes of client A, and READ is a read of client B.
+A plan is only a guess: the caller runs it, and keeps it if it breaks the guarantee.
+"""
 
 from collections.abc import Iterable, Iterator
 
@@ -24,18 +29,32 @@ from engine.model.commands import (
 )
 from engine.model.guarantees import Attempt
 from engine.model.plans import NEW, OLD, READ, STORED, Gap, Intercept, Overlapping, Plan, intercept, released, via
-from engine.model.units import DAY, MS, SECOND
+from engine.model.units import DAY, MS, SECOND, Us
 from engine.protocols.quorum.messages import GetRequest, GossipDelta, GossipPush, Handoff, PutRequest, RepairRequest
 
 # To outrank a later write, B goes first, because it wins if two counters are equal.
 FIRST = Write("B", "x", "apple")
+# A clock that is this far ahead gives its write a later timestamp than the next write gets.
+CLOCK_AHEAD_US = 50 * MS
 
 
 def plans(attempt: Attempt) -> Iterator[Plan]:
     """Yield the plans for an attempt. Raises KeyError for an unknown caveat."""
     if attempt.caveat:
         return _with_caveat(attempt)
-    return _missed_delete(attempt) if attempt.guarantee == "stays_deleted" else _with_quorums(attempt)
+    match attempt.guarantee:
+        case "stays_deleted":
+            return _missed_delete(attempt)
+        case "availability":
+            return _one_crash(attempt)
+        case "monotonic_reads":
+            return _read_goes_back(attempt)
+        case _ if attempt.reason == "one_copy":
+            return _only_copy_lost(attempt)
+        case "read_your_writes":
+            return _missed_write(attempt)
+        case _:
+            return _outranked_write(attempt)
 
 
 def keep_behind(nodes: Iterable[str], action: type[Hold | Drop] = Hold, write: str | None = None) -> list[Intercept]:
@@ -47,9 +66,14 @@ def keep_behind(nodes: Iterable[str], action: type[Hold | Drop] = Hold, write: s
     ]
 
 
+def distance_us(settings: ClusterState) -> Us:
+    """Return how much longer a message to a far node takes, or 0 if no node is far."""
+    return settings.far_us if len(settings.datacenters) > 1 else 0
+
+
 def settling(settings: ClusterState) -> Gap:
-    """Wait until a write has reached all replicas, also far ones."""
-    return Gap(STORED.us + 4 * settings.far_us * (len(settings.datacenters) > 1))
+    """Wait until a write has reached all replicas, also far ones. That takes up to two round trips."""
+    return Gap(STORED.us + 4 * distance_us(settings))
 
 
 def grace_period(settings: ClusterState) -> Plan:
@@ -63,94 +87,134 @@ def repair(settings: ClusterState) -> Plan:
 
 
 def _with_caveat(attempt: Attempt) -> Iterator[Plan]:
-    name, settings, replicas = attempt.guarantee, attempt.settings, attempt.replicas
-    settled, days, repaired = settling(settings), grace_period(settings), repair(settings)
+    """Yield the plans that show an exception to a guarantee that the cluster has."""
+    settings = attempt.settings
+    replicas = attempt.replicas
+    settle = settling(settings)
+    skip_grace = grace_period(settings)
+    run_repair = repair(settings)
     match attempt.caveat:
         case "early_expiry":
-            ahead = [Skew(node, 30 * SECOND) for node in replicas]
-            seen = [READ] if name == "monotonic_reads" else []
-            yield [structs.replace(OLD, ttl_us=10 * SECOND), settled, *seen, *ahead, Gap(MS), READ]
+            fast_clocks = [Skew(node, 30 * SECOND) for node in replicas]
+            first_read = [READ] if attempt.guarantee == "monotonic_reads" else []
+            yield [structs.replace(OLD, ttl_us=10 * SECOND), settle, *first_read, *fast_clocks, Gap(MS), READ]
         case "expired_hints":
             changes = {"register": OLD, "counter": Increment("A", "x"), "set": AddItem("A", "x", "apple")}
             away = replicas if settings.write_to == "all" else replicas[: settings.w]
-            yield [*map(Crash, away), changes[settings.datatype], *days, *map(Restart, away), settled, READ]
+            yield [*map(Crash, away), changes[settings.datatype], *skip_grace, *map(Restart, away), settle, READ]
         case "late_write":
-            purged = [Delete("B", "x"), *days, *repaired, *[Compact()] * (not settings.auto_compaction), Gap(MS)]
+            compaction = [] if settings.auto_compaction else [Compact()]
+            delete_and_purge = [Delete("B", "x"), *skip_grace, *run_repair, *compaction, Gap(MS)]
             for node in reversed(replicas):
-                late = intercept(Hold, PutRequest.type, [node], "op1")
-                yield [*late, OLD, *repaired, READ, *purged, *released(late), settled, *repaired, READ]
+                delay = intercept(Hold, PutRequest.type, [node], "op1")
+                yield [*delay, OLD, *run_repair, READ, *delete_and_purge, *released(delay), settle, *run_repair, READ]
         case _:
             raise KeyError(attempt.caveat)
 
 
 def _missed_delete(attempt: Attempt) -> Iterator[Plan]:
-    settings, replicas = attempt.settings, attempt.replicas
-    settled, days = settling(settings), grace_period(settings)
-    days += [] if settings.auto_compaction else [Compact(), Gap(MS)]
-    delete, repaired = Delete("A", "x"), [Repair(), settled, READ]
-    # A level may only be able to spare a node in one data center.
-    in_each = [node for one in settings.datacenters for node in [node for node in replicas if node in one.nodes][:1]]
-    for node in dict.fromkeys((replicas[-1], replicas[0], *in_each)):
-        yield [OLD, settled, Crash(node), Gap(MS), delete, *days, Restart(node), Gap(MS), *repaired]
+    """Let a replica miss a delete. Once the others have purged the tombstone, a repair brings the value back."""
+    settings = attempt.settings
+    replicas = attempt.replicas
+    settle = settling(settings)
+    delete_and_purge: Plan = [Delete("A", "x"), *grace_period(settings)]
+    if not settings.auto_compaction:
+        delete_and_purge += [Compact(), Gap(MS)]
+    repair_and_read = [Repair(), settle, READ]
+
+    candidates = [replicas[-1], replicas[0]]
+    # A level may only be able to spare a node in one data center, so try one of each.
+    for datacenter in settings.datacenters:
+        candidates += [node for node in replicas if node in datacenter.nodes][:1]
+    for node in dict.fromkeys(candidates):
+        yield [OLD, settle, Crash(node), Gap(MS), *delete_and_purge, Restart(node), Gap(MS), *repair_and_read]
     # The delete may need that node to learn the latest version.
-    yield [OLD, settled, *keep_behind(replicas[-1:], Drop, "op2"), delete, *days, *repaired]
+    yield [OLD, settle, *keep_behind(replicas[-1:], Drop, "op2"), *delete_and_purge, *repair_and_read]
 
 
-def _with_quorums(attempt: Attempt) -> Iterator[Plan]:
-    name, settings, replicas, others = attempt.guarantee, attempt.settings, list(attempt.replicas), attempt.others
-    program: Plan = [OLD, NEW, READ, READ] if name == "monotonic_reads" else [OLD, NEW, READ]
-    written = attempt.recipients(program, PutRequest.type, "op2") or replicas
-    replying = attempt.recipients(program, GetRequest.type, f"op{len(program)}") or replicas
-    replying = replying[: 1 if settings.read_from == "one" else settings.r]
-    has_coordinator = protocol_of(settings).has_coordinator
-    if name == "availability":
-        yield [OLD, Crash(written[0]), Gap(MS), NEW]
-        yield [OLD, Crash(replying[0]), Gap(MS), READ]
-        # A blocking read repair has to wait for the node.
-        yield [OLD, Crash(replicas[-1]), Gap(MS), NEW, READ]
-    elif name == "monotonic_reads":
-        partial = [Overlapping(NEW), STORED]
-        detour = intercept(Hold, GetRequest.type, replying[:1] if settings.read_from == "all" else (), "op3")
-        yield [OLD, *keep_behind(replying), *partial, *detour, READ, READ]
-        if settings.session == "sticky":
-            # Only the client's own replica gets the write, and then the client has to switch.
-            yield [OLD, *keep_behind(others(replying[:1])), *partial, READ, Crash(replying[0]), Gap(MS), READ]
-            if settings.read_repair == "blocking":
-                # The first read repairs most replicas, so the client has to switch to one that it missed.
-                for node in others(replying[:1]):
-                    yield [OLD, *keep_behind([node]), *partial, READ, Crash(replying[0]), Gap(MS), READ]
-        if settings.write_to == "exact":
-            yield [OLD, NEW, READ, *intercept(Hold, GetRequest.type, written, "op4"), READ]
-        if has_coordinator and (rest := others(replying)):
-            write = Overlapping(via(NEW, rest[0]))
-            both_sides = [via(READ, side[0]) for side in (rest, replying)]
-            yield [OLD, Partition((tuple(replying), tuple(rest))), Gap(MS), write, STORED, *both_sides]
-        if settings.sloppy:
-            behind = replicas[settings.n - len(replying) + 1 :] + others(replicas)
-            yield [
-                OLD,
-                *keep_behind(behind),
-                *partial,
-                READ,
-                *intercept(Hold, GetRequest.type, others(behind), "op4"),
-                READ,
-            ]
-    elif attempt.reason == "one_copy":
-        yield [OLD, *keep_behind(others(written[:1]), Drop), NEW, Wipe(written[0])]
-    elif name == "read_your_writes":
-        yield [OLD, *keep_behind(replying), NEW, READ]
-    else:
-        # The later write gets a lower version.
-        read = structs.replace(READ, r=settings.n)
-        own_clocks = settings.timestamps == "client" or not has_coordinator
-        if settings.versions == "clock" and own_clocks:
-            yield [Skew("B", 50 * MS), Gap(MS), FIRST, NEW, read]
-        elif settings.versions == "clock":
-            yield [Skew("n1", 50 * MS), Gap(MS), via(FIRST, "n1"), NEW, read]
+def _contacted(attempt: Attempt, operations: Plan) -> tuple[list[str], list[str]]:
+    """Run operations without faults. Return the nodes that op2 writes to, and those that the last read waits for."""
+    write_nodes = attempt.recipients(operations, PutRequest.type, "op2") or list(attempt.replicas)
+    read_nodes = attempt.recipients(operations, GetRequest.type, f"op{len(operations)}") or list(attempt.replicas)
+    replies = 1 if attempt.settings.read_from == "one" else attempt.settings.r
+    return write_nodes, read_nodes[:replies]
+
+
+def _one_crash(attempt: Attempt) -> Iterator[Plan]:
+    """Crash a node that the next write or read needs."""
+    write_nodes, read_nodes = _contacted(attempt, [OLD, NEW, READ])
+    yield [OLD, Crash(write_nodes[0]), Gap(MS), NEW]
+    yield [OLD, Crash(read_nodes[0]), Gap(MS), READ]
+    # A blocking read repair has to wait for the node.
+    yield [OLD, Crash(attempt.replicas[-1]), Gap(MS), NEW, READ]
+
+
+def _read_goes_back(attempt: Attempt) -> Iterator[Plan]:
+    """Let a write reach only some replicas. The first read asks one of them, and the second read doesn't."""
+    settings = attempt.settings
+    write_nodes, read_nodes = _contacted(attempt, [OLD, NEW, READ, READ])
+    partial_write = [Overlapping(NEW), STORED]
+
+    detour = intercept(Hold, GetRequest.type, read_nodes[:1], "op3") if settings.read_from == "all" else []
+    yield [OLD, *keep_behind(read_nodes), *partial_write, *detour, READ, READ]
+
+    if settings.session == "sticky":
+        # Only the client's own replica gets the write, and then the client has to switch.
+        home = read_nodes[0]
+        read_and_switch = [READ, Crash(home), Gap(MS), READ]
+        yield [OLD, *keep_behind(attempt.others([home])), *partial_write, *read_and_switch]
+        if settings.read_repair == "blocking":
+            # The first read repairs most replicas, so the client has to switch to one that it missed.
+            for node in attempt.others([home]):
+                yield [OLD, *keep_behind([node]), *partial_write, *read_and_switch]
+
+    if settings.write_to == "exact":
+        yield [OLD, NEW, READ, *intercept(Hold, GetRequest.type, write_nodes, "op4"), READ]
+
+    other_side = attempt.others(read_nodes)
+    if other_side and protocol_of(settings).has_coordinator:
+        partition = Partition((tuple(read_nodes), tuple(other_side)))
+        write = Overlapping(via(NEW, other_side[0]))
+        yield [OLD, partition, Gap(MS), write, STORED, via(READ, other_side[0]), via(READ, read_nodes[0])]
+
+    if settings.sloppy:
+        # Even if enough replicas have the write, the second read can get its quorum from the rest and the fallbacks.
+        enough = settings.n - len(read_nodes) + 1
+        stale_nodes = [*attempt.replicas[enough:], *attempt.others(attempt.replicas)]
+        to_fallbacks = intercept(Hold, GetRequest.type, attempt.others(stale_nodes), "op4")
+        yield [OLD, *keep_behind(stale_nodes), *partial_write, READ, *to_fallbacks, READ]
+
+
+def _only_copy_lost(attempt: Attempt) -> Iterator[Plan]:
+    """Let a write reach one node, and wipe that node's disk."""
+    write_nodes, _ = _contacted(attempt, [OLD, NEW, READ])
+    holder = write_nodes[0]
+    yield [OLD, *keep_behind(attempt.others([holder]), Drop), NEW, Wipe(holder)]
+
+
+def _missed_write(attempt: Attempt) -> Iterator[Plan]:
+    """Keep a write from the nodes that the next read waits for."""
+    _, read_nodes = _contacted(attempt, [OLD, NEW, READ])
+    yield [OLD, *keep_behind(read_nodes), NEW, READ]
+
+
+def _outranked_write(attempt: Attempt) -> Iterator[Plan]:
+    """Give the later of two writes the lower version: with a fast clock, or by hiding the earlier one from it."""
+    settings = attempt.settings
+    read_all = structs.replace(READ, r=settings.n)
+    if settings.versions == "clock":
+        if settings.timestamps == "client" or not protocol_of(settings).has_coordinator:
+            yield [Skew("B", CLOCK_AHEAD_US), Gap(MS), FIRST, NEW, read_all]
         else:
-            consulted = attempt.recipients([FIRST, NEW], GetRequest.type, "op2")[: settings.r]
-            yield [*intercept(Hold, PutRequest.type, consulted, "op1"), FIRST, NEW, read]
-            informed = attempt.recipients([FIRST, NEW], PutRequest.type, "op1")[: settings.w]
-            delays = [one for one in keep_behind(others(informed), Hold, "op1") if one.type != RepairRequest.type]
-            delays += intercept(Hold, GetRequest.type, informed, "op2")
-            yield [*delays, FIRST, NEW, read]
+            yield [Skew("n1", CLOCK_AHEAD_US), Gap(MS), via(FIRST, "n1"), NEW, read_all]
+        return
+
+    # Keep the first write from the nodes that the second one asks for the latest version.
+    asked_nodes = attempt.recipients([FIRST, NEW], GetRequest.type, "op2")[: settings.r]
+    yield [*intercept(Hold, PutRequest.type, asked_nodes, "op1"), FIRST, NEW, read_all]
+
+    # Or let it reach only w nodes, and keep the second one from asking those.
+    holders = attempt.recipients([FIRST, NEW], PutRequest.type, "op1")[: settings.w]
+    delays = [step for step in keep_behind(attempt.others(holders), Hold, "op1") if step.type != RepairRequest.type]
+    delays += intercept(Hold, GetRequest.type, holders, "op2")
+    yield [*delays, FIRST, NEW, read_all]

@@ -7,6 +7,9 @@ that two writes through one coordinator stay siblings if neither saw the other (
 
 A client may have seen only the later one of these writes. So a context can have gaps, like the vectors with exceptions
 of Malkhi and Terry ("Concise version vectors in WinFS", 2005).
+
+A context lists *runs* of consecutive writes. (A, 5) ends a run with A's fifth write. It starts with A's first write,
+unless a negative entry comes before it: (A, -3), (A, 5) are the third to fifth.
 """
 
 from collections.abc import Iterable, Iterator
@@ -48,7 +51,11 @@ def merge_all(stored: Siblings, new: Iterable[Record]) -> Siblings:
 
 def lacks(stored: Siblings, offered: Siblings) -> bool:
     """Return True if ``offered`` has something that ``stored`` doesn't have or supersede."""
-    return any(not any(supersedes(record, new) for record in stored) for new in offered)
+    for new in offered:
+        is_covered = any(supersedes(record, new) for record in stored)
+        if not is_covered:
+            return True
+    return False
 
 
 def context_of(records: Siblings) -> Context:
@@ -57,9 +64,9 @@ def context_of(records: Siblings) -> Context:
     return _context(chain(dots, *(_runs(record.context or ()) for record in records)))
 
 
-def joined(one: Context, other: Context) -> Context:
+def joined(context: Context, other: Context) -> Context:
     """Return the smallest context that includes both."""
-    return _context(chain(_runs(one), _runs(other)))
+    return _context(chain(_runs(context), _runs(other)))
 
 
 def _runs(context: Context) -> Iterator[tuple[str, int, int]]:
@@ -74,14 +81,14 @@ def _runs(context: Context) -> Iterator[tuple[str, int, int]]:
 
 
 def _context(runs: Iterable[tuple[str, int, int]]) -> Context:
-    merged: list[tuple[str, int, int]] = []
-    for writer, first, last in sorted(runs):
-        if merged and merged[-1][0] == writer and first <= merged[-1][2] + 1:
-            merged[-1] = writer, merged[-1][1], max(last, merged[-1][2])
-        else:
-            merged.append((writer, first, last))
+    """Encode runs as a context. A writer's runs that overlap or touch become one."""
     context: list[tuple[str, int]] = []
-    for writer, first, last in merged:
+    for writer, first, last in sorted(runs):
+        if context:
+            previous_writer, previous_last = context[-1]
+            if writer == previous_writer and first <= previous_last + 1:
+                context[-1] = (writer, max(last, previous_last))
+                continue
         if first > 1:
             context.append((writer, -first))
         context.append((writer, last))

@@ -10,18 +10,18 @@ from collections.abc import Iterable
 from engine.model.values import Version
 
 LEVELS = 3
-_BITS = 4
+_BITS_PER_LEVEL = 4
 
 
 def leaf(key: str) -> int:
     """Return the leaf that a key belongs to."""
     digest = hashlib.blake2b(key.encode(), digest_size=2).digest()
-    return int.from_bytes(digest, "big") >> (16 - _BITS * LEVELS)
+    return int.from_bytes(digest, "big") >> (16 - _BITS_PER_LEVEL * LEVELS)
 
 
 def children(nodes: Iterable[int]) -> list[int]:
     """Return the children of these nodes."""
-    return [(node << _BITS) + child for node in nodes for child in range(1 << _BITS)]
+    return [(node << _BITS_PER_LEVEL) + child for node in nodes for child in range(1 << _BITS_PER_LEVEL)]
 
 
 class Tree:
@@ -29,15 +29,16 @@ class Tree:
 
     def __init__(self, versions: dict[str, tuple[Version, ...]]) -> None:
         self._hashes: list[dict[int, int]] = [{} for _ in range(LEVELS + 1)]
-        for key, stored in versions.items():
-            text = "\x1f".join((key, *(f"{one.counter}@{one.writer}{one.tie or ''}" for one in stored)))
+        for key, key_versions in versions.items():
+            labels = [f"{version.counter}@{version.writer}{version.tie or ''}" for version in key_versions]
+            text = "\x1f".join((key, *labels))
             # A 48-bit number in JSON is exact in any language.
             digest = int.from_bytes(hashlib.blake2b(text.encode(), digest_size=6).digest(), "big")
-            place = leaf(key)
+            node = leaf(key)
             for level in range(LEVELS, -1, -1):
                 hashes = self._hashes[level]
-                hashes[place] = hashes.get(place, 0) ^ digest
-                place >>= _BITS
+                hashes[node] = hashes.get(node, 0) ^ digest
+                node >>= _BITS_PER_LEVEL
 
     def leaves(self) -> dict[int, int]:
         """Return the hashes of all leaves that have keys."""
@@ -50,9 +51,8 @@ class Tree:
 
     def hashes(self, level: int, nodes: Iterable[int]) -> dict[int, int]:
         """Return the hashes of these nodes. A node without keys has 0."""
-        known = self._hashes[level]
-        return {node: known.get(node, 0) for node in nodes}
+        return {node: self._hashes[level].get(node, 0) for node in nodes}
 
-    def differing(self, level: int, theirs: dict[int, int]) -> tuple[int, ...]:
+    def differing(self, level: int, peer_hashes: dict[int, int]) -> tuple[int, ...]:
         """Return the nodes whose hashes differ from those of the other tree."""
-        return tuple(node for node, digest in self.hashes(level, theirs).items() if digest != theirs[node])
+        return tuple(node for node, digest in self.hashes(level, peer_hashes).items() if digest != peer_hashes[node])

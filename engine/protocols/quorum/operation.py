@@ -13,6 +13,7 @@ from engine.protocols.sessions import is_too_old
 from engine.protocols.tally import Quorum, TalliedOperation, Tally
 
 Phase = Literal["ask", "put", "get", "write_back"]
+"""A write may *ask* for the latest version, and then *puts*. A read *gets*, and may *write back* what it found."""
 
 
 class QuorumOperation(TalliedOperation, eq=False):
@@ -21,6 +22,10 @@ class QuorumOperation(TalliedOperation, eq=False):
     Attributes:
         placements: Where the key is stored. While that changes, there are two: the old replicas, which reads ask, and
             the new ones, which get all writes as well.
+        record: What a write stores, once it has its version.
+        replies: The records that each node has replied with.
+        found: The newest records of all replies.
+        winner: The last node whose reply added something to ``found``.
     """
 
     placements: tuple[Placement, ...] = ()
@@ -32,7 +37,10 @@ class QuorumOperation(TalliedOperation, eq=False):
 
     def start_over(self) -> None:
         """Forget all answers."""
-        self.answers, self.replies, self.found, self.winner = (), {}, (), None
+        self.answers = ()
+        self.replies = {}
+        self.found = ()
+        self.winner = None
 
     def request(self, hint_for: str | None = None) -> Message:
         """Return the current round's request, or the one for a fallback of the replica ``hint_for``."""
@@ -76,18 +84,23 @@ class QuorumOperation(TalliedOperation, eq=False):
         """
         writes = phase in ("put", "write_back")
         placements = self.placements if writes else self.placements[:1]
-        return tuple([Quorum(one.replicas(self.key), self._needed(phase, one)) for one in placements])
+        return tuple([Quorum(placement.replicas(self.key), self._needed(phase, placement)) for placement in placements])
 
     def _needed(self, phase: Phase, placement: Placement) -> int:
+        """Return how many of a placement's replicas have to answer in a phase."""
         # An own quorum was chosen for one n. For the replicas before or after a change of n, it could be too small.
-        own = self.quorum if self.quorum and (placement.n, placement.w, placement.r) == self.settings.quorums else None
+        own_quorum = None
+        if self.quorum and (placement.n, placement.w, placement.r) == self.settings.quorums:
+            own_quorum = self.quorum
         match phase:
             case "put":
-                return own or placement.w
+                return own_quorum or placement.w
             case "write_back":
                 return placement.repaired
-            case "get" if own or self.read_from == "one":
-                return own or 1
+            case "get" if own_quorum:
+                return own_quorum
+            case "get" if self.read_from == "one":
+                return 1
         return placement.r
 
     def holders(self) -> Tally | None:
@@ -106,19 +119,20 @@ class QuorumOperation(TalliedOperation, eq=False):
         self.round = number
         self.tally = tally
 
-    def answer(self, node: str, reply_kind: ReplyKind, attempt: int, records: Siblings, at_us: Us) -> bool:
+    def answer(self, node: str, reply_kind: ReplyKind, round_number: int, records: Siblings, at_us: Us) -> bool:
         """Record an answer. Return False if it says nothing new: a duplicate, or from a node that wasn't asked."""
-        if attempt == self.round:
+        if round_number == self.round:
             if not self.tally.count(node, positive=reply_kind in ("ack", "value")):
                 return False
-        elif any(known.node == node and known.round == attempt for known in self.answers):
+        elif any(earlier.node == node and earlier.round == round_number for earlier in self.answers):
             return False
-        self.add_answer(node, at_us, attempt, reply_kind, records)
-        if reply_kind == "value" and self.pending and attempt == self.round:
+        self.add_answer(node, at_us, round_number, reply_kind, records)
+        if reply_kind == "value" and self.pending and round_number == self.round:
             self.replies[node] = records
             merged = merge_all(self.found, records)
             if merged is not self.found:
-                self.found, self.winner = merged, node
+                self.found = merged
+                self.winner = node
         return True
 
     def lags(self, node: str) -> bool:

@@ -1,9 +1,24 @@
-"""Turn an operation on a counter or a set into a part: the client drafts it, and its writer gives it a version."""
+"""Turn an operation on a counter or a set into a part: the client drafts it, and its writer gives it a version.
+
+A *part* is one of the records that make up the value. A WholeNumber or a WholeSet has the whole value. A Shard has the
+sum of one writer's increments. An Element or a Cell has one change of a set: "+apple", "-apple", or "-" for all items.
+"""
 
 from engine.cluster import Invocation, OperationRole
 from engine.model.changes import Fact
 from engine.model.commands import OperationCommand
-from engine.model.datatypes import PARTS, Cell, Draft, Shard, WholeNumber, WholeSet, as_read, items_of, set_text
+from engine.model.datatypes import (
+    PARTS,
+    Cell,
+    Draft,
+    Element,
+    Shard,
+    WholeNumber,
+    WholeSet,
+    as_read,
+    items_of,
+    set_text,
+)
 from engine.model.operations import OPERATION_TYPES
 from engine.model.settings import Settings
 from engine.model.units import Us
@@ -27,37 +42,49 @@ class MergingRole(OperationRole):
 
 def draft(command: OperationCommand, known: Siblings, settings: Settings, clock_us: Us) -> Draft:
     """Return what a client wants to store, given the parts that it has read or written so far."""
-    part, sign = PARTS[settings.datatype][settings.merge], OPERATION_TYPES[command.kind].sign
-    operand = command.value or ""
+    part_type = PARTS[settings.datatype][settings.merge]
+    sign = OPERATION_TYPES[command.kind].sign
+    operand = command.value or ""  # An amount, an item, or nothing if the command clears a set.
     before = as_read(known)[0].value if known else None
-    if part is WholeNumber:
+    superseded = known
+    if part_type is WholeNumber:
         value = str(int(before or 0) + int(operand))
-    elif part is WholeSet:
-        others = [item for item in items_of(before) if operand and item != operand]
+    elif part_type is WholeSet:
+        others = [item for item in items_of(before) if item != operand] if operand else []
         value = set_text([*others, operand] if sign == "+" else others)
-    else:
+    elif part_type is Element:
         value = sign + operand
-        known = tuple(one for one in known if part is not Shard and operand in ("", one.value[1:]))
-    return Draft(value, context_of(known) if settings.versions == "vector" and part is not Cell else (), clock_us)
+        if operand:
+            superseded = tuple(change for change in known if change.value[1:] == operand)
+    else:
+        # What a Shard or a Cell supersedes is up to its writer.
+        return Draft(sign + operand, (), clock_us)
+    context = context_of(superseded) if settings.versions == "vector" else ()
+    return Draft(value, context, clock_us)
 
 
 def new_part(operation: QuorumOperation, writer: str, storage: QuorumStorage) -> Record:
     """Give a client's draft a version. The writer's disk remembers its counters, and its sum."""
-    settings, key, drafted = operation.settings, operation.key, operation.options.draft
-    assert drafted is not None
-    part, value, context = PARTS[settings.datatype][settings.merge], drafted.value, drafted.context
+    settings = operation.settings
+    key = operation.key
+    client_draft = operation.options.draft
+    assert client_draft is not None
+    part_type = PARTS[settings.datatype][settings.merge]
+    value = client_draft.value
+    context = client_draft.context
     if settings.versions == "clock":
-        return part(value, Version(storage.issue(key, drafted.clock_us), writer), operation.id)
-    if part is Cell:
+        return part_type(value, Version(storage.issue(key, client_draft.clock_us), writer), operation.id)
+    if part_type is Cell:
         # It supersedes the same change with an earlier timestamp. Everything else is decided when it's read.
         writer = f"{writer} {value}"
-        counter = storage.issue(f"{key}/{writer}", drafted.clock_us)
-        return part(value, Version(counter, writer), operation.id, ((writer, counter),))
-    if not part.is_whole and part is not Shard:
+        counter = storage.issue(f"{key}/{writer}", client_draft.clock_us)
+        return part_type(value, Version(counter, writer), operation.id, ((writer, counter),))
+    if part_type is Element:
         # Each item has its own numbers. Otherwise, the other items would leave more and more gaps in its contexts.
         writer = f"{writer} {value[1:] or '*'}"
     counter = storage.issue(f"{key}/{writer}")
-    if part is Shard:
+    if part_type is Shard:
         storage.sums[key] = storage.sums.get(key, 0) + int(value)
-        value, context = str(storage.sums[key]), ((writer, counter),)
-    return part(value, Version(counter, writer), operation.id, context)
+        value = str(storage.sums[key])
+        context = ((writer, counter),)
+    return part_type(value, Version(counter, writer), operation.id, context)

@@ -40,18 +40,19 @@ def transfers(old: Placement, new: Placement, lost: Collection[str]) -> tuple[Tr
     Args:
         lost: Nodes that were removed while they were down, so their data can no longer be read.
     """
-    found: dict[Transfer, None] = {}
+    distinct: dict[Transfer, None] = {}
     for token in sorted({*old.ring.tokens, *new.ring.tokens}):
-        before, after = old.after(token), new.after(token)
-        gaining = tuple(node for node in after if node not in before)
-        copies = max(0, old.repaired - len(set(before) - set(after)))
+        before = old.after(token)
+        after = new.after(token)
+        newcomers = tuple(node for node in after if node not in before)
+        copies_left = max(0, old.repaired - len(set(before) - set(after)))
         sources = tuple(node for node in before if node not in lost)
         quorum = min(old.r, len(sources))
-        if copies + len(gaining) < new.repaired:
-            found[Transfer(sources, after, quorum, new.repaired)] = None
-        elif gaining:
-            found[Transfer(sources, gaining, quorum, max(0, new.repaired - copies))] = None
-    return tuple(found)
+        if copies_left + len(newcomers) < new.repaired:
+            distinct[Transfer(sources, after, quorum, new.repaired)] = None
+        elif newcomers:
+            distinct[Transfer(sources, newcomers, quorum, max(0, new.repaired - copies_left))] = None
+    return tuple(distinct)
 
 
 class MoveDue(Timer, frozen=True, gc=False):
@@ -75,10 +76,10 @@ class Rebalancing(Role):
         self._responded: tuple[str, ...] = ()
         # For each key that is stored here but belongs elsewhere, the replicas that haven't confirmed that they have it.
         self._unconfirmed: dict[str, tuple[str, ...]] = {}
-        self._planned = False
+        self._has_timer = False
 
     def start(self) -> None:
-        self._unplan()
+        self._stop_timer()
         self.receive(self._change, self._transfers)
         self.hand_over()
 
@@ -93,15 +94,16 @@ class Rebalancing(Role):
         self._change = change
         self._transfers = tuple(transfer for transfer in transfers if here in transfer.receivers)
         self._responded = (here,)
-        self.has_data = not self._missing()
+        self.has_data = not self._unfinished_transfers()
         if not self.has_data and self.host.up:
             # Start with as few nodes as possible. If they don't answer, ``on_move_due`` asks all of them.
             asked = dict.fromkeys(self._responded)
-            for transfer in self._missing():
-                asked |= dict.fromkeys(sorted(transfer.sources, key=lambda node: node not in asked)[: transfer.quorum])
+            for transfer in self._unfinished_transfers():
+                already_asked_first = sorted(transfer.sources, key=lambda node: node not in asked)
+                asked |= dict.fromkeys(already_asked_first[: transfer.quorum])
             self._ask(list(asked))
 
-    def _missing(self) -> list[Transfer]:
+    def _unfinished_transfers(self) -> list[Transfer]:
         return [
             transfer
             for transfer in self._transfers
@@ -109,27 +111,29 @@ class Rebalancing(Role):
         ]
 
     def _ask(self, nodes: list[str]) -> None:
-        asked = dict.fromkeys(node for node in nodes if node not in self._responded)
-        for node in asked if self.host.listens else ():
-            versions = shared_versions(self.host, node)
-            self.out.send(node, GossipDigest(versions=versions, pull=True, push=False, change=self._change))
-        self._schedule()
+        """Request the missing records from each of these nodes that hasn't responded yet."""
+        if self.host.listens:
+            for node in dict.fromkeys(nodes):
+                if node not in self._responded:
+                    versions = shared_versions(self.host, node)
+                    self.out.send(node, GossipDigest(versions=versions, pull=True, push=False, change=self._change))
+        self._update_timer()
 
     def received(self, source: str, change: int) -> None:
         """Note that a node has sent everything that it had for this one when the change began."""
         if change == self._change and source not in self._responded:
             self._responded += (source,)
-            self.has_data = not self._missing()
+            self.has_data = not self._unfinished_transfers()
 
     # Transferring
 
     def hand_over(self) -> None:
         """Offer the records that belong to other nodes, now that the replicas have changed."""
-        self._unconfirmed = {
-            key: replicas
-            for key in self.host.storage.records
-            if self.host.id not in (replicas := self.host.replicas(key))
-        }
+        self._unconfirmed = {}
+        for key in self.host.storage.records:
+            replicas = self.host.replicas(key)
+            if self.host.id not in replicas:
+                self._unconfirmed[key] = replicas
         self._offer(list(self._unconfirmed))
 
     def store(self, key: str, records: Siblings) -> bool:
@@ -143,9 +147,14 @@ class Rebalancing(Role):
         if merged is stored or not merged:
             return False
         host.store(key, merged)
-        if merged[-1].expires_us or len(merged) > 1 or host.storage.purged or host.settings.tombstone_gc != "never":
+
+        # Most records never expire or get purged, and skipping the call for them is faster.
+        may_expire = merged[-1].expires_us or len(merged) > 1
+        if may_expire or host.storage.purged or host.settings.tombstone_gc != "never":
             host.role(Compaction).stored(key)
-        if host.id not in (replicas := host.replicas(key)):
+
+        replicas = host.replicas(key)
+        if host.id not in replicas:
             self._unconfirmed[key] = replicas
             self._offer([key])
         return True
@@ -155,50 +164,55 @@ class Rebalancing(Role):
         return sum(self.store(key, records) for key, records in batch.items())
 
     def _offer(self, keys: list[str]) -> None:
+        """Send the records of these keys to the replicas that haven't confirmed them, in one message for each."""
         batches: dict[str, dict[str, Siblings]] = {}
-        for key in keys if self.host.listens else ():
-            for node in self._unconfirmed[key]:
-                batches.setdefault(node, {})[key] = self.host.storage.records[key]
+        if self.host.listens:
+            for key in keys:
+                for node in self._unconfirmed[key]:
+                    batches.setdefault(node, {})[key] = self.host.storage.records[key]
         for node, records in batches.items():
             self.out.note("moves", node=self.host.id, target=node, records=len(records))
             self.out.send(node, GossipPush(missed=records, moved=self.host.placements[0].epoch))
-        self._schedule()
+        self._update_timer()
 
     @handles(TransferAck)
     def on_transfer_ack(self, source: str, ack: TransferAck) -> None:
+        """Count a replica's confirmation. Delete a key that belongs elsewhere once all of its replicas have it."""
         if ack.moved != self.host.placements[0].epoch:
             return  # The sender may since have stopped being a replica, and have handed these records back.
         for key, versions in ack.versions.items():
             stored = self.host.storage.records.get(key)
-            if key not in self._unconfirmed or stored is None or any(one.version not in versions for one in stored):
+            if key not in self._unconfirmed or stored is None:
                 continue
-            left = tuple(node for node in self._unconfirmed[key] if node != source)
-            if left:
-                self._unconfirmed[key] = left
+            if any(record.version not in versions for record in stored):
+                continue  # A newer record has arrived since the offer.
+            still_unconfirmed = tuple(node for node in self._unconfirmed[key] if node != source)
+            if still_unconfirmed:
+                self._unconfirmed[key] = still_unconfirmed
                 continue
             del self._unconfirmed[key]
             if self.host.id not in self.host.replicas(key):
                 self.host.store(key, ())
-        self._schedule()
+        self._update_timer()
 
     # Timeouts
 
-    def _schedule(self) -> None:
+    def _update_timer(self) -> None:
         """Schedule another try if anything is unfinished."""
         if not self._unconfirmed and self.has_data:
-            self._unplan()
-        elif not self._planned:
-            self._planned = True
+            self._stop_timer()
+        elif not self._has_timer:
+            self._has_timer = True
             self.out.wake_after(self.host.settings.handoff_every_us, MoveDue())
 
-    def _unplan(self) -> None:
-        self._planned = False
+    def _stop_timer(self) -> None:
+        self._has_timer = False
         self.out.cancel(MoveDue)
 
     @handles(MoveDue)
     def on_move_due(self, timer: MoveDue) -> None:
-        self._unplan()
-        self._ask([node for transfer in self._missing() for node in transfer.sources])
+        self._stop_timer()
+        self._ask([node for transfer in self._unfinished_transfers() for node in transfer.sources])
         # A tombstone may have been purged in the meantime.
         self._unconfirmed = {key: nodes for key, nodes in self._unconfirmed.items() if key in self.host.storage.records}
         self._offer(list(self._unconfirmed))

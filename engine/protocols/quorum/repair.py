@@ -60,12 +60,19 @@ class StepTimeout(Timer, frozen=True, gc=False):
     step: int
 
 
-class _Session(Struct):
-    """A repair in progress. ``found`` has the records of each node, and ``failed`` the nodes that didn't answer."""
+class _RepairProgress(Struct):
+    """A repair in progress. It has two steps: collect the nodes' records, and stream those that are missing.
+
+    Attributes:
+        records_of: The records of each node that has sent them, by key.
+        waiting: The nodes that have yet to answer in this step.
+        failed: The nodes that are down, or didn't answer in time.
+        streamed: The number of missing records, or None during the first step.
+    """
 
     began_us: Us
     only_own_keys: bool
-    found: dict[str, dict[str, Siblings]]
+    records_of: dict[str, dict[str, Siblings]]
     waiting: list[str] = field(default_factory=list)
     failed: list[str] = field(default_factory=list)
     streamed: int | None = None
@@ -79,64 +86,78 @@ class FullRepair(Role):
     def __init__(self, host: Replica) -> None:
         super().__init__(host)
         self._step = 0
-        self._session: _Session | None = None
+        self._repair: _RepairProgress | None = None
 
     def stop(self) -> None:
-        self._session = None
+        self._repair = None
 
     def begin(self, *, only_own_keys: bool) -> None:
         """Start a repair. It replaces one that is in progress."""
         host = self.host
-        self._session = session = _Session(self.out.date_us, only_own_keys, {host.id: host.storage.records.copy()})
+        repair = _RepairProgress(self.out.date_us, only_own_keys, {host.id: host.storage.records.copy()})
+        self._repair = repair
         self.out.note("repair_begins", node=host.id)
         self._step += 1
         peers = [node for placement in host.placements for node in placement.members if node != host.id]
-        self._ask(session, dict.fromkeys(peers, ValidationRequest(step=self._step)))
+        self._ask(repair, dict.fromkeys(peers, ValidationRequest(step=self._step)))
 
-    def _ask(self, session: _Session, requests: dict[str, Message]) -> None:
+    def _ask(self, repair: _RepairProgress, requests: dict[str, Message]) -> None:
+        """Send a step's requests. A node that is known to be down fails without being asked."""
         for node, request in requests.items():
             if self.host.downtime_us(node) is None:
-                session.waiting.append(node)
+                repair.waiting.append(node)
                 self.out.send(node, request)
             else:
-                session.failed.append(node)
+                repair.failed.append(node)
         self.out.wake_after(self.host.settings.timeout_us, StepTimeout(self._step))
-        self._continue(session)
+        self._continue(repair)
 
-    def _continue(self, session: _Session) -> None:
-        if not session.waiting:
-            (self._stream if session.streamed is None else self._finish)(session)
+    def _continue(self, repair: _RepairProgress) -> None:
+        """Move on if no more answers are due in this step."""
+        if repair.waiting:
+            return
+        if repair.streamed is None:
+            self._stream(repair)
+        else:
+            self._finish(repair)
 
-    def _keys(self, session: _Session) -> list[str]:
+    def _keys(self, repair: _RepairProgress) -> list[str]:
         """Return the keys that the repair covers, and whose replicas have all answered so far."""
-        host, answered = self.host, session.found.keys() - session.failed
-        keys = dict.fromkeys(key for records in session.found.values() for key in records)
-        covered = (key for key in keys if not session.only_own_keys or host.id in host.replicas(key))
-        return [key for key in covered if answered.issuperset(host.replicas(key))]
+        host = self.host
+        responders = repair.records_of.keys() - repair.failed
+        keys = dict.fromkeys(key for records in repair.records_of.values() for key in records)
+        covered_keys = (key for key in keys if not repair.only_own_keys or host.id in host.replicas(key))
+        return [key for key in covered_keys if responders.issuperset(host.replicas(key))]
 
-    def _stream(self, session: _Session) -> None:
+    def _stream(self, repair: _RepairProgress) -> None:
+        """Merge the replicas' records of each key, and send the result to those that lack some of it."""
         missed: dict[str, dict[str, Siblings]] = {}
-        for key in self._keys(session):
-            copies = {node: session.found[node].get(key, ()) for node in self.host.replicas(key)}
+        for key in self._keys(repair):
+            copies = {node: repair.records_of[node].get(key, ()) for node in self.host.replicas(key)}
             merged = merge_all((), (record for records in copies.values() for record in records))
             for node, records in copies.items():
                 if lacks(records, merged):
                     missed.setdefault(node, {})[key] = merged
-        session.streamed = sum(map(len, missed.values()))
+        repair.streamed = sum(map(len, missed.values()))
         self.host.role(Rebalancing).store_all(missed.pop(self.host.id, {}))
         self._step += 1
-        self._ask(session, {node: StreamRequest(step=self._step, missed=records) for node, records in missed.items()})
+        self._ask(repair, {node: StreamRequest(step=self._step, missed=records) for node, records in missed.items()})
 
-    def _finish(self, session: _Session) -> None:
-        host, self._session = self.host, None
-        if session.failed:
-            self.out.note("repair_fails", node=host.id, nodes=", ".join(session.failed))
+    def _finish(self, repair: _RepairProgress) -> None:
+        """Report the outcome. If purges depend on repairs, tell the replicas which of their keys are repaired."""
+        host = self.host
+        self._repair = None
+        if repair.failed:
+            self.out.note("repair_fails", node=host.id, nodes=", ".join(repair.failed))
         else:
-            self.out.note("repair_done", node=host.id, records=session.streamed or 0)
-        repaired = self._keys(session)
-        for node in session.found if host.settings.tombstone_gc == "repair" else ():
-            keys = tuple(key for key in repaired if node in host.replicas(key))
-            finished = RepairFinished(keys=keys, began_us=session.began_us)
+            self.out.note("repair_done", node=host.id, records=repair.streamed or 0)
+        if host.settings.tombstone_gc != "repair":
+            return
+
+        repaired_keys = self._keys(repair)
+        for node in repair.records_of:
+            keys = tuple(key for key in repaired_keys if node in host.replicas(key))
+            finished = RepairFinished(keys=keys, began_us=repair.began_us)
             if node == host.id:
                 self.on_repair_finished(node, finished)
             elif keys:
@@ -145,26 +166,27 @@ class FullRepair(Role):
     @handles(ValidationReply, StreamAck)
     @handles_refusal(ValidationRequest, StreamRequest)
     def on_answer(self, node: str, message: StepMessage) -> None:
-        session = self._session
-        if session is None or message.step != self._step or node not in session.waiting:
+        """Handle a node's reply in the current step. If it has refused, ``message`` is the request."""
+        repair = self._repair
+        if repair is None or message.step != self._step or node not in repair.waiting:
             return
-        session.waiting.remove(node)
+        repair.waiting.remove(node)
         if isinstance(message, ValidationReply):
-            session.found[node] = message.stored
+            repair.records_of[node] = message.stored
         elif not isinstance(message, StreamAck):
-            session.failed.append(node)
-        self._continue(session)
+            repair.failed.append(node)
+        self._continue(repair)
 
     def expects(self, timer: StepTimeout) -> bool:
-        return self._session is not None and timer.step == self._step
+        return self._repair is not None and timer.step == self._step
 
     @handles(StepTimeout)
     def on_step_timeout(self, timer: StepTimeout) -> None:
-        session = self._session
-        assert session is not None
-        session.failed += session.waiting
-        session.waiting = []
-        self._continue(session)
+        repair = self._repair
+        assert repair is not None
+        repair.failed += repair.waiting
+        repair.waiting = []
+        self._continue(repair)
 
     # As a replica
 
@@ -179,6 +201,7 @@ class FullRepair(Role):
 
     @handles(RepairFinished)
     def on_repair_finished(self, source: str, finished: RepairFinished) -> None:
+        """Store the date of the repair, and check which tombstones may be purged now."""
         repaired_us = self.host.storage.repaired_us
         repaired_us |= {key: max(finished.began_us, repaired_us.get(key, 0)) for key in finished.keys}
         self.host.role(Compaction).start()

@@ -31,7 +31,8 @@ class ReplicaStore(Role):
 
     @handles(messages.GetRequest)
     def on_get_request(self, source: str, get: messages.GetRequest) -> None:
-        records, epoch = self.host.storage.stored(get.key), self.host.placements[0].epoch
+        records = self.host.storage.stored(get.key)
+        epoch = self.host.placements[0].epoch
         # No timer has aged a hint, or a value that arrived at this very moment.
         if records and (records[-1].expires_us or len(records) > 1):
             records = aged(records, self.out.date_us)
@@ -48,12 +49,16 @@ class ReplicaStore(Role):
 def mishandle(node: Replica, source: str, request: Message, mistake: Misbehavior) -> None:
     """Answer a request for a record against the rules, to show why a replica has them."""
     assert isinstance(request, messages.RoundMessage)
-    operation, key, number, epoch = request.operation, request.key, request.round, node.placements[0].epoch
+    operation = request.operation
+    key = request.key
+    round_number = request.round
+    epoch = node.placements[0].epoch
     node.out.note(mistake, node=node.id)
     if mistake == "hide_record":
-        node.out.send(source, messages.GetReply(operation=operation, key=key, round=number, epoch=epoch))
+        node.out.send(source, messages.GetReply(operation=operation, key=key, round=round_number, epoch=epoch))
         return
     if mistake == "overwrite":
         node.storage.records.pop(key, None)
         node.role(Rebalancing).store(key, request.records)
-    node.out.send(source, messages.PutAck(operation=operation, key=key, records=request.records, round=number))
+    ack = messages.PutAck(operation=operation, key=key, records=request.records, round=round_number)
+    node.out.send(source, ack)

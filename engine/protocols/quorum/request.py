@@ -24,6 +24,7 @@ from engine.protocols.quorum.storage import QuorumStorage
 from engine.protocols.quorum.tombstones import dated, is_purgeable, position, with_tie
 from engine.protocols.tally import Quorum, Tally
 
+# An operation is kept after its outcome, to show late answers. Those may never come, so there's a limit.
 OPERATIONS_KEPT = 100
 
 Op = TypeVar("Op", bound=QuorumOperation)
@@ -78,9 +79,7 @@ class QuorumRequest(MergingRole, Generic[Op]):
         settings = operation.settings
         self.operations[operation.id] = operation
         if len(self.operations) > OPERATIONS_KEPT:
-            # Forget the oldest one that has its outcome: its missing answers may never come.
-            for ended in [name for name, known in self.operations.items() if not known.pending][:1]:
-                del self.operations[ended]
+            self._forget_oldest_concluded()
         self.out.wake_after(settings.timeout_us, AttemptTimeout(operation.id, 1))
         if operation.type.reads:
             self._begin_round(operation, "get", 1, sampled=operation.read_from != "all")
@@ -90,6 +89,12 @@ class QuorumRequest(MergingRole, Generic[Op]):
             self._announce("compares_first" if operation.type.compares else "asks_first", operation)
         else:
             self._put(operation)
+
+    def _forget_oldest_concluded(self) -> None:
+        for name, operation in self.operations.items():
+            if not operation.pending:
+                del self.operations[name]
+                return
 
     def _begin_round(self, operation: Op, phase: Phase, number: int, *, sampled: bool = False) -> None:
         operation.begin_round(phase, number, self.tally_for(operation, phase, sampled=sampled))
@@ -113,37 +118,46 @@ class QuorumRequest(MergingRole, Generic[Op]):
             operation.record = self._new_record(operation)
 
     def _new_record(self, operation: Op) -> Record:
-        """Return the write's record with a new version, chosen in one of the four ways of ``Settings.versions``.
-
-        It never uses the same counter of a key twice.
-        """
-        key, versions, storage = operation.key, operation.settings.versions, self.host.storage
-        writer, last = storage.writer(self.host.id), 0
+        """Return the record that a write stores, with a new version, and with dates if it needs them."""
+        settings = operation.settings
+        writer = self.host.storage.writer(self.host.id)
         if operation.options.draft:
-            return new_part(operation, writer, storage)
-        if versions == "counter":
-            last = self.shared_counter.get(key, 0)
-            self.shared_counter[key] = last + 1
-        elif versions == "ask":
-            last = largest_counter(operation.found)
-        elif versions == "clock":
-            last = self.out.clock_us - 1
-        elif key not in storage.issued:
-            # A purge may have erased the counter that the client has seen.
-            last = max((number for name, number in operation.context if name == writer), default=0)
-        if (timestamp_us := operation.options.timestamp_us) is None:
-            # A node also issues its ballots, which mustn't make its versions skip ahead of the shared counter.
-            version = Version(last + 1 if versions == "counter" else storage.issue(key, last + 1), writer)
+            return new_part(operation, writer, self.host.storage)
+
+        timestamp_us = operation.options.timestamp_us
+        if timestamp_us is None:
+            version = Version(self._next_counter(operation, writer), writer)
         else:
             # Two writes can bring the same timestamp. With equal versions, each replica would keep the one it has.
             version = Version(timestamp_us, operation.client, (position(operation.id),))
         assert operation.value is not None
-        context = operation.context if versions == "vector" else None
+        context = operation.context if settings.versions == "vector" else None
         record = Record(operation.value, version, operation.id, context)
-        has_ties = versions == "clock" and operation.settings.ties == "cassandra"
-        if has_ties or operation.options.ttl_us or operation.settings.tombstone_gc != "never":
+
+        has_ties = settings.versions == "clock" and settings.ties == "cassandra"
+        if has_ties or operation.options.ttl_us or settings.tombstone_gc != "never":
             record = dated(record, self.out.date_us, operation.options.ttl_us)
         return with_tie(record) if has_ties else record
+
+    def _next_counter(self, operation: Op, writer: str) -> int:
+        """Choose a write's counter in one of the four ways of ``Settings.versions``. None is used twice for a key."""
+        key = operation.key
+        storage = self.host.storage
+        match operation.settings.versions:
+            case "counter":
+                # The disk also issues ballots, which mustn't make its versions skip ahead of the shared counter.
+                self.shared_counter[key] = self.shared_counter.get(key, 0) + 1
+                return self.shared_counter[key]
+            case "ask":
+                return storage.issue(key, least=largest_counter(operation.found) + 1)
+            case "clock":
+                return storage.issue(key, least=self.out.clock_us)
+            case "vector":
+                if key in storage.issued:
+                    return storage.issue(key)
+                # A purge may have erased the counter that the client has seen.
+                last_seen = max((counter for name, counter in operation.context if name == writer), default=0)
+                return storage.issue(key, least=last_seen + 1)
 
     def _put(self, operation: Op) -> None:
         self.choose(operation)
@@ -161,11 +175,12 @@ class QuorumRequest(MergingRole, Generic[Op]):
     def send_to(self, operation: Op, nodes: tuple[str, ...]) -> None:
         """Show who was asked, and send the round's request to these of them."""
         self.show(operation)
-        plain = operation.request()
+        plain_request = operation.request()
         for node in nodes:
             replica = operation.tally.fallback_for.get(node)
-            self.out.send(node, operation.request(replica) if replica else plain)
-        if nodes and (patience_us := self.patience_us(operation)):
+            self.out.send(node, operation.request(replica) if replica else plain_request)
+        patience_us = self.patience_us(operation)
+        if nodes and patience_us:
             self.out.wake_after(patience_us, SuspectDue(operation.id, operation.round, nodes))
 
     def patience_us(self, operation: Op) -> Us:
@@ -177,7 +192,7 @@ class QuorumRequest(MergingRole, Generic[Op]):
 
     @handles(messages.PutAck)
     def on_put_ack(self, node: str, ack: messages.PutAck) -> None:
-        operation = self._answered(node, ack, "ack")
+        operation = self._add_answer(node, ack, "ack")
         if operation is None:
             return
         code = "ack" if operation.pending and operation.round == ack.round else "late_ack"
@@ -186,45 +201,54 @@ class QuorumRequest(MergingRole, Generic[Op]):
 
     @handles(messages.GetReply)
     def on_get_reply(self, node: str, reply: messages.GetReply) -> None:
-        known = self.operations.get(reply.operation)
-        if known is not None and known.pending and known.placements[0].epoch != reply.epoch:
+        """Count a node's records toward the quorum. A reply after a read's OK can still lead to a read repair."""
+        operation = self.operations.get(reply.operation)
+        if operation is not None and operation.pending and operation.placements[0].epoch != reply.epoch:
             return  # It was sent before the replicas changed, and may lack what they have now. They're asked again.
-        operation = self._answered(node, reply, "value")
+        operation = self._add_answer(node, reply, "value")
         if operation is None:
             return
-        have, needed = operation.tally.have, operation.tally.needed
-        if not operation.pending or operation.round != reply.round:
+
+        if operation.pending and operation.round == reply.round:
+            self._note_reply(operation, node, as_read(reply.records))
+        else:
             self.note("late_reply", operation, node=node)
             if operation.type.reads and operation.code == "quorum_reached":
                 operation.replies[node] = reply.records
                 self._repair(operation, (node,))
-        elif not (records := as_read(reply.records)):
+        self._settle(operation)
+
+    def _note_reply(self, operation: Op, node: str, records: Siblings) -> None:
+        have = operation.tally.have
+        needed = operation.tally.needed
+        if not records:
             self.note("reply_empty", operation, node=node, have=have, needed=needed)
         elif len(records) > 1:
             values = ", ".join(record.value for record in records)
             self.note("reply_siblings", operation, node=node, values=values, have=have, needed=needed)
         else:
-            value, counter = records[0].value, records[0].version.counter
-            self.note("reply", operation, node=node, value=value, counter=counter, have=have, needed=needed)
-        self._settle(operation)
+            counter = records[0].version.counter
+            self.note("reply", operation, node=node, value=records[0].value, counter=counter, have=have, needed=needed)
 
     @handles(messages.RepairAck)
     def on_repair_ack(self, node: str, ack: messages.RepairAck) -> None:
-        # No round waits for a repair in the background.
-        if ack.round and (operation := self._answered(node, ack, "ack")):
+        if ack.round == 0:
+            return  # No round waits for a repair in the background.
+        operation = self._add_answer(node, ack, "ack")
+        if operation is not None:
             self.note("repaired", operation, node=node)
             self._settle(operation)
 
     @handles_refusal(messages.PutRequest, messages.GetRequest, messages.RepairRequest)
     def on_refusal(self, node: str, request: messages.RoundMessage) -> None:
-        operation = self._answered(node, request, "refused")
+        operation = self._add_answer(node, request, "refused")
         if operation is not None:
             self.note("refused", operation, node=node)
             if request.round == operation.round:
                 self.replace(operation, (node,))
             self._settle(operation)
 
-    def _answered(self, node: str, message: messages.RoundMessage, kind: ReplyKind) -> Op | None:
+    def _add_answer(self, node: str, message: messages.RoundMessage, kind: ReplyKind) -> Op | None:
         """Add an answer to its operation, and return that. None: it's forgotten, or has no use for the answer."""
         operation = self.operations.get(message.operation)
         if operation is None or not operation.answer(node, kind, message.round, message.records, self.out.now_us):
@@ -245,16 +269,16 @@ class QuorumRequest(MergingRole, Generic[Op]):
         settings = operation.settings
         is_sticky = operation.phase == "get" and settings.session == "sticky" and not settings.sloppy
         if operation.phase == "write_back" or is_sticky:
-            more = tally.ask_instead(nodes, operation.replies) if operation.pending else ()
-        elif operation.settings.sloppy and (operation.pending or operation.phase == "put"):
-            more = tally.ask_fallbacks(nodes, operation.placements[-1].ring.order(operation.key))
+            replacements = tally.ask_instead(nodes, operation.replies) if operation.pending else ()
+        elif settings.sloppy and (operation.pending or operation.phase == "put"):
+            replacements = tally.ask_fallbacks(nodes, operation.placements[-1].ring.order(operation.key))
             code = "write_fallback" if operation.phase == "put" else "read_fallback"
-            for node in more:
+            for node in replacements:
                 self.note(code, operation, node=node, silent=tally.replica(node))
         else:
             return
-        if more:
-            self.send_to(operation, more)
+        if replacements:
+            self.send_to(operation, replacements)
 
     # Outcomes
 
@@ -273,15 +297,18 @@ class QuorumRequest(MergingRole, Generic[Op]):
 
     def _reached(self, operation: Op) -> None:
         """The round has its quorum. Begin the next one, or say OK."""
-        is_blocking_read = operation.phase == "get" and operation.settings.read_repair == "blocking"
         if operation.phase == "ask" and operation.allows(operation.found):
             self._put(operation)
-        elif operation.options.at_least and operation.is_too_old:
+            return
+        if operation.options.at_least and operation.is_too_old:
             self._ask_further(operation)
-        elif is_blocking_read and self._may_repair(operation) and (tally := operation.holders()):
-            self._write_back(operation, tally)
-        else:
-            self.conclude(operation, "quorum_reached")
+            return
+        if operation.phase == "get" and operation.settings.read_repair == "blocking" and self._may_repair(operation):
+            too_few_holders = operation.holders()
+            if too_few_holders:
+                self._write_back(operation, too_few_holders)
+                return
+        self.conclude(operation, "quorum_reached")
 
     def _may_repair(self, operation: Op) -> bool:
         """Return False if a read found a tombstone that may be purged. Replicas would hand it back and forth forever.
@@ -292,21 +319,25 @@ class QuorumRequest(MergingRole, Generic[Op]):
 
     def _ask_further(self, operation: Op) -> None:
         """Wait for one more reply, from any replica, because the session has seen something newer."""
-        tally, replicas = operation.tally, operation.placements[0].replicas(operation.key)
-        asked, quorum = tally.asked, Quorum(replicas, tally.have_of(Quorum(replicas, 0)) + 1)
-        if sum(not tally.is_lost(replica) for replica in replicas) < quorum.needed:
+        tally = operation.tally
+        replicas = operation.placements[0].replicas(operation.key)
+        needed = tally.have_of(Quorum(replicas, 0)) + 1
+        reachable = [replica for replica in replicas if not tally.is_lost(replica)]
+        if len(reachable) < needed:
             self.conclude(operation, "too_old")
             return
-        tally.ask_all((quorum,))
+
+        asked_before = len(tally.asked)
+        tally.ask_all((Quorum(replicas, needed),))
         self.note("session_waits", operation)
-        self.send_to(operation, tally.asked[len(asked) :])
+        self.send_to(operation, tally.asked[asked_before:])
 
     def _write_back(self, operation: Op, tally: Tally) -> None:
         """Write the result to just enough replicas that the next read can't miss it."""
         operation.begin_round("write_back", 2, tally)
         self.note("writes_back", operation, **newest(operation.found), have=tally.have, needed=tally.needed)
-        more = tally.ask_more([quorum.needed - tally.have_of(quorum) for quorum in tally.quorums], operation.replies)
-        self.send_to(operation, more)
+        missing_copies = [quorum.needed - tally.have_of(quorum) for quorum in tally.quorums]
+        self.send_to(operation, tally.ask_more(missing_copies, preferred=operation.replies))
 
     def _impossible(self, operation: Op) -> None:
         """The round can't get its quorum. Fail, or leave the next attempt to the timeout."""
@@ -332,6 +363,7 @@ class QuorumRequest(MergingRole, Generic[Op]):
     # Timeouts
 
     def expects(self, timer: AttemptTimeout | SuspectDue) -> bool:
+        """Return True if a timer still matters. After its outcome, only a write still replaces silent nodes."""
         operation = self.operations.get(timer.operation)
         if operation is None:
             return False
@@ -342,6 +374,7 @@ class QuorumRequest(MergingRole, Generic[Op]):
 
     @handles(AttemptTimeout)
     def on_attempt_timeout(self, timer: AttemptTimeout) -> None:
+        """Fail if no retry is left. Otherwise, ask every replica that hasn't answered positively."""
         operation = self.operations[timer.operation]
         if operation.attempt > operation.settings.retries:
             self.conclude(operation, "timeout")
@@ -363,19 +396,21 @@ class QuorumRequest(MergingRole, Generic[Op]):
     def configured(self, before: Settings) -> None:
         """Switch to the current replicas. Otherwise, a late write could count on a node that no read asks."""
         epochs = [placement.epoch for placement in self.host.placements]
-        for operation in [one for one in self.operations.values() if one.pending]:
-            followed = [placement.epoch for placement in operation.placements]
-            if followed == epochs:
+        pending = [operation for operation in self.operations.values() if operation.pending]
+        for operation in pending:
+            old_epochs = [placement.epoch for placement in operation.placements]
+            if old_epochs == epochs:
                 continue
             operation.placements = self.host.placements
-            if followed[0] != epochs[0] and operation.phase in ("ask", "get"):
+            if old_epochs[0] != epochs[0] and operation.phase in ("ask", "get"):
+                # Other replicas answer reads now, so the replies so far don't count.
                 operation.start_over()
                 self._begin_round(operation, operation.phase, operation.round)
                 self.send_to(operation, operation.tally.silent)
             else:
-                asked = operation.tally.asked
+                asked_before = operation.tally.asked
                 operation.tally.ask_all(operation.quorums(operation.phase))
-                self.send_to(operation, tuple(node for node in operation.tally.asked if node not in asked))
+                self.send_to(operation, tuple(node for node in operation.tally.asked if node not in asked_before))
                 self._settle(operation)
 
     def stop(self) -> None:

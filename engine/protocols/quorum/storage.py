@@ -44,8 +44,8 @@ class QuorumStorage(Storage):
     def with_hints(self, key: str) -> Siblings:
         """Return everything that this node has for a key: its records and its hints."""
         stored = self.records.get(key, ())
-        for (_, hinted), records in self.hints.items() if self.hints else ():
-            if hinted == key:
+        for (_, hinted_key), records in self.hints.items():
+            if hinted_key == key:
                 stored = merge_all(stored, records)
         return stored
 
@@ -58,8 +58,9 @@ Replica: TypeAlias = Node[QuorumStorage]
 
 def shared_versions(node: Replica, peer: str) -> dict[str, tuple[Version, ...]]:
     """Return a node's versions of the keys that both it and a peer store."""
-    return {
-        key: versions
-        for key, versions in node.storage.versions().items()
-        if peer in (replicas := node.replicas(key)) and node.id in replicas
-    }
+    shared = {}
+    for key, versions in node.storage.versions().items():
+        replicas = node.replicas(key)
+        if peer in replicas and node.id in replicas:
+            shared[key] = versions
+    return shared

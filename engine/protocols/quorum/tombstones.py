@@ -31,9 +31,14 @@ def with_tie(record: Record) -> Record:
     A tombstone beats a value with a TTL, which beats a plain one. Then the later deletion or expiry wins, then the
     shorter TTL, and then the greater value. After that, no client can tell which write has won.
     """
-    kind = 2 if record.value == TOMBSTONE else 1 if record.expires_us else 0
+    if record.value == TOMBSTONE:
+        rank = 2
+    elif record.expires_us:
+        rank = 1
+    else:
+        rank = 0
     written_us = record.deleted_us or 0
-    tie = kind, record.expires_us or written_us, written_us, record.value, position(record.write)
+    tie = rank, record.expires_us or written_us, written_us, record.value, position(record.write)
     return structs.replace(record, version=Version(record.version.counter, "", tie))
 
 
@@ -44,16 +49,21 @@ def position(operation: str) -> int:
 
 def aged(records: Siblings, date_us: Us) -> Siblings:
     """Return the records with a tombstone in place of each value that has expired."""
-    return tuple(
-        structs.replace(one, value=TOMBSTONE) if one.expires_us and one.expires_us <= date_us else one
-        for one in records
-    )
+    current = []
+    for record in records:
+        has_expired = record.expires_us and record.expires_us <= date_us
+        current.append(structs.replace(record, value=TOMBSTONE) if has_expired else record)
+    return tuple(current)
 
 
 def _grace_ends_us(records: Siblings, settings: Settings) -> Us | None:
     """Return the date at which the grace period of all siblings is over, or None unless all are dated tombstones."""
-    dates = [one.deleted_us for one in records if one.value == TOMBSTONE and one.deleted_us is not UNSET]
-    return max(dates) + settings.gc_grace_us if dates and len(dates) == len(records) else None
+    dates_us = []
+    for record in records:
+        if record.value != TOMBSTONE or record.deleted_us is UNSET:
+            return None
+        dates_us.append(record.deleted_us)
+    return max(dates_us) + settings.gc_grace_us if dates_us else None
 
 
 def is_purgeable(actor: Actor[QuorumStorage], key: str, records: Siblings) -> bool:
@@ -63,7 +73,10 @@ def is_purgeable(actor: Actor[QuorumStorage], key: str, records: Siblings) -> bo
     they have to expire, as with only_purge_repaired_tombstones in Cassandra.
     """
     mode = actor.settings.tombstone_gc
-    if mode == "never" or (ends_us := _grace_ends_us(records, actor.settings)) is None:
+    if mode == "never":
+        return False
+    ends_us = _grace_ends_us(records, actor.settings)
+    if ends_us is None:
         return False
     if mode == "timeout":
         return ends_us <= actor.out.date_us
@@ -94,38 +107,53 @@ class Compaction(Role):
     def stored(self, key: str) -> None:
         """React to new records of a key."""
         records = self.host.storage.records[key]
+        if key in self.host.storage.purged:
+            self._note_returning_value(key)
+        if any(record.expires_us or record.value == TOMBSTONE for record in records):
+            self._start_timer(key)
+
+    def _note_returning_value(self, key: str) -> None:
+        """Add a note, once, if the key has a value that a purged tombstone had deleted."""
+        storage = self.host.storage
         # Only the narration looks at what was purged. The node has forgotten it.
-        for record in records if key in self.host.storage.purged else ():
-            if record.value != TOMBSTONE and any(_deletes(one, record) for one in self.host.storage.purged[key]):
-                del self.host.storage.purged[key]
+        tombstones = storage.purged[key]
+        for record in storage.records[key]:
+            if record.value != TOMBSTONE and any(_deletes(tombstone, record) for tombstone in tombstones):
+                del storage.purged[key]
                 self.out.note("value_returns", node=self.host.id, key=key, value=record.value)
-                break
-        if any(one.expires_us or one.value == TOMBSTONE for one in records):
-            self._plan(key)
+                return
 
     def age(self, key: str) -> None:
         """Let a key's values expire, purge its tombstones, or plan that for later."""
-        host, date_us = self.host, self.out.date_us
+        host = self.host
+        date_us = self.out.date_us
         before = host.storage.records[key]
         records = aged(before, date_us)
         if host.settings.tombstone_gc != "never":
             # A tombstone may be from a time when none were purged.
-            records = tuple(dated(one, date_us, None) if one.deleted_us is UNSET else one for one in records)
+            records = tuple(
+                dated(record, date_us, None) if record.deleted_us is UNSET else record for record in records
+            )
         if records != before:
             host.store(key, records)
         for old, new in zip(before, records, strict=True):
             if old.value != new.value:
                 self.out.note("expired", node=host.id, key=key, value=old.value)
-        if not (host.settings.auto_compaction and self._purge(key)):
-            self._plan(key)
+
+        if host.settings.auto_compaction and self._purge(key):
+            return
+        self._start_timer(key)
 
     def compact(self) -> None:
         """Purge all tombstones that may be purged."""
-        if not sum(map(self._purge, list(self.host.storage.records))):
+        purged_keys = [key for key in list(self.host.storage.records) if self._purge(key)]
+        if not purged_keys:
             self.out.note("nothing_to_purge", node=self.host.id)
 
     def _purge(self, key: str) -> bool:
-        host, storage = self.host, self.host.storage
+        """Remove a key if it only has tombstones that may be purged. Return True if it's removed."""
+        host = self.host
+        storage = self.host.storage
         if not is_purgeable(host, key, storage.records[key]):
             return False
         storage.purged[key] = storage.records[key]
@@ -139,18 +167,21 @@ class Compaction(Role):
 
     def _due_us(self, key: str) -> Us | None:
         """Return the date at which ``age`` has something to do."""
-        records, settings = self.host.storage.records.get(key, ()), self.host.settings
-        if expiries_us := [one.expires_us for one in records if one.expires_us and one.value != TOMBSTONE]:
+        records = self.host.storage.records.get(key, ())
+        settings = self.host.settings
+        expiries_us = [record.expires_us for record in records if record.expires_us and record.value != TOMBSTONE]
+        if expiries_us:
             return min(expiries_us)
         if settings.tombstone_gc == "never":
             return None
-        if any(one.value == TOMBSTONE and one.deleted_us is UNSET for one in records):
-            return 0
+        if any(record.value == TOMBSTONE and record.deleted_us is UNSET for record in records):
+            return 0  # A tombstone without a date gets one immediately.
         may_purge = settings.tombstone_gc == "timeout" or is_purgeable(self.host, key, records)
         return _grace_ends_us(records, settings) if settings.auto_compaction and may_purge else None
 
-    def _plan(self, key: str) -> None:
-        if (due_us := self._due_us(key)) is not None:
+    def _start_timer(self, key: str) -> None:
+        due_us = self._due_us(key)
+        if due_us is not None:
             self.out.wake_after(max(1, due_us - self.out.date_us), AgingDue(key, due_us))
 
     def expects(self, timer: AgingDue) -> bool:
