@@ -127,7 +127,7 @@ def test_a_workload_skips_what_a_client_would_refuse() -> None:
 def test_what_does_not_fit_is_refused() -> None:
     register, counter = story_of(3), story_of(3, strategy="cassandra", datatype="counter")
     assert register.refusal(Increment("A", "x")) == register.refusal(AddItem("A", "x", "fig")) == "wrong_datatype"
-    assert {counter.refusal(one) for one in (Write("A", "x", "1"), Delete("A", "x"), Clear("A", "x"))} == {
+    assert {counter.refusal(command) for command in (Write("A", "x", "1"), Delete("A", "x"), Clear("A", "x"))} == {
         "wrong_datatype"
     }
     assert counter.refusal(Increment("A", "x", level="ANY")) == "counter_level"
@@ -179,7 +179,11 @@ def test_a_counter_converges_to_its_increments(runs: int) -> None:
     """Each acknowledged increment counts. One can only count more often if it was sent more often."""
     for seed in range(runs):
         run = random_run(seed, datatype="counter")
-        retries = {one.id: one.fields.attempt - 1 for one in run.changes if one.kind == "operation" and one.fields.via}
+        retries = {
+            change.id: change.fields.attempt - 1
+            for change in run.changes
+            if change.kind == "operation" and change.fields.via
+        }
         for name, key in observe(run.changes).items():
             key.calls += [replace(call, end=inf) for call in key.calls for _ in range(retries.get(call.name, 0))]
             assert has_right_sum(key, run.stored(name)), seed
@@ -242,13 +246,15 @@ def has_order(history: list[Operation], is_set: bool) -> bool:
         if any(b.end_us is not None and b.end_us < a.start_us for i, a in enumerate(order) for b in order[i:]):
             continue
         count, items = 0, set()
-        for one in order:
-            if one.reads and one.value != (set_text(items) if is_set else str(count)):
+        for operation in order:
+            if operation.reads and operation.value != (set_text(items) if is_set else str(count)):
                 break
-            count += int(one.value) if one.kind == "increment" else 0
-            items = {"add_item": items | {one.value}, "remove_item": items - {one.value}, "clear": set()}.get(
-                one.kind, items
-            )
+            count += int(operation.value) if operation.kind == "increment" else 0
+            items = {
+                "add_item": items | {operation.value},
+                "remove_item": items - {operation.value},
+                "clear": set(),
+            }.get(operation.kind, items)
         else:
             return True
     return False
@@ -262,9 +268,9 @@ def test_no_verdict_is_wrong(histories: int) -> None:
         ("add_item", "b"),
         ("remove_item", "a"),
         ("clear", None),
-        *(("read", one) for one in ("{}", "{a}", "{a, b}")),
+        *(("read", value) for value in ("{}", "{a}", "{a, b}")),
     )
-    counters = ("increment", "+1"), ("increment", "+2"), ("increment", "-1"), *(("read", one) for one in "012")
+    counters = ("increment", "+1"), ("increment", "+2"), ("increment", "-1"), *(("read", value) for value in "012")
     for number in range(histories):
         choices, history = sets if number % 2 else counters, []
         for place, (kind, value) in enumerate([choices[0], *rng.choices(choices, k=rng.randint(1, 4))]):

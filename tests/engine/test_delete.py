@@ -30,7 +30,7 @@ def stored(sim: qs.Simulation) -> list[str | None]:
 
 
 def stale_reads(sim: qs.Simulation) -> list[StaleReadState]:
-    return [one.fields for one in LiveStaleReads().watch(sim.take_changes()) if one.kind == "stale_read"]
+    return [change.fields for change in LiveStaleReads().watch(sim.take_changes()) if change.kind == "stale_read"]
 
 
 @pytest.mark.parametrize("settings", [*LEADERLESS, {"strategy": "leader"}], ids=str)

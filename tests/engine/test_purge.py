@@ -37,7 +37,7 @@ def test_a_replica_gets_the_tombstone_only_in_time(how: str, strategy: str, vers
 def test_a_tombstone_stays_while_it_has_a_sibling() -> None:
     story = story_of(3, versions="vector", tombstone_gc="timeout")
     story.play(PLUM, DELETE, Write("B", "x", "pear"), SkipTime(11 * DAY))
-    assert [one.value for one in story.state("record", "n1/x").siblings] == ["pear", TOMBSTONE]
+    assert [sibling.value for sibling in story.state("record", "n1/x").siblings] == ["pear", TOMBSTONE]
 
 
 @pytest.mark.parametrize(("purging", "value"), [(["n1", "n2"], TOMBSTONE), (["n1", "n2", "n3"], "pear")])

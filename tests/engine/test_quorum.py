@@ -121,10 +121,10 @@ def test_writers_share_one_counter(story: Story) -> None:
 def test_two_concurrent_writers_both_finish_with_different_versions(story: Story) -> None:
     story.do(Write("A", "x", "apple"), Write("B", "x", "pear"))
     story.wait(50)
-    one, other = story.state("operation", "op1"), story.state("operation", "op2")
-    assert {one.outcome, other.outcome} == {"ok"}
-    assert one.version.counter != other.version.counter
-    assert story.versions() == [max(one.version.counter, other.version.counter)] * 5
+    first, other = story.state("operation", "op1"), story.state("operation", "op2")
+    assert {first.outcome, other.outcome} == {"ok"}
+    assert first.version.counter != other.version.counter
+    assert story.versions() == [max(first.version.counter, other.version.counter)] * 5
 
 
 def test_a_client_can_have_twenty_pending_operations(story: Story) -> None:

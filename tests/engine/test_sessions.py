@@ -75,7 +75,7 @@ def test_a_sticky_client_keeps_to_a_replica_and_can_go_back_when_it_switches(str
     story.play(Crash("n1"))
     assert read(story, "B") == "apple"
     assert story.notes("session_switches")
-    assert [(one.client, one.guarantee, one.value) for one in violations(story.changes)] == [
+    assert [(violation.client, violation.guarantee, violation.value) for violation in violations(story.changes)] == [
         ("B", "monotonic_reads", "plum")
     ]
 
@@ -116,7 +116,9 @@ def test_a_lower_version_is_right_after_a_later_delete_or_write(history: str, wo
 def first_violation(changes: list[Change], client: str, code: str) -> list[int | None]:
     """Return the end time of the first read that fails the offline check, or an empty list."""
     # The writes of other clients can explain a read. Without their reads, they violate nothing.
-    own = {one.id: one for one in from_changes(changes) if one.client == client or one.writes}
+    own = {
+        operation.id: operation for operation in from_changes(changes) if operation.client == client or operation.writes
+    }
     verdict = sessions(own.values())[code]
     assert verdict.word != "unknown"
     return [own[name].end_us for name in verdict.witness[:1]]

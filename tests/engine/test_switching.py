@@ -31,18 +31,22 @@ def sandbox(seed: int = 1) -> Story:
 
 
 def disks(story: Story) -> dict[str, tuple[str, int]]:
-    records = (one for one in story.sim.snapshot() if isinstance(one.fields, RecordState))
-    return {one.id: (one.fields.value, one.fields.version.counter) for one in records}  # type: ignore[union-attr]
+    records = (change for change in story.sim.snapshot() if isinstance(change.fields, RecordState))
+    return {change.id: (change.fields.value, change.fields.version.counter) for change in records}  # type: ignore[union-attr]
 
 
 def leaders(story: Story) -> list[str]:
-    return [one.id for one in story.sim.snapshot() if isinstance(one.fields, NodeState) and one.fields.role == "leader"]
+    return [
+        change.id
+        for change in story.sim.snapshot()
+        if isinstance(change.fields, NodeState) and change.fields.role == "leader"
+    ]
 
 
 def test_a_write_fails_without_its_leader_and_is_ok_without_any() -> None:
     story = sandbox()
     story.play(Write("A", "x", "apple"), Configure(strategy="leader"), Write("A", "x", "plum"))
-    assert [one.node for one in story.last_operation().answers] == ["n1"]
+    assert [answer.node for answer in story.last_operation().answers] == ["n1"]
     story.play(Crash("n1"), Write("A", "x", "mango"))
     assert (story.last_operation().code, leaders(story)) == ("no_leader", ["n1"])
     story.play(Configure(strategy="client"), Write("A", "x", "mango"))
@@ -116,7 +120,7 @@ def test_a_leader_refuses_data_that_it_cannot_keep(settings: dict[str, object], 
 
 def random_command(rng: random.Random, value: str, *more: Command) -> Command:
     side = rng.sample([*NODES, "A", "B"], 3)
-    cut = Partition((tuple(side), tuple(one for one in (*NODES, "A", "B") if one not in side)))
+    cut = Partition((tuple(side), tuple(actor for actor in (*NODES, "A", "B") if actor not in side)))
     writes = [Write(client, "x", value) for client in "AABB"]
     return rng.choice([*writes, Crash(rng.choice(NODES)), Restart(rng.choice(NODES)), cut, Heal(), Gossip(), *more])
 
@@ -131,11 +135,13 @@ def test_versions_count_up_with_any_crashes_and_cuts(strategy: str) -> None:
                 story.do(command)
             story.wait(rng.choice((0, 0.5, 2, 10)))
         changes = story.sim.take_changes()
-        puts = (one.fields for one in changes if isinstance(one.fields, MessageState))
-        sent = dict.fromkeys((one.operation, one.version) for one in puts if one.type == "put_request")
+        puts = (change.fields for change in changes if isinstance(change.fields, MessageState))
+        sent = dict.fromkeys((put.operation, put.version) for put in puts if put.type == "put_request")
         assert [version and version.counter for _, version in sent] == list(range(1, len(sent) + 1))
         assert len(dict(sent.keys())) == len(sent), "a write got a second version"
-        assert all(one.reply_kind != "stale" for state in operations_in(changes).values() for one in state.answers)
+        assert all(
+            answer.reply_kind != "stale" for state in operations_in(changes).values() for answer in state.answers
+        )
 
 
 @pytest.mark.parametrize("versions", ["counter", "ask"])
@@ -154,5 +160,5 @@ def test_every_switch_keeps_the_data_and_the_nodes_still_converge(versions: str)
             has_promoted = has_promoted or isinstance(command, Promote)
             assert command not in switches or has_promoted or disks(story) == before
             story.wait(rng.choice((0, 0.5, 2, 10)))
-        story.play(*(one for one in (Heal(), RestartAll()) if not story.refusal(one)), *[Gossip()] * 12)
+        story.play(*(command for command in (Heal(), RestartAll()) if not story.refusal(command)), *[Gossip()] * 12)
         assert len({disks(story).get(f"{node}/x") for node in NODES}) == 1, seed

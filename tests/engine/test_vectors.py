@@ -23,11 +23,11 @@ def test_a_write_does_not_replace_an_unseen_one_from_the_same_coordinator() -> N
 
 
 @given(dots, dots)
-def test_a_context_has_exactly_what_the_client_has_seen(one: frozenset[Version], other: frozenset[Version]) -> None:
+def test_a_context_has_exactly_what_the_client_has_seen(dots: frozenset[Version], other: frozenset[Version]) -> None:
     def seen(versions: frozenset[Version]) -> tuple[tuple[str, int], ...]:
         return context_of(tuple(Record("v", version, "op") for version in versions))
 
-    both = joined(seen(one), seen(other))
-    assert both == seen(one | other)
+    both = joined(seen(dots), seen(other))
+    assert both == seen(dots | other)
     everything = [Version(counter, writer) for counter in range(1, 10) for writer in ("n1", "n2")]
-    assert {version for version in everything if has_seen(both, version)} == one | other
+    assert {version for version in everything if has_seen(both, version)} == dots | other

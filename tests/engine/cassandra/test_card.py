@@ -44,8 +44,8 @@ def random_cluster(seed: int) -> ClusterState:
         "read_repair": rng.choice(("blocking", "blocking", "off", "async")),
         "far_us": rng.choice((3 * MS, 40 * MS)),
     }
-    nodes = [len(one.nodes) for one in places]
-    return cluster([one.n for one in places], more["write_level"], more["read_level"], nodes, **more)
+    nodes = [len(place.nodes) for place in places]
+    return cluster([place.n for place in places], more["write_level"], more["read_level"], nodes, **more)
 
 
 def test_the_card_agrees_with_cassandras_tests() -> None:
@@ -143,8 +143,8 @@ def test_a_level_survives_exactly_this_many_crashes(rf: list[int], nodes: list[i
     def works(down: tuple[str, ...]) -> bool:
         ring = Ring(rf, nodes, write_level=level, read_level=level)
         ring.do(*map(Crash, down))
-        operations = [one for client in "AB" for one in (Write(client, "x", "pear"), Read(client, "x"))]
-        return all(ring.run(one).outcome == "ok" for one in operations)
+        operations = [command for client in "AB" for command in (Write(client, "x", "pear"), Read(client, "x"))]
+        return all(ring.run(command).outcome == "ok" for command in operations)
 
     stated, names = survives(cluster(rf, level, level, nodes)), [f"n{place + 1}" for place in range(sum(nodes))]
     assert stated.reads == stated.writes

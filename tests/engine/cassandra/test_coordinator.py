@@ -131,7 +131,7 @@ def test_local_means_local_to_the_coordinator() -> None:
     ring = Ring([3, 3])
     near, far = (ring.run(Write("A", "x", "plum", via=via, level="LOCAL_QUORUM")) for via in ("n1", "n4"))
     assert set(ring.coordination().counted) < {"n4", "n5", "n6"}  # type: ignore[arg-type]
-    assert [(one.responded_us or 0) - one.invoked_us for one in (near, far)] == [4 * MS, 10 * MS]
+    assert [(operation.responded_us or 0) - operation.invoked_us for operation in (near, far)] == [4 * MS, 10 * MS]
     ring.wait(10)
     assert len(ring.holders("plum")) == 6
 
@@ -171,15 +171,15 @@ def test_nodes_join_and_leave_their_data_center() -> None:
 
 def test_what_does_not_fit_is_refused() -> None:
     ring = Ring([2, 2])
-    one = Datacenter("dc1", 2, (("n1", "n2", "n3", "n4"),))
+    datacenter = Datacenter("dc1", 2, (("n1", "n2", "n3", "n4"),))
     assert ring.refusal(Configure(n=3)) == "copies_by_datacenter"
-    assert ring.refusal(Configure(datacenters=(one, one))) == "named_twice"
-    assert ring.refusal(Configure(datacenters=(structs.replace(one, n=5),))) == "too_many_copies"
-    assert ring.refusal(Configure(datacenters=(structs.replace(one, n=0),))) == "out_of_range"
+    assert ring.refusal(Configure(datacenters=(datacenter, datacenter))) == "named_twice"
+    assert ring.refusal(Configure(datacenters=(structs.replace(datacenter, n=5),))) == "too_many_copies"
+    assert ring.refusal(Configure(datacenters=(structs.replace(datacenter, n=0),))) == "out_of_range"
     assert ring.refusal(Configure(datacenters=ring.datacenters[:1])) == "nodes_without_rack"
     assert ring.refusal(Configure(strategy="leader")) == "unsupported"
     ring.do(Write("A", "x", "plum"))
-    assert ring.refusal(Configure(datacenters=(one,))) == "too_late"
+    assert ring.refusal(Configure(datacenters=(datacenter,))) == "too_late"
     assert story_of(3).refusal(Read("A", "x", level="ONE")) == "unsupported"
     with pytest.raises(Refused):
         ring.do(Read("A", "x", level="ANY"))  # type: ignore[arg-type]

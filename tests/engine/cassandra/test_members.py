@@ -107,6 +107,6 @@ def test_a_fork_of_a_random_run_continues_like_the_original(seeds: int) -> None:
     for seed in range(seeds):
         sim = Run(rules[seed % len(rules)], seed).sim
         fork = sim.fork()
-        for one in (sim, fork):
-            one.run_until(one.now_us + 100 * MS)
+        for simulation in (sim, fork):
+            simulation.run_until(simulation.now_us + 100 * MS)
         assert fork.digest() == sim.digest()

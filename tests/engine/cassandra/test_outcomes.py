@@ -81,7 +81,7 @@ def _can_miss(row: dict[str, Any]) -> bool:
         ring.do(*map(Deliver, ring.flying("client_request")))
         while ring.coordination().outcome == "pending":
             # The replicas that the read is least likely to ask get the write first.
-            near = next(one.nodes for one in ring.datacenters if reader in one.nodes)
+            near = next(datacenter.nodes for datacenter in ring.datacenters if reader in datacenter.nodes)
             order = sorted(nodes, key=lambda node: (node in near, node == reader))
             ring.do(Deliver(next(message for node in order for message in ring.flying("put_request", node))))
             ring.do(*map(Deliver, ring.flying("put_ack")))

@@ -27,13 +27,15 @@ from tests.support.engine import story_of
 def run_losing(ring: Ring, command: commands.Command, lost_to: dict[str, list[str]]) -> OperationState:
     ring.do(command)
     while ring.last_operation().outcome == "pending":
-        ring.do(*(Drop(one) for kind, nodes in lost_to.items() for node in nodes for one in ring.flying(kind, node)))
+        ring.do(
+            *(Drop(message) for kind, nodes in lost_to.items() for node in nodes for message in ring.flying(kind, node))
+        )
         ring.sim.step()
     return ring.last_operation()
 
 
 def live_verdict(changes: list[Change]) -> VerdictState:
-    return [one.fields for one in LiveVerdict().watch(changes) if isinstance(one.fields, VerdictState)][-1]
+    return [change.fields for change in LiveVerdict().watch(changes) if isinstance(change.fields, VerdictState)][-1]
 
 
 @pytest.mark.parametrize("row", rows("compare_and_set"), ids=lambda row: row["source"]["test"])
@@ -159,7 +161,7 @@ def is_right(changes: list[Change]) -> bool:
     assert live_verdict(changes).word == word != "unknown"
     ended = operations_in(changes)
     denied = {name for name, op in ended.items() if OUTCOMES[op.code].definite and op.applied is not True}
-    stored = {one.fields.write for one in changes if isinstance(one.fields, RecordState)}
+    stored = {change.fields.write for change in changes if isinstance(change.fields, RecordState)}
 
     def settled(operation: Operation) -> Operation:
         failed = ended[operation.id]
@@ -178,9 +180,9 @@ def test_random_runs_are_linearizable(seeds: range) -> None:
     for seed in seeds:
         changes = random_run(seed)
         assert is_right(changes), seed
-        states = [one.fields for one in changes]
+        states = [change.fields for change in changes]
         seen.update({op.applied if op.outcome == "ok" else op.code for op in states if isinstance(op, OperationState)})
-        seen.update({one.type for one in states if isinstance(one, MessageState) and one.fate == "lost"})
+        seen.update({state.type for state in states if isinstance(state, MessageState) and state.fate == "lost"})
     assert all(seen[what] >= len(seeds) / 20 for what in (True, False, "timeout", "preempted", *REQUESTS, *REPLIES)), (
         seen
     )
@@ -225,7 +227,7 @@ class AlwaysTriesAgain(Proposer):
 def test_a_planted_bug_is_caught(bug: type, seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """The seed is only a shortcut. If the runs change, this searches again."""
     monkeypatch.setattr(cassandra, bug.__base__.__name__, bug)  # type: ignore[union-attr]
-    assert any(not is_right(random_run(one)) for one in (seed, *range(2_000)))
+    assert any(not is_right(random_run(run_seed)) for run_seed in (seed, *range(2_000)))
 
 
 @pytest.mark.parametrize(("value", "winner"), [(None, None), ("fig", "pear"), ("plum", "plum")])
