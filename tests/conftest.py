@@ -43,22 +43,25 @@ def pytest_configure(config: pytest.Config) -> None:
         config.option.markexpr = "not (long or deploy)"
 
 
-def pytest_xdist_auto_num_workers() -> int:
-    """Use more workers than there are cores. Tests with a page or a server wait half of their time."""
+def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
+    """Use one worker for each core, or two if the slow tests run, which spend half of their time waiting."""
     cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    return min(2 * cores, WORKERS_MAX)
+    workers_per_core = 1 if config.option.markexpr.startswith("not (slow") else 2
+    return min(workers_per_core * cores, WORKERS_MAX)
 
 
 def pytest_itemcollected(item: pytest.Function) -> None:
     """Mark the tests that get a server or start one. ``make test-fast`` leaves them out.
 
-    Also mark the tests that get PostgreSQL, directly or as one of two databases.
+    Also mark the tests that get PostgreSQL, directly or as one of two databases, and those with a browser.
     """
     parameters = item.callspec.params if hasattr(item, "callspec") else {}
     if "postgres" in item.fixturenames or "postgresql" in (parameters.get("empty"), parameters.get("place")):
         item.add_marker("deploy")
     if {"server", "abroad", "lessons", "Server"} & {*item.fixturenames, *item.function.__code__.co_names}:
         item.add_marker("server")
+    if item.get_closest_marker("browser") and not item.get_closest_marker("smoke"):
+        item.add_marker("slow")
 
 
 # Last, because the parts are only equal if no tests are removed or moved afterward.

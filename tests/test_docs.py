@@ -53,6 +53,7 @@ def test_a_wrong_name_of_a_button_is_found() -> None:
     assert unknown_labels("**Then click *Assign for*,** not `*Code*` or a *term*.") == {"Assign for"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("page", "examples_min"), [("guides/python.md", 21), ("guides/engine-protocol.md", 10), ("start/python.md", 3)]
 )

@@ -253,6 +253,7 @@ def run(*command: str | Path, cwd: Path) -> subprocess.CompletedProcess[str]:
     return subprocess.run(command, cwd=cwd, capture_output=True, text=True, timeout=60, check=False)
 
 
+@pytest.mark.slow
 def test_the_module_is_also_the_command(tmp_path: Path) -> None:
     assert run(sys.executable, "-m", "quorumscope", "-h", cwd=tmp_path).stdout.startswith("Usage: quorumscope [")
 

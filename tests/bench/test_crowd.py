@@ -64,6 +64,7 @@ async def a_rest(server: Server) -> None:
     line.drop()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("story", [a_lesson, pytest.param(a_rest, marks=pytest.mark.slow)])
 def test_a_crowd_sees_every_frame_and_measures_its_delay(tmp_path: Path, story: Callable[[Server], Any]) -> None:
     # Use a new thread: a browser test may have left an event loop in this one.

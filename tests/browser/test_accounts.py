@@ -68,7 +68,6 @@ def tokens(page: Page) -> list[str]:
     return [one[0] for one in json.loads(page.evaluate("localStorage['quorumscope.classes'] ?? '[]'"))]
 
 
-@pytest.mark.slow
 def test_an_invited_teacher_finds_a_class_on_another_device(
     site: Server, browser: Browser, contexts: list[BrowserContext]
 ) -> None:
@@ -141,7 +140,6 @@ def test_an_invited_teacher_finds_a_class_on_another_device(
     expect(page.locator("#teach-classes h2")).to_have_text("Monday")
 
 
-@pytest.mark.slow
 def test_the_pages_fit_and_are_accessible(
     site: Server, browser: Browser, contexts: list[BrowserContext], subtests: pytest.Subtests
 ) -> None:

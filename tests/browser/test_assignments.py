@@ -49,7 +49,6 @@ def answer(page: Page) -> None:
     page.click("#go")
 
 
-@pytest.mark.slow
 def test_a_student_does_an_assigned_chapter_on_a_phone(
     server: Server, open_page: Open, subtests: pytest.Subtests
 ) -> None:
@@ -101,7 +100,6 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     expect(teacher.locator(".student")).to_have_text("Ada 0")
 
 
-@pytest.mark.slow
 def test_work_from_the_course_counts_even_from_before_joining(
     server: Server, open_page: Open, subtests: pytest.Subtests
 ) -> None:
@@ -133,7 +131,6 @@ def test_work_from_the_course_counts_even_from_before_joining(
     expect(laptop.locator("[data-lesson=sleeping-node]")).to_have_attribute("data-state", "done")
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("built_lab")
 def test_a_student_hands_in_lab_code(server: Server, open_page: Open) -> None:
     week = Assigned(server)
@@ -155,7 +152,6 @@ def test_a_student_hands_in_lab_code(server: Server, open_page: Open) -> None:
         assert b"# By Ada" in archive.read("hand-ins/c1-one-node/Ada-m1.py")
 
 
-@pytest.mark.slow
 def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(own_server: StartServer, open_page: Open) -> None:
     server = own_server()
     week = Assigned(server)
@@ -173,7 +169,6 @@ def test_a_hand_in_outlasts_the_server_and_shows_on_another_device(own_server: S
     expect(item(other, QUESTION)).to_contain_text(week.results()["Ada"][QUESTION]["receipt"])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("failure", ["delayed", "refused"])
 def test_a_hand_in_that_fails_holds_up_no_later_one(server: Server, open_page: Open, failure: str) -> None:
     """A delayed one arrives in the end, under its author's name, even though the computer has a new user by then."""

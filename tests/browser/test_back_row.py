@@ -75,7 +75,6 @@ def test_a_branch_can_have_any_name(server: Server, open_page: Open) -> None:
         assert not page.evaluate("(b => b.scrollWidth > b.clientWidth)(document.querySelector('#branches-dialog'))")
 
 
-@pytest.mark.slow
 def test_losing_the_connection_changes_neither_focus_nor_moment(own_server: StartServer, open_page: Open) -> None:
     server = own_server()
     page = open_page(server.sandbox)

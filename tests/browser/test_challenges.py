@@ -21,7 +21,6 @@ def check_page(page: Page) -> None:
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
 
 
-@pytest.mark.slow
 def test_a_click_on_a_message_delays_it(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}challenges/slow_mail", DESKTOP, "light", has_heading)
     page.click(".message[data-target=n2]")

@@ -30,7 +30,6 @@ def choose(page: Page, name: str, text: str) -> None:
     page.set_input_files("[type=file]", {"name": name, "mimeType": "text/plain", "buffer": text.encode()})
 
 
-@pytest.mark.slow
 def test_a_colleague_opens_the_file_of_a_changed_copy(
     server: Server, open_page: Open, subtests: pytest.Subtests
 ) -> None:
@@ -72,7 +71,6 @@ def test_a_colleague_opens_the_file_of_a_changed_copy(
     assert items[0]["notes"] == "Recap last week."
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("built_lab")
 def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     known, exercise = new_class(server), exercises()["one-node"]
@@ -102,7 +100,6 @@ def test_students_open_a_teachers_own_exercise(server: Server, open_page: Open, 
     expect(page.locator(".assignment-link")).to_contain_text("Not passed")
 
 
-@pytest.mark.slow
 def test_a_chapter_with_a_teachers_own_question_lesson_and_challenge(
     server: Server, open_page: Open, subtests: pytest.Subtests, tmp_path: Path
 ) -> None:

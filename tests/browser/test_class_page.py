@@ -14,7 +14,6 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.slow
 def test_the_teacher_lets_in_newcomers(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     known = new_class(server)
     known.join("Ada")
@@ -53,7 +52,6 @@ def test_the_teacher_lets_in_newcomers(server: Server, open_page: Open, subtests
     expect(ben.locator("#cover")).to_contain_text("You’re in, Ben")
 
 
-@pytest.mark.slow
 def test_the_grid_and_its_csv_file_have_the_results(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     week = Assigned(server)
     ada, ben = week.known.join("Ada"), week.known.join("Ben")
@@ -115,7 +113,6 @@ def test_a_teacher_merges_two_students_and_removes_many(server: Server, open_pag
     expect(open_assignments(open_page, week.known, phone).locator(".result")).to_have_text("Solved")
 
 
-@pytest.mark.slow
 def test_a_teacher_replaces_the_link_and_deletes_the_class(
     server: Server, open_page: Open, subtests: pytest.Subtests
 ) -> None:

@@ -39,7 +39,6 @@ def test_it_fits_is_accessible_and_respects_reduced_motion(
     check_accessible(page)
 
 
-@pytest.mark.slow
 def test_it_plays_in_a_frame_and_opens_a_copy(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox).context.new_page()
     player = f"{server.address}embed/scenario/partition?speed=0.01"

@@ -83,9 +83,7 @@ def check_walk(seen: list[dict[str, Any]]) -> None:
         assert one["nodes"] == expected, one
 
 
-@pytest.mark.parametrize(
-    "viewport", [pytest.param(DESKTOP, marks=pytest.mark.long), pytest.param(PHONE, marks=pytest.mark.slow)]
-)
+@pytest.mark.parametrize("viewport", [pytest.param(DESKTOP, marks=pytest.mark.long), PHONE])
 def test_clicks_reach_every_clip_and_its_link_has_the_same_run(server: Server, open_page: Open, viewport: dict) -> None:
     check_walk(open_page(server.address, viewport, ready=is_loaded).evaluate(f"({WALK})()"))
 
@@ -99,7 +97,6 @@ def test_clicks_reach_every_clip_in_firefox(server: Server, tmp_path: Path, view
         assert tab.errors == []
 
 
-@pytest.mark.slow
 def test_the_keyboard_plays_a_figure_and_the_sandbox_continues_it(server: Server, open_page: Open) -> None:
     page = open_page(server.address, ready=is_loaded)
     page.emulate_media(reduced_motion="reduce")
@@ -118,7 +115,6 @@ def test_the_keyboard_plays_a_figure_and_the_sandbox_continues_it(server: Server
     expect(page.locator("g.client[data-client=A]")).to_have_attribute("data-outcome", "ok")
 
 
-@pytest.mark.slow
 def test_no_instant_fits_the_real_history_and_the_checker_agrees(server: Server, open_page: Open) -> None:
     page = open_page(server.address, ready=is_loaded)
     figure = page.locator("[data-figure=real]")
@@ -131,7 +127,6 @@ def test_no_instant_fits_the_real_history_and_the_checker_agrees(server: Server,
     expect(page.locator("main")).to_contain_text("One copy couldn’t answer like this.")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("has_scripts", [False, True])
 def test_paper_and_browsers_without_scripts_get_stills(server: Server, browser: Browser, has_scripts: bool) -> None:
     with browser.new_context(java_script_enabled=has_scripts) as context:

@@ -71,7 +71,6 @@ def test_share_works_as_the_first_click(server: Server, open_page: Open) -> None
     assert page.input_value("#share-room") == address_of(page)
 
 
-@pytest.mark.slow
 def test_a_refused_room_is_explained_and_the_next_click_tries_again(own_server: StartServer, open_page: Open) -> None:
     server = own_server(QUORUMSCOPE_NEW_ROOMS="1/5 seconds")
     page = open_page(server.sandbox, ready=is_connected)

@@ -105,6 +105,7 @@ def tab_to(page: Page, selector: str) -> None:
     pytest.fail(f"Tab never came to {selector}")
 
 
+@pytest.mark.smoke
 @SCREENS
 def test_the_story_with_a_pointer(server: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(f"{server.address}scenario/five-nodes?seed={SEED_SOON}", viewport)
@@ -112,7 +113,6 @@ def test_the_story_with_a_pointer(server: Server, open_page: Open, viewport: dic
     expect(page.locator("#inspector-title")).to_be_in_viewport(ratio=1)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("viewport", [DESKTOP, PHONE], ids=["desktop", "phone"])
 def test_a_write_fails_with_a_leader_and_is_ok_without(server: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(server.sandbox, viewport)

@@ -11,7 +11,6 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("width", "scheme"), [SIZES[0], *(pytest.param(*size, marks=pytest.mark.long) for size in SIZES[1:])]
 )

@@ -125,7 +125,6 @@ def test_in_a_sandbox(server: Server, page: Page) -> None:
     untouched(page)
 
 
-@pytest.mark.slow
 def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None:
     """Titles, questions, notes, a picture's description, names, and IDs, on every page of a class."""
     week = new_class(server, SCRIPT)

@@ -28,7 +28,6 @@ def press_until_focused(page: Page, key: str, selector: str) -> None:
     pytest.fail(f"{key} never came to {selector}")
 
 
-@pytest.mark.slow
 def test_everything_can_be_reached_with_the_keyboard(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=500, scenario="just-misses"))
     # The first Enter selects and keeps the focus, the second moves it into the card, and Escape returns.

@@ -123,7 +123,6 @@ def test_the_sandbox_fits_in_every_state(abroad: Server, open_page: Open, viewpo
 LONG_WORDS = "sloppy-quorums"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("viewport", [pytest.param(DESKTOP, marks=pytest.mark.long), PHONE], ids=["desktop", "phone"])
 @pytest.mark.parametrize(
     "slug",

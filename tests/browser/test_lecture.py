@@ -46,6 +46,7 @@ def down(page: Page, *nodes: str) -> None:
     )
 
 
+@pytest.mark.smoke
 def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_27_controls(server: Server, open_page: Open) -> None:
     page = open_page(server.address, LAPTOP, ready=bool)
     page.locator("header").get_by_role("link", name="Teach").click()
@@ -71,7 +72,6 @@ def test_four_clicks_lead_to_a_live_chapter_and_a_demo_has_at_most_27_controls(s
         expect(page.locator(control)).to_be_in_viewport(ratio=1)
 
 
-@pytest.mark.slow
 def test_a_lesson_with_its_prediction_and_its_puzzle(
     server: Server, open_page: Open, subtests: pytest.Subtests
 ) -> None:
@@ -106,7 +106,6 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
     offers(teacher, "Next:")
 
 
-@pytest.mark.slow
 def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
     own_server: StartServer, open_page: Open, subtests: pytest.Subtests
 ) -> None:
@@ -145,7 +144,6 @@ def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
         check_pages(subtests, "answer", *hall.pages)
 
 
-@pytest.mark.slow
 def test_students_follow_the_teacher_then_try_on_their_own_and_together(
     server: Server, open_page: Open, subtests: pytest.Subtests
 ) -> None:
@@ -203,7 +201,6 @@ def test_students_follow_the_teacher_then_try_on_their_own_and_together(
         expect(teacher.locator("#class-problem")).not_to_be_empty()
 
 
-@pytest.mark.slow
 def test_a_student_solves_a_challenge_and_the_class_sees_the_solution(
     server: Server, open_page: Open, subtests: pytest.Subtests
 ) -> None:
@@ -222,7 +219,6 @@ def test_a_student_solves_a_challenge_and_the_class_sees_the_solution(
     check_pages(subtests, "solution", projector, scheme="dark")
 
 
-@pytest.mark.slow
 def test_be_the_node(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     hall = LectureHall(open_page, live_at(server, "challenge-slow_mail"))
     teacher, projector, phone = hall.pages
@@ -259,7 +255,6 @@ def test_a_second_teacher_starts_where_the_class_is(server: Server, open_page: O
         expect(second.locator("#stage g.node.selected")).to_have_attribute("data-node", "n2")
 
 
-@pytest.mark.slow
 def test_a_class_continues_where_it_stopped(server: Server, open_page: Open) -> None:
     known = live_at(server, "lesson-sleeping-node")
     known.do("go_to_step", step="why")
@@ -303,7 +298,6 @@ def test_a_key_that_is_pressed_twice_or_held_down_skips_nothing(server: Server, 
     expect(page.locator("#poll h2")).to_have_text("Two?")
 
 
-@pytest.mark.slow
 def test_any_sandbox_can_go_live(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     page = open_page(server.sandbox)
     page.click("[data-switch=n3]")

@@ -38,6 +38,7 @@ def learn(browser: Browser, contexts: list[BrowserContext], server: Server) -> C
     return learn
 
 
+@pytest.mark.smoke
 @lessons("two-writers", "desktop")
 def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, screen: str) -> None:
     learner = learn(slug, screen, Mouse)
@@ -65,7 +66,6 @@ def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, s
     expect(page.locator(f"[data-lesson={slug}]")).to_have_attribute("data-state", "done")
 
 
-@pytest.mark.slow
 @lessons("five-masters", "phone")
 def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen: str) -> None:
     learner = learn(slug, screen, Keys if screen == "desktop" else Mouse)

@@ -105,7 +105,6 @@ def test_a_row_expands_into_view_and_the_stage_stays(server: Server, open_page: 
     assert page.locator("#stage").bounding_box() == before
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("theme", ["system", pytest.param("contrast", marks=pytest.mark.long)])
 def test_the_panel_and_its_dialogs_are_accessible(
     server: Server, open_page: Open, subtests: pytest.Subtests, theme: str
@@ -139,7 +138,6 @@ def test_the_panel_and_its_dialogs_are_accessible(
     check("#tables")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("viewport", [SMALL, pytest.param(PHONE, marks=pytest.mark.long)], ids=["small", "phone"])
 def test_the_header_fits(server: Server, open_page: Open, viewport: dict) -> None:
     page = open_page(f"{server.address}scenario/new-old-inversion", viewport)

@@ -11,7 +11,6 @@ from tests.support.server import StartServer
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.slow
 def test_chain_replication_runs_steps_back_and_can_be_shared(own_server: StartServer, open_page: Open) -> None:
     server = own_server("--protocol", str(CHAIN))
     page = open_page(f"{server.sandbox}?strategy=chain&seed=1")

@@ -59,7 +59,6 @@ def texts(svg: ElementTree.Element) -> set[str]:
     return {"".join(text.itertext()) for text in svg.iter(f"{SVG}text")}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("scheme", ["light", pytest.param("dark", marks=pytest.mark.long)])
 def test_images_and_a_video_are_exported(server: Server, open_page: Open, scheme: str) -> None:
     page = a_run(server, open_page, scheme)

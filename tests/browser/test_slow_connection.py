@@ -9,7 +9,7 @@ from tests.support.browser.slow_connection import DELAY_AFTER_READ, check_stops_
 from tests.support.classroom import new_class
 from tests.support.server import Server
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 
 def test_in_a_live_class(server: Server, open_page: Open) -> None:

@@ -60,7 +60,6 @@ def on_the_way(page: Page, message: str) -> tuple[float, float]:
     )
 
 
-@pytest.mark.slow
 def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     page = open_page(link(server, scenario="overlap", until_ms=20))
     page.wait_for_function("() => !quorumscope.run.waiting")
@@ -133,7 +132,6 @@ def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open,
     page.wait_for_function("(us) => quorumscope.view.at_us < us", arg=moved_us)
 
 
-@pytest.mark.slow
 def test_a_phone_shows_both_reads_that_prove_a_violation(server: Server, open_page: Open) -> None:
     commands = [
         (0, Configure(w=2, r=2, versions="counter", timeout_us=10_000, retries=1, latency="UNIFORM")),

@@ -134,7 +134,6 @@ def check_geometry(page: Page, runs: dict[str, dict[str, Any]], screens: list[tu
     return counts
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "kind", [pytest.param(kind, marks=() if kind == "client" else pytest.mark.long) for kind in SETTINGS]
 )
@@ -143,7 +142,6 @@ def test_nothing_overlaps_with_up_to_nine_nodes(server: Server, open_page: Open,
     check_geometry(open_page(link(server, until_ms=1)), runs)
 
 
-@pytest.mark.slow
 def test_nothing_overlaps_with_coordinators_leaders_paxos_or_sessions(server: Server, open_page: Open) -> None:
     runs = {kind: run_of(5, 2, kind) for kind in ("coordinator", "leader", "paxos", "sessions")}
     check_geometry(open_page(link(server, until_ms=1)), runs, [SCREENS[0], SCREENS[-1]])
@@ -168,7 +166,7 @@ def random_run(seed: int) -> dict[str, Any]:
     return {"changes": msgspec.to_builtins(changes), "moments": moments}
 
 
-@pytest.mark.parametrize("count", [pytest.param(15, marks=pytest.mark.slow), pytest.param(200, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [15, pytest.param(200, marks=pytest.mark.long)])
 def test_messages_between_five_nodes_have_labels(server: Server, open_page: Open, count: int) -> None:
     page = open_page(link(server, until_ms=1))
     runs = {f"seed {seed}": random_run(seed) for seed in range(count)}
@@ -184,7 +182,6 @@ def places(*sizes: int, racks: int = 1, clients: str = "AB") -> dict[str, Any]:
     return run_of(sum(sizes), len(clients), "cassandra", datacenters)
 
 
-@pytest.mark.slow
 def test_nine_nodes_in_three_data_centers_are_readable_on_a_phone(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=168, scenario="three-datacenters"))
     resize(page, 390, 844)
@@ -230,7 +227,6 @@ def test_nothing_overlaps_with_data_centers(server: Server, open_page: Open) -> 
     check_geometry(page, runs)
 
 
-@pytest.mark.slow
 def test_fifty_nodes_fit(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=1))
     runs = {f"{n} nodes, {c} clients": run_of(n, c) for n, c in ((16, 2), (50, 26))}
@@ -238,7 +234,6 @@ def test_fifty_nodes_fit(server: Server, open_page: Open) -> None:
     assert page.evaluate("document.documentElement.scrollWidth") <= 320
 
 
-@pytest.mark.slow
 def test_everything_can_be_selected_and_cut_off_with_the_mouse(server: Server, open_page: Open) -> None:
     page = open_page(link(server, (0, Write("A", "x", "apple")), (0.2, Hold("m1")), until_ms=0.3))
     held = page.locator("#stage [data-message=m1]")

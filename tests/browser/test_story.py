@@ -30,7 +30,6 @@ def log(page: Page) -> list[str]:
     return page.locator("#log .line-text").all_inner_texts()
 
 
-@pytest.mark.slow
 def test_the_main_story(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     faster(page)

@@ -19,7 +19,7 @@ from tests.support.browser.pages import Open
 from tests.support.classroom import new_class
 from tests.support.server import Server
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow]
+pytestmark = pytest.mark.browser
 
 
 def lose_storage(page: Page) -> None:

@@ -29,7 +29,6 @@ def check_dots(page: Page, least: int) -> None:
     assert max((sample["off"] for sample in samples), default=0) < 0.05
 
 
-@pytest.mark.slow
 def test_messages_are_where_the_data_says_while_the_mouse_scrubs(server: Server, open_page: Open) -> None:
     page = open_page(server.sandbox)
     two_writes(page)

@@ -143,7 +143,6 @@ def test_a_page_fits_below_the_offer_of_a_language(browser: Browser, server: Ser
         assert offer["y"] + offer["height"] <= main["y"] <= 800 - main["height"]
 
 
-@pytest.mark.slow
 def test_a_room_is_the_same_in_another_language(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}es/sandbox")
     reveal(page, ".client-row[data-client=A] input").fill("ciruela")
@@ -157,7 +156,6 @@ def test_a_room_is_the_same_in_another_language(server: Server, open_page: Open)
     expect(page.locator("g.node .value").first).to_contain_text("plum")
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("built_lab")
 def test_the_lab_explains_a_failure(server: Server, open_page: Open) -> None:
     chinese = TRANSLATED["zh-Hans"]

@@ -249,6 +249,7 @@ def _locked(file: str) -> set[tuple[str, str]]:
     return set(re.findall(r"^([\w.-]+)==(\S+)", (ROOT / "requirements" / f"{file}.txt").read_text(), re.M))
 
 
+@pytest.mark.slow
 def test_every_imported_package_is_declared() -> None:
     names_of = packages_distributions()
     for folders, groups in (PACKAGES, ()), (("tests",), ("test",)):

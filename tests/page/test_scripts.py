@@ -30,8 +30,8 @@ SITE_LESSON = HERE / "site_lesson.test.js"
 PROTOCOLS = HERE / "protocols.test.js"
 CAPTIONS = HERE / "caption_property.test.js"
 OTHERS = {*HERE.glob("*.test.js")} - {TRANSLATIONS, SITE_LESSON, PROTOCOLS, CAPTIONS}
-# These play whole lessons, stories, and challenges, or open a page for each person in a class.
-SLOW = {HERE / f"{name}.test.js" for name in ("challenges", "class_view", "coach", "lesson_page", "story")}
+# These open pages, which takes half a second each time. The others only call functions.
+SLOW = {script for script in OTHERS if "support/page/page.js" in script.read_text()}
 
 
 def grouped(scripts: set[Path], *marks: pytest.MarkDecorator) -> list[object]:
@@ -82,7 +82,7 @@ ONCE_WRONG = ",".join(f"{seed} 1" for seed in (49, 99, 215, 281, 402, 407, 444, 
 @pytest.mark.parametrize(
     "seeds",
     [
-        "0 6",
+        pytest.param("0 6", marks=pytest.mark.slow),
         pytest.param(ONCE_WRONG, marks=pytest.mark.slow),
         *(pytest.param(f"{first} 50", marks=pytest.mark.long) for first in range(0, 1_000, 50)),
     ],

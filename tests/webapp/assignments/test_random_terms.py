@@ -288,6 +288,7 @@ class RandomTerm(RuleBasedStateMachine):
                     self.school.classes.access(token)
 
 
+@pytest.mark.slow
 @pytest.mark.hypothesis
 def test_random_terms_keep_access_and_points(tmp_path: Path) -> None:
     app, site = create_app(from_environment(UNLIMITED | {"QUORUMSCOPE_DATA": str(tmp_path)}), "threading")

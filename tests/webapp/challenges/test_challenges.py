@@ -163,6 +163,7 @@ def test_moves_outside_of_the_search_space_are_refused(moves: list[str]) -> None
     assert refused.value.field == "faults"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "change",
     [{"operations": ()}, {"operations": (Read("A", "x"),) * 7}, {"settings": Configure(gossip_every_us=1)}],
@@ -193,6 +194,7 @@ def test_the_best_design_wins_and_the_first_one_does_not(challenge: BuildChallen
     assert not judge_design(challenge, next(designs(challenge))).won
 
 
+@pytest.mark.slow
 @sample_of(BUILD, 1)
 def test_each_cheaper_design_fails_and_each_winner_is_safe_in_all_runs(challenge: BuildChallenge) -> None:
     for design in designs(challenge):

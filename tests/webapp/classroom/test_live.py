@@ -38,6 +38,7 @@ def solves(hall: Hall, student: Access, key: str, proof: object) -> bool:
     return hall.hand_ins.solve(student, key, msgspec.convert(proof, Proof)) is not None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("chapter", BUILT_IN)
 def test_every_item_of_the_course_can_be_taught(hall: Hall, chapter: str) -> None:
     anna = hall.join("Anna")

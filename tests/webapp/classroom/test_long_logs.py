@@ -40,6 +40,7 @@ def watch_reads(classes: Classes) -> list[int]:
     return sizes
 
 
+@pytest.mark.slow
 def test_many_requests_read_a_log_once_and_in_batches(hall: Hall) -> None:
     app, site = create_app(ServerSettings(data_dir=hall.folder), "threading")
     sizes, token = watch_reads(site[Classes]), hall.classes.tokens.sign(hall.teacher)

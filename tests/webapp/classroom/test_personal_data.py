@@ -165,6 +165,7 @@ def test_a_teacher_exports_and_deletes_by_http(server: Server) -> None:
     assert call(server, "GET", f"teach/{own_class.id}").status == 404
 
 
+@pytest.mark.slow
 def test_a_class_of_version_1_0_is_refused_and_the_operator_can_delete_it(server: Server) -> None:
     logs = SqlLogStore(open_file(server.data_dir / "rooms.sqlite3"))
     store, old = SqlClassStore(logs), Class(server, "old-class", "CDFGHJ", "")

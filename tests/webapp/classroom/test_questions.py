@@ -77,6 +77,7 @@ def stir(hall: Hall, rng: random.Random) -> list[str]:
     return clients
 
 
+@pytest.mark.slow
 @SEEDS
 def test_the_right_answer_is_what_the_class_cluster_does(hall: Hall, seed: int) -> None:
     rng, seen = random.Random(seed), list[str]()
@@ -115,6 +116,7 @@ def test_the_right_answer_is_what_the_class_cluster_does(hall: Hall, seed: int) 
     assert {"ok", "fail", "nothing"} < {*seen}
 
 
+@pytest.mark.slow
 @SEEDS
 @pytest.mark.parametrize("kind", KINDS)
 def test_the_class_cluster_shows_the_answer_to_a_question_of_the_course(

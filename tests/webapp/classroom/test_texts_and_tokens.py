@@ -96,6 +96,7 @@ def test_names_that_look_different_are_free(hall: Hall) -> None:
         hall.join(nickname)
 
 
+@pytest.mark.slow
 @given(st.text(max_size=60))
 def test_normalizing_a_text_twice_changes_nothing(typed: str) -> None:
     for clean in (lambda text: name(text, NAME_MAX), lambda text: line(text, "text", QUESTION_MAX)):

@@ -22,6 +22,7 @@ def test_scenarios_are_listed_as_json() -> None:
     assert "leader-dies" in shell("scenarios").stdout
 
 
+@pytest.mark.slow
 def test_a_run_prints_sentences_changes_or_a_digest() -> None:
     output = shell("run", "sleeping-node").stdout
     assert "n2 crashed" in output
@@ -60,6 +61,7 @@ def test_set_changes_the_settings_before_the_run() -> None:
     assert json.loads(usual.splitlines()[0])["fields"]["w"] == 3
 
 
+@pytest.mark.slow
 def test_staleness_repeats_its_arguments() -> None:
     arguments = ("staleness", "--profile", "LNKD-SSD", "-n", "3", "-r", "1", "-w", "1", "--trials", "20000")
     output = json.loads(shell(*arguments, "--at", "0, 1.50", "--json").stdout)

@@ -103,6 +103,7 @@ def doctor(server: Server) -> Callable[..., list[str]]:
     return run
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("edit", [appending, replacing])
 def test_a_healthy_site_has_no_problems(proxy: Proxy, doctor: Callable[..., list[str]], edit: Edit) -> None:
     proxy.edit = edit

@@ -16,6 +16,7 @@ from tests.support.server import CONSOLE
 from webapp.cli.lab import lab
 
 
+@pytest.mark.slow
 def test_a_learner_starts_fails_and_passes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     run, file = CliRunner().invoke, tmp_path / "one_node.py"
@@ -52,6 +53,7 @@ def _rows(folder: Path, *options: str) -> tuple[int, dict[str, dict[str, str]]]:
     return ran.returncode, {row["file"]: row for row in csv.DictReader(ran.stdout.splitlines())}
 
 
+@pytest.mark.slow
 def test_a_folder_gets_a_row_for_each_file(tmp_path: Path) -> None:
     (tmp_path / "=right.py").write_text(solution("majorities"))
     (tmp_path / "easier.py").write_text(f"# Exercise: one-node\n{solution('one-node')}")
@@ -61,6 +63,7 @@ def test_a_folder_gets_a_row_for_each_file(tmp_path: Path) -> None:
     assert (rows["easier.py"]["result"], rows["easier.py"]["failed_check"]) == ("violated", "A node stays down")
 
 
+@pytest.mark.slow
 def test_a_teacher_follows_the_guide(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     example = re.findall(r"```python\n(.*?)```", (ROOT / "docs/guides/exercises.md").read_text(), re.S)[0]
@@ -75,6 +78,7 @@ def test_a_teacher_follows_the_guide(tmp_path: Path, monkeypatch: pytest.MonkeyP
     assert folder.exit_code == 1 and folder.output.startswith("right.py: passes\nwrong.py: fails. Ben read None")
 
 
+@pytest.mark.slow
 def test_every_process_gets_the_same_report(tmp_path: Path) -> None:
     (tmp_path / "mine.py").write_text(LAZY_CACHE)
     command = [CONSOLE, "lab", "check", tmp_path / "mine.py", "--exercise", "restarts"]

@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 from lxml import html
 
 from tests.support.http_client import fetch
@@ -34,6 +35,7 @@ def test_everything_has_exactly_one_place() -> None:
     assert max(len(entry.challenges + entry.incidents + entry.exercises[:1]) for entry in ENTRIES) == 3
 
 
+@pytest.mark.slow
 def test_the_next_steps_lead_through_the_whole_course(server: Server) -> None:
     visited = links(server, "/course", "//a[@id='go']")
     while visited[-1] != "/course/rules":
@@ -54,6 +56,7 @@ def test_any_lesson_is_two_clicks_from_the_home_page(server: Server) -> None:
     assert {f"/lessons/{slug}" for slug in NUMBERS} <= {*links(server, "/course")}
 
 
+@pytest.mark.slow
 def test_extras_and_their_lessons_link_to_each_other(server: Server) -> None:
     for entry in ENTRIES:
         lesson = f"/lessons/{entry.slug}"

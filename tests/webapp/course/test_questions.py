@@ -133,6 +133,7 @@ def sentences_of(sample: ExplainedQuestion) -> Iterator[Sentence]:
     yield from [sample.summary] if sample.summary else (event.sentence for event in card.then)
 
 
+@pytest.mark.slow
 @each_kind
 def test_there_are_few_choices_and_none_is_nearly_always_right(kind: str) -> None:
     for sample in drawn(kind):

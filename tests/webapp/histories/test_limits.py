@@ -43,6 +43,7 @@ def peak_bytes(act: Callable[[], object]) -> int:
         tracemalloc.stop()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", [40_000, pytest.param(1_000_000, marks=pytest.mark.long)])
 @pytest.mark.parametrize("name", READING)
 def test_reading_takes_linear_time(name: str, size: int) -> None:
@@ -54,6 +55,7 @@ def test_reading_takes_linear_time(name: str, size: int) -> None:
     assert any(seconds(size) < 80 * seconds(size // 20) + 0.005 for _ in range(3))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CHECKING)
 def test_the_checker_stays_within_its_bytes(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(search, "BYTES_MAX", 1_000_000)

@@ -26,6 +26,7 @@ def test_the_solution_passes(name: str) -> None:
     assert report, str(report)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "old", "new"), MUTATIONS)
 def test_a_wrong_line_is_caught(name: str, old: str, new: str) -> None:
     report = report_on(solution(name, old, new), name)
@@ -57,6 +58,7 @@ def test_the_hint_for_paxos_fits_the_bug(old: str, new: str, hint: str) -> None:
     assert hint in str(report_on(solution("paxos", old, new), "paxos"))
 
 
+@pytest.mark.slow
 def test_a_failure_says_where_the_value_was_lost_and_the_runs_that_pass_show_it() -> None:
     failing, *passing = report_on(LAZY_CACHE, "restarts").charts
     lines = LAZY_CACHE.splitlines()
@@ -108,6 +110,7 @@ def test_writing_to_all_nodes_is_not_gossip() -> None:
     assert report_on(source, "gossip").word == "violated"
 
 
+@pytest.mark.slow
 def test_costs_are_compared_with_the_solution() -> None:
     asks_twice = "        await self.quorum(Get(key), 1)\n        replies ="
     report = str(report_on(solution("majorities", "        replies =", asks_twice), "majorities"))

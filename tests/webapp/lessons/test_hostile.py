@@ -96,6 +96,7 @@ def test_markup_in_a_custom_scenario_is_plain_text(server: Server) -> None:
         assert "alert" not in answer.headers["content-disposition"]
 
 
+@pytest.mark.slow
 def test_evaluating_many_goals_yields_to_other_tasks() -> None:
     patterns = tuple(Goal(id=f"g{n}", kind="message", where={"fate": "lost", "key": "y"}) for n in range(100))
     script = (Scripted(0, Workload(20_000)),)
@@ -177,6 +178,7 @@ def test_a_slug_without_a_valid_url_is_refused(tmp_path: Path, slug: str) -> Non
         Library(tmp_path)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "expected"),
     [

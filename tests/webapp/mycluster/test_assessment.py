@@ -140,6 +140,7 @@ def observe(cluster: MyCluster, down: tuple[str, ...]) -> list[list[str]]:
     return [[word(qs.Read("A", key)), word(qs.Write("A", key, "apple"))] for key in keys.values()]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(4, 200))
 def test_the_arithmetic_agrees_with_runs_of_every_failure(seed: int) -> None:
     cluster = random_cluster(seed)
@@ -184,6 +185,7 @@ def test_the_card_follows_the_table(options: str, name: Any, holds: str | None, 
     assert holds != "no" or break_guarantee(Claim(name, settings), print)["broken"]
 
 
+@pytest.mark.slow
 def test_the_report_names_the_options_that_it_ignores() -> None:
     tables = "ALTER TABLE a WITH read_repiar = 'NONE' AND comment = ''; ALTER TABLE b WITH gc_grace_seconds = 5"
     report = str(qs.assess(f"{SIMPLE}; {tables}"))
@@ -196,6 +198,7 @@ def test_the_report_names_the_options_that_it_ignores() -> None:
         assert part in report
 
 
+@pytest.mark.slow
 def test_a_far_quorum_costs_a_round_trip_and_a_local_one_does_not() -> None:
     found = qs.assess(keyspace(us=3, eu=3), **levels("QUORUM", "LOCAL_QUORUM", distance_ms=70))
     assert found.reads and found.writes
@@ -244,6 +247,7 @@ def test_every_preset_has_its_guarantees_and_says_what_it_simplifies(preset: str
     assert cluster["promises"] and cluster["reads"] and cluster["writes"]
 
 
+@pytest.mark.slow
 def test_find_assesses_a_keyspace_and_then_finds_a_run() -> None:
     arguments = ["find", "--keyspace", "-", "--write-level", "one", "--read-level", "ONE"]
     result = CliRunner().invoke(main, arguments, input=SIMPLE)

@@ -186,6 +186,7 @@ def test_a_mistake_is_refused_at_its_place(marked: str, code: str) -> None:
     assert explain(caught.value).startswith(f"keyspace: Line {len(before)}, column {len(before[-1]) + 1}: ")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [2_000, pytest.param(50_000, marks=pytest.mark.long)])
 def test_damaged_statements_are_read_or_refused(count: int) -> None:
     draw, read = random.Random(count), 0
@@ -207,6 +208,7 @@ def test_damaged_statements_are_read_or_refused(count: int) -> None:
     assert count / 20 < read < count / 2
 
 
+@pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.parametrize(
     "piece",

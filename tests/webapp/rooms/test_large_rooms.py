@@ -65,6 +65,7 @@ def test_neither_a_command_nor_a_link_adds_too_many_keys_but_a_stored_room_keeps
     assert site.rooms.submit(ROOM.id, "learner", Write("A", "key0", "plum")).seq == KEYS_MAX + 2
 
 
+@pytest.mark.slow
 def test_a_keyframe_replaces_the_long_history_of_a_comparison(site: Site) -> None:
     site.store.create(ROOM, writes(2 * KEYS_MAX))
     site.rooms.submit(ROOM.id, "learner", Compare(Configure(w=1)))

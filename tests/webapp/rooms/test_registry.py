@@ -123,6 +123,7 @@ def test_after_a_crash_an_unloaded_room_is_at_its_last_command(site: Site) -> No
     assert after.rooms.log(room)[1] == site.rooms.log(room)[1]
 
 
+@pytest.mark.slow
 def test_a_connection_that_closes_during_a_replay_leaves_no_viewer(tmp_path: Path) -> None:
     site = Site(tmp_path)
     room = site.rooms.open("five-masters", 1)

@@ -73,6 +73,7 @@ def test_a_scenario_has_the_same_digest_in_every_process(digests: list[dict[str,
     assert len(found.pop()) == 32
 
 
+@pytest.mark.slow
 def test_a_log_has_the_same_digest_live_and_in_every_process(site: Site, tmp_path: Path) -> None:
     room = busy_room(site)
     live = site.rooms.owned[room].run.first.simulation
@@ -174,6 +175,7 @@ def test_invalid_input_is_a_one_line_error_with_exit_code_2(
     assert "Traceback" not in done.stderr
 
 
+@pytest.mark.slow
 def test_a_damaged_log_file_is_refused_with_the_line(site: Site, tmp_path: Path) -> None:
     room = busy_room(site)
     lines = list(write_log(site.store.room(room), site.store.entries(room)))

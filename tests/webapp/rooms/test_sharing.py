@@ -120,6 +120,7 @@ def test_a_paused_room_is_not_paused_again(site: Site) -> None:
     assert len(site.rooms.log(site.sharing.copy(room, None, "guest"))[1]) == 1
 
 
+@pytest.mark.slow
 def test_other_rooms_continue_during_a_replay(site: Site) -> None:
     room, other = long_room(site), site.rooms.open("five-masters", 2)
     site.rooms.leave(room)
@@ -150,6 +151,7 @@ def _ready(client: Make) -> Client:
     return viewer
 
 
+@pytest.mark.slow
 def test_a_link_works_on_another_site(client: Make, server: Server) -> None:
     teacher, student = _ready(client), client()
     teacher.do("pause")

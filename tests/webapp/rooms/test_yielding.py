@@ -77,6 +77,7 @@ def test_every_task_that_replays_a_log_yields(site: Site, task: str) -> None:
     assert len(turns) >= len(entries)
 
 
+@pytest.mark.slow
 def test_a_moment_with_many_events_is_processed_in_slices(site: Site, dense: str) -> None:
     rests: list[int] = []
     site.rooms.submit(dense, "t", Pause())

@@ -1,5 +1,7 @@
 """What 1.0.0 had built in is still there, or leads to what has replaced it."""
 
+import pytest
+
 from tests.support.http_client import fetch
 from tests.support.server import UNLIMITED, Server
 
@@ -25,6 +27,7 @@ last-seat-with-paxos cart-siblings dynamo cassandra riak
 """
 
 
+@pytest.mark.slow
 def test_every_challenge_incident_and_scenario_still_leads_to_a_page(server: Server) -> None:
     paths = [f"/challenges/{slug}" for slug in CHALLENGES.split()]
     paths += [f"/incidents/{name}{run}" for name in INCIDENTS.split() for run in ("", "/fix")]

@@ -274,6 +274,7 @@ def test_clients_that_disconnect_free_their_process(server: Server, client: Make
     wait_until(lambda: len(children_of(server.pid)) == 2)
 
 
+@pytest.mark.slow
 def test_frames_continue_during_a_long_calculation(server: Server, client: Make) -> None:
     viewer = client()
     viewer.open()

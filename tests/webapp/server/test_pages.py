@@ -53,6 +53,7 @@ def navigation(server: Server, path: str) -> tuple[list[str], set[str]]:
     }
 
 
+@pytest.mark.slow
 def test_all_pages_have_the_same_navigation_and_mark_their_place_in_it(server: Server, client: Make) -> None:
     usual, _ = navigation(server, "/")
     assert usual[:4] == ["Course /course", "Sandbox /sandbox", "Lab /lab", "Teach /teach"]
@@ -124,6 +125,7 @@ def test_a_scenario_has_an_address(server: Server) -> None:
     assert (data["room"], data["scenario"], data["seed"]) == (None, "sleeping-node", 12)
 
 
+@pytest.mark.slow
 def test_a_recording_has_an_address_but_cannot_be_joined(server: Server, client: Make) -> None:
     viewer = client()
     room = viewer.open()
@@ -248,6 +250,7 @@ def test_versioned_files_are_cached_forever_and_others_are_not(server: Server) -
     assert other.content == cached.content
 
 
+@pytest.mark.slow
 def test_a_changed_file_is_bundled_again_and_gets_a_new_address(tmp_path: Path) -> None:
     static = shutil.copytree(ROOT / "static", tmp_path / "static")
     bundles = shutil.copytree(bundles_of(static), tmp_path / "bundles" / bundles_of(static).name).parent

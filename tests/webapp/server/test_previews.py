@@ -48,12 +48,14 @@ def listed(sitemap: bytes) -> list[str]:
     return [url.text for url in lxml.etree.fromstring(sitemap).iter("{*}loc")]
 
 
+@pytest.mark.slow
 def test_each_run_has_a_current_picture() -> None:
     stills = previews.previews()
     outdated = {name for name, still in stills.items() if not still.is_in(previews.PICTURES / name)}
     assert outdated | (previews.saved() - stills.keys()) == set(), "Run `make pictures`."
 
 
+@pytest.mark.slow
 def test_each_page_in_the_sitemap_has_its_own_preview(site: Site) -> None:
     assert f"Sitemap: {ADDRESS}/sitemap.xml" in get(site, "/robots.txt").text
     pages = {url: tags(get(site, url).data) for url in listed(get(site, "/sitemap.xml").data)}

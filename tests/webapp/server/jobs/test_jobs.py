@@ -78,6 +78,7 @@ def test_operations_are_one_line_for_the_checker(pool: Pool) -> None:
     assert [op["op"] for op in history["ops"]] == ["w", "w", "w", "r", "r"]
 
 
+@pytest.mark.slow
 def test_staleness_returns_a_map_a_curve_and_measurements(pool: Pool) -> None:
     lines = results_of(pool, PredictStaleness("LNKD-DISK", 3, 1, 1, 20_000, 1, ROW, ENTRIES))
     progress = [line["progress"] for line in lines if "progress" in line]
@@ -99,6 +100,7 @@ def _operations() -> list[dict[str, Any]]:
     return ops
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("job", "code", "field"),
     [
@@ -154,6 +156,7 @@ def test_slow_jobs_are_stopped() -> None:
         pool.close()
 
 
+@pytest.mark.slow
 def test_a_client_that_does_not_read_blocks_no_process() -> None:
     pool = Pool(children=1, limits=JobLimits(4.0))
     try:
@@ -168,6 +171,7 @@ def test_a_client_that_does_not_read_blocks_no_process() -> None:
         pool.close()
 
 
+@pytest.mark.slow
 def test_the_queue_is_limited(pool: Pool) -> None:
     working = [pool.run(lambda: LONG, Sender(address)) for address in ("here", "there")]
     for run in working:

@@ -58,6 +58,7 @@ def test_the_server_does_not_read_a_line_of_any_length() -> None:
         assert (line["error"]["code"], line["error"]["facts"]) == ("too_much_memory", {"megabytes": 1})
 
 
+@pytest.mark.slow
 def test_a_short_job_does_not_wait_for_a_long_one_of_the_same_visitor(pool: Pool) -> None:
     with closing(pool.run(lambda: LONG)) as long:
         next(long)

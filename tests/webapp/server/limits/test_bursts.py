@@ -38,6 +38,7 @@ BACKENDS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("backend", BACKENDS)
 def test_another_request_overtakes_a_burst(backend: str) -> None:
     subprocess.run([sys.executable, "-c", BACKENDS[backend] + BURST], cwd=ROOT, check=True)

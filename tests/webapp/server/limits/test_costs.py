@@ -42,6 +42,7 @@ def metric(server: Server, name: str) -> float:
     return sum(float(line.split()[-1]) for line in lines if line.startswith(f"quorumscope_{name}"))
 
 
+@pytest.mark.slow
 def test_a_job_ends_before_its_first_line_if_its_visitor_leaves(server: Server) -> None:
     path = "scenarios/five-masters/history"
     assert fetch(server, path).status == 200
@@ -65,6 +66,7 @@ def test_a_job_ends_before_its_first_line_if_its_visitor_leaves(server: Server) 
     assert fetch(server, path).status == 200
 
 
+@pytest.mark.slow
 def test_a_replay_ends_if_its_visitor_leaves(server: Server) -> None:
     workload = Entry(1, 0, "", '{"type":"workload","rate":20000}')
     packed = pack(RoomRow("", ENGINE_VERSION, "five-masters", 1, 10**12), [workload])
@@ -95,6 +97,7 @@ def test_a_message_that_never_ends_closes_the_connection(server: Server) -> None
         other.open()
 
 
+@pytest.mark.slow
 def test_finished_uploads_do_not_stay_in_memory(server: Server) -> None:
     process = psutil.Process(server.pid)
     before = process.memory_info().rss

@@ -23,6 +23,9 @@ from tests.support.server import ANSWER_WITHIN_S, Server
 
 _networks = itertools.count(1)
 
+# A machine has to be fast enough to reach a limit within its period.
+pytestmark = pytest.mark.slow
+
 # Short periods, so that a test can reach a limit and wait until it's over.
 LIMITS = {
     "QUORUMSCOPE_PROXIES": "1",

@@ -27,6 +27,7 @@ def site(tmp_path: Path) -> Iterator[Site]:
     site.rooms.close()
 
 
+@pytest.mark.slow
 def test_a_copy_costs_as_much_as_its_log(site: Site) -> None:
     # Background tasks have no limit.
     row = site.rooms.row(site.rooms.open("five-masters", 1))

@@ -42,6 +42,7 @@ def old(tmp_path: Path) -> Path:
     return data
 
 
+@pytest.mark.slow
 def test_only_its_owner_can_read_a_new_database(tmp_path: Path) -> None:
     server = Server(tmp_path / "new" / "data")
     server.command = ["sh", "-c", f"umask 0; rm -r {server.data_dir}; exec {shlex.join(server.command)}"]
@@ -59,6 +60,7 @@ def test_a_readable_database_is_protected_at_the_start_and_logged(old: Path) -> 
         assert mode(old) == 0o755
 
 
+@pytest.mark.slow
 def test_files_that_cannot_be_protected_are_logged(old: Path) -> None:
     old.chmod(0o777)
     assert f"warning database_exposed folder={old} mode=0777\n" in run("quorumscope rooms list", old)
@@ -86,6 +88,7 @@ def test_what_root_creates_belongs_to_the_owner_of_the_folder(tmp_path: Path) ->
     assert files == dict.fromkeys(DATABASE, (65534, 65534, 0o600))
 
 
+@pytest.mark.slow
 def test_only_their_owner_can_read_backups_and_restored_databases(old: Path, tmp_path: Path) -> None:
     run(f"quorumscope backup {tmp_path}/named.gz; quorumscope backup - > {tmp_path}/redirected.gz", old)
     run(f"quorumscope backup - | cat > {tmp_path}/piped.gz", old)

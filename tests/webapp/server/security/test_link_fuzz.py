@@ -144,6 +144,7 @@ def check_cost(read: Callable[[], object], name: str) -> None:
         tracemalloc.stop()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", READERS)
 @pytest.mark.parametrize("count", [12, pytest.param(None, marks=pytest.mark.long)])
 def test_a_reader_accepts_or_refuses_within_its_limits(name: str, count: int | None) -> None:
@@ -155,6 +156,7 @@ def test_a_reader_accepts_or_refuses_within_its_limits(name: str, count: int | N
         check_cost(lambda: read(text), f"{shape} with {value[:40]}")  # noqa: B023 (it's called immediately)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "read",
     [

@@ -218,6 +218,7 @@ def test_only_the_viewer_who_stops_reading_falls_behind(measured: Server) -> Non
         assert found["number"] > numbers[-1] + BACKLOG_FRAMES // 2
 
 
+@pytest.mark.slow
 def test_a_client_that_keeps_asking_without_reading_is_disconnected(measured: Server) -> None:
     """The server disconnects it immediately, and not only when its socket times out after 20 s."""
     with Raw(measured, small=True) as hostile, Client(measured) as other:

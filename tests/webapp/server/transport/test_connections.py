@@ -24,6 +24,9 @@ TIMEOUT_S = 2
 # On a busy machine, the server may be late.
 CLOSED_WITHIN_S = 60.0
 
+# These tests race against the timeout.
+pytestmark = pytest.mark.slow
+
 Serving = Callable[..., Server]
 
 

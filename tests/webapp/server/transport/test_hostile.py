@@ -238,6 +238,7 @@ def bystander(server: Server) -> Iterator[Client]:
         assert len(entries(exported_log(server, room))) == len(before) + 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("event", EVENTS)
 @pytest.mark.parametrize("in_a_room", [False, True], ids=["outside", "inside"])
 def test_invalid_arguments_for_every_event(server: Server, event: str, in_a_room: bool) -> None:
@@ -469,6 +470,7 @@ def test_invalid_polling_requests(server: Server) -> None:
                 assert len(body) == 1_000_000, (target, body[:20])
 
 
+@pytest.mark.slow
 def test_a_sender_of_garbage_leaves_no_viewer_behind(server: Server) -> None:
     """A client that sent "connect" or "disconnect" as an event still counts as gone when it leaves. The room pauses."""
     with Raw(server) as socket:
@@ -512,6 +514,7 @@ def _mutated(draw: st.DrawFn) -> Any:
     return {"command": command}
 
 
+@pytest.mark.slow
 def test_random_json(server: Server) -> None:
     with Raw(server) as socket:
         room = socket.ask("open", {})["room"]
