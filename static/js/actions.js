@@ -37,8 +37,12 @@ export class Actions {
 
   /** @param {RoomCommand} command @returns {Promise<any>} */
   deliver(command) {
-    if (this.forking)
-      return this.forking.then((answer) => (answer && "room" in answer ? this.connection.command(command) : answer));
+    if (this.forking) {
+      return this.forking.then((answer) => {
+        const hasForked = answer && "room" in answer;
+        return hasForked ? this.connection.command(command) : answer;
+      });
+    }
     if (!this.forks) this.playhead.goLive();
     return this.playhead.isLive ? this.connection.command(command) : this.fork(command);
   }
@@ -61,14 +65,16 @@ export class Actions {
     return forked;
   }
 
-  /** @param {string} client @param {string} key @param {string} value @param {{ via?: string, w?: number }} [how] */
-  write(client, key, value, how = {}) {
-    return this.send({ type: "write", client, key, value, ...how });
+  /**
+   * @param {string} client  @param {string} key  @param {string} value  @param {{ via?: string, w?: number }} [options]
+   */
+  write(client, key, value, options = {}) {
+    return this.send({ type: "write", client, key, value, ...options });
   }
 
-  /** @param {string} client @param {string} key @param {{ via?: string, r?: number, read_from?: "one" }} [how] */
-  read(client, key, how = {}) {
-    return this.send({ type: "read", client, key, ...how });
+  /** @param {string} client @param {string} key @param {{ via?: string, r?: number, read_from?: "one" }} [options] */
+  read(client, key, options = {}) {
+    return this.send({ type: "read", client, key, ...options });
   }
 
   /** @param {string} node @param {"kept" | "lost"} [disk] */

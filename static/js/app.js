@@ -110,8 +110,8 @@ export const SCENE_MS = { calm: 30, rushing: 250, crowded: 500 };
 const STILL_MS = 1000;
 const RESTING_MS = 100;
 /** Commands that only move the clock. */
-const PACING = ["run", "pause", "step", "set_speed"];
-const WAKING = [
+const CLOCK_COMMANDS = ["run", "pause", "step", "set_speed"];
+const WAKING_EVENTS = [
   "pointerdown",
   "pointermove",
   "keydown",
@@ -193,7 +193,7 @@ export class App {
     this.parts = [];
     /** @type {Map<Part, number>} when each part was last drawn, in ms of wall-clock time; missing: it's due */
     this.drawnAt = new Map();
-    /** @type {Set<Part>} */
+    /** The parts that haven't drawn the current view yet. @type {Set<Part>} */
     this.due = new Set();
     /** @type {View | null} */
     this.view = null;
@@ -201,12 +201,15 @@ export class App {
     this.made_ms = -Infinity;
     /** Shortest time between two scenes while things move. The stage sets it. */
     this.scene_ms = SCENE_MS.calm;
+    /** Whether the scene was made in this frame. */
     this.isFresh = false;
+    /** Whether the throttled parts skipped the last frame. */
     this.hasWaited = false;
     /** When something last changed, or might have. */
     this.changed_ms = -Infinity;
     /** @type {ReturnType<typeof setTimeout> | null} the timer that wakes an idle picture */
     this.resting = null;
+    /** What the current view was made from. `changes` counts the timeline's changes so far; -1 forces a new view. */
     this.drawn = {
       changes: -1,
       timeline: /** @type {Timeline | null} */ (null),
@@ -227,7 +230,7 @@ export class App {
     // A selected operation has the caption and its client's card, which the next action needs.
     if (actions)
       actions.onSend = ({ type }) => {
-        if (selection.thing?.kind === "operation" && !PACING.includes(type)) selection.clear();
+        if (selection.thing?.kind === "operation" && !CLOCK_COMMANDS.includes(type)) selection.clear();
       };
     playhead.moved = () => this.wake();
   }
@@ -299,8 +302,8 @@ export class App {
   /** @param {Part[]} parts */
   start(parts) {
     this.parts = parts;
-    for (const event of WAKING) addEventListener(event, () => this.wake(), { capture: true, passive: true });
-    this.next();
+    for (const event of WAKING_EVENTS) addEventListener(event, () => this.wake(), { capture: true, passive: true });
+    this.scheduleFrame();
   }
 
   /** Draw the next frame immediately, because something may have changed. */
@@ -309,18 +312,18 @@ export class App {
     if (this.resting === null) return;
     clearTimeout(this.resting);
     this.resting = null;
-    this.next();
+    this.scheduleFrame();
   }
 
   /** Request the next frame. An idle picture waits longer, because even a frame without changes costs power. */
-  next() {
+  scheduleFrame() {
     const frame = () => {
       this.resting = null;
       // Keep the picture running even if a part fails.
       try {
         this.draw();
       } finally {
-        this.next();
+        this.scheduleFrame();
       }
     };
     if (this.isFresh || this.due.size > 0) this.changed_ms = this.playhead.wall_ms();
@@ -341,12 +344,15 @@ export class App {
     const wall_ms = this.playhead.wall_ms();
     // Making a scene is enough work for one frame, but the other parts don't wait twice.
     this.hasWaited = this.isFresh && !this.hasWaited;
-    let slots = this.hasWaited ? 0 : 1;
+    // Throttled parts take turns, one per frame, so that no frame has to draw them all.
+    let isFrameFull = this.hasWaited;
     for (const part of this.due) {
       const every_ms = part.everyMs ?? EVERY_MS;
-      // These parts take turns, so that no frame has to draw them all.
-      if (every_ms > 0 && (slots === 0 || wall_ms - (this.drawnAt.get(part) ?? -Infinity) < every_ms)) continue;
-      if (every_ms > 0) slots -= 1;
+      if (every_ms > 0) {
+        const sinceDrawn_ms = wall_ms - (this.drawnAt.get(part) ?? -Infinity);
+        if (isFrameFull || sinceDrawn_ms < every_ms) continue;
+        isFrameFull = true;
+      }
       this.due.delete(part);
       this.drawnAt.set(part, wall_ms);
       part.draw?.(view);
@@ -367,33 +373,59 @@ export class App {
       }
       playhead.seek(this.run.starts_us);
     }
-    let at_us = playhead.now();
-    // With reduced motion, show steps: the picture changes only when something has happened, in either cluster.
-    if (this.reducedMotion.matches && playhead.isMoving) {
-      const other_us = this.other?.timeline.momentBefore(at_us + 1) ?? 0;
-      at_us = Math.max(timeline.from_us, timeline.momentBefore(at_us + 1) ?? at_us, other_us);
-    }
+
+    const at_us = this.momentToShow(timeline);
+    const { view } = this;
+    if (!view || this.needsNewView(timeline, at_us)) return this.makeView(timeline, at_us);
+    view.at_us = at_us;
+    if (view.other && view.other.timeline.changesBy(at_us) !== this.otherChanges) this.redraw();
+    return view;
+  }
+
+  /**
+   * Return the playhead's time. With reduced motion, return the time of the last change in either cluster instead, so
+   * that the picture moves in steps.
+   * @param {Timeline} timeline
+   */
+  momentToShow(timeline) {
+    const now_us = this.playhead.now();
+    if (!this.reducedMotion.matches || !this.playhead.isMoving) return now_us;
+    const changed_us = timeline.momentBefore(now_us + 1) ?? now_us;
+    const otherChanged_us = this.other?.timeline.momentBefore(now_us + 1) ?? 0;
+    return Math.max(timeline.from_us, changed_us, otherChanged_us);
+  }
+
+  /**
+   * Return true if the current view can't be reused for this moment.
+   *  @param {Timeline} timeline  @param {number} at_us
+   */
+  needsNewView(timeline, at_us) {
+    const { drawn, other, playhead } = this;
+    if (timeline !== drawn.timeline || (other?.timeline ?? null) !== drawn.other) return true;
+    if (playhead.isLive !== drawn.isLive || playhead.isMoving !== drawn.isMoving) return true;
+
     const changes = timeline.changesBy(at_us);
+    if (changes === drawn.changes) return false;
+    // While time runs, new changes wait until the last scene has been on screen long enough.
+    const canWait = playhead.isMoving && drawn.changes >= 0 && changes > drawn.changes;
+    return !canWait || playhead.wall_ms() - this.made_ms >= this.scene_ms;
+  }
+
+  /**
+   * Make the view of a moment, and mark all parts as due. Return null if there's no scene yet.
+   * @param {Timeline} timeline @param {number} at_us @returns {View | null}
+   */
+  makeView(timeline, at_us) {
+    const { selection, other, playhead } = this;
     const { isLive, isMoving } = playhead;
-    const { drawn, other } = this;
-    const isSame =
-      timeline === drawn.timeline &&
-      (other?.timeline ?? null) === drawn.other &&
-      isLive === drawn.isLive &&
-      isMoving === drawn.isMoving;
     const wall_ms = playhead.wall_ms();
-    const isSoon = isMoving && drawn.changes >= 0 && changes > drawn.changes && wall_ms - this.made_ms < this.scene_ms;
-    if (this.view && isSame && (changes === drawn.changes || isSoon)) {
-      this.view.at_us = at_us;
-      if (this.view.other && this.view.other.timeline.changesBy(at_us) !== this.otherChanges) this.redraw();
-      return this.view;
-    }
-    const { selection } = this;
     // An operation's quorum only makes sense next to the values of its key.
     const key = timeline.at("operation", selection.thing?.id ?? "", at_us)?.key ?? this.key;
     const scene = sceneAt(timeline, at_us, key);
     if (!scene) return null;
     const otherScene = other && sceneAt(other.timeline, at_us, key);
+
+    const changes = timeline.changesBy(at_us);
     this.otherChanges = other?.timeline.changesBy(at_us);
     this.drawn = { changes, timeline, other: other?.timeline ?? null, isLive, isMoving };
     this.made_ms = wall_ms;

@@ -12,9 +12,9 @@ const ANSWER_MS = 8000;
 /** Delay before reconnecting after the server has closed the connection. */
 const CLOSED_MS = 1000;
 /** Refusals that mean that a room can never be joined. */
-const GONE = new Set(["unknown_room", "log_outdated", "unknown_scenario", "is_recording", "invalid"]);
+const ROOM_GONE = new Set(["unknown_room", "log_outdated", "unknown_scenario", "is_recording", "invalid"]);
 /** Refusals that mean that an access token is no longer valid. */
-const SHUT = new Set(["invalid", "bad_token", "unknown_class", "revoked", "removed", "class_outdated"]);
+const ACCESS_ENDED = new Set(["invalid", "bad_token", "unknown_class", "revoked", "removed", "class_outdated"]);
 /** Refusals that mean that the class may have moved to another room. Its next update says where. */
 export const ELSEWHERE = new Set(["not_your_room", "unknown_room"]);
 
@@ -45,6 +45,7 @@ export class Connection {
     this.room = where.room;
     this.where = where;
     this.listeners = listeners;
+    /** The epoch and number of the last frame received. Within an epoch, frames are numbered without gaps. */
     this.epoch = "";
     this.number = 0;
     this.isResyncing = false;
@@ -63,7 +64,10 @@ export class Connection {
     this.early = null;
     void this.enter().then((answer) => {
       // After a refusal, such as too many new rooms, the visitor's next action tries again.
-      if (answer?.error && this.where.waits && !this.room) Object.assign(this, { isWanted: false, early: [] });
+      if (answer?.error && this.where.waits && !this.room) {
+        this.isWanted = false;
+        this.early = [];
+      }
     });
     // The server answers in order, so these needn't wait for the room.
     for (const send of early ?? []) send();
@@ -99,8 +103,8 @@ export class Connection {
     const { classroom } = this.where;
     if (classroom) {
       classroom.connection = this;
-      for (const what of /** @type {const} */ (["class", "own_view", "teacher_view", "roster", "access_ended"]))
-        this.socket.on(what, (/** @type {any} */ value) => classroom.receive(what, value));
+      for (const event of /** @type {const} */ (["class", "own_view", "teacher_view", "roster", "access_ended"]))
+        this.socket.on(event, (/** @type {any} */ value) => classroom.receive(event, value));
     }
     this.socket.on("error", (/** @type {Refusal} */ refusal) => this.listeners.onRefused(refusal));
   }
@@ -108,8 +112,9 @@ export class Connection {
   /** Return the room or class that a proxy routes this connection by. @param {string | null} [at] */
   route(at) {
     const { classroom } = this.where;
+    let home = classroom ? classroom.id : this.room;
     // If viewers can use any worker, they need no route.
-    const home = classroom ? (classroom.isAudience ? "" : classroom.id) : this.room;
+    if (classroom?.isAudience) home = "";
     return { lang: document.documentElement.lang, at: at ?? home ?? "" };
   }
 
@@ -122,25 +127,25 @@ export class Connection {
     }, in_ms);
   }
 
+  /** Join or create the room that `where` describes, and return the server's answer. */
   enter() {
     const { run, scenario, seed, study, classroom } = this.where;
     if (classroom) return this.enterClass(classroom);
-    if (study) return this.study(study);
+    if (study) return this.resumeLesson(study);
     if (this.room) return this.join("join", { room: this.room });
     if (run === "packed") return this.join("unpack", { packed: location.hash.replace(/^#(run=)?/, "") });
-    return run
-      ? this.join("copy", { room: run })
-      : this.join("open", seed === null ? { scenario } : { scenario, seed });
+    if (run) return this.join("copy", { room: run });
+    return this.join("open", seed === null ? { scenario } : { scenario, seed });
   }
 
   /** Enter a class, and join the room that the class assigns. @param {Classroom} classroom */
   async enterClass(classroom) {
-    const { room } = this;
-    const answer = await this.call("enter", { token: classroom.token }, SHUT);
-    if (SHUT.has(answer?.error?.code)) classroom.receive("access_ended", answer.error);
+    const roomBefore = this.room;
+    const answer = await this.call("enter", { token: classroom.token }, ACCESS_ENDED);
+    if (ACCESS_ENDED.has(answer?.error?.code)) classroom.receive("access_ended", answer.error);
+    if (!answer || answer.error) return answer;
     // An update of the class may have led to another room before this answer.
-    else if (answer && !answer.error && this.room && this.room === room)
-      await this.join("join", { room: this.room }, ELSEWHERE);
+    if (this.room && this.room === roomBefore) await this.join("join", { room: this.room }, ELSEWHERE);
     return answer;
   }
 
@@ -148,14 +153,14 @@ export class Connection {
    * Return to the lesson's room if it still exists and belongs to this lesson. Otherwise start a new one.
    * @param {{ slug: string, step: string }} lesson
    */
-  async study(lesson) {
-    const answer = this.room ? await this.join("join", { room: this.room }, GONE) : null;
-    const isOther = answer && "room" in answer && answer.scenario !== `lesson-${lesson.slug}`;
+  async resumeLesson(lesson) {
+    const answer = this.room ? await this.join("join", { room: this.room }, ROOM_GONE) : null;
+    const isOtherLesson = answer && "room" in answer && answer.scenario !== `lesson-${lesson.slug}`;
     // A run from another engine may not lead to what the lesson says.
     const isOutdated = answer?.notes?.length > 0;
-    return !this.room || isOther || isOutdated || GONE.has(answer?.error?.code)
-      ? this.join("lesson", { ...lesson, show: false })
-      : answer;
+    const isGone = !this.room || ROOM_GONE.has(answer?.error?.code);
+    if (isGone || isOtherLesson || isOutdated) return this.join("lesson", { ...lesson, show: false });
+    return answer;
   }
 
   /**
@@ -176,8 +181,10 @@ export class Connection {
    */
   async join(event, request, expected) {
     // This room replaces the one that the page was waiting to create.
-    if (!this.isWanted && this.socket.connected && event === "open")
-      Object.assign(this, { isWanted: true, early: null });
+    if (!this.isWanted && this.socket.connected && event === "open") {
+      this.isWanted = true;
+      this.early = null;
+    }
     const answer = await this.call(event, request, expected);
     if (answer && "room" in answer) {
       this.room = answer.room;
@@ -193,19 +200,18 @@ export class Connection {
     return this.join("join", { room });
   }
 
-  /** @param {Frame} frame */
+  /** Pass on a keyframe or the next frame. Ignore duplicates, and resync after a gap. @param {Frame} frame */
   receive(frame) {
-    if (frame.is_keyframe) {
-      this.epoch = frame.epoch;
-      this.number = frame.number;
-    } else if (frame.epoch !== this.epoch || frame.number > this.number + 1) {
-      void this.resync();
-      return;
-    } else if (frame.number <= this.number) {
-      return;
-    } else {
-      this.number = frame.number;
+    if (!frame.is_keyframe) {
+      const hasGap = frame.epoch !== this.epoch || frame.number > this.number + 1;
+      if (hasGap) {
+        void this.resync();
+        return;
+      }
+      if (frame.number <= this.number) return;
     }
+    this.epoch = frame.epoch;
+    this.number = frame.number;
     this.listeners.onFrame(frame);
   }
 
@@ -225,9 +231,10 @@ export class Connection {
   }
 
   /**
+   * Send a request. If the page hasn't entered its room yet, enter it first.
    * @param {string} event
    * @param {object} request
-   * @param {Set<string>} [expected]
+   * @param {Set<string>} [expected] refusals that the user doesn't need to see
    * @returns {Promise<any>} the answer to the event (see wire.d.ts); null: no answer, so the outcome is unknown
    */
   async call(event, request, expected) {

@@ -3,7 +3,7 @@
  *
  * @import { Boot } from "./app.js"
  * @import { Where } from "./connection.js"
- * @import { Joined } from "./wire.js"
+ * @import { Frame, Joined } from "./wire.js"
  */
 
 import { Actions } from "./actions.js";
@@ -26,7 +26,7 @@ import { showRunNotes } from "./rooms/run_notes.js";
  */
 export function openPage(boot, where, onRoom) {
   const playhead = new Playhead();
-  const first = where.waits ? boot.first_frame : undefined;
+  const firstFrame = where.waits ? boot.first_frame : undefined;
   const connection = new Connection(where, {
     onFrame(frame) {
       playhead.receive(frame);
@@ -35,12 +35,10 @@ export function openPage(boot, where, onRoom) {
       if (change) playhead.hurryTo(change.at_us, comparison ? [timeline, comparison] : [timeline]);
       app.run.receive(frame);
       app.wake();
-      if (!isUp) app.redraw();
+      if (!isConnected) app.redraw();
       showLink(frame.pace.running ? "live" : "paused");
-      if (frame.is_keyframe) enable(true);
-      for (const changes of [frame.changes, frame.comparison ?? []])
-        for (const { fields } of changes)
-          if (fields?.kind === "note" && fields.code === "protocol_failed") toast(noteText(fields));
+      if (frame.is_keyframe) setConnected(true);
+      reportProtocolFailures(frame);
     },
     onJoined(joined) {
       onRoom(app, joined);
@@ -59,12 +57,12 @@ export function openPage(boot, where, onRoom) {
       setText(byId("caption", HTMLElement), refusal.sentence);
     },
     onReady() {
-      showLink(first?.pace.running ? "live" : "paused");
-      enable(true);
+      showLink(firstFrame?.pace.running ? "live" : "paused");
+      setConnected(true);
     },
     onLost() {
       showLink("lost");
-      enable(false);
+      setConnected(false);
       app.redraw();
     },
   });
@@ -78,11 +76,11 @@ export function openPage(boot, where, onRoom) {
     selection: new Selection(),
   });
   app.classroom = classroom ?? null;
-  if (first) {
-    playhead.receive(first);
-    app.run.receive(first);
+  if (firstFrame) {
+    playhead.receive(firstFrame);
+    app.run.receive(firstFrame);
     // By then, the page has started its parts.
-    queueMicrotask(() => enable(true));
+    queueMicrotask(() => setConnected(true));
     for (const event of ["keydown", "click"])
       document.querySelector("main")?.addEventListener(event, () => connection.want(), { capture: true });
   }
@@ -96,32 +94,39 @@ export function openPage(boot, where, onRoom) {
   return app;
 }
 
+/** Show a toast for each exception in a protocol's code, in either cluster. @param {Frame} frame */
+function reportProtocolFailures({ changes, comparison }) {
+  for (const { fields } of changes.concat(comparison ?? [])) {
+    if (fields?.kind === "note" && fields.code === "protocol_failed") toast(noteText(fields));
+  }
+}
+
 /** The focused element when the connection was lost. @type {HTMLElement | null} */
 let focused = null;
-let isUp = false;
+let isConnected = false;
 let isHeld = false;
 
 /** Pause all input, even though the connection is up. @param {boolean} on */
 export function hold(on) {
   if (!on && !isHeld) return;
   isHeld = on;
-  allow();
+  updateControls();
 }
 
 /** Disable the controls while there's no connection to the server. @param {boolean} on */
-function enable(on) {
+function setConnected(on) {
   if (!on) focused ??= /** @type {HTMLElement} */ (document.activeElement);
   document.documentElement.dataset.connection = on ? "up" : "down";
-  isUp = on;
-  allow();
+  isConnected = on;
+  updateControls();
   if (!on) return;
   // Return the focus to where the user was.
   if (document.activeElement === document.body) focused?.focus({ preventScroll: true });
   focused = null;
 }
 
-function allow() {
+function updateControls() {
   for (const control of document.querySelectorAll(".needs-connection, .needs-connection :is(button, input, select)")) {
-    /** @type {HTMLButtonElement | HTMLInputElement} */ (control).disabled = !isUp || isHeld;
+    /** @type {HTMLButtonElement | HTMLInputElement} */ (control).disabled = !isConnected || isHeld;
   }
 }

@@ -15,14 +15,14 @@ import { startRows } from "./lib/rows.js";
 import { loadStyles } from "./lib/styles.js";
 import { ActiveFaults } from "./rooms/active_faults.js";
 import { Narration } from "./rooms/analysis/narration.js";
-import { Verdict } from "./rooms/analysis/verdict.js";
+import { VerdictChip } from "./rooms/analysis/verdict.js";
 import { ClientControls, WorkloadControls } from "./rooms/clients.js";
 import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/inspector/keys.js";
 import { Presentation } from "./rooms/presentation.js";
 import { SettingsControls } from "./rooms/settings/settings.js";
 import { StrategySwitch } from "./rooms/settings/strategy.js";
-import { Branches } from "./rooms/time/branches.js";
+import { BranchesButton } from "./rooms/time/branches.js";
 import { TimeControls, Travel } from "./rooms/time/time.js";
 import { Stages, Views } from "./rooms/views.js";
 
@@ -87,9 +87,9 @@ export function parts(app) {
     new Views(app),
     new TimeControls(app, travel),
     new Presentation(app),
-    new Branches(app),
+    new BranchesButton(app),
     new Inspector(app),
-    new Verdict(app),
+    new VerdictChip(app),
     narration,
     narration.lines,
     clients,
@@ -101,7 +101,10 @@ export function parts(app) {
   ];
 }
 
-/** @param {App} app @param {OnDemand} part @returns {Part} */
+/**
+ * Return a placeholder that loads a part once a view needs it.
+ *  @param {App} app  @param {OnDemand} part  @returns {Part}
+ */
 function onFirstView(app, { isNeeded, load, styles }) {
   let isLoading = false;
   return {
@@ -121,11 +124,12 @@ function onFirstView(app, { isNeeded, load, styles }) {
  * @param {() => Promise<void>} load
  */
 function onFirst(target, type, load) {
-  const first = (/** @type {Event} */ event) =>
-    void load().then(() =>
-      target.dispatchEvent(new CustomEvent(type, { detail: /** @type {CustomEvent} */ (event).detail })),
-    );
-  target.addEventListener(type, first, { once: true });
+  const loadAndRepeat = async (/** @type {Event} */ event) => {
+    await load();
+    const { detail } = /** @type {CustomEvent} */ (event);
+    target.dispatchEvent(new CustomEvent(type, { detail }));
+  };
+  target.addEventListener(type, loadAndRepeat, { once: true });
 }
 
 /**

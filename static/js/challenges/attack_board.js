@@ -48,12 +48,14 @@ export class AttackBoard {
 
   /** Its faults. A choice of how long to delay a message only confuses, unless the best solution needs it. */
   get options() {
-    const all = this.point?.options ?? [];
+    const options = this.point?.options ?? [];
     const has = (/** @type {Fault[]} */ faults, /** @type {string} */ variant) =>
       faults.some((fault) => this.variant(fault) === variant);
     const { best, needs_delay } = this.challenge;
     const needsDelay = best ? has(best, "delay") : needs_delay;
-    return has(all, "delay_end") && !needsDelay ? all.filter((fault) => this.variant(fault) !== "delay") : all;
+    return has(options, "delay_end") && !needsDelay
+      ? options.filter((fault) => this.variant(fault) !== "delay")
+      : options;
   }
 
   get at_us() {
@@ -64,10 +66,12 @@ export class AttackBoard {
     return this.run([[]]);
   }
 
-  /** @param {Fault[][]} picks */
+  /** Have the engine run these faults, and show the last choice point. @param {Fault[][]} picks */
   async run(picks) {
     const result = await judge(this.challenge, picks.flat());
-    Object.assign(this, { picks, result, timeline: new Timeline() });
+    this.picks = picks;
+    this.result = result;
+    this.timeline = new Timeline();
     this.timeline.append(result.changes);
     this.playback.play(this.timeline, this.at_us, this.at_us);
   }
@@ -83,18 +87,18 @@ export class AttackBoard {
    * @param {Fault} [added]
    */
   async replace(isRemoved, added) {
-    const picks = this.picks.with(
-      -1,
-      (this.picks.at(-1) ?? []).filter((fault) => !isRemoved(fault)).concat(added ?? []),
-    );
+    const faults = (this.picks.at(-1) ?? []).filter((fault) => !isRemoved(fault));
+    if (added) faults.push(added);
+    const picks = this.picks.with(-1, faults);
     if (picks.flat().length > this.budget) toast(t("challenges.spent"));
     else await this.run(picks);
   }
 
   /** @param {Fault} option */
   async toggle(option) {
-    if (this.options.some((one) => isSame(one, option)))
-      await this.replace((fault) => excludes(option, fault), this.isPicked(option) ? undefined : option);
+    if (!this.options.some((offered) => isSame(offered, option))) return;
+    const added = this.isPicked(option) ? undefined : option;
+    await this.replace((fault) => excludes(option, fault), added);
   }
 
   /**
@@ -112,12 +116,14 @@ export class AttackBoard {
   advance(toEnd) {
     const { result, at_us, game } = this;
     if (!result || game.shown) return;
-    do this.picks.push([]);
-    while (toEnd && this.point);
+    this.picks.push([]);
+    while (toEnd && this.point) this.picks.push([]);
     const operation = this.point ? null : result.walkthrough.steps.findLast((step) => step.operation)?.operation;
     this.playback.play(this.timeline, at_us, this.at_us, {
       operation,
-      onEnd: () => this.point || game.finish(this.picks.flat(), result),
+      onEnd: () => {
+        if (!this.point) game.finish(this.picks.flat(), result);
+      },
     });
   }
 
@@ -131,21 +137,22 @@ export class AttackBoard {
     const cluster = this.timeline.at("cluster", "cluster", 0);
     // All messages take equally long, so replies come in the order of the requests. Learners shouldn't have to guess
     // it.
-    const first = this.result?.changes.find(
+    const firstRead = this.result?.changes.find(
       ({ fields }) => fields?.kind === "operation" && reads(fields.type) && fields.asked.length > 1,
     )?.fields;
-    const asksAll = first?.kind === "operation" && !protocolOf(cluster).has_coordinator && cluster?.read_from === "all";
+    const asksAll =
+      firstRead?.kind === "operation" && !protocolOf(cluster).has_coordinator && cluster?.read_from === "all";
     return html`${clusterChips(cluster ?? {})}
       <ol class="challenge-steps">${space.operations.map(
         (operation, i) => html`<li aria-current=${i === turn ? "step" : nothing}>${stepText(operation)}</li>`,
       )}</ol>
-      ${asksAll ? html`<p class="soft">${t("challenges.order", { nodes: first.asked.join(t("language.comma")) })}</p>` : nothing}`;
+      ${asksAll ? html`<p class="soft">${t("challenges.order", { nodes: firstRead.asked.join(t("language.comma")) })}</p>` : nothing}`;
   }
 
   picture() {
     // Before the first step, there's only the write of the old value to report.
-    const steps =
-      this.point?.turn || this.game.shown?.result.won === false ? this.result?.walkthrough.steps.slice(0, -1) : [];
+    const hasNews = this.point?.turn || this.game.shown?.result.won === false;
+    const steps = hasNews ? this.result?.walkthrough.steps.slice(0, -1) : [];
     const outcome = steps?.findLast(({ until_us, operation }) => operation && until_us <= this.at_us);
     return html`<p class="caption" role="status"
       tabindex="-1">${this.question()} <span class="soft">${outcome?.sentences.map(sentenceText).join(" ")}</span></p>${this.box}`;
@@ -213,15 +220,16 @@ function isOfMessage({ kind }) {
  * @param {Fault} b
  */
 function excludes(a, b) {
-  return isOfMessage(a) ? a.target === b.target : a.kind === b.kind && (a.kind === "reroute" || a.target === b.target);
+  if (isOfMessage(a)) return a.target === b.target;
+  if (a.kind !== b.kind) return false;
+  return a.kind === "reroute" || a.target === b.target;
 }
 
 /** Return the facts for a sentence about a fault. @param {Fault} fault @param {AttackResult | null} result */
 function factsOf({ target, turn }, result) {
   const state = result?.changes.find(({ id }) => id === target)?.fields;
-  const message = state?.kind === "message" && {
-    target: t("challenges.message", { source: clientName(state.source), target: clientName(state.target) }),
-    type: messageName(state.type),
-  };
-  return { target: clientName(target), type: "", step: turn + 1, ...message };
+  const step = turn + 1;
+  if (state?.kind !== "message") return { target: clientName(target), type: "", step };
+  const route = t("challenges.message", { source: clientName(state.source), target: clientName(state.target) });
+  return { target: route, type: messageName(state.type), step };
 }

@@ -63,7 +63,10 @@ export class DesignBoard {
     return QUORUMS.includes(name) && Number(value) > Number(this.design.nodes ?? Infinity);
   }
 
-  /** @param {string} name @param {Design[string]} value */
+  /**
+   * Change a setting. With fewer nodes, the quorums shrink to fit.
+   *  @param {string} name  @param {Design[string]} value
+   */
   choose(name, value) {
     this.design = { ...this.design, [name]: value };
     for (const quorum of QUORUMS) if (this.isTooLarge(quorum, this.design[quorum])) this.design[quorum] = value;
@@ -82,12 +85,16 @@ export class DesignBoard {
 
   rules() {
     const { met = -1 } = /** @type {{ met?: number }} */ (this.game.shown?.result ?? {});
-    const row = (/** @type {Requirement} */ need, /** @type {number} */ place) => {
-      const state = place < met ? "met" : place === met ? "failed" : "open";
+    const row = (/** @type {Requirement} */ requirement, /** @type {number} */ index) => {
+      // The search checks the requirements in order, and stops at the first one that fails.
+      /** @type {keyof typeof SIGNS} */
+      let state = "open";
+      if (index < met) state = "met";
+      else if (index === met) state = "failed";
       const text =
-        need.kind === "safety"
-          ? t(`challenges.requirement.${need.name}`)
-          : t(`challenges.requirement.${need.operation}`, {}, need.crashes);
+        requirement.kind === "safety"
+          ? t(`challenges.requirement.${requirement.name}`)
+          : t(`challenges.requirement.${requirement.operation}`, {}, requirement.crashes);
       return html`<li data-state=${state}><span role="img"
         aria-label=${t(`challenges.state.${state}`)}>${SIGNS[state]}</span> ${text}</li>`;
     };
@@ -96,28 +103,26 @@ export class DesignBoard {
 
   picture() {
     const { prices } = this.challenge;
-    const settings = settingNames(prices).map(
-      (name) => html`<fieldset class="row">
-      <legend>${settingName(name)}</legend>
-      ${prices[name]?.map(
-        ([value, price]) => html`<label class="button">
+    /** @param {string} name @param {Design[string]} value @param {number} price */
+    const option = (name, value, price) => html`<label class="button">
         <input type="radio" name=${name} value=${value} .checked=${live(this.design[name] === value)}
           ?disabled=${this.isTooLarge(name, value)} @change=${() => this.game.act(() => this.choose(name, value))}>
         ${valueText({ name }, value || false)} <span class="soft">${t("challenges.score.build", {}, price)}</span>
-      </label>`,
-      )}
-    </fieldset>`,
-    );
+      </label>`;
+    const fieldset = (/** @type {string} */ name) => html`<fieldset class="row">
+      <legend>${settingName(name)}</legend>
+      ${prices[name]?.map(([value, price]) => option(name, value, price))}
+    </fieldset>`;
+    const settings = settingNames(prices).map(fieldset);
     return html`<p class="caption" tabindex="-1">${t("challenges.choose")}</p>${this.box}
       <div class="challenge-shop">${settings}</div>`;
   }
 
   controls() {
-    const [price, par] = [priceOf(this.challenge, this.design), parOf(this.challenge)];
-    return html`<p class="row challenge-budget">${pips(Math.max(price, par), price, par)} <strong role="status">${t(
-      "challenges.price",
-      { price: t("challenges.score.build", {}, price) },
-    )}</strong></p>
+    const price = priceOf(this.challenge, this.design);
+    const par = parOf(this.challenge);
+    const priceText = t("challenges.price", { price: t("challenges.score.build", {}, price) });
+    return html`<p class="row challenge-budget">${pips(Math.max(price, par), price, par)} <strong role="status">${priceText}</strong></p>
       ${this.game.button(this.isTesting ? "challenges.testing" : "challenges.test", () => this.test(), "primary")}`;
   }
 

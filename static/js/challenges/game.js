@@ -1,7 +1,7 @@
 /**
  * One challenge: its goal, the attempts, and how a solution compares with the best. The moves are up to its board.
  *
- * @import { Attempt, Board, Challenge, Result, Solution } from "./model.js"
+ * @import { Attempt, Board, Challenge, AttemptResult, Solution } from "./model.js"
  */
 
 import { html, nothing } from "lit";
@@ -38,8 +38,10 @@ export class Game {
   async open(solution) {
     const { challenge } = this;
     // Anyone can write a link, so its best solution has to be proven.
-    if (!challenge.slug && challenge.best && !(await judge(challenge, challenge.best)).won)
-      throw new Error("the best solution doesn't win");
+    if (!challenge.slug && challenge.best) {
+      const { won } = await judge(challenge, challenge.best);
+      if (!won) throw new Error("the best solution doesn't win");
+    }
     await this.board.start();
     if (solution) await this.replay({ whose: "shared", solution, result: await judge(challenge, solution) });
     this.draw();
@@ -58,14 +60,16 @@ export class Game {
     return html`<button class="button ${style}" type="button" @click=${() => this.act(action)}>${t(code)}</button>`;
   }
 
-  /** Record the learner's attempt, and show its result. @param {Solution} solution @param {Result} result */
+  /** Record the learner's attempt, and show its result. @param {Solution} solution @param {AttemptResult} result */
   finish(solution, result) {
     this.shown = { whose: "yours", solution, result };
     this.isReplaying = false;
     this.attempts.push(this.shown);
     this.compared = result.won ? [this.shown] : [];
-    if (result.won) void assignment?.handIn({ type: "solution", solution });
-    if (result.won) saveScore(this.challenge, result.score);
+    if (result.won) {
+      void assignment?.handIn({ type: "solution", solution });
+      saveScore(this.challenge, result.score);
+    }
     this.draw();
     this.focus(".challenge-result");
     return this.shown;
@@ -96,7 +100,9 @@ export class Game {
   async retry() {
     await this.board.start();
     this.player.stop();
-    Object.assign(this, { shown: null, compared: [], isReplaying: false });
+    this.shown = null;
+    this.compared = [];
+    this.isReplaying = false;
     this.draw();
     this.focus(".world > .caption");
   }
@@ -106,18 +112,17 @@ export class Game {
     const element = /** @type {HTMLElement | null} */ (this.root.querySelector(selector));
     element?.focus({ preventScroll: true });
     // On a phone, the caption may have scrolled away. Show it too, if there's room for both.
-    for (const one of [this.root.querySelector(".world > .caption"), element])
-      one?.scrollIntoView({ block: "nearest" });
+    this.root.querySelector(".world > .caption")?.scrollIntoView({ block: "nearest" });
+    element?.scrollIntoView({ block: "nearest" });
   }
 
   draw() {
     const { challenge, board, shown } = this;
+    const par = t(`challenges.score.${challenge.kind}`, {}, parOf(challenge));
     show(
       html`<div class="challenge">
       <div class="card challenge-brief">
-        <p class="card-head">${backLink()} <strong>${t("challenges.par_of", {
-          score: t(`challenges.score.${challenge.kind}`, {}, parOf(challenge)),
-        })}</strong></p>
+        <p class="card-head">${backLink()} <strong>${t("challenges.par_of", { score: par })}</strong></p>
         <h1 tabindex="-1">${textOf(challenge, "title")}</h1>
         <p class="challenge-goal">${textOf(challenge, "goal")}</p>
         ${board.rules()}
@@ -133,16 +138,21 @@ export class Game {
   }
 
   /** @param {Attempt} attempt */
-  outcome({ whose, result: { won, score, feedback } }) {
+  outcomeTitle({ whose, result }) {
+    if (!result.won) return t(`challenges.result.lost.${this.challenge.kind}`);
+    if (whose !== "yours") return t(`challenges.whose.${whose}`);
+    const overPar = result.score - parOf(this.challenge);
+    return t(overPar > 0 ? "challenges.result.over" : "challenges.result.par", {}, overPar);
+  }
+
+  /** @param {Attempt} attempt */
+  outcome(attempt) {
+    const { won, feedback } = attempt.result;
     const { challenge } = this;
     const onward = linkToCourse("onward");
-    const over = score - parOf(challenge);
-    const title = !won
-      ? t(`challenges.result.lost.${challenge.kind}`)
-      : t(over > 0 ? "challenges.result.over" : "challenges.result.par", {}, over);
     const movesOn = onward && !isAssigned() && won && this.attempts.some(({ result }) => result.won);
     return html`<div class="challenge-result" role="status" tabindex="-1" data-won=${won}>
-        <h2><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${whose === "yours" || !won ? title : t(`challenges.whose.${whose}`)}</h2>
+        <h2><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${this.outcomeTitle(attempt)}</h2>
         <p>${(won && textOf(challenge, "takeaway")) || sentenceText(feedback)}</p>
       </div>
       <p class="row">
@@ -160,9 +170,10 @@ export class Game {
       <ul>${this.board.moves(attempt.solution, attempt.result).map((move) => html`<li>${move}</li>`)}</ul>
       ${this.button("challenges.replay", () => this.replay(attempt))}
     </div>`;
+    const offersBest = this.mayShowBest && this.compared.at(-1)?.whose !== "best";
     return html`<div class="card">
       <div class="challenge-solutions">${this.compared.map(side)}</div>
-      ${this.compared.at(-1)?.whose === "best" || !this.mayShowBest ? nothing : this.button("challenges.compare", () => this.showBest())}
+      ${offersBest ? this.button("challenges.compare", () => this.showBest()) : nothing}
       ${isAssigned() ? nothing : linkField(t("challenges.share"), challengeLink(this.challenge, first.solution))}
     </div>`;
   }
@@ -175,15 +186,15 @@ export class Game {
       <p><strong>${attempt.result.won ? "✓" : "✗"} ${this.scoreText(attempt)}</strong> <span class="soft">${movesOf(attempt)}</span></p>
       ${this.button("challenges.replay", () => this.replay(attempt), "quiet")}
     </li>`;
+    const list = attempts.length
+      ? html`<ol class="challenge-attempts">${attempts.map(row)}</ol>`
+      : html`<p class="soft">${t("challenges.no_attempts")}</p>`;
+    const offersBest = attempts.length > 1 && !this.compared.length && this.mayShowBest;
     return html`<div class="card">
       <h2>${t("challenges.attempts")}</h2>
-      ${
-        attempts.length
-          ? html`<ol class="challenge-attempts">${attempts.map(row)}</ol>`
-          : html`<p class="soft">${t("challenges.no_attempts")}</p>`
-      }
+      ${list}
       ${hint ? html`<details class="more"><summary>${t("challenges.hint")}</summary><p>${hint}</p></details>` : nothing}
-      ${attempts.length > 1 && !this.compared.length && this.mayShowBest ? this.button("challenges.reveal", () => this.showBest()) : nothing}
+      ${offersBest ? this.button("challenges.reveal", () => this.showBest()) : nothing}
     </div>`;
   }
 

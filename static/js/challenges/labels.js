@@ -1,7 +1,7 @@
 /**
  * Small pieces that the game and the teacher's form share.
  *
- * @import { Operation } from "./model.js"
+ * @import { PlannedOperation } from "./model.js"
  */
 import { html } from "lit";
 import { copy } from "../lib/dom.js";
@@ -46,23 +46,29 @@ export function settingText(name, value) {
     : t("challenges.setting", { name: settingName(name), value: valueText({ name }, value) });
 }
 
-/** @param {Record<string, any>} cluster some of its settings */
+/**
+ * List a cluster's sizes, and those of its settings that are unusual.
+ *  @param {Record<string, any>} cluster some of its settings
+ */
 export function clusterChips(cluster) {
-  const sizes = [...(uses(cluster, "n") && cluster.nodes === cluster.n ? [] : ["nodes"]), ...quorumsOf(cluster)];
+  const names = [];
+  const isEveryNodeReplica = uses(cluster, "n") && cluster.nodes === cluster.n;
+  if (!isEveryNodeReplica) names.push("nodes");
+  names.push(...quorumsOf(cluster));
+  if (protocolOf(cluster) !== protocols[0]) names.push("strategy");
+  for (const [name, plainValue] of Object.entries(PLAIN)) {
+    if (uses(cluster, name) && cluster[name] !== plainValue) names.push(name);
+  }
+
   /** @type {Record<string, unknown>} */
-  const shown = { ...cluster, r: readQuorumOf({ ...cluster, r: cluster.r }) };
-  const special = [
-    ...(protocolOf(cluster) === protocols[0] ? [] : ["strategy"]),
-    ...Object.entries(PLAIN).flatMap(([name, plain]) =>
-      cluster[name] === plain || !uses(cluster, name) ? [] : [name],
-    ),
-  ];
-  return html`<ul class="cluster-chips">${[...sizes, ...special]
+  const values = { ...cluster, r: readQuorumOf({ ...cluster, r: cluster.r }) };
+  const chips = names
     .filter((name) => name in cluster)
-    .map((name) => html`<li>${settingText(name, shown[name])}</li>`)}</ul>`;
+    .map((name) => html`<li>${settingText(name, values[name])}</li>`);
+  return html`<ul class="cluster-chips">${chips}</ul>`;
 }
 
-/** @param {Operation} operation */
+/** @param {PlannedOperation} operation */
 export function stepText({ type, client, value = "", level }) {
   const step = t(`challenges.step.${type}`, { client: clientName(client), value });
   return level ? t("challenges.step_at", { step, level }) : step;
@@ -75,10 +81,11 @@ export function stepText({ type, client, value = "", level }) {
  * @param {number} par
  */
 export function pips(count, filled, par) {
-  return html`<span class="pips" aria-hidden="true">${Array.from(
-    { length: count },
-    (_, i) => html`<i class=${i >= filled ? "" : i < par ? "filled" : "over"}></i>`,
-  )}</span>`;
+  const circles = Array.from({ length: count }, (_, i) => {
+    const color = i < par ? "filled" : "over";
+    return html`<i class=${i < filled ? color : ""}></i>`;
+  });
+  return html`<span class="pips" aria-hidden="true">${circles}</span>`;
 }
 
 /** Return one of the page's links to a built-in challenge's place in the course. @param {"back" | "onward"} id */

@@ -23,7 +23,9 @@ export const listLink = () => urlOf("course?q=challenges");
 /** @param {Challenge} challenge @param {Solution} [solution] */
 export function challengeLink(challenge, solution) {
   const path = challenge.slug ? `challenges/${challenge.slug}` : `challenges#custom=${encode(challenge)}`;
-  return urlOf(solution ? `${path}${challenge.slug ? "#" : "&"}solution=${encode(solution)}` : path);
+  if (!solution) return urlOf(path);
+  const separator = challenge.slug ? "#" : "&";
+  return urlOf(`${path}${separator}solution=${encode(solution)}`);
 }
 
 /** @param {object} cluster its settings, and `nodes` */

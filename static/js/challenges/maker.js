@@ -1,7 +1,7 @@
 /**
  * The form that makes a challenge from a cluster. It gives out a link only if the search finds a solution.
  *
- * @import { BreakChallenge, Operation } from "./model.js"
+ * @import { BreakChallenge, PlannedOperation } from "./model.js"
  */
 import { html, nothing } from "lit";
 import { show } from "../lib/templates.js";
@@ -43,10 +43,11 @@ export class ChallengeMaker {
     for (const [turn, field] of fields.entries()) field.value = SUGGESTED[guarantee]?.[turn] ?? "";
   }
 
-  /** @param {HTMLFormElement} form */
-  async create(form) {
-    const revision = ++this.revision;
-    const data = new FormData(form);
+  /**
+   * Return the challenge that the form describes, without a solution.
+   *  @param {FormData} data  @returns {BreakChallenge}
+   */
+  challengeFrom(data) {
     // Without a latency profile, every message takes 1 ms, so messages travel in waves that are easy to pick from.
     const {
       nodes,
@@ -68,8 +69,7 @@ export class ChallengeMaker {
       guarantee: String(data.get("guarantee")),
       faults: data.getAll("fault").map(String),
     };
-    /** @type {BreakChallenge} */
-    const challenge = {
+    return {
       kind: "break",
       slug: "",
       title: String(data.get("title")),
@@ -77,12 +77,18 @@ export class ChallengeMaker {
       space,
       best: [],
     };
+  }
+
+  /** Search for the best solution, and show the progress and then the link. @param {HTMLFormElement} form */
+  async create(form) {
+    const revision = ++this.revision;
+    const challenge = this.challengeFrom(new FormData(form));
     this.draw(t("challenges.make.searching", { runs: 0 }));
-    if ((await judge(challenge, [])).won) return this.draw(t("challenges.make.trivial"));
-    for await (const line of lines("search", {
-      method: "POST",
-      body: JSON.stringify({ space, faults_max: FAULTS_MAX }),
-    })) {
+    const withoutFaults = await judge(challenge, []);
+    if (withoutFaults.won) return this.draw(t("challenges.make.trivial"));
+
+    const body = JSON.stringify({ space: challenge.space, faults_max: FAULTS_MAX });
+    for await (const line of lines("search", { method: "POST", body })) {
       if (line.error) throw new Error(line.error.sentence);
       // A solution that was found by chance may not have the fewest faults, so it can't be the par.
       if (line.faults?.length > line.depth + 1) return this.draw(t("challenges.make.out_of_runs"));
@@ -112,6 +118,12 @@ export class ChallengeMaker {
       <option value="">${t("challenges.make.no_step")}</option>
       ${ACTIONS.map((action) => html`<option value=${action}>${stepText(operationOf(action, turn))}</option>`)}
     </select>`;
+    const fault = (/** @type {string} */ kind) =>
+      html`<label class="button with-icon"><input type="checkbox" name="fault" value=${kind}
+        ?checked=${kind === "loss"}> ${t(`challenges.fault.${kind}`)}</label>`;
+    const result = link
+      ? html`${linkField(t("challenges.make.link"), link)}<p><a class="button" href=${link}>${t("challenges.play")}</a></p>`
+      : nothing;
     show(
       html`<form class="reading challenge-maker" @submit=${submit} @input=${edit}>
       <div>${backLink()}<h1 tabindex="-1">${t("challenges.make.title")}</h1></div>
@@ -125,27 +137,18 @@ export class ChallengeMaker {
       </label>
       <fieldset class="row"><legend>${t("challenges.make.steps")}</legend>${VALUES.map(step)}</fieldset>
       <fieldset class="row"><legend>${t("challenges.make.faults")}</legend>
-        ${FAULTS.map(
-          (kind) =>
-            html`<label class="button with-icon"><input type="checkbox" name="fault" value=${kind}
-              ?checked=${kind === "loss"}> ${t(`challenges.fault.${kind}`)}</label>`,
-        )}
+        ${FAULTS.map(fault)}
       </fieldset>
       <p class="row"><button class="button primary"
         type="submit">${t("challenges.make.submit")}</button> <span role="status">${status}</span></p>
-      ${
-        link
-          ? html`${linkField(t("challenges.make.link"), link)}<p><a class="button"
-            href=${link}>${t("challenges.play")}</a></p>`
-          : nothing
-      }
+      ${result}
     </form>`,
       this.root,
     );
   }
 }
 
-/** @param {string} action one of ACTIONS @param {number} turn @returns {Operation} */
+/** @param {string} action one of ACTIONS @param {number} turn @returns {PlannedOperation} */
 function operationOf(action, turn) {
   const [client = "", type = ""] = action.split(" ");
   return { type, client, key: "x", ...(typeOf(type).takes_value && { value: VALUES[turn] }) };

@@ -1,12 +1,12 @@
 /**
  * Challenges, their scores, and the learner's progress. The types mirror webapp/challenges.
  *
- * @import { Sentence, Walkthrough } from "../rooms/analysis/walkthrough.js"
+ * @import { StepSentence, Walkthrough } from "../rooms/analysis/walkthrough.js"
  * @import { Change } from "../wire.js"
  *
  * @typedef {{ kind: string, target: string, turn: number }} Fault
- * @typedef {{ type: string, client: string, key: string, value?: string, level?: string | null }} Operation
- * @typedef {{ nodes: number, settings: object, guarantee: string, operations: Operation[], old_value?: string | null,
+ * @typedef {{ type: string, client: string, key: string, value?: string, level?: string | null }} PlannedOperation
+ * @typedef {{ nodes: number, settings: object, guarantee: string, operations: PlannedOperation[], old_value?: string | null,
  *   faults: string[] }} Space
  * @typedef {Record<string, boolean | number | string>} Design
  * @typedef {{ kind: "availability", operation: string, crashes: number } | { kind: "safety", name: string }}
@@ -20,11 +20,11 @@
  * @typedef {BreakChallenge | BuildChallenge} Challenge in a class, it has its `par` instead of its `best` solution
  * @typedef {Fault[] | Design} Solution
  *
- * @typedef {{ won: boolean, score: number, feedback: Sentence, walkthrough: Walkthrough }} Result
+ * @typedef {{ won: boolean, score: number, feedback: StepSentence, walkthrough: Walkthrough }} AttemptResult
  * @typedef {{ at_us: number, turn: number, options: Fault[] }} ChoicePoint
- * @typedef {Result & { points: ChoicePoint[], changes: Change[], ends_us: number }} AttackResult
+ * @typedef {AttemptResult & { points: ChoicePoint[], changes: Change[], ends_us: number }} AttackResult
  *
- * @typedef {{ whose: "yours" | "shared" | "best", solution: Solution, result: Result }} Attempt
+ * @typedef {{ whose: "yours" | "shared" | "best", solution: Solution, result: AttemptResult }} Attempt
  *
  * @typedef {object} Board where the learner makes an attempt. It passes it to `BoardHost.finish`
  * @property {() => Promise<void>} start begins an attempt
@@ -37,7 +37,7 @@
  * @property {Attempt | null} shown the finished attempt on screen; null: the learner is playing
  * @property {(action: () => unknown) => void} act handles input in order, and then draws
  * @property {(code: string, action: () => unknown, style?: string) => unknown} button returns a template
- * @property {(solution: Solution, result: Result) => Attempt} finish records an attempt, and shows its result
+ * @property {(solution: Solution, result: AttemptResult) => Attempt} finish records an attempt, and shows its result
  * @property {(attempt: Attempt) => Promise<void>} replay
  * @property {(selector: string) => void} focus
  * @property {() => void} draw
@@ -68,9 +68,9 @@ export async function judge(challenge, solution) {
 export function textOf(challenge, part) {
   if (challenge.slug || challenge.kind === "build") return t(`challenge.${challenge.slug}.${part}`);
   const { title = "", story = "", space } = challenge;
-  return { title: `${title}`, goal: `${story} ${t(`challenges.goal.${space.guarantee}`)}`, hint: "", takeaway: "" }[
-    part
-  ];
+  if (part === "title") return String(title);
+  if (part === "goal") return `${story} ${t(`challenges.goal.${space.guarantee}`)}`;
+  return "";
 }
 
 /** @param {BuildChallenge} challenge @param {Design} design */
@@ -78,7 +78,7 @@ export function priceOf({ prices }, design) {
   return Object.entries(design).reduce((sum, [name, value]) => sum + (new Map(prices[name]).get(value) ?? 0), 0);
 }
 
-/** @param {Challenge} challenge */
+/** Return the best solution's score: its number of faults, or its price. @param {Challenge} challenge */
 export function parOf(challenge) {
   if (!challenge.best) return Number(challenge.par);
   return challenge.kind === "break" ? challenge.best.length : priceOf(challenge, challenge.best);
@@ -86,5 +86,7 @@ export function parOf(challenge) {
 
 /** @param {Challenge} challenge @param {number} score */
 export function saveScore({ slug }, score) {
-  if (slug && score < (Number(readStored(SCORE + slug)) || Infinity)) writeStored(SCORE + slug, String(score));
+  if (!slug) return;
+  const best = Number(readStored(SCORE + slug)) || Infinity;
+  if (score < best) writeStored(SCORE + slug, String(score));
 }

@@ -6,7 +6,7 @@
  * @import { Scene } from "../model/scene.js"
  * @import { Thing } from "../model/selection.js"
  *
- * @typedef {object} Fault
+ * @typedef {object} ActiveFault
  * @property {string} name unique
  * @property {string} text
  * @property {"node" | "network" | "message" | "clock"} sort
@@ -42,13 +42,13 @@ export class ActiveFaults {
   /** @param {View} view */
   draw(view) {
     const { app } = this;
-    const faults = [...ofActors(view), ...ofNetwork(view), ...ofMessages(view)];
+    const faults = [...actorFaults(view), ...networkFaults(view), ...messageFaults(view)];
     const canHeal = view.scene.links.length > 0;
     this.network.dataset.do = canHeal ? "heal" : "cut";
     this.network.setAttribute("aria-label", t(canHeal ? "conditions.heal" : "conditions.split"));
     for (const button of [this.network, this.restart]) button.hidden = !app.can("break");
     setText(byId("conditions-count", HTMLElement), faults.length ? t("conditions.count", {}, faults.length) : "");
-    const button = (/** @type {Fault} */ { text, sort, things }) =>
+    const button = (/** @type {ActiveFault} */ { text, sort, things }) =>
       html`<li><button type="button" class="condition ${sort}"
         @click=${() => this.selectNext(things)}>${text}</button></li>`;
     show(
@@ -75,51 +75,48 @@ export class ActiveFaults {
  * @param {Scene} scene
  */
 function minorityCut(scene) {
-  const nodes = scene.nodes.slice(0, Math.max(1, Math.ceil(scene.nodes.length / 2) - 1));
+  const minoritySize = Math.max(1, Math.ceil(scene.nodes.length / 2) - 1);
+  const nodes = scene.nodes.slice(0, minoritySize);
   const minority = actorsOf({ ...scene, nodes, clients: scene.clients.slice(0, 1) });
   return [minority, actorsOf(scene).filter((id) => !minority.includes(id))];
 }
 
-/** @param {View} view @returns {Fault[]} */
-function ofActors({ scene: { nodes, clients } }) {
-  const skewed = (/** @type {"node" | "client"} */ kind, /** @type {string} */ id, /** @type {number} */ skew_us) => {
-    const by = `${skew_us > 0 ? "+" : "−"}${milliseconds(Math.abs(skew_us))}`;
-    return {
-      name: `${id} skew`,
-      text: skew_us ? t("conditions.skew", { actor: clientName(id), by }) : "",
-      sort: "clock",
-      things: [{ kind, id }],
-    };
-  };
-  const all = nodes.flatMap(({ id, state: { status, slow, skew_us } }) => {
-    const things = [{ kind: "node", id }];
-    return [
-      {
-        name: `${id} status`,
-        text: status === "up" ? "" : t(`conditions.${status}`, { node: id }),
-        sort: "node",
-        things,
-      },
-      {
-        name: `${id} slow`,
-        text: slow > 1 ? t("conditions.slow", { node: id, factor: slow }) : "",
-        sort: "clock",
-        things,
-      },
-      skewed("node", id, skew_us),
-    ];
-  });
-  return /** @type {Fault[]} */ (
-    [...all, ...clients.map(({ id, state }) => skewed("client", id, state.skew_us))].filter(({ text }) => text)
-  );
+/** Return the faults of nodes and clients. @param {View} view */
+function actorFaults({ scene: { nodes, clients } }) {
+  /** @type {ActiveFault[]} */
+  const faults = [];
+  for (const { id, state } of nodes) {
+    /** @type {Thing} */
+    const node = { kind: "node", id };
+    if (state.status !== "up") {
+      const text = t(`conditions.${state.status}`, { node: id });
+      faults.push({ name: `${id} status`, text, sort: "node", things: [node] });
+    }
+    if (state.slow > 1) {
+      const text = t("conditions.slow", { node: id, factor: state.slow });
+      faults.push({ name: `${id} slow`, text, sort: "clock", things: [node] });
+    }
+    if (state.skew_us) faults.push(clockSkew(node, state.skew_us));
+  }
+  for (const { id, state } of clients) {
+    if (state.skew_us) faults.push(clockSkew({ kind: "client", id }, state.skew_us));
+  }
+  return faults;
+}
+
+/** @param {Thing} actor a node or client @param {number} skew_us @returns {ActiveFault} */
+function clockSkew(actor, skew_us) {
+  const sign = skew_us > 0 ? "+" : "−";
+  const text = t("conditions.skew", { actor: clientName(actor.id), by: sign + milliseconds(Math.abs(skew_us)) });
+  return { name: `${actor.id} skew`, text, sort: "clock", things: [actor] };
 }
 
 /**
  * Return the network's faults. A partition counts as one, although it cuts many links.
  * @param {View} view
- * @returns {Fault[]}
+ * @returns {ActiveFault[]}
  */
-function ofNetwork({ scene }) {
+function networkFaults({ scene }) {
   const { links } = scene;
   const groups = islands(cutLinks(scene), actorsOf(scene));
   const partitioned = links.filter(({ source, target, cut }) => cut && isPartitioned(groups, source, target));
@@ -130,7 +127,7 @@ function ofNetwork({ scene }) {
     .map((link) => {
       const how = linkText(partitioned.includes(link) ? { ...link, cut: false } : link);
       const things = [thing(link)];
-      return /** @type {Fault} */ ({
+      return /** @type {ActiveFault} */ ({
         name: `${link.source}>${link.target}`,
         text: t("conditions.link", { source: clientName(link.source), target: clientName(link.target), how }),
         sort: "network",
@@ -142,8 +139,8 @@ function ofNetwork({ scene }) {
   return [{ name: "groups", text, sort: "network", things: partitioned.map(thing) }, ...faults];
 }
 
-/** @param {View} view @returns {Fault[]} */
-function ofMessages({ timeline, at_us }) {
+/** @param {View} view @returns {ActiveFault[]} */
+function messageFaults({ timeline, at_us }) {
   const held = timeline.inFlight(at_us).filter(([, { fate }]) => fate === "held");
   if (!held.length) return [];
   return [

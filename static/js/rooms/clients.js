@@ -34,16 +34,23 @@ export class ClientControls {
     this.levels = { w: byId("how-write_level", HTMLSelectElement), r: byId("how-read_level", HTMLSelectElement) };
     /** The next value of each client: suggested, or typed by the user. @type {Map<string, string>} */
     this.values = new Map();
-    /** The latest operation of each client when the controls were last drawn. @type {Map<string, string | undefined>} */
+    /**
+     * The latest operation of each client when the controls were last drawn.
+     *  @type {Map<string, string | undefined>}
+     */
     this.seen = new Map();
     /** The last operation of each client whose value was offered again. @type {Map<string, string | undefined>} */
     this.retried = new Map();
     this.hadButtons = true;
     /** What the user typed last. It must not be translated under their fingers. */
     this.typed = "";
-    /** What the lesson's step still asks for, and the room in which it does. @type {Suggestion[]} */
+    /** What the lesson's step still asks for. @type {Suggestion[]} */
     this.requestedWrites = [];
-    this.requestedBy = /** @type {readonly unknown[]} */ ([]);
+    /**
+     * The step's full list, and the room in which it asks.
+     *  @type {{ suggestions?: readonly Suggestion[], room?: string }}
+     */
+    this.requestedBy = {};
     const key = byId("key", HTMLInputElement);
     key.addEventListener("input", () => {
       app.key = sampleFor(key.value.trim()) || "x";
@@ -74,26 +81,9 @@ export class ClientControls {
   /** Return the buttons on a client's card. @param {string} client @returns {Action[]} */
   actionsOf(client) {
     const { app } = this;
-    if (!app.view || !this.mayUse(client)) return [];
-    const { cluster } = app.view.scene;
-    const asksOne = uses(cluster, "read_from") && cluster.read_from === "one";
-    const canAskOne = uses(cluster, "follower_reads") ? !cluster.follower_reads : uses(cluster, "read_from");
-    // A compare-and-set gets a button on the cards once the run has had one.
-    const isInUse = (/** @type {string} */ type) =>
-      typeOf(type).compares && app.view?.scene.operations.some(([, state]) => state.type === type);
-    const changes = [...changesIn(cluster), ...furtherIn(cluster).filter(isInUse)];
-    const deletes = purges(cluster) && cluster.datatype === "register" && changes.length < 2;
-    // A card has room for three buttons.
-    const hasChoice =
-      canAskOne &&
-      !asksOne &&
-      !(uses(cluster, "r") && readQuorumOf(cluster) === 1 && !app.introduced) &&
-      changes.length < 2 &&
-      !deletes &&
-      app.introduced?.has("read-one") !== false;
-    const plain = t(asksOne && !app.view.other ? "clients.read_one" : "clients.read");
-    // Two clusters have different quorums, and a question may be about the quorum.
-    const label = hasChoice && !app.view.other && !app.hidesThreshold ? this.readLabel(cluster) : plain;
+    const { view } = app;
+    if (!view || !this.mayUse(client)) return [];
+    const { cluster } = view.scene;
     /** @param {string} type @param {Partial<Action>} [details] @returns {Action} */
     const action = (type, details) => ({
       name: type,
@@ -101,17 +91,42 @@ export class ClientControls {
       run: () => this.send(type, client),
       ...details,
     });
-    const readOne = () => void app.actions.read(client, app.key, { ...chosen("via", this.via), read_from: "one" });
-    return [
-      ...changes.map((type, i) => {
-        if (typeOf(type).compares) return action(type, { level: this.levelOf(type, app.view) });
-        const level = i ? undefined : this.levelOf(type, app.view);
-        return action(type, { level, value: this.operandOf(client, type), isPrimary: i === 0 });
-      }),
-      action("read", { label, shortLabel: plain, level: this.levelOf("read", app.view) }),
-      ...(deletes ? [action("delete")] : []),
-      ...(hasChoice ? [action("read_one", { name: "read-one", run: readOne })] : []),
-    ];
+
+    const actions = changesOnCards(view.scene).map((type, i) => {
+      const level = this.levelOf(type, view);
+      if (typeOf(type).compares) return action(type, { level });
+      const isPrimary = i === 0;
+      return action(type, { level: isPrimary ? level : undefined, value: this.operandOf(client, type), isPrimary });
+    });
+
+    // A card has room for three buttons, and one of them is the read.
+    const hasSpareButton = actions.length < 2;
+    const offersDelete = hasSpareButton && purges(cluster) && cluster.datatype === "register";
+    const offersReadOne = hasSpareButton && !offersDelete && this.isReadOneUseful(cluster);
+
+    const shortLabel = t(alwaysReadsOne(cluster) && !view.other ? "clients.read_one" : "clients.read");
+    // Two clusters have different quorums, and a question may be about the quorum.
+    const namesQuorum = offersReadOne && !view.other && !app.hidesThreshold;
+    const label = namesQuorum ? this.readLabel(cluster) : shortLabel;
+    actions.push(action("read", { label, shortLabel, level: this.levelOf("read", view) }));
+
+    if (offersDelete) actions.push(action("delete"));
+    if (offersReadOne) {
+      const run = () => void app.actions.read(client, app.key, { ...chosenOption("via", this.via), read_from: "one" });
+      actions.push(action("read_one", { name: "read-one", run }));
+    }
+    return actions;
+  }
+
+  /**
+   * Return true if a read from a single node deserves a button next to the usual read.
+   *  @param {ClusterState} cluster
+   */
+  isReadOneUseful(cluster) {
+    const canReadOne = uses(cluster, "follower_reads") ? !cluster.follower_reads : uses(cluster, "read_from");
+    if (!canReadOne || alwaysReadsOne(cluster)) return false;
+    if (this.app.introduced) return this.app.introduced.has("read-one");
+    return !uses(cluster, "r") || readQuorumOf(cluster) !== 1;
   }
 
   /** Return the consistency level that a button names. @param {string} type @param {View | null} view */
@@ -119,14 +134,16 @@ export class ClientControls {
     if (!view || view.other || !hasLevels(view.scene.cluster)) return undefined;
     const { quorum, compares } = typeOf(type);
     const { write_level, read_level, serial_level } = view.scene.cluster;
-    return compares ? serial_level : this.levels[quorum].value || (quorum === "w" ? write_level : read_level);
+    if (compares) return serial_level;
+    const clusterLevel = quorum === "w" ? write_level : read_level;
+    return this.levels[quorum].value || clusterLevel;
   }
 
   /** Say how many replies a read waits for. @param {ClusterState} cluster */
   readLabel(cluster) {
     if (!uses(cluster, "r")) return t("clients.read");
     const { n } = cluster;
-    const r = chosen("r", this.r).r ?? readQuorumOf(cluster);
+    const r = chosenOption("r", this.r).r ?? readQuorumOf(cluster);
     return r === Math.floor(n / 2) + 1 ? t("clients.read_majority") : t("clients.read_some", { r, n });
   }
 
@@ -151,14 +168,16 @@ export class ClientControls {
     const { app } = this;
     const { quorum, compares, takes_value, sign } = typeOf(type);
     const expected = compares && sampleFor(this.expected.value.trim());
-    const how = {
-      ...chosen("via", this.via),
-      ...chosen(quorum, this[quorum]),
-      ...chosen("level", this.levels[quorum]),
-      ...(takes_value && !compares && chosen("ttl_us", this.ttl)),
+    const overrides = {
+      ...chosenOption("via", this.via),
+      ...chosenOption(quorum, this[quorum]),
+      ...chosenOption("level", this.levels[quorum]),
+      ...(takes_value && !compares && chosenOption("ttl_us", this.ttl)),
       ...(expected && { expected }),
     };
-    void app.actions.send(/** @type {RoomCommand} */ ({ type, client, key: app.key, ...(value && { value }), ...how }));
+    void app.actions.send(
+      /** @type {RoomCommand} */ ({ type, client, key: app.key, ...(value && { value }), ...overrides }),
+    );
     if (!takes_value) return;
     if (sign !== "-") this.values.set(client, this.suggest(client));
     if (app.view) this.draw(app.view);
@@ -173,8 +192,8 @@ export class ClientControls {
 
   /** @param {View} view */
   draw({ scene: { cluster, nodes, clients } }) {
-    const own = clients.filter(({ id }) => this.mayUse(id));
-    const offered = own.flatMap(({ id }) => (this.app.lessonControls() ?? this).actionsOf(id));
+    const usableClients = clients.filter(({ id }) => this.mayUse(id));
+    const offered = usableClients.flatMap(({ id }) => (this.app.lessonControls() ?? this).actionsOf(id));
     const offersReadOne = offered.some(({ name }) => name === "read-one");
     // A selector with :has() would be checked again whenever a message appears on the stage.
     byId("panel").classList.toggle("offers-read-one", offersReadOne);
@@ -184,51 +203,65 @@ export class ClientControls {
     this.hadButtons = hasButtons;
     show(
       repeat(
-        own,
+        usableClients,
         ({ id }) => id,
         ({ id }) => this.row(id, cluster),
       ),
       this.box,
     );
     show(
-      furtherIn(cluster).flatMap((type) => own.map(({ id }) => this.furtherButton(type, id))),
+      furtherIn(cluster).flatMap((type) => usableClients.map(({ id }) => this.furtherButton(type, id))),
       byId("further-operations", HTMLElement),
     );
-    this.box.classList.toggle("many", own.length > SHOWN);
+    this.box.classList.toggle("many", usableClients.length > SHOWN);
+    this.drawOptions(cluster, nodes);
+  }
+
+  /**
+   * Show the options for a single operation that apply to this cluster.
+   *  @param {ClusterState} cluster  @param {Scene["nodes"]} nodes
+   */
+  drawOptions(cluster, nodes) {
     byId("how-expected-row", HTMLElement).hidden = !furtherIn(cluster).some((type) => typeOf(type).compares);
     byId("how-via-row", HTMLElement).hidden = !protocolOf(cluster).has_coordinator;
     for (const name of ["w", "r", "write_level", "read_level"])
       byId(`how-${name}-row`, HTMLElement).hidden = !uses(cluster, name);
     options(this.via, [["", t("clients.any")], ...nodes.map(({ id }) => /** @type {[string, string]} */ ([id, id]))]);
-    options(this.w, counts(cluster.w, cluster.n));
-    options(this.r, counts(readQuorumOf(cluster), cluster.n));
+    options(this.w, quorumOptions(cluster.w, cluster.n));
+    options(this.r, quorumOptions(readQuorumOf(cluster), cluster.n));
   }
 
   /** In a new step of a lesson, or if it starts over, fill in what it asks for. */
-  follow() {
-    const by = [this.app.suggestions, this.app.run.room];
-    if (by.every((one, i) => one === this.requestedBy[i])) return;
-    this.requestedBy = by;
-    this.requestedWrites = [...this.app.suggestions];
-    for (const client of new Set(this.requestedWrites.map((one) => one.client)))
-      this.values.set(client, this.suggest(client));
+  followLesson() {
+    const { suggestions, run } = this.app;
+    if (suggestions === this.requestedBy.suggestions && run.room === this.requestedBy.room) return;
+    this.requestedBy = { suggestions, room: run.room };
+    this.requestedWrites = [...suggestions];
+    const writers = new Set(suggestions.map((write) => write.client));
+    for (const client of writers) this.values.set(client, this.suggest(client));
   }
 
-  /** Return the value that a client writes next. It only changes when this client has written it. @param {string} client */
+  /**
+   * Return the value that a client writes next. It only changes when this client has written it.
+   *  @param {string} client
+   */
   valueOf(client) {
     const { app, values } = this;
-    this.follow();
-    const [id, state] = app.view?.scene.clients.find((one) => one.id === client)?.latest ?? [];
+    this.followLesson();
+    const [latestId, latest] = app.view?.scene.clients.find(({ id }) => id === client)?.latest ?? [];
+    const isNewOperation = latestId !== this.seen.get(client);
+    this.seen.set(client, latestId);
+
     // A lesson's own button may have written it.
-    const isUsed = app.suggestions.length > 0 && id !== this.seen.get(client) && state?.value === values.get(client);
+    const isUsed = app.suggestions.length > 0 && isNewOperation && latest?.value === values.get(client);
     if (!values.has(client) || isUsed) values.set(client, this.suggest(client));
+
     // A write that no node has taken can be tried again.
-    const isRefused = state?.value && ["no_leader", "all_refused", "unavailable"].includes(state.code);
-    if (isRefused && !app.introduced && id !== this.retried.get(client)) {
-      this.retried.set(client, id);
-      values.set(client, String(state.value));
+    const isRefused = latest?.value && ["no_leader", "all_refused", "unavailable"].includes(latest.code);
+    if (isRefused && !app.introduced && latestId !== this.retried.get(client)) {
+      this.retried.set(client, latestId);
+      values.set(client, String(latest.value));
     }
-    this.seen.set(client, id);
     return values.get(client)?.trim() || unusedValue(client, values, app.view?.scene);
   }
 
@@ -243,9 +276,9 @@ export class ClientControls {
       const type = event.submitter?.dataset.do ?? String(changes[0]);
       this.sendFromPanel(type, id, hasField ? this.valueOf(id) : undefined);
     };
-    const type = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
+    const onInput = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
       // A suggestion that isn't drawn yet must not replace what the user types.
-      this.follow();
+      this.followLesson();
       this.typed = target.value;
       values.set(id, sampleFor(target.value));
       app.redraw();
@@ -255,7 +288,7 @@ export class ClientControls {
     return html`<form class="client-row ${changes.length > 1 ? "two-lines" : ""}" data-client=${id} @submit=${write}>
       <span class="badge" aria-label=${t("clients.name", { client: clientName(id) })}>${id}</span>
       <input ?hidden=${!hasField} maxlength=${merges(cluster) ? 16 : 64} autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: clientName(id) })}
-        placeholder=${sampleText(placeholder)} .value=${live(text)} @input=${type}>
+        placeholder=${sampleText(placeholder)} .value=${live(text)} @input=${onInput}>
       ${changes.map(
         (type) => html`<button class="button" data-do=${type}
           aria-label=${t(`clients.${type}_of`, { client: clientName(id) })}>${t(`clients.${type}`)}</button>`,
@@ -271,10 +304,10 @@ export class ClientControls {
       @click=${() => this.sendFromPanel(type, client)}>${t(`move.${type}_key`, { client: clientName(client), key: this.app.key })}</button>`;
   }
 
-  /** @param {string} client */
+  /** Take the next value that the lesson asks this client to write, or else an unused one. @param {string} client */
   suggest(client) {
-    const place = this.requestedWrites.findIndex((one) => one.client === client);
-    const [requested] = place < 0 ? [] : this.requestedWrites.splice(place, 1);
+    const index = this.requestedWrites.findIndex((write) => write.client === client);
+    const [requested] = index < 0 ? [] : this.requestedWrites.splice(index, 1);
     return requested?.value ?? unusedValue(client, this.values, this.app.view?.scene);
   }
 }
@@ -284,11 +317,29 @@ export function showStage() {
   document.querySelector(".world")?.scrollIntoView({ block: "nearest" });
 }
 
+/** @param {ClusterState} cluster */
+function alwaysReadsOne(cluster) {
+  return uses(cluster, "read_from") && cluster.read_from === "one";
+}
+
+/**
+ * Return the types of writes on the cards. A compare-and-set is among them once the run has had one.
+ *  @param {Scene} scene
+ */
+function changesOnCards({ cluster, operations }) {
+  const isInUse = (/** @type {string} */ type) => operations.some(([, state]) => state.type === type);
+  const conditional = furtherIn(cluster).filter((type) => typeOf(type).compares && isInUse(type));
+  return [...changesIn(cluster), ...conditional];
+}
+
 /** Return the items that any node has in the set on screen. @param {Scene} [scene] */
 function itemsIn(scene) {
-  const sets = scene?.cluster.datatype === "set" ? scene.nodes.flatMap(({ record }) => record ?? []) : [];
-  const texts = sets.flatMap((record) => [record, ...record.siblings]).map(({ value }) => value.slice(1, -1));
-  return texts.flatMap((text) => (text ? text.split(", ") : []));
+  if (scene?.cluster.datatype !== "set") return [];
+  const sets = scene.nodes.flatMap(({ record }) => (record ? [record, ...record.siblings] : []));
+  return sets.flatMap(({ value }) => {
+    const withoutBraces = value.slice(1, -1);
+    return withoutBraces ? withoutBraces.split(", ") : [];
+  });
 }
 
 /**
@@ -298,8 +349,12 @@ function itemsIn(scene) {
 function unusedValue(client, values, scene) {
   const place = scene?.clients.find(({ id }) => id === client)?.state.place ?? 0;
   // Clients start far apart in the list, so that students can tell their writes apart.
-  const start = VALUES.indexOf(values.get(client) ?? "") + 1 || (4 * place + Math.floor(place / 5)) % VALUES.length;
-  const inUse = [...(scene?.records ?? []), ...(scene?.clients.flatMap(({ latest }) => latest?.[1] ?? []) ?? [])];
+  const firstIndex = (4 * place + Math.floor(place / 5)) % VALUES.length;
+  const currentIndex = VALUES.indexOf(values.get(client) ?? "");
+  const start = currentIndex < 0 ? firstIndex : currentIndex + 1;
+
+  const latestOperations = scene?.clients.flatMap(({ latest }) => latest?.[1] ?? []) ?? [];
+  const inUse = [...(scene?.records ?? []), ...latestOperations];
   const taken = new Set([...values.values(), ...itemsIn(scene), ...inUse.map(({ value }) => value)]);
   const inOrder = [...VALUES.slice(start), ...VALUES.slice(0, start)];
   return /** @type {string} */ (inOrder.find((value) => !taken.has(value)) ?? inOrder[0]);
@@ -311,7 +366,7 @@ function unusedValue(client, values, scene) {
  * @param {number} most
  * @returns {[string, string][]}
  */
-function counts(usual, most) {
+function quorumOptions(usual, most) {
   return [
     ["", t("clients.as_set", { count: usual })],
     ...Array.from({ length: most }, (_, i) => /** @type {[string, string]} */ ([String(i + 1), String(i + 1)])),
@@ -324,7 +379,7 @@ function counts(usual, most) {
  * @param {HTMLSelectElement} field
  * @returns {{ via?: string, w?: number, r?: number, level?: string }}
  */
-function chosen(name, field) {
+function chosenOption(name, field) {
   if (!field.value || field.closest("label")?.hidden) return {};
   return { [name]: name === "via" || name === "level" ? field.value : Number(field.value) };
 }
@@ -341,22 +396,25 @@ export class WorkloadControls {
     /** The speed to return to when the workload stops. @type {number | null} */
     this.speedBefore = null;
     for (const field of [this.rate, this.reads, this.keys]) {
-      field.addEventListener("input", () => this.read());
-      field.addEventListener("change", () => this.isRunning && void this.send(this.chosen));
+      field.addEventListener("input", () => this.showValues());
+      field.addEventListener("change", () => this.isRunning && void this.send(this.chosenRate));
     }
     byId("load-run", HTMLButtonElement).addEventListener(
       "click",
-      () => void this.send(this.isRunning ? 0 : this.chosen),
+      () => void this.send(this.isRunning ? 0 : this.chosenRate),
     );
-    this.read();
+    this.showValues();
   }
 
   /** Operations per second of virtual time. The slider's values are powers of ten. */
-  get chosen() {
+  get chosenRate() {
     return Number((10 ** Number(this.rate.value)).toPrecision(2));
   }
 
-  /** @param {number} rate */
+  /**
+   * Start or change the workload, and speed up the clock for it.
+   *  @param {number} rate 0: stop, and restore the speed
+   */
   async send(rate) {
     const { actions, boot, connection, introduced, playhead } = this.app;
     const answer = await actions.send({
@@ -374,13 +432,10 @@ export class WorkloadControls {
   }
 
   /** Show the sliders' values. */
-  read() {
-    const texts = [t("workload.every", { ms: interval_ms(this.chosen) }), `${this.reads.value}%`, this.keys.value];
-    for (const [i, field] of [this.rate, this.reads, this.keys].entries()) {
-      const text = /** @type {string} */ (texts[i]);
-      setText(/** @type {HTMLElement} */ (field.nextElementSibling), text);
-      field.setAttribute("aria-valuetext", text);
-    }
+  showValues() {
+    showSliderValue(this.rate, t("workload.every", { ms: interval_ms(this.chosenRate) }));
+    showSliderValue(this.reads, `${this.reads.value}%`);
+    showSliderValue(this.keys, this.keys.value);
   }
 
   /** @param {View} view */
@@ -394,6 +449,12 @@ export class WorkloadControls {
         : "",
     );
   }
+}
+
+/** @param {HTMLInputElement} slider @param {string} text */
+function showSliderValue(slider, text) {
+  setText(/** @type {HTMLElement} */ (slider.nextElementSibling), text);
+  slider.setAttribute("aria-valuetext", text);
 }
 
 /** @param {number} rate */

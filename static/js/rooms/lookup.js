@@ -47,17 +47,17 @@ export class Lookup {
   /** @param {string} path */
   async request(path) {
     this.isWaiting = true;
-    const answer = await fetchFrom(path).catch(() => null);
-    const found = await answer?.json().catch(() => null);
+    const response = await fetchFrom(path).catch(() => null);
+    const body = await response?.json().catch(() => null);
     this.isWaiting = false;
-    if (answer?.ok && found) {
-      this.answer = found;
+    if (response?.ok && body) {
+      this.answer = body;
       this.problem = "";
     } else {
-      this.problem = found?.error?.sentence ?? t("inspector.no_answer");
+      this.problem = body?.error?.sentence ?? t("inspector.no_answer");
       // Try again, but not before the server allows it.
       this.requested = "";
-      this.next_ms = this.app.playhead.wall_ms() + Math.max(EVERY_MS, 1000 * (found?.error?.retry_s ?? 0));
+      this.next_ms = this.app.playhead.wall_ms() + Math.max(EVERY_MS, 1000 * (body?.error?.retry_s ?? 0));
     }
     this.app.redraw();
   }

@@ -38,7 +38,8 @@ addEventListener("popstate", () => {
 });
 
 app.start([...parts(app), new Scenarios(app)]);
-if (query.has("replay")) void import("./time/recording.js").then(({ Recording }) => app.add(new Recording(app)));
+if (query.has("replay"))
+  void import("./time/recording.js").then(({ RecordingAutoplay }) => app.add(new RecordingAutoplay(app)));
 
 /** @type {Promise<import("../classroom/sandbox_dialog.js").SandboxDialog> | undefined} */
 let teaching;
@@ -47,8 +48,7 @@ teach?.addEventListener("click", async () => {
   teaching ??= import("../classroom/sandbox_dialog.js").then(({ SandboxDialog }) => new SandboxDialog(app));
   await (await teaching).open();
 });
-document.addEventListener(
-  "keydown",
-  (event) => event.key === "q" && !hasModifier(event) && !isBusy(event.target) && teach?.click(),
-);
+document.addEventListener("keydown", (event) => {
+  if (event.key === "q" && !hasModifier(event) && !isBusy(event.target)) teach?.click();
+});
 if (readStored(AFTER_SIGN_IN, true) !== null) teach?.click();

@@ -24,13 +24,13 @@ export class Share {
     /** @type {Shared | null} */
     this.shared = null;
     /** Identifies the current GIF export. If it changes, the export stops. */
-    this.exports = 0;
+    this.exportNumber = 0;
     this.dialog.addEventListener("click", (event) => {
       const button = /** @type {HTMLElement} */ (event.target).closest("button");
       if (button?.dataset.copy) void copy(button);
       if (button?.dataset.export) void this.export(button.dataset.export).catch(() => toast(t("share.failed")));
     });
-    this.dialog.addEventListener("close", () => (this.exports += 1));
+    this.dialog.addEventListener("close", () => (this.exportNumber += 1));
     byId("share-remix", HTMLButtonElement).addEventListener("click", () => void this.remix());
     this.dialog.addEventListener("input", () => this.shared && this.show());
   }
@@ -66,12 +66,8 @@ export class Share {
       t(engine && shared?.run ? "local.too_long" : "share.run_hint", { ms: milliseconds(this.at_us) }),
     );
     setText(byId("share-digest", HTMLElement), shared?.digest ?? "…");
-    field("share-run").value = shared
-      ? sharedUrlOf(shared.packed ? `run?replay#${shared.packed}` : `run/${shared.run}?replay`)
-      : "";
-    field("share-embed").value = shared
-      ? `<iframe src="${player(shared).replaceAll("&", "&amp;")}" width="640" height="540" title="${t("app.name")}" loading="lazy"></iframe>`
-      : "";
+    field("share-run").value = shared ? recordingUrl(shared) : "";
+    field("share-embed").value = shared ? embedCode(shared) : "";
   }
 
   /** Open a copy of the run up to this moment. */
@@ -86,15 +82,17 @@ export class Share {
 
   /** @param {string} what a view and a format, or "gif" */
   async export(what) {
-    if (what === "gif") return this.film();
+    if (what === "gif") return this.exportGif();
     const { save, spacetimePicture } = await import("../draw/export.js");
     const [name = "", format = ""] = what.split("-");
     const { view } = this.app;
-    if (view) await save(await (name === "stage" ? this.stage() : spacetimePicture(view)), name, format);
+    if (!view) return;
+    const picture = name === "stage" ? await this.stagePicture() : await spacetimePicture(view);
+    await save(picture, name, format);
   }
 
   /** Return the stage as it looks now, with its caption. */
-  async stage() {
+  async stagePicture() {
     const { OffscreenStage } = await import("../draw/export.js");
     const { timeline, key, selection, playhead } = this.app;
     const offscreen = new OffscreenStage(timeline, key, SIZE, selection);
@@ -104,15 +102,16 @@ export class Share {
   }
 
   /** Export the last events before the moment on screen as a GIF, and say which time it covers. */
-  async film() {
+  async exportGif() {
     const { gif } = await import("../draw/gif.js");
     const { timeline, key, playhead } = this.app;
     const frames = framesOf(timeline, playhead.now());
     const bar = byId("gif-progress", HTMLProgressElement);
     const state = byId("gif-state", HTMLElement);
-    const [from_us = 0, to_us = 0] = [frames[0]?.at_us, frames.at(-1)?.at_us];
+    const from_us = frames[0]?.at_us ?? 0;
+    const to_us = frames.at(-1)?.at_us ?? 0;
     if (from_us === to_us) return setText(state, t("share.gif_empty"));
-    const current = ++this.exports;
+    const current = ++this.exportNumber;
     bar.hidden = false;
     setText(state, t("share.gif_progress"));
     let result = "";
@@ -122,7 +121,7 @@ export class Share {
         key,
         frames,
         (part) => (bar.value = part),
-        () => current === this.exports,
+        () => current === this.exportNumber,
       );
       if (!blob) return;
       download(blob, "quorumscope.gif");
@@ -134,10 +133,22 @@ export class Share {
   }
 }
 
+/** @param {Shared} shared */
+function recordingUrl({ packed, run }) {
+  return sharedUrlOf(packed ? `run?replay#${packed}` : `run/${run}?replay`);
+}
+
+/** @param {Shared} shared */
+function embedCode(shared) {
+  const source = playerUrl(shared).replaceAll("&", "&amp;");
+  return `<iframe src="${source}" width="640" height="540" title="${t("app.name")}" loading="lazy"></iframe>`;
+}
+
 /** Return the player's address, with the options from the dialog. @param {Shared} shared */
-function player({ packed, run }) {
+function playerUrl({ packed, run }) {
   const lasts_s = Math.min(10, Math.max(0.001, Number(field("embed-lasts").value) || 1));
-  const [from, to] = [Number(field("embed-from").value), Number(field("embed-to").value)];
+  const from = Number(field("embed-from").value);
+  const to = Number(field("embed-to").value);
   const options = new URLSearchParams({
     view: field("embed-view").value,
     speed: String(Number((0.001 / lasts_s).toPrecision(3))),

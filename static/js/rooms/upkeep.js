@@ -32,9 +32,9 @@ export class Upkeep {
     byId("how-ttl-row", HTMLElement).hidden = this.card.hidden || cluster.datatype !== "register";
     if (this.card.hidden) return;
     const { gc_grace_us, skipped_us, tombstone_gc, auto_compaction } = cluster;
-    const past_us = (Math.floor(gc_grace_us / DAY_US) + 1) * DAY_US;
+    const beyondGrace_us = (Math.floor(gc_grace_us / DAY_US) + 1) * DAY_US;
     /** @type {RoomCommand[]} */
-    const commands = [...new Set([DAY_US, past_us])].map((duration_us) => ({ type: "skip_time", duration_us }));
+    const commands = [...new Set([DAY_US, beyondGrace_us])].map((duration_us) => ({ type: "skip_time", duration_us }));
     commands.push({ type: "repair" });
     if (!auto_compaction) commands.push({ type: "compact" });
     show(

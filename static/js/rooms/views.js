@@ -39,9 +39,9 @@ export class Views {
     document.addEventListener("view", (event) => this.show(/** @type {CustomEvent} */ (event).detail ?? this.chosen));
   }
 
-  /** @param {string} which */
-  field(which) {
-    return /** @type {HTMLInputElement} */ (this.group.querySelector(`input${which}`));
+  /** @param {string} selector */
+  field(selector) {
+    return /** @type {HTMLInputElement} */ (this.group.querySelector(`input${selector}`));
   }
 
   /** @param {string} view */
@@ -66,7 +66,8 @@ export class Views {
   async load(id) {
     this.loaded.add(id);
     const [Loaded] = await Promise.all([FURTHER_VIEWS[id]?.(), loadStyles(id)]);
-    const [box, part] = [byId(id, HTMLElement), Loaded && new Loaded(this.app)];
+    const box = byId(id, HTMLElement);
+    const part = Loaded && new Loaded(this.app);
     this.app.add({
       draw: (view) => box.hidden || part?.draw?.(view),
       move: (view) => box.hidden || part?.move?.(view),
@@ -105,9 +106,9 @@ export class Stages {
   /**
    * @param {App} app
    * @param {ClientControls} [clients] missing: the stage doesn't have a room's buttons
-   * @param {Handlers} [own] a player's buttons
+   * @param {Handlers} [playerHandlers] a player's buttons
    */
-  constructor(app, clients, own = {}) {
+  constructor(app, clients, playerHandlers = {}) {
     this.app = app;
     this.clients = clients;
     this.row = byId("stages", HTMLElement);
@@ -116,10 +117,11 @@ export class Stages {
       onSelect: (kind, id) => app.selection.select(kind, id),
       onNothing: () => app.selection.clear(),
       onMenu: (kind, id, at) => document.dispatchEvent(new CustomEvent("menu", { detail: { kind, id, at } })),
-      onStroke: (groups) =>
-        app.can("break") && app.held === null && void app.actions.send({ type: "partition", groups }),
+      onStroke: (groups) => {
+        if (app.can("break") && app.held === null) void app.actions.send({ type: "partition", groups });
+      },
       onResize: () => app.redraw(),
-      ...own,
+      ...playerHandlers,
     };
     this.first = this.stageIn(byId("stage", HTMLElement), false);
     /** @type {Stage | null} */
@@ -165,8 +167,8 @@ export class Stages {
     this.row.classList.toggle("paused", !view.isMoving);
     const { other, side } = view;
     if (this.row.dataset.only !== String(side ?? "")) this.row.dataset.only = String(side ?? "");
-    if (other && !this.second) this.open();
-    if (!other && this.second) this.close();
+    if (other && !this.second) this.addSecondStage();
+    if (!other && this.second) this.removeSecondStage();
     this.first.draw(side ? { ...view, ...other } : view);
     if (!other) return;
     if (side === null) this.second?.draw({ ...view, ...other });
@@ -175,9 +177,11 @@ export class Stages {
 
   /** @param {View} view */
   move(view) {
-    // With many messages, don't draw the dots in the same frame as everything else.
     const { isCrowded } = this.first.messages;
-    this.app.scene_ms = SCENE_MS[isCrowded ? "crowded" : isRushing(view) ? "rushing" : "calm"];
+    if (isCrowded) this.app.scene_ms = SCENE_MS.crowded;
+    else this.app.scene_ms = isRushing(view) ? SCENE_MS.rushing : SCENE_MS.calm;
+
+    // With many messages, don't draw the dots in the same frame as everything else.
     this.hasWaited = this.app.isFresh && isCrowded && !this.hasWaited;
     if (this.hasWaited) return;
     const { speed } = this.app.playhead;
@@ -186,7 +190,7 @@ export class Stages {
     if (view.other && view.side === null) this.second?.move({ ...view, ...view.other }, fade_us);
   }
 
-  open() {
+  addSecondStage() {
     const box = createElement("div", "stage");
     box.id = "stage-other";
     box.setAttribute("role", "group");
@@ -200,7 +204,7 @@ export class Stages {
     this.app.redraw();
   }
 
-  close() {
+  removeSecondStage() {
     this.row.querySelector("#stage-other")?.remove();
     this.titles[0].remove();
     this.row.classList.remove("two");

@@ -27,7 +27,8 @@ export function drawCaption(box, { headline, detail }) {
   // Errors and notices replace the whole text of the box, so the template needs its own element.
   if (!box.firstElementChild) box.replaceChildren(createElement("span", "caption-text"));
   const parts = headline.map((part) => (typeof part === "string" ? part : valueChip(part)));
-  const [text, before] = [/** @type {HTMLElement} */ (box.firstElementChild), box.textContent];
+  const text = /** @type {HTMLElement} */ (box.firstElementChild);
+  const before = box.textContent;
   show(html`<span class="headline">${parts}</span> <span class="detail">${detail}</span>`, text);
   if (box.textContent === before) return;
   // The box keeps its height, so that the stage never moves. A text that's too long for it gets smaller.

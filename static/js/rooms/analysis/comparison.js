@@ -7,8 +7,8 @@
  * @import { Timeline } from "../../model/timeline.js"
  * @import { ClusterState, ConfigureCommand } from "../../wire.js"
  *
- * @typedef {Omit<ConfigureCommand, "type">} Settings
- * @typedef {{ row: number, name: string, value: any }} Chosen a setting of the other cluster; `row` identifies its row
+ * @typedef {Omit<ConfigureCommand, "type">} SettingChanges
+ * @typedef {{ row: number, name: string, value: any }} ChosenSetting a setting of the other cluster; `row` identifies its row
  * @typedef {{ at_us: number, texts: string[] }} Difference with a sentence for each side
  */
 import { html, keyed, live, nothing, repeat } from "lit";
@@ -55,21 +55,24 @@ export class Comparison {
     const { other, scene, timeline, at_us } = view;
     this.box.hidden = !other;
     if (!other) return setText(this.status, "");
-    const [latest = ""] = other.scene.operations.find(([, { type }]) => reads(type)) ?? [];
-    const stale = other.scene.workload ? "" : staleText(other.timeline, latest, at_us);
+    const [latestRead = ""] = other.scene.operations.find(([, { type }]) => reads(type)) ?? [];
+    const staleNotice = other.scene.workload ? "" : staleText(other.timeline, latestRead, at_us);
     const names = sideNames(view);
-    setText(this.status, stale && `${names[1]}. ${stale}`);
-    const first = (other.branchNames ? firstEvent : firstResult)([timeline, other.timeline], at_us);
-    const same = other.branchNames ? "sides.same_events" : "sides.same_results";
+    setText(this.status, staleNotice && `${names[1]}. ${staleNotice}`);
+
+    const findDifference = other.branchNames ? firstDifferentEvent : firstDifferentResult;
+    const difference = findDifference([timeline, other.timeline], at_us);
+    const sameCode = other.branchNames ? "sides.same_events" : "sides.same_results";
+    const lead = difference ? t("sides.differ", { ms: milliseconds(difference.at_us) }) : t(sameCode);
     // The page's header has this cluster's verdict. The same good news twice more would hide the difference.
     const hasVerdicts = [scene, other.scene].some(({ verdict }) => verdict && verdict.word !== "ok");
     show(
-      html`<p class="sides-lead">${first ? t("sides.differ", { ms: milliseconds(first.at_us) }) : t(same)}</p>
+      html`<p class="sides-lead">${lead}</p>
         ${[view, other].map(
-          (one, i) => html`<section class="side">
+          (side, i) => html`<section class="side">
             <h2>${names[i]}</h2>
-            ${first ? html`<p class="side-difference">${first.texts[i]}</p>` : nothing}
-            ${hasVerdicts ? verdictOf(one.scene) : nothing} ${costsOf(one.timeline, at_us)}
+            ${difference ? html`<p class="side-difference">${difference.texts[i]}</p>` : nothing}
+            ${hasVerdicts ? verdictOf(side.scene) : nothing} ${costsOf(side.timeline, at_us)}
           </section>`,
         )}`,
       /** @type {HTMLElement} */ (this.box.firstElementChild),
@@ -81,12 +84,14 @@ export class Comparison {
  * Return the first event that happens in only one of two branches.
  * @param {Timeline[]} timelines @param {number} at_us @returns {Difference | null}
  */
-function firstEvent(timelines, at_us) {
+function firstDifferentEvent(timelines, at_us) {
   // In a long run, each timeline has dropped its own share of the past.
   const from_us = Math.max(...timelines.map((timeline) => timeline.from_us));
-  const logs = timelines.map((one) => one.notesBy(at_us, Infinity).filter((line) => !from_us || line.at_us > from_us));
-  for (let place = 0; logs.some((log) => log[place]); place++) {
-    const lines = logs.map((log) => log[place]);
+  const logs = timelines.map((timeline) =>
+    timeline.notesBy(at_us, Infinity).filter((line) => !from_us || line.at_us > from_us),
+  );
+  for (let index = 0; logs.some((log) => log[index]); index++) {
+    const lines = logs.map((log) => log[index]);
     if (JSON.stringify(lines[0]) === JSON.stringify(lines[1])) continue;
     const first_us = Math.min(...lines.map((line) => line?.at_us ?? Infinity));
     const texts = timelines.map((timeline, i) => {
@@ -103,7 +108,7 @@ function firstEvent(timelines, at_us) {
  * Return the first operation that ends differently. With other settings, nearly every event differs a little.
  * @param {Timeline[]} timelines @param {number} at_us @returns {Difference | null}
  */
-function firstResult(timelines, at_us) {
+function firstDifferentResult(timelines, at_us) {
   for (const id of timelines[0]?.invoked ?? []) {
     const results = timelines.flatMap((timeline) => {
       const state = timeline.at("operation", id, at_us);
@@ -120,11 +125,10 @@ function firstResult(timelines, at_us) {
 
 /** @param {Scene} scene */
 function verdictOf({ verdict }) {
-  return html`<p class="side-verdict" data-word=${verdict?.word ?? "none"}>${
-    verdict
-      ? `${SIGNS[verdict.word]} ${t(`check.${verdict.code}`, withClientNames(verdict.facts))}`
-      : t("sides.no_verdict")
-  }</p>`;
+  const text = verdict
+    ? `${SIGNS[verdict.word]} ${t(`check.${verdict.code}`, withClientNames(verdict.facts))}`
+    : t("sides.no_verdict");
+  return html`<p class="side-verdict" data-word=${verdict?.word ?? "none"}>${text}</p>`;
 }
 
 /** @param {Timeline} timeline @param {number} at_us */
@@ -146,9 +150,9 @@ export class ComparisonDialog {
     this.dialog = dialog;
     this.error = byId("compare-error", HTMLElement);
     this.form = byId("compare-form", HTMLFormElement);
-    /** @type {Chosen[]} */
+    /** @type {ChosenSetting[]} */
     this.chosen = [];
-    this.rows = 0;
+    this.nextRow = 0;
     // Data centers have no single field.
     this.settings = app.boot.settings.filter(({ name }) => name !== "datacenters");
     byId("compare-more", HTMLButtonElement).addEventListener("click", () => {
@@ -166,7 +170,7 @@ export class ComparisonDialog {
     const cluster = this.app.view?.scene.cluster;
     if (!cluster) return;
     setText(this.error, "");
-    const preset = (/** @type {[string, Settings]} */ [text, settings]) =>
+    const preset = (/** @type {[string, SettingChanges]} */ [text, settings]) =>
       html`<button class="button" type="button" data-preset=${Object.keys(settings).join()}
         @click=${() => void this.start(settings)}>${text}</button>`;
     show(presets(cluster).map(preset), byId("compare-presets", HTMLElement));
@@ -177,16 +181,16 @@ export class ComparisonDialog {
   add() {
     const isFree = (/** @type {string} */ name) =>
       name !== "strategy" &&
-      !(name === "n" && this.current("datacenters")?.length) &&
+      !(name === "n" && this.currentValue("datacenters")?.length) &&
       uses(this.app.view?.scene.cluster, name) &&
       !this.chosen.some((other) => other.name === name);
     const name = this.settings.find((setting) => isFree(setting.name))?.name ?? "latency";
-    this.chosen.push({ row: this.rows++, name, value: this.current(name) });
+    this.chosen.push({ row: this.nextRow++, name, value: this.currentValue(name) });
     this.draw();
   }
 
   /** @param {string} name */
-  current(name) {
+  currentValue(name) {
     return settingOf(this.app.view?.scene.cluster, name);
   }
 
@@ -201,10 +205,10 @@ export class ComparisonDialog {
     );
   }
 
-  /** @param {Chosen} chosen */
+  /** @param {ChosenSetting} chosen */
   row(chosen) {
     const choose = (/** @type {{ target: HTMLSelectElement }} */ { target: { value: name } }) => {
-      Object.assign(chosen, { name, value: this.current(name) });
+      Object.assign(chosen, { name, value: this.currentValue(name) });
       this.draw();
     };
     const remove = () => {
@@ -232,7 +236,7 @@ export class ComparisonDialog {
 
   /**
    * Send this to the live room even from the past, because the other cluster repeats the whole run.
-   * @param {Settings} settings
+   * @param {SettingChanges} settings
    */
   async start(settings) {
     setText(this.error, "");
@@ -247,19 +251,26 @@ export class ComparisonDialog {
 /**
  * Return common comparisons that make sense for this cluster.
  * @param {ClusterState} cluster
- * @returns {[text: string, settings: Settings][]}
+ * @returns {[text: string, settings: SettingChanges][]}
  */
 function presets(cluster) {
   const { n, w } = cluster;
-  const other = w === 1 ? Math.min(3, n) : 1;
-  /** @type {[string, Settings][]} */
-  const found = uses(cluster, "w") ? [[t("compare.w_instead", { other, w }), { w: other }]] : [];
-  if (hasLevels(cluster)) {
-    const level = cluster.write_level !== "QUORUM" ? "QUORUM" : cluster.datacenters.length > 1 ? "LOCAL_QUORUM" : "ONE";
-    found.push([t("compare.level", { level }), { write_level: level, read_level: level }]);
+  /** @type {[string, SettingChanges][]} */
+  const comparisons = [];
+  if (uses(cluster, "w")) {
+    const otherW = w === 1 ? Math.min(3, n) : 1;
+    comparisons.push([t("compare.w_instead", { other: otherW, w }), { w: otherW }]);
   }
-  const fits = (/** @type {string} */ strategy) => !cluster.datacenters.length || uses({ strategy }, "datacenters");
-  for (const { name } of protocols.filter((protocol) => protocol !== protocolOf(cluster) && fits(protocol.name)))
-    found.push([t("compare.strategy", { strategy: valueText({ name: "strategy" }, name) }), { strategy: name }]);
-  return found;
+  if (hasLevels(cluster)) {
+    const weakerLevel = cluster.datacenters.length > 1 ? "LOCAL_QUORUM" : "ONE";
+    const level = cluster.write_level === "QUORUM" ? weakerLevel : "QUORUM";
+    comparisons.push([t("compare.level", { level }), { write_level: level, read_level: level }]);
+  }
+  for (const protocol of protocols) {
+    if (protocol === protocolOf(cluster)) continue;
+    const strategy = protocol.name;
+    if (cluster.datacenters.length && !uses({ strategy }, "datacenters")) continue;
+    comparisons.push([t("compare.strategy", { strategy: valueText({ name: "strategy" }, strategy) }), { strategy }]);
+  }
+  return comparisons;
 }

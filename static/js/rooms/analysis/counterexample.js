@@ -5,8 +5,8 @@
  * @import { ClusterState } from "../../wire.js"
  * @import { Walkthrough } from "./walkthrough.js"
  *
- * @typedef {{ guarantee: string, holds: "yes" | "no" | "unproven", reason: string, count: number, caveats: string[] }} Row
- * @typedef {{ settings: Partial<ClusterState>, price: Row[], run: Walkthrough, step: number }} Fix
+ * @typedef {{ guarantee: string, holds: "yes" | "no" | "unproven", reason: string, count: number, caveats: string[] }} GuaranteeRow
+ * @typedef {{ settings: Partial<ClusterState>, price: GuaranteeRow[], run: Walkthrough, step: number }} Fix
  */
 import { html, nothing } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
@@ -30,17 +30,24 @@ export class CounterexampleDialog {
   }
 
   /**
-   * @param {Row} row @param {ClusterState} cluster @param {{ broken: Walkthrough, fix: Fix | null }} found
+   * @param {GuaranteeRow} row
+   *
+   * @param {ClusterState} cluster
+   *
+   * @param {{ broken: Walkthrough, fix: Fix | null }} counterexample
    * @param {string} caveat the one that it shows, if the guarantee holds
    */
   open({ guarantee, reason }, cluster, { broken, fix }, caveat) {
     this.showHead(t(`guarantees.no.${guarantee}`, { reason }), cluster, caveat && t(`guarantees.caveat.${caveat}`));
-    void this.player.load(broken, fix ? this.offer(cluster, fix) : nothing);
+    void this.player.load(broken, fix ? this.fixOffer(cluster, fix) : nothing);
     this.dialog.showModal();
   }
 
-  /** @param {ClusterState} cluster @param {Fix} fix */
-  offer(cluster, { settings, price, run, step }) {
+  /**
+   * Return what a fix costs, and the button that replays the run with it.
+   *  @param {ClusterState} cluster  @param {Fix} fix
+   */
+  fixOffer(cluster, { settings, price, run, step }) {
     const fixed = { ...cluster, ...settings };
     const change = { settings: titlesOf(cluster, fixed)[1] ?? "" };
     const use = () => {

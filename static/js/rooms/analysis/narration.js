@@ -54,8 +54,8 @@ export class Narration {
       draw: ({ timeline, at_us }) => {
         if (isFolded(this.list) || this.app.introduced?.has("log") === false) return;
         const notes = timeline.notesBy(at_us, SHOWN);
-        if (notes.length !== this.shown.length || notes.some((line, place) => line !== this.shown[place]))
-          this.drawLines(notes);
+        const isSame = notes.length === this.shown.length && notes.every((line, i) => line === this.shown[i]);
+        if (!isSame) this.drawLines(notes);
       },
     };
   }
@@ -90,8 +90,8 @@ export class Narration {
 
   /** @param {KeyboardEvent} event */
   press(event) {
-    const place = this.current ? this.shown.indexOf(this.current) : -1;
-    const next = { ArrowUp: place - 1, ArrowDown: place + 1, Home: 0, End: this.shown.length - 1 }[event.key];
+    const index = this.current ? this.shown.indexOf(this.current) : -1;
+    const next = { ArrowUp: index - 1, ArrowDown: index + 1, Home: 0, End: this.shown.length - 1 }[event.key];
     if (next === undefined) return;
     event.preventDefault();
     event.stopPropagation();

@@ -79,25 +79,26 @@ export class OperationCards {
       event.stopPropagation();
       this.app.explain(id);
     };
+    const holders = scene.records.filter((record) => holds(record, id, state)).length;
+    const isStale = outcome !== state.outcome;
+    const staleNotice = isStale
+      ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button"
+          @click=${explain}>${t("why.title")}</button></p>`
+      : "";
+    const siblingChips =
+      siblings.length > 1
+        ? siblings.map((sibling) => html`<li>${valueChip(toValue(sibling.value, sibling.version, true))}</li>`)
+        : "";
     // Empty elements are hidden, so they may contain no spaces.
     return html`<li class="operation ${outcome} ${isSelected ? "selected" : ""}"
       data-color=${colorOf(value === null ? null : toValue(value, null))} data-operation=${id} data-outcome=${outcome} @click=${select}>
       <div class="head"><button class="what" type="button"
         aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${outcomeName(outcome, state)}</span></div>
-      ${
-        outcome !== state.outcome
-          ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button"
-            @click=${explain}>${t("why.title")}</button></p>`
-          : ""
-      }
+      ${staleNotice}
       <div class="meter"><span class="answers">${answers(view, state, request, winner)}</span><span class="count">${counts}</span></div>
       <p class="through">${routeText(state)}</p>
-      <ul class="siblings">${
-        siblings.length > 1
-          ? siblings.map((one) => html`<li>${valueChip(toValue(one.value, one.version, true))}</li>`)
-          : ""
-      }</ul>
-      <p class="means">${meaningText(state, request, winner, scene.records.filter((record) => holds(record, id, state)).length, cluster)}</p>
+      <ul class="siblings">${siblingChips}</ul>
+      <p class="means">${meaningText(state, request, winner, holders, cluster)}</p>
       <p class="reason">${outcomeExplanation(state, request)}</p>
       <p class="cost">${price}</p>
     </li>`;
@@ -107,9 +108,10 @@ export class OperationCards {
 /** Return the latest operations, and the selected one even if it's older. @param {View} view @returns {Entry[]} */
 function entries({ scene, timeline, at_us, selection }) {
   const latest = scene.operations.slice(0, SHOWN);
-  const { kind, id = "" } = selection.thing ?? {};
-  const state = kind === "operation" && !latest.some(([one]) => one === id) && timeline.at("operation", id, at_us);
-  return state ? [...latest, [id, state]] : latest;
+  const { thing } = selection;
+  if (thing?.kind !== "operation" || latest.some(([id]) => id === thing.id)) return latest;
+  const state = timeline.at("operation", thing.id, at_us);
+  return state ? [...latest, [thing.id, state]] : latest;
 }
 
 /**
@@ -121,13 +123,13 @@ function entries({ scene, timeline, at_us, selection }) {
  */
 function answers(view, { type, value }, { asked, answers, round }, winner) {
   return [...asked].sort(inOrder).map((node) => {
-    const own = answers.filter((one) => one.node === node);
-    const answer =
-      (reads(type) ? own.find(({ reply_kind }) => reply_kind === "value") : undefined) ??
-      own.findLast((one) => one.round === round);
+    const replies = answers.filter((reply) => reply.node === node);
+    // A read shows the value that the node returned, even if another round followed.
+    const valueReply = reads(type) ? replies.find((reply) => reply.reply_kind === "value") : undefined;
+    const answer = valueReply ?? replies.findLast((reply) => reply.round === round);
     const text = answerText(node, answer, view.scene.cluster);
-    const held = answer?.reply_kind === "ack" ? value : answer?.value;
+    const nodeValue = answer?.reply_kind === "ack" ? value : answer?.value;
     return html`<span class="answer ${answer?.reply_kind ?? "none"} ${winner === node ? "winner" : ""}" role="img"
-      data-color=${colorOf(held ? pictureOf(view).toValue(held, null) : null)} title=${text} aria-label=${text}>${node}${answerSign(answer, view.scene.cluster)}</span>`;
+      data-color=${colorOf(nodeValue ? pictureOf(view).toValue(nodeValue, null) : null)} title=${text} aria-label=${text}>${node}${answerSign(answer, view.scene.cluster)}</span>`;
   });
 }

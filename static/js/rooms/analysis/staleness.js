@@ -29,9 +29,9 @@ export class Staleness {
   constructor(app) {
     this.app = app;
     this.box = byId("lab", HTMLElement);
-    this.at = byId("staleness-at", HTMLInputElement);
+    this.timeSlider = byId("staleness-at", HTMLInputElement);
     this.progress = byId("staleness-progress", HTMLProgressElement);
-    this.work = byId("staleness-work", HTMLButtonElement);
+    this.computeButton = byId("staleness-work", HTMLButtonElement);
     /** @type {CurvePoint[]} */
     this.curve = [];
     /** @type {Cell[]} */
@@ -40,16 +40,16 @@ export class Staleness {
     this.measured = [];
     /** The settings of the current or requested curve. @type {ClusterState | null} */
     this.cluster = null;
-    this.key = "";
+    this.settingsKey = "";
     /** @type {AbortController | null} */
-    this.working = null;
-    this.waiting = 0;
-    this.later = 0;
+    this.computation = null;
+    this.computeTimer = 0;
+    this.redrawTimer = 0;
     this.isMeasuring = false;
     /** The last measurement: its room, the number of events by then, and its time. */
-    this.last = { room: "", turns: -1, wall_ms: -Infinity };
-    this.at.addEventListener("input", () => this.drawChart());
-    this.work.addEventListener("click", () => (this.working ? this.stop() : void this.compute()));
+    this.lastMeasurement = { room: "", turns: -1, wall_ms: -Infinity };
+    this.timeSlider.addEventListener("input", () => this.drawChart());
+    this.computeButton.addEventListener("click", () => (this.computation ? this.stop() : void this.compute()));
     byId("staleness-again", HTMLButtonElement).addEventListener("click", () => void this.measure());
   }
 
@@ -58,30 +58,34 @@ export class Staleness {
     if (isFolded(this.box)) return;
     const cluster = { ...scene.cluster, r: readQuorumOf(scene.cluster) };
     const hasModel = uses(cluster, "w");
-    for (const card of this.box.querySelectorAll("section")) card.hidden = hasModel === (card.id === "no-staleness");
+    for (const card of this.box.querySelectorAll("section")) {
+      card.hidden = card.id === "no-staleness" ? hasModel : !hasModel;
+    }
     if (!hasModel) return;
     const { latency, n, r, w, strategy, write_to, read_from } = cluster;
-    const key = [latency, n, r, w, strategy, write_to, read_from].join();
-    if (key !== this.key) {
-      const isFirst = this.key === "";
-      this.key = key;
+    const settingsKey = [latency, n, r, w, strategy, write_to, read_from].join();
+    if (settingsKey !== this.settingsKey) {
+      const isFirst = this.settingsKey === "";
+      this.settingsKey = settingsKey;
       this.cluster = cluster;
       setText(byId("staleness-about", HTMLElement), describe(cluster));
       this.drawMap();
-      clearTimeout(this.waiting);
-      this.waiting = setTimeout(() => void this.compute(), isFirst ? 0 : SETTLE_MS);
+      clearTimeout(this.computeTimer);
+      this.computeTimer = setTimeout(() => void this.compute(), isFirst ? 0 : SETTLE_MS);
     }
+
     if (this.isMeasuring) return;
-    const isNew = this.last.room !== this.app.run.room;
-    const isOld = isLive && this.last.turns !== timeline.turns.length;
-    if (isNew || (isOld && this.app.playhead.wall_ms() - this.last.wall_ms >= MEASURE_MS)) void this.measure();
+    const isNewRoom = this.lastMeasurement.room !== this.app.run.room;
+    const isOutdated = isLive && this.lastMeasurement.turns !== timeline.turns.length;
+    const isDue = this.app.playhead.wall_ms() - this.lastMeasurement.wall_ms >= MEASURE_MS;
+    if (isNewRoom || (isOutdated && isDue)) void this.measure();
     // Measure again later, even if nothing else happens.
-    else if (isOld) this.comeBack();
+    else if (isOutdated) this.redrawLater();
   }
 
-  comeBack() {
-    this.later ||= setTimeout(() => {
-      this.later = 0;
+  redrawLater() {
+    this.redrawTimer ||= setTimeout(() => {
+      this.redrawTimer = 0;
       this.app.redraw();
     }, MEASURE_MS / 4);
   }
@@ -91,55 +95,63 @@ export class Staleness {
     const { cluster } = this;
     if (!cluster) return;
     this.stop();
-    const working = new AbortController();
-    this.working = working;
-    this.showWork(0);
-    const { latency, n, r, w } = cluster;
+    const computation = new AbortController();
+    this.computation = computation;
+    this.showProgress(0);
+    let problem = "";
+    try {
+      await this.streamModel(cluster, computation.signal);
+    } catch (error) {
+      problem = /** @type {Error} */ (error).message;
+    }
+    if (computation.signal.aborted) return;
+    this.computation = null;
+    this.showProgress(null, problem);
+  }
+
+  /**
+   * Show each line of the server's answer, and throw its refusal.
+   *  @param {ClusterState} cluster  @param {AbortSignal} signal
+   */
+  async streamModel({ latency, n, r, w }, signal) {
     const trials = String(Math.round(SAMPLES / n));
     const query = new URLSearchParams({ latency, n: String(n), r: String(r), w: String(w), trials });
     /** @type {Cell[]} */
     const cells = [];
-    try {
-      for await (const line of lines(`staleness?${query}`, { signal: working.signal })) {
-        if (working !== this.working) return;
-        if (line.error) throw new Error(line.error.sentence);
-        if (line.progress !== undefined) this.progress.value = line.progress;
-        if (line.cells) cells.push(...line.cells);
-        if (cells.length === n * n && cells !== this.cells) {
-          this.cells = cells;
-          this.drawMap();
-        }
-        if (line.curve) this.showCurve(line);
+    for await (const line of lines(`staleness?${query}`, { signal })) {
+      if (signal.aborted) return;
+      if (line.error) throw new Error(line.error.sentence);
+      if (line.progress !== undefined) this.progress.value = line.progress;
+      if (line.cells) cells.push(...line.cells);
+      const isMapComplete = cells.length === n * n;
+      if (isMapComplete && cells !== this.cells) {
+        this.cells = cells;
+        this.drawMap();
       }
-      this.working = null;
-      this.showWork(null);
-    } catch (error) {
-      if (working !== this.working) return;
-      this.working = null;
-      this.showWork(null, /** @type {Error} */ (error).message);
+      if (line.curve) this.showCurve(line);
     }
   }
 
   stop() {
-    const { working } = this;
-    if (!working) return;
-    this.working = null;
-    working.abort();
-    this.showWork(null, t("staleness.stopped"));
+    const { computation } = this;
+    if (!computation) return;
+    this.computation = null;
+    computation.abort();
+    this.showProgress(null, t("staleness.stopped"));
   }
 
   /** @param {number | null} progress null: nothing is being computed @param {string} [state] */
-  showWork(progress, state = "") {
+  showProgress(progress, state = "") {
     this.progress.hidden = progress === null;
     this.progress.value = progress ?? 0;
-    setText(this.work, t(progress === null ? "staleness.compute" : "staleness.stop"));
+    setText(this.computeButton, t(progress === null ? "staleness.compute" : "staleness.stop"));
     setText(byId("staleness-state", HTMLElement), state);
   }
 
-  /** @param {{ curve: CurvePoint[], t_visibility_ms: number, read_ms: number, write_ms: number }} found */
+  /** @param {{ curve: CurvePoint[], t_visibility_ms: number, read_ms: number, write_ms: number }} result */
   showCurve({ curve, t_visibility_ms, read_ms, write_ms }) {
     this.curve = curve;
-    this.at.max = String(curve.length - 1);
+    this.timeSlider.max = String(curve.length - 1);
     setText(
       byId("staleness-sum", HTMLElement),
       t("staleness.sum", { visible: span(t_visibility_ms), read: span(read_ms), write: span(write_ms) }),
@@ -160,14 +172,14 @@ export class Staleness {
 
   /** Draw the curve, and show its value at the slider's position. */
   drawChart() {
-    const point = this.curve[Number(this.at.value)];
+    const point = this.curve[Number(this.timeSlider.value)];
     if (!point) return;
     const [ms, share, margin] = point;
     const text = t("staleness.reading", { at: span(ms), share: percent(share), margin: percent(margin) });
     setText(byId("staleness-reading", HTMLElement), text);
-    this.at.setAttribute("aria-valuetext", text);
-    const choose = (/** @type {number} */ place) => {
-      this.at.value = String(place);
+    this.timeSlider.setAttribute("aria-valuetext", text);
+    const choose = (/** @type {number} */ index) => {
+      this.timeSlider.value = String(index);
       this.drawChart();
     };
     show(chart(this.curve, this.measured, point, choose), byId("staleness-chart", HTMLElement));
@@ -177,7 +189,7 @@ export class Staleness {
   async measure() {
     const { run, timeline, playhead } = this.app;
     this.isMeasuring = true;
-    this.last = { room: run.room, turns: timeline.turns.length, wall_ms: playhead.wall_ms() };
+    this.lastMeasurement = { room: run.room, turns: timeline.turns.length, wall_ms: playhead.wall_ms() };
     // This request needs only the measurements, so keep the model's part minimal.
     const query = new URLSearchParams({ n: "1", r: "1", w: "1", trials: "1", room: run.room });
     try {
@@ -189,7 +201,7 @@ export class Staleness {
       setText(byId("staleness-measured", HTMLElement), /** @type {Error} */ (error).message);
     }
     this.isMeasuring = false;
-    this.comeBack();
+    this.redrawLater();
   }
 
   /** @param {Measured[]} measured */

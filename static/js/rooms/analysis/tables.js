@@ -2,7 +2,7 @@
  * Everything on the stage as tables, for screen readers and for people who prefer text.
  *
  * @import { App, Part, View } from "../../app.js"
- * @import { ClusterState, Version } from "../../wire.js"
+ * @import { ClusterState, RecordState, Version } from "../../wire.js"
  */
 import { html, render } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
@@ -32,14 +32,17 @@ export class Tables {
     if (!this.dialog.open) return;
     const { verdict } = view.scene;
     const lead = verdict ? `${t(`check.${verdict.code}`, withClientNames(verdict.facts))} ${coverageOf(view)}` : "";
-    render(html`<p class="lead">${lead}</p>${[nodes(view), operations(view), messages(view)].map(table)}`, this.body);
+    render(
+      html`<p class="lead">${lead}</p>${[nodeTable(view), operationTable(view), messageTable(view)].map(table)}`,
+      this.body,
+    );
   }
 }
 
 /** @typedef {{ title: string, heads: string[], rows: string[][], none: string }} Table */
 
 /** @param {View} view @returns {Table} */
-function nodes(view) {
+function nodeTable(view) {
   const { scene } = view;
   const standings = new Map(pictureOf(view).nodes.map(({ id, standing }) => [id, standing]));
   return {
@@ -48,10 +51,8 @@ function nodes(view) {
     rows: scene.nodes.map(({ id, state, record, hints }) => [
       id,
       t(`tables.status.${state.status}`) + (state.role ? `, ${roleName({ ...state, term: null })}` : ""),
-      record
-        ? (record.siblings.length ? record.siblings : [record]).map(({ value }) => dataText(value)).join(" | ")
-        : "–",
-      version(record?.version, scene.cluster),
+      record ? valuesText(record) : "–",
+      versionText(record?.version, scene.cluster),
       t(`node.${standings.get(id)}`),
       String(hints),
     ]),
@@ -60,7 +61,7 @@ function nodes(view) {
 }
 
 /** @param {View} view @returns {Table} */
-function operations({ scene, timeline }) {
+function operationTable({ scene, timeline }) {
   return {
     title: t("tables.operations"),
     heads: ["operation", "what", "outcome", "value", "began", "took", "answers"].map((head) => t(`tables.${head}`)),
@@ -70,7 +71,9 @@ function operations({ scene, timeline }) {
         id,
         what(operation),
         outcomeName(outcomeOf(timeline, id, operation), operation),
-        operation.value === null ? "–" : `${dataText(operation.value)} ${version(operation.version, scene.cluster)}`,
+        operation.value === null
+          ? "–"
+          : `${dataText(operation.value)} ${versionText(operation.version, scene.cluster)}`,
         `${milliseconds(operation.invoked_us)} ms`,
         operation.responded_us === null ? "–" : `${milliseconds(operation.responded_us - operation.invoked_us)} ms`,
         operation.answers.map(({ node, reply_kind }) => `${node} ${t(`tables.reply_kind.${reply_kind}`)}`).join(", ") ||
@@ -81,7 +84,7 @@ function operations({ scene, timeline }) {
 }
 
 /** @param {View} view @returns {Table} */
-function messages({ timeline, at_us }) {
+function messageTable({ timeline, at_us }) {
   return {
     title: t("tables.messages"),
     heads: ["message", "what", "from", "to", "sent", "due"].map((head) => t(`tables.${head}`)),
@@ -99,12 +102,18 @@ function messages({ timeline, at_us }) {
   };
 }
 
-/** @param {Version | null | undefined} held @param {ClusterState} cluster */
-function version(held, cluster) {
-  return held ? versionLabel(held, cluster) || writerLabel(held) : "–";
+/** @param {RecordState} record */
+function valuesText(record) {
+  const siblings = record.siblings.length ? record.siblings : [record];
+  return siblings.map(({ value }) => dataText(value)).join(" | ");
 }
 
-/** @param {Table} found */
+/** @param {Version | null | undefined} version @param {ClusterState} cluster */
+function versionText(version, cluster) {
+  return version ? versionLabel(version, cluster) || writerLabel(version) : "–";
+}
+
+/** @param {Table} contents */
 function table({ title, heads, rows, none }) {
   if (!rows.length) return html`<div class="tables-none"><strong>${title}</strong><p class="soft">${none}</p></div>`;
   return html`<table class="table"><caption>${title}</caption>${headsAndRows(heads, rows)}</table>`;

@@ -35,7 +35,7 @@ function isDespiteStale(word, { timeline, at_us }) {
 }
 
 /** @implements {Part} */
-export class Verdict {
+export class VerdictChip {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
@@ -60,7 +60,7 @@ export class Verdict {
     const sentence = isDespiteStale(word, { timeline, at_us })
       ? t("verdict.either_order")
       : t(`check.${code}`, withClientNames(facts));
-    const operation = (/** @type {string} */ id) => {
+    const witnessButton = (/** @type {string} */ id) => {
       const state = timeline.at("operation", id, at_us);
       const text = state ? `${what(state)} · ${milliseconds(state.invoked_us)} ms` : id;
       return html`<li><button class="button" type="button" data-witness=${id}
@@ -73,7 +73,7 @@ export class Verdict {
       <p class="soft">${coverageOf({ timeline, at_us })} ${isLive ? "" : t("verdict.then")}</p>
       ${
         witness.length
-          ? html`<ul id="verdict-witness" aria-label=${t("verdict.witness")}>${witness.map(operation)}</ul>
+          ? html`<ul id="verdict-witness" aria-label=${t("verdict.witness")}>${witness.map(witnessButton)}</ul>
         <button class="button primary" id="verdict-go" type="button"
           @click=${() => this.goTo(witness[0] ?? "")}>${t("verdict.go")}</button>`
           : nothing

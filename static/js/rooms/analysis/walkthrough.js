@@ -4,9 +4,9 @@
  * @import { Facts } from "../../lib/words.js"
  * @import { Timeline } from "../../model/timeline.js"
  *
- * @typedef {{ code: string, facts: Facts, nodes: readonly string[] }} Sentence
- * @typedef {{ until_us: number, sentences: Sentence[], operation: string | null }} Step
- * @typedef {{ packed: string, steps: Step[] }} Walkthrough
+ * @typedef {{ code: string, facts: Facts, nodes: readonly string[] }} StepSentence
+ * @typedef {{ until_us: number, sentences: StepSentence[], operation: string | null }} WalkthroughStep
+ * @typedef {{ packed: string, steps: WalkthroughStep[] }} Walkthrough
  */
 import { html, nothing } from "lit";
 import { Playback } from "../../draw/playback.js";
@@ -33,12 +33,12 @@ export class WalkthroughPlayer {
     this.playback = new Playback(this.box, null);
     /** @type {(Walkthrough & { timeline: Timeline, ending: unknown }) | null} */
     this.run = null;
-    this.place = 0;
+    this.stepIndex = 0;
     root.addEventListener("keydown", (event) => {
-      const by = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
-      if (!by || event.altKey || event.metaKey) return;
+      const direction = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
+      if (!direction || event.altKey || event.metaKey) return;
       event.preventDefault();
-      this.go(this.place + by);
+      this.go(this.stepIndex + direction);
     });
   }
 
@@ -46,67 +46,67 @@ export class WalkthroughPlayer {
    * Load a run, and play a step. If it doesn't load, the player says so.
    * @param {Walkthrough} walkthrough
    * @param {unknown} [ending] a template to show with the last step
-   * @param {number} [place] the step to begin with
+   * @param {number} [stepIndex] the step to begin with
    */
-  async load(walkthrough, ending = nothing, place = 0) {
+  async load(walkthrough, ending = nothing, stepIndex = 0) {
     this.stop();
     const loading = history("history", { method: "POST", body: walkthrough.packed }).catch(() => null);
     this.loading = loading;
-    const [found] = await Promise.all([loading, this.styled]);
+    const [recording] = await Promise.all([loading, this.styled]);
     if (this.loading !== loading) return;
-    if (!found) return show(html`<p class="caption" role="alert">${t("walkthrough.failed")}</p>`, this.root);
-    this.run = { ...walkthrough, timeline: found.timeline, ending };
-    this.go(place);
+    if (!recording) return show(html`<p class="caption" role="alert">${t("walkthrough.failed")}</p>`, this.root);
+    this.run = { ...walkthrough, timeline: recording.timeline, ending };
+    this.go(stepIndex);
     /** @type {HTMLElement | null} */ (this.root.querySelector(".walkthrough-next"))?.focus();
   }
 
   /** Stop playing, and show nothing. */
   stop() {
-    this.run = this.loading = null;
+    this.run = null;
+    this.loading = null;
     this.playback.stop();
     show(nothing, this.root);
   }
 
-  /** Play a step, if it exists. @param {number} place from 0 */
-  go(place) {
-    const step = this.run?.steps[place];
+  /** Play a step, if it exists. @param {number} stepIndex from 0 */
+  go(stepIndex) {
+    const step = this.run?.steps[stepIndex];
     if (!this.run || !step) return;
-    this.place = place;
+    this.stepIndex = stepIndex;
     const { steps, packed, ending, timeline } = this.run;
-    const isLast = place === steps.length - 1;
-    const dot = (/** @type {Step} */ _, /** @type {number} */ i) =>
+    const isLast = stepIndex === steps.length - 1;
+    const dot = (/** @type {WalkthroughStep} */ _, /** @type {number} */ i) =>
       html`<button type="button" aria-label=${t("walkthrough.step", { number: i + 1 }, steps.length)}
-        aria-current=${i === place ? "step" : nothing} @click=${() => this.go(i)}></button>`;
+        aria-current=${i === stepIndex ? "step" : nothing} @click=${() => this.go(i)}></button>`;
+    const finish = isLast
+      ? html`${ending} <a class="button" target="_blank" rel="noopener"
+          href=${urlOf(`run#${packed}`)}>${t("walkthrough.open")}</a>`
+      : nothing;
     show(
       html`<p class="caption" role="status">${joinSentences(step.sentences.map(sentenceText))}</p>
         ${this.box}
         <div class="walkthrough-ending">
-          ${
-            isLast
-              ? html`${ending} <a class="button" target="_blank" rel="noopener"
-                href=${urlOf(`run#${packed}`)}>${t("walkthrough.open")}</a>`
-              : nothing
-          }
+          ${finish}
         </div>
         <div class="walkthrough-controls">
-          <button class="button" type="button" aria-disabled=${place === 0}
-            @click=${() => this.go(place - 1)}>${t("walkthrough.back")}</button>
+          <button class="button" type="button" aria-disabled=${stepIndex === 0}
+            @click=${() => this.go(stepIndex - 1)}>${t("walkthrough.back")}</button>
           <div class="walkthrough-dots">${steps.map(dot)}</div>
           <button class="button walkthrough-next ${isLast ? "" : "primary"}" type="button"
-            @click=${() => this.go(isLast ? 0 : place + 1)}>${t(isLast ? "walkthrough.replay" : "walkthrough.next")}</button>
+            @click=${() => this.go(isLast ? 0 : stepIndex + 1)}>${t(isLast ? "walkthrough.replay" : "walkthrough.next")}</button>
         </div>`,
       this.root,
     );
-    this.playback.play(timeline, steps[place - 1]?.until_us ?? 0, step.until_us, step);
+    this.playback.play(timeline, steps[stepIndex - 1]?.until_us ?? 0, step.until_us, step);
   }
 }
 
-/** @param {Sentence} sentence */
+/** @param {StepSentence} sentence */
 export function sentenceText({ code, facts, nodes }) {
   const sorted = nodes.toSorted(inOrder);
   const named = nodes.length > NAMED_MAX ? t("walkthrough.nodes", {}, nodes.length) : listed(sorted.map(clientName));
   const count = facts.count ?? facts.records;
   const type = textOr(`message.${facts.type}`, String(facts.type));
-  const known = { nodes: named, ...withClientNames(facts), type, reason: t(`reason.${facts.code}`) };
-  return t(code, known, typeof count === "number" ? count : undefined);
+  const allFacts = { nodes: named, ...withClientNames(facts), type, reason: t(`reason.${facts.code}`) };
+  return t(code, allFacts, typeof count === "number" ? count : undefined);
 }

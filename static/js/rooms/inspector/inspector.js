@@ -65,9 +65,11 @@ export class Inspector {
   /** @param {Thing | null} thing */
   change(thing) {
     this.input = {};
-    this.isQuiet =
-      (thing?.kind === "message" && document.querySelector("#deliveries:is(:hover, :focus-within)") !== null) ||
-      (thing?.kind === "operation" && thing.isOffered === true && this.app.boot.lesson !== undefined);
+    const isChoosingDelivery =
+      thing?.kind === "message" && document.querySelector("#deliveries:is(:hover, :focus-within)") !== null;
+    const isExplainedByLesson =
+      thing?.kind === "operation" && thing.isOffered === true && this.app.boot.lesson !== undefined;
+    this.isQuiet = isChoosingDelivery || isExplainedByLesson;
     if (thing) void this.load();
     if (!thing || this.isQuiet) this.box.hidden = true;
     // On a wide screen, the card is at the top of the panel, which may have been scrolled down.
@@ -89,14 +91,14 @@ export class Inspector {
     this.drawn = { wall_ms: this.app.playhead.wall_ms(), at_us: view.at_us };
     const { thing } = view.selection;
     if (!thing || this.isQuiet || !this.things || !this.why) return;
-    const found = this.things[thing.kind](this, selectedSide(view), thing);
+    const details = this.things[thing.kind](this, selectedSide(view), thing);
     const isOperation = thing.kind === "operation";
     this.box.dataset.kind = thing.kind;
     setText(this.title, nameOf(thing));
-    setText(this.summary, found?.summary ?? t("inspector.not_there"));
+    setText(this.summary, details?.summary ?? t("inspector.not_there"));
     this.past.hidden = view.isLive || isOperation || !this.app.can("arrange");
-    this.why.box.hidden = !isOperation || !found;
-    show(found?.body, this.body);
+    this.why.box.hidden = !isOperation || !details;
+    show(details?.body, this.body);
     this.box.hidden = false;
     this.why.draw(view);
     // On a phone, the whole page would scroll, and take the cluster's buttons with it.
@@ -126,11 +128,12 @@ export class Inspector {
       if (!document.querySelector("details.pop[open]")) this.close();
       return;
     }
-    const on = focusedThing();
-    if (event.key !== "i" && !(event.key === "Enter" && on && selection.is(on.kind, on.id))) return;
+    const focused = focusedThing();
+    const isEnterOnSelected = event.key === "Enter" && focused && selection.is(focused.kind, focused.id);
+    if (event.key !== "i" && !isEnterOnSelected) return;
     event.preventDefault();
     event.stopPropagation();
-    if (on) selection.select(on.kind, on.id);
+    if (focused) selection.select(focused.kind, focused.id);
     void this.enter();
   }
 
@@ -151,9 +154,8 @@ export class Inspector {
     const wasInside = this.box.contains(document.activeElement);
     this.app.selection.clear();
     if (!wasInside || !thing) return;
-    const drawn = document.querySelector(
-      `.stages [data-${thing.kind === "operation" ? "why" : thing.kind}="${CSS.escape(thing.id)}"]`,
-    );
-    /** @type {SVGElement | null} */ (drawn)?.focus();
+    const attribute = thing.kind === "operation" ? "data-why" : `data-${thing.kind}`;
+    const element = document.querySelector(`.stages [${attribute}="${CSS.escape(thing.id)}"]`);
+    /** @type {SVGElement | null} */ (element)?.focus();
   }
 }

@@ -4,7 +4,7 @@
  * @import { App, View } from "../../app.js"
  * @import { Thing } from "../../model/selection.js"
  * @import { Inspection, NodeState, RecordState } from "../../wire.js"
- * @import { Action } from "./thing_actions.js"
+ * @import { ThingAction } from "./thing_actions.js"
  *
  * @typedef {{ summary: string, body?: unknown }} Details
  *
@@ -12,7 +12,7 @@
  *   is doing with a thing: the disabled button whose explanation they're reading, and for a link, the direction that
  *   the sliders apply to, and the slider that they're moving
  *
- * @typedef {object} Card what the details need of the inspector
+ * @typedef {object} InspectorCard what the details need of the inspector
  * @property {App} app
  * @property {Set<string>} open the names of the expanded sections
  * @property {CardInput} input
@@ -40,22 +40,29 @@ const FAULTS = /** @type {const} */ (["loss", "duplicate", "reorder"]);
 
 /**
  * Return a thing's details; null: it doesn't exist at this moment.
- * @type {Record<Thing["kind"], (card: Card, view: View, thing: Thing) => Details | null>}
+ * @type {Record<Thing["kind"], (card: InspectorCard, view: View, thing: Thing) => Details | null>}
  */
-export const THINGS = { node, client, message, link, operation };
+export const THINGS = {
+  node: nodeDetails,
+  client: clientDetails,
+  message: messageDetails,
+  link: linkDetails,
+  operation: operationDetails,
+};
 
-/** @param {Card} card @param {View} view @param {Thing} thing */
-function node(card, view, thing) {
+/** @param {InspectorCard} card @param {View} view @param {Thing} thing */
+function nodeDetails(card, view, thing) {
   const { id } = thing;
   const { scene } = view;
-  const state = scene.nodes.find((one) => one.id === id)?.state;
+  const state = scene.nodes.find((node) => node.id === id)?.state;
   if (!state) return null;
   const records = scene.records.filter((record) => record.node === id).sort((a, b) => inOrder(a.key, b.key));
   const hints = scene.hints.filter(({ holder }) => holder === id);
   const comparesRecords = uses(scene.cluster, "gossip_digest");
   const usesTree = comparesRecords && scene.cluster.gossip_digest === "merkle";
   const hasInside = comparesRecords || hasLeaderQuorum(scene.cluster);
-  const inside = usesTree ? "inspector.leaves" : comparesRecords ? "inspector.tree" : "inspector.replication_log";
+  const treeTitle = usesTree ? "inspector.leaves" : "inspector.tree";
+  const insideTitle = comparesRecords ? treeTitle : "inspector.replication_log";
   return {
     summary: nodeStatus(state),
     body: html`
@@ -66,18 +73,18 @@ function node(card, view, thing) {
       ${hints.length ? more(card, "hints", t("inspector.hints_held", {}, hints.length), () => hintTable(hints, scene)) : nothing}
       ${links(card, view, id)}
       ${more(card, "traffic", t("inspector.traffic"), () => traffic(view, id))}
-      ${hasInside ? more(card, "tree", t(inside), () => insideOf(card.app, view, id)) : nothing}`,
+      ${hasInside ? more(card, "tree", t(insideTitle), () => insideOf(card.app, view, id)) : nothing}`,
   };
 }
 
-/** @param {Card} card @param {View} view @param {Thing} thing */
-function client(card, view, thing) {
+/** @param {InspectorCard} card @param {View} view @param {Thing} thing */
+function clientDetails(card, view, thing) {
   const { id } = thing;
-  const found = view.scene.clients.find((one) => one.id === id);
-  if (!found) return null;
-  const { state, latest } = found;
-  const [operation, request] = latest ?? ["", null];
-  const outcome = request && outcomeName(outcomeOf(view.timeline, operation, request), request);
+  const client = view.scene.clients.find((candidate) => candidate.id === id);
+  if (!client) return null;
+  const { state, latest } = client;
+  const [operationId, operation] = latest ?? ["", null];
+  const outcome = operation && outcomeName(outcomeOf(view.timeline, operationId, operation), operation);
   return {
     summary: outcome ?? t("inspector.idle"),
     body: html`
@@ -85,8 +92,8 @@ function client(card, view, thing) {
       ${facts([
         {
           name: t("inspector.latest"),
-          text: request ? `${what(request)}: ${outcome}` : "",
-          onClick: () => view.selection.select("operation", operation),
+          text: operation ? `${what(operation)}: ${outcome}` : "",
+          onClick: () => view.selection.select("operation", operationId),
         },
         { name: t("inspector.clock"), text: clockText(view.at_us, state.skew_us) },
       ])}
@@ -94,8 +101,8 @@ function client(card, view, thing) {
   };
 }
 
-/** @param {Card} card @param {View} view @param {Thing} thing */
-function message(card, view, thing) {
+/** @param {InspectorCard} card @param {View} view @param {Thing} thing */
+function messageDetails(card, view, thing) {
   const { timeline, at_us, selection } = view;
   const state = timeline.at("message", thing.id, at_us);
   if (!state) return null;
@@ -124,8 +131,8 @@ function message(card, view, thing) {
   };
 }
 
-/** @param {Card} card @param {View} view @param {Thing} thing */
-function link(card, view, thing) {
+/** @param {InspectorCard} card @param {View} view @param {Thing} thing */
+function linkDetails(card, view, thing) {
   const [source, target] = endsOf(thing.id);
   const actors = actorsOf(view.scene);
   if (!actors.includes(source) || !actors.includes(target)) return null;
@@ -142,8 +149,8 @@ function link(card, view, thing) {
   };
 }
 
-/** Quorums explain an operation, in why.js. @param {Card} _card @param {View} view @param {Thing} thing */
-function operation(_card, { timeline, at_us }, { id }) {
+/** Quorums explain an operation, in why.js. @param {InspectorCard} _card @param {View} view @param {Thing} thing */
+function operationDetails(_card, { timeline, at_us }, { id }) {
   const state = timeline.at("operation", id, at_us);
   return state && { summary: what(state) };
 }
@@ -151,55 +158,56 @@ function operation(_card, { timeline, at_us }, { id }) {
 /**
  * A thing's actions as buttons: the common ones in a row, the others in an expandable section with other settings.
  * Disabled buttons stay focusable, so that everyone can find out why they're disabled.
- * @param {Card} card @param {View} view @param {Thing} thing @param {unknown} [settings]
+ * @param {InspectorCard} card @param {View} view @param {Thing} thing @param {unknown} [settings]
  */
 function actions(card, view, thing, settings = nothing) {
   const { app, input } = card;
   // Links and clocks have their own sections.
-  const all = actionsOffered(app, thing, view).filter(({ opens }) => opens === undefined || opens === "value");
-  const row = (/** @type {Action["group"]} */ group) => {
-    const these = all.filter((action) => action.group === group);
-    if (!these.length) return nothing;
+  const offered = actionsOffered(app, thing, view).filter(({ opens }) => opens === undefined || opens === "value");
+  const row = (/** @type {ThingAction["group"]} */ group) => {
+    const members = offered.filter((action) => action.group === group);
+    if (!members.length) return nothing;
     const name = t(`action.group.${group}`);
     // A button that turns into its opposite (crash, restart) has the same key. So it keeps its position and the focus.
     return html`<div class="action-row ${group}" role="group" aria-label=${name}>
       ${group === "speed" ? html`<span class="row-name">${name}</span>` : nothing}
       ${repeat(
-        these,
+        members,
         ({ code, key }) => (group === "main" && key ? key : code),
         (action) => button(app, thing, action),
       )}
     </div>`;
   };
-  /**
-   * Explain a disabled button while the pointer is on it, or while it has the keyboard focus. The text floats below
-   * the button. If it took up space, it would push the button away from the pointer.
-   */
-  const explain = (/** @type {Event} */ { type, target, currentTarget }) => {
-    if (type.startsWith("focus") && /** @type {Element} */ (currentTarget).matches(":hover")) return;
-    const at =
-      type === "pointerover" ? /** @type {Element} */ (target) : document.activeElement?.closest(":focus-visible");
-    const disabled = /** @type {HTMLElement | null} */ (at?.closest("[aria-disabled]"));
-    if (disabled)
-      /** @type {HTMLElement} */ (currentTarget).style.setProperty(
-        "--button-bottom",
-        `${disabled.offsetTop + disabled.offsetHeight}px`,
-      );
-    const explained = disabled?.dataset.action;
-    if (explained === input.explained) return;
-    input.explained = explained;
-    card.redraw();
-  };
-  const hasMore = app.can("break") && (settings !== nothing || all.some(({ group }) => group !== "main"));
+  const explain = (/** @type {Event} */ event) => explainDisabledButton(card, event);
+  const hasMore = app.can("break") && (settings !== nothing || offered.some(({ group }) => group !== "main"));
   return html`<div class="actions needs-connection" @pointerover=${explain} @pointerleave=${explain} @focusin=${explain}
     @focusout=${explain}>
     ${row("main")}
-    <p class="why-not" role="status">${all.find(({ code }) => code === input.explained)?.why}</p>
+    <p class="why-not" role="status">${offered.find(({ code }) => code === input.explained)?.why}</p>
     ${hasMore ? more(card, "actions", t("action.more"), () => html`${row("speed")}${row("network")}${row("rest")}${settings}`) : nothing}
   </div>`;
 }
 
-/** @param {App} app @param {Thing} thing @param {Action} action */
+/**
+ * Explain a disabled button while the pointer is on it, or while it has the keyboard focus. The text floats below the
+ * button. If it took up space, it would push the button away from the pointer.
+ * @param {InspectorCard} card @param {Event} event of the pointer or the focus, on the box around the buttons
+ */
+function explainDisabledButton(card, { type, target, currentTarget }) {
+  const box = /** @type {HTMLElement} */ (currentTarget);
+  if (type.startsWith("focus") && box.matches(":hover")) return;
+  const element =
+    type === "pointerover" ? /** @type {Element} */ (target) : document.activeElement?.closest(":focus-visible");
+  const disabled = /** @type {HTMLElement | null} */ (element?.closest("[aria-disabled]"));
+  if (disabled) box.style.setProperty("--button-bottom", `${disabled.offsetTop + disabled.offsetHeight}px`);
+
+  const actionCode = disabled?.dataset.action;
+  if (actionCode === card.input.explained) return;
+  card.input.explained = actionCode;
+  card.redraw();
+}
+
+/** @param {App} app @param {Thing} thing @param {ThingAction} action */
 function button(app, thing, action) {
   const { code, label, key, why, pressed } = action;
   return html`<button class="button small" type="button" data-action=${code}
@@ -231,7 +239,7 @@ function clockForm(app, actor, skew_us) {
   );
 }
 
-/** The probabilities of a link's faults. @param {Card} card @param {View} view @param {string} id */
+/** The probabilities of a link's faults. @param {InspectorCard} card @param {View} view @param {string} id */
 function faultSliders(card, { scene }, id) {
   const { input } = card;
   const [source, target] = endsOf(id);
@@ -239,7 +247,7 @@ function faultSliders(card, { scene }, id) {
     { from: source, to: target },
     { from: target, to: source },
   ];
-  const ways = both.filter(({ from }) => (input.way ?? from) === from);
+  const ways = input.way ? both.filter(({ from }) => from === input.way) : both;
   const change = (/** @type {CardInput} */ changed) => {
     Object.assign(input, changed);
     card.redraw();
@@ -252,25 +260,23 @@ function faultSliders(card, { scene }, id) {
     const share = Math.max(...ways.map(({ from, to }) => linksBetween(scene, from, to).there?.[fault] ?? 0));
     // Frames don't move a slider that the user is moving.
     const percent = input.slider?.fault === fault ? input.slider.percent : String(Math.round(share * 100));
+    const onMove = (/** @type {ChangeEvent} */ event) => change({ slider: { fault, percent: event.target.value } });
+    const onRelease = (/** @type {ChangeEvent} */ event) => {
+      delete input.slider;
+      void send(fault, event.target.value);
+    };
     return html`<label class="setting"><span>${t(`inspector.${fault}`)}</span>
       <input type="range" min="0" max="100" step="5" data-fault=${fault} aria-valuetext="${percent}%"
-        .value=${live(percent)}
-        @input=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ slider: { fault, percent: value } })}
-        @change=${(/** @type {ChangeEvent} */ { target: { value } }) => {
-          delete input.slider;
-          void send(fault, value);
-        }}>
+        .value=${live(percent)} @input=${onMove} @change=${onRelease}>
       <output>${percent}%</output></label>`;
   };
+  const chooseWay = (/** @type {ChangeEvent} */ event) => change({ way: event.target.value || undefined });
+  const oneWayOptions = both.map(({ from, to }) => html`<option value=${from}>${arrow(from, to)}</option>`);
+  const wayField = html`<select @change=${chooseWay}>
+      <option value="">${t("inspector.both_ways")}</option>${oneWayOptions}
+    </select>`;
   return html`<div class="sliders">
-    <label class="way">${t("inspector.way")} ${keyed(
-      id,
-      html`<select @change=${(/** @type {ChangeEvent} */ { target: { value } }) => change({ way: value || undefined })}>
-      <option value="">${t("inspector.both_ways")}</option>${both.map(
-        ({ from, to }) => html`<option value=${from}>${arrow(from, to)}</option>`,
-      )}
-    </select>`,
-    )}</label>
+    <label class="way">${t("inspector.way")} ${keyed(id, wayField)}</label>
     ${FAULTS.map(slider)}
   </div>`;
 }
@@ -279,7 +285,7 @@ function faultSliders(card, { scene }, id) {
 
 /**
  * The links of a node or client. Each row shows a link's faults and opens its card.
- * @param {Card} card
+ * @param {InspectorCard} card
  * @param {View} view
  * @param {string} id
  */
@@ -291,20 +297,14 @@ function links(card, { scene, selection }, id) {
     selection.select("link", `${id}>${other}`);
     void card.enter();
   };
-  return more(
-    card,
-    "links",
-    t("inspector.links_broken", { all: rows.length }, rows.filter(({ faults }) => faults).length),
-    () => html`
-    <ul class="link-rows">${repeat(
-      rows,
-      ({ other }) => other,
-      ({ other, faults }) => html`<li class=${faults ? "broken" : ""}>
+  const item = (/** @type {(typeof rows)[number]} */ { other, faults }) => html`<li class=${faults ? "broken" : ""}>
       <button class="to" type="button" data-to=${other}
         @click=${() => open(other)}><span class="who">${clientName(id)} ⇄ ${clientName(other)}</span><span class="how">${faults || t("link_state.whole")}</span></button>
-    </li>`,
-    )}</ul>`,
-  );
+    </li>`;
+  const list = () => html`
+    <ul class="link-rows">${repeat(rows, ({ other }) => other, item)}</ul>`;
+  const brokenCount = rows.filter(({ faults }) => faults).length;
+  return more(card, "links", t("inspector.links_broken", { all: rows.length }, brokenCount), list);
 }
 
 /**
@@ -327,25 +327,33 @@ const heads = (...names) => names.map((name) => t(`inspector.${name}`));
 
 /** @param {RecordState[]} records @param {View} view */
 function recordTable(records, view) {
-  const { records: all, cluster } = view.scene;
+  const { cluster } = view.scene;
   const rows = records.map((record) => {
     const { key, value, version, siblings, parts } = record;
     if (parts) return [dataText(key), dataText(value), partsText(parts)];
-    const newer = new Set(
-      all.filter((other) => other.key === key && compare(other.version, version) > 0).map((other) => other.write),
-    ).size;
     const values = siblings.length ? siblings : [{ value, version }];
     return [
       dataText(key),
-      values.map((one) => dataText(one.value)).join(" / "),
-      values.map((one) => versionLabel(one.version, cluster) || writerLabel(one.version)).join(" / "),
-      newer
-        ? t("inspector.newer_exist", {}, newer)
-        : t(wasDeleted(record, view) ? "node.was_deleted" : "inspector.newest"),
+      values.map((sibling) => dataText(sibling.value)).join(" / "),
+      values.map((sibling) => versionLabel(sibling.version, cluster) || writerLabel(sibling.version)).join(" / "),
+      freshnessText(record, view),
     ];
   });
-  const more = records[0]?.parts ? ["parts"] : ["version", "freshness"];
-  return table(t("inspector.records"), heads("key", "value", ...more), rows, { isTitled: true });
+  const lastColumns = records[0]?.parts ? ["parts"] : ["version", "freshness"];
+  return table(t("inspector.records"), heads("key", "value", ...lastColumns), rows, { isTitled: true });
+}
+
+/**
+ * Say how many newer writes of a record's key the cluster stores, if any.
+ *  @param {RecordState} record  @param {View} view
+ */
+function freshnessText(record, view) {
+  const newer = view.scene.records.filter(
+    ({ key, version }) => key === record.key && compare(version, record.version) > 0,
+  );
+  const newerWrites = new Set(newer.map(({ write }) => write));
+  if (newerWrites.size) return t("inspector.newer_exist", {}, newerWrites.size);
+  return t(wasDeleted(record, view) ? "node.was_deleted" : "inspector.newest");
 }
 
 /** @param {View["scene"]["hints"]} hints @param {View["scene"]} scene */
@@ -406,7 +414,8 @@ function treeFigure(app, view, id) {
   const selected = leaves?.find(({ keys }) => keys.includes(view.scene.key));
   const leaf = selected ?? leaves?.[0];
   const key = selected ? view.scene.key : (leaf?.keys[0] ?? "");
-  const text = leaf ? t("inspector.tree_means", { key }) : t(leaves ? "inspector.tree_empty" : "inspector.asking");
+  const placeholder = leaves ? "inspector.tree_empty" : "inspector.asking";
+  const text = leaf ? t("inspector.tree_means", { key }) : t(placeholder);
   return html`<figure class="merkle">
     ${answer && leaf ? merklePicture(answer, leaf, key) : nothing}
     <figcaption><b>${t("inspector.tree")}</b> ${problem || text}</figcaption>

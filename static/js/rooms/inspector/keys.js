@@ -16,7 +16,7 @@ import { isPresenting } from "../presentation.js";
 
 /** Two presses make it ten times faster. */
 const FASTER = 10 ** 0.5;
-const SWITCH = "single-keys";
+const STORAGE_KEY = "single-keys";
 
 /**
  * All shortcuts of the page: the browser's names of the keys, the code of the help text, and the action. `shift`:
@@ -34,8 +34,8 @@ const PAGE_KEYS = [
   { keys: ["PageUp"], code: "keys.turn_back", press: ({ travel }) => travel.turnBack() },
   { keys: ["Home"], code: "keys.first", press: ({ travel }) => travel.first() },
   { keys: ["End"], code: "keys.live", press: ({ travel }) => travel.live() },
-  { keys: ["+", "="], code: "keys.faster", press: ({ app, travel }) => speed(app, travel, FASTER) },
-  { keys: ["-"], code: "keys.slower", press: ({ app, travel }) => speed(app, travel, 1 / FASTER) },
+  { keys: ["+", "="], code: "keys.faster", press: ({ app, travel }) => multiplySpeed(app, travel, FASTER) },
+  { keys: ["-"], code: "keys.slower", press: ({ app, travel }) => multiplySpeed(app, travel, 1 / FASTER) },
   {
     // A presenter's remote sends this to blank the screen.
     keys: ["b"],
@@ -67,23 +67,22 @@ const THING_KEYS = {
 /** @param {App} app @param {Travel} travel */
 export function startKeys(app, travel) {
   const root = document.documentElement;
-  root.dataset.keys = readStored(SWITCH) === "off" ? "off" : "on";
+  root.dataset.keys = readStored(STORAGE_KEY) === "off" ? "off" : "on";
+  const blockSingleKeys = (/** @type {KeyboardEvent} */ event) => {
+    if (root.dataset.keys === "off" && isCharacter(event) && !isBusy(event.target)) event.stopPropagation();
+  };
   // Run before all other key handlers.
-  addEventListener(
-    "keydown",
-    (event) => root.dataset.keys === "off" && isCharacter(event) && !isBusy(event.target) && event.stopPropagation(),
-    true,
-  );
+  addEventListener("keydown", blockSingleKeys, true);
   document.addEventListener("keydown", (event) => {
     if (event.defaultPrevented || hasModifier(event) || isBusy(event.target)) return;
     const thing = focusedThing() ?? app.selection.thing;
     if (thing && pressOn(app, thing, event.key)) return event.preventDefault();
-    const found = PAGE_KEYS.find(
+    const shortcut = PAGE_KEYS.find(
       ({ keys, shift }) => keys.includes(event.key) && (shift ?? event.shiftKey) === event.shiftKey,
     );
-    if (!found || usedBy(event.target, event.key)) return;
+    if (!shortcut || usedBy(event.target, event.key)) return;
     event.preventDefault();
-    found.press({ app, travel });
+    shortcut.press({ app, travel });
   });
   startDialog(
     "keys-dialog",
@@ -94,7 +93,7 @@ export function startKeys(app, travel) {
   field.checked = root.dataset.keys === "on";
   field.addEventListener("change", () => {
     root.dataset.keys = field.checked ? "on" : "off";
-    writeStored(SWITCH, root.dataset.keys);
+    writeStored(STORAGE_KEY, root.dataset.keys);
   });
 }
 
@@ -119,11 +118,11 @@ function pressOn(app, thing, key) {
 
 /** Return the focused thing in the picture, if any. @returns {Thing | null} */
 export function focusedThing() {
-  const found = document.activeElement?.closest(
+  const element = document.activeElement?.closest(
     ":is(.stages, .spacetime) :is([data-node], [data-client], [data-message], [data-link])",
   );
-  const data = /** @type {SVGElement | null} */ (found)?.dataset ?? {};
-  const kind = /** @type {const} */ (["node", "client", "message", "link"]).find((one) => data[one]);
+  const data = /** @type {SVGElement | null} */ (element)?.dataset ?? {};
+  const kind = /** @type {const} */ (["node", "client", "message", "link"]).find((name) => data[name]);
   return kind ? { kind, id: data[kind] ?? "" } : null;
 }
 
@@ -146,21 +145,18 @@ function isCharacter(event) {
 /** Return true if the focused element uses a key itself. @param {EventTarget | null} target @param {string} key */
 export function usedBy(target, key) {
   if (!(target instanceof Element) || target.id === "scrub") return false;
-  if (key === " ")
-    return (
-      target.closest("button, summary, a, input, [role=button], [role=option]") !== null &&
-      !target.matches("input[type=range]")
-    );
-  if (
-    /^(Arrow|Home|End|Page)/.test(key) &&
-    target.closest("input, [role=radiogroup], [role=tablist], [role=tree], [role=grid]")
-  )
-    return true;
-  return /^(Home|End|Page)/.test(key) && target.closest("[role=log], [tabindex='0'][role=region]") !== null;
+  const isIn = (/** @type {string} */ selector) => target.closest(selector) !== null;
+  if (key === " ") {
+    return isIn("button, summary, a, input, [role=button], [role=option]") && !target.matches("input[type=range]");
+  }
+  const isInWidget = isIn("input, [role=radiogroup], [role=tablist], [role=tree], [role=grid]");
+  if (key.startsWith("Arrow")) return isInWidget;
+  const isInScroller = isIn("[role=log], [tabindex='0'][role=region]");
+  return /^(Home|End|Page)/.test(key) && (isInWidget || isInScroller);
 }
 
 /** @param {App} app @param {Travel} travel @param {number} factor */
-function speed({ playhead, boot }, travel, factor) {
+function multiplySpeed({ playhead, boot }, travel, factor) {
   const nextSpeed = Math.min(boot.speed.max, Math.max(boot.speed.min, playhead.speed * factor));
   travel.setSpeed(Number(nextSpeed.toPrecision(3)));
 }

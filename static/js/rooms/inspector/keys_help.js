@@ -3,10 +3,10 @@ import { html, nothing, render } from "lit";
 import { byId } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 
-/** @typedef {[code: string, chords: string[][]]} Line what some keys do, and their names */
+/** @typedef {[code: string, chords: string[][]]} HelpLine what some keys do, and their names */
 
 /** How to write the names of keys. All others are written as they are. @type {Record<string, string>} */
-const CAPS = {
+const KEY_NAMES = {
   " ": "keys.cap_space",
   ArrowLeft: "keys.cap_left",
   ArrowRight: "keys.cap_right",
@@ -25,27 +25,30 @@ export function showKeys(pageKeys, thingKeys) {
   /** @type {Map<string, string[][]>} */
   const page = new Map();
   for (const { keys, shift, code } of pageKeys) {
-    const key = cap(keys[0] ?? "");
+    const key = keyName(keys[0] ?? "");
     page.set(code, [...(page.get(code) ?? []), shift ? [t("keys.cap_shift"), key] : [key]]);
   }
   const sections = [section("page", [...page])];
   for (const [kind, keys] of Object.entries(thingKeys)) {
-    /** @type {Line[]} */
-    const lines = Object.entries(keys).map(([key, code]) => [`thing_keys.${code}`, [[cap(key)]]]);
+    /** @type {HelpLine[]} */
+    const lines = Object.entries(keys).map(([key, code]) => [`thing_keys.${code}`, [[keyName(key)]]]);
     if (lines.length) sections.push(section(kind, lines));
   }
   render(sections, byId("keys-body", HTMLElement));
 }
 
 /** @param {string} key */
-function cap(key) {
-  return CAPS[key] ? t(CAPS[key]) : key;
+function keyName(key) {
+  return KEY_NAMES[key] ? t(KEY_NAMES[key]) : key;
 }
 
-/** @param {string} kind what the keys act on @param {Line[]} lines */
+/** @param {string} kind what the keys act on @param {HelpLine[]} lines */
 function section(kind, lines) {
-  const chord = (/** @type {string[]} */ caps, /** @type {number} */ place) =>
-    html`${place ? ` ${t("keys.or")} ` : nothing}${caps.map((key, i) => html`${i ? "+" : nothing}<kbd>${key}</kbd>`)}`;
+  const chord = (/** @type {string[]} */ keys, /** @type {number} */ index) => {
+    const separator = index > 0 ? ` ${t("keys.or")} ` : nothing;
+    const joinedKeys = keys.map((key, i) => html`${i > 0 ? "+" : nothing}<kbd>${key}</kbd>`);
+    return html`${separator}${joinedKeys}`;
+  };
   return html`<section class="keys-part"><h3>${t(`keys.of.${kind}`)}</h3>
     <dl>${lines.map(([code, chords]) => html`<dt>${chords.map(chord)}</dt><dd>${t(code)}</dd>`)}</dl></section>`;
 }

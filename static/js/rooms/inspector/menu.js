@@ -4,9 +4,9 @@
  *
  * @import { App } from "../../app.js"
  * @import { Thing } from "../../model/selection.js"
- * @import { Action } from "./thing_actions.js"
+ * @import { ThingAction } from "./thing_actions.js"
  *
- * @typedef {{ x: number, y: number }} Point in the window
+ * @typedef {{ x: number, y: number }} WindowPoint in the window
  */
 import { html, nothing, render } from "lit";
 import { byId } from "../../lib/dom.js";
@@ -21,9 +21,9 @@ export class Menu {
     this.app = app;
     this.box = byId("thing-menu", HTMLElement);
     /** The element that had the focus before. @type {Element | null} */
-    this.from = null;
+    this.focusedBefore = null;
     document.addEventListener("menu", (event) => {
-      const { kind, id, at } = /** @type {CustomEvent<Thing & { at: Point }>} */ (event).detail;
+      const { kind, id, at } = /** @type {CustomEvent<Thing & { at: WindowPoint }>} */ (event).detail;
       this.open({ kind, id }, at);
     });
     this.box.addEventListener("keydown", (event) => this.press(event));
@@ -35,18 +35,22 @@ export class Menu {
     addEventListener("resize", () => this.close(false));
   }
 
-  /** @param {Thing} thing @param {Point} at */
+  /** @param {Thing} thing @param {WindowPoint} at */
   open(thing, { x, y }) {
     const { app, box } = this;
     const actions = app.view ? actionsOffered(app, thing, app.view) : [];
     if (!actions.length) return;
-    if (box.hidden) this.from = document.activeElement;
+    if (box.hidden) this.focusedBefore = document.activeElement;
     const name = nameOf(thing);
     box.setAttribute("aria-label", name);
     const line = html`<div class="menu-line" role="separator"></div>`;
+    const items = actions.map((action, i) => {
+      const startsGroup = i > 0 && actions[i - 1]?.group !== action.group;
+      return [startsGroup ? line : nothing, this.item(thing, action)];
+    });
     render(
       html`<div class="menu-title" role="presentation">${name}</div>
-      ${actions.map((action, i) => [i && actions[i - 1]?.group !== action.group ? line : nothing, this.item(thing, action)])}`,
+      ${items}`,
       box,
     );
     box.hidden = false;
@@ -57,7 +61,7 @@ export class Menu {
     this.items[0]?.focus();
   }
 
-  /** @param {Thing} thing @param {Action} action */
+  /** @param {Thing} thing @param {ThingAction} action */
   item(thing, action) {
     const { code, label, key, why, pressed, opens } = action;
     const choose = () => {
@@ -84,26 +88,26 @@ export class Menu {
   close(isFocusKept) {
     if (this.box.hidden) return;
     this.box.hidden = true;
-    if (isFocusKept) /** @type {HTMLElement | null} */ (this.from)?.focus({ preventScroll: true });
-    this.from = null;
+    if (isFocusKept) /** @type {HTMLElement | null} */ (this.focusedBefore)?.focus({ preventScroll: true });
+    this.focusedBefore = null;
   }
 
   /** @param {KeyboardEvent} event */
   press(event) {
     const { items } = this;
-    const place = items.indexOf(/** @type {HTMLElement} */ (document.activeElement));
-    const next = { ArrowDown: place + 1, ArrowUp: place - 1, Home: 0, End: -1 }[event.key];
+    const index = items.indexOf(/** @type {HTMLElement} */ (document.activeElement));
+    const next = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: -1 }[event.key];
     if (event.key === "Tab") {
       this.close(true);
       return;
     }
     event.stopPropagation();
     if (next !== undefined) items.at(next % items.length)?.focus();
-    else if (event.key === "Enter" || event.key === " ") items[place]?.click();
+    else if (event.key === "Enter" || event.key === " ") items[index]?.click();
     else if (event.key === "Escape") this.close(true);
     else if (event.key.length === 1) {
       const letter = event.key.toLowerCase();
-      const ordered = [...items.slice(place + 1), ...items.slice(0, place + 1)];
+      const ordered = [...items.slice(index + 1), ...items.slice(0, index + 1)];
       ordered.find(({ textContent }) => textContent?.trim().toLowerCase().startsWith(letter))?.focus();
     } else return;
     event.preventDefault();

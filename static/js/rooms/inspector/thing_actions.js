@@ -2,15 +2,15 @@
  * What the user can do with each thing. The inspector, the context menu, and the keyboard all offer these actions.
  *
  * To add one, add it to its thing's list, and its label to words/en/inspector.json (`action.CODE`). If it has a key,
- * list that in keys.js. `powerFor` decides who sees it in a class. An action that isn't possible right now says why.
- * Actions that a thing never has aren't listed.
+ * list that in keys.js. `permissionFor` decides who sees it in a class. An action that isn't possible right now says
+ * why. Actions that a thing never has aren't listed.
  *
  * @import { App, Permission, View } from "../../app.js"
  * @import { Scene } from "../../model/scene.js"
  * @import { Thing } from "../../model/selection.js"
- * @import { LinkState, RoomCommand } from "../../wire.js"
+ * @import { ClusterState, LinkState, NodeState, RoomCommand } from "../../wire.js"
  *
- * @typedef {object} Action
+ * @typedef {object} ThingAction
  * @property {string} code unique among a thing's actions
  * @property {string} label
  * @property {"main" | "speed" | "network" | "rest"} group `main` is always visible, the others are under *More
@@ -33,10 +33,16 @@ const SLOW_FACTORS = [1, 3, 10];
 /** The message loss of a link that's made lossy with one click. */
 const LOSS = 0.3;
 /** The most groups of a partition. */
-const GROUPS = 10;
+const GROUPS_MAX = 10;
 
-/** @type {Record<Thing["kind"], (id: string, view: View) => Action[]>} */
-const ACTIONS = { node, client, message, link, operation: () => [] };
+/** @type {Record<Thing["kind"], (id: string, view: View) => ThingAction[]>} */
+const ACTIONS = {
+  node: nodeActions,
+  client: clientActions,
+  message: messageActions,
+  link: linkActions,
+  operation: () => [],
+};
 
 /**
  * Return the actions that this user may see. While input is paused, they're all disabled.
@@ -45,10 +51,12 @@ const ACTIONS = { node, client, message, link, operation: () => [] };
  * @param {View} view
  */
 export function actionsOffered(app, { kind, id }, view) {
-  const isOthers = kind === "client" && app.own !== null && app.own !== id;
-  const offered = ACTIONS[kind](id, view).filter(
-    ({ code }) => app.can(permissionFor(code)) && !(isOthers && permissionFor(code) === "operate"),
-  );
+  const isSomeoneElsesClient = kind === "client" && app.own !== null && app.own !== id;
+  const offered = ACTIONS[kind](id, view).filter(({ code }) => {
+    const permission = permissionFor(code);
+    if (permission === "operate" && isSomeoneElsesClient) return false;
+    return app.can(permission);
+  });
   return app.held === null ? offered : offered.map((action) => ({ ...action, why: app.held ?? undefined }));
 }
 
@@ -62,7 +70,7 @@ function permissionFor(code) {
  * Run an action's commands one after another, until one is refused. If the action is disabled, say why.
  * @param {App} app
  * @param {Thing} thing
- * @param {Pick<Action, "why" | "opens" | "commands">} action
+ * @param {Pick<ThingAction, "why" | "opens" | "commands">} action
  */
 export async function perform(app, thing, { why, opens, commands }) {
   if (why) return toast(why);
@@ -96,57 +104,52 @@ function focusValue(client) {
   /** @type {HTMLElement | null} */ (own ?? document.querySelector("#clients input"))?.focus();
 }
 
-/** Fill in what most actions have in common. @param {string} code @param {Partial<Action>} details @returns {Action} */
+/**
+ * Fill in what most actions have in common.
+ *  @param {string} code  @param {Partial<ThingAction>} details  @returns {ThingAction}
+ */
 function offer(code, details) {
   return { code, label: t(`action.${code}`), group: "main", commands: [], ...details };
 }
 
-/** @param {string} id @param {View} view @returns {Action[]} */
-function node(id, { scene }) {
-  const found = scene.nodes.find((one) => one.id === id);
-  if (!found) return [];
-  const { status, slow } = found.state;
+/** @param {string} id @param {View} view @returns {ThingAction[]} */
+function nodeActions(id, { scene }) {
+  const state = scene.nodes.find((node) => node.id === id)?.state;
+  if (!state) return [];
+  const { status } = state;
   const { cluster } = scene;
-  const { nodes } = cluster;
-  const protocol = protocolOf(cluster);
-  const isLeader = protocol.has_leader && leads(found.state);
-  const needed = uses(cluster, "n") ? cluster.n : Math.max(cluster.w, cluster.r);
-  const nextFactor = SLOW_FACTORS[(SLOW_FACTORS.indexOf(slow) + 1) % SLOW_FACTORS.length];
-  /** Say why a node in one of these states can't do something. @param {(typeof status)[]} states */
-  const unless = (...states) =>
-    states.includes(status)
-      ? t(status === "down" ? "refused.node_down" : `refused.${status}`, { node: id })
-      : undefined;
-  const whyNotLead =
-    unless("down", "frozen", "leaving", "joining") ??
-    (isLeader ? t("refused.already_leader", { node: id }) : undefined);
-  return [
+  /** Say why the node can't do something, if it's in one of these states. @param {(typeof status)[]} states */
+  const unless = (...states) => {
+    if (!states.includes(status)) return undefined;
+    return t(status === "down" ? "refused.node_down" : `refused.${status}`, { node: id });
+  };
+
+  const actions = [
     status === "down"
       ? offer("restart", { key: "c", commands: [{ type: "restart", node: id }] })
       : offer("crash", { key: "c", commands: [{ type: "crash", node: id }] }),
     status === "frozen"
       ? offer("thaw", { key: "f", commands: [{ type: "thaw", node: id }] })
       : offer("freeze", { key: "f", why: unless("down"), commands: [{ type: "freeze", node: id }] }),
-    ...(uses(cluster, "gossip_every_us")
-      ? [offer("gossip", { key: "g", why: unless("down", "frozen"), commands: [{ type: "gossip", node: id }] })]
-      : []),
-    ...(purges(cluster) ? /** @type {const} */ (["repair", "compact"]) : []).map((type) =>
-      offer(type, { why: unless("down", "frozen"), commands: [{ type, node: id }] }),
-    ),
-    isolation(id, scene),
-    ...outages(id, scene),
-    ...(protocol.has_leader
-      ? [offer("promote", { key: "l", why: whyNotLead, commands: [{ type: "promote", node: id }] })]
-      : []),
-    ...SLOW_FACTORS.map((factor) =>
-      offer(`slow_${factor}`, {
-        label: t(factor === 1 ? "action.slow_1" : "action.slow", { factor }),
-        group: "speed",
-        pressed: slow === factor,
-        key: factor === nextFactor ? "s" : undefined,
-        commands: [{ type: "slow", node: id, factor }],
-      }),
-    ),
+  ];
+  if (uses(cluster, "gossip_every_us")) {
+    actions.push(
+      offer("gossip", { key: "g", why: unless("down", "frozen"), commands: [{ type: "gossip", node: id }] }),
+    );
+  }
+  if (purges(cluster)) {
+    actions.push(offer("repair", { why: unless("down", "frozen"), commands: [{ type: "repair", node: id }] }));
+    actions.push(offer("compact", { why: unless("down", "frozen"), commands: [{ type: "compact", node: id }] }));
+  }
+  actions.push(isolation(id, scene), ...outages(id, scene));
+  if (protocolOf(cluster).has_leader) {
+    const alreadyLeads = leads(state) ? t("refused.already_leader", { node: id }) : undefined;
+    const why = unless("down", "frozen", "leaving", "joining") ?? alreadyLeads;
+    actions.push(offer("promote", { key: "l", why, commands: [{ type: "promote", node: id }] }));
+  }
+  return [
+    ...actions,
+    ...speedActions(id, state),
     cutOneWay("cut_out", id, scene),
     cutOneWay("cut_in", id, scene),
     ...sections(),
@@ -159,21 +162,45 @@ function node(id, { scene }) {
     offer("wipe", { group: "rest", why: unless("frozen", "leaving"), commands: [{ type: "wipe", node: id }] }),
     offer("remove", {
       group: "rest",
-      why:
-        (protocol.can_change_members ? unless("leaving") : t("settings.fixed_members")) ??
-        (isLeader
-          ? t("refused.leads", { node: id })
-          : nodes <= needed
-            ? t("refused.too_few_nodes", { needed })
-            : undefined),
+      why: whyNotRemove(id, state, cluster),
       commands: [{ type: "remove_node", node: id }],
     }),
   ];
 }
 
-/** @param {string} id @param {View} view @returns {Action[]} */
-function client(id, { scene }) {
-  if (!scene.clients.some((one) => one.id === id)) return [];
+/**
+ * Return an action for each speed of a node. The shortcut cycles through them.
+ *  @param {string} id  @param {NodeState} state
+ */
+function speedActions(id, { slow }) {
+  const nextFactor = SLOW_FACTORS[(SLOW_FACTORS.indexOf(slow) + 1) % SLOW_FACTORS.length];
+  return SLOW_FACTORS.map((factor) =>
+    offer(`slow_${factor}`, {
+      label: t(factor === 1 ? "action.slow_1" : "action.slow", { factor }),
+      group: "speed",
+      pressed: slow === factor,
+      key: factor === nextFactor ? "s" : undefined,
+      commands: [{ type: "slow", node: id, factor }],
+    }),
+  );
+}
+
+/**
+ * Say why a node can't be removed; undefined: it can.
+ *  @param {string} id  @param {NodeState} state  @param {ClusterState} cluster
+ */
+function whyNotRemove(id, state, cluster) {
+  const protocol = protocolOf(cluster);
+  if (!protocol.can_change_members) return t("settings.fixed_members");
+  if (state.status === "leaving") return t("refused.leaving", { node: id });
+  if (protocol.has_leader && leads(state)) return t("refused.leads", { node: id });
+  const needed = uses(cluster, "n") ? cluster.n : Math.max(cluster.w, cluster.r);
+  return cluster.nodes <= needed ? t("refused.too_few_nodes", { needed }) : undefined;
+}
+
+/** @param {string} id @param {View} view @returns {ThingAction[]} */
+function clientActions(id, { scene }) {
+  if (!scene.clients.some((client) => client.id === id)) return [];
   const { key } = scene;
   return [
     ...changesIn(scene.cluster).map((type, i) =>
@@ -197,16 +224,18 @@ function client(id, { scene }) {
 
 /**
  * Crash or restart a node's whole rack, or its whole data center.
- * @param {string} id @param {Scene} scene @returns {Action[]}
+ * @param {string} id @param {Scene} scene @returns {ThingAction[]}
  */
 function outages(id, { cluster, nodes }) {
   const home = cluster.datacenters[homeOf(cluster, id)];
   if (!home) return [];
   const { name, racks } = home;
-  const rack = racks.findIndex((one) => one.includes(id));
-  /** @param {string} code @param {string} place @param {readonly string[]} members @returns {Action} */
+  const rack = racks.findIndex((members) => members.includes(id));
+  /** @param {string} code @param {string} place @param {readonly string[]} members @returns {ThingAction} */
   const outage = (code, place, members) => {
-    const running = nodes.flatMap((one) => (members.includes(one.id) && one.state.status !== "down" ? one.id : []));
+    const running = nodes
+      .filter((node) => members.includes(node.id) && node.state.status !== "down")
+      .map((node) => node.id);
     const type = running.length ? "crash" : "restart";
     const commands = (running.length ? running : members).map((node) => /** @type {RoomCommand} */ ({ type, node }));
     return { code, label: t(`action.${type}_all`, { place }), group: "main", commands };
@@ -223,9 +252,10 @@ function outages(id, { cluster, nodes }) {
  */
 export function datacenterCut(name, view) {
   const { scene } = view;
-  const { nodes = [], clients = [], isCutOff } = pictureOf(view).datacenters.find((one) => one.name === name) ?? {};
+  const datacenter = pictureOf(view).datacenters.find((candidate) => candidate.name === name);
+  const { nodes = [], clients = [], isCutOff } = datacenter ?? {};
   const members = [...nodes, ...clients];
-  const groups = isCutOff ? groupsWith(scene.partition, members) : groupsWithout(scene, members);
+  const groups = isCutOff ? groupsAfterRejoining(scene.partition, members) : groupsAfterIsolating(scene, members);
   return groups.length ? partition(groups) : { type: "heal" };
 }
 
@@ -234,8 +264,8 @@ function sections() {
   return [offer("links", { group: "network", opens: "links" }), offer("clock", { group: "network", opens: "clock" })];
 }
 
-/** @param {string} id @param {View} view @returns {Action[]} */
-function message(id, { timeline, at_us }) {
+/** @param {string} id @param {View} view @returns {ThingAction[]} */
+function messageActions(id, { timeline, at_us }) {
   const state = timeline.at("message", id, at_us);
   if (!state) return [];
   const why = state.fate === "in_flight" || state.fate === "held" ? undefined : t("action.why.over");
@@ -249,8 +279,8 @@ function message(id, { timeline, at_us }) {
   ];
 }
 
-/** @param {string} id @param {View} view @returns {Action[]} */
-function link(id, { scene }) {
+/** @param {string} id @param {View} view @returns {ThingAction[]} */
+function linkActions(id, { scene }) {
   const [source, target] = endsOf(id);
   const actors = actorsOf(scene);
   if (!actors.includes(source) || !actors.includes(target)) return [];
@@ -259,7 +289,9 @@ function link(id, { scene }) {
   const isCut = Boolean(there?.cut && back?.cut);
   const isLossy = Boolean(there?.loss || back?.loss);
   const isFaulty = [there, back].some((state) => state && state.loss + state.duplicate + state.reorder > 0);
-  const bothWays = (/** @type {Partial<Faults>} */ change) => [
+  // Restoring a link removes its own faults, but not a partition.
+  const whyNotRestore = isFaulty ? undefined : partitionReason;
+  const bothWays = (/** @type {Partial<LinkFaults>} */ change) => [
     setLink(scene, source, target, change),
     setLink(scene, target, source, change),
   ];
@@ -285,7 +317,7 @@ function link(id, { scene }) {
       commands: bothWays({ loss: isLossy ? 0 : LOSS }),
     }),
     offer("whole", {
-      why: !there && !back ? t("action.why.whole") : isFaulty ? undefined : partitionReason,
+      why: there || back ? whyNotRestore : t("action.why.whole"),
       commands: [
         { type: "link", source, target },
         { type: "link", source: target, target: source },
@@ -294,7 +326,7 @@ function link(id, { scene }) {
   ];
 }
 
-/** @typedef {Pick<LinkState, "cut" | "loss" | "duplicate" | "reorder">} Faults */
+/** @typedef {Pick<LinkState, "cut" | "loss" | "duplicate" | "reorder">} LinkFaults */
 
 /**
  * Return a command that changes one direction of a link and keeps its other faults. If a partition cuts the link, that
@@ -302,13 +334,13 @@ function link(id, { scene }) {
  * @param {Scene} scene
  * @param {string} source
  * @param {string} target
- * @param {Partial<Faults>} change
+ * @param {Partial<LinkFaults>} change
  * @returns {RoomCommand}
  */
 export function setLink(scene, source, target, change) {
   const state = linksBetween(scene, source, target).there;
-  const own = isPartitioned(scene.partition, source, target) ? { cut: false } : {};
-  const { cut = false, loss = 0, duplicate = 0, reorder = 0 } = { ...state, ...own, ...change };
+  const withoutPartition = isPartitioned(scene.partition, source, target) ? { cut: false } : {};
+  const { cut = false, loss = 0, duplicate = 0, reorder = 0 } = { ...state, ...withoutPartition, ...change };
   return { type: "link", source, target, cut, loss, duplicate, reorder };
 }
 
@@ -332,18 +364,20 @@ function cutOneWay(code, id, scene) {
 function isolation(id, scene) {
   const others = actorsOf(scene).filter((other) => other !== id);
   const cut = cutLinks(scene);
-  if (!others.length || others.some((other) => !cut.has(`${id}>${other}`) || !cut.has(`${other}>${id}`))) {
-    return offer("cut_off", { key: "o", commands: [partition(groupsWithout(scene, [id]))] });
+  const isIsolated =
+    others.length > 0 && others.every((other) => cut.has(`${id}>${other}`) && cut.has(`${other}>${id}`));
+  if (!isIsolated) {
+    return offer("cut_off", { key: "o", commands: [partition(groupsAfterIsolating(scene, [id]))] });
   }
   const groups = scene.partition;
-  const own = scene.links.filter(
+  const individualCuts = scene.links.filter(
     ({ cut, source, target }) => cut && (source === id || target === id) && !isPartitioned(groups, source, target),
   );
   return offer("rejoin", {
     key: "o",
     commands: [
-      ...(groups.length ? [partition(groupsWith(groups, [id]))] : []),
-      ...own.map(({ source, target }) => setLink(scene, source, target, { cut: false })),
+      ...(groups.length ? [partition(groupsAfterRejoining(groups, [id]))] : []),
+      ...individualCuts.map(({ source, target }) => setLink(scene, source, target, { cut: false })),
     ],
   });
 }
@@ -359,11 +393,11 @@ function partition(groups) {
  * @param {Scene} scene
  * @param {string[]} ids
  */
-function groupsWithout(scene, ids) {
+function groupsAfterIsolating(scene, ids) {
   const others = actorsOf(scene).filter((actor) => !ids.includes(actor));
   const groups = without(scene.partition, ids);
   const isComplete = others.every((actor) => groups.flat().includes(actor));
-  return [ids, ...(isComplete && groups.length < GROUPS ? groups : [others])];
+  return [ids, ...(isComplete && groups.length < GROUPS_MAX ? groups : [others])];
 }
 
 /**
@@ -371,7 +405,7 @@ function groupsWithout(scene, ids) {
  * @param {readonly string[][]} groups
  * @param {string[]} ids
  */
-function groupsWith(groups, ids) {
+function groupsAfterRejoining(groups, ids) {
   const rest = without(groups, ids);
   const [largest] = rest.toSorted((a, b) => b.length - a.length);
   return rest.length < 2 ? [] : rest.map((group) => (group === largest ? [...group, ...ids] : group));

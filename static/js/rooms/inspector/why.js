@@ -1,6 +1,9 @@
 /**
  * Why an operation had its outcome: the two quorums, the nodes in both, and the reply that the read returned.
  *
+ * A pair is a write and a read of the same key. Its relation says what the read did with the write, such as "saw" or
+ * "missed". In the overlap of their quorums, `both` lists the nodes that acknowledged the write and answered the read.
+ *
  * @import { App, View } from "../../app.js"
  * @import { QuorumRequest, Overlap, Pair } from "../../model/quorums.js"
  * @import { Thing } from "../../model/selection.js"
@@ -39,31 +42,29 @@ export class Why {
     this.operation = "";
   }
 
-  /** @param {View} both */
-  draw(both) {
-    const view = selectedSide(both);
+  /** @param {View} pageView */
+  draw(pageView) {
+    const view = selectedSide(pageView);
     const { thing } = view.selection;
     if (thing?.kind !== "operation") return;
     const { id } = thing;
     const isAnother = id !== this.operation;
     this.operation = id;
     const state = view.timeline.at("operation", id, view.at_us);
-    const { cluster } = view.scene;
-    const found = state ? pairs(view.timeline, id, state, view.at_us) : [];
-    const pair = chosenPair(found, thing.pairedWith);
-    const shown = pair && hasQuorums(view.timeline, pair, view.at_us) ? overlap(view.timeline, pair, view.at_us) : null;
+    const candidates = state ? pairs(view.timeline, id, state, view.at_us) : [];
+    const pair = chosenPair(candidates, thing.pairedWith);
     const stale = staleText(view.timeline, id, view.at_us);
-    const alone = state && writes(state.type) ? "why.no_read" : stale ? "why.long_ago" : "why.no_write";
-    const sentences = [
-      ...(state ? ownOutcome(view, id, state, pair) : []),
-      ...(pair ? explain(view, pair, shown) : [merges(cluster) ? t(`setting.merge.${cluster.merge}`) : t(alone)]),
-      stale && view.scene.verdict?.word === "ok" ? t("verdict.either_order") : "",
-    ].filter(Boolean);
+
+    const sentences = state ? ownOutcome(view, id, state, pair) : [];
+    if (pair) sentences.push(...explainPair(view, pair));
+    else sentences.push(explainMissingPair(view, state, Boolean(stale)));
+    if (stale && view.scene.verdict?.word === "ok") sentences.push(t("verdict.either_order"));
+    const paragraphs = sentences.filter(Boolean).map((sentence) => html`<p>${sentence}</p>`);
     render(
       html`${stale ? html`<p class="missed">${stale}</p>` : nothing}
       <h3>${t("why.title")}</h3>
-      <div class="why-text">${sentences.map((sentence) => html`<p>${sentence}</p>`)}</div>
-      ${pair && found.length > 1 ? this.choice(found, thing, pair) : nothing}`,
+      <div class="why-text">${paragraphs}</div>
+      ${pair && candidates.length > 1 ? this.choice(candidates, thing, pair) : nothing}`,
       this.box,
     );
     if (isAnother && !thing.isOffered) this.box.parentElement?.scrollIntoView({ block: "nearest" });
@@ -71,18 +72,19 @@ export class Why {
 
   /**
    * The operations to compare with. The stage shows the quorums of both.
-   * @param {Pair[]} found @param {Thing} thing @param {Pair} shown
+   * @param {Pair[]} candidates @param {Thing} thing @param {Pair} chosen
    */
-  choice(found, thing, shown) {
+  choice(candidates, thing, chosen) {
     const { id } = thing;
     const choose = (/** @type {{ target: HTMLSelectElement }} */ { target }) =>
       this.app.selection.change({ ...thing, pairedWith: target.value });
     const option = (/** @type {Pair} */ pair) => {
-      const [name, state] = other(pair, id);
-      return html`<option value=${name} .selected=${live(pair === shown)}>${what(state)} (${name}): ${relationName(pair)}</option>`;
+      const [name, state] = otherOperation(pair, id);
+      return html`<option value=${name} .selected=${live(pair === chosen)}>${what(state)} (${name}): ${relationName(pair)}</option>`;
     };
-    return html`<label class="why-choice"><span>${t(reads(other(shown, id)[1].type) ? "why.with_read" : "why.with_write")}</span>
-      <select @change=${choose}>${repeat(found, (pair) => other(pair, id)[0], option)}</select></label>`;
+    const [, partner] = otherOperation(chosen, id);
+    return html`<label class="why-choice"><span>${t(reads(partner.type) ? "why.with_read" : "why.with_write")}</span>
+      <select @change=${choose}>${repeat(candidates, (pair) => otherOperation(pair, id)[0], option)}</select></label>`;
   }
 }
 
@@ -102,9 +104,23 @@ function ownOutcome({ timeline, at_us }, id, state, pair) {
   ];
 }
 
-/** @param {View} view @param {Pair} pair @param {Overlap | null} shown null: it has no quorums */
-function explain(view, pair, shown) {
+/**
+ * Say why there's no other operation to compare this one with.
+ * @param {View} view @param {OperationState | null | undefined} state @param {boolean} isStale
+ */
+function explainMissingPair({ scene: { cluster } }, state, isStale) {
+  if (merges(cluster)) return t(`setting.merge.${cluster.merge}`);
+  if (state && writes(state.type)) return t("why.no_read");
+  return t(isStale ? "why.long_ago" : "why.no_write");
+}
+
+/**
+ * Return the sentences about a write and a read. Those that don't apply are "".
+ *  @param {View} view  @param {Pair} pair
+ */
+function explainPair(view, pair) {
   const { timeline, at_us } = view;
+  const quorums = hasQuorums(timeline, pair, at_us) ? overlap(timeline, pair, at_us) : null;
   const {
     write: [writeId, write],
     read: [readId, read],
@@ -112,17 +128,17 @@ function explain(view, pair, shown) {
   const readRequest = requestOf(timeline, readId, read, at_us);
   const winner = winnerOf(read, readRequest);
   return [
-    relationText(view, pair, winner, shown),
-    shown ? reasonText(view, pair, shown) : "",
+    relationText(view, pair, winner, quorums),
+    quorums ? reasonText(view, pair, quorums) : "",
     winner && !stillHas(timeline, winner, read, at_us) ? t("why.since", { winner, value: foundBy(read) }) : "",
-    shown?.forgot.length ? t("why.forgot", { nodes: list(shown.forgot) }) : "",
+    quorums?.forgot.length ? t("why.forgot", { nodes: list(quorums.forgot) }) : "",
     unheardOutcome(requestOf(timeline, writeId, write, at_us), write, writeId),
     unheardOutcome(readRequest, read, readId),
   ];
 }
 
 /** Return the other operation of a pair. @param {Pair} pair @param {string} id */
-function other({ write, read }, id) {
+function otherOperation({ write, read }, id) {
   return write[0] === id ? read : write;
 }
 
@@ -145,9 +161,15 @@ function relationName({ relation }) {
 
 /**
  * Say what the read did with the write.
- * @param {View} view @param {Pair} pair @param {string | null} winner @param {Overlap | null} shown null: it has no quorums
+ * @param {View} view
+ *
+ * @param {Pair} pair
+ *
+ * @param {string | null} winner
+ *
+ * @param {Overlap | null} quorums null: it has no quorums
  */
-function relationText(view, { write: [, write], read: [, read], relation }, winner, shown) {
+function relationText(view, { write: [, write], read: [, read], relation }, winner, quorums) {
   const value = foundBy(read);
   const facts = {
     // The first fact that has a variant picks it, so this one is for two tombstones.
@@ -160,10 +182,8 @@ function relationText(view, { write: [, write], read: [, read], relation }, winn
   };
   switch (relation) {
     case "saw":
-      return t(
-        read.siblings.length > 1 ? "why.saw_siblings" : shown && shown.r > 1 ? "why.saw" : "why.saw_alone",
-        facts,
-      );
+      if (read.siblings.length > 1) return t("why.saw_siblings", facts);
+      return t(quorums && quorums.r > 1 ? "why.saw" : "why.saw_alone", facts);
     case "missed":
       return read.version === null ? t("why.missed_nothing", facts) : t("why.missed", facts);
     case "outranked":
@@ -183,45 +203,77 @@ function relationText(view, { write: [, write], read: [, read], relation }, winn
     case "pending":
       return t("why.pending");
     case "unanswered":
-      return t(shown ? "why.unanswered" : "why.no_result");
+      return t(quorums ? "why.unanswered" : "why.no_result");
   }
 }
 
 /**
  * Explain why this could happen, or had to.
- * @param {View} view @param {Pair} pair @param {Overlap} shown
+ * @param {View} view @param {Pair} pair @param {Overlap} quorums
  */
-function reasonText({ scene: { cluster }, timeline }, pair, { n, w, r, both, promised, shifted, local }) {
-  const {
-    write: [, write],
-    read: [, read],
-    relation,
-  } = pair;
-  const facts = { n, w, r, nodes: list(both), node: read.via ?? "", leader: write.version?.writer ?? "" };
-  if (protocolOf(cluster).has_leader) {
-    if (read.outcome !== "ok") return "";
-    const isLeader = leads(timeline.at("node", facts.node, read.responded_us ?? 0));
-    if (isLeader && isMissed(pair) && facts.leader && facts.leader !== facts.node) return t("why.other_leader", facts);
-    return t(both.length || relation === "saw" ? "why.led_both" : "why.led_none", facts);
-  }
-  if (relation === "unanswered") return read.outcome === "fail" ? t("why.no_quorum", facts) : "";
-  if (relation === "expired" || (relation === "pending" && w + r <= n)) return "";
+function reasonText(view, pair, quorums) {
+  const { cluster } = view.scene;
+  if (protocolOf(cluster).has_leader) return leaderReason(view, pair, quorums);
+
+  const [, write] = pair.write;
+  const [, read] = pair.read;
+  const { relation } = pair;
+  if (relation === "unanswered") return read.outcome === "fail" ? t("why.no_quorum", factsOf(pair, quorums)) : "";
+  if (relation === "expired") return "";
+  if (relation === "pending" && quorums.w + quorums.r <= quorums.n) return "";
   if (relation === "outranked" || relation === "concurrent")
     return t(cluster.versions === "clock" ? "why.by_clock" : "why.by_version");
   if (relation === "saw" && write.outcome === "fail") return t("why.not_undone");
-  if (shifted) return t(both.length ? "why.shifted_both" : "why.shifted_none", facts);
-  if (!promised) return t(both.length ? "why.unpromised_both" : "why.unpromised_none", facts);
+  return exceptionReason(view, pair, quorums) ?? sizeReason(pair, quorums);
+}
+
+/** Return what the texts of the reasons can mention. @param {Pair} pair @param {Overlap} quorums */
+function factsOf({ write: [, write], read: [, read] }, { n, w, r, both }) {
+  return { n, w, r, nodes: list(both), node: read.via ?? "", leader: write.version?.writer ?? "" };
+}
+
+/** Explain a read by the node that answered it. @param {View} view @param {Pair} pair @param {Overlap} quorums */
+function leaderReason({ timeline }, pair, quorums) {
+  const [, read] = pair.read;
+  if (read.outcome !== "ok") return "";
+  const facts = factsOf(pair, quorums);
+  const wasReadFromLeader = leads(timeline.at("node", facts.node, read.responded_us ?? 0));
+  const wasWrittenElsewhere = facts.leader && facts.leader !== facts.node;
+  if (wasReadFromLeader && wasWrittenElsewhere && isMissed(pair)) return t("why.other_leader", facts);
+  return t(quorums.both.length || pair.relation === "saw" ? "why.led_both" : "why.led_none", facts);
+}
+
+/**
+ * Explain a pair whose overlap doesn't follow from n, w, and r alone; null: it does.
+ * @param {View} view @param {Pair} pair @param {Overlap} quorums
+ */
+function exceptionReason({ timeline }, pair, quorums) {
+  const [, write] = pair.write;
+  const [, read] = pair.read;
+  const facts = factsOf(pair, quorums);
+  const overlaps = quorums.both.length > 0;
+  if (quorums.shifted) return t(overlaps ? "why.shifted_both" : "why.shifted_none", facts);
+  if (!quorums.promised) return t(overlaps ? "why.unpromised_both" : "why.unpromised_none", facts);
   if (write.level === "ANY") return t("why.level.any");
-  if (local) return t(both.length ? "why.level.had_to" : "why.level.not_yet", { ...facts, ...local });
-  const [here, there] = [write, read].map(
-    ({ via, invoked_us }) => timeline.at("node", String(via), invoked_us)?.datacenter,
-  );
-  if (here && there && here !== there && isLocal(write.level) && isLocal(read.level))
-    return t("why.level.apart", { here, there });
-  const least = w + r - n;
-  if (both.length) return least > 0 ? t("why.had_to", facts, least) : t("why.overlap_by_chance", facts);
-  if (least > 0) return t("why.not_yet", facts);
-  return t(relation === "saw" || relation === "newer" ? "why.none_but_saw" : "why.none", facts);
+  if (quorums.local) return t(overlaps ? "why.level.had_to" : "why.level.not_yet", { ...facts, ...quorums.local });
+
+  if (!isLocal(write.level) || !isLocal(read.level)) return null;
+  const here = timeline.at("node", String(write.via), write.invoked_us)?.datacenter;
+  const there = timeline.at("node", String(read.via), read.invoked_us)?.datacenter;
+  return here && there && here !== there ? t("why.level.apart", { here, there }) : null;
+}
+
+/**
+ * Say whether the quorums overlap, and whether w + r > n forces them to.
+ *  @param {Pair} pair  @param {Overlap} quorums
+ */
+function sizeReason(pair, quorums) {
+  const facts = factsOf(pair, quorums);
+  const overlaps = quorums.both.length > 0;
+  const guaranteedOverlap = quorums.w + quorums.r - quorums.n;
+  if (guaranteedOverlap > 0) return overlaps ? t("why.had_to", facts, guaranteedOverlap) : t("why.not_yet", facts);
+  if (overlaps) return t("why.overlap_by_chance", facts);
+  return t(pair.relation === "saw" || pair.relation === "newer" ? "why.none_but_saw" : "why.none", facts);
 }
 
 /**

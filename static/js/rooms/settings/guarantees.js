@@ -3,9 +3,9 @@
  *
  * @import { App } from "../../app.js"
  * @import { ClusterState } from "../../wire.js"
- * @import { CounterexampleDialog, Row } from "../analysis/counterexample.js"
+ * @import { CounterexampleDialog, GuaranteeRow } from "../analysis/counterexample.js"
  *
- * @typedef {{ rows: Row[], replies: number, winner: Row | null }} Answer
+ * @typedef {{ rows: GuaranteeRow[], replies: number, winner: GuaranteeRow | null }} GuaranteeTable
  */
 
 import { html, keyed, nothing } from "lit";
@@ -32,7 +32,7 @@ export class GuaranteesCard {
     this.query = "";
     /**
      * What's on screen. Without `rows`, the request has failed.
-     * @type {(Partial<Answer> & { cluster: ClusterState }) | null}
+     * @type {(Partial<GuaranteeTable> & { cluster: ClusterState }) | null}
      */
     this.shown = null;
     /**
@@ -42,9 +42,12 @@ export class GuaranteesCard {
     this.search = null;
     /** @type {CounterexampleDialog | null} */
     this.counterexample = null;
+    /** Whether the card is hidden, because it would give away an answer. */
     this.isWithheld = false;
+    /** Whether the run has had a compare-and-set, which adds the row `winner`. */
     this.showsWinner = false;
     this.hasTtl = false;
+    /** Whether the user has promoted a leader by hand. */
     this.wasPromoted = false;
     app?.classroom?.on(["class"], () => app.redraw());
   }
@@ -88,7 +91,11 @@ export class GuaranteesCard {
 
   /**
    * Find a run that breaks a guarantee, and play it.
-   * @param {Row} row @param {ClusterState} cluster @param {string} caveat which one to show, if the guarantee holds
+   * @param {GuaranteeRow} row
+   *
+   * @param {ClusterState} cluster
+   *
+   * @param {string} caveat which one to show, if the guarantee holds
    */
   async showMe(row, cluster, caveat) {
     this.cancel();
@@ -129,8 +136,8 @@ export class GuaranteesCard {
     if (!uses(cluster, "w") || !uses(cluster, "r")) return nothing;
     const { n, w } = cluster;
     // A fallback node isn't one of the n replicas.
-    const hasFallbacks =
-      cluster.sloppy && uses(cluster, "sloppy") && (cluster.write_to === "all" ? n : w) < cluster.nodes;
+    const contactedNodes = cluster.write_to === "all" ? n : w;
+    const hasFallbacks = cluster.sloppy && uses(cluster, "sloppy") && contactedNodes < cluster.nodes;
     const overlaps = w + replies > n && !hasFallbacks;
     return html`<p class="overlap" id="overlap" data-overlaps=${overlaps}>
       <strong dir="ltr">${`${w} + ${replies} ${w + replies > n ? ">" : "≤"} ${n}`}</strong>
@@ -144,65 +151,88 @@ export class GuaranteesCard {
       return html`<p class="row soft">${t("guarantees.offline")} <button class="button" type="button"
         @click=${() => this.load(cluster)}>${t("guarantees.retry")}</button></p>`;
     if (!rows.length) return html`<p class="soft">${t("guarantees.none")}</p>`;
+
+    const shownRows = this.showsWinner && winner ? [winner, ...rows] : rows;
+    const hasSharedCounter = cluster.versions === "counter" && uses(cluster, "versions");
+    const counterNote = hasSharedCounter ? `${t("guarantees.shared_counter")} ` : nothing;
     return html`${hasLeaderQuorum(cluster) ? html`<p class="soft reason">${t("guarantees.leader")}</p>` : nothing}
-      <ul class="guarantee-rows" aria-label=${t("guarantees.title")}>${[...(this.showsWinner && winner ? [winner] : []), ...rows].map((row) => this.row(row, cluster))}</ul>
-      <details class="fine-print soft"><summary>${t("guarantees.limits")}</summary>${
-        cluster.versions === "counter" && uses(cluster, "versions") ? `${t("guarantees.shared_counter")} ` : nothing
-      }${t("guarantees.fine_print")}</details>`;
+      <ul class="guarantee-rows" aria-label=${t("guarantees.title")}>${shownRows.map((row) => this.row(row, cluster))}</ul>
+      <details class="fine-print soft"><summary>${t("guarantees.limits")}</summary>${counterNote}${t("guarantees.fine_print")}</details>`;
   }
 
-  /** @param {Row} row @param {ClusterState} cluster */
+  /** @param {GuaranteeRow} row @param {ClusterState} cluster */
   row(row, cluster) {
     const { guarantee: name, holds, reason, count } = row;
     const search = this.search?.name === name ? this.search : null;
-    const button = (caveat = "") => {
-      const isBusy = search?.stop && search.caveat === caveat;
-      const label = t(isBusy ? "guarantees.cancel" : holds === "unproven" ? "guarantees.search" : "guarantees.show");
-      // Several rows have this button, so its name includes what it shows.
-      const id = `guarantee-${name}${caveat}`;
-      return html`<button class="to" id="${id}-button" type="button" aria-labelledby="${id}-button ${id}"
-        @click=${() => (isBusy ? this.cancel() : this.showMe(row, cluster, caveat))}>${label}</button>`;
-    };
-    const caveats = row.caveats.map(
-      (
-        caveat,
-      ) => html`<p class="caveat" data-fine-print=${(caveat === "early_expiry" && !this.hasTtl) || (caveat === "unfinished_proposal" && !this.showsWinner)}>
-        <span class="soft" id="guarantee-${name}${caveat}">${t(`guarantees.caveat.${caveat}`)}</span> ${button(caveat)}</p>`,
-    );
-    // If a write waits for every replica, any one of them is up to date.
-    const needsQuorum =
-      name === "read_your_writes"
-        ? cluster.w < cluster.n
-        : name === "monotonic_reads" && cluster.n > 1 && reason !== "session";
-    const exception =
-      needsQuorum && (uses(cluster, "read_from") || uses(cluster, "follower_reads"))
-        ? html`<span class="soft read-one-note">${t("guarantees.read_one")}</span>`
-        : nothing;
     // The fine print leaves out promotions by hand, so this run may break what the settings promise.
     const isVoid = holds === "yes" && this.wasPromoted && name !== "availability";
     const sign = isVoid ? "unproven" : holds;
+
+    let footer;
+    if (isVoid) footer = html`<span class="soft">${t("guarantees.promoted")}</span>`;
+    else if (holds === "yes") footer = [readOneNote(row, cluster), this.caveats(row, cluster)];
+    else footer = this.searchButton(row, cluster);
     return html`<li data-guarantee=${name} data-holds=${sign}>
       ${keyed(sign, html`<span class="guarantee-sign" aria-hidden="true">${SIGNS[sign]}</span>`)}
       <div aria-live="polite" aria-busy=${Boolean(search?.stop)}>
         <strong id="guarantee-${name}">${t(`guarantees.${holds}.${name}`, { reason }, count)}</strong>
         <span class=${search?.text ? "soft" : "soft reason"}>${search?.text || t(`guarantees.why.${reason}`, {}, count)}</span>
-        ${isVoid ? html`<span class="soft">${t("guarantees.promoted")}</span>` : holds === "yes" ? [exception, caveats] : button()}
+        ${footer}
       </div>
     </li>`;
+  }
+
+  /** Return the exceptions to a guarantee that holds. @param {GuaranteeRow} row @param {ClusterState} cluster */
+  caveats(row, cluster) {
+    return row.caveats.map((caveat) => {
+      const isAboutUnusedFeature =
+        (caveat === "early_expiry" && !this.hasTtl) || (caveat === "unfinished_proposal" && !this.showsWinner);
+      const button = this.searchButton(row, cluster, caveat);
+      return html`<p class="caveat" data-fine-print=${isAboutUnusedFeature}>
+        <span class="soft" id="guarantee-${row.guarantee}${caveat}">${t(`guarantees.caveat.${caveat}`)}</span> ${button}</p>`;
+    });
+  }
+
+  /**
+   * Return the button that starts or cancels the search for a counterexample.
+   *  @param {GuaranteeRow} row  @param {ClusterState} cluster
+   */
+  searchButton(row, cluster, caveat = "") {
+    const { search } = this;
+    const isSearching = search?.stop && search.name === row.guarantee && search.caveat === caveat;
+    const startCode = row.holds === "unproven" ? "guarantees.search" : "guarantees.show";
+    const label = t(isSearching ? "guarantees.cancel" : startCode);
+    // Several rows have this button, so its name includes what it shows.
+    const id = `guarantee-${row.guarantee}${caveat}`;
+    return html`<button class="to" id="${id}-button" type="button" aria-labelledby="${id}-button ${id}"
+      @click=${() => (isSearching ? this.cancel() : this.showMe(row, cluster, caveat))}>${label}</button>`;
   }
 }
 
 /**
+ * Warn that a guarantee doesn't cover reads from a single node, if that's so.
+ *  @param {GuaranteeRow} row  @param {ClusterState} cluster
+ */
+function readOneNote({ guarantee, reason }, cluster) {
+  const canReadOne = uses(cluster, "read_from") || uses(cluster, "follower_reads");
+  // If a write waits for every replica, any one of them is up to date.
+  const canMissOwnWrite = guarantee === "read_your_writes" && cluster.w < cluster.n;
+  const canGoBackward = guarantee === "monotonic_reads" && cluster.n > 1 && reason !== "session";
+  if (!canReadOne || !(canMissOwnWrite || canGoBackward)) return nothing;
+  return html`<span class="soft read-one-note">${t("guarantees.read_one")}</span>`;
+}
+
+/**
  * Say whether the levels have to overlap. Their sizes don't tell, because it matters where the replicas are.
- * @param {ClusterState} cluster @param {Row[]} rows
+ * @param {ClusterState} cluster @param {GuaranteeRow[]} rows
  */
 function sumOfLevels({ write_level, read_level }, rows) {
-  const fresh = rows.find(({ guarantee }) => guarantee === "read_your_writes");
-  if (!fresh) return nothing;
-  const overlaps = fresh.holds === "yes";
+  const readYourWrites = rows.find(({ guarantee }) => guarantee === "read_your_writes");
+  if (!readYourWrites) return nothing;
+  const overlaps = readYourWrites.holds === "yes";
   return html`<p class="overlap of-levels" id="overlap" data-overlaps=${overlaps}>
     <strong dir="ltr">${write_level} + ${read_level}</strong>
-    ${t(overlaps ? "guarantees.overlap" : "guarantees.no_overlap", { reason: fresh.reason })}</p>`;
+    ${t(overlaps ? "guarantees.overlap" : "guarantees.no_overlap", { reason: readYourWrites.reason })}</p>`;
 }
 
 /**
@@ -217,10 +247,10 @@ function wouldSpoil({ hasOpenQuestion, classroom }) {
 /** @param {{ name: string }[]} settings @param {Record<string, any>} cluster */
 function queryOf(settings, cluster) {
   // No guarantee depends on a setting that a protocol has added.
-  return ["nodes", ...settings.map(({ name }) => name).filter((name) => !ownerOf(name))]
-    .map(
-      (name) =>
-        `${name}=${encodeURIComponent(Array.isArray(cluster[name]) ? JSON.stringify(cluster[name]) : cluster[name])}`,
-    )
-    .join("&");
+  const builtInNames = settings.map(({ name }) => name).filter((name) => !ownerOf(name));
+  const parameters = ["nodes", ...builtInNames].map((name) => {
+    const value = Array.isArray(cluster[name]) ? JSON.stringify(cluster[name]) : cluster[name];
+    return `${name}=${encodeURIComponent(value)}`;
+  });
+  return parameters.join("&");
 }

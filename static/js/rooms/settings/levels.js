@@ -49,14 +49,17 @@ export class LevelControls {
 
   /** The slider for the copies in one data center. @param {ClusterState} cluster @param {number} index */
   copies({ datacenters }, index) {
-    const one = /** @type {ClusterState["datacenters"][number]} */ (datacenters[index]);
+    const datacenter = /** @type {ClusterState["datacenters"][number]} */ (datacenters[index]);
     const changes = (/** @type {Event} */ { target }) => ({
-      datacenters: datacenters.with(index, { ...one, n: /** @type {HTMLInputElement} */ (target).valueAsNumber }),
+      datacenters: datacenters.with(index, {
+        ...datacenter,
+        n: /** @type {HTMLInputElement} */ (target).valueAsNumber,
+      }),
     });
     const hold = (/** @type {Event} */ event) => this.requested.hold(changes(event));
     const send = (/** @type {Event} */ event) => void this.requested.send(changes(event));
-    return html`<label class="setting"><span>${t("datacenter.copies_in", { name: sampleText(one.name) })}</span>
-      <input type="range" min="0" max=${one.racks.flat().length} data-copies=${one.name} .value=${live(String(one.n))}
-        @input=${hold} @change=${send}><output>${one.n}</output></label>`;
+    return html`<label class="setting"><span>${t("datacenter.copies_in", { name: sampleText(datacenter.name) })}</span>
+      <input type="range" min="0" max=${datacenter.racks.flat().length} data-copies=${datacenter.name} .value=${live(String(datacenter.n))}
+        @input=${hold} @change=${send}><output>${datacenter.n}</output></label>`;
   }
 }

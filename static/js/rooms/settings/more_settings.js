@@ -15,9 +15,9 @@ import { RequestedSettings } from "./requested.js";
 import { labelOf, settingField, valueText } from "./setting_fields.js";
 
 /** This group has its own sliders. */
-const ELSEWHERE = "quorums";
+const QUORUM_GROUP = "quorums";
 /** This one comes last, and is folded. */
-const EXPERT = "expert";
+const EXPERT_GROUP = "expert";
 
 /** @implements {Part} */
 export class MoreSettings {
@@ -46,18 +46,18 @@ export class MoreSettings {
     byId("add-node", HTMLElement).hidden = !can_change_members;
     const shown = this.requested.shownIn(view);
     const before = view.timeline.versions("cluster", "cluster")[0]?.fields ?? undefined;
-    const settings = this.app.boot.settings.filter(({ group }) => group !== ELSEWHERE);
+    const settings = this.app.boot.settings.filter(({ group }) => group !== QUORUM_GROUP);
     const section = (/** @type {string} */ name) => {
       const members = settings.filter(({ group }) => group === name);
       const title = html`<h3>${textOr(`settings.${name}`, capitalized(name))}</h3>`;
       const rows = members.map((setting) => this.row(setting, shown, settingOf(before, setting.name)));
       // A lesson only shows the settings that it needs.
-      return name === EXPERT && !this.app.introduced
+      return name === EXPERT_GROUP && !this.app.introduced
         ? html`<details class="setting-group more"><summary>${title}</summary>${rows}</details>`
         : html`<section class="setting-group">${title}${rows}</section>`;
     };
-    const groups = new Set(settings.map(({ group }) => group).filter((group) => group !== EXPERT));
-    show([...groups, EXPERT].map(section), byId("settings-list", HTMLElement));
+    const groups = new Set(settings.map(({ group }) => group).filter((group) => group !== EXPERT_GROUP));
+    show([...groups, EXPERT_GROUP].map(section), byId("settings-list", HTMLElement));
   }
 
   /** @param {Setting} setting @param {ClusterState} cluster @param {any} before the setting's first value */
@@ -71,9 +71,14 @@ export class MoreSettings {
       const field = /** @type {HTMLInputElement} */ (byId(`setting-${name}`, HTMLElement));
       // Move the focus before the button disappears.
       if (document.activeElement === button) field.focus();
-      write(field, setting, before);
+      showNumber(field, setting, before);
       void this.request(setting, before, field);
     };
+    const hasChanged = before !== undefined && before !== current;
+    const resetButton = hasChanged
+      ? html`<button class="button quiet" type="button"
+          @click=${reset}>${t("settings.was", { value: valueText(setting, before) })}</button>`
+      : nothing;
     return html`<div class="more-setting" ?hidden=${!isIntroduced || !applies(setting, cluster)}>
       <label for="setting-${name}">${labelOf(name)}</label>
       ${settingField(setting, current, {
@@ -83,12 +88,7 @@ export class MoreSettings {
       })}
       ${ownerOf(name) && typeof current === "number" ? this.slider(setting, current) : nothing}
       <p class="soft" id="means-${name}">${typeof current === "string" ? textOr(`setting.${name}.${current}`, means) : means}</p>
-      ${
-        before === undefined || before === current
-          ? nothing
-          : html`<button class="button quiet" type="button"
-            @click=${reset}>${t("settings.was", { value: valueText(setting, before) })}</button>`
-      }
+      ${resetButton}
     </div>`;
   }
 
@@ -107,7 +107,10 @@ export class MoreSettings {
       .value=${valueText(setting, value)} aria-label=${labelOf(name)} @input=${move} @change=${move}>`;
   }
 
-  /** @param {Setting} setting @param {unknown} value @param {HTMLInputElement} field */
+  /**
+   * Send a field's new value. If it's invalid or refused, show the cluster's value again.
+   * @param {Setting} setting @param {unknown} value @param {HTMLInputElement} field
+   */
   async request(setting, value, field) {
     const { app } = this;
     const { name } = setting;
@@ -115,7 +118,7 @@ export class MoreSettings {
     if (!isValid) toast(`${labelOf(name)}: ${field.validationMessage}`);
     const changes = { [name]: value };
     const answer = isValid && (await this.requested.send(changes, changeSettings(app, changes)));
-    if ((!answer || "error" in answer) && app.view) write(field, setting, settingOf(app.view.scene.cluster, name));
+    if ((!answer || "error" in answer) && app.view) showNumber(field, setting, settingOf(app.view.scene.cluster, name));
     app.redraw();
   }
 }
@@ -133,14 +136,18 @@ export async function changeSettings(app, changes) {
   return answer?.error?.code === "not_portable" ? startOver(app, changes) : answer;
 }
 
-/** @param {App} app @param {Record<string, unknown>} changes */
+/**
+ * Start a branch at the run's beginning, with the current settings and these changes. Return the answer.
+ * @param {App} app @param {Record<string, unknown>} changes
+ */
 export async function startOver({ actions, boot, playhead, view }, changes) {
   if (!view) return null;
   const { cluster } = view.scene;
   const first = view.timeline.versions("cluster", "cluster")[0]?.fields;
   // The quorums may not fit if nodes have joined or left since then.
   const kept = boot.settings.filter(
-    ({ name, group, choices }) => !ownerOf(name) && (group !== ELSEWHERE || choices || first?.nodes === cluster.nodes),
+    ({ name, group, choices }) =>
+      !ownerOf(name) && (group !== QUORUM_GROUP || choices || first?.nodes === cluster.nodes),
   );
   playhead.seek(0);
   const answer = await actions.configure({
@@ -153,16 +160,19 @@ export async function startOver({ actions, boot, playhead, view }, changes) {
   return answer;
 }
 
-/** @param {Setting} setting @param {ClusterState} cluster */
+/**
+ * Return true if the protocol uses a setting, and the setting that it needs is on.
+ *  @param {Setting} setting  @param {ClusterState} cluster
+ */
 function applies({ name, needs }, cluster) {
   // The way in which a counter or a set merges decides its versions.
   if (name === (merges(cluster) ? "versions" : "merge")) return false;
-  const needed = needs ? settingOf(cluster, needs) : true;
+  if (!uses(cluster, name)) return false;
   // Hints have other causes than sloppy quorums in a protocol that has none.
-  return (
-    uses(cluster, name) &&
-    (!uses(cluster, String(needs)) || Boolean(Array.isArray(needed) ? needed.length : needed !== "never" && needed))
-  );
+  if (!needs || !uses(cluster, needs)) return true;
+  const prerequisite = settingOf(cluster, needs);
+  if (Array.isArray(prerequisite)) return prerequisite.length > 0;
+  return Boolean(prerequisite) && prerequisite !== "never";
 }
 
 /**
@@ -171,6 +181,6 @@ function applies({ name, needs }, cluster) {
  * @param {Setting} setting
  * @param {any} value
  */
-function write(field, setting, value) {
+function showNumber(field, setting, value) {
   if (field.type === "number") field.value = valueText(setting, value);
 }

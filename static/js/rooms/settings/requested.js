@@ -28,7 +28,8 @@ export class RequestedSettings {
    */
   async send(changes, answered = this.app.actions.configure(changes)) {
     this.hold(changes);
-    const [sent, { room }] = [this.changes, this.app.run];
+    const sent = this.changes;
+    const { room } = this.app.run;
     const answer = await answered;
     if (sent === this.changes) this.due = { at_us: answer?.at_us ?? 0, room };
     // The picture may have passed that moment before the answer arrived.

@@ -36,12 +36,13 @@ export class Scenarios {
 
   draw() {
     const { boot, joined } = this.app;
-    const scenario = boot.scenarios.find(
-      ({ name }) => name === (joined?.scenario ?? (boot.first_frame && boot.scenario)),
-    );
+    const currentName = joined?.scenario ?? (boot.first_frame && boot.scenario);
+    const scenario = boot.scenarios.find(({ name }) => name === currentName);
     byId("about", HTMLElement).hidden = !scenario || scenario === boot.scenarios[0];
     const { title, claim, text } = scenario ?? { title: joined?.title ?? "", claim: "", text: "" };
-    const texts = { "scenario-name": title, "about-title": title, "about-claim": claim, "about-text": text };
-    for (const [id, shown] of Object.entries(texts)) setText(byId(id, HTMLElement), shown);
+    setText(byId("scenario-name", HTMLElement), title);
+    setText(byId("about-title", HTMLElement), title);
+    setText(byId("about-claim", HTMLElement), claim);
+    setText(byId("about-text", HTMLElement), text);
   }
 }

@@ -40,13 +40,8 @@ export function valueText({ name }, value) {
 export function settingField(setting, value, { id = "", label = "", description = "", onChange }) {
   const { name, choices, min = 0, max = 0 } = setting;
   const text = (/** @type {number} */ number) => valueText(setting, number);
-  const change = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
-    const number = Number(target.value);
-    onChange(
-      choices ? target.value : setting.switch ? target.checked : isTime(name) ? Math.round(number * 1000) : number,
-      target,
-    );
-  };
+  const change = (/** @type {{ target: HTMLInputElement }} */ { target }) =>
+    onChange(readField(setting, target), target);
   if (choices) {
     return html`<select id=${id || nothing} aria-label=${label || nothing} aria-describedby=${description || nothing}
       translate=${isLevel(name) ? "no" : nothing} @change=${change}>
@@ -63,6 +58,17 @@ export function settingField(setting, value, { id = "", label = "", description 
     id=${id || nothing}
     aria-label=${label || nothing} aria-describedby=${description || nothing} ${unlessTyped(text(value))}
     @change=${change}>`;
+}
+
+/**
+ * Return a field's value as the engine takes it: times are in microseconds.
+ *  @param {Setting} setting  @param {HTMLInputElement} field
+ */
+function readField(setting, field) {
+  if (setting.choices) return field.value;
+  if (setting.switch) return field.checked;
+  const number = Number(field.value);
+  return isTime(setting.name) ? Math.round(number * 1000) : number;
 }
 
 /** A level keeps the name that it has in CQL, in every language. @param {string} name */

@@ -81,7 +81,7 @@ export class SettingsControls {
   draw(view) {
     const { cluster } = view.scene;
     this.cluster = cluster;
-    const { n, w, r, nodes, gossip_every_us } = cluster;
+    const { n, w, r, nodes } = cluster;
     const first = view.timeline.versions("cluster", "cluster")[0]?.fields ?? cluster;
     this.first = { n: first.n, w: first.w, r: first.r };
     for (const [i, slider] of this.sliders.entries()) {
@@ -96,9 +96,16 @@ export class SettingsControls {
     this.show(this.requested.shownIn(view));
     const quorums = quorumsOf(cluster);
     byId("quorum", HTMLElement).hidden = quorums.length === 0;
-    this.reset.hidden =
-      !NAMES.every((name) => this.hasSlider(cluster, name)) || (first.n === n && first.w === w && first.r === r);
+    const hasAllSliders = NAMES.every((name) => this.hasSlider(cluster, name));
+    const isUnchanged = first.n === n && first.w === w && first.r === r;
+    this.reset.hidden = !hasAllSliders || isUnchanged;
     setText(this.reset, t("quorum.was", this.first));
+    this.drawGossip(cluster);
+  }
+
+  /** @param {ClusterState} cluster */
+  drawGossip(cluster) {
+    const { gossip_every_us } = cluster;
     for (const id of ["gossip", "gossip-card"]) byId(id, HTMLElement).hidden = !uses(cluster, "gossip_every_us");
     this.gossipRun.checked = gossip_every_us > 0;
     if (gossip_every_us > 0) this.gossip_every_us = gossip_every_us;
@@ -108,12 +115,13 @@ export class SettingsControls {
     );
   }
 
-  /** @param {Quorum} quorum */
+  /** Move the sliders, and show the guarantees of these sizes. @param {Quorum} quorum */
   show(quorum) {
     const { cluster } = this;
     const shown = { ...quorum, r: readQuorumOf({ ...cluster, ...quorum }) };
     for (const [i, name] of NAMES.entries()) {
-      const [slider, value] = [/** @type {HTMLInputElement} */ (this.sliders[i]), String(shown[name])];
+      const slider = /** @type {HTMLInputElement} */ (this.sliders[i]);
+      const value = String(shown[name]);
       if (slider.value !== value) slider.value = value;
       setText(byId(`show-${name}`, HTMLElement), value);
     }

@@ -28,7 +28,7 @@ export class BranchTree {
     /** Pictures are loaded one by one. If this number changes, stop loading. */
     this.loads = 0;
     /** The name of the branch on screen. */
-    this.here = "";
+    this.currentName = "";
     dialog.addEventListener("close", () => {
       this.loads += 1;
       show(nothing, this.box);
@@ -54,7 +54,7 @@ export class BranchTree {
   card({ room, name, parent, forked_us, clock_us }, number) {
     const title = name ?? (parent === null ? t("branches.root") : t("branches.untitled", { number }));
     const isHere = room === this.app.joined?.room;
-    if (isHere) this.here = title;
+    if (isHere) this.currentName = title;
     const ms = milliseconds(clock_us);
     const rename = (/** @type {{ target: HTMLInputElement }} */ { target }) => {
       const newName = target.value.trim();
@@ -65,6 +65,12 @@ export class BranchTree {
     const button = (/** @type {string} */ code, /** @type {string} */ text, /** @type {() => void} */ press) =>
       html`<button class="button" type="button" data-branch-does="${code}-${room}" aria-label="${text}: ${title}"
         @click=${press}>${text}</button>`;
+    const controls = isHere
+      ? html`<strong class="here">${t("branches.here")}</strong>`
+      : [
+          button("go", t("branches.go"), () => this.go(room)),
+          button("compare", t("branches.compare"), () => void this.compare(room, title)),
+        ];
     return html`<article class="branch" data-room=${room} aria-label=${title} aria-current=${isHere ? "true" : nothing}>
       ${this.pictureOf(room).thumbnail.box}
       <div class="branch-words">
@@ -73,14 +79,7 @@ export class BranchTree {
           ${unlessTyped(title)} @focus=${select}
           @keydown=${(/** @type {any} */ event) => event.key === "Enter" && select(event)} @change=${rename}>
         <p class="soft">${forked_us === null ? t("branches.first", { ms }) : t("branches.forked", { ms, at: milliseconds(forked_us) })}</p>
-        <p class="row">${
-          isHere
-            ? html`<strong class="here">${t("branches.here")}</strong>`
-            : [
-                button("go", t("branches.go"), () => this.go(room)),
-                button("compare", t("branches.compare"), () => void this.compare(room, title)),
-              ]
-        }</p>
+        <p class="row">${controls}</p>
       </div>
     </article>`;
   }
@@ -102,9 +101,9 @@ export class BranchTree {
   /** Compare a branch with this one. It's loaded up to its current state. @param {string} room @param {string} title */
   async compare(room, title) {
     this.dialog.close();
-    const found = await history(`r/${room}/history`).catch(() => null);
-    if (!found) return toast(t("branches.failed"));
-    this.app.comparedBranch = { branchNames: [this.here, title], timeline: found.timeline };
+    const branch = await history(`r/${room}/history`).catch(() => null);
+    if (!branch) return toast(t("branches.failed"));
+    this.app.comparedBranch = { branchNames: [this.currentName, title], timeline: branch.timeline };
     this.app.redraw();
   }
 

@@ -12,7 +12,7 @@ import { milliseconds, t } from "../../lib/words.js";
 const ELSEWHERE = new Set(["not_your_room"]);
 
 /** @implements {Part} */
-export class Branches {
+export class BranchesButton {
   /** @param {App} app */
   constructor(app) {
     this.app = app;

@@ -30,7 +30,7 @@ export class Deliveries {
      * @type {Set<string>}
      */
     this.pending = new Set();
-    this.latest = Promise.resolve();
+    this.lastRequest = Promise.resolve();
     this.button.addEventListener("click", () => this.toggle());
     this.list.addEventListener("keydown", (event) => this.press(event));
   }
@@ -49,7 +49,7 @@ export class Deliveries {
     const messages = view.timeline.inFlight(view.at_us).sort(byDue);
     const more = messages.length > SHOWN ? t("deliveries.more", { count: messages.length - SHOWN }) : "";
     setText(this.none, messages.length ? more : t("deliveries.none"));
-    const place = this.placeOf(document.activeElement);
+    const index = this.rowIndexOf(document.activeElement);
     show(
       repeat(
         messages.slice(0, SHOWN),
@@ -59,8 +59,8 @@ export class Deliveries {
       this.list,
     );
     // The focused row's message was delivered. Focus the next one.
-    if (place >= 0 && this.placeOf(document.activeElement) < 0)
-      this.focus(Math.min(place, this.list.childElementCount - 1));
+    if (index >= 0 && this.rowIndexOf(document.activeElement) < 0)
+      this.focus(Math.min(index, this.list.childElementCount - 1));
   }
 
   /** @param {string} id @param {MessageState} state @param {boolean} isSelected */
@@ -84,15 +84,18 @@ export class Deliveries {
     const { message } = command;
     if (this.pending.has(message)) return;
     this.pending.add(message);
-    const before = this.latest.catch(() => {});
-    this.latest = before.then(() => this.send(command)).finally(() => this.pending.delete(message));
+    const before = this.lastRequest.catch(() => {});
+    this.lastRequest = before.then(() => this.send(command)).finally(() => this.pending.delete(message));
   }
 
   /** Send a command. In the past, it starts a branch, which is paused as well. @param {RoomCommand} command */
   async send(command) {
     const { playhead, actions } = this.app;
-    const answer = playhead.isLive || !actions.forks ? {} : await actions.fork();
-    if (answer && !("error" in /** @type {object} */ (answer))) await actions.send(command);
+    if (!playhead.isLive && actions.forks) {
+      const answer = await actions.fork();
+      if (!answer || "error" in answer) return;
+    }
+    await actions.send(command);
   }
 
   /** @param {View} view */
@@ -108,21 +111,21 @@ export class Deliveries {
   /** @param {KeyboardEvent} event */
   press(event) {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    const place = this.placeOf(/** @type {Element} */ (event.target));
-    if (step === undefined || place < 0) return;
+    const index = this.rowIndexOf(/** @type {Element} */ (event.target));
+    if (step === undefined || index < 0) return;
     event.preventDefault();
     event.stopPropagation();
-    this.focus(Math.max(0, Math.min(this.list.childElementCount - 1, place + step)));
+    this.focus(Math.max(0, Math.min(this.list.childElementCount - 1, index + step)));
   }
 
   /** Return the number of the row that contains an element; -1: none. @param {Element | null} element */
-  placeOf(element) {
+  rowIndexOf(element) {
     return [...this.list.children].findIndex((row) => row.contains(element));
   }
 
-  /** @param {number} place */
-  focus(place) {
-    (this.list.children[place]?.querySelector("button") ?? this.button).focus();
+  /** @param {number} index */
+  focus(index) {
+    (this.list.children[index]?.querySelector("button") ?? this.button).focus();
   }
 }
 

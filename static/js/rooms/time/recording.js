@@ -8,7 +8,7 @@ import { t } from "../../lib/words.js";
 import { afterIdleTime } from "../../model/idle.js";
 
 /** @implements {Part} */
-export class Recording {
+export class RecordingAutoplay {
   /** @param {App} app */
   constructor(app) {
     this.app = app;

@@ -30,9 +30,11 @@ import { SpaceTimeScroll } from "./spacetime_scroll.js";
 
 /** Space for the title above each of two diagrams. */
 const TITLE = 24;
-/** In pixels of the scale. */
+/** Paint again once the playhead has moved, or the user has scrolled, this many pixels. */
 const GROWTH = 8;
 const SCROLLED = 16;
+/** Space below the last lane. */
+const BOTTOM_MARGIN = 6;
 /** Narrower windows get a tighter scale, in pixels. */
 const PHONE = 545;
 
@@ -80,8 +82,8 @@ export class SpaceTime {
     this.placed = { x: -1, from: -1, to: -1, height: -1, now: 0, visibleFrom: 0 };
     /** @type {Element | null} */
     this.hovered = null;
-    /** The last selection that was checked for this. @type {Thing | null} */
-    this.pointed = null;
+    /** The last selection that `scrollToOffered` has handled. @type {Thing | null} */
+    this.lastSelection = null;
     this.scroll.listen(this.plane, this.ruler);
     this.plane.addEventListener("pointerover", (event) => this.hover(/** @type {Element} */ (event.target)));
     this.plane.addEventListener("pointerleave", () => this.hover(null));
@@ -98,31 +100,33 @@ export class SpaceTime {
     this.caption.hidden = !caption;
     if (caption) drawCaption(this.caption, caption);
     const timelines = view.other ? [view.timeline, view.other.timeline] : [view.timeline];
-    if (
-      timelines.length !== this.diagrams.length ||
-      timelines.some((timeline, i) => this.diagrams[i]?.timeline !== timeline)
-    )
-      this.begin(timelines);
+    const hasSameTimelines =
+      timelines.length === this.diagrams.length &&
+      timelines.every((timeline, i) => this.diagrams[i]?.timeline === timeline);
+    if (!hasSameTimelines) this.begin(timelines);
     this.scale.extend(timelines);
     this.layOut();
-    this.point(view);
+    this.scrollToOffered(view);
     this.keepInView(caption ? view : null);
     this.paint();
     this.cursor.place();
   }
 
   /** Scroll to an operation that a lesson selects, once. @param {View} view */
-  point({ selection: { thing }, timeline }) {
-    if (thing === this.pointed || !this.scroll.width) return;
-    this.pointed = thing;
-    const operation =
-      thing?.isOffered && thing.kind === "operation" ? timeline.at("operation", thing.id, Infinity) : null;
+  scrollToOffered({ selection: { thing }, timeline }) {
+    if (thing === this.lastSelection || !this.scroll.width) return;
+    this.lastSelection = thing;
+    if (!thing?.isOffered || thing.kind !== "operation") return;
+    const operation = timeline.at("operation", thing.id, Infinity);
     if (!operation) return;
     this.scroll.setFollowing(false);
     this.scroll.show(this.scale.x(operation.invoked_us), this.scale.x(operation.responded_us ?? operation.invoked_us));
   }
 
-  /** Keep the operations that prove a violation on the screen, while the caption is about them. @param {View | null} view */
+  /**
+   * Keep the operations that prove a violation on the screen, while the caption is about them.
+   *  @param {View | null} view
+   */
   keepInView(view) {
     const witness = view?.scene.verdict?.witness.flatMap((id) => view.timeline.at("operation", id, view.at_us) ?? []);
     const starts = proofOf(witness ?? []).map(({ invoked_us }) => this.scale.x(invoked_us));
@@ -152,19 +156,19 @@ export class SpaceTime {
   layOut() {
     const { view, scale, diagrams } = this;
     if (!view) return;
-    const two = diagrams.length > 1;
-    const room = (this.scroll.height - RULER - 6) / diagrams.length - (two ? TITLE : 0);
+    const titleHeight = diagrams.length > 1 ? TITLE : 0;
+    const diagramHeight = (this.scroll.height - RULER - BOTTOM_MARGIN) / diagrams.length - titleHeight;
     let top = 0;
-    for (const diagram of diagrams) top = diagram.layOut(top + (two ? TITLE : 0), room).bottom;
-    this.height = Math.ceil(top + 6);
+    for (const diagram of diagrams) top = diagram.layOut(top + titleHeight, diagramHeight).bottom;
+    this.height = Math.ceil(top + BOTTOM_MARGIN);
     this.plane.style.width = `${Math.ceil(LABELS + scale.width + 2 * this.scroll.width)}px`;
     this.plane.style.height = `${RULER + this.height}px`;
     this.labels.style.height = `${top}px`;
-    this.name(view);
+    this.drawLabels(view);
   }
 
   /** Draw the names of the lanes. @param {View} view */
-  name(view) {
+  drawLabels(view) {
     const titles = sideNames(view);
     const signature = JSON.stringify([view.selection.thing, titles, this.diagrams.map(({ lanes }) => lanes.key)]);
     if (signature === this.last_drawn.labels) return;
@@ -248,13 +252,14 @@ export class SpaceTime {
     const over = element?.closest("[data-flight], [data-op]") ?? null;
     if (over === this.hovered) return;
     this.hovered = over;
-    this.light(this.eventOf(over) ?? this.cursor.shown());
+    this.highlight(this.eventOf(over) ?? this.cursor.focusedSpot());
   }
 
-  /** @param {Spot | null} shown */
-  light(shown) {
-    for (const diagram of this.diagrams) diagram.trace(shown?.[0] === diagram ? shown[1] : null);
-    setText(this.reading, shown ? eventName(shown) : "");
+  /** Trace an event in its diagram, and name it below; null: clear both. @param {Spot | null} spot */
+  highlight(spot) {
+    const [spotDiagram, event = null] = spot ?? [];
+    for (const diagram of this.diagrams) diagram.trace(diagram === spotDiagram ? event : null);
+    setText(this.reading, spot ? eventName(spot) : "");
   }
 
   /** @param {Element} element */
@@ -275,9 +280,9 @@ export class SpaceTime {
 
 /** @param {Element} element @returns {Thing | null} */
 function thingOf(element) {
-  const found = /** @type {HTMLElement | null} */ (element.closest("[data-flight], [data-op], .st-label"));
-  if (!found) return null;
-  const { flight: message, op, kind, id = "" } = found.dataset;
+  const target = /** @type {HTMLElement | null} */ (element.closest("[data-flight], [data-op], .st-label"));
+  if (!target) return null;
+  const { flight: message, op, kind, id = "" } = target.dataset;
   if (message) return { kind: "message", id: message };
   return op ? { kind: "operation", id: op } : { kind: /** @type {Kind} */ (kind), id };
 }
@@ -288,48 +293,48 @@ function thingOf(element) {
  * element, so that screen readers read its name.
  */
 class SpaceTimeCursor {
-  /** @param {App} app @param {SpaceTime} diagram */
-  constructor(app, diagram) {
+  /** @param {App} app @param {SpaceTime} spaceTime */
+  constructor(app, spaceTime) {
     this.app = app;
-    this.diagram = diagram;
+    this.spaceTime = spaceTime;
     this.layer = createElement("div", "st-cursor");
     /** The current event. @type {Spot | null} */
-    this.at = null;
+    this.spot = null;
     this.isFocused = false;
     this.forget();
   }
 
   /** Start over with another run. */
   forget() {
-    this.at = null;
-    this.renew(t("spacetime.enter"));
+    this.spot = null;
+    this.replaceButton(t("spacetime.enter"));
   }
 
   /** Return the focused event. */
-  shown() {
-    return this.isFocused ? this.at : null;
+  focusedSpot() {
+    return this.isFocused ? this.spot : null;
   }
 
-  /** @param {string} name */
-  renew(name) {
+  /** Replace the cursor's button by a new one with this name, and keep the focus. @param {string} name */
+  replaceButton(name) {
     const wasFocused = this.isFocused;
     const button = createElement("button", "st-event");
     button.type = "button";
     button.setAttribute("aria-label", name);
     button.addEventListener("keydown", (event) => this.press(event));
     button.addEventListener("click", () => this.choose());
-    button.addEventListener("focus", () => this.light(true));
-    button.addEventListener("blur", () => this.light(false));
+    button.addEventListener("focus", () => this.highlight(true));
+    button.addEventListener("blur", () => this.highlight(false));
     this.button = button;
     this.layer.replaceChildren(button);
     if (wasFocused) button.focus({ preventScroll: true });
   }
 
   /** @param {boolean} on */
-  light(on) {
+  highlight(on) {
     this.isFocused = on;
     // Before the first step, there's nothing to highlight.
-    this.diagram.light(this.shown());
+    this.spaceTime.highlight(this.focusedSpot());
   }
 
   /** @param {KeyboardEvent} event */
@@ -337,43 +342,43 @@ class SpaceTimeCursor {
     if (hasModifier(event) || !/^(Arrow|Home$|End$)/.test(event.key)) return;
     event.preventDefault();
     event.stopPropagation();
-    const found = this.target(event.key);
-    if (found) this.go(found);
+    const destination = this.target(event.key);
+    if (destination) this.go(destination);
   }
 
   /** Return the event that a key leads to; null: there is none. @param {string} key @returns {Spot | null} */
   target(key) {
-    const lanes = this.diagram.diagrams.flatMap((diagram) => diagram.lanes.list.map((lane) => ({ diagram, lane })));
-    if (!this.at) return firstNear(lanes, this.app.playhead.now());
-    const [diagram, event] = this.at;
-    const place = lanes.findIndex((one) => one.diagram === diagram && one.lane.id === event.lane);
-    const lane = lanes[place]?.lane;
-    if (key === "ArrowDown") return firstNear(lanes.slice(place + 1), event.at_us);
+    const lanes = this.spaceTime.diagrams.flatMap((diagram) => diagram.lanes.list.map((lane) => ({ diagram, lane })));
+    if (!this.spot) return firstNear(lanes, this.app.playhead.now());
+    const [diagram, event] = this.spot;
+    const index = lanes.findIndex((row) => row.diagram === diagram && row.lane.id === event.lane);
+    const lane = lanes[index]?.lane;
+    if (key === "ArrowDown") return firstNear(lanes.slice(index + 1), event.at_us);
     if (!lane) return null;
-    if (key === "ArrowUp") return firstNear(lanes.slice(0, place).reverse(), event.at_us);
+    if (key === "ArrowUp") return firstNear(lanes.slice(0, index).reverse(), event.at_us);
     const { timeline } = diagram;
-    const found = key.startsWith("Arrow")
+    const next = key.startsWith("Arrow")
       ? beside(timeline, lane, event, key === "ArrowRight" ? 1 : -1)
       : eventsOn(timeline, lane, timeline.from_us, Infinity).at(key === "Home" ? 0 : -1);
-    return found ? [diagram, found] : null;
+    return next ? [diagram, next] : null;
   }
 
   /** @param {Spot} destination */
   go(destination) {
-    this.at = destination;
-    const { scroll, scale } = this.diagram;
+    this.spot = destination;
+    const { scroll, scale } = this.spaceTime;
     // Ignore the event under a resting pointer.
-    this.diagram.hovered = null;
+    this.spaceTime.hovered = null;
     scroll.show(scale.x(destination[1].at_us));
-    this.renew(eventName(destination));
+    this.replaceButton(eventName(destination));
     this.place();
     this.button?.scrollIntoView({ block: "nearest", inline: "nearest" });
   }
 
   /** Move the focused element to its event. */
   place() {
-    const { diagrams, scale } = this.diagram;
-    const [diagram, event] = this.at ?? [diagrams[0], null];
+    const { diagrams, scale } = this.spaceTime;
+    const [diagram, event] = this.spot ?? [diagrams[0], null];
     const lane = event ? diagram.lanes.of.get(event.lane) : diagram?.lanes.list[0];
     if (!lane || !this.button) return;
     const x = scale.x(event?.at_us ?? this.app.playhead.now());
@@ -382,12 +387,13 @@ class SpaceTimeCursor {
 
   /** Select the event's thing, and go to its moment. */
   choose() {
-    if (!this.at) return;
-    const [{ lanes }, { kind, id, lane, at_us }] = this.at;
+    if (!this.spot) return;
+    const [{ lanes }, { kind, id, lane, at_us }] = this.spot;
     const { app } = this;
-    const happening = kind === "send" || kind === "receive" ? "message" : "operation";
     app.playhead.seek(Math.min(at_us, app.playhead.present()));
-    app.selection.select(kind === "state" ? (lanes.of.get(lane)?.kind ?? "node") : happening, id);
+    if (kind === "state") app.selection.select(lanes.of.get(lane)?.kind ?? "node", id);
+    else if (kind === "send" || kind === "receive") app.selection.select("message", id);
+    else app.selection.select("operation", id);
     app.redraw();
   }
 }

@@ -11,6 +11,10 @@ import { t } from "../../lib/words.js";
 
 /** The playhead's position while it's followed, as a share of the visible width. */
 const FOLLOWED = 0.86;
+/** With reduced motion, the diagram jumps instead, and the playhead starts again from this share. */
+const AFTER_JUMP = 0.2;
+/** A finger that moves fewer pixels than this taps. */
+const TAP_DISTANCE = 8;
 /** The room left of a position that is kept in view, in pixels. */
 const MARGIN = 8;
 /** Smaller scroll distances are rounding errors, in pixels. */
@@ -34,9 +38,10 @@ export class SpaceTimeScroll {
     this.isMoving = false;
     this.dragging = false;
     this.left = 0;
-    this.head = 0;
+    /** The playhead's position when it was last followed; -1: follow it again, even if it hasn't moved. */
+    this.followedX = 0;
     /** Following never scrolls further than this. */
-    this.kept = Infinity;
+    this.leftMax = Infinity;
     this.width = 0;
     this.height = 0;
     this.box.addEventListener("scroll", () => this.scrolled());
@@ -44,7 +49,8 @@ export class SpaceTimeScroll {
       this.width = Math.max(0, (entry?.contentRect.width ?? 0) - LABELS);
       this.height = entry?.contentRect.height ?? 0;
       // A box without a size can't have scrolled.
-      [this.left, this.head] = [this.box.scrollLeft, -1];
+      this.left = this.box.scrollLeft;
+      this.followedX = -1;
       onResize();
       app.redraw();
     }).observe(this.box);
@@ -61,7 +67,7 @@ export class SpaceTimeScroll {
   setFollowing(on) {
     this.following = on;
     this.button.hidden = on;
-    this.head = -1;
+    this.followedX = -1;
   }
 
   /** Return the part to draw, in pixels of the scale. It moves in steps. */
@@ -75,28 +81,30 @@ export class SpaceTimeScroll {
   follow(x, isLive, isMoving) {
     if (isLive && !this.wasLive) this.setFollowing(true);
     this.wasLive = isLive;
-    if (!this.following || this.dragging || x === this.head) return;
-    this.head = x;
-    const place = x - this.left;
+    if (!this.following || this.dragging || x === this.followedX) return;
+    this.followedX = x;
+    const offset = x - this.left;
     // Scroll only if the playhead leaves the visible part: while it's paused, or with reduced motion.
-    const isSeen = place > 0.05 * this.width && place < 0.9 * this.width && this.left <= this.kept;
+    const isSeen = offset > 0.05 * this.width && offset < 0.9 * this.width && this.left <= this.leftMax;
     if (isSeen && (!isMoving || this.app.reducedMotion.matches)) return;
-    const left = x - (isMoving && this.app.reducedMotion.matches ? 0.2 : FOLLOWED) * this.width;
-    this.goTo(Math.min(left, this.kept));
+    const share = isMoving && this.app.reducedMotion.matches ? AFTER_JUMP : FOLLOWED;
+    const left = x - share * this.width;
+    this.goTo(Math.min(left, this.leftMax));
   }
 
   /** Follow the playhead only as far as a position stays visible. @param {number} x Infinity: all the way */
   keep(x) {
-    if (x - MARGIN === this.kept) return;
-    [this.kept, this.head] = [x - MARGIN, -1];
+    if (x - MARGIN === this.leftMax) return;
+    this.leftMax = x - MARGIN;
+    this.followedX = -1;
   }
 
   /** @param {number} left */
   goTo(left) {
-    const whole = Math.round(Math.max(0, left));
-    if (whole === this.left) return;
-    this.left = whole;
-    this.box.scrollLeft = whole;
+    const rounded = Math.round(Math.max(0, left));
+    if (rounded === this.left) return;
+    this.left = rounded;
+    this.box.scrollLeft = rounded;
   }
 
   /**
@@ -115,14 +123,14 @@ export class SpaceTimeScroll {
     const at_us = this.scale().time(this.left);
     change();
     if (!this.following) this.goTo(this.scale().x(at_us));
-    this.head = -1;
+    this.followedX = -1;
   }
 
   // Pointer
 
   /** @param {HTMLElement} plane @param {HTMLElement} ruler */
   listen(plane, ruler) {
-    let began = { x: 0, y: 0 };
+    let pressedAt = { x: 0, y: 0 };
     /** @param {PointerEvent} event */
     const seek = (event) => {
       const { left, width } = plane.getBoundingClientRect();
@@ -132,7 +140,7 @@ export class SpaceTimeScroll {
     plane.addEventListener("pointerdown", (event) => {
       const target = /** @type {Element} */ (event.target);
       if (event.button !== 0 || target.closest(CLICKABLE)) return;
-      began = { x: event.clientX, y: event.clientY };
+      pressedAt = { x: event.clientX, y: event.clientY };
       // Below the axis, dragging a finger scrolls, and a tap moves the playhead.
       if (event.pointerType !== "mouse" && !ruler.contains(target)) return;
       this.dragging = true;
@@ -142,8 +150,9 @@ export class SpaceTimeScroll {
     plane.addEventListener("pointermove", (event) => this.dragging && seek(event));
     plane.addEventListener("pointerup", (event) => {
       const target = /** @type {Element} */ (event.target);
-      const still = Math.hypot(event.clientX - began.x, event.clientY - began.y) < 8;
-      if (!this.dragging && event.pointerType !== "mouse" && still && !target.closest(CLICKABLE)) seek(event);
+      const distance = Math.hypot(event.clientX - pressedAt.x, event.clientY - pressedAt.y);
+      const isTap = !this.dragging && event.pointerType !== "mouse" && distance < TAP_DISTANCE;
+      if (isTap && !target.closest(CLICKABLE)) seek(event);
       this.dragging = false;
     });
     plane.addEventListener("pointercancel", () => (this.dragging = false));

@@ -16,7 +16,7 @@ const EXTEND_MS = 250;
 /** How often to update the clock while time runs, in ms of wall-clock time. */
 const CLOCK_MS = 80;
 /** The strip's width in SVG units. */
-const WIDE = 1000;
+const STRIP_WIDTH = 1000;
 
 /** @implements {Part} */
 export class TimeControls {
@@ -34,12 +34,12 @@ export class TimeControls {
     );
     this.now_us = -1;
     this.skipped_us = 0;
-    this.read_ms = -Infinity;
+    this.clockDrawn_ms = -Infinity;
     /** What the scrubber and the strip show. */
     this.last_drawn = { signature: "", timeline: /** @type {Timeline | null} */ (null) };
     this.extended_ms = -Infinity;
     /** The slider that the user is moving. Nothing else changes it. @type {HTMLInputElement | null} */
-    this.held = null;
+    this.draggedSlider = null;
     this.listen();
     this.startSpeed(app.boot.speed);
   }
@@ -62,11 +62,11 @@ export class TimeControls {
     );
     // The range may be EXTEND_MS old, and lack a past that has just been loaded.
     for (const start of ["focus", "pointerdown"])
-      this.scrub.addEventListener(start, () => this.app.view && this.extend(this.app.view));
-    this.scrub.addEventListener("pointerdown", () => (this.held = this.scrub));
+      this.scrub.addEventListener(start, () => this.app.view && this.updateRange(this.app.view));
+    this.scrub.addEventListener("pointerdown", () => (this.draggedSlider = this.scrub));
     for (const end of ["pointerup", "pointercancel", "change"]) {
       this.scrub.addEventListener(end, () => {
-        this.held = null;
+        this.draggedSlider = null;
         this.extended_ms = -Infinity;
       });
     }
@@ -84,24 +84,24 @@ export class TimeControls {
     this.speed.max = String(Math.log10(speeds.max));
     this.speed.value = String(Math.log10(speeds.default));
     this.speed.addEventListener("input", () => {
-      this.held = this.speed;
-      this.read(this.chosen);
+      this.draggedSlider = this.speed;
+      this.showSpeed(this.chosenSpeed);
     });
     this.speed.addEventListener("change", async () => {
       // Hold the slider until the server has changed the speed, or it would jump back.
-      await this.travel.setSpeed(this.chosen);
-      if (this.held === this.speed) this.held = null;
+      await this.travel.setSpeed(this.chosenSpeed);
+      if (this.draggedSlider === this.speed) this.draggedSlider = null;
     });
-    this.read(speeds.default);
+    this.showSpeed(speeds.default);
   }
 
   /** The slider's speed, rounded to three digits. */
-  get chosen() {
+  get chosenSpeed() {
     return Number((10 ** Number(this.speed.value)).toPrecision(3));
   }
 
   /** @param {number} speed */
-  read(speed) {
+  showSpeed(speed) {
     const reading =
       speed >= 1 ? t("time.real") : t("time.reading", { seconds: Number((0.001 / speed).toPrecision(2)) });
     this.shownSpeed = speed;
@@ -134,28 +134,34 @@ export class TimeControls {
   /** @param {View} view */
   move(view) {
     const { playhead } = this.app;
-    const { at_us, isLive, isMoving } = view;
-    if (this.held !== this.speed && playhead.speed !== this.shownSpeed) {
+    if (this.draggedSlider !== this.speed && playhead.speed !== this.shownSpeed) {
       this.speed.value = String(Math.log10(playhead.speed));
-      this.read(playhead.speed);
+      this.showSpeed(playhead.speed);
     }
     const wall_ms = playhead.wall_ms();
-    if (wall_ms - this.extended_ms >= EXTEND_MS && !this.held) {
+    if (wall_ms - this.extended_ms >= EXTEND_MS && !this.draggedSlider) {
       this.extended_ms = wall_ms;
-      this.extend(view);
+      this.updateRange(view);
       this.announce(view);
     }
+    this.drawClock(view, wall_ms);
+  }
+
+  /** Show the view's time on the clock and the scrubber. @param {View} view @param {number} wall_ms */
+  drawClock(view, wall_ms) {
+    const { at_us, isLive, isMoving } = view;
     const { skipped_us } = view.scene.cluster;
     const isSame = at_us === this.now_us && skipped_us === this.skipped_us;
     // No one can read a faster clock, and each update costs a layout.
-    if (isSame || (isMoving && wall_ms - this.read_ms < CLOCK_MS)) return;
+    if (isSame || (isMoving && wall_ms - this.clockDrawn_ms < CLOCK_MS)) return;
     this.skipped_us = skipped_us;
-    this.read_ms = wall_ms;
+    this.clockDrawn_ms = wall_ms;
     this.now_us = at_us;
-    const [clock, text] = [byId("clock", HTMLElement), clockText(at_us, skipped_us)];
+    const clock = byId("clock", HTMLElement);
+    const text = clockText(at_us, skipped_us);
     if (text.length !== clock.textContent.length) clock.style.setProperty("--letters", String(text.length));
     setText(clock, text);
-    if (!isLive && this.held !== this.scrub) this.scrub.value = String(at_us);
+    if (!isLive && this.draggedSlider !== this.scrub) this.scrub.value = String(at_us);
     if (!isMoving) this.announce(view);
   }
 
@@ -166,7 +172,7 @@ export class TimeControls {
   }
 
   /** The scrubber's range is the whole run, even if parts of it aren't loaded. @param {View} view */
-  extend({ at_us, isLive }) {
+  updateRange({ at_us, isLive }) {
     const { starts_us: from_us, timeline } = this.app.run;
     const to_us = Math.max(this.app.playhead.present(), from_us + 1);
     const signature = `${from_us} ${to_us} ${timeline.size}`;
@@ -174,7 +180,7 @@ export class TimeControls {
     if (isNew) {
       this.last_drawn = { timeline, signature };
       Object.assign(this.scrub, { min: String(from_us), max: String(to_us) });
-      this.mark(timeline, from_us, to_us);
+      this.drawTicks(timeline, from_us, to_us);
     }
     if (isLive || isNew) this.scrub.value = String(isLive ? to_us : at_us);
   }
@@ -185,8 +191,8 @@ export class TimeControls {
    * @param {number} from_us
    * @param {number} to_us
    */
-  mark(timeline, from_us, to_us) {
-    const place = (/** @type {number} */ at_us) => (((at_us - from_us) / (to_us - from_us)) * WIDE).toFixed(1);
+  drawTicks(timeline, from_us, to_us) {
+    const xOf = (/** @type {number} */ at_us) => (((at_us - from_us) / (to_us - from_us)) * STRIP_WIDTH).toFixed(1);
     const isShown = (/** @type {{ at_us: number }} */ { at_us }) => at_us >= from_us && at_us <= to_us;
     const endings = talliesOf(timeline).endings.filter(isShown);
     const violations = timeline
@@ -194,9 +200,9 @@ export class TimeControls {
       .filter(({ fields }, i, all) => fields?.word === "violated" && all[i - 1]?.fields?.word !== "violated");
     violations.push(...timeline.ids("stale_read").flatMap((id) => timeline.versions("stale_read", id)));
     const lines = [
-      endings.filter(({ outcome }) => outcome === "fail").map(({ at_us }) => `M${place(at_us)} 0V10`),
-      endings.filter(({ outcome }) => outcome === "unknown").map(({ at_us }) => `M${place(at_us)} 5V10`),
-      [...new Set(violations.filter(isShown).map(({ at_us }) => `M${place(at_us)} 0V10`))],
+      endings.filter(({ outcome }) => outcome === "fail").map(({ at_us }) => `M${xOf(at_us)} 0V10`),
+      endings.filter(({ outcome }) => outcome === "unknown").map(({ at_us }) => `M${xOf(at_us)} 5V10`),
+      [...new Set(violations.filter(isShown).map(({ at_us }) => `M${xOf(at_us)} 0V10`))],
     ];
     for (const [i, path] of this.marks.entries()) {
       const d = lines[i]?.join("") ?? "";
@@ -205,6 +211,7 @@ export class TimeControls {
   }
 }
 
+/** The moves through time that the time bar and the keyboard share. A turn is the start or end of an operation. */
 export class Travel {
   /** @param {App} app */
   constructor(app) {
