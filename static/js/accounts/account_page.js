@@ -11,8 +11,8 @@ addEventListener("hashchange", fillInCode);
 fillInCode();
 
 for (const form of document.querySelectorAll("form")) {
-  if (form.hasAttribute("data-forgets")) before(form, removeAccountTokens);
-  if (form.hasAttribute("data-keeps")) before(form, keepsAll);
+  if (form.hasAttribute("data-forgets")) beforeSubmit(form, removeAccountTokens);
+  if (form.hasAttribute("data-keeps")) beforeSubmit(form, keepTokens);
 }
 
 /** Fill in the code from the link's fragment, which browsers don't send to the server. */
@@ -32,14 +32,17 @@ function fillInCode() {
  * @param {HTMLFormElement} form
  * @param {() => Promise<unknown>} act false: don't submit
  */
-function before(form, act) {
-  const submit = async () => (await act()) !== false && form.submit();
+function beforeSubmit(form, act) {
+  const submit = async () => {
+    const result = await act();
+    if (result !== false) form.submit();
+  };
   onSubmit(form, oneAtATime(submit));
 }
 
 /** Keep the access tokens of the account's classes in this browser when the account is deleted. */
-async function keepsAll() {
-  const areHere = await storeAccountTokens();
-  setText(byId("delete-problem"), areHere ? "" : t("account.keys_not_here"));
-  return areHere;
+async function keepTokens() {
+  const areStored = await storeAccountTokens();
+  setText(byId("delete-problem"), areStored ? "" : t("account.keys_not_here"));
+  return areStored;
 }

@@ -1,7 +1,7 @@
 /**
  * A student's page of a class: their assignments with their receipts, and the way into a live class.
  *
- * @import { Assignment, Item, Sheet } from "./hand_in.js"
+ * @import { AssignedChapter, AssignedItem, ItemResult, AssignmentSheet } from "./hand_in.js"
  */
 import { html, nothing } from "lit";
 import { forgetToken, openWithLink, renewCookie } from "../classroom/access_tokens.js";
@@ -22,6 +22,7 @@ const dialog = new Dialog();
 /** The token that this page has last seen working. */
 let workingToken = "";
 
+/** Fetch the student's assignments and draw them, or say why they have no access. */
 async function load() {
   await openWithLink(id, "student", "assignments");
   const requests = studentRequests(id);
@@ -46,11 +47,11 @@ async function load() {
   );
 }
 
-/** @param {Sheet} sheet */
+/** @param {AssignmentSheet} sheet */
 function draw(sheet) {
   const { now_ms, assignments } = sheet;
   // The next deadline first, and then those that have passed, the latest first.
-  const isOver = (/** @type {Assignment} */ { due_ms }) => Number(due_ms < now_ms);
+  const isOver = (/** @type {AssignedChapter} */ { due_ms }) => Number(due_ms < now_ms);
   const sorted = assignments.toSorted(
     (a, b) => isOver(a) - isOver(b) || Math.abs(a.due_ms - now_ms) - Math.abs(b.due_ms - now_ms),
   );
@@ -59,7 +60,7 @@ function draw(sheet) {
   show(
     html`${identity(sheet)}
       ${sheet.is_taught ? html`<p class="card notice"><b>${t("assignment.live")}</b><a class="button primary" href=${live}>${t("assignment.join_live")}</a></p>` : nothing}
-      ${sorted.length ? sorted.map((one) => card(one, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}${about(sheet)}`,
+      ${sorted.length ? sorted.map((assignment) => card(assignment, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}${about(sheet)}`,
     byId("assignments"),
   );
 }
@@ -74,10 +75,10 @@ function signOutButton() {
   return button(`${t("assignment.sign_out")}…`, ask, "link-button");
 }
 
-/** Who is working here, and which other devices say that they're the same student. @param {Sheet} sheet */
+/** Who is working here, and which other devices say that they're the same student. @param {AssignmentSheet} sheet */
 function identity({ name, is_unconfirmed, claimants }) {
   const requests = studentRequests(id);
-  const claim = (/** @type {Sheet["claimants"][number]} */ other) => {
+  const claim = (/** @type {AssignmentSheet["claimants"][number]} */ other) => {
     const answer = (/** @type {boolean} */ is_same) => () =>
       requests.do({ type: "answer_claim", member: other.id, is_same }).then(load);
     return html`<div class="card notice"><p>${t("assignment.claim", { name: other.name, at: moment(other.joined_ms) })}</p>
@@ -88,52 +89,68 @@ function identity({ name, is_unconfirmed, claimants }) {
     ${is_unconfirmed ? html`<p class="card notice">${t("assignment.unconfirmed")}</p>` : nothing}${claimants.map(claim)}`;
 }
 
-/** @param {Assignment} assignment @param {number} now_ms */
-function card({ chapter, title, due_ms, items, results }, now_ms) {
-  const points = Object.values(results).reduce((sum, one) => sum + one.points, 0);
+/** @param {AssignedChapter} assignment @param {number} now_ms */
+function card(assignment, now_ms) {
+  const { chapter, title, due_ms, items, results } = assignment;
+  const points = Object.values(results).reduce((sum, result) => sum + result.points, 0);
   const max = items.filter(({ is_graded }) => is_graded).length;
-  const hasResult = (/** @type {Item} */ { is_graded, kind }) => is_graded || kind === "exercise";
-  const next = items.find((item) => hasResult(item) && !results[item.key]);
-  const row = (/** @type {Item} */ item) => {
-    const { key, kind, path } = item;
-    const result = results[key];
-    const address = path
-      ? addressFor(path, `${id}/${chapter}/${key}`)
-      : urlOf(`class/${id}/questions/${chapter}#${key}`);
-    const receipt = result
-      ? ` · ${t("assignment.receipt", { receipt: result.receipt, at: moment(result.at_ms) })}`
-      : "";
-    const saveCode = () => studentRequests(id).save(`assignments/${chapter}/${key}`, fileName(item.title, "code.py"));
-    const code =
-      kind === "exercise" && result ? html` · ${button(t("assignment.code"), saveCode, "link-button")}` : nothing;
-    return html`<li><div><b>${item.title}</b><small>${t(`item.${kind}`)}${receipt}${code}</small></div>
-      ${result ? html`<span class="result" data-word=${result.is_late && !result.is_counted ? "late" : result.word}>${resultText(result)}</span>` : nothing}
-      <a class=${item === next ? "button primary" : "button"} href=${address}
-        aria-label="${t(result ? "assignment.open" : "assignment.start")}: ${item.title}">${t(result ? "assignment.open" : "assignment.start")}</a></li>`;
-  };
+  const needsHandIn = (/** @type {AssignedItem} */ { is_graded, kind }) => is_graded || kind === "exercise";
+  const next = items.find((item) => needsHandIn(item) && !results[item.key]);
+  const rows = items.map((item) => itemRow(item, assignment, item === next));
   return html`<section class="card" data-chapter=${chapter}>
     <h2>${title}</h2>
     <p>${t(now_ms > due_ms ? "assignment.was_due" : "assignment.due", { at: moment(due_ms) })} · ${t("assignment.points", { points, max })}</p>
     <p class="soft">${t("assignment.rules")}</p>
-    <ol class="assignment-items">${items.map(row)}</ol>
+    <ol class="assignment-items">${rows}</ol>
   </section>`;
 }
 
-/** @param {Sheet} sheet */
+/**
+ * @param {AssignedItem} item
+ *
+ * @param {AssignedChapter} assignment
+ *
+ * @param {boolean} isNext whether it's the first one left to do
+ */
+function itemRow({ key, kind, path, title }, { chapter, results }, isNext) {
+  const result = results[key];
+  const address = path ? addressFor(path, `${id}/${chapter}/${key}`) : urlOf(`class/${id}/questions/${chapter}#${key}`);
+  const linkText = t(result ? "assignment.open" : "assignment.start");
+  const receipt = result ? ` · ${receiptText(result)}` : "";
+  const saveCode = () => studentRequests(id).save(`assignments/${chapter}/${key}`, fileName(title, "code.py"));
+  const hasCode = kind === "exercise" && result;
+  const codeButton = hasCode ? html` · ${button(t("assignment.code"), saveCode, "link-button")}` : nothing;
+  return html`<li><div><b>${title}</b><small>${t(`item.${kind}`)}${receipt}${codeButton}</small></div>
+      ${result ? resultBadge(result) : nothing}
+      <a class=${isNext ? "button primary" : "button"} href=${address}
+        aria-label="${linkText}: ${title}">${linkText}</a></li>`;
+}
+
+/** @param {ItemResult} result */
+function resultBadge(result) {
+  const word = result.is_late && !result.is_counted ? "late" : result.word;
+  return html`<span class="result" data-word=${word}>${resultText(result)}</span>`;
+}
+
+/** @param {ItemResult} result */
+function receiptText({ receipt, at_ms }) {
+  return t("assignment.receipt", { receipt, at: moment(at_ms) });
+}
+
+/** Return the card with the student's ID, their own link, and their receipts. @param {AssignmentSheet} sheet */
 function about({ title, name, student_id, may_set_id, assignments }) {
   const requests = studentRequests(id);
   const saveId = async (/** @type {FormData} */ fields) => {
     if (await requests.do({ type: "set_student_id", student_id: String(fields.get("id")) })) await load();
   };
   const saveReceipts = () => {
-    const lines = assignments.flatMap(({ title: chapter, items, results }) =>
-      items.flatMap(({ key, title: item }) => {
-        const result = results[key];
-        return result
-          ? `${chapter}, ${item}: ${resultText(result)}. ${t("assignment.receipt", { receipt: result.receipt, at: moment(result.at_ms) })}`
-          : [];
-      }),
-    );
+    const lines = [];
+    for (const assignment of assignments) {
+      for (const item of assignment.items) {
+        const result = assignment.results[item.key];
+        if (result) lines.push(`${assignment.title}, ${item.title}: ${resultText(result)}. ${receiptText(result)}`);
+      }
+    }
     download(new Blob([[title, `${name} ${student_id}`, ...lines, ""].join("\n")]), fileName(title, "receipts.txt"));
   };
   const idForm = html`<form class="form-field" @submit=${onFields(saveId)}><label for="student-id">${t("assignment.your_id")}</label>

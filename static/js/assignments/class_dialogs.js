@@ -3,12 +3,12 @@
  *
  * @import { ChapterSummary, ClassRequests, ClassSummary } from "../classroom/requests.js"
  * @import { ClassCommand } from "../wire.js"
- * @import { Result } from "./hand_in.js"
+ * @import { ItemResult } from "./hand_in.js"
  * @typedef {{ id: string, name: string, student_id: string, joined_ms: number, is_linked: boolean, attended: number[],
- *   claims: string | null, results: Record<string, Record<string, Result>> }} Student
+ *   claims: string | null, results: Record<string, Record<string, ItemResult>> }} Student
  * @typedef {{ id: string, name: string, joined_ms: number, into: string | null }} RemovedStudent
- * @typedef {{ class_id: string, has_lti: boolean, limits: Record<string, number> }} Boot
- * @typedef {{ boot: Boot, requests: ClassRequests, summary: ClassSummary, students: Student[],
+ * @typedef {{ class_id: string, has_lti: boolean, limits: Record<string, number> }} ClassPageBoot
+ * @typedef {{ boot: ClassPageBoot, requests: ClassRequests, summary: ClassSummary, students: Student[],
  *   removed: RemovedStudent[], draw(): void, load(): Promise<void>, send(command: ClassCommand): Promise<void> }} Page
  */
 import { html, live, nothing } from "lit";
@@ -24,8 +24,37 @@ import { resultText } from "./hand_in.js";
 
 const MINUTE_MS = 60_000;
 
-/** @param {Result} result */
+/** @param {ItemResult} result */
 const canBeCounted = ({ is_late, word }) => is_late && word !== "wrong";
+
+/**
+ * Return the cells for a student's vote in a live class.
+ *  @param {{ title: string | null, is_right: boolean | null, at_ms: number }} vote
+ */
+function voteRow({ title, is_right, at_ms }) {
+  const verdict = is_right ? "results.right" : "results.key.wrong";
+  return [title ?? t("item.sandbox"), t(is_right === null ? "hand_in.result.answered" : verdict), moment(at_ms)];
+}
+
+/**
+ * Return a table of hand-ins or votes, or a note that there are none.
+ *  @param {string} title  @param {string} note  @param {unknown[][]} rows
+ */
+function resultTable(title, note, rows) {
+  const [firstRow] = rows;
+  if (!firstRow) return html`<p class="soft">${note}</p>`;
+  // Votes have no receipt.
+  const heads = ["item", "result", "time", "receipt"]
+    .slice(0, firstRow.length)
+    .map((name) => t(`results.head.${name}`));
+  return table(title, heads, rows, { isTitled: true });
+}
+
+/** Return true if a student has only joined: no platform, no attendance, and no hand-in. @param {Student} student */
+function isIdle({ attended, results, is_linked }) {
+  const hasHandedIn = Object.values(results).some((ofChapter) => Object.keys(ofChapter).length > 0);
+  return !is_linked && attended.length === 0 && !hasHandedIn;
+}
 
 export class ClassDialogs {
   /** @param {Page} page */
@@ -34,7 +63,10 @@ export class ClassDialogs {
     this.dialog = new Dialog();
   }
 
-  /** Close the dialog after a request, unless it fails. @param {string} path @param {string} method @param {object} [body] */
+  /**
+   * Close the dialog after a request, unless it fails.
+   *  @param {string} path  @param {string} method  @param {object} [body]
+   */
   async submit(path, method, body) {
     const answer = await this.dialog.settle(this.page.requests.ask(path, method, body));
     await this.page.load();
@@ -154,18 +186,18 @@ export class ClassDialogs {
       this.dialog.confirm(t("lti.connect"), t("lti.offered", { title: offered }), () => this.submit("lti", "POST"));
   }
 
-  /** @param {ChapterSummary} chapter */
+  /** Edit an assignment's deadline and optional items, or withdraw it. @param {ChapterSummary} chapter */
   assignment({ id, title, assigned, extras, due_ms, number }) {
     const { boot, requests } = this.page;
     const due = new Date(due_ms ?? 0);
-    const local = new Date(due.getTime() - due.getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16);
+    const localDeadline = new Date(due.getTime() - due.getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 16);
     const save = (/** @type {FormData} */ fields) => {
       const typed = String(fields.get("due"));
       // A deadline of 23:59 includes that minute.
       const chosen_ms = new Date(typed).getTime() + MINUTE_MS - 1;
       const assign = () =>
         this.send({ type: "assign", chapter: id, due_ms: chosen_ms, extras: fields.getAll("extra").map(String) });
-      if (typed === local || chosen_ms > this.page.summary.now_ms) void assign();
+      if (typed === localDeadline || chosen_ms > this.page.summary.now_ms) void assign();
       else this.dialog.confirm(t("assignment.past"), t("assignment.past_about", { at: moment(chosen_ms) }), assign);
     };
     const assignedKeys = new Set(assigned.map(({ key }) => key));
@@ -176,7 +208,7 @@ export class ClassDialogs {
       t("assignment.of", { title }),
       () => html`<form class="form" @submit=${onFields(save)}>
         <p>${t("assignment.has", { lessons: count("lesson"), questions: count("question") })}</p>
-        <label class="form-field">${t("assignment.deadline")}<input name="due" type="datetime-local" required value=${local}>
+        <label class="form-field">${t("assignment.deadline")}<input name="due" type="datetime-local" required value=${localDeadline}>
           <small>${t("assignment.deadline_about")} ${number || !count("question") ? "" : t("assignment.own_questions")}</small></label>
         ${this.lateWork(id)}
         ${extras.length ? html`<fieldset><legend>${t(number ? "assignment.extras" : "assignment.own_extras")}</legend>${extras.map(extra)}</fieldset>` : nothing}
@@ -207,26 +239,30 @@ export class ClassDialogs {
   handIns(member) {
     const { page } = this;
     const results = page.students.find(({ id }) => id === member)?.results ?? {};
-    return page.summary.chapters.flatMap(({ id: chapter, title: chapterTitle, assigned }) =>
-      assigned.flatMap(({ key, title }) => {
-        const result = results[chapter]?.[key];
-        if (!result) return [];
-        const { receipt, is_counted } = result;
-        const toggle = () => page.send({ type: "count_late_work", chapter, receipts: [receipt], counts: !is_counted });
-        const change = html`<br>${button(t(is_counted ? "results.uncount" : "results.count"), toggle, "link-button")}`;
-        return [
-          [
-            `${chapterTitle}: ${title}`,
-            html`${resultText(result)}${canBeCounted(result) ? change : nothing}`,
-            moment(result.at_ms),
-            receipt,
-          ],
-        ];
-      }),
-    );
+    const rows = [];
+    for (const chapter of page.summary.chapters) {
+      for (const item of chapter.assigned) {
+        const result = results[chapter.id]?.[item.key];
+        if (!result) continue;
+        const cell = this.resultCell(chapter.id, result);
+        rows.push([`${chapter.title}: ${item.title}`, cell, moment(result.at_ms), result.receipt]);
+      }
+    }
+    return rows;
   }
 
-  /** @param {Student} student */
+  /**
+   * Return a result's text. Late work gets a button that counts it, or undoes that.
+   *  @param {string} chapter  @param {ItemResult} result
+   */
+  resultCell(chapter, result) {
+    const { receipt, is_counted } = result;
+    const toggle = () => this.page.send({ type: "count_late_work", chapter, receipts: [receipt], counts: !is_counted });
+    const toggleButton = html`<br>${button(t(is_counted ? "results.uncount" : "results.count"), toggle, "link-button")}`;
+    return html`${resultText(result)}${canBeCounted(result) ? toggleButton : nothing}`;
+  }
+
+  /** Show a student's hand-ins, votes, and attendance, and what the teacher can change. @param {Student} student */
   async student(student) {
     const { dialog, page } = this;
     const { requests, boot } = page;
@@ -242,18 +278,9 @@ export class ClassDialogs {
         (other) => html`<li><span>${t("results.merged", { name: other.name, at: moment(other.joined_ms) })}</span>
         ${button(t("results.separate"), () => this.send({ type: "restore_member", member: other.id }), "small")}</li>`,
       );
-    const votes = answers.map(
-      (/** @type {{ title: string | null, is_right: boolean | null, at_ms: number }} */ one) => [
-        one.title ?? t("item.sandbox"),
-        t(one.is_right === null ? "hand_in.result.answered" : one.is_right ? "results.right" : "results.key.wrong"),
-        moment(one.at_ms),
-      ],
-    );
-    const heads = ["item", "result", "time", "receipt"].map((one) => t(`results.head.${one}`));
-    const list = (/** @type {string} */ code, /** @type {string} */ none, /** @type {unknown[][]} */ rows) =>
-      rows.length
-        ? table(t(code), heads.slice(0, rows[0]?.length), rows, { isTitled: true })
-        : html`<p class="soft">${t(none)}</p>`;
+    // Counting late work changes these while the dialog is open.
+    const handIns = () => resultTable(t("results.hand_ins"), t("results.hand_ins_none"), this.handIns(id));
+    const votes = resultTable(t("results.votes"), t("results.votes_none"), answers.map(voteRow));
     const edit = (/** @type {FormData} */ fields) =>
       this.send({
         type: "edit_member",
@@ -263,7 +290,7 @@ export class ClassDialogs {
       });
     dialog.open(
       name,
-      () => html`${list("results.hand_ins", "results.hand_ins_none", this.handIns(id))}${list("results.votes", "results.votes_none", votes)}
+      () => html`${handIns()}${votes}
         <p>${t("results.came", { days: attended.map(day).join(", ") }, attended.length)} ${student.is_linked ? t("lti.student") : ""}</p>
         <form class="form-row section" @submit=${onFields(edit)}>
           <label class="form-field">${t("results.name")}<input name="name" required maxlength=${boot.limits.name} value=${name}></label>
@@ -289,18 +316,18 @@ export class ClassDialogs {
 
   /** @param {Student} student */
   merge({ id, name }) {
-    const others = this.page.students.filter((one) => one.id !== id);
+    const others = this.page.students.filter((student) => student.id !== id);
     const merge = (/** @type {FormData} */ fields) => {
-      const other = others.find((one) => one.id === fields.get("other"));
+      const other = others.find((student) => student.id === fields.get("other"));
       // The platform's name and ID are the official ones.
-      const [member, into] = other?.is_linked ? [id, other.id] : [other?.id ?? "", id];
-      return this.send({ type: "merge_members", member, into });
+      if (other?.is_linked) return this.send({ type: "merge_members", member: id, into: other.id });
+      return this.send({ type: "merge_members", member: other?.id ?? "", into: id });
     };
     this.dialog.open(
       t("results.merge"),
       () => html`<form class="form" @submit=${onFields(merge)}>
         <label class="form-field">${t("results.merge_who", { name })}<select name="other" required><option></option>
-          ${others.map((one) => html`<option value=${one.id}>${one.name} ${one.student_id}</option>`)}</select></label>
+          ${others.map((student) => html`<option value=${student.id}>${student.name} ${student.student_id}</option>`)}</select></label>
         <p>${t("results.merge_about")}</p><p><button class="button primary">${t("results.merge")}</button></p></form>`,
     );
   }
@@ -347,24 +374,24 @@ export class ClassDialogs {
     const students = this.page.students.toSorted((a, b) => b.joined_ms - a.joined_ms);
     /** @type {Set<string>} */
     const chosen = new Set();
-    let last = 0;
-    const choose = (/** @type {Student[]} */ some, /** @type {boolean} */ on) => {
-      for (const { id } of some) chosen[on ? "add" : "delete"](id);
+    let lastClicked = 0;
+    const choose = (/** @type {Student[]} */ group, /** @type {boolean} */ isChosen) => {
+      for (const { id } of group) {
+        if (isChosen) chosen.add(id);
+        else chosen.delete(id);
+      }
       dialog.draw();
     };
-    const row = (/** @type {Student} */ one, /** @type {number} */ place) => {
+    const row = (/** @type {Student} */ student, /** @type {number} */ index) => {
       const click = (/** @type {MouseEvent} */ { shiftKey }) => {
-        const from = shiftKey ? last : place;
-        last = place;
-        choose(students.slice(Math.min(from, place), Math.max(from, place) + 1), !chosen.has(one.id));
+        const from = shiftKey ? lastClicked : index;
+        lastClicked = index;
+        choose(students.slice(Math.min(from, index), Math.max(from, index) + 1), !chosen.has(student.id));
       };
-      return html`<li><label class="check"><input type="checkbox" .checked=${live(chosen.has(one.id))} @click=${click}>${one.name}</label>
-        <span class="soft">${moment(one.joined_ms)}</span></li>`;
+      return html`<li><label class="check"><input type="checkbox" .checked=${live(chosen.has(student.id))} @click=${click}>${student.name}</label>
+        <span class="soft">${moment(student.joined_ms)}</span></li>`;
     };
-    const idle = students.filter(
-      ({ attended, results, is_linked }) =>
-        !is_linked && !attended.length && !Object.values(results).flatMap(Object.keys).length,
-    );
+    const idle = students.filter(isIdle);
     const remove = () => chosen.size && this.send({ type: "remove_members", members: [...chosen] });
     dialog.open(
       t("results.remove"),

@@ -3,8 +3,8 @@
  *
  * @import { ChapterSummary, ClassSummary, ItemSummary } from "../classroom/requests.js"
  * @import { ClassCommand } from "../wire.js"
- * @import { Boot, RemovedStudent, Student } from "./class_dialogs.js"
- * @import { Result } from "./hand_in.js"
+ * @import { ClassPageBoot, RemovedStudent, Student } from "./class_dialogs.js"
+ * @import { ItemResult } from "./hand_in.js"
  */
 import { html, nothing, repeat } from "lit";
 import { isLinkSaved, loadAccountTokens, openWithLink, renewCookie, tokenFor } from "../classroom/access_tokens.js";
@@ -30,7 +30,7 @@ const ROWS_SHOWN = 50;
 const DECIMAL = (0.5).toLocaleString().includes(",") ? "comma" : "point";
 
 class ClassPage {
-  /** @param {Boot} boot */
+  /** @param {ClassPageBoot} boot */
   constructor(boot) {
     this.boot = boot;
     this.requests = new ClassRequests(boot.class_id, tokenFor(boot.class_id, "teacher") ?? "");
@@ -43,21 +43,31 @@ class ClassPage {
     /** The number of the class's events that the results include, and when they were loaded. */
     this.loaded = { seq: 0, ms: -Infinity };
     this.showsAll = false;
-    this.pictures = new Map([...byId("pictures", HTMLTemplateElement).content.children].map((one) => [one.id, one]));
+    const pictures = [...byId("pictures", HTMLTemplateElement).content.children];
+    this.pictures = new Map(pictures.map((picture) => [picture.id, picture]));
   }
 
   /** @param {boolean} [isEager] whether the teacher is waiting for a change */
   async load(isEager = true) {
     const summary = await this.requests.ask();
-    const problem =
-      "error" in summary && (this.requests.token ? reasonOf(summary) : t("class.no_token", { id: this.requests.id }));
-    setText(byId("class-problem"), problem || "");
-    if (problem) return;
+    if ("error" in summary) {
+      const { id, token } = this.requests;
+      setText(byId("class-problem"), token ? reasonOf(summary) : t("class.no_token", { id }));
+      return;
+    }
+    setText(byId("class-problem"), "");
     this.summary = summary;
-    if (summary.seq !== this.loaded.seq && (isEager || summary.now_ms - this.loaded.ms > RESULTS_MS)) {
+
+    const areResultsOutdated = summary.seq !== this.loaded.seq;
+    const isDue = isEager || summary.now_ms - this.loaded.ms > RESULTS_MS;
+    if (areResultsOutdated && isDue) {
       const { seq, students, removed } = await this.requests.ask("results");
-      if (students && summary.now_ms >= this.loaded.ms)
-        [this.students, this.removed, this.loaded] = [students, removed, { seq, ms: summary.now_ms }];
+      // A later request may have been answered first.
+      if (students && summary.now_ms >= this.loaded.ms) {
+        this.students = students;
+        this.removed = removed;
+        this.loaded = { seq, ms: summary.now_ms };
+      }
     }
     this.draw();
   }
@@ -77,24 +87,6 @@ class ClassPage {
     const { summary, students, dialogs } = this;
     const { title, chapters } = summary;
     document.title = `${title} · ${t("app.name")}`;
-    const row = (/** @type {unknown} */ head, /** @type {(chapter: ChapterSummary) => unknown} */ cell, kind = "") =>
-      html`<tr class=${kind}><th scope="row">${head}</th>${chapters.map((one) => html`<td>${cell(one)}</td>`)}</tr>`;
-    const student = (/** @type {Student} */ one) =>
-      row(
-        html`<button class="student" type="button" @click=${() => dialogs.student(one)}>
-          <span>${one.name}</span> <b>${pointsOf(Object.values(one.results).flatMap(Object.values))}</b></button>`,
-        (chapter) => marks(one, chapter),
-      );
-    const missed = new Map(chapters.map((one) => [one, this.mostMissed(one)]));
-    const again = html`${t("results.again")}<small>${t("results.again_about")}</small>`;
-    const shown = this.showsAll ? students : students.slice(0, ROWS_SHOWN);
-    const showAll = () => {
-      this.showsAll = true;
-      this.draw();
-    };
-    const note = students.length
-      ? button(t("results.show_all", {}, students.length), showAll, "quiet")
-      : t("results.no_students");
     show(
       html`<div class="class-top">
           <div><h1>${title}</h1>
@@ -106,20 +98,61 @@ class ClassPage {
         ${this.notices()}
         <section class="card class-grid"><div class="grid-box" role="region" tabindex="0" aria-label=${t("results.title")}><table>
           <thead><tr><td><a href=${urlOf(`teach/${this.requests.id}/chapter`)}>+ ${t("class.add_chapter")}</a></td>
-            ${chapters.map((one) => this.heading(one))}</tr></thead>
+            ${chapters.map((chapter) => this.heading(chapter))}</tr></thead>
           <tbody>
-            ${row(t("live.title"), (one) => this.liveCell(one), "actions")}
-            ${row(t("assignment.title"), (one) => this.assignmentCell(one), "actions")}
-            ${[...missed.values()].some(Boolean) ? row(again, (one) => missed.get(one), "again") : nothing}
-            ${row(html`<span>${t("results.title")}</span> <span>${t("results.points")}</span>`, (one) => this.finished(one), "sums")}
-            ${repeat(shown, ({ id }) => id, student)}
-            ${students.length && shown.length === students.length ? nothing : html`<tr><td class="soft" colspan=${chapters.length + 1}>${note}</td></tr>`}
+            ${this.chapterRows()}
+            ${this.studentRows()}
           </tbody></table></div>
           ${students.length + this.removed.length ? this.footer() : nothing}
         </section>`,
       byId("class"),
     );
     dialogs.dialog.draw();
+  }
+
+  /**
+   * Return a row of the grid, with a cell for each chapter.
+   *  @param {unknown} head  @param {(chapter: ChapterSummary) => unknown} cellOf
+   */
+  row(head, cellOf, className = "") {
+    const cells = this.summary.chapters.map((chapter) => html`<td>${cellOf(chapter)}</td>`);
+    return html`<tr class=${className}><th scope="row">${head}</th>${cells}</tr>`;
+  }
+
+  /**
+   * Return the rows about the whole class: teaching live, the assignment, its hardest question, and how many are done.
+   */
+  chapterRows() {
+    const missed = new Map(this.summary.chapters.map((chapter) => [chapter, this.mostMissed(chapter)]));
+    const hasMissed = [...missed.values()].some(Boolean);
+    const missedHead = html`${t("results.again")}<small>${t("results.again_about")}</small>`;
+    const sumsHead = html`<span>${t("results.title")}</span> <span>${t("results.points")}</span>`;
+    return html`${this.row(t("live.title"), (chapter) => this.liveCell(chapter), "actions")}
+      ${this.row(t("assignment.title"), (chapter) => this.assignmentCell(chapter), "actions")}
+      ${hasMissed ? this.row(missedHead, (chapter) => missed.get(chapter), "again") : nothing}
+      ${this.row(sumsHead, (chapter) => this.finished(chapter), "sums")}`;
+  }
+
+  /** Return a row for each student. A last row offers the rest of a long list, or says that there's no one. */
+  studentRows() {
+    const { students, summary } = this;
+    const studentRow = (/** @type {Student} */ student) => {
+      const points = pointsOf(Object.values(student.results).flatMap(Object.values));
+      const head = html`<button class="student" type="button" @click=${() => this.dialogs.student(student)}>
+          <span>${student.name}</span> <b>${points}</b></button>`;
+      return this.row(head, (chapter) => marks(student, chapter));
+    };
+    const showAll = () => {
+      this.showsAll = true;
+      this.draw();
+    };
+    const listed = this.showsAll ? students : students.slice(0, ROWS_SHOWN);
+    const hasNote = students.length === 0 || listed.length < students.length;
+    const note = students.length
+      ? button(t("results.show_all", {}, students.length), showAll, "quiet")
+      : t("results.no_students");
+    return html`${repeat(listed, ({ id }) => id, studentRow)}
+      ${hasNote ? html`<tr><td class="soft" colspan=${summary.chapters.length + 1}>${note}</td></tr>` : nothing}`;
   }
 
   notices() {
@@ -159,7 +192,7 @@ class ClassPage {
     const { chapters } = this.summary;
     const isOver = (/** @type {ChapterSummary} */ { progress, items }) =>
       progress && !items.slice(progress.place + 1).some(isTaught);
-    const isNext = chapter === chapters.find((one) => !isOver(one));
+    const isNext = chapter === chapters.find((candidate) => !isOver(candidate));
     const { progress } = chapter;
     // Teachers come here during a lecture, too. A class that no one has ended starts again next week.
     if (chapter.is_live && progress && this.summary.now_ms - progress.at_ms < LECTURE_MS)
@@ -189,25 +222,26 @@ class ClassPage {
   /** Return the question that most students got wrong, or null. @param {ChapterSummary} chapter */
   mostMissed({ id, items, number, due_ms }) {
     const counts = items.map(({ key, title }, place) => {
-      const words = this.students.flatMap(({ results }) => results[id]?.[key]?.word ?? []);
-      return { title, place, all: words.length, wrong: words.filter((word) => word === "wrong").length };
+      const outcomes = this.students.flatMap(({ results }) => results[id]?.[key]?.word ?? []);
+      return { title, place, all: outcomes.length, wrong: outcomes.filter((outcome) => outcome === "wrong").length };
     });
-    const [most] = counts.sort((a, b) => b.wrong - a.wrong || a.all - b.all);
-    if (!most?.wrong) return null;
+    const [hardest] = counts.sort((a, b) => b.wrong - a.wrong || a.all - b.all);
+    if (!hardest?.wrong) return null;
     // Until the deadline, the answers to a teacher's own questions are secret.
     const mayAsk = number !== null || (due_ms ?? 0) < this.summary.now_ms;
-    return html`<b>${most.title}</b><small>${t("results.wrong_of", most)}</small>
-      ${mayAsk ? button(t("results.ask_live"), () => this.goLive({ type: "go_to_item", chapter: id, place: most.place, is_detour: true }), "link-button") : nothing}`;
+    const askLive = () => this.goLive({ type: "go_to_item", chapter: id, place: hardest.place, is_detour: true });
+    return html`<b>${hardest.title}</b><small>${t("results.wrong_of", hardest)}</small>
+      ${mayAsk ? button(t("results.ask_live"), askLive, "link-button") : nothing}`;
   }
 
   footer() {
     const { requests, summary } = this;
     const hasCode = summary.chapters.some(({ assigned }) => assigned.some(({ kind }) => kind === "exercise"));
-    const key = (/** @type {string} */ kind, /** @type {string} */ word, /** @type {string} */ code) =>
+    const legend = (/** @type {string} */ kind, /** @type {string} */ word, /** @type {string} */ code) =>
       html`<span><i class="mark" data-kind=${kind} data-word=${word}></i> ${t(code)}</span>`;
     return html`<div class="grid-key">
-      ${key("lesson", "solved", "results.key.solved")}${key("question", "solved", "results.key.right")}
-      ${key("question", "wrong", "results.key.wrong")}${key("lesson", "late", "results.key.late")}${key("lesson", "open", "results.key.open")}
+      ${legend("lesson", "solved", "results.key.solved")}${legend("question", "solved", "results.key.right")}
+      ${legend("question", "wrong", "results.key.wrong")}${legend("lesson", "late", "results.key.late")}${legend("lesson", "open", "results.key.open")}
       <p>${t("results.rules")}</p>
       ${this.removed.some(({ into }) => !into) ? button(`${t("results.removed")}…`, () => this.dialogs.removed(), "quiet") : nothing}
       ${button(`${t("results.remove")}…`, () => this.dialogs.removal(), "quiet")}
@@ -220,20 +254,21 @@ class ClassPage {
 /** @param {ItemSummary} item */
 const hasMark = ({ is_graded, kind }) => is_graded || kind === "exercise";
 
-/** @param {Result[]} results */
+/** @param {ItemResult[]} results */
 const pointsOf = (results) => results.reduce((sum, { points }) => sum + points, 0);
 
 /** @param {Student} student @param {ChapterSummary} chapter */
 function marks({ results }, { id, assigned, due_ms }) {
-  const own = results[id] ?? {};
+  const chapterResults = results[id] ?? {};
   const mark = (/** @type {ItemSummary} */ { key, kind, title }) => {
-    const result = own[key];
-    const word = result?.is_late && !result.is_counted && result.word !== "wrong" ? "late" : (result?.word ?? "open");
+    const result = chapterResults[key];
+    const isUncounted = result?.is_late && !result.is_counted && result.word !== "wrong";
+    const word = isUncounted ? "late" : (result?.word ?? "open");
     return html`<i class="mark" role="img" data-kind=${kind} data-word=${word} title="${title}: ${resultText(result)}"></i>`;
   };
   return due_ms === null
     ? nothing
-    : html`<div class="marks-row"><span>${assigned.filter(hasMark).map(mark)}</span>${pointsOf(Object.values(own))}</div>`;
+    : html`<div class="marks-row"><span>${assigned.filter(hasMark).map(mark)}</span>${pointsOf(Object.values(chapterResults))}</div>`;
 }
 
 const boot = startReadingPage();

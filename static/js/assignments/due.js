@@ -42,21 +42,24 @@ function classCard({ id, sheet }) {
   return card;
 }
 
-/** Add the deadline to each milestone that's still to do. @param {JoinedClass[]} classes */
+/**
+ * Add the deadline to each milestone that's still to do. Return whether each assigned one is done.
+ *  @param {JoinedClass[]} classes
+ */
 function markDue(classes) {
   const items = assignedItems(classes).sort((a, b) => a.due_ms - b.due_ms);
   /** @type {Map<string, boolean>} */
   const handedIn = new Map();
   for (const milestone of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll("[data-progress]"))) {
     const id = milestone.dataset.progress ?? "";
-    const own = items.filter(({ kind, key, chapter, is_graded }) =>
+    const assigned = items.filter(({ kind, key, chapter, is_graded }) =>
       kind === "question" ? id === `questions-${chapter}` : is_graded && key === `lesson-${id}`,
     );
-    const left = own.filter(({ result }) => !result);
-    const upcoming = left.find(({ due_ms, joined }) => due_ms >= (joined.sheet?.now_ms ?? 0));
-    const next = upcoming ?? left.at(-1);
+    const unfinished = assigned.filter(({ result }) => !result);
+    const upcoming = unfinished.find(({ due_ms, joined }) => due_ms >= (joined.sheet?.now_ms ?? 0));
+    const next = upcoming ?? unfinished.at(-1);
     milestone.querySelector(".due-date")?.remove();
-    if (own.length) handedIn.set(id, !next);
+    if (assigned.length) handedIn.set(id, !next);
     if (!next) continue;
     const code = upcoming ? "assignment.due" : "assignment.was_due";
     milestone.querySelector("a")?.append(createElement("span", "due-date", t(code, { at: day(next.due_ms) })));

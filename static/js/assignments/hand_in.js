@@ -1,17 +1,18 @@
 /**
- * Hand in work, on whichever page it was done. A proof waits in this browser until the server has answered, so a restart or a
+ * Hand in work, on whichever page it was done. A proof waits in this browser until the server has answered, so a
+ * restart or a
  * reload loses none. Each is sent on its own, so one that fails never holds up another.
  *
- * @typedef {{ word: string, points: number, is_late: boolean, is_counted: boolean, receipt: string, at_ms: number }} Result
- * @typedef {{ receipt?: string | null, result?: Result | null, error?: { code: string, sentence: string } }} Answer
- * @typedef {{ key: string, kind: string, title: string, path: string, is_graded: boolean }} Item
- * @typedef {{ chapter: string, title: string, due_ms: number, items: Item[], results: Record<string, Result> }} Assignment
+ * @typedef {{ word: string, points: number, is_late: boolean, is_counted: boolean, receipt: string, at_ms: number }} ItemResult
+ * @typedef {{ receipt?: string | null, result?: ItemResult | null, error?: { code: string, sentence: string } }} HandInAnswer
+ * @typedef {{ key: string, kind: string, title: string, path: string, is_graded: boolean }} AssignedItem
+ * @typedef {{ chapter: string, title: string, due_ms: number, items: AssignedItem[], results: Record<string, ItemResult> }} AssignedChapter
  * @typedef {{ title: string, name: string, student_id: string, may_set_id: boolean, is_taught: boolean, now_ms: number,
  *   is_unconfirmed: boolean, claimants: { id: string, name: string, joined_ms: number }[],
- *   assignments: Assignment[] }} Sheet
- * @typedef {{ key: string, proof: object, name: string, sentTo: string[] }} Solution `name` is its student's, or ""
+ *   assignments: AssignedChapter[] }} AssignmentSheet
+ * @typedef {{ key: string, proof: object, name: string, sentTo: string[] }} SavedSolution `name` is its student's, or ""
  *   before they've joined a class. `sentTo` has the ends of tokens
- * @typedef {{ id: string, token: string, sheet: Sheet | null }} JoinedClass without a sheet if the server didn't send one
+ * @typedef {{ id: string, token: string, sheet: AssignmentSheet | null }} JoinedClass without a sheet if the server didn't send one
  */
 import { ending, tokenFor } from "../classroom/access_tokens.js";
 import { ClassRequests, mayRetry } from "../classroom/requests.js";
@@ -44,27 +45,30 @@ export function addressFor(path, item) {
   return url.href;
 }
 
-/** @param {Result | null | undefined} result */
+/** @param {ItemResult | null | undefined} result */
 export function resultText(result) {
   const text = t(`hand_in.result.${result?.word ?? "open"}`);
-  return result?.is_late ? t(result.is_counted ? "hand_in.counted" : "hand_in.late", { result: text }) : text;
+  if (!result?.is_late) return text;
+  return t(result.is_counted ? "hand_in.counted" : "hand_in.late", { result: text });
 }
 
 /**
  * Send a proof until the server answers it. It keeps its author's token, because a computer can be shared.
  * @param {string} item @param {object} proof @param {string} token @param {() => void} [onDelay]
- * @returns {Promise<Answer>}
+ * @returns {Promise<HandInAnswer>}
  */
 export async function handIn(item, proof, token, onDelay) {
   const entry = JSON.stringify([item, proof, token]);
+  const isCode = "passes" in proof;
   const others = () => readList(WAITING).filter((other) => other !== entry);
   // The last code to arrive counts, so a version that's still waiting must not arrive after this one.
   const isOlder = (/** @type {string} */ other) => {
-    const [itsItem, its, itsToken] = JSON.parse(other);
-    return "passes" in proof && itsItem === item && itsToken === token && its.passes === proof.passes;
+    const [otherItem, otherProof, otherToken] = JSON.parse(other);
+    return isCode && otherItem === item && otherToken === token && otherProof.passes === proof.passes;
   };
   writeStored(WAITING, JSON.stringify([...others().filter((other) => !isOlder(other)), entry]));
   const isStored = readList(WAITING).includes(entry);
+
   const [, id = "", chapter, key] = item.match(ITEM) ?? [];
   const path = chapter ? `assignments/${chapter}/${key}` : `solutions/${key}`;
   for (let tries = 1; ; tries++) {
@@ -75,7 +79,8 @@ export async function handIn(item, proof, token, onDelay) {
     }
     onDelay?.();
     await new Promise((done) => setTimeout(done, RETRY_MS));
-    if (isStored && "passes" in proof && !readList(WAITING).includes(entry)) return {};
+    const wasReplaced = isCode && isStored && !readList(WAITING).includes(entry);
+    if (wasReplaced) return {};
   }
 }
 
@@ -96,7 +101,7 @@ export function handInWaiting(onDelay, onAnswer) {
  */
 export function adoptSolutions({ id, token }, name) {
   writeStored(LAST_NAME, name);
-  for (const solution of /** @type {Solution[]} */ (readList(SOLUTIONS))) {
+  for (const solution of /** @type {SavedSolution[]} */ (readList(SOLUTIONS))) {
     const isTheirs = !solution.name || solution.name.toLowerCase() === name.toLowerCase();
     if (!isTheirs || solution.sentTo.includes(ending(token))) continue;
     const entry = JSON.stringify([`${id}//${solution.key}`, solution.proof, token]);
@@ -105,7 +110,7 @@ export function adoptSolutions({ id, token }, name) {
   }
 }
 
-/** @param {Solution} solution */
+/** @param {SavedSolution} solution */
 function keepSolution(solution) {
   writeStored(SOLUTIONS, JSON.stringify([...readList(SOLUTIONS).filter(({ key }) => key !== solution.key), solution]));
 }
@@ -189,7 +194,7 @@ class PageAssignment {
     document.getElementById("lesson-ahead")?.replaceChildren(onward);
   }
 
-  /** @param {Result | null | undefined} result */
+  /** @param {ItemResult | null | undefined} result */
   showResult(result) {
     setText(this.status, resultText(result));
     this.link.classList.toggle("primary", Boolean(result) && result?.word !== "not_passing");
@@ -206,16 +211,20 @@ class PageAssignment {
     else await this.handInAssigned(proof);
   }
 
-  /** @param {string} key @param {object} proof */
+  /**
+   * Send a solution to all of the student's classes, and store it for those they join later.
+   *  @param {string} key  @param {object} proof
+   */
   async handInEverywhere(key, proof) {
     const [first] = this.classes;
     const name = first ? (first.sheet?.name ?? readStored(LAST_NAME) ?? first.id) : "";
-    /** @type {Solution} */
+    /** @type {SavedSolution} */
     const solution = { key, proof, name, sentTo: [] };
     keepSolution(solution);
     const sending = this.classes.map(async (joined) => {
+      const error = await this.send(joined, "", key, proof);
       // After an error, the page of the assignments tries again.
-      if (await this.send(joined, "", key, proof)) return;
+      if (error) return;
       solution.sentTo.push(ending(joined.token));
       keepSolution(solution);
     });
@@ -232,7 +241,10 @@ class PageAssignment {
     await Promise.all(targets.map(({ joined, chapter, key }) => this.send(joined, chapter, key, proof)));
   }
 
-  /** @param {JoinedClass} joined @param {string} chapter @param {string} key @param {object} proof */
+  /**
+   * Hand in a proof to one class, and show the outcome. Return the refusal, if there is one.
+   * @param {JoinedClass} joined @param {string} chapter @param {string} key @param {object} proof
+   */
   async send({ id, token, sheet }, chapter, key, proof) {
     const onDelay = () => {
       setText(this.status, t("hand_in.sending"));

@@ -1,7 +1,7 @@
 /**
  * The questions of an assignment, starting with the one in the fragment. The first answer to each counts.
  *
- * @import { Assignment } from "./hand_in.js"
+ * @import { AssignedChapter } from "./hand_in.js"
  */
 import { reasonOf } from "../classroom/requests.js";
 import { startQuestions } from "../course/questions.js";
@@ -13,26 +13,25 @@ import { handIn, studentRequests } from "./hand_in.js";
 
 const { class_id: id, chapter } = startReadingPage();
 const requests = studentRequests(id);
-/** @type {Assignment | undefined} */
-const assignment = (await requests.ask("assignments")).assignments?.find(
-  (/** @type {Assignment} */ one) => one.chapter === chapter,
-);
-const keys = assignment?.items.flatMap(({ kind, key }) => (kind === "question" ? key : [])) ?? [];
-const open = new Set(keys.filter((key) => !assignment?.results[key]));
-let first = keys.indexOf(location.hash.slice(1));
+/** @type {{ assignments?: AssignedChapter[] }} */
+const { assignments } = await requests.ask("assignments");
+const assignment = assignments?.find((candidate) => candidate.chapter === chapter);
+const keys = assignment?.items.filter(({ kind }) => kind === "question").map(({ key }) => key) ?? [];
+const unanswered = new Set(keys.filter((key) => !assignment?.results[key]));
+let linkedPlace = keys.indexOf(location.hash.slice(1));
 
 /** @param {number} place */
 async function load(place) {
-  const found = await requests.ask(`assignments/${chapter}/${keys[place]}`);
-  if ("error" in found) return reasonOf(found);
-  first = -1;
-  if (found.choice !== null) open.delete(keys[place] ?? "");
-  return found;
+  const question = await requests.ask(`assignments/${chapter}/${keys[place]}`);
+  if ("error" in question) return reasonOf(question);
+  linkedPlace = -1;
+  if (question.choice !== null) unanswered.delete(keys[place] ?? "");
+  return question;
 }
 
 startQuestions({
   count: keys.length,
-  upcoming: () => (first >= 0 ? first : keys.findIndex((key) => open.has(key))),
+  upcoming: () => (linkedPlace >= 0 ? linkedPlace : keys.findIndex((key) => unanswered.has(key))),
   load,
   async check(place, _, choice) {
     const delayed = () => toast(t("hand_in.delayed"));

@@ -29,23 +29,28 @@ export function tokenFor(id, role) {
 
 /** @param {string} id @param {Role} role @param {string} token @param {string} [title] */
 export function storeToken(id, role, token, title) {
-  const all = knownClasses();
-  const known = all.get(id) ?? { title: "", tokens: {} };
-  all.delete(id);
-  storeClasses(new Map([[id, { title: title ?? known.title, tokens: { ...known.tokens, [role]: token } }], ...all]));
+  const classes = knownClasses();
+  const known = classes.get(id) ?? { title: "", tokens: {} };
+  const updated = { title: title ?? known.title, tokens: { ...known.tokens, [role]: token } };
+  // The class moves to the front of the list.
+  classes.delete(id);
+  storeClasses(new Map([[id, updated], ...classes]));
 }
 
 /** @param {string} id @param {string} [token] default: all access tokens of the class */
 export function forgetToken(id, token) {
-  const all = knownClasses();
-  const known = all.get(id);
+  const classes = knownClasses();
+  const known = classes.get(id);
   if (!known) return;
   for (const role of ROLES) if (known.tokens[role] === token) delete known.tokens[role];
-  if (token === undefined || !Object.keys(known.tokens).length) all.delete(id);
-  storeClasses(all);
+  if (token === undefined || !Object.keys(known.tokens).length) classes.delete(id);
+  storeClasses(classes);
 }
 
-/** Return the access token from the address (#teacher=…). Anyone can make such a link, so it may not be valid. @param {Role} role */
+/**
+ * Return the access token from the address (#teacher=…). Anyone can make such a link, so it may not be valid.
+ *  @param {Role} role
+ */
 export function tokenInAddress(role) {
   return new URLSearchParams(location.hash.slice(1)).get(role) || null;
 }
@@ -154,11 +159,13 @@ export async function loadAccountTokens() {
 /** Fetch the titles that are missing. An account brings its classes without them. */
 export async function updateTitles() {
   const untitled = classesAs("teacher").filter(({ title }) => !title);
-  const titles = await Promise.all(untitled.map(({ id, token }) => new ClassRequests(id, token).ask()));
-  const all = knownClasses();
-  for (const [place, { id }] of untitled.entries())
-    Object.assign(all.get(id) ?? {}, { title: titles[place].title ?? "" });
-  storeClasses(all);
+  const answers = await Promise.all(untitled.map(({ id, token }) => new ClassRequests(id, token).ask()));
+  const classes = knownClasses();
+  for (const [i, { id }] of untitled.entries()) {
+    const known = classes.get(id);
+    if (known) known.title = answers[i].title ?? "";
+  }
+  storeClasses(classes);
 }
 
 /** Remove the account's access tokens when the user signs out. */

@@ -17,7 +17,10 @@ const GROUP_SIGNS = { pending: "…", ok: "✓", fail: "✗", unknown: "?", stal
 /** @param {string} code @param {Record<string, string | number>} [facts] @param {number} [count] */
 const words = (code, facts, count) => t(`activity.${code}`, facts, count);
 
-/** @param {ActivityView} activity @returns {Outcome} */
+/**
+ * Describe the activity's current stage: its rules, a message, or its results.
+ *  @param {ActivityView} activity  @returns {Outcome}
+ */
 function overview({ step, groups, message }) {
   if (step === 0) return { title: words("intro"), text: words("rules") };
   if (!message)
@@ -50,17 +53,17 @@ export const replayTitle = (group) => words(group ? "replaying.group" : "replayi
  * @param {((group: number) => unknown) | null} onReplay makes each tile a button, once there are results
  */
 export function groups(activity, onReplay) {
-  const { step, messages, message, groups: all } = activity;
-  const isFew = all.length <= WIDE_TILES_MAX;
-  const tiles = all.map((status, place) => {
-    const facts = { group: place + 1, status: words(`status.${status}`) };
+  const { step, messages, message, groups: statuses } = activity;
+  const isFew = statuses.length <= WIDE_TILES_MAX;
+  const tiles = statuses.map((status, index) => {
+    const facts = { group: index + 1, status: words(`status.${status}`) };
     const face = `${isFew ? words("group", facts) : facts.group} ${GROUP_SIGNS[status]}`;
     return onReplay && step > messages
       ? html`<button type="button" data-status=${status} title=${words("replay_tile", facts)} @click=${() => onReplay(facts.group)}>${face}</button>`
       : html`<span role="img" data-status=${status} aria-label=${words("tile", facts)}>${face}</span>`;
   });
   const legend = Object.entries(GROUP_SIGNS).map(([status, sign]) => {
-    const count = all.filter((each) => each === status).length;
+    const count = statuses.filter((groupStatus) => groupStatus === status).length;
     return count
       ? html`<li><span data-status=${status} aria-hidden="true">${sign}</span> ${words("legend", { status: words(`status.${status}`) }, count)}</li>`
       : nothing;
@@ -68,11 +71,18 @@ export function groups(activity, onReplay) {
   return html`<div class="cover-text activity">
     <p class="soft">${words("title")}${message ? ` · ${words("progress", { step, steps: messages })}` : ""}</p>
     ${outcome(overview(activity))}
-    ${all.length ? html`<div class="activity-tiles" ?data-few=${isFew}>${tiles}</div><ul class="activity-legend">${legend}</ul>` : html`<p>${words("no_groups")}</p>`}
+    ${statuses.length ? html`<div class="activity-tiles" ?data-few=${isFew}>${tiles}</div><ul class="activity-legend">${legend}</ul>` : html`<p>${words("no_groups")}</p>`}
   </div>`;
 }
 
-/** @param {ActivityView} activity @param {NodeView | null} own @param {(command: ClassCommand) => unknown} send */
+/**
+ * Return a student's screen: their group, the message that has arrived, and a button for each possible reply.
+ * @param {ActivityView} activity
+ *
+ * @param {NodeView | null} own the node that they play
+ *
+ * @param {(command: ClassCommand) => unknown} send
+ */
 export function phone(activity, own, send) {
   if (!own) return groups(activity, null);
   const { step } = own;
@@ -100,14 +110,14 @@ export function phone(activity, own, send) {
 const SIGNS = { waiting: "", answered: "✓", silent: "✗", lost: "–" };
 
 /** @param {NodeView} own */
-function teamOf({ names, ...play }) {
-  const all = Object.entries(play.nodes).map(
-    ([node, state], position) => html`<li data-state=${state} ?data-own=${node === play.node}>
+function teamOf(own) {
+  const members = Object.entries(own.nodes).map(
+    ([node, state], position) => html`<li data-state=${state} ?data-own=${node === own.node}>
     <i role="img" aria-label=${words(`state.${state}`, { node })}>${SIGNS[state] || node}</i>
-    <span>${node === play.node ? words("own_node") : (names[position] ?? words("algorithm"))}</span>
+    <span>${node === own.node ? words("own_node") : (own.names[position] ?? words("algorithm"))}</span>
   </li>`,
   );
-  return html`<ol class="node-team" aria-label=${t("activity.your_group")}>${all}</ol>`;
+  return html`<ol class="node-team" aria-label=${t("activity.your_group")}>${members}</ol>`;
 }
 
 /** @param {OperationResult} operation */
@@ -154,8 +164,9 @@ function consequence(message, own) {
       isBad: true,
     };
   if (operation) return writes(operation.type) ? afterWrite(operation, own) : afterRead(operation, own);
-  const code =
-    record.version < had.version ? "overwritten" : had.version === message.record?.version ? "unchanged" : "safe";
+  let code = "safe";
+  if (record.version < had.version) code = "overwritten";
+  else if (had.version === message.record?.version) code = "unchanged";
   return { title: words(code, { ...had }), text: words(`${code}_why`, { ...had }), isBad: code === "overwritten" };
 }
 
@@ -180,11 +191,13 @@ function afterWrite({ status, nodes, needed, value }, { node, reply, record }) {
 }
 
 /** @param {OperationResult} operation @param {NodeView} own @returns {Outcome} */
-function afterRead({ status, nodes, needed, value, missed }, { names, ...play }) {
+function afterRead({ status, nodes, needed, value, missed }, own) {
   if (status === "pending")
-    return { title: words(`ben.${play.reply}`), text: words("replies_missing", {}, needed - nodes.length) };
-  const all = Object.keys(play.nodes);
-  const people = nodes.map((node) => (node === play.node ? words("you") : (names[all.indexOf(node)] ?? node)));
+    return { title: words(`ben.${own.reply}`), text: words("replies_missing", {}, needed - nodes.length) };
+  const groupNodes = Object.keys(own.nodes);
+  const people = nodes.map((node) =>
+    node === own.node ? words("you") : (own.names[groupNodes.indexOf(node)] ?? node),
+  );
   const who = listed(people, isolated);
   const title = value === null ? words("reads_nothing") : t("activity.reads", { value });
   return missed === null

@@ -4,7 +4,7 @@
  * @import { App, Boot } from "../app.js"
  * @import { Role } from "../lib/known_classes.js"
  *
- * @typedef {{ label: string, go: (() => unknown) | null }} Move a button of the teacher's; go null: wait
+ * @typedef {{ label: string, go: (() => unknown) | null }} TeacherAction a button of the teacher's; go null: wait
  */
 
 import { urlOf } from "../lib/urls.js";
@@ -25,20 +25,20 @@ export function openClass(boot, role) {
   // The address of an open page got another access token.
   addEventListener("hashchange", () => tokenInAddress(role) && location.reload());
   const id = boot.class_id ?? "";
-  let brought = tokenInAddress(role);
-  const token = brought ?? tokenFor(id, role);
+  let linkToken = tokenInAddress(role);
+  const token = linkToken ?? tokenFor(id, role);
   if (token === null) return null;
   // Not at every lesson, because hundreds of students open its page at the same moment.
-  if (!brought && !boot.lesson) void renewCookie(id, role);
+  if (!linkToken && !boot.lesson) void renewCookie(id, role);
   const classroom = new Classroom(id, token, boot.audience === true && role === "viewer");
   // Store a token from the address only after it has opened this class. Otherwise it could replace a valid one.
   classroom.on(["class", "own_view"], () => {
     const { classView, ownView } = classroom;
-    if (!brought || classView?.id !== id || ownView?.role !== role) return;
+    if (!linkToken || classView?.id !== id || ownView?.role !== role) return;
     storeToken(id, role, token, classView.title);
     void renewCookie(id, role);
     history.replaceState(null, "", location.pathname + location.search);
-    brought = null;
+    linkToken = null;
   });
   classroom.on(["class"], () => (document.body.dataset.item = classroom.classView?.item?.kind ?? "sandbox"));
   const requests = new ClassRequests(id, token);
@@ -60,9 +60,9 @@ function followItem(classroom, requests) {
     else if (!classroom.accessError) setTimeout(load, RETRY_MS);
   };
   classroom.on(["class", "own_view"], () => {
-    const now = classroom.classView?.item?.started ?? 0;
-    if (now === started || !classroom.ownView) return;
-    started = now;
+    const currentStarted = classroom.classView?.item?.started ?? 0;
+    if (currentStarted === started || !classroom.ownView) return;
+    started = currentStarted;
     classroom.item = null;
     void load();
   });

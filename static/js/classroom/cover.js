@@ -19,7 +19,8 @@ export const isBeforeStart = ({ is_live, chapter, item }) => !is_live || (chapte
 /** Return true if the current item has no cluster to show. @param {ClassView} view */
 export function hasNoCluster({ item, poll, run }) {
   if (item?.kind === "question") return !item.name && poll?.card === null;
-  return item?.kind === "exercise" || (["challenge", "be_the_node"].includes(item?.kind ?? "") && run === null);
+  if (item?.kind === "challenge" || item?.kind === "be_the_node") return run === null;
+  return item?.kind === "exercise";
 }
 
 /** How many students have solved the puzzle or the challenge. @param {ClassView} view */
@@ -54,15 +55,15 @@ export function scoreBars({ classView: view, item }) {
   const { challenge } = item;
   const labels = view.scores.map(([score]) => t(`challenges.score.${challenge.kind}`, {}, score));
   const counts = [...view.scores.map(([, count]) => count), Math.max(0, view.here - solvedCount(view))];
-  const note = (/** @type {number} */ place) =>
-    view.scores[place]?.[0] === parOf(challenge) ? t("live.best_possible") : "";
-  const takeaway = view.run === null ? "" : textOf(challenge, "takeaway");
+  const note = (/** @type {number} */ index) => {
+    const [score] = view.scores[index] ?? [];
+    return score === parOf(challenge) ? t("live.best_possible") : "";
+  };
+  const chart = bars([...labels, t("live.not_solved")], { counts, right: note(0) ? 0 : null }, note);
+
   const { story = [], design = {} } = view.solution ?? {};
-  const told = [
-    settingNames(design)
-      .map((name) => settingText(name, design[name]))
-      .join(", "),
-    ...story.map(sentenceText),
-  ];
-  return html`<ul class="solution">${told.filter(Boolean).map((text) => html`<li>${text}</li>`)}</ul>${bars([...labels, t("live.not_solved")], { counts, right: note(0) ? 0 : null }, note)}<p>${takeaway}</p>`;
+  const settings = settingNames(design).map((name) => settingText(name, design[name]));
+  const solution = [settings.join(", "), ...story.map(sentenceText)].filter(Boolean);
+  const takeaway = view.run === null ? "" : textOf(challenge, "takeaway");
+  return html`<ul class="solution">${solution.map((text) => html`<li>${text}</li>`)}</ul>${chart}<p>${takeaway}</p>`;
 }

@@ -2,7 +2,7 @@
  * The door of a class: its join code, who can come in, and who is waiting.
  *
  * @import { ClassCommand, PendingJoin, SetDoor } from "../wire.js"
- * @typedef {(command: ClassCommand) => unknown} Send
+ * @typedef {(command: ClassCommand) => unknown} SendToClass
  */
 import { html, nothing } from "lit";
 import { toast } from "../lib/dom.js";
@@ -13,11 +13,11 @@ import { button, segments } from "./forms.js";
 
 const DOORS = /** @type {const} */ (["open", "ask", "closed"]);
 
-/** @param {SetDoor["door"]} door @param {Send} send */
+/** @param {SetDoor["door"]} door @param {SendToClass} send */
 export function doorChoice(door, send) {
   return segments(
     t("door.title"),
-    DOORS.map((one) => [one, t(`door.${one}`)]),
+    DOORS.map((choice) => [choice, t(`door.${choice}`)]),
     door,
     (chosen) => send({ type: "set_door", door: chosen }),
   );
@@ -45,20 +45,23 @@ export function loopbackWarning() {
     : nothing;
 }
 
-/** @param {readonly PendingJoin[]} waiting @param {Send} send */
+/** @param {readonly PendingJoin[]} waiting @param {SendToClass} send */
 export function waitingList(waiting, send) {
-  const answer = (/** @type {readonly PendingJoin[]} */ some, /** @type {boolean} */ admit) => () =>
-    send({ type: "admit", numbers: some.map(({ number }) => number), admit });
-  const row = (/** @type {PendingJoin} */ one) => html`<li>
-    <span><b>${one.name}</b> <span class="soft">${t("door.number", { number: one.number })}</span></span>
-    ${button(t("door.admit"), answer([one], true), "small")}${button(t("door.decline"), answer([one], false), "quiet")}
+  const answer = (/** @type {readonly PendingJoin[]} */ students, /** @type {boolean} */ admit) => () =>
+    send({ type: "admit", numbers: students.map(({ number }) => number), admit });
+  const row = (/** @type {PendingJoin} */ student) => html`<li>
+    <span><b>${student.name}</b> <span class="soft">${t("door.number", { number: student.number })}</span></span>
+    ${button(t("door.admit"), answer([student], true), "small")}${button(t("door.decline"), answer([student], false), "quiet")}
   </li>`;
-  const all = html`<p class="row">${button(t("door.admit_all", {}, waiting.length), answer(waiting, true))}
+  const answerAll = html`<p class="row">${button(t("door.admit_all", {}, waiting.length), answer(waiting, true))}
     ${button(t("door.decline_all"), answer(waiting, false), "quiet")}</p>`;
-  return html`${waiting.length > 1 ? all : nothing}<ul class="people">${waiting.map(row)}</ul>`;
+  return html`${waiting.length > 1 ? answerAll : nothing}<ul class="people">${waiting.map(row)}</ul>`;
 }
 
-/** How to join, in letters that the last row can read. @param {{ code: string, has_platform: boolean, here: number }} view */
+/**
+ * How to join, in letters that the last row can read.
+ *  @param {{ code: string, has_platform: boolean, here: number }} view
+ */
 export function codeSheet({ code, has_platform, here }) {
   const count = html`<p class="code-count">${t("door.here", {}, here)}</p>`;
   if (!code)

@@ -3,7 +3,7 @@
  *
  * The fragment names the `chapter`, unless it's new. The sandbox also passes an item to `add`.
  *
- * @import { Chapter, ChapterSummary, Item } from "./requests.js"
+ * @import { Chapter, ChapterSummary, ChapterItem } from "./requests.js"
  */
 import { html, keyed, nothing, repeat } from "lit";
 import { readLink } from "../challenges/links.js";
@@ -20,7 +20,9 @@ import { OwnLesson } from "./own_lesson.js";
 import { pictureFields } from "./picture_field.js";
 import { ClassRequests, chapterName, DRAFT, fileName, moment, reasonOf, storedDraft } from "./requests.js";
 
-/** @type {{ class_id: string, limits: Record<string, number>, catalog: { item: Item, title: string }[], skeleton: { html: string, yaml: string } }} */
+/**
+ * @type {{ class_id: string, limits: Record<string, number>, catalog: { item: ChapterItem, title: string }[], skeleton: { html: string, yaml: string } }}
+ */
 const boot = startReadingPage();
 const requests = new ClassRequests(boot.class_id, tokenFor(boot.class_id, "teacher") ?? "");
 const dialog = new Dialog();
@@ -30,7 +32,7 @@ const classPage = urlOf(`teach/${boot.class_id}`);
 
 /** @type {Chapter} */
 let chapter = { quorumscope_chapter: 1, title: "", items: [] };
-let saved = JSON.stringify(chapter);
+let savedJson = JSON.stringify(chapter);
 /** When each version of the chapter was saved. @type {number[]} */
 let saved_ms = [];
 /** The version that saving replaces, counted from 1. */
@@ -39,16 +41,18 @@ let version = 0;
 let edited = null;
 /** The chapters that a new one can start from. @type {ChapterSummary[]} */
 let others = [];
-/** The item whose fields are shown. @type {Item | undefined} */
-let opened;
-/** @type {WeakMap<Item, OwnLesson>} */
+/** The item whose fields are shown. @type {ChapterItem | undefined} */
+let expandedItem;
+/** @type {WeakMap<ChapterItem, OwnLesson>} */
 const ownLessons = new WeakMap();
 let query = "";
 let problem = "";
 
-/** @param {Item} item */
+/** @param {ChapterItem} item */
 function titleOf(item) {
-  const known = boot.catalog.find((one) => one.item.kind === item.kind && (one.item.name ?? "") === (item.name ?? ""));
+  const known = boot.catalog.find(
+    (entry) => entry.item.kind === item.kind && (entry.item.name ?? "") === (item.name ?? ""),
+  );
   return (
     item.title ||
     (item.operation && questionAbout(item.operation)) ||
@@ -58,23 +62,27 @@ function titleOf(item) {
   );
 }
 
-/** @param {Item} item @param {boolean} needsFields */
+/** @param {ChapterItem} item @param {boolean} needsFields */
 function add(item, needsFields) {
   chapter.items.push(item);
-  opened = needsFields ? item : undefined;
+  expandedItem = needsFields ? item : undefined;
   draw();
   document.querySelector(".editor-items > :last-child")?.scrollIntoView({ block: "nearest" });
 }
 
 /** @param {Promise<any>} request returns a chapter */
 async function startFrom(request) {
-  const found = (await request.catch(() => null)) ?? {};
+  const answer = (await request.catch(() => null)) ?? {};
   const isChapter =
-    found.quorumscope_chapter === 1 &&
-    Array.isArray(found.items) &&
-    found.items.every((/** @type {Item} */ one) => one?.kind);
-  problem = isChapter ? "" : found.error ? reasonOf(found) : t("editor.bad_file");
-  if (isChapter) chapter = found;
+    answer.quorumscope_chapter === 1 &&
+    Array.isArray(answer.items) &&
+    answer.items.every((/** @type {ChapterItem} */ item) => item?.kind);
+  if (isChapter) {
+    chapter = answer;
+    problem = "";
+  } else {
+    problem = answer.error ? reasonOf(answer) : t("editor.bad_file");
+  }
   draw();
 }
 
@@ -84,8 +92,8 @@ const save = oneAtATime(async () => {
   // Otherwise, a reload would bring the stale draft back.
   if (answer.error?.code === "stale_chapter") writeStored(DRAFT, null, true);
   const place = Number(answer.error?.field?.match(/^items\[(\d+)\]/)?.[1] ?? -1);
-  opened = chapter.items[place];
-  problem = opened ? t("editor.problem", { number: place + 1, sentence: reasonOf(answer) }) : reasonOf(answer);
+  expandedItem = chapter.items[place];
+  problem = expandedItem ? t("editor.problem", { number: place + 1, sentence: reasonOf(answer) }) : reasonOf(answer);
   draw();
 });
 
@@ -93,18 +101,19 @@ const save = oneAtATime(async () => {
 function keepDraft() {
   const draft = JSON.stringify({ classId: boot.class_id, id, version, chapter });
   writeStored(DRAFT, draft, true);
-  if (readStored(DRAFT, true) === draft) saved = JSON.stringify(chapter);
+  if (readStored(DRAFT, true) === draft) savedJson = JSON.stringify(chapter);
 }
 
 function leave() {
   writeStored(DRAFT, null, true);
-  saved = JSON.stringify(chapter);
+  savedJson = JSON.stringify(chapter);
   location.assign(`${classPage}#own`);
 }
 
-/** @param {Item} item @param {number} place */
+/** @param {ChapterItem} item @param {number} place */
 function row(item, place) {
   const { items } = chapter;
+  // Each of these buttons moves the item to another place in the list, or removes it if that's null.
   const action = (/** @type {string} */ sign, /** @type {string} */ code, /** @type {number | null} */ to) => {
     const move = () => {
       items.splice(place, 1);
@@ -115,45 +124,49 @@ function row(item, place) {
       ?disabled=${to !== null && !items[to]} @click=${move}>${sign}</button>`;
   };
   const toggle = () => {
-    opened = opened === item ? undefined : item;
+    expandedItem = expandedItem === item ? undefined : item;
     draw();
   };
   return html`<li class="card"><div class="editor-row">
-      <button class="editor-name" type="button" aria-expanded=${opened === item} @click=${toggle}>
+      <button class="editor-name" type="button" aria-expanded=${expandedItem === item} @click=${toggle}>
         <small>${place + 1} · ${t(`item.${item.kind}`)}</small> <b>${titleOf(item)}</b></button>
       ${action("↑", "editor.up", place - 1)}${action("↓", "editor.down", place + 1)}${action("×", "editor.remove", null)}
-    </div>${opened === item ? fields(item) : nothing}</li>`;
+    </div>${expandedItem === item ? fields(item) : nothing}</li>`;
 }
 
-/** @param {Item} item */
+/** Return the fields that this kind of item has. @param {ChapterItem} item */
 function fields(item) {
   const { limits } = boot;
-  const set = (/** @type {Partial<Item>} */ changes) => {
+  const set = (/** @type {Partial<ChapterItem>} */ changes) => {
     Object.assign(item, changes);
     draw();
   };
-  const typed =
-    (/** @type {"title" | "notes"} */ name) =>
-    (/** @type {{ target: HTMLInputElement }} */ { target }) =>
-      set({ [name]: target.value });
+  const setNotes = (/** @type {{ target: HTMLInputElement }} */ { target }) => set({ notes: target.value });
   const isOwnQuestion = item.kind === "question" && !item.name;
   const isOwnExercise = typeof item.file === "string";
   if (item.files && !ownLessons.has(item)) ownLessons.set(item, new OwnLesson(item, boot, requests, draw));
-  const label = !isOwnQuestion ? "editor.item_title" : item.operation ? "editor.scene" : "editor.question";
-  const title = html`<label class="form-field">${t(label)}
-    <input name="title" maxlength=${limits.question} .value=${item.title ?? ""} @input=${typed("title")}>
-    ${isOwnQuestion ? html`<small>${t(item.operation ? "poll.run_answers" : "poll.own_about")}</small>` : nothing}</label>`;
+  const hasOwnTitle = isOwnQuestion || isOwnExercise || item.packed || item.files;
   const preview =
     item.packed && html`<p><a target="_blank" href=${urlOf(`run#${item.packed}`)}>${t("editor.preview")}</a></p>`;
   return html`<div class="form">${ownLessons.get(item)?.draw()}${isOwnExercise ? exerciseFields(item, set) : nothing}
-    ${isOwnQuestion || isOwnExercise || item.packed || item.files ? title : nothing}${preview || nothing}
+    ${hasOwnTitle ? titleField(item, isOwnQuestion, set) : nothing}${preview || nothing}
     ${isOwnQuestion ? pictureFields(item.picture, limits, (picture) => set({ picture })) : nothing}
     <label class="form-field">${t("editor.notes")}
-      <textarea name="notes" rows="3" maxlength=${limits.notes} .value=${item.notes ?? ""} @input=${typed("notes")}></textarea></label>
+      <textarea name="notes" rows="3" maxlength=${limits.notes} .value=${item.notes ?? ""} @input=${setNotes}></textarea></label>
   </div>`;
 }
 
-/** @param {Item} item @param {(changes: Partial<Item>) => void} set */
+/** @param {ChapterItem} item @param {boolean} isOwnQuestion @param {(changes: Partial<ChapterItem>) => void} set */
+function titleField(item, isOwnQuestion, set) {
+  const setTitle = (/** @type {{ target: HTMLInputElement }} */ { target }) => set({ title: target.value });
+  const questionLabel = item.operation ? "editor.scene" : "editor.question";
+  const questionHint = item.operation ? "poll.run_answers" : "poll.own_about";
+  return html`<label class="form-field">${t(isOwnQuestion ? questionLabel : "editor.item_title")}
+    <input name="title" maxlength=${boot.limits.question} .value=${item.title ?? ""} @input=${setTitle}>
+    ${isOwnQuestion ? html`<small>${t(questionHint)}</small>` : nothing}</label>`;
+}
+
+/** @param {ChapterItem} item @param {(changes: Partial<ChapterItem>) => void} set */
 function exerciseFields({ file, title }, set) {
   const choose = async (/** @type {{ target: HTMLInputElement }} */ { target }) => {
     const [chosen] = target.files ?? [];
@@ -161,10 +174,10 @@ function exerciseFields({ file, title }, set) {
     target.value = "";
     if (chosen) set({ file: await chosen.text() });
   };
-  const keep = () => download(new Blob([file ?? ""]), fileName(title || "my", "exercise.py"));
+  const downloadFile = () => download(new Blob([file ?? ""]), fileName(title || "my", "exercise.py"));
   return html`<p>${t("editor.exercise.about")}</p>
     <label class="form-field">${t("editor.exercise.file")}<input name="file" type="file" accept=".py" @change=${choose}></label>
-    ${file ? html`<p>${button(t("editor.lesson.download", { kind: "py" }), keep)}</p>` : nothing}`;
+    ${file ? html`<p>${button(t("editor.lesson.download", { kind: "py" }), downloadFile)}</p>` : nothing}`;
 }
 
 function addChallenge() {
@@ -187,6 +200,7 @@ function addChallenge() {
   );
 }
 
+/** Return the column that adds items: the teacher's own, and those of the course. */
 function sources() {
   const words = query.toLowerCase().split(/\s+/);
   const matches = boot.catalog.filter(({ item, title }) =>
@@ -211,9 +225,10 @@ function sources() {
   </aside>`;
 }
 
-function start() {
-  const copy = (/** @type {ChapterSummary} */ one) =>
-    button(chapterName(one), () => startFrom(requests.ask(`chapters/${one.id}`)));
+/** Return what an empty chapter offers: to copy another chapter, or to import a file. */
+function startingPoints() {
+  const copy = (/** @type {ChapterSummary} */ other) =>
+    button(chapterName(other), () => startFrom(requests.ask(`chapters/${other.id}`)));
   const read = (/** @type {{ target: HTMLInputElement }} */ { target }) =>
     target.files?.[0] && startFrom(target.files[0].text().then(JSON.parse));
   return html`<div class="card form"><p>${t("editor.empty")}</p><p class="row">${others.map(copy)}</p>
@@ -228,7 +243,8 @@ function versions() {
     // Looking at an earlier version doesn't lose what was typed.
     edited ??= chapter;
     if (chosen < saved_ms.length) return startFrom(requests.ask(`chapters/${id}?version=${chosen}`));
-    [chapter, edited] = [edited, null];
+    chapter = edited;
+    edited = null;
     draw();
   };
   const option = (/** @type {number} */ at_ms, /** @type {number} */ place) =>
@@ -259,13 +275,13 @@ function draw() {
         ${versions()}
         <p class=${problem ? "problem" : "soft"} role="alert">${problem || note()}</p>
       </form>
-      ${chapter.items.length ? html`<ol class="editor-items">${repeat(chapter.items, (item) => item, row)}</ol>` : start()}
+      ${chapter.items.length ? html`<ol class="editor-items">${repeat(chapter.items, (item) => item, row)}</ol>` : startingPoints()}
       ${sources()}`,
     byId("editor"),
   );
 }
 
-addEventListener("beforeunload", (event) => JSON.stringify(chapter) !== saved && event.preventDefault());
+addEventListener("beforeunload", (event) => JSON.stringify(chapter) !== savedJson && event.preventDefault());
 const summary = await requests.ask();
 if ("error" in summary) location.replace(classPage);
 others = summary.chapters ?? [];
@@ -274,9 +290,12 @@ version = saved_ms.length;
 if (id) await startFrom(requests.ask(`chapters/${id}`));
 // Saving must not replace a chapter that has failed to load.
 if (id && problem) id = "";
-saved = JSON.stringify(chapter);
+savedJson = JSON.stringify(chapter);
 const draft = storedDraft();
-if (draft?.classId === boot.class_id && draft.id === id) ({ chapter, version = version } = draft);
+if (draft?.classId === boot.class_id && draft.id === id) {
+  chapter = draft.chapter;
+  version = draft.version ?? version;
+}
 draw();
 try {
   const item = JSON.parse(fragment.get("add") ?? "null");

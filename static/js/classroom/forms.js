@@ -53,7 +53,8 @@ export class Dialog {
     // Otherwise, the new fields would keep the previous dialog's text.
     show(nothing, byId("class-dialog-body"));
     byId("class-dialog-title").textContent = title;
-    [this.content, this.problem] = [content, ""];
+    this.content = content;
+    this.problem = "";
     if (!this.box.open) this.box.showModal();
     this.draw();
   }

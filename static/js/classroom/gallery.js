@@ -48,15 +48,21 @@ export class Gallery {
     this.box.hidden = rows === null;
     const before = this.tiles;
     const students = rows?.filter(({ copy }) => copy !== null) ?? [];
-    this.tiles = new Map(students.map((one) => [one.id, before.get(one.id)?.about(one) ?? new Tile(one)]));
+    this.tiles = new Map();
+    for (const student of students) {
+      const tile = before.get(student.id) ?? new Tile(student);
+      tile.update(student);
+      this.tiles.set(student.id, tile);
+    }
     this.drawTiles();
     // Observing an element again does nothing.
     for (const item of this.list.children) this.viewport.observe(item);
   }
 
   drawTiles() {
-    const tile = (/** @type {Tile} */ { student: { id, name, copy, here, hand, score }, picture }) => {
-      const state = score !== null ? "solved" : hand ? "hand" : here ? "" : "offline";
+    const tile = (/** @type {Tile} */ { student, picture }) => {
+      const { id, name, copy } = student;
+      const state = stateOf(student);
       return html`<li class="tile" data-tile=${id} data-state=${state}>
         <button type="button" @click=${() => this.visit(copy ?? "")}>
           <div class="tile-picture">${picture?.box ?? nothing}</div>
@@ -70,9 +76,10 @@ export class Gallery {
     );
   }
 
+  /** Refresh the visible tile that has waited longest, if another request is allowed. */
   move() {
     const now_ms = this.app.playhead.wall_ms();
-    const isMyTurn = now_ms - this.requested_ms >= PEEK_EVERY_MS && this.requests < PEEKS_MAX;
+    const mayRequest = now_ms - this.requested_ms >= PEEK_EVERY_MS && this.requests < PEEKS_MAX;
     /** @type {Tile | null} */
     let next = null;
     for (const tile of this.tiles.values()) {
@@ -81,12 +88,13 @@ export class Gallery {
       const isDue = !tile.isLoading && now_ms - tile.requested_ms >= every_ms;
       if (isDue && tile.requested_ms < (next?.requested_ms ?? Infinity)) next = tile;
     }
-    if (next && isMyTurn) void this.load(next, now_ms);
+    if (next && mayRequest) void this.load(next, now_ms);
   }
 
   /** @param {Tile} tile @param {number} now_ms */
   async load(tile, now_ms) {
-    this.requested_ms = tile.requested_ms = now_ms;
+    this.requested_ms = now_ms;
+    tile.requested_ms = now_ms;
     this.requests += 1;
     tile.isLoading = true;
     const answer = await this.app.connection.call("peek", { room: tile.student.copy }, MAY_BE_GONE);
@@ -97,6 +105,13 @@ export class Gallery {
     tile.picture.show(answer.frame);
     this.drawTiles();
   }
+}
+
+/** Return the most important thing to say about a student; "": nothing. @param {RosterRow} student */
+function stateOf({ score, hand, here }) {
+  if (score !== null) return "solved";
+  if (hand) return "hand";
+  return here ? "" : "offline";
 }
 
 class Tile {
@@ -112,12 +127,11 @@ class Tile {
   }
 
   /** Update the tile. If it has another room now, clear its picture. @param {RosterRow} student */
-  about(student) {
+  update(student) {
     if (student.copy !== this.student.copy) {
       this.picture = null;
       this.requested_ms = -Infinity;
     }
     this.student = student;
-    return this;
   }
 }

@@ -23,7 +23,7 @@ const WAITING = "quorumscope.waiting";
 /** Stores a random key until the student is in. If an answer gets lost, the next request gets the same one. */
 const IDEMPOTENCY_KEY = "quorumscope.joining";
 
-/** @typedef {{ code: string, name: string, returning: boolean, ticket?: string }} JoinRequest */
+/** @typedef {{ code: string, name: string, returning: boolean, ticket?: string }} JoinForm */
 
 startReadingPage();
 
@@ -47,29 +47,35 @@ code.addEventListener("keydown", (event) => {
   event.preventDefault();
   name.focus();
 });
-for (const field of [code, name]) field.addEventListener("input", () => judge(field, ""));
+for (const field of [code, name]) field.addEventListener("input", () => showFieldProblem(field, ""));
 addEventListener("pageshow", (event) => {
   if (event.persisted) isAsking = false;
 });
-offerKnown();
+listKnownClasses();
 (code.value ? name : code).focus();
 void resume();
 
 /** Continue to wait after a reload. Or offer the way back, if the student has scanned its code again. */
 async function resume() {
-  /** @type {[string, JoinRequest] | null} */
+  /** @type {[string, JoinForm] | null} */
   const waiting = JSON.parse(readStored(WAITING, true) ?? "null");
+  const [waitingClassId, request] = waiting ?? [];
   const hasJoined = classesAs("student").length > 0;
-  const found =
-    code.value && (waiting || hasJoined) ? (await send("classes/find", { code: code.value })).class_id : waiting?.[0];
-  if (!found || isAsking) return;
-  if (waiting && waiting[0] === found) {
-    isAsking = true;
-    ({ code: code.value, name: name.value } = waiting[1]);
-    return ask(...waiting);
+  let classId = waitingClassId;
+  if (code.value && (waiting || hasJoined)) {
+    const answer = await send("classes/find", { code: code.value });
+    classId = answer.class_id;
   }
-  const known = await knownStudent(found);
-  if (known.name && !isAsking && !name.value) askWho(found, known.name, "");
+  if (!classId || isAsking) return;
+
+  if (request && classId === waitingClassId) {
+    isAsking = true;
+    code.value = request.code;
+    name.value = request.name;
+    return ask(classId, request);
+  }
+  const known = await knownStudent(classId);
+  if (known.name && !isAsking && !name.value) askWho(classId, known.name, "");
 }
 
 /** Return the `name` under which this browser is in a class, or an `error`. @param {string} id */
@@ -78,7 +84,10 @@ async function knownStudent(id) {
   return requests.token && id !== newPersonIn ? requests.ask("assignments") : {};
 }
 
-/** A computer can be shared. @param {string} id @param {string} known @param {string} typed the name, or "" */
+/**
+ * Ask whether the visitor is the student who this browser knows, because a computer can be shared.
+ * @param {string} id of the class @param {string} known that student's name @param {string} typed the name, or ""
+ */
 function askWho(id, known, typed) {
   const box = byId("join-who");
   const joinAsOther = () => {
@@ -103,28 +112,29 @@ function askWho(id, known, typed) {
 
 /** @param {boolean} returning whether the student has joined under this name on another device */
 async function join(returning) {
-  const isComplete = [
-    judge(name, name.value.trim() ? "" : t("join.name_required")),
-    judge(code, code.value.trim() ? "" : t("join.code_required")),
-  ];
-  if (isAsking || isComplete.includes(false)) return;
+  const hasName = name.value.trim() !== "";
+  const hasCode = code.value.trim() !== "";
+  showFieldProblem(name, hasName ? "" : t("join.name_required"));
+  showFieldProblem(code, hasCode ? "" : t("join.code_required"));
+  if (isAsking || !hasName || !hasCode) return;
+
   // A second request would add a second member.
   isAsking = true;
   setText(byId("join-problem"), "");
-  const found = await send("classes/find", { code: code.value });
-  if ("error" in found) return refuse(found.error);
+  const lookup = await send("classes/find", { code: code.value });
+  if ("error" in lookup) return showRefusal(lookup.error);
   const typed = name.value.trim();
-  const known = await knownStudent(found.class_id);
-  if (mayRetry(known, 1)) refuse(known.error);
-  else if (known.name?.toLowerCase() === typed.toLowerCase()) enter(found.class_id);
-  else if (known.name) askWho(found.class_id, known.name, typed);
-  else await ask(found.class_id, { code: code.value, name: name.value, returning });
+  const known = await knownStudent(lookup.class_id);
+  if (mayRetry(known, 1)) showRefusal(known.error);
+  else if (known.name?.toLowerCase() === typed.toLowerCase()) enter(lookup.class_id);
+  else if (known.name) askWho(lookup.class_id, known.name, typed);
+  else await ask(lookup.class_id, { code: code.value, name: name.value, returning });
 }
 
 /**
  * Ask to join, and repeat the request while the student waits at the door.
  * @param {string} id
- * @param {JoinRequest} request
+ * @param {JoinForm} request
  */
 async function ask(id, request) {
   writeStored(IDEMPOTENCY_KEY, idempotency_key, true);
@@ -134,7 +144,7 @@ async function ask(id, request) {
     storeToken(id, "student", token, answer.title);
     adoptSolutions({ id, token }, request.name.trim());
     enter(id);
-  } else if (error || !ticket) refuse(error);
+  } else if (error || !ticket) showRefusal(error);
   else {
     // Without a connection, keep waiting.
     if (number) showWaiting(number, request);
@@ -150,7 +160,7 @@ function enter(id) {
   location.replace(urlOf(`class/${id}/live#joined`));
 }
 
-/** @param {number} number @param {JoinRequest} request */
+/** @param {number} number @param {JoinForm} request */
 function showWaiting(number, request) {
   setText(byId("join-number"), String(number));
   setText(byId("join-how"), t("join.wait", { name: request.name }));
@@ -162,7 +172,7 @@ function showWaiting(number, request) {
 }
 
 /** @param {import("../wire.js").Error | null} error null: no answer */
-function refuse(error) {
+function showRefusal(error) {
   isAsking = false;
   writeStored(WAITING, null, true);
   byId("join-waiting").hidden = true;
@@ -172,8 +182,8 @@ function refuse(error) {
   }
   again.hidden = !FOR_NEWCOMERS.has(error?.code ?? "");
   const sentence = error?.code === "name_taken" ? t("join.name_taken") : (error?.sentence ?? t("join.no_answer"));
-  if (error?.field === "code") judge(code, sentence);
-  else if (error?.field === "name") judge(name, sentence);
+  if (error?.field === "code") showFieldProblem(code, sentence);
+  else if (error?.field === "name") showFieldProblem(name, sentence);
   else setText(byId("join-problem"), sentence);
 }
 
@@ -182,18 +192,17 @@ function refuse(error) {
  * @param {HTMLInputElement} field
  * @param {string} problem
  */
-function judge(field, problem) {
+function showFieldProblem(field, problem) {
   setText(byId(`${field.id}-problem`), problem);
   if (!problem) {
     field.removeAttribute("aria-invalid");
-    return true;
+    return;
   }
   field.setAttribute("aria-invalid", "true");
   field.focus();
-  return false;
 }
 
-function offerKnown() {
+function listKnownClasses() {
   const known = classesAs("student").slice(0, KNOWN_SHOWN);
   byId("join-known").hidden = !known.length;
   const item = (/** @type {{ id: string, title: string }} */ { id, title }) =>

@@ -3,7 +3,7 @@
  *
  * @import { App, LessonPlan, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
- * @import { Move } from "./classroom.js"
+ * @import { TeacherAction } from "./classroom.js"
  */
 import { Card } from "../lessons/card.js";
 import { Course } from "../lessons/course.js";
@@ -76,8 +76,9 @@ export class LiveLesson {
     classroom.on(["class", "own_view"], () => this.follow());
   }
 
+  /** Go to the class's step, and start the lesson's parts the first time. */
   follow() {
-    const { app, classroom, course } = this;
+    const { classroom, course } = this;
     const { classView, ownView } = classroom;
     if (!classView || !ownView || classroom.lesson !== course.slug) return;
     const { poll } = classView;
@@ -89,19 +90,24 @@ export class LiveLesson {
       course.goTo(place);
       this.card?.arrive(false);
     } else course.notify();
-    if (this.card) return;
-    const limit = () => (ownView.role === "student" ? controlsFor(classroom.ownView) : null);
+    if (!this.card) this.startParts(ownView.role === "student");
+  }
+
+  /** @param {boolean} isStudent */
+  startParts(isStudent) {
+    const { app, classroom, course } = this;
+    const limit = () => (isStudent ? controlsFor(classroom.ownView) : null);
     const controls = new Controls(app, course, limit);
     this.card = new ClassCard(app, course);
     startTerms(byId("prose"));
-    for (const part of [
+    const parts = [
       new Results(app, course),
       this.card.coach,
       controls,
       new ClassStepView(app, course),
       new SidePicker(app),
-    ])
-      app.add(part);
+    ];
+    for (const part of parts) app.add(part);
   }
 
   move() {
@@ -111,7 +117,10 @@ export class LiveLesson {
 
   // For the teacher
 
-  /** The step's next task, the next step, or a puzzle's solution. @returns {Move | undefined} undefined: it's over */
+  /**
+   * The step's next task, the next step, or a puzzle's solution.
+   *  @returns {TeacherAction | undefined} undefined: it's over
+   */
   get next() {
     const { card, course, classroom } = this;
     if (!card) return undefined;
@@ -137,22 +146,20 @@ export class LiveLesson {
     return this.toStep(course.place + 1);
   }
 
-  /** @param {number} place @returns {Move | undefined} */
+  /** @param {number} place @returns {TeacherAction | undefined} */
   toStep(place) {
     const { card, course, classroom } = this;
-    const [step, from] = [course.steps[place], course.place];
+    const step = course.steps[place];
+    const from = course.place;
     if (!card || !step) return undefined;
     const go = async () => {
       const answer = await classroom.do({ type: "go_to_step", step: step.id });
       // The update of the class may arrive before this answer.
       if (answer?.accepted) card.enter(place, from);
     };
-    return {
-      label: t(
-        step.kind === "puzzle" ? "live.to_puzzle" : step.kind === "predict" ? "live.to_question" : "live.next_step",
-      ),
-      go,
-    };
+    if (step.kind === "puzzle") return { label: t("live.to_puzzle"), go };
+    if (step.kind === "predict") return { label: t("live.to_question"), go };
+    return { label: t("live.next_step"), go };
   }
 
   /** Whether the class has seen how a prediction turns out. @param {string | null} step */

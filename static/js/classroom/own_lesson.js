@@ -1,9 +1,9 @@
 /**
  * The fields for a teacher's own lesson in a chapter.
  *
- * @import { ClassRequests, Item } from "./requests.js"
- * @typedef {{ limits: Record<string, number>, skeleton: { html: string, yaml: string } }} Boot
- * @typedef {{ file: string, line: number, reason: string, is_warning: boolean }} Problem
+ * @import { ClassRequests, ChapterItem } from "./requests.js"
+ * @typedef {{ limits: Record<string, number>, skeleton: { html: string, yaml: string } }} OwnLessonBoot
+ * @typedef {{ file: string, line: number, reason: string, is_warning: boolean }} LessonProblem
  */
 import { html } from "lit";
 import { download } from "../lib/dom.js";
@@ -12,14 +12,22 @@ import { t } from "../lib/words.js";
 const KINDS = /** @type {const} */ (["html", "yaml"]);
 
 export class OwnLesson {
-  /** @param {Item} item @param {Boot} boot @param {ClassRequests} requests @param {() => void} onChange */
+  /**
+   * @param {ChapterItem} item
+   *
+   * @param {OwnLessonBoot} boot
+   *
+   * @param {ClassRequests} requests
+   *
+   * @param {() => void} onChange
+   */
   constructor(item, boot, requests, onChange) {
     this.item = item;
     this.boot = boot;
     this.requests = requests;
     this.onChange = onChange;
     this.status = "";
-    /** @type {Problem[]} */
+    /** @type {LessonProblem[]} */
     this.problems = [];
   }
 
@@ -33,7 +41,7 @@ export class OwnLesson {
       const kind = /\.ya?ml$/i.test(file.name) ? "yaml" : "html";
       const max = this.boot.limits[kind] ?? 0;
       files[kind] = await file.text();
-      if (files[kind].length > max) return this.say(t("editor.lesson.too_large", { name: file.name, max }));
+      if (files[kind].length > max) return this.showStatus(t("editor.lesson.too_large", { name: file.name, max }));
     }
     this.item.files = files;
     await this.check();
@@ -44,30 +52,32 @@ export class OwnLesson {
     const { files } = item;
     const missing = KINDS.filter((kind) => !files?.[kind]);
     if (missing.length)
-      return this.say(missing.length === 1 ? t("editor.lesson.missing", { kind: missing.join() }) : "");
-    this.say(t("editor.lesson.checking"));
+      return this.showStatus(missing.length === 1 ? t("editor.lesson.missing", { kind: missing.join() }) : "");
+    this.showStatus(t("editor.lesson.checking"));
     const { error, lesson, problems } = await this.requests.ask("lesson", "POST", { ...files });
     if (files !== item.files) return;
-    if (!problems) return this.say(error?.sentence ?? t("class.no_answer"));
-    if (!lesson) return this.say(t("editor.lesson.broken"), problems);
+    if (!problems) return this.showStatus(error?.sentence ?? t("class.no_answer"));
+    if (!lesson) return this.showStatus(t("editor.lesson.broken"), problems);
     item.title = lesson.title.slice(0, boot.limits.question);
-    this.say(t(lesson.has_puzzle ? "editor.lesson.ready" : "editor.lesson.ungraded"), problems);
+    this.showStatus(t(lesson.has_puzzle ? "editor.lesson.ready" : "editor.lesson.ungraded"), problems);
   }
 
-  /** @param {string} status @param {Problem[]} problems */
-  say(status, problems = []) {
-    [this.status, this.problems] = [status, problems];
+  /** @param {string} status @param {LessonProblem[]} problems */
+  showStatus(status, problems = []) {
+    this.status = status;
+    this.problems = problems;
     this.onChange();
   }
 
   draw() {
     const { item, boot } = this;
     const button = (/** @type {"html" | "yaml"} */ kind) => {
-      const [own, name] = [item.files?.[kind], `22-my-lesson.${kind}`];
-      return html`<button class="button" type="button" @click=${() => download(new Blob([own || boot.skeleton[kind]]), name)}>
-        ${t(own ? "editor.lesson.download" : "editor.lesson.skeleton", { kind })}</button>`;
+      const ownText = item.files?.[kind];
+      const name = `22-my-lesson.${kind}`;
+      return html`<button class="button" type="button" @click=${() => download(new Blob([ownText || boot.skeleton[kind]]), name)}>
+        ${t(ownText ? "editor.lesson.download" : "editor.lesson.skeleton", { kind })}</button>`;
     };
-    const row = (/** @type {Problem} */ { file, line, reason, is_warning }) => html`<li>
+    const row = (/** @type {LessonProblem} */ { file, line, reason, is_warning }) => html`<li>
       <strong>${t(is_warning ? "editor.lesson.warning" : "editor.lesson.problem", { file, line })}</strong>
       <span lang="en">${reason}</span></li>`;
     return html`<p>${t("editor.lesson.about")}</p>

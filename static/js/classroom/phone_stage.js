@@ -44,15 +44,15 @@ export class PhoneStage {
       .filter((id) => scene.clients.some((client) => client.id === id))
       .slice(0, CLIENTS_FIT.narrow);
     // The student's own card comes first, so that its buttons never move.
-    const reduce = (/** @type {Scene} */ whole) => ({
-      ...whole,
-      clients: whole.clients
+    const withFewClients = (/** @type {Scene} */ fullScene) => ({
+      ...fullScene,
+      clients: fullScene.clients
         .filter(({ id }) => shown.includes(id))
         .sort((a, b) => Number(b.id === own) - Number(a.id === own)),
     });
     this.reduced =
       isCrowded && !this.showsAll
-        ? { scene: reduce(scene), other: other && { ...other, scene: reduce(other.scene) } }
+        ? { scene: withFewClients(scene), other: other && { ...other, scene: withFewClients(other.scene) } }
         : {};
     this.stages.draw({ ...view, ...this.reduced });
   }

@@ -1,4 +1,4 @@
-/** The fields for a picture in a chapter. @import { Picture } from "./requests.js" */
+/** The fields for a picture in a chapter. @import { QuestionPicture } from "./requests.js" */
 import { html, nothing } from "lit";
 import { t } from "../lib/words.js";
 
@@ -6,9 +6,9 @@ import { t } from "../lib/words.js";
 const SIDES = [1280, 960, 720, 540, 400];
 
 /**
- * @param {Picture | null | undefined} picture
+ * @param {QuestionPicture | null | undefined} picture
  * @param {Record<string, number>} limits
- * @param {(picture: Picture | null) => void} onChange
+ * @param {(picture: QuestionPicture | null) => void} onChange
  */
 export function pictureFields(picture, limits, onChange) {
   const choose = async (/** @type {{ target: HTMLInputElement }} */ { target }) => {
@@ -19,16 +19,17 @@ export function pictureFields(picture, limits, onChange) {
     if (url) onChange({ url, alt: "" });
     else target.reportValidity();
   };
+  const details = (/** @type {QuestionPicture} */ current) => {
+    const setAlt = (/** @type {{ target: HTMLInputElement }} */ { target }) =>
+      onChange({ ...current, alt: target.value });
+    return html`<div class="row"><img class="question-picture" src=${current.url} alt=${current.alt}>
+        <button class="button" type="button" @click=${() => onChange(null)}>${t("editor.remove_picture")}</button></div>
+      <label class="form-field">${t("editor.alt")}<input name="alt" maxlength=${limits.question} .value=${current.alt}
+        @input=${setAlt}></label>`;
+  };
   return html`<label class="form-field">${t("editor.picture")}<input name="picture" type="file" accept="image/*"
       @change=${choose}></label>
-    ${
-      picture
-        ? html`<div class="row"><img class="question-picture" src=${picture.url} alt=${picture.alt}>
-            <button class="button" type="button" @click=${() => onChange(null)}>${t("editor.remove_picture")}</button></div>
-          <label class="form-field">${t("editor.alt")}<input name="alt" maxlength=${limits.question} .value=${picture.alt}
-            @input=${(/** @type {{ target: HTMLInputElement }} */ { target }) => onChange({ ...picture, alt: target.value })}></label>`
-        : nothing
-    }`;
+    ${picture ? details(picture) : nothing}`;
 }
 
 /** Return the sharpest version of a picture whose URL fits, or null. @param {Blob} file @param {number} longest */
@@ -38,7 +39,8 @@ async function scaledDown(file, longest) {
   const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
   for (const side of SIDES) {
     const scale = Math.min(1, side / Math.max(image.width, image.height));
-    [canvas.width, canvas.height] = [Math.ceil(image.width * scale), Math.ceil(image.height * scale)];
+    canvas.width = Math.ceil(image.width * scale);
+    canvas.height = Math.ceil(image.height * scale);
     // Black lines on a transparent background would vanish in dark mode.
     context.fillStyle = "white";
     context.fillRect(0, 0, canvas.width, canvas.height);

@@ -44,22 +44,23 @@ export function setting({ card, text }, { classView, item }) {
  * @param {(place: number) => string} [noteOn]
  */
 export function bars(labels, { counts, first_counts, right }, noteOn = () => "") {
-  const total = counts.reduce((sum, one) => sum + one, 0) || 1;
-  const bar = (/** @type {string} */ label, /** @type {number} */ place) => html`<li ?data-right=${place === right}>
-    <span>${label} <em>${noteOn(place)}</em></span>
-    <b>${first_counts ? html`<small>${first_counts[place]} → </small>` : nothing}${counts[place]}</b>
-    <i ${share((100 * (counts[place] ?? 0)) / total)}></i>
+  const total = counts.reduce((sum, count) => sum + count, 0) || 1;
+  const bar = (/** @type {string} */ label, /** @type {number} */ index) => html`<li ?data-right=${index === right}>
+    <span>${label} <em>${noteOn(index)}</em></span>
+    <b>${first_counts ? html`<small>${first_counts[index]} → </small>` : nothing}${counts[index]}</b>
+    <i ${share((100 * (counts[index] ?? 0)) / total)}></i>
   </li>`;
   return html`<ol class="votes">${labels.map(bar)}</ol>`;
 }
 
 /** @param {readonly string[]} labels @param {VoteCounts} tally @param {number | null} [own] a student's choice */
 export function votes(labels, tally, own = null) {
-  const marks = (/** @type {number} */ place) => [
-    place === tally.right && t("poll.right"),
-    place === own && t("poll.yours"),
-  ];
-  return bars(labels, tally, (place) => marks(place).filter(Boolean).join(" · "));
+  return bars(labels, tally, (index) => {
+    const notes = [];
+    if (index === tally.right) notes.push(t("poll.right"));
+    if (index === own) notes.push(t("poll.yours"));
+    return notes.join(" · ");
+  });
 }
 
 /** Why the answer is right, once it's shown. @param {PollView} poll */

@@ -14,7 +14,8 @@ import { Following } from "./shared_view.js";
 
 /** Explain why the projector has nothing to show. @param {string} why */
 export function showOut(why) {
-  byId("link").hidden = byId("projector-main").hidden = true;
+  byId("link").hidden = true;
+  byId("projector-main").hidden = true;
   setText(byId("projector-why"), why);
   byId("projector-out").hidden = false;
 }
@@ -23,13 +24,14 @@ export function showOut(why) {
 export function startScreen() {
   stayAwake();
   document.addEventListener("visibilitychange", stayAwake);
-  onClick("projector-full", () => void toggle());
+  onClick("projector-full", () => void toggleFullScreen());
   onClick("projector-main", () => {
-    if (!document.fullscreenElement) void toggle();
+    if (!document.fullscreenElement) void toggleFullScreen();
   });
   document.addEventListener("keydown", (event) => {
     const isTyped = /** @type {HTMLElement} */ (event.target).closest("select, input");
-    if (event.key.toLowerCase() === "f" && !isTyped && !event.altKey && !event.ctrlKey && !event.metaKey) void toggle();
+    if (event.key.toLowerCase() === "f" && !isTyped && !event.altKey && !event.ctrlKey && !event.metaKey)
+      void toggleFullScreen();
   });
 }
 
@@ -38,7 +40,7 @@ function stayAwake() {
   if (document.visibilityState === "visible") void navigator.wakeLock?.request("screen").catch(() => undefined);
 }
 
-async function toggle() {
+async function toggleFullScreen() {
   // Not every browser supports full screen.
   if (document.fullscreenElement) await document.exitFullscreen();
   else await document.documentElement.requestFullscreen?.().catch(() => undefined);
@@ -46,7 +48,7 @@ async function toggle() {
 
 /** Draw at this size in pixels, then scale up. In a narrow frame, nodes and cards are narrow too. */
 const DRAWN = { width: 630, narrow: 440, height: 370 };
-const LARGEST = 4;
+const ZOOM_MAX = 4;
 
 /** The projector shows what the teacher looks at, in every mode. */
 class AlwaysFollowing extends Following {
@@ -121,7 +123,7 @@ export class ProjectorStage {
 
   async load() {
     this.isLoading = true;
-    const { SpaceTime } = (await Promise.all([import("../rooms/time/spacetime.js"), loadStyles("spacetime")]))[0];
+    const [{ SpaceTime }] = await Promise.all([import("../rooms/time/spacetime.js"), loadStyles("spacetime")]);
     this.diagram = new SpaceTime(this.app);
     this.app.redraw();
   }
@@ -131,8 +133,8 @@ export class ProjectorStage {
 function enlarge(frame) {
   new ResizeObserver(([entry]) => {
     const { width = 0, height = 0 } = entry?.contentRect ?? {};
-    const drawn = width < DRAWN.width ? DRAWN.narrow : DRAWN.width;
-    const times = Math.min(LARGEST, Math.max(1, Math.min(width / drawn, height / DRAWN.height)));
-    frame.style.setProperty("--times", times.toFixed(3));
+    const drawnWidth = width < DRAWN.width ? DRAWN.narrow : DRAWN.width;
+    const zoom = Math.min(ZOOM_MAX, Math.max(1, Math.min(width / drawnWidth, height / DRAWN.height)));
+    frame.style.setProperty("--times", zoom.toFixed(3));
   }).observe(frame);
 }

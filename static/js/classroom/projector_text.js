@@ -97,34 +97,40 @@ export class ProjectorText {
   draw() {
     const { app, step } = this;
     const { timeline } = app.run;
-    const found =
-      this.prose()?.querySelector(`[data-step="${CSS.escape(this.classroom.classView?.step ?? "")}"]`) ?? null;
-    // A step must not tell a result before the run does.
-    const isAside = this.classroom.classView?.poll?.step === null;
-    const section =
-      isAside || timeline.at("goal", found?.getAttribute("data-awaits") ?? "", Infinity)?.done_us === null
-        ? null
-        : found;
-    const hidesThreshold = found?.hasAttribute("data-hides-threshold") ?? false;
+    const { classView } = this.classroom;
+    const section = this.prose()?.querySelector(`[data-step="${CSS.escape(classView?.step ?? "")}"]`) ?? null;
+    const hidesThreshold = section?.hasAttribute("data-hides-threshold") ?? false;
     if (hidesThreshold !== app.hidesThreshold) app.redraw();
     app.hidesThreshold = hidesThreshold;
-    const solution = () => step.querySelector(".won");
-    const isSolved =
-      section
-        ?.getAttribute("data-goals")
-        ?.split(" ")
-        .every((goal) => isMet(timeline, goal)) ?? false;
-    if (section !== this.section || solution()?.hasAttribute("hidden") === isSolved) {
-      this.section = section;
-      step.replaceChildren(...(section?.cloneNode(true).childNodes ?? []));
-      // The controls are on the students' pages.
-      for (const control of step.querySelectorAll("input, button")) control.replaceWith(control.textContent ?? "");
-      solution()?.toggleAttribute("hidden", !isSolved);
-      this.fit();
-    }
+
+    const hasOtherQuestion = classView?.poll?.step === null;
+    // A step must not tell a result before the run does.
+    const awaitedGoal = timeline.at("goal", section?.getAttribute("data-awaits") ?? "", Infinity);
+    const awaitsResult = awaitedGoal?.done_us === null;
+    this.showSection(hasOtherQuestion || awaitsResult ? null : section);
+
     showNumbers(step, app.run);
     for (const task of step.querySelectorAll("[data-task]"))
       task.classList.toggle("met", isMet(timeline, task.getAttribute("data-task") ?? ""));
+  }
+
+  /**
+   * Copy a step's prose to the screen. A puzzle's solution appears once its goals are met.
+   *  @param {Element | null} section
+   */
+  showSection(section) {
+    const { app, step } = this;
+    const goals = section?.getAttribute("data-goals")?.split(" ");
+    const isSolved = goals?.every((goal) => isMet(app.run.timeline, goal)) ?? false;
+    const isSolutionOutdated = step.querySelector(".won")?.hasAttribute("hidden") === isSolved;
+    if (section === this.section && !isSolutionOutdated) return;
+
+    this.section = section;
+    step.replaceChildren(...(section?.cloneNode(true).childNodes ?? []));
+    // The controls are on the students' pages.
+    for (const control of step.querySelectorAll("input, button")) control.replaceWith(control.textContent ?? "");
+    step.querySelector(".won")?.toggleAttribute("hidden", !isSolved);
+    this.fit();
   }
 
   /** Return the current lesson's prose, if it's loaded. The page doesn't reload for it, so it stays in full screen. */

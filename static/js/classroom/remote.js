@@ -5,7 +5,7 @@
  * @import { App, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassCommand, ClassView, PollView } from "../wire.js"
- * @import { Move } from "./classroom.js"
+ * @import { TeacherAction } from "./classroom.js"
  * @import { LiveLesson } from "./lesson.js"
  * @import { ChapterSummary, ItemSummary } from "./requests.js"
  * @import { TeacherScreen } from "./teacher_screen.js"
@@ -23,7 +23,9 @@ import { onFields } from "./forms.js";
 import { isVoting } from "./poll.js";
 import { chapterName, isTaught } from "./requests.js";
 
-/** How long the buttons ignore presses after one has worked. A second one that fast can't be meant for the new label. */
+/**
+ * How long the buttons ignore presses after one has worked. A second one that fast can't be meant for the new label.
+ */
 const REST_MS = 500;
 /** A presenter's remote sends Page Down and Page Up. @type {Record<string, "next" | "back">} */
 const KEYS = { " ": "next", ArrowRight: "next", PageDown: "next", PageUp: "back" };
@@ -44,10 +46,17 @@ export class Remote {
     this.answered = 0;
     /** The class cluster from before the teacher showed a student's copy. */
     this.ownStage = "";
-    /** The control that has the focus only because it was clicked. Space must not press it again. @type {Element | null} */
+    /**
+     * The control that has the focus only because it was clicked. Space must not press it again.
+     *  @type {Element | null}
+     */
     this.clicked = null;
-    for (const name of /** @type {const} */ (["next", "other"]))
-      this.buttons[name].addEventListener("click", ({ detail }) => void (detail > 1 || this.press(name)));
+    for (const name of /** @type {const} */ (["next", "other"])) {
+      this.buttons[name].addEventListener("click", ({ detail }) => {
+        // Ignore the second click of a double click.
+        if (detail < 2) void this.press(name);
+      });
+    }
     const remember = (/** @type {Event} */ { target }) =>
       (this.clicked = target instanceof Element ? target.closest("button, summary") : null);
     addEventListener("pointerdown", remember, true);
@@ -91,7 +100,10 @@ export class Remote {
     }
   }
 
-  /** @returns {{ next?: Move, other?: Move, back?: Move }} */
+  /**
+   * What the large button, the one next to it, and Page Up do now. One that's missing does nothing.
+   * @returns {{ next?: TeacherAction, other?: TeacherAction, back?: TeacherAction }}
+   */
   get moves() {
     const { app, classroom, screen, lesson } = this;
     const { classView: view } = classroom;
@@ -119,7 +131,8 @@ export class Remote {
     // One slip of a finger must not end a vote or an activity.
     const isAtWork = view.activity || (view.poll && isVoting(view.poll));
     const back = isAtWork ? undefined : (lesson?.toStep(lesson.course.place - 1) ?? this.toItem(place - 1));
-    return { back, ...(view.poll ? this.inQuestion(view.poll, view, onward) : { next: this.inItem(view) ?? onward }) };
+    if (view.poll) return { back, ...this.inQuestion(view.poll, view, onward) };
+    return { back, next: this.inItem(view) ?? onward };
   }
 
   /** Continue where the class stopped last time. */
@@ -140,26 +153,27 @@ export class Remote {
     };
   }
 
-  /** @param {PollView} poll @param {ClassView} view @param {Move} onward */
+  /**
+   * Return the buttons for a question's phase.
+   *  @param {PollView} poll  @param {ClassView} view  @param {TeacherAction} onward leaves the item
+   */
   inQuestion(poll, view, onward) {
     const { lesson } = this;
-    const to = (/** @type {string} */ code, /** @type {PollView["phase"]} */ phase) =>
+    const toPhase = (/** @type {string} */ code, /** @type {PollView["phase"]} */ phase) =>
       this.command(t(code), { type: "advance_question", phase, number: poll.number });
-    const step = poll.step === null ? undefined : lesson?.next;
+    const lessonMove = poll.step === null ? undefined : lesson?.next;
     if (isVoting(poll)) {
-      const run = step
-        ? { ...step, label: t("poll.run") }
-        : poll.card
-          ? to("poll.run", "running")
-          : to("poll.show_votes", "answered");
-      return { next: run, other: to("poll.cancel", "closed") };
+      const cancel = toPhase("poll.cancel", "closed");
+      if (lessonMove) return { next: { ...lessonMove, label: t("poll.run") }, other: cancel };
+      if (poll.card) return { next: toPhase("poll.run", "running"), other: cancel };
+      return { next: toPhase("poll.show_votes", "answered"), other: cancel };
     }
-    if (poll.phase === "running") return { next: step ?? to("poll.show_answer", "answered") };
+    if (poll.phase === "running") return { next: lessonMove ?? toPhase("poll.show_answer", "answered") };
     if (view.item?.kind === "question" && hasNoCluster(view)) return { next: onward };
-    return { next: this.inItem(view) ?? onward, other: step ? undefined : to("poll.close", "closed") };
+    return { next: this.inItem(view) ?? onward, other: lessonMove ? undefined : toPhase("poll.close", "closed") };
   }
 
-  /** @param {ClassView} view @returns {Move | undefined} undefined: the item is over */
+  /** @param {ClassView} view @returns {TeacherAction | undefined} undefined: the item is over */
   inItem({ item, activity, run }) {
     const showRun = (/** @type {string} */ code) =>
       run === null ? this.command(t(code), { type: "show_run" }) : undefined;
@@ -167,11 +181,14 @@ export class Remote {
     if (!activity) return this.lesson?.next;
     const { step, messages, is_waiting } = activity;
     if (step > messages) return showRun("activity.next.replay");
-    const code = is_waiting ? "rest" : step === 0 ? "first" : step < messages ? "message" : "results";
+    let code = "results";
+    if (is_waiting) code = "rest";
+    else if (step === 0) code = "first";
+    else if (step < messages) code = "message";
     return this.command(t(`activity.next.${code}`), { type: "advance_activity", step });
   }
 
-  /** @param {number} place @param {string} code @returns {Move | undefined} */
+  /** @param {number} place @param {string} code @returns {TeacherAction | undefined} */
   toItem(place, code = "live.next") {
     const { chapter } = this.screen;
     const item = chapter?.items[place];
@@ -184,7 +201,7 @@ export class Remote {
     });
   }
 
-  /** @param {string} label @param {ClassCommand} command @returns {Move} */
+  /** @param {string} label @param {ClassCommand} command @returns {TeacherAction} */
   command(label, command) {
     return { label, go: () => this.classroom.do(command) };
   }
@@ -195,16 +212,19 @@ export class Remote {
     setText(byId("live-label"), moves.next?.label ?? "");
     setText(buttons.other, moves.other?.label ?? "");
     buttons.other.toggleAttribute("hidden", !moves.other);
-    this.ask.toggleAttribute(
-      "hidden",
-      Boolean(moves.other) || !classView || isBeforeStart(classView) || classroom.isAsking,
-    );
+    const canAsk = !moves.other && classView && !isBeforeStart(classView) && !classroom.isAsking;
+    this.ask.toggleAttribute("hidden", !canAsk);
     const isOff = String(this.resting > 0 || !moves.next?.go);
     if (buttons.next.getAttribute("aria-disabled") !== isOff) buttons.next.setAttribute("aria-disabled", isOff);
-    // Only this page knows when a lesson's steps have settled its prediction.
-    const poll = classView?.poll;
-    if (poll?.phase !== "running" || poll.number === this.answered || !poll.step || !this.lesson?.hasProved(poll.step))
-      return;
+    this.revealSettledAnswer();
+  }
+
+  /** Show the answer to a prediction, once. Only this page knows when a lesson's steps have settled it. */
+  revealSettledAnswer() {
+    const { classroom } = this;
+    const poll = classroom.classView?.poll;
+    if (poll?.phase !== "running" || poll.number === this.answered) return;
+    if (!poll.step || !this.lesson?.hasProved(poll.step)) return;
     this.answered = poll.number;
     void classroom.do({ type: "advance_question", phase: "answered", number: poll.number }).then((answer) => {
       if (!answer) this.answered = 0;
@@ -227,44 +247,44 @@ export class Remote {
     return `quorumscope.step.${this.classroom.id}.${key}`;
   }
 
+  /** Return a menu entry for each item of a chapter. @param {ChapterSummary} chapter */
+  chapterEntries({ id, items }) {
+    return items.map((item, place) => {
+      const isCurrent = item === this.screen.item;
+      // The class returns to a lesson at the step where it left, unless it's already in it.
+      const step = isCurrent ? null : readStored(this.stepName(item.key), true);
+      const go = () => this.classroom.do({ type: "go_to_item", chapter: id, place, step, is_detour: !isTaught(item) });
+      return this.entry(titleOf(item), isCurrent ? t("live.restart") : noteOn(item), go, isCurrent);
+    });
+  }
+
   showOutline() {
     const { classroom, screen } = this;
-    const { chapter, item: current } = screen;
+    const { chapter } = screen;
     if (!screen.summary) return;
-    const entries = (/** @type {ChapterSummary} */ { id, items }) =>
-      items.map((item, place) => {
-        // The class returns to a lesson at the step where it left, unless it's already in it.
-        const step = item === current ? null : readStored(this.stepName(item.key), true);
-        const go = () => classroom.do({ type: "go_to_item", chapter: id, place, step, is_detour: !isTaught(item) });
-        const about =
-          item === current
-            ? t("live.restart")
-            : item.kind === "lesson"
-              ? t("live.minutes")
-              : isTaught(item)
-                ? ""
-                : t("live.optional");
-        return this.entry(titleOf(item), about, go, item === current);
-      });
     const { item, step } = classroom.classView ?? {};
     if (item && step) writeStored(this.stepName(item.key), step, true);
     const back = this.moves.back && this.entry(t("live.back"), t("live.page_up"), () => this.press("back"));
-    const others = screen.summary.chapters.filter((one) => one !== chapter);
+    const others = screen.summary.chapters.filter((other) => other !== chapter);
     render(
-      html`${back ?? nothing}${chapter ? entries(chapter) : nothing}
+      html`${back ?? nothing}${chapter ? this.chapterEntries(chapter) : nothing}
         <details class="more"><summary>${t("live.other_chapters")}</summary>
-          ${others.map((one) => html`<details class="more"><summary>${chapterName(one)}</summary>${entries(one)}</details>`)}
+          ${others.map((other) => html`<details class="more"><summary>${chapterName(other)}</summary>${this.chapterEntries(other)}</details>`)}
         </details>
         ${this.entry(t("live.end"), "", () => screen.end())}`,
       byId("live-items"),
     );
+    this.showPosition();
+  }
+
+  /** Label the outline's button with the current item, and its number in the chapter. */
+  showPosition() {
+    const { chapter, item: current } = this.screen;
     const count = chapter?.items.filter(isTaught).length ?? 0;
     const number = current ? (chapter?.items.indexOf(current) ?? 0) + 1 : 0;
     const kind = t(`item.${current?.kind ?? "sandbox"}`);
-    setText(
-      byId("live-place"),
-      !number ? t("live.outline") : number > count ? kind : t("live.place", { number, count, kind }),
-    );
+    const position = number > count ? kind : t("live.place", { number, count, kind });
+    setText(byId("live-place"), number ? position : t("live.outline"));
     setText(byId("live-title"), current?.title ?? (chapter ? chapterName(chapter) : kind));
   }
 
@@ -273,26 +293,32 @@ export class Remote {
     const { classView } = classroom;
     // Another operation would spoil a lesson's story.
     const scene = this.lesson || !classView || hasNoCluster(classView) ? undefined : app.view?.scene;
-    const about = (/** @type {ReturnType<typeof nextQuestions>[number]} */ { text, operation }) =>
+    const suggestion = (/** @type {ReturnType<typeof nextQuestions>[number]} */ { text, operation }) =>
       this.entry(text, t("poll.run_answers"), () => {
         // The question is about the cluster as it is now.
         app.playhead.goLive();
         void classroom.do({ type: "ask_question", operation });
       });
-    const own = (/** @type {FormData} */ fields) => {
+    const askOwn = (/** @type {FormData} */ fields) => {
       closePops();
       this.buttons.next.focus();
       void classroom.do({ type: "ask_question", text: String(fields.get("text")) });
     };
-    const form = html`<form class="form-field" @submit=${onFields(own)}>
+    const form = html`<form class="form-field" @submit=${onFields(askOwn)}>
       <label for="own-question">${t("poll.own")}</label>
       <div class="copy-row"><input id="own-question" name="text" maxlength=${app.boot.limits?.question} autocomplete="off">
         <button class="button primary">${t("poll.ask")}</button></div>
       <small>${t("poll.own_about")}</small>
     </form>`;
-    render(ask.open ? [scene ? nextQuestions(scene).map(about) : nothing, form] : nothing, byId("live-questions"));
+    render(ask.open ? [scene ? nextQuestions(scene).map(suggestion) : nothing, form] : nothing, byId("live-questions"));
     if (ask.open) /** @type {HTMLElement | null} */ (ask.querySelector(".pop-body :is(button, input)"))?.focus();
   }
+}
+
+/** Return the small print below an item in the outline. @param {ItemSummary} item */
+function noteOn(item) {
+  if (item.kind === "lesson") return t("live.minutes");
+  return isTaught(item) ? "" : t("live.optional");
 }
 
 /** @param {ItemSummary} item */

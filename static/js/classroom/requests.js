@@ -4,11 +4,11 @@
  * @import { NextOperation } from "../course/story.js"
  * @import { ClassCommand, PendingJoin, SetDoor } from "../wire.js"
  *
- * @typedef {{ url: string, alt: string }} Picture
+ * @typedef {{ url: string, alt: string }} QuestionPicture
  * @typedef {{ kind: string, id?: string, name?: string, title?: string, notes?: string, packed?: string, operation?: NextOperation,
- *   picture?: Picture | null, files?: { html: string, yaml: string }, file?: string,
- *   custom?: Record<string, any> }} Item
- * @typedef {{ quorumscope_chapter: 1, title: string, items: Item[] }} Chapter
+ *   picture?: QuestionPicture | null, files?: { html: string, yaml: string }, file?: string,
+ *   custom?: Record<string, any> }} ChapterItem
+ * @typedef {{ quorumscope_chapter: 1, title: string, items: ChapterItem[] }} Chapter
  *
  * @typedef {{ key: string, kind: string, title: string, notes: string, is_optional: boolean,
  *   is_graded: boolean }} ItemSummary
@@ -26,7 +26,9 @@ import { fetchAnswer, fetchFrom } from "../lib/http.js";
 import { readStored } from "../lib/storage.js";
 import { t } from "../lib/words.js";
 
-/** One class, for the holder of an access token. An answer has an `error` if it failed. That's null without a server. */
+/**
+ * One class, for the holder of an access token. An answer has an `error` if it failed. That's null without a server.
+ */
 export class ClassRequests {
   /** @param {string} id @param {string} token */
   constructor(id, token) {
@@ -34,7 +36,15 @@ export class ClassRequests {
     this.token = token;
   }
 
-  /** @param {string} path below the class's own @param {string} method @param {unknown} [body] @returns {Promise<any>} */
+  /**
+   * @param {string} path below the class's own
+   *
+   * @param {string} method
+   *
+   * @param {unknown} [body]
+   *
+   * @returns {Promise<any>}
+   */
   ask(path = "", method = "GET", body = undefined) {
     return fetchAnswer(...this.request(path, method, body));
   }

@@ -2,6 +2,7 @@
  * Take a sandbox to a class: teach it live, or add it or a question about it to a chapter.
  *
  * @import { App } from "../app.js"
+ * @import { NextOperation } from "../course/story.js"
  * @import { ChapterSummary } from "./requests.js"
  */
 import { html } from "lit";
@@ -32,9 +33,11 @@ export class SandboxDialog {
     this.act = oneAtATime(async (/** @type {(requests: ClassRequests, room: string) => unknown} */ action) => {
       // A sandbox in which nothing has happened has no room yet.
       if (!app.joined) await app.connection.call("resync", {});
-      const found = this.requests ?? (await createClass(t("teach.named")));
-      if (!found || "error" in found) return void (found && this.dialog.settle(Promise.resolve(found)));
-      this.requests = new ClassRequests(found.id, found.token);
+      const access = this.requests ?? (await createClass(t("teach.named")));
+      // The user has to sign in first.
+      if (!access) return;
+      if ("error" in access) return void this.dialog.settle(access);
+      this.requests = new ClassRequests(access.id, access.token);
       await action(this.requests, app.joined?.room ?? "");
     });
   }
@@ -51,7 +54,7 @@ export class SandboxDialog {
 
   /** @param {string | undefined} id */
   async choose(id) {
-    const known = classesAs("teacher").find((one) => one.id === id);
+    const known = classesAs("teacher").find((candidate) => candidate.id === id);
     const requests = known && new ClassRequests(known.id, known.token);
     this.requests = requests;
     const { chapters = [] } = (await requests?.ask()) ?? {};
@@ -60,38 +63,56 @@ export class SandboxDialog {
     this.dialog.draw();
   }
 
+  /**
+   * Start a live class with the sandbox, and go to the teacher's screen.
+   *  @param {ClassRequests} requests  @param {string} room
+   */
+  async teachLive(requests, room) {
+    const started = await this.dialog.settle(
+      requests.ask("commands", "POST", { command: { type: "start_live", room } }),
+    );
+    if (started) location.assign(urlOf(`teach/${requests.id}/live`));
+  }
+
+  /**
+   * Open a chapter's editor with a new item: a question about an operation, or else the sandbox itself.
+   * @param {string} chapter @param {NextOperation | undefined} operation
+   */
+  addToChapter(chapter, operation) {
+    const { at_us } = this;
+    return this.act(async (requests, room) => {
+      const sandbox = await this.dialog.settle(requests.ask("sandbox", "POST", { room, at_us }));
+      if (!sandbox) return;
+      const item = operation
+        ? { kind: "question", packed: sandbox.packed, operation }
+        : { kind: "sandbox", ...sandbox };
+      const fragment = new URLSearchParams({ chapter, add: JSON.stringify(item) });
+      location.assign(urlOf(`teach/${requests.id}/chapter#${fragment}`));
+    });
+  }
+
   form() {
-    const { scene, at_us } = this;
-    const questions = scene ? nextQuestions(scene) : [];
-    const teach = () =>
-      this.act(async (requests, room) => {
-        const started = await this.dialog.settle(
-          requests.ask("commands", "POST", { command: { type: "start_live", room } }),
-        );
-        if (started) location.assign(urlOf(`teach/${requests.id}/live`));
-      });
-    const add = (/** @type {FormData} */ fields) =>
-      this.act(async (requests, room) => {
-        const sandbox = await this.dialog.settle(requests.ask("sandbox", "POST", { room, at_us }));
-        if (!sandbox) return;
-        const operation = questions[Number(fields.get("what"))]?.operation;
-        const item = operation
-          ? { kind: "question", packed: sandbox.packed, operation }
-          : { kind: "sandbox", ...sandbox };
-        const fragment = new URLSearchParams({ chapter: String(fields.get("chapter")), add: JSON.stringify(item) });
-        location.assign(urlOf(`teach/${requests.id}/chapter#${fragment}`));
-      });
+    const questions = this.scene ? nextQuestions(this.scene) : [];
+    const teach = () => this.act((requests, room) => this.teachLive(requests, room));
+    const add = (/** @type {FormData} */ fields) => {
+      const question = questions[Number(fields.get("what"))];
+      return this.addToChapter(String(fields.get("chapter")), question?.operation);
+    };
     const draft = storedDraft();
     const isDraft = draft?.classId === this.requests?.id;
-    const options = (/** @type {{ id: string, title: string }[]} */ all, /** @type {string | undefined} */ chosen) =>
-      all.map(
-        ({ id, title }) => html`<option value=${id} .selected=${id === (chosen ?? all[0]?.id)}>${title}</option>`,
+    const options = (
+      /** @type {{ id: string, title: string }[]} */ choices,
+      /** @type {string | undefined} */ chosen,
+    ) =>
+      choices.map(
+        ({ id, title }) => html`<option value=${id} .selected=${id === (chosen ?? choices[0]?.id)}>${title}</option>`,
       );
-    const added = questions.map(({ text }, place) => ({
+    const questionChoices = questions.map(({ text }, place) => ({
       id: String(place),
       title: t("item.titled.question", { title: text }),
     }));
-    const fresh = { id: "", title: (isDraft && !draft?.id && draft?.chapter.title) || t("teach.new_chapter") };
+    const unsavedTitle = isDraft && !draft?.id ? draft?.chapter.title : "";
+    const newChapter = { id: "", title: unsavedTitle || t("teach.new_chapter") };
     return html`<label class="form-field">${t("class.title")}
         <select @change=${(/** @type {{ target: HTMLSelectElement }} */ { target }) => this.choose(target.value)}>
           ${options([...classesAs("teacher"), { id: "", title: t("teach.new_class") }], this.requests?.id ?? "")}</select></label>
@@ -99,10 +120,10 @@ export class SandboxDialog {
       <form class="form section" @submit=${onFields(add)}>
         <h3>${t("teach.sandbox_add")}</h3>
         <label class="form-field">${t("teach.what")}<select name="what">
-          ${options([...added, { id: "-1", title: t("teach.this_sandbox") }], undefined)}
+          ${options([...questionChoices, { id: "-1", title: t("teach.this_sandbox") }], undefined)}
         </select></label>
         <label class="form-field">${t("teach.chapter")}<select name="chapter">
-          ${options([...this.chapters, fresh], isDraft ? draft?.id : undefined)}</select></label>
+          ${options([...this.chapters, newChapter], isDraft ? draft?.id : undefined)}</select></label>
         <p><button class="button">${t("teach.add")}</button></p>
       </form>`;
   }

@@ -4,7 +4,7 @@
  *
  * @import { App, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
- * @import { Joined, ShareView, TeacherView as Shared } from "../wire.js"
+ * @import { Joined, ShareView, TeacherView } from "../wire.js"
  */
 /** Shortest time between two reports of what the teacher looks at. */
 const REPORT_EVERY_MS = 100;
@@ -26,7 +26,7 @@ function requestView(shared) {
  * @param {ShareView} shared
  * @param {ShareView | null} before what the page went to last time, if it's still there
  */
-function look(app, shared, before) {
+function applyView(app, shared, before) {
   const { playhead, selection } = app;
   const { at_us = null, speed = 0, kind = null, id = null } = shared;
   const { past } = playhead;
@@ -46,10 +46,10 @@ function look(app, shared, before) {
 }
 
 /**
- * The teacher controls the class cluster.
+ * The teacher's page stays with the class cluster, and reports what it shows.
  * @implements {Part}
  */
-export class TeacherView {
+export class ViewSharing {
   /** @param {App} app @param {Classroom} classroom */
   constructor(app, classroom) {
     this.app = app;
@@ -68,14 +68,17 @@ export class TeacherView {
 
   /** Follow the class cluster to another room, and return to it when students stop trying. */
   follow() {
-    const stage = this.classroom.classView?.stage ?? "";
-    const before = this.stage;
+    const { classView } = this.classroom;
+    const stage = classView?.stage ?? "";
+    const hasCopies = classView?.mode === "solo";
+    const hasMoved = stage !== this.stage;
+    const haveCopiesEnded = this.hasCopies && !hasCopies;
     this.stage = stage;
-    const { connection } = this.app;
-    const [hadCopies, hasCopies] = [this.hasCopies, this.classroom.classView?.mode === "solo"];
     this.hasCopies = hasCopies;
-    if (connection.room === null || (connection.room !== stage && (before !== stage || (hadCopies && !hasCopies))))
-      void this.backToStage();
+
+    const { room } = this.app.connection;
+    if (room === stage) return;
+    if (room === null || hasMoved || haveCopiesEnded) void this.backToStage();
   }
 
   async backToStage() {
@@ -89,6 +92,7 @@ export class TeacherView {
     return run.room !== "" && run.room === this.stage && joined?.room === this.stage;
   }
 
+  /** Report what the teacher looks at, if it has changed or a repeat is due. */
   move() {
     const { app, classroom } = this;
     const since_ms = app.playhead.wall_ms() - this.reported_ms;
@@ -96,7 +100,7 @@ export class TeacherView {
     const known = classroom.teacherView;
     if (!this.reported && known?.room === this.stage) {
       // A second teacher, or a page that was reloaded, starts where the class is.
-      look(app, known.view, null);
+      applyView(app, known.view, null);
       requestView(known.view);
     }
     const shared = this.currentView();
@@ -144,7 +148,7 @@ export class Following {
     this.classroom = classroom;
     this.onChange = onChange;
     this.isExploring = false;
-    /** What the page followed last: the teacher's view, in a room and a mode. @type {Shared | null} */
+    /** What the page followed last: the teacher's view, in a room and a mode. @type {TeacherView | null} */
     this.followed = null;
     this.where = "";
     /** The moment that following has set. If the page shows another one, the student chose it. */
@@ -171,6 +175,7 @@ export class Following {
     return this.isOn && this.where === this.whereabouts() && this.app.run.room === this.app.connection.room;
   }
 
+  /** Return a text that changes with the mode or the room. It starts with the student's mode. */
   whereabouts() {
     const { classView, ownView } = this.classroom;
     return `${ownView?.mode} ${classView?.mode} ${classView?.stage} ${this.app.run.room}`;
@@ -220,12 +225,12 @@ export class Following {
     if (!before) return true;
     // The page can't show moments that were deleted. It starts later.
     if (past) return past.at_us !== run.starts_us || before.at_us >= past.at_us;
-    return (
-      !before.playing || before.at_us + (playhead.wall_ms() - before.wall_ms) * before.speed * 1000 < playhead.present()
-    );
+    if (!before.playing) return true;
+    const played_us = (playhead.wall_ms() - before.wall_ms) * before.speed * 1000;
+    return before.at_us + played_us < playhead.present();
   }
 
-  /** @param {boolean} isFresh whatever the page shows now */
+  /** Show the teacher's view. @param {boolean} isFresh whether to apply all of it, and not only what has changed */
   follow(isFresh) {
     const { app, classroom } = this;
     const { teacherView } = classroom;
@@ -237,7 +242,7 @@ export class Following {
         ? teacherView.view
         : { type: /** @type {const} */ ("share_view") };
     this.isApplying = true;
-    look(app, shared, before);
+    applyView(app, shared, before);
     this.past = app.playhead.past;
     if (teacherView && (isFresh || viewOf(shared) !== viewOf(before))) requestView(shared);
     this.isApplying = false;

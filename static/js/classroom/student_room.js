@@ -53,7 +53,10 @@ export class AssignedRoom {
     this.isGoing = false;
   }
 
-  /** @returns {Promise<boolean>} whether there may be more to do */
+  /**
+   * Ask for a room if the student has none, or else join it.
+   * @returns {Promise<boolean>} whether there may be more to do
+   */
   async step() {
     const { app, classroom } = this;
     const { ownView } = classroom;
@@ -68,12 +71,12 @@ export class AssignedRoom {
       this.retryUnless(Boolean(answer && !answer.error), ownView, answer?.error?.retry_s);
     } else if (ownView.room !== app.connection.room) {
       const { connection } = app;
-      const { room } = connection;
+      const roomBefore = connection.room;
       app.leave();
       connection.room = ownView.room;
       const answer = await connection.join("join", { room: ownView.room }, ELSEWHERE);
       const isThere = Boolean(answer && !answer.error);
-      if (!isThere) connection.room = room;
+      if (!isThere) connection.room = roomBefore;
       this.retryUnless(isThere, ownView, answer?.error?.retry_s);
     }
     return classroom.ownView !== ownView;

@@ -46,14 +46,14 @@ export class StudentScreen {
     onClick("hand", () => classroom.do({ type: "raise_hand", up: !classroom.ownView?.hand }));
   }
 
-  /** @param {Vote} vote */
+  /** Send a vote, and repeat it until it's answered or replaced by another. @param {Vote} vote */
   async vote(vote) {
     this.unsent = vote;
     this.show();
     const answer = await this.classroom.do(vote, NOT_YET);
     if (this.unsent !== vote) return;
-    if (!answer || answer.error?.retry_s || NOT_YET.has(answer.error?.code))
-      setTimeout(() => this.unsent === vote && this.vote(vote), RETRY_MS);
+    const shouldRetry = !answer || answer.error?.retry_s || NOT_YET.has(answer.error?.code);
+    if (shouldRetry) setTimeout(() => this.unsent === vote && this.vote(vote), RETRY_MS);
     else if (answer.error) this.unsent = null;
     this.show();
   }
@@ -72,8 +72,10 @@ export class StudentScreen {
     show(covering ?? nothing, byId("cover"));
     byId("cover").hidden = !covering;
     Object.assign(document.body.dataset, { stage: covering ? "covered" : "cluster", poll: view.poll?.phase ?? "" });
-    const isAlone = covering && view.poll;
-    show(isAlone ? nothing : view.poll ? this.poll(view.poll, own) : this.status(view, own), byId("live-panel"));
+    const panel = byId("live-panel");
+    // A question without a cluster is already on the cover.
+    if (view.poll) show(covering ? nothing : this.poll(view.poll, own), panel);
+    else show(this.status(view, own), panel);
     this.announce(view.poll);
   }
 
@@ -145,26 +147,37 @@ export class StudentScreen {
         @change=${() => this.vote({ type: "vote", number, choice: place })}>
       <span>${label} ${phase === "voting_again" && place === own.first_choice ? html`<small>${t("poll.first")}</small>` : nothing}</span>
     </label>`;
-    const voting = this.unsent ? "sending" : chosen !== null ? "sent" : phase;
-    const result = tally?.right == null || final === null ? phase : final === tally.right ? "right" : "wrong";
+    const body = tally
+      ? html`<h2>${question}</h2>${votes(choices, tally, final)}`
+      : html`<fieldset><legend>${question}</legend><div class="choices">${choices.map(choice)}</div></fieldset>`;
     return html`<section class="card poll" id="poll">
       ${isVoting(poll) ? setting(poll, this.classroom) : nothing}
-      ${
-        tally
-          ? html`<h2>${question}</h2>${votes(choices, tally, final)}`
-          : html`<fieldset><legend>${question}</legend><div class="choices">${choices.map(choice)}</div></fieldset>`
-      }
-      <p class="poll-note" role="status">${t(`poll.note.${tally ? result : voting}`)}</p>${reason(poll)}
+      ${body}
+      <p class="poll-note" role="status">${t(`poll.note.${this.voteStatus(poll, own)}`)}</p>${reason(poll)}
     </section>`;
+  }
+
+  /**
+   * Return the state of the student's vote, or else the question's phase.
+   *  @param {PollView} poll  @param {OwnView} own
+   */
+  voteStatus({ tally, phase }, own) {
+    if (!tally) {
+      if (this.unsent) return "sending";
+      return own.choice === null ? phase : "sent";
+    }
+    const final = own.choice ?? own.first_choice;
+    if (tally.right == null || final === null) return phase;
+    return final === tally.right ? "right" : "wrong";
   }
 
   /** Bring each vote into view. @param {PollView | null} poll */
   announce(poll) {
-    const now = poll && isVoting(poll) ? `${poll.number} ${poll.phase}` : "";
-    if (now === this.announced) return;
-    this.announced = now;
+    const openVote = poll && isVoting(poll) ? `${poll.number} ${poll.phase}` : "";
+    if (openVote === this.announced) return;
+    this.announced = openVote;
     // On a phone, the details of a node would cover the choices.
-    if (now) this.app.selection.clear();
-    if (now && !poll?.step) document.getElementById("poll")?.scrollIntoView({ block: "end" });
+    if (openVote) this.app.selection.clear();
+    if (openVote && !poll?.step) document.getElementById("poll")?.scrollIntoView({ block: "end" });
   }
 }

@@ -32,24 +32,24 @@ onSubmit(byId("teach-new"), async () => {
 async function load() {
   await account.load();
   const known = classesAs("teacher").slice(0, TOKENS_MAX);
-  const listed = known.length ? await send("classes/mine", { tokens: known.map(({ token }) => token) }) : [];
-  if (!Array.isArray(listed)) return setText(problem, reasonOf(listed));
-  const row = (/** @type {(typeof known)[number]} */ { id, title, token }, /** @type {number} */ place) => {
-    const found = listed[place];
+  const summaries = known.length ? await send("classes/mine", { tokens: known.map(({ token }) => token) }) : [];
+  if (!Array.isArray(summaries)) return setText(problem, reasonOf(summaries));
+  const row = (/** @type {(typeof known)[number]} */ { id, title, token }, /** @type {number} */ index) => {
+    const summary = summaries[index];
     const forget = () => {
       forgetToken(id, token);
       void load();
     };
-    if (found.error)
-      return html`<li class="card"><div><h2>${title || id}</h2><p class="soft">${found.error.sentence}</p></div>
+    if (summary.error)
+      return html`<li class="card"><div><h2>${title || id}</h2><p class="soft">${summary.error.sentence}</p></div>
         ${button(t("teach.forget"), forget)}</li>`;
     const add = async () => {
       const answer = await new ClassRequests(id, token).ask("account", "POST");
       setText(problem, "error" in answer ? reasonOf(answer) : "");
       await load();
     };
-    return html`<li class="card"><div><h2><a href=${urlOf(`teach/${id}`)}>${found.title}</a></h2>
-      <p class="soft">${t("class.students", {}, found.members)}${account.ids.has(id) ? ` · ${t("account.holds")}` : ""}</p></div>
+    return html`<li class="card"><div><h2><a href=${urlOf(`teach/${id}`)}>${summary.title}</a></h2>
+      <p class="soft">${t("class.students", {}, summary.members)}${account.ids.has(id) ? ` · ${t("account.holds")}` : ""}</p></div>
       ${account.isSignedIn && !account.ids.has(id) ? button(t("account.take_in"), add) : nothing}</li>`;
   };
   show(known.map(row), byId("teach-classes"));

@@ -20,7 +20,7 @@ import { button, segments } from "./forms.js";
 import { Gallery } from "./gallery.js";
 import { isVoting, pollTexts, reason, setting, votes } from "./poll.js";
 import { chapterName } from "./requests.js";
-import { TeacherView } from "./shared_view.js";
+import { ViewSharing } from "./shared_view.js";
 
 /** Delay before the chapters are requested again. */
 const RETRY_MS = 2000;
@@ -39,7 +39,7 @@ export class TeacherScreen {
     this.classroom = classroom;
     this.requests = requests;
     this.send = (/** @type {ClassCommand} */ command) => classroom.do(command);
-    this.view = new TeacherView(app, classroom);
+    this.view = new ViewSharing(app, classroom);
     this.gallery = new Gallery(app, (room) => this.visit(room));
     /** @type {ClassSummary | null} */
     this.summary = null;
@@ -75,7 +75,7 @@ export class TeacherScreen {
     const { place = -1, key } = this.classroom.classView?.item ?? {};
     const items = this.chapter?.items ?? [];
     // The chapter may have been edited since.
-    return items[place]?.key === key ? items[place] : items.find((one) => one.key === key);
+    return items[place]?.key === key ? items[place] : items.find((item) => item.key === key);
   }
 
   /** Whether the page shows a student's copy. */
@@ -128,32 +128,19 @@ export class TeacherScreen {
   }
 
   show() {
-    const { app, classroom, view: shared } = this;
-    const { classView: view, roster } = classroom;
+    const { app, classroom } = this;
+    const { classView: view } = classroom;
     if (!view) return;
     if (!view.is_live) return this.leave();
     // A sandbox has no outline to begin, so the students need the code first.
-    if (!this.hasBegun) shared.showsCode = view.chapter === null && view.here === 0;
+    if (!this.hasBegun) this.view.showsCode = view.chapter === null && view.here === 0;
     this.hasBegun = true;
     this.room = app.run.room;
-    const held = classroom.isAsking ? t("poll.paused") : null;
-    if (held !== app.held) {
-      app.held = held;
-      hold(held !== null);
-      app.redraw();
-    }
-    const covering = cover(classroom, shared.showsCode, (group) => this.send({ type: "show_run", group }));
-    const hasGallery = !covering && view.mode === "solo" && !this.isVisiting;
-    this.gallery.show(hasGallery ? (roster?.rows ?? []) : null);
-    render(covering ?? nothing, byId("cover"));
-    byId("cover").hidden = !covering;
-    Object.assign(document.body.dataset, {
-      stage: covering ? "covered" : hasGallery ? "gallery" : "cluster",
-      poll: view.poll?.phase ?? "",
-    });
-    const name = this.ownerOf(app.run.room)?.name;
-    const whose = name && t(this.isVisiting ? "live.visiting" : "live.showing", { name });
-    setText(byId("live-notice"), (view.poll && isVoting(view.poll) && held) || whose || "");
+
+    this.holdInputDuringVote();
+    this.showStage(view);
+    document.body.dataset.poll = view.poll?.phase ?? "";
+    setText(byId("live-notice"), this.notice(view));
     setText(byId("class-title"), view.title);
     setText(byId("live-chapter"), this.chapter ? chapterName(this.chapter) : "");
     this.showDoor(view);
@@ -162,6 +149,36 @@ export class TeacherScreen {
     byId("live-notes").hidden = !notes;
     setText(byId("live-notes-text"), notes);
     for (const listener of this.listeners) listener();
+  }
+
+  holdInputDuringVote() {
+    const { app } = this;
+    const reason = this.classroom.isAsking ? t("poll.paused") : null;
+    if (reason === app.held) return;
+    app.held = reason;
+    hold(reason !== null);
+    app.redraw();
+  }
+
+  /** Show a cover, the gallery of the students' copies, or the cluster. @param {ClassView} view */
+  showStage(view) {
+    const { classroom } = this;
+    const covering = cover(classroom, this.view.showsCode, (group) => this.send({ type: "show_run", group }));
+    const hasGallery = !covering && view.mode === "solo" && !this.isVisiting;
+    this.gallery.show(hasGallery ? (classroom.roster?.rows ?? []) : null);
+    render(covering ?? nothing, byId("cover"));
+    byId("cover").hidden = !covering;
+    if (covering) document.body.dataset.stage = "covered";
+    else document.body.dataset.stage = hasGallery ? "gallery" : "cluster";
+  }
+
+  /** Say that a vote has paused the cluster, or whose copy is on screen; "": neither. @param {ClassView} view */
+  notice({ poll }) {
+    const { held, run } = this.app;
+    if (held && poll && isVoting(poll)) return held;
+    const name = this.ownerOf(run.room)?.name;
+    if (!name) return "";
+    return t(this.isVisiting ? "live.visiting" : "live.showing", { name });
   }
 
   /** @param {ClassView} view */
@@ -180,13 +197,14 @@ export class TeacherScreen {
     const { rows = [], waiting = [] } = this.classroom.roster ?? {};
     const state = has_platform && door === "closed" ? t("door.platform") : t(`door.state.${door}`);
     render(html`<code>${code}</code> <span>${state} · ${t("door.here", {}, here)}</span>`, byId("door-state"));
-    const row = (/** @type {RosterRow} */ one) =>
-      html`<li><span>${one.name}</span>${one.hand ? this.lowerHand(one, t("live.lower_hand")) : nothing}</li>`;
+    const row = (/** @type {RosterRow} */ student) =>
+      html`<li><span>${student.name}</span>${student.hand ? this.lowerHand(student, t("live.lower_hand")) : nothing}</li>`;
     const { showsCode } = this.view;
+    const codeButton = button(t(showsCode ? "live.hide_code" : "live.show_code"), () => this.showCode(!showsCode));
     const menu = html`${doorChoice(door, this.send)}<p class="soft">${t(`door.about.${door}`)}</p>
-      <p class="row">${code ? [copyLinkButton(code), button(t(showsCode ? "live.hide_code" : "live.show_code"), () => this.showCode(!showsCode))] : nothing}</p>
+      <p class="row">${code ? [copyLinkButton(code), codeButton] : nothing}</p>
       ${loopbackWarning()}${waitingList(waiting, this.send)}
-      <ul class="people">${rows.filter((one) => one.here).map(row)}</ul>`;
+      <ul class="people">${rows.filter((student) => student.here).map(row)}</ul>`;
     show(byId("live-door", HTMLDetailsElement).open ? menu : nothing, byId("door-menu"));
   }
 
@@ -195,27 +213,35 @@ export class TeacherScreen {
     return button(label, () => this.send({ type: "lower_hand", member: id }), "small");
   }
 
-  /** @param {ClassView} view */
+  /**
+   * Return the card with a seat for each student, their raised hands, and those at the door.
+   *  @param {ClassView} view
+   */
   students(view) {
     const { rows = [], waiting = [] } = this.classroom.roster ?? {};
     const { poll, here, scores, mode, item } = view;
     const isSolving =
       scores.length > 0 || (mode === "solo" && (item?.kind === "challenge" || this.step?.kind === "puzzle"));
-    const seated = rows.filter((one) => one.here || one.voted || one.score !== null);
-    const seat = (/** @type {RosterRow} */ { name, voted, score }) =>
-      html`<i title=${name} data-seat=${poll ? voted && "in" : isSolving ? score !== null && "won" : "in"}></i>`;
+    const seated = rows.filter((student) => student.here || student.voted || student.score !== null);
+    const seatState = (/** @type {RosterRow} */ { voted, score }) => {
+      if (poll) return voted && "in";
+      if (isSolving) return score !== null && "won";
+      return "in";
+    };
+    const seat = (/** @type {RosterRow} */ student) =>
+      html`<i title=${student.name} data-seat=${seatState(student)}></i>`;
+
     const all = seated.length;
-    const count = poll
-      ? t("poll.answered", { votes: poll.votes, all })
-      : isSolving
-        ? t("live.solved", { solved: solvedCount(view), all })
-        : t("door.here", {}, here);
+    let count = t("door.here", {}, here);
+    if (poll) count = t("poll.answered", { votes: poll.votes, all });
+    else if (isSolving) count = t("live.solved", { solved: solvedCount(view), all });
+
     const clients = rows.flatMap(({ name, client }) =>
       client ? t("live.client", { name, client: clientName(client) }) : [],
     );
     const hands = rows.filter(({ hand }) => hand).slice(0, HANDS_SHOWN);
-    const hand = (/** @type {RosterRow} */ one) =>
-      html`<li><span>${t("live.hand", { name: one.name })}</span>${this.lowerHand(one, t("live.lower_hand"))}</li>`;
+    const hand = (/** @type {RosterRow} */ student) =>
+      html`<li><span>${t("live.hand", { name: student.name })}</span>${this.lowerHand(student, t("live.lower_hand"))}</li>`;
     // Not now: this click would close the menu again.
     const toDoor = () => setTimeout(() => (byId("live-door", HTMLDetailsElement).open = true));
     return html`<section class="card">
@@ -237,44 +263,49 @@ export class TeacherScreen {
   trying(view) {
     const { mode, item, poll, activity } = view;
     const isChallenge = item?.kind === "challenge";
-    if (isBeforeStart(view) || activity || (poll && poll.phase !== "answered") || (hasNoCluster(view) && !isChallenge))
-      return nothing;
+    const hasOpenQuestion = poll && poll.phase !== "answered";
+    if (isBeforeStart(view) || activity || hasOpenQuestion) return nothing;
+    if (hasNoCluster(view) && !isChallenge) return nothing;
     // Some steps of a lesson have nothing to do.
     if (this.step?.tasks.length === 0) return nothing;
     const set = (/** @type {ClassView["mode"]} */ chosen) => this.send({ type: "set_mode", mode: chosen });
-    const what = isChallenge
-      ? "challenge"
-      : this.step?.kind === "puzzle"
-        ? "puzzle"
-        : mode === "together"
-          ? "together"
-          : "solo";
+    const offersModes = mode !== "watch" && !isChallenge && item?.kind !== "lesson";
     const modes = /** @type {["solo" | "together", string][]} */ ([
       ["solo", t("live.mode.solo")],
       ["together", t("live.mode.together")],
     ]);
     return html`<div class="trying">
-        <span><b id="try-label">${t("live.try")}</b><small>${t(`live.try.${what}`)}</small></span>
+        <span><b id="try-label">${t("live.try")}</b><small>${t(`live.try.${this.whatToTry(view)}`)}</small></span>
         <button class="switch" id="try" type="button" role="switch" aria-labelledby="try-label" aria-checked=${mode !== "watch"}
           @click=${() => set(mode === "watch" ? "solo" : "watch")}></button>
       </div>
-      ${mode === "watch" || isChallenge || item?.kind === "lesson" ? nothing : segments(t("live.try"), modes, mode, set)}`;
+      ${offersModes ? segments(t("live.try"), modes, mode, set) : nothing}`;
+  }
+
+  /** @param {ClassView} view */
+  whatToTry({ item, mode }) {
+    if (item?.kind === "challenge") return "challenge";
+    if (this.step?.kind === "puzzle") return "puzzle";
+    return mode === "together" ? "together" : "solo";
   }
 
   /** @param {PollView} poll */
   poll(poll) {
     const { classroom } = this;
     const { question, choices } = pollTexts(poll, document.getElementById("prose"));
-    const own = classroom.roster?.tally;
+    const rosterTally = classroom.roster?.tally;
     // The list of students may still be about the previous question.
     const tally =
-      own?.counts.length === choices.length ? own : { counts: choices.map(() => 0), first_counts: null, right: null };
-    const right = (tally.counts[tally.right ?? -1] ?? 0) / (poll.votes || 1);
-    const isSplit = tally.right !== null && right >= DISCUSS.from && right <= DISCUSS.to;
+      rosterTally?.counts.length === choices.length
+        ? rosterTally
+        : { counts: choices.map(() => 0), first_counts: null, right: null };
+    const rightShare = (tally.counts[tally.right ?? -1] ?? 0) / (poll.votes || 1);
+    const isSplit = tally.right !== null && rightShare >= DISCUSS.from && rightShare <= DISCUSS.to;
     const discuss = button(t("poll.discuss"), () => this.send({ type: "advance_question", phase: "voting_again" }));
     const advice = html`<div class="advice">${isSplit ? html`<p>${t("poll.advice")}</p>` : nothing}${discuss}</div>`;
+    const privateCode = isVoting(poll) ? "poll.private" : "poll.private_answer";
     return html`<section class="card poll" id="poll">
-      <p class="private">${t(poll.phase === "answered" ? "live.on_projector" : isVoting(poll) ? "poll.private" : "poll.private_answer")}</p>
+      <p class="private">${t(poll.phase === "answered" ? "live.on_projector" : privateCode)}</p>
       <h2>${question}</h2>${reason(poll)}${votes(choices, tally)}
       ${poll.phase === "voting" && poll.votes ? advice : nothing}
       ${poll.phase === "voting_again" ? html`<p class="advice">${t("poll.discussing")}</p>` : nothing}

@@ -20,7 +20,8 @@ if (document.getElementById("due"))
 
 document.getElementById("print")?.addEventListener("click", () => print());
 if (document.getElementById("address")) {
-  const [field, button] = [byId("address", HTMLInputElement), byId("copy", HTMLButtonElement)];
+  const field = byId("address", HTMLInputElement);
+  const button = byId("copy", HTMLButtonElement);
   field.value = forOtherDevices(new URL(field.value, location.href).href);
   button.addEventListener("click", () => void copy(button));
 }

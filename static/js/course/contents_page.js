@@ -29,14 +29,13 @@ let handedIn = new Map();
 function draw() {
   const next = markMilestones(progress, handedIn);
   const link = next?.querySelector("a") ?? byId("rules", HTMLAnchorElement);
-  const [done, all] = ["[data-state=done]", ""].map(
-    (which) => document.querySelectorAll(`[data-lesson]${which}`).length,
-  );
+  const done = document.querySelectorAll("[data-lesson][data-state=done]").length;
+  const all = document.querySelectorAll("[data-lesson]").length;
   const isNew = progress.lessons.size === 0 && !done;
   byId("go", HTMLAnchorElement).href = link.href;
   setText(byId("go-label"), t(isNew ? "course.start" : "course.continue"));
   setText(byId("go-title"), next?.dataset.name ?? link.text);
-  setText(byId("done"), isNew ? t("course.no_account") : t("course.count", { done: Number(done), all: Number(all) }));
+  setText(byId("done"), isNew ? t("course.no_account") : t("course.count", { done, all }));
   byId("sandboxes").replaceChildren(...recentRooms().map(sandboxItem));
 }
 
@@ -80,10 +79,15 @@ async function importProgress(file) {
     if (!(error instanceof ProgressError)) throw error;
     return report(t(error.code), true);
   }
-  const further = [...reached()].filter(([slug, place]) => place > (before.get(slug) ?? -1)).length;
-  const runs = engine ? await (await backup()).importRooms(JSON.parse(text)).catch(() => undefined) : 0;
-  if (typeof runs !== "number") return report(t(runs === null ? "local.damaged" : "local.no_database"), true);
-  return report(`${t("course.imported", {}, further)}${runs ? ` ${t("local.imported", {}, runs)}` : ""}`);
+  const advancedLessons = [...reached()].filter(([slug, place]) => place > (before.get(slug) ?? -1));
+  const summary = t("course.imported", {}, advancedLessons.length);
+  if (!engine) return report(summary);
+
+  const { importRooms } = await backup();
+  const roomCount = await importRooms(JSON.parse(text)).catch(() => undefined);
+  if (roomCount === undefined) return report(t("local.no_database"), true);
+  if (roomCount === null) return report(t("local.damaged"), true);
+  return report(roomCount ? `${summary} ${t("local.imported", {}, roomCount)}` : summary);
 }
 
 function resetProgress() {

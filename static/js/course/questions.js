@@ -1,16 +1,17 @@
 /**
- * A few questions in a row: at the end of a chapter, or in an assignment. The types come from webapp/lessons/question.py.
+ * A few questions in a row: at the end of a chapter, or in an assignment. The types come from
+ * webapp/lessons/question.py.
  *
  * @import { Change, QuestionCard, Sentence } from "../wire.js"
- * @typedef {{ right: string, why: Sentence | null, changes: Change[], until_us: number }} Answer
+ * @typedef {{ right: string, why: Sentence | null, changes: Change[], until_us: number }} CorrectAnswer
  * @typedef {object} Question
  * @property {QuestionCard} card
  * @property {string | null} [choice] the one that was handed in
- * @property {Answer | null} [answer] null after a choice: it's still hidden
+ * @property {CorrectAnswer | null} [answer] null after a choice: it's still hidden
  * @property {string} [text] a teacher's own words
  * @property {{ url: string, alt: string } | null} [picture]
  *
- * @typedef {object} Source where questions come from. A request that fails returns a sentence
+ * @typedef {object} QuestionSource where questions come from. A request that fails returns a sentence
  * @property {number} count
  * @property {() => number} upcoming returns the place of the next question; -1: there's none
  * @property {(place: number) => Promise<Question | string>} load
@@ -27,7 +28,7 @@ import { ms, settings, story, textOf } from "./story.js";
 /** The longest time for watching a run. */
 const RUN_MS = 7000;
 
-/** Return the function that checks the answer, or goes on to the next question. @param {Source} source */
+/** Return the function that checks the answer, or goes on to the next question. @param {QuestionSource} source */
 export function startQuestions(source) {
   const playback = new Playback(byId("stage"), null);
   /** @type {{ place: number, question?: Question, chosen?: string, problem?: string }} */
@@ -48,13 +49,14 @@ export function startQuestions(source) {
       (document.getElementById("place") ?? document.getElementById("score"))?.focus({ preventScroll: true });
   });
 
-  /** @param {Question | string} found */
-  function receive(found) {
-    if (typeof found === "string") current.problem = found;
-    else current = { place: current.place, question: found };
+  /** @param {Question | string} response */
+  function receive(response) {
+    if (typeof response === "string") current.problem = response;
+    else current = { place: current.place, question: response };
     watch();
   }
 
+  /** Show the cluster at the question's moment. If the answer is known, play on from there. */
   function watch() {
     if (!current.question) return;
     const { card, answer } = current.question;
@@ -73,14 +75,16 @@ export function startQuestions(source) {
     render(question ? html`<h2>${state}</h2>${settings(question.card)}` : nothing, byId("settings"));
     const trouble = html`<p class="problem">${problem}</p>
       <button class="button" id="retry" type="button" @click=${advance}>${t("question.again")}</button>`;
+    const placeholder = problem ? nothing : html`<p class="soft">${t("question.loading")}</p>`;
     const card = html`<h2 id="place" tabindex="-1">${t("question.of", { number: place + 1, count: source.count })}</h2>
-      ${question ? keyed(place, form(question)) : problem ? nothing : html`<p class="soft">${t("question.loading")}</p>`}
+      ${question ? keyed(place, form(question)) : placeholder}
       <div role="alert">${problem ? trouble : nothing}</div>`;
     render(place >= 0 ? card : nothing, byId("question"));
   }
 
   /** @param {Question} question */
-  function form({ card, choice, answer, text, picture }) {
+  function form(question) {
+    const { card, choice, answer, text, picture } = question;
     const submit = (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
       void advance();
@@ -96,21 +100,22 @@ export function startQuestions(source) {
       return html`<li><label class="choice" data-judged=${judged || nothing}><input type="radio" name="choice"
         value=${value} ?checked=${value === choice} ?disabled=${choice} @change=${choose}><span>${textOf(label)}</span></label></li>`;
     };
-    const right = card.choices.find(([value]) => value === answer?.right)?.[1];
-    const verdict = right
-      ? t(choice === answer?.right ? "question.right" : "question.wrong", { choice: textOf(right) })
-      : t("question.hidden");
     return html`<form @submit=${submit}>
       ${text ? html`<p>${text}</p>` : nothing}
       ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}${story(card)}
       <fieldset><legend>${textOf(card.asks)}</legend><ul class="choices" id="choices">${card.choices.map(item)}</ul></fieldset>
-      <div id="verdict" role="status">${choice ? html`<p><b>${verdict}</b></p><p>${answer?.why ? textOf(answer.why) : ""}</p>` : nothing}</div>
+      <div id="verdict" role="status">${choice ? feedback(question) : nothing}</div>
       <p class="row">
         ${answer ? html`<button class="button" type="button" @click=${replay}>${t("question.replay")}</button>` : nothing}
-        <button class="button primary" id="go" ?disabled=${!choice && !current.chosen} @click=${click}>${t(
-          !choice ? "question.answer" : source.upcoming() >= 0 ? "question.next" : "question.finish",
-        )}</button></p>
+        <button class="button primary" id="go" ?disabled=${!choice && !current.chosen}
+          @click=${click}>${submitLabel(question)}</button></p>
     </form>`;
+  }
+
+  /** @param {Question} question */
+  function submitLabel({ choice }) {
+    if (!choice) return t("question.answer");
+    return t(source.upcoming() >= 0 ? "question.next" : "question.finish");
   }
 
   function replay() {
@@ -120,4 +125,12 @@ export function startQuestions(source) {
 
   void advance();
   return advance;
+}
+
+/** Say whether the choice was right and why, or that the answer is still hidden. @param {Question} question */
+function feedback({ card, choice, answer }) {
+  const [, rightLabel] = card.choices.find(([value]) => value === answer?.right) ?? [];
+  const code = choice === answer?.right ? "question.right" : "question.wrong";
+  const verdict = rightLabel ? t(code, { choice: textOf(rightLabel) }) : t("question.hidden");
+  return html`<p><b>${verdict}</b></p><p>${answer?.why ? textOf(answer.why) : ""}</p>`;
 }

@@ -54,7 +54,7 @@ const advance = startQuestions({
   onDraw(isOver) {
     markMilestones(progress);
     byId("ending").hidden = !isOver;
-    const right = Object.values(answers()).filter((one) => one === "right").length;
+    const right = Object.values(answers()).filter((outcome) => outcome === "right").length;
     setText(byId("score"), t("question.score", { of: kinds.length }, right));
   },
 });

@@ -16,7 +16,10 @@ const CLIENTS_ASKED = 2;
 /** @param {string} fact a name, or several with commas between them */
 const withNames = (fact) => listed(fact.split(", ").map((name) => (/^[A-Z]$/.test(name) ? clientName(name) : name)));
 
-/** Return a sentence in which clients have the names on their cards. @param {Pick<Sentence, "code" | "facts">} sentence */
+/**
+ * Return a sentence in which clients have the names on their cards.
+ *  @param {Pick<Sentence, "code" | "facts">} sentence
+ */
 export function textOf({ code, facts }) {
   const named = Object.entries(facts).map(([name, fact]) => [
     name,
@@ -32,18 +35,20 @@ const isUsual = ({ facts }) => facts.latency === "EVEN" || facts.versions === "c
 export const ms = (us) => Number((us / 1000).toFixed(1));
 
 /** @param {readonly StoryEvent[]} events */
-const timed = (events) =>
-  html`<ol class="question-events">${events.map(
-    ({ at_us, sentence }) =>
-      html`<li>${at_us === null ? nothing : html`<time>${t("question.at", { ms: ms(at_us) })}</time>`} <span>${textOf(sentence)}</span></li>`,
-  )}</ol>`;
+function eventList(events) {
+  const items = events.map(({ at_us, sentence }) => {
+    const time = at_us === null ? nothing : html`<time>${t("question.at", { ms: ms(at_us) })}</time>`;
+    return html`<li>${time} <span>${textOf(sentence)}</span></li>`;
+  });
+  return html`<ol class="question-events">${items}</ol>`;
+}
 
 /** The events so far, and the next ones. A teacher's own question needs neither. @param {QuestionCard} card */
 export function story({ rules, past, then }) {
   if (!then.length) return nothing;
-  return html`<details class="more"><summary>${t("question.so_far")}</summary>${timed(past)}
+  return html`<details class="more"><summary>${t("question.so_far")}</summary>${eventList(past)}
       <p class="soft">${t("question.defaults")}</p></details>
-    <h3>${t("question.next_up")}</h3>${timed(then)}
+    <h3>${t("question.next_up")}</h3>${eventList(then)}
     <p class="soft usual">${joinSentences(rules.filter(isUsual).map(textOf))}</p>`;
 }
 
@@ -58,7 +63,7 @@ export function settings({ quorums, rules }) {
 /** Return the questions that a teacher can ask about a cluster, the most usual first. @param {Scene} scene */
 export function nextQuestions({ clients, cluster, key, records }) {
   const names = clients.slice(0, CLIENTS_ASKED).map(({ id }) => id);
-  const value = VALUES.find((one) => !records.some((record) => record.value.includes(one))) ?? "lime";
+  const value = VALUES.find((candidate) => !records.some((record) => record.value.includes(candidate))) ?? "lime";
   const operations = /** @type {NextOperation[]} */ ([
     ...names.toReversed().map((client) => ({ type: "read", client, key })),
     ...names.map((client) => changeCommands(cluster, client, key, value)[0]),

@@ -27,15 +27,15 @@ export class EmbedControls {
   /** @param {App} app @param {Player} player */
   constructor(app, player) {
     this.app = app;
-    this.has = player.controls;
+    this.enabled = player.controls;
     this.box = byId("controls", HTMLElement);
     app.actions = new Actions(app.connection, app.playhead);
     // A line across the stage is a command, too.
     app.actions.supervise = async (command) =>
-      command.type === "partition" && !this.has.has("partition") ? null : player.act(command);
+      command.type === "partition" && !this.enabled.has("partition") ? null : player.act(command);
     /** @type {Handlers} */
     this.handlers = { actionsOf: (client) => this.actionsOf(client) };
-    if (this.has.has("crash")) this.handlers.switchOf = (node) => () => togglePower(app, node);
+    if (this.enabled.has("crash")) this.handlers.switchOf = (node) => () => togglePower(app, node);
   }
 
   /** The first client writes, and the second one reads. @param {string} client @returns {Action[]} */
@@ -44,50 +44,58 @@ export class EmbedControls {
     if (!view) return [];
     const { cluster, clients, operations, key } = view.scene;
     const [writer, reader = writer] = clients.map(({ id }) => id);
-    const latest = operations.find(([, { type }]) => typeOf(type).takes_value && typeOf(type).sign !== "-")?.[1].value;
-    const next = VALUES[(VALUES.indexOf(latest ?? "") + 1) % VALUES.length] ?? "";
-    const changes = changeCommands(cluster, client, key, next).map((one) =>
-      typeOf(one.type).sign === "-" ? { ...one, value: latest ?? next } : one,
-    );
-    return [
-      ...(this.has.has("write") && client === writer ? changes : []),
-      ...(this.has.has("read") && client === reader ? [{ type: "read", client, key, value: undefined }] : []),
-    ].map((command, place) => ({
+    const lastWrite = operations.find(([, { type }]) => typeOf(type).takes_value && typeOf(type).sign !== "-");
+    const lastValue = lastWrite?.[1].value;
+    const nextValue = VALUES[(VALUES.indexOf(lastValue ?? "") + 1) % VALUES.length] ?? "";
+
+    const commands = [];
+    if (this.enabled.has("write") && client === writer) {
+      for (const command of changeCommands(cluster, client, key, nextValue)) {
+        const isRemoval = typeOf(command.type).sign === "-";
+        commands.push(isRemoval ? { ...command, value: lastValue ?? nextValue } : command);
+      }
+    }
+    if (this.enabled.has("read") && client === reader) commands.push({ type: "read", client, key, value: undefined });
+    return commands.map((command, index) => ({
       name: command.type,
       label: t(`clients.${command.type}`),
       value: command.value,
-      isPrimary: place === 0,
+      isPrimary: index === 0,
       run: () => void actions.send(/** @type {RoomCommand} */ (command)),
     }));
   }
 
   /** @param {View} view */
   draw(view) {
-    const {
-      has,
-      app: { actions },
-    } = this;
+    const { enabled } = this;
+    const { actions } = this.app;
     const { scene } = view;
-    const clients = document.querySelector(".stage-actions") ? [] : scene.clients;
-    const forNodes = ["partition", ...(document.querySelector(".power") ? [] : ["crash"])].filter((one) =>
-      has.has(one),
-    );
-    const controls = [
-      ...clients.flatMap(({ id }) =>
-        this.actionsOf(id).map(({ name, value = "", run }) =>
-          button(t(`move.${name}`, { value, client: clientName(id) }), run),
-        ),
-      ),
-      forNodes.length > 0 && this.nodeControls(view, forNodes),
-      has.has("partition") && button(t("move.heal"), () => actions.send({ type: "heal" })),
-      has.has("gossip") && button(t("gossip.title"), () => actions.gossip()),
-      has.has("w") && this.quorum("w", scene),
-      has.has("r") && this.quorum("r", scene),
-    ];
-    show(controls.filter(Boolean), this.box);
+    const stageHasButtons = document.querySelector(".stage-actions") !== null;
+    const stageHasSwitches = document.querySelector(".power") !== null;
+    const forNodes = [];
+    if (enabled.has("partition")) forNodes.push("partition");
+    if (enabled.has("crash") && !stageHasSwitches) forNodes.push("crash");
+
+    const controls = stageHasButtons ? [] : scene.clients.flatMap(({ id }) => this.clientButtons(id));
+    if (forNodes.length > 0) controls.push(this.nodeControls(view, forNodes));
+    if (enabled.has("partition")) controls.push(button(t("move.heal"), () => actions.send({ type: "heal" })));
+    if (enabled.has("gossip")) controls.push(button(t("gossip.title"), () => actions.gossip()));
+    if (enabled.has("w")) controls.push(this.quorum("w", scene));
+    if (enabled.has("r")) controls.push(this.quorum("r", scene));
+    show(controls, this.box);
   }
 
-  /** The actions for the node that's selected, here or on the stage. @param {View} view @param {string[]} names the controls */
+  /** @param {string} client */
+  clientButtons(client) {
+    return this.actionsOf(client).map(({ name, value = "", run }) =>
+      button(t(`move.${name}`, { value, client: clientName(client) }), run),
+    );
+  }
+
+  /**
+   * The actions for the node that's selected, here or on the stage.
+   *  @param {View} view  @param {string[]} names the controls
+   */
   nodeControls(view, names) {
     const { app } = this;
     const nodes = view.scene.nodes.map(({ id }) => id);
@@ -104,7 +112,7 @@ export class EmbedControls {
 
   /** @param {"w" | "r"} name @param {Scene} scene */
   quorum(name, { cluster }) {
-    const sizes = Array.from({ length: cluster.n }, (_, place) => String(place + 1));
+    const sizes = Array.from({ length: cluster.n }, (_, index) => String(index + 1));
     return choice(`${name} =`, sizes, String(cluster[name]), (size) =>
       this.app.actions.configure({ [name]: Number(size) }),
     );

@@ -1,5 +1,6 @@
 /**
- * `<quorum-scope>`: a cluster in any page (docs/guides/embedding.md). It shows the player in a frame, and sends it the page's
+ * `<quorum-scope>`: a cluster in any page (docs/guides/embedding.md). It shows the player in a frame, and sends it the
+ * page's
  * colors. The player checks the attributes.
  *
  * This is a classic script without imports, because a module from another origin would need CORS headers.
@@ -87,7 +88,8 @@
       if (!this.#frame) return;
       const { color, accentColor } = getComputedStyle(this);
       const backgrounds = ancestors(this).map((element) => getComputedStyle(element).backgroundColor);
-      const background = backgrounds.find((one) => !/^rgba|\//.test(one)) ?? "Canvas";
+      const isOpaque = (/** @type {string} */ cssColor) => !/^rgba|\//.test(cssColor);
+      const background = backgrounds.find(isOpaque) ?? "Canvas";
       // Colors aren't secret, and a frame that's still loading has another origin.
       this.#frame.contentWindow?.postMessage({ quorumscope: "colors", color, background, accent: accentColor }, "*");
     }

@@ -3,7 +3,7 @@
  * (docs/guides/embedding.md).
  *
  * @import { Boot, Part } from "../app.js"
- * @import { Source } from "./embedded_run.js"
+ * @import { RunSource } from "./embedded_run.js"
  */
 import { App } from "../app.js";
 import { readBoot } from "../lib/boot.js";
@@ -17,7 +17,7 @@ import { givenOptions, loadEmbeddedRun } from "./embedded_run.js";
 import { followColors, notifyHost, untilVisible } from "./host.js";
 import { Player } from "./player.js";
 
-/** @type {Boot & Source} */
+/** @type {Boot & RunSource} */
 const boot = readBoot();
 followColors(givenOptions(boot).theme);
 addEventListener("hashchange", () => location.reload());
@@ -35,12 +35,18 @@ async function start() {
   const player = new Player(app, embedded, (moves) => loadEmbeddedRun(boot, moves));
   /** @type {Part[]} */
   const parts = [player];
-  const controls = [...player.controls].some((name) => name !== "time" && name !== "open")
-    ? new (await import("./controls.js")).EmbedControls(app, player)
-    : null;
+  let controls = null;
+  const canChangeCluster = [...player.controls].some((name) => name !== "time" && name !== "open");
+  if (canChangeCluster) {
+    const { EmbedControls } = await import("./controls.js");
+    controls = new EmbedControls(app, player);
+  }
   if (view !== "spacetime") parts.push(new Stages(app, undefined, controls?.handlers));
   if (controls) parts.push(controls);
-  if (view !== "stage") parts.push(new (await import("../rooms/time/spacetime.js")).SpaceTime(app));
+  if (view !== "stage") {
+    const { SpaceTime } = await import("../rooms/time/spacetime.js");
+    parts.push(new SpaceTime(app));
+  }
   app.start(parts);
   notifyHost("ready");
 }

@@ -9,15 +9,15 @@
  * @typedef {{ from: number, to: number | null, speed: number, paused: boolean, loop: boolean, view: string,
  *   controls: string, task: string }} Options
  *   what the author chose, checked and with defaults; times are in ms
- * @typedef {{ room: string | null, scenario: string | null, embed: Options }} Source what the page's path says
- * @typedef {{ at_us: number, command: RoomCommand }} Move
+ * @typedef {{ room: string | null, scenario: string | null, embed: Options }} RunSource what the page's path says
+ * @typedef {{ at_us: number, command: RoomCommand }} TimedCommand
  *
  * @typedef {object} EmbeddedRun
  * @property {Timeline} timeline
  * @property {Timeline | null} comparison
  * @property {HistoryEnd} ending
  * @property {Options} options
- * @property {Move[]} moves
+ * @property {TimedCommand[]} moves
  * @property {number} from_us
  * @property {number} to_us
  * @property {string} copy the path of a sandbox with this run
@@ -27,22 +27,22 @@ import { withSharedEngine } from "./shared_engine.js";
 
 /**
  * Return the options in the page's address. Its fragment has more of them, or a packed run.
- * @param {Source} source
+ * @param {RunSource} source
  * @returns {Record<string, string>}
  */
 export function givenOptions({ scenario }) {
   const fragment = location.hash.slice(1);
-  const given = new URLSearchParams(
-    `${location.search}&${fragment && !fragment.includes("=") ? "run=" : ""}${fragment}`,
-  );
+  const isPackedRun = fragment !== "" && !fragment.includes("=");
+  const fragmentOptions = isPackedRun ? `run=${fragment}` : fragment;
+  const given = new URLSearchParams(`${location.search}&${fragmentOptions}`);
   given.delete("lang");
   return { ...(scenario && { scenario }), ...Object.fromEntries(given) };
 }
 
 /**
  * Load the run. Throws an error whose `cause` is the refusal, if there is one.
- * @param {Source} source
- * @param {Move[]} moves
+ * @param {RunSource} source
+ * @param {TimedCommand[]} moves
  * @returns {Promise<EmbeddedRun>}
  */
 export async function loadEmbeddedRun(source, moves) {
@@ -51,18 +51,20 @@ export async function loadEmbeddedRun(source, moves) {
     headers: { "Content-Type": "application/json" },
     body: JSON.stringify({ options: givenOptions(source), moves }),
   };
-  const found = await withSharedEngine(() =>
+  const run = await withSharedEngine(() =>
     source.room ? history(`r/${source.room}/history`) : history("embed-history", request),
   );
-  if (!found) throw new Error("the run was cut short");
+  if (!run) throw new Error("the run was cut short");
   const {
     at_us,
     scenario,
     seed,
     packed,
     options = source.embed,
-  } = /** @type {HistoryEnd & { packed?: string | null, options?: Options }} */ (found.ending);
+  } = /** @type {HistoryEnd & { packed?: string | null, options?: Options }} */ (run.ending);
   const to_us = moves.length || options.to === null ? at_us : Math.min(at_us, options.to * 1000);
-  const copy = source.room ? `run/${source.room}` : packed ? `run#${packed}` : `scenario/${scenario}?seed=${seed}`;
-  return { ...found, options, moves, from_us: Math.min(options.from * 1000, to_us), to_us, copy };
+  let copy = `scenario/${scenario}?seed=${seed}`;
+  if (source.room) copy = `run/${source.room}`;
+  else if (packed) copy = `run#${packed}`;
+  return { ...run, options, moves, from_us: Math.min(options.from * 1000, to_us), to_us, copy };
 }

@@ -3,7 +3,7 @@
  *
  * @import { App, Part, View } from "../app.js"
  * @import { RoomCommand } from "../wire.js"
- * @import { EmbeddedRun, Move } from "./embedded_run.js"
+ * @import { EmbeddedRun, TimedCommand } from "./embedded_run.js"
  */
 
 import { byId, hasModifier, setText, toast } from "../lib/dom.js";
@@ -20,7 +20,7 @@ export class Player {
   /**
    * @param {App} app
    * @param {EmbeddedRun} embedded
-   * @param {(moves: Move[]) => Promise<EmbeddedRun>} replay
+   * @param {(moves: TimedCommand[]) => Promise<EmbeddedRun>} replay
    */
   constructor(app, embedded, replay) {
     this.app = app;
@@ -36,12 +36,14 @@ export class Player {
     this.caption = byId("caption", HTMLElement);
     this.open = byId("open", HTMLAnchorElement);
     this.task = byId("task", HTMLElement);
-    this.scrub.hidden = this.clock.hidden = !this.controls.has("time");
+    this.scrub.hidden = !this.controls.has("time");
+    this.clock.hidden = !this.controls.has("time");
     this.open.hidden = !this.controls.has("open");
     this.task.hidden = !this.options.task;
     setText(byId("task-text", HTMLElement), this.options.task);
     const again = byId("again", HTMLButtonElement);
-    again.disabled = this.scrub.disabled = false;
+    again.disabled = false;
+    this.scrub.disabled = false;
     again.addEventListener("click", () => void this.enqueue(() => this.restart()));
     this.button.addEventListener("click", () => this.toggle());
     this.scrub.addEventListener("input", () => app.playhead.seek(Number(this.scrub.value)));
@@ -67,7 +69,10 @@ export class Player {
     return this.embedded.to_us;
   }
 
-  /** @param {EmbeddedRun} embedded @param {number} at_us */
+  /**
+   * Switch to a run, paused at a moment. To the playhead, it's a room that has stopped at its end.
+   *  @param {EmbeddedRun} embedded  @param {number} at_us
+   */
   show(embedded, at_us) {
     const { playhead, run } = this.app;
     this.embedded = embedded;
@@ -118,10 +123,9 @@ export class Player {
       // After everything on screen: operations at the same microsecond would count as concurrent.
       const at_us = Math.floor(playhead.now()) + 1;
       try {
-        this.show(
-          await this.replay([...this.embedded.moves.filter((move) => move.at_us < at_us), { at_us, command }]),
-          at_us,
-        );
+        const earlierMoves = this.embedded.moves.filter((move) => move.at_us < at_us);
+        const embedded = await this.replay([...earlierMoves, { at_us, command }]);
+        this.show(embedded, at_us);
       } catch (error) {
         toast(/** @type {Error} */ (error).message);
         if (isMoving) playhead.play();
@@ -186,7 +190,8 @@ export class Player {
       playhead.play();
     }
     const loops = this.options.loop && this.embedded === this.original;
-    if (at_us >= this.to_us && !playhead.isMoving && loops && this.wasMoving) this.play(this.from_us);
+    const hasJustEnded = at_us >= this.to_us && this.wasMoving && !playhead.isMoving;
+    if (loops && hasJustEnded) this.play(this.from_us);
     if (playhead.isMoving) this.skipIdleTime(view);
     // The playhead may have reached the end since this view was made. The next frame still has to loop.
     this.wasMoving = view.isMoving || playhead.isMoving;

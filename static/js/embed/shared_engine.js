@@ -7,7 +7,7 @@
  */
 import { engine, useEngine } from "../lib/http.js";
 
-const own = engine;
+const ownEngine = engine;
 addEventListener("pagehide", () => delete (/** @type {Lender} */ (window).lentEngine));
 
 /**
@@ -15,10 +15,10 @@ addEventListener("pagehide", () => delete (/** @type {Lender} */ (window).lentEn
  * @template T @param {() => Promise<T>} request @returns {Promise<T>}
  */
 export function withSharedEngine(request) {
-  if (!own) return request();
+  if (!ownEngine) return request();
   /** @type {Lender} */
   const lender = Array.from({ length: parent.length }, (_, place) => parent[place]).find(canLend) ?? window;
-  lender.lentEngine ??= own;
+  lender.lentEngine ??= ownEngine;
   useEngine(lender.lentEngine);
   if (lender === window) return request();
   return new Promise((resolve, reject) => {
@@ -36,7 +36,7 @@ export function withSharedEngine(request) {
 /** @param {Lender | undefined} frame */
 function canLend(frame) {
   try {
-    return frame?.lentEngine?.runtime === own?.runtime && frame?.lentEngine?.language === own?.language;
+    return frame?.lentEngine?.runtime === ownEngine?.runtime && frame?.lentEngine?.language === ownEngine?.language;
   } catch {
     // It's a frame from another origin.
     return false;

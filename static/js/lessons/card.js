@@ -23,13 +23,13 @@ export class Card {
     this.count = byId("lesson-count", HTMLElement);
     this.back = byId("lesson-back", HTMLButtonElement);
     this.next = byId("lesson-next", HTMLButtonElement);
-    this.on = byId("lesson-on", HTMLAnchorElement);
+    this.exitLink = byId("lesson-on", HTMLAnchorElement);
     this.note = byId("lesson-note", HTMLElement);
     /** Figures that take the stage's place, each with its step. */
-    this.large = this.sections.flatMap((section) =>
+    this.largeFigures = this.sections.flatMap((section) =>
       largeFigures(section).map((figure) => /** @type {const} */ ([figure, section])),
     );
-    byId("stages", HTMLElement).after(...this.large.map(([figure]) => figure));
+    byId("stages", HTMLElement).after(...this.largeFigures.map(([figure]) => figure));
     this.choices = new Choices(course, this.sections);
     this.waiting = byId("lesson-waiting", HTMLElement);
     course.onChange(() => this.show());
@@ -82,7 +82,9 @@ export class Card {
     return true;
   }
 
-  /** Whether to hide the step until its result is there. A student's copy that the teacher visits may never get there. */
+  /**
+   * Whether to hide the step until its result is there. A student's copy that the teacher visits may never get there.
+   */
   get isWaiting() {
     return (
       this.course.isWaiting && (this.mayBegin || this.app.connection.room === this.app.classroom?.classView?.stage)
@@ -107,47 +109,59 @@ export class Card {
 
   show() {
     const { course } = this;
-    const { place, step, steps, isDone } = course;
+    const { place, step, steps } = course;
     const { isWaiting } = this;
     for (const [i, section] of this.sections.entries()) section.hidden = i !== place || isWaiting;
     if (!isWaiting && document.activeElement === this.waiting) this.arrive(true);
     this.waiting.hidden = !isWaiting;
     this.card.dataset.kind = step.kind;
-    for (const [figure, section] of this.large) figure.hidden = section.hidden;
+    for (const [figure, section] of this.largeFigures) figure.hidden = section.hidden;
     setText(this.count, t("lesson.count", { place: place + 1, steps: steps.length }));
-    for (const [i, dot] of this.dots.entries()) this.dot(dot, i, place, this.furthest);
+    for (const [i, dot] of this.dots.entries()) this.showDot(dot, i, place, this.furthest);
     this.choices.show();
     this.help.show();
-    const isOpen = isWaiting || (step.tasks.length > 0 && !isDone);
+    this.showNavigation();
+    const note = this.noteText();
+    setText(this.note, note);
+    this.note.hidden = !note;
+  }
+
+  /** Update the buttons that lead back, to the next step, and out of the lesson. */
+  showNavigation() {
+    const { course } = this;
+    const { place, step, steps, isDone } = course;
+    const isOpen = this.isWaiting || (step.tasks.length > 0 && !isDone);
     const isLast = place === steps.length - 1;
     this.back.hidden = place === 0;
     this.next.hidden = isLast;
     this.next.disabled = step.kind === "predict" && !isDone;
     this.next.classList.toggle("primary", !isOpen);
-    setText(
-      this.next,
-      t(
-        isOpen
-          ? "lesson.skip"
-          : steps[place + 1]?.awaits && !course.isLocked(place)
-            ? "lesson.find_out"
-            : "lesson.next",
-      ),
-    );
-    this.on.hidden = !isLast;
+    const leadsToResult = steps[place + 1]?.awaits && !course.isLocked(place);
+    if (isOpen) setText(this.next, t("lesson.skip"));
+    else setText(this.next, t(leadsToResult ? "lesson.find_out" : "lesson.next"));
+
+    this.exitLink.hidden = !isLast;
     // A puzzle starts over on each visit, so a learner who has solved it needs a way to continue.
-    this.on.classList.toggle("primary", course.known.finished);
-    setText(this.on, t(course.known.finished ? "course.continue" : "lesson.skip_puzzle"));
-    const isOvertaken =
-      steps.slice(place + 1).some(({ tasks }) => tasks.some((task) => course.met.has(task))) && place < course.reached;
-    const prediction = !isDone ? "lesson.choose" : course.isLocked(place) ? "lesson.chosen" : "lesson.may_change";
+    this.exitLink.classList.toggle("primary", course.known.finished);
+    setText(this.exitLink, t(course.known.finished ? "course.continue" : "lesson.skip_puzzle"));
+  }
+
+  /** Return the small print below the step, or "". */
+  noteText() {
+    const { course } = this;
+    const { place, step, steps, isDone } = course;
+    if (step.kind === "predict") {
+      if (!isDone) return t("lesson.choose");
+      return t(course.isLocked(place) ? "lesson.chosen" : "lesson.may_change");
+    }
+
+    const laterTasks = steps.slice(place + 1).flatMap(({ tasks }) => tasks);
+    const isClusterAhead = place < course.reached && laterTasks.some((task) => course.met.has(task));
+    if (isClusterAhead && !step.select) return t("lesson.looking_back");
+
     // In an assignment, the class knows that. Someone else may have used this browser.
     const wasSolved = course.known.finished && !isAssigned();
-    const solved = step.kind === "puzzle" && wasSolved && !isDone ? t("lesson.solved_before") : "";
-    const note =
-      step.kind === "predict" ? t(prediction) : isOvertaken && !step.select ? t("lesson.looking_back") : solved;
-    setText(this.note, note);
-    this.note.hidden = !note;
+    return step.kind === "puzzle" && wasSolved && !isDone ? t("lesson.solved_before") : "";
   }
 
   /** The last step that the learner can open. */
@@ -156,7 +170,7 @@ export class Card {
   }
 
   /** @param {HTMLAnchorElement} dot @param {number} i @param {number} place @param {number} reached */
-  dot(dot, i, place, reached) {
+  showDot(dot, i, place, reached) {
     const title = this.sections[i]?.querySelector("h2")?.textContent ?? "";
     dot.classList.toggle("reached", i <= reached);
     if (i === place) dot.setAttribute("aria-current", "step");
@@ -184,19 +198,16 @@ class Help {
     this.again = byId("lesson-again", HTMLButtonElement);
     this.status = byId("lesson-status", HTMLElement);
     this.hints = sections.map((section) => /** @type {HTMLElement[]} */ ([...section.querySelectorAll("[data-hint]")]));
-    this.hint.addEventListener("click", () => this.more());
-    for (const [button, show] of /** @type {const} */ ([
-      [this.solution, true],
-      [this.again, false],
-    ])) {
+    this.hint.addEventListener("click", () => this.showNextHint());
+    const restart = async (/** @type {MouseEvent} */ { detail }, /** @type {boolean} */ showsSolution) => {
       // Ignore the second click of a double click.
-      button.addEventListener("click", async ({ detail }) => {
-        if (detail > 1) return;
-        await coach.dispatch({ type: "restarted", show });
-        // Scroll last: starting over hides the feedback on a mistake, which moves the tasks.
-        sections[course.place]?.querySelector(".task")?.scrollIntoView({ block: "nearest" });
-      });
-    }
+      if (detail > 1) return;
+      await coach.dispatch({ type: "restarted", show: showsSolution });
+      // Scroll last: starting over hides the feedback on a mistake, which moves the tasks.
+      sections[course.place]?.querySelector(".task")?.scrollIntoView({ block: "nearest" });
+    };
+    this.solution.addEventListener("click", (event) => restart(event, true));
+    this.again.addEventListener("click", (event) => restart(event, false));
   }
 
   show() {
@@ -207,15 +218,17 @@ class Help {
       const shown = known.hints[this.course.steps[i]?.id ?? ""] ?? 0;
       for (const [number, hint] of hints.entries()) hint.hidden = number >= shown;
     }
-    const isLeft = this.hints[place]?.some((hint) => hint.hidden) ?? false;
+    const hasMoreHints = this.hints[place]?.some((hint) => hint.hidden) ?? false;
     // Move the focus before the button disappears. On the next button, one more key would give away the solution.
     const last = this.hints[place]?.at(-1);
-    if (last && !isLeft && document.activeElement === this.hint)
-      Object.assign(last, { tabIndex: -1 }).focus({ preventScroll: true });
-    this.hint.hidden = !isLeft;
+    if (last && !hasMoreHints && document.activeElement === this.hint) {
+      last.tabIndex = -1;
+      last.focus({ preventScroll: true });
+    }
+    this.hint.hidden = !hasMoreHints;
   }
 
-  more() {
+  showNextHint() {
     const next = this.hints[this.course.place]?.find((hint) => hint.hidden);
     this.course.hint();
     this.status.textContent = next?.textContent ?? "";
@@ -248,14 +261,22 @@ class Choices {
         field.disabled = step.kind === "predict" && course.isLocked(i);
       }
       for (const feedback of /** @type {NodeListOf<HTMLElement>} */ (section.querySelectorAll("[data-feedback]"))) {
-        const answers = (feedback.dataset.feedback ?? "").split(/\s+/).map((one) => one.split(":"));
-        const [question, choice] = answers.find(([id = "", one]) => course.answer(id) === one) ?? [];
-        feedback.hidden = !question;
-        if (!question || question === step.id) continue;
-        // The feedback answers a choice that's no longer on the screen.
-        const label = document.querySelector(`#prose input[name="${question}"][value="${choice}"] + span`);
-        if (label) feedback.dataset.chosen = t("lesson.your_choice", { choice: label.textContent ?? "" });
+        this.showFeedback(feedback, step);
       }
     }
+  }
+
+  /**
+   * Show feedback if the learner gave one of the answers that it lists, as in `data-feedback="question:choice …"`.
+   * @param {HTMLElement} feedback @param {LessonStep} step the one that contains it
+   */
+  showFeedback(feedback, step) {
+    const answers = (feedback.dataset.feedback ?? "").split(/\s+/).map((answer) => answer.split(":"));
+    const [question, choice] = answers.find(([id = "", expected]) => this.course.answer(id) === expected) ?? [];
+    feedback.hidden = !question;
+    if (!question || question === step.id) return;
+    // The feedback answers a choice that's no longer on the screen.
+    const label = document.querySelector(`#prose input[name="${question}"][value="${choice}"] + span`);
+    if (label) feedback.dataset.chosen = t("lesson.your_choice", { choice: label.textContent ?? "" });
   }
 }

@@ -3,20 +3,20 @@
  * the current task's control, and answers mistakes.
  *
  * @import { App, Part } from "../app.js"
- * @import { Command as CoachCommand, Event } from "./coach.js"
+ * @import { CoachCommand, CoachEvent } from "./coach.js"
  * @import { Course } from "./course.js"
- * @import { Facts } from "./facts.js"
- * @import { Command } from "./moves.js"
- * @typedef {() => Promise<any>} Send
+ * @import { CoachFacts } from "./facts.js"
+ * @import { LessonCommand } from "./moves.js"
+ * @typedef {() => Promise<any>} SendToRoom
  */
 import { byId, setText, toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
 import { activityOf, START, transition } from "./coach.js";
 import { factsOf } from "./facts.js";
-import { controlsOf, Hands } from "./hands.js";
 import { changesOf, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
+import { controlsOf, StepControls } from "./step_controls.js";
 import { Turns } from "./turns.js";
 
 /** Another tab or an assistant may have been faster. */
@@ -39,23 +39,26 @@ export class CoachView {
     this.button = byId("lesson-do", HTMLButtonElement);
     this.detour = byId("lesson-detour", HTMLElement);
     this.status = byId("lesson-status", HTMLElement);
-    this.answers = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("#prose [data-near]")]);
+    this.nearMissTexts = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("#prose [data-near]")]);
     this.puzzle = new Puzzle(app, course);
-    this.hands = new Hands(app, course);
+    this.controls = new StepControls(app, course);
     this.turns = new Turns(app, () => this.draw());
-    app.lessonControls = () => (leads() ? this.hands : null);
+    app.lessonControls = () => (leads() ? this.controls : null);
     app.actions.supervise = (command, send) => this.enqueue(changesOf(command, app.run.timeline), send);
     // The second click of a double click would do the next task.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.press());
     course.onChange(() => this.draw());
   }
 
-  /** @returns {Facts} */
+  /** @returns {CoachFacts} */
   get facts() {
     return factsOf(this, this.state.sent);
   }
 
-  /** Report an event, and return the answer to its "send", if any. @param {Event} event @param {Send} [send] */
+  /**
+   * Report an event, and return the answer to its "send", if any.
+   *  @param {CoachEvent} event  @param {SendToRoom} [send]
+   */
   async dispatch(event, send) {
     const { state, commands } = transition(this.state, { ...event, facts: this.facts });
     this.state = state;
@@ -65,10 +68,11 @@ export class CoachView {
       return answer;
     });
     this.draw();
-    return (await Promise.all(requests))[commands.findIndex(({ type }) => type === "send")];
+    const answers = await Promise.all(requests);
+    return answers[commands.findIndex(({ type }) => type === "send")];
   }
 
-  /** @param {CoachCommand} command @param {Send} [send] sends what the learner has just done */
+  /** @param {CoachCommand} command @param {SendToRoom} [send] sends what the learner has just done */
   async carryOut(command, send) {
     const { app, course } = this;
     const { type } = command;
@@ -80,7 +84,8 @@ export class CoachView {
       this.turns.clear();
       const answer = await app.connection.begin({ slug: course.slug, step: course.step.id, show: command.show });
       const wait_s = command.isNeeded && answer?.error?.retry_s;
-      return wait_s ? new Promise((done) => setTimeout(done, wait_s * 1000, answer)) : answer;
+      if (wait_s) await new Promise((done) => setTimeout(done, wait_s * 1000));
+      return answer;
     }
     if (type === "forget_room") course.forgetRoom();
     if (type === "announce_start") this.status.textContent = t("lesson.begun");
@@ -98,16 +103,17 @@ export class CoachView {
     void this.dispatch({ type: "entered", isForward, isFromPuzzle });
   }
 
+  /** SendToRoom a move whose turn it is, and report "changed" if the run, the step, or the room has changed. */
   move() {
     const { app, course, turns } = this;
     const { timeline, comparison, room } = app.run;
     const { running, stops_left } = app.playhead.pace;
     turns.move();
     const ofRun = [timeline, timeline.size, comparison?.size, running, stops_left, turns.isOver];
-    const now = [...ofRun, course.place, app.classroom?.classView?.mode, app.joined];
-    const isSame = now.every((one, i) => one === this.seen[i]);
+    const inputs = [...ofRun, course.place, app.classroom?.classView?.mode, app.joined];
+    const isSame = inputs.every((input, i) => input === this.seen[i]);
     if (isSame || this.state.phase.name === "beginning" || room !== app.joined?.room) return;
-    this.seen = now;
+    this.seen = inputs;
     const isHeld = activityOf(this.state) === "holding" || course.step.stopped || this.facts.isAtStop;
     course.holdsTime = !running && (course.holdsTime || isHeld);
     void this.dispatch({ type: "changed" });
@@ -115,14 +121,14 @@ export class CoachView {
 
   /**
    * Let a command wait until the one before it has finished, so that the result doesn't depend on fast clicks.
-   * @param {Command} command @param {Send} send
+   * @param {LessonCommand} command @param {SendToRoom} send
    */
   enqueue(command, send) {
     if (!this.leads() || this.refusal(command)) return this.supervise(command, send);
     return this.turns.take([command], () => this.supervise(command, send));
   }
 
-  /** Send a command unless it would spoil the step. @param {Command} command @param {Send} send */
+  /** SendToRoom a command unless it would spoil the step. @param {LessonCommand} command @param {SendToRoom} send */
   async supervise(command, send) {
     const refusal = this.refusal(command);
     if (refusal) {
@@ -133,11 +139,12 @@ export class CoachView {
     if (!this.leads()) return send();
     // In a branch, a puzzle's actions would be undone, but still count.
     if (this.course.step.kind === "puzzle") this.app.playhead.goLive();
-    const isExpected = this.app.playhead.isLive && this.facts.movesLeft.flat().some((one) => matches(command, one));
+    const isExpected =
+      this.app.playhead.isLive && this.facts.movesLeft.flat().some((expected) => matches(command, expected));
     return this.dispatch({ type: "acted", command, isExpected }, send);
   }
 
-  /** Return why the learner can't use a command now, or "". @param {Command} command */
+  /** Return why the learner can't use a command now, or "". @param {LessonCommand} command */
   refusal(command) {
     const { step, isWaiting } = this.course;
     const { phase, sent } = this.state;
@@ -148,23 +155,37 @@ export class CoachView {
     return isStop && !this.app.playhead.pace.running ? t("lesson.stopped") : "";
   }
 
-  /** Return what the button does: send a move, start over, or nothing. @param {Facts} facts */
-  offer({ step, task, movesLeft: [move], isBusy, isOver, hasWorkload, nearMiss }) {
-    const { phase, hasStrayed } = this.state;
+  /** Return what the button does: send a move, start over, or nothing. @param {CoachFacts} facts */
+  offer(facts) {
+    const { step, task, movesLeft, isBusy, hasWorkload, nearMiss } = facts;
     const activity = activityOf(this.state);
-    if (activity === "showing" || phase.name === "beginning" || !task || this.turns.queued.length > 0) return "wait";
+    if (activity === "showing" || this.state.phase.name === "beginning") return "wait";
+    if (!task || this.turns.queued.length > 0) return "wait";
     if (step.kind === "puzzle") return (isBusy || hasWorkload) && !nearMiss ? "wait" : "again";
-    if (move) return isBusy && move.some(isRepeatable) && !hasWorkload && activity !== "holding" ? "wait" : move;
-    if (isBusy || !(isOver || hasStrayed)) return "wait";
-    // All moves are made, and the task is still open.
-    const last = step.moves[task]?.at(-1);
-    return last?.every(isRepeatable) ? last : hasStrayed ? "again" : "wait";
+
+    const [move] = movesLeft;
+    if (!move) return this.offerAfterLastMove(facts, task);
+    const awaitsPreviousMove = isBusy && move.some(isRepeatable) && !hasWorkload && activity !== "holding";
+    return awaitsPreviousMove ? "wait" : move;
+  }
+
+  /**
+   * Return what the button does if all moves are made, and the task is still open.
+   *  @param {CoachFacts} facts  @param {string} task
+   */
+  offerAfterLastMove({ step, isBusy, isOver }, task) {
+    const { hasStrayed } = this.state;
+    const mayStillSucceed = isBusy || (!isOver && !hasStrayed);
+    if (mayStillSucceed) return "wait";
+    const lastMove = step.moves[task]?.at(-1);
+    if (lastMove?.every(isRepeatable)) return lastMove;
+    return hasStrayed ? "again" : "wait";
   }
 
   press() {
     const { app } = this;
     const offer = this.offer(this.facts);
-    const send = (/** @type {Command} */ command) => this.supervise(command, () => app.actions.deliver(command));
+    const send = (/** @type {LessonCommand} */ command) => this.supervise(command, () => app.actions.deliver(command));
     app.playhead.goLive();
     if (offer === "again") void this.dispatch({ type: "restarted", show: false });
     else if (offer !== "wait" && this.button.getAttribute("aria-disabled") !== "true") {
@@ -173,38 +194,49 @@ export class CoachView {
     }
   }
 
-  /** Return the answer to a mistake that the lesson has no text for. @param {Facts} facts */
+  /** Return the answer to a mistake that the lesson has no text for. @param {CoachFacts} facts */
   remark({ step: { moves, kind, tasks }, task, isBusy, movesLeft }) {
     const last = this.state.sent.at(-1);
     if (this.state.wasReset && !last) return t("lesson.reset");
     if (!task || !last || !this.state.hasStrayed || kind === "puzzle") return "";
-    const isFor = (/** @type {string} */ one) => moves[one]?.flat().some((expected) => matches(last.command, expected));
+    const fitsTask = (/** @type {string} */ taskId) =>
+      moves[taskId]?.flat().some((expected) => matches(last.command, expected));
     const move = labelOf([last.command]);
-    if (last.task !== task) return !last.isAsked && isFor(task) ? t("lesson.was_early", { move }) : "";
-    if (isFor(task)) return isBusy || movesLeft.length > 0 ? "" : t("lesson.stuck");
-    return t(tasks.slice(tasks.indexOf(task)).some(isFor) ? "lesson.too_early" : "lesson.other_move", { move });
+    if (last.task !== task) return !last.isAsked && fitsTask(task) ? t("lesson.was_early", { move }) : "";
+    if (fitsTask(task)) return isBusy || movesLeft.length > 0 ? "" : t("lesson.stuck");
+    return t(tasks.slice(tasks.indexOf(task)).some(fitsTask) ? "lesson.too_early" : "lesson.other_move", { move });
   }
 
   draw() {
-    const { course, facts, state } = this;
+    const { facts, state } = this;
     const { step, nearMiss } = facts;
-    const isShowing = activityOf(state) === "showing";
-    const mayAct = facts.leads && !("id" in state.phase);
-    const used = course.isWatching ? [] : isShowing ? step.solution : state.sent.map(({ command }) => command);
-    if (step.kind === "puzzle" && state.phase.name !== "beginning") this.puzzle.credit(isShowing);
-    // Until the last action is in the room's log, an assignment would be handed in without it.
-    const isBusy = !this.turns.isSettled || (facts.hasWorkload ? !nearMiss : facts.isActive);
-    if (step.kind === "puzzle") this.puzzle.show(used, this.turns.queued, mayAct, isBusy);
+    const awaitsServer = "id" in state.phase;
+    const mayAct = facts.leads && !awaitsServer;
+    if (step.kind === "puzzle") this.showPuzzle(facts, mayAct);
     else this.puzzle.ending.show(false, false);
     this.showOffer(facts, mayAct);
-    for (const answer of this.answers) this.reveal(answer, answer.dataset.near === nearMiss);
+    for (const answer of this.nearMissTexts) this.reveal(answer, answer.dataset.near === nearMiss);
     const remark = nearMiss ? "" : this.remark(facts);
     if (remark !== this.detour.textContent) this.detour.hidden = true;
     setText(this.detour, remark);
     this.reveal(this.detour, remark !== "");
   }
 
-  /** Highlight the next move's control, or offer the move as a button. @param {Facts} facts @param {boolean} mayAct */
+  /** @param {CoachFacts} facts @param {boolean} mayAct */
+  showPuzzle({ step, hasWorkload, nearMiss, isActive }, mayAct) {
+    const { course, state, turns, puzzle } = this;
+    const isShowing = activityOf(state) === "showing";
+    const usedActions = isShowing ? step.solution : state.sent.map(({ command }) => command);
+    if (state.phase.name !== "beginning") puzzle.credit(isShowing);
+    // Until the last action is in the room's log, an assignment would be handed in without it.
+    const isBusy = !turns.isSettled || (hasWorkload ? !nearMiss : isActive);
+    puzzle.show(course.isWatching ? [] : usedActions, turns.queued, mayAct, isBusy);
+  }
+
+  /**
+   * Highlight the next move's control, or offer the move as a button.
+   *  @param {CoachFacts} facts  @param {boolean} mayAct
+   */
   showOffer(facts, mayAct) {
     const { button } = this;
     const { step, task, movesLeft, leads } = facts;
@@ -214,19 +246,25 @@ export class CoachView {
     if (!isOffered && document.activeElement === button)
       byId(step.kind === "puzzle" ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
     const move = isOffered && Array.isArray(offer) ? offer : [];
-    const isAtHand = move.length > 0 && move.every((command) => controlsOf(command).length > 0);
+    const hasControls = move.length > 0 && move.every((command) => controlsOf(command).length > 0);
     const targets = move.filter((command, i) => i === 0 || !isOperation(command.type));
-    this.hands.show({ task, movesLeft, targets, leads, mayAct });
-    this.label =
-      offer === "wait" ? this.waitingText(facts) : offer === "again" ? t("lesson.try_again") : labelOf(offer);
+    this.controls.show({ task, movesLeft, targets, leads, mayAct });
+
+    this.label = this.offerText(offer, facts);
     button.hidden = !isOffered;
     button.setAttribute("aria-disabled", String(offer === "wait"));
-    button.classList.toggle("primary", offer !== "wait" && !isAtHand);
-    button.title = isAtHand ? this.label : "";
-    setText(button, isAtHand ? t("lesson.show") : this.label);
+    button.classList.toggle("primary", offer !== "wait" && !hasControls);
+    button.title = hasControls ? this.label : "";
+    setText(button, hasControls ? t("lesson.show") : this.label);
   }
 
-  /** Say what the learner is waiting for. @param {Facts} facts */
+  /** @param {"wait" | "again" | LessonCommand[]} offer @param {CoachFacts} facts */
+  offerText(offer, facts) {
+    if (offer === "wait") return this.waitingText(facts);
+    return offer === "again" ? t("lesson.try_again") : labelOf(offer);
+  }
+
+  /** Say what the learner is waiting for. @param {CoachFacts} facts */
   waitingText({ task = "", hasWorkload }) {
     const { count = 0, needed = 0 } = this.app.run.timeline.at("goal", task, Infinity) ?? {};
     const [next] = this.turns.queued;

@@ -2,7 +2,7 @@
  * The learner's place in a lesson. Other parts listen for its changes.
  *
  * @import { LessonPlan, LessonStep } from "../app.js"
- * @import { Known, Progress } from "./progress.js"
+ * @import { LessonProgress, Progress } from "./progress.js"
  */
 export class Course {
   /** @param {LessonPlan} lesson @param {Progress} progress */
@@ -22,7 +22,7 @@ export class Course {
     this.place = this.placeOf(this.known.step) ?? 0;
   }
 
-  /** @returns {Readonly<Known>} */
+  /** @returns {Readonly<LessonProgress>} */
   get known() {
     return this.progress.lesson(this.slug);
   }
@@ -43,9 +43,8 @@ export class Course {
   answer(step) {
     const answer = this.known.answers[step] ?? "";
     // The lesson may have been edited since.
-    return answer === "unsure" || this.steps.some(({ id, choices }) => id === step && choices.includes(answer))
-      ? answer
-      : null;
+    const isStillOffered = this.steps.some(({ id, choices }) => id === step && choices.includes(answer));
+    return answer === "unsure" || isStillOffered ? answer : null;
   }
 
   /** Whether the step tells a result that the run hasn't reached yet. */
@@ -128,10 +127,12 @@ export class Course {
   /** Note a solution of the puzzle. Only the learner's own one finishes the lesson. @param {boolean} isOwn */
   noteSolution(isOwn) {
     const { finished, watched } = this.known;
-    if (!finished && (isOwn || !watched)) this.save(() => (isOwn ? { finished: true } : { watched: true }));
+    if (finished) return;
+    if (isOwn) this.save(() => ({ finished: true }));
+    else if (!watched) this.save(() => ({ watched: true }));
   }
 
-  /** @param {(known: Readonly<Known>) => Partial<Known>} change */
+  /** @param {(known: Readonly<LessonProgress>) => Partial<LessonProgress>} change */
   save(change) {
     const { place, room } = this;
     const step = this.step.id;

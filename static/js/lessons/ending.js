@@ -31,7 +31,7 @@ export class Ending {
     document.getElementById("lesson-ahead")?.toggleAttribute("hidden", !isSolved);
     if (!isNews) return;
     setText(this.title, isOwn ? t("ending.solved", {}, this.course.step.actions) : t("puzzle.shown"));
-    setText(byId("lesson-status", HTMLElement), [this.title, ...this.texts].map((one) => one.textContent).join(" "));
+    setText(byId("lesson-status", HTMLElement), [this.title, ...this.texts].map((text) => text.textContent).join(" "));
     markMilestones(this.course.progress);
     document.getElementById("lesson-sandbox")?.setAttribute("href", urlOf(`r/${this.course.room}`));
     if (isOwn) this.card.scrollIntoView();

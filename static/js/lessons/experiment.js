@@ -10,9 +10,12 @@
 import { byId, setText } from "../lib/dom.js";
 import { sampleText, t } from "../lib/words.js";
 import { colorOf, paletteOf } from "../model/values.js";
+import { isMet } from "./facts.js";
 import { showFigures } from "./figures.js";
 
 const SETTING = "settings:";
+/** The stage on which each cluster of a comparison is. */
+const SIDES = /** @type {const} */ ({ first: 0, comparison: 1 });
 /** @type {readonly Kind[]} */
 const KINDS = ["operation", "node", "client", "message", "link"];
 
@@ -48,25 +51,25 @@ export class Controls {
     const { app } = this;
     const { steps, place, reached, step } = this.course;
     const limit = this.limit();
-    const isAsked = step.kind === "puzzle" && !this.course.isDone;
-    app.hasOpenQuestion = isAsked || steps.slice(reached).some(({ kind }) => kind === "predict");
+    const hasOpenPuzzle = step.kind === "puzzle" && !this.course.isDone;
+    app.hasOpenQuestion = hasOpenPuzzle || steps.slice(reached).some(({ kind }) => kind === "predict");
     app.hidesThreshold = steps[reached]?.hides_threshold === true;
-    const shown = `${place} ${reached} ${isAsked} ${limit ? [...limit].join() : ""}`;
-    if (shown === this.last_shown) return;
-    this.last_shown = shown;
+    const signature = `${place} ${reached} ${hasOpenPuzzle} ${limit ? [...limit].join() : ""}`;
+    if (signature === this.last_shown) return;
+    this.last_shown = signature;
     const introduced = controlsOf(steps.slice(0, reached + 1), limit);
-    const before = controlsOf(steps.slice(0, place));
-    const fresh = controlsOf([step], limit);
+    const ofEarlierSteps = controlsOf(steps.slice(0, place));
+    const ofThisStep = controlsOf([step], limit);
     app.introduced = introduced;
     app.suggestions = step.writes;
-    app.side = step.cluster === "first" ? 0 : step.cluster ? 1 : null;
+    app.side = step.cluster ? SIDES[step.cluster] : null;
     const hasGossip = step.allowed.flat().some(({ type }) => type === "gossip");
     byId("gossip", HTMLElement).toggleAttribute("data-allowed", hasGossip);
     for (const element of this.elements) {
       const isIn = (/** @type {Set<string>} */ set) =>
         (element.dataset.control ?? "").split(" ").some((name) => set.has(name));
       element.toggleAttribute("data-in", isIn(introduced));
-      element.toggleAttribute("data-new", isIn(fresh) && !isIn(before));
+      element.toggleAttribute("data-new", isIn(ofThisStep) && !isIn(ofEarlierSteps));
     }
     // The lesson introduces a thing's actions first, and its details later.
     byId("inspector", HTMLElement).toggleAttribute("data-brief", !introduced.has("inspector"));
@@ -85,8 +88,10 @@ export class Controls {
    * @param {View} view
    */
   move({ isLive, isMoving, at_us, timeline, selection: { thing } }) {
-    const isHeld = isLive ? isMoving || this.course.holdsTime : thing?.isOffered && at_us === endOf(timeline, thing);
-    const isIn = this.app.introduced?.has("time") === true || !isHeld;
+    const isWhereLessonLeftIt = isLive
+      ? isMoving || this.course.holdsTime
+      : thing?.isOffered && at_us === endOf(timeline, thing);
+    const isIn = this.app.introduced?.has("time") === true || !isWhereLessonLeftIt;
     if (this.time.hasAttribute("data-in") !== isIn) this.time.toggleAttribute("data-in", isIn);
   }
 }
@@ -100,11 +105,8 @@ function controlsOf(steps, limit = null) {
 
 /** The learner can still choose another workload. @param {NonNullable<LessonStep["workload"]>} workload */
 function presetWorkload({ rate, read_share, keys }) {
-  for (const [id, value] of Object.entries({
-    "load-rate": Math.log10(rate),
-    "load-reads": 100 * read_share,
-    "load-keys": keys,
-  })) {
+  const sliders = { "load-rate": Math.log10(rate), "load-reads": 100 * read_share, "load-keys": keys };
+  for (const [id, value] of Object.entries(sliders)) {
     const field = byId(id, HTMLInputElement);
     field.value = String(value);
     field.dispatchEvent(new Event("input"));
@@ -121,12 +123,8 @@ export class Results {
     this.app = app;
     this.course = course;
     const prose = byId("prose", HTMLElement);
-    this.tasks = new Map(
-      [.../** @type {NodeListOf<HTMLElement>} */ (prose.querySelectorAll("[data-task]"))].map((item) => [
-        item.dataset.task ?? "",
-        item,
-      ]),
-    );
+    const taskItems = /** @type {HTMLElement[]} */ ([...prose.querySelectorAll("[data-task]")]);
+    this.tasks = new Map(taskItems.map((item) => [item.dataset.task ?? "", item]));
     this.prose = prose;
     course.onChange(() => showFigures(document.body, app.run));
     showFigures(document.body, app.run);
@@ -137,30 +135,26 @@ export class Results {
 
   /** Give the values in the text the colors that they have on the stage. @param {View} view */
   draw({ timeline }) {
-    for (const value of this.prose.querySelectorAll(".step:not([hidden]) q-value"))
-      value.setAttribute(
-        "data-color",
-        colorOf({ style: paletteOf(timeline).styleOf(value.getAttribute("data-value") ?? "") }),
-      );
+    for (const chip of this.prose.querySelectorAll(".step:not([hidden]) q-value")) {
+      const style = paletteOf(timeline).styleOf(chip.getAttribute("data-value") ?? "");
+      chip.setAttribute("data-color", colorOf({ style }));
+    }
   }
 
   move() {
     const { timeline, comparison, room } = this.app.run;
-    const now = /** @type {const} */ ([timeline, timeline.size, comparison?.size ?? 0]);
-    if (now.every((one, i) => one === this.last_drawn[i])) return;
-    this.last_drawn = [...now];
+    const inputs = /** @type {const} */ ([timeline, timeline.size, comparison?.size ?? 0]);
+    if (inputs.every((input, i) => input === this.last_drawn[i])) return;
+    this.last_drawn = [...inputs];
     showNumbers(this.prose, this.app.run);
-    this.tick(timeline, room);
+    this.markCompletedTasks(timeline, room);
   }
 
   /** @param {Timeline} timeline @param {string} room */
-  tick(timeline, room) {
+  markCompletedTasks(timeline, room) {
     const { course } = this;
-    const met = new Set(
-      course.steps
-        .flatMap(({ tasks, awaits }) => tasks.concat(awaits ?? []))
-        .filter((task) => timeline.at("goal", task, Infinity)?.done_us != null),
-    );
+    const goals = course.steps.flatMap(({ tasks, awaits }) => tasks.concat(awaits ?? []));
+    const met = new Set(goals.filter((goal) => isMet(timeline, goal)));
     // Announce only tasks completed in this room, not those of a room that was just opened.
     const newlyMet =
       room === this.room ? course.step.tasks.filter((task) => met.has(task) && !course.met.has(task)) : [];
@@ -175,16 +169,23 @@ export class Results {
     for (const goal of this.prose.querySelectorAll("[data-goal]"))
       goal.classList.toggle("met", met.has(goal.getAttribute("data-goal") ?? ""));
     course.meet(met);
-    if (!newlyMet.length || course.step.kind === "puzzle") return;
-    const open = this.tasks.get(course.step.tasks.find((task) => !met.has(task)) ?? "");
+    if (newlyMet.length && course.step.kind !== "puzzle") this.announce(newlyMet, met);
+  }
+
+  /**
+   * Say which tasks were just completed, and scroll to the next one.
+   *  @param {string[]} newlyMet  @param {Set<string>} met
+   */
+  announce(newlyMet, met) {
+    const { course } = this;
+    const nextTask = this.tasks.get(course.step.tasks.find((task) => !met.has(task)) ?? "");
     // On a phone, bring the next task into view, or the numbers that it counts.
-    (open?.closest(".step")?.querySelector("table, figure") ?? open)?.scrollIntoView({ block: "nearest" });
+    (nextTask?.closest(".step")?.querySelector("table, figure") ?? nextTask)?.scrollIntoView({ block: "nearest" });
     const texts = newlyMet.map((task) =>
       t("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }),
     );
-    byId("lesson-status", HTMLElement).textContent = [...texts, ...(course.isDone ? [t("lesson.did_all")] : [])].join(
-      " ",
-    );
+    if (course.isDone) texts.push(t("lesson.did_all"));
+    byId("lesson-status", HTMLElement).textContent = texts.join(" ");
   }
 }
 
@@ -196,7 +197,8 @@ export function showNumbers(prose, { timeline, comparison }) {
     const { number = "", after } = output.dataset;
     // Before the counting starts, 0 would look like a result.
     const isCounting = !after || run?.at("goal", after, Infinity)?.done_us != null;
-    setText(output, numberText((isCounting ? run?.at("measure", number, Infinity)?.value : null) ?? null));
+    const measure = isCounting ? run?.at("measure", number, Infinity) : null;
+    setText(output, numberText(measure?.value ?? null));
   }
   for (const table of prose.querySelectorAll("table")) sizeBars(table);
 }
@@ -207,8 +209,9 @@ function sizeBars(table) {
   const value = (/** @type {Element} */ cell) => Number(cell.querySelector(".number")?.textContent) || 0;
   for (const cell of cells) {
     const column = cells.filter(({ cellIndex }) => cellIndex === cell.cellIndex);
-    if (column.length > 1)
-      cell.style.setProperty("--share", `${(100 * value(cell)) / (Math.max(...column.map(value)) || 1)}%`);
+    if (column.length < 2) continue;
+    const largest = Math.max(...column.map(value)) || 1;
+    cell.style.setProperty("--share", `${(100 * value(cell)) / largest}%`);
   }
 }
 
@@ -258,8 +261,8 @@ export class StepView {
   move() {
     const { timeline, room, waiting } = this.app.run;
     if (this.pendingGoal === null || room === this.room || waiting || this.course.isWaiting) return;
-    const by = timeline.at("goal", this.pendingGoal, Infinity)?.by;
-    const thing = by == null ? null : thingOf(timeline, by);
+    const entity = timeline.at("goal", this.pendingGoal, Infinity)?.by;
+    const thing = entity == null ? null : thingOf(timeline, entity);
     if (!thing) return;
     this.room = room;
     const { selection, playhead } = this.app;
@@ -271,7 +274,10 @@ export class StepView {
   }
 }
 
-/** Whether an operation has started, or a node has changed, after a moment. @param {Timeline} timeline @param {number} at_us */
+/**
+ * Whether an operation has started, or a node has changed, after a moment.
+ *  @param {Timeline} timeline  @param {number} at_us
+ */
 function hasChangedSince(timeline, at_us) {
   return (
     timeline.turnAfter(at_us) !== null ||
@@ -299,7 +305,7 @@ function endOf(timeline, { id }) {
 function thingOf(timeline, entity) {
   const id = timeline.at("verdict", entity, Infinity)?.witness[0] ?? entity;
   for (const name of [id, id.split(/[/@]/)[0] ?? id]) {
-    const kind = KINDS.find((one) => timeline.versions(one, name).length > 0);
+    const kind = KINDS.find((candidate) => timeline.versions(candidate, name).length > 0);
     if (kind) return { kind, id: name };
   }
   return null;

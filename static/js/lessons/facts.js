@@ -4,10 +4,10 @@
  * @import { App, LessonStep } from "../app.js"
  * @import { Timeline } from "../model/timeline.js"
  * @import { Course } from "./course.js"
- * @import { Command } from "./moves.js"
+ * @import { LessonCommand } from "./moves.js"
  * @import { Turns } from "./turns.js"
- * @typedef {{ id: number | null, command: Command, task?: string, isAsked: boolean }} Sent no ID: it's accepted
- * @typedef {ReturnType<typeof factsOf>} Facts
+ * @typedef {{ id: number | null, command: LessonCommand, task?: string, isAsked: boolean }} SentCommand no ID: it's accepted
+ * @typedef {ReturnType<typeof factsOf>} CoachFacts
  */
 import { isInEffect, matches } from "./moves.js";
 
@@ -17,7 +17,36 @@ const goalsOf = ({ awaits, tasks }) => (awaits ? [awaits, ...tasks] : tasks);
 /** @param {Timeline} timeline @param {string | null} [goal] */
 export const isMet = (timeline, goal) => !!goal && timeline.at("goal", goal, Infinity)?.done_us != null;
 
-/** @param {{ app: App, course: Course, turns: Turns, leads: () => boolean }} page @param {Sent[]} sent */
+/**
+ * Return a task's moves without the commands that were sent or are already in effect. Each sent command counts once.
+ * @param {LessonCommand[][]} moves @param {LessonCommand[]} sentCommands @param {Timeline} timeline
+ */
+function remainingMoves(moves, sentCommands, timeline) {
+  const unmatched = [...sentCommands];
+  const isLeft = (/** @type {LessonCommand} */ expected) => {
+    const index = unmatched.findIndex((command) => matches(expected, command));
+    if (index < 0) return !isInEffect(expected, timeline);
+    unmatched.splice(index, 1);
+    return false;
+  };
+  return moves.map((move) => move.filter(isLeft)).filter((move) => move.length > 0);
+}
+
+/**
+ * Return the ID of the latest typical mistake that still matters.
+ *  @param {LessonStep} step  @param {Timeline} timeline
+ */
+function latestNearMiss(step, timeline) {
+  const mistakes = [];
+  for (const { id, at_least, until } of step.near) {
+    const measure = timeline.versions("measure", id).at(-1);
+    const wasMade = measure && measure.fields?.count >= at_least;
+    if (wasMade && !isMet(timeline, until)) mistakes.push({ id, at_us: measure.at_us });
+  }
+  return mistakes.sort((a, b) => b.at_us - a.at_us)[0]?.id;
+}
+
+/** @param {{ app: App, course: Course, turns: Turns, leads: () => boolean }} page @param {SentCommand[]} sent */
 export function factsOf({ app, course, turns, leads }, sent) {
   const { step, steps } = course;
   const { room, timeline } = app.run;
@@ -27,24 +56,21 @@ export function factsOf({ app, course, turns, leads }, sent) {
   const goals = story.flatMap(goalsOf);
   const lastMet = goals.some(isOpen) ? goals[goals.findIndex(isOpen) - 1] : goals.at(-1);
   const isAtStop = !goalsOf(step).some(isOpen) && story.some(({ stops, tasks }) => stops && tasks.at(-1) === lastMet);
+  const earlierGoals = story
+    .slice(0, story.indexOf(step))
+    .flatMap((earlier) => [...goalsOf(earlier), ...earlier.proofs]);
+
   const task = step.tasks.find(isOpen);
-  const tried = sent.filter((one) => one.task === task).map(({ command }) => command);
-  const last = tried.at(-1);
-  const isLeft = (/** @type {Sent["command"]} */ expected) => {
-    const i = tried.findIndex((command) => matches(expected, command));
-    if (i >= 0) tried.splice(i, 1);
-    return i < 0 && !isInEffect(expected, timeline);
-  };
-  const movesLeft = (step.moves[task ?? ""] ?? []).map((move) => move.filter(isLeft)).filter((move) => move.length);
+  const sentForTask = sent.filter((entry) => entry.task === task).map(({ command }) => command);
+  const lastCommand = sentForTask.at(-1);
+  const movesLeft = remainingMoves(step.moves[task ?? ""] ?? [], sentForTask, timeline);
+
   const hasWorkload = timeline.at("workload", "workload", Infinity) !== null;
   const isActive = hasWorkload || timeline.inFlight(timeline.momentBefore(Infinity) ?? 0).length > 0;
   const operation = timeline.operationsBy(Infinity, 1)[0]?.[1];
-  const isPending = operation?.outcome === "pending" && operation.client === last?.client && movesLeft.length === 0;
+  const isPending =
+    operation?.outcome === "pending" && operation.client === lastCommand?.client && movesLeft.length === 0;
   const { running, stops_left } = app.playhead.pace;
-  const nearMisses = step.near.flatMap(({ id, at_least, until }) => {
-    const latest = timeline.versions("measure", id).at(-1);
-    return task && latest && latest.fields?.count >= at_least && isOpen(until) ? [{ id, at_us: latest.at_us }] : [];
-  });
   return {
     room,
     step,
@@ -62,12 +88,11 @@ export function factsOf({ app, course, turns, leads }, sent) {
     lacksStops: stops_left < story.filter(({ stops, tasks }) => stops && tasks.some(isOpen)).length,
     awaitsResult: step.awaits !== null && isOpen(step.awaits),
     /** Whether what the learner did for the task is still in progress. */
-    isBusy: last !== undefined && (isPending || isActive),
+    isBusy: lastCommand !== undefined && (isPending || isActive),
     /** Whether the run lacks something from an earlier step. */
-    isSkipped: story.slice(0, story.indexOf(step)).some((one) => [...goalsOf(one), ...one.proofs].some(isOpen)),
+    isSkipped: earlierGoals.some(isOpen),
     /** Whether the run is at the end of a step that stops time. The learner may be rereading another one. */
     isAtStop,
-    /** The latest typical mistake that still matters. */
-    nearMiss: nearMisses.sort((a, b) => b.at_us - a.at_us)[0]?.id,
+    nearMiss: task ? latestNearMiss(step, timeline) : undefined,
   };
 }

@@ -23,7 +23,8 @@ export const largeFigures = (root) => figuresIn(root).filter(({ dataset }) => FI
 
 /** Draw the figures that are shown. @param {Element} root @param {Clusters} clusters */
 export function showFigures(root, clusters) {
-  for (const figure of figuresIn(root).filter((one) => !one.closest("[hidden]"))) {
+  for (const figure of figuresIn(root)) {
+    if (figure.closest("[hidden]")) continue;
     styles ??= loadStyles("figures");
     const box = /** @type {HTMLElement} */ (figure.lastElementChild);
     const loading = FIGURES[figure.dataset.figure ?? ""]?.load();

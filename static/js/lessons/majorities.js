@@ -2,7 +2,7 @@
  * Two quorums over five nodes, to drag apart. Each is a slider, so the keyboard and screen readers can move it, too.
  *
  * @import { Value } from "../model/values.js"
- * @typedef {"write" | "read"} Side
+ * @typedef {"write" | "read"} QuorumKind
  */
 import { html, render } from "lit";
 import { valueChip } from "../draw/values.js";
@@ -23,10 +23,10 @@ const older = { text: "nut", version: "v1", style: 0 };
 /** @type {Value} */
 const newer = { text: "pear", version: "v2", style: 1 };
 
-/** @param {Side} side */
+/** @param {QuorumKind} side */
 const lastStart = (side) => NODES.length - quorums[side].size;
 
-/** @param {Side} side */
+/** @param {QuorumKind} side */
 function nodesOf(side) {
   const first = Math.round(quorums[side].start);
   return NODES.slice(first, first + quorums[side].size);
@@ -42,23 +42,24 @@ export function draw(box, _options, { timeline }) {
 
 /** @param {HTMLElement} box */
 function show(box) {
-  const [written, asked] = [nodesOf("write"), nodesOf("read")];
-  const shared = written.filter((node) => asked.includes(node));
-  const sum = { w: written.length, r: asked.length, n: NODES.length };
+  const writeNodes = nodesOf("write");
+  const readNodes = nodesOf("read");
+  const shared = writeNodes.filter((node) => readNodes.includes(node));
+  const sizes = { w: writeNodes.length, r: readNodes.length, n: NODES.length };
   const node = (/** @type {string} */ id) =>
     html`<li ?data-both=${shared.includes(id)}><b>${id}</b>
-      ${valueChip(written.includes(id) ? newer : older)}
+      ${valueChip(writeNodes.includes(id) ? newer : older)}
       <small>${t("figure.both")}</small></li>`;
   const resize = (/** @type {number} */ size) => {
     quorums.read.size = size;
-    place(box, "read", quorums.read.start);
+    moveQuorum(box, "read", quorums.read.start);
   };
   const choice = (/** @type {number} */ size) =>
-    html`<button class="button" type="button" aria-pressed=${size === sum.r}
+    html`<button class="button" type="button" aria-pressed=${size === sizes.r}
       @click=${() => resize(size)}>${t("figure.nodes", {}, size)}</button>`;
   render(
     html`<p role="status"><strong>${t(shared.length ? "figure.shared" : "figure.apart", { nodes: listed(shared) })}</strong>
-        ${t(sum.w + sum.r > sum.n ? "figure.overlap" : "figure.gap", sum)}</p>
+        ${t(sizes.w + sizes.r > sizes.n ? "figure.overlap" : "figure.gap", sizes)}</p>
       <div class="majorities">${area(box, "write")}${area(box, "read")}<ol>${NODES.map(node)}</ol></div>
       <p role="group" aria-label=${t("figure.size")}>${t("figure.size")} ${[3, 2].map(choice)}</p>`,
     box,
@@ -69,30 +70,30 @@ function show(box) {
   }
 }
 
-/** @param {HTMLElement} box @param {Side} side @param {number} start @param {number} [give] */
-function place(box, side, start, give = 0) {
+/** @param {HTMLElement} box @param {QuorumKind} side @param {number} start @param {number} [give] */
+function moveQuorum(box, side, start, give = 0) {
   quorums[side].start = Math.max(-give, Math.min(lastStart(side) + give, start));
   show(box);
 }
 
-/** @param {HTMLElement} box @param {Side} side */
+/** @param {HTMLElement} box @param {QuorumKind} side */
 function area(box, side) {
   const { start, size } = quorums[side];
   const press = (/** @type {KeyboardEvent} */ event) => {
-    const by = KEYS[event.key];
-    if (!by) return;
+    const distance = KEYS[event.key];
+    if (!distance) return;
     event.preventDefault();
     // The same keys move the page through time.
     event.stopPropagation();
-    place(box, side, start + by);
+    moveQuorum(box, side, start + distance);
   };
   const grab = (/** @type {PointerEvent & { currentTarget: HTMLElement }} */ { currentTarget, pointerId, clientX }) => {
     const node_px = currentTarget.offsetWidth / size;
     currentTarget.setPointerCapture(pointerId);
-    currentTarget.onpointermove = (move) => place(box, side, start + (move.clientX - clientX) / node_px, GIVE);
+    currentTarget.onpointermove = (move) => moveQuorum(box, side, start + (move.clientX - clientX) / node_px, GIVE);
     currentTarget.onlostpointercapture = () => {
       currentTarget.onpointermove = null;
-      place(box, side, Math.round(quorums[side].start));
+      moveQuorum(box, side, Math.round(quorums[side].start));
     };
   };
   return html`<div data-quorum=${side} data-color=${newer.style} role="slider" tabindex="0" aria-label=${t(`figure.${side}`)} aria-valuemin="0"

@@ -13,24 +13,33 @@ import { t } from "../lib/words.js";
  * @returns {HTMLElement | undefined} the next one
  */
 export function markMilestones(progress, handedIn = new Map()) {
-  const all = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-progress]")]);
+  const milestones = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-progress]")]);
   const isDone = (/** @type {HTMLElement} */ { dataset: { progress: id = "" } }) =>
     handedIn.get(id) ?? progress.lesson(id).finished;
-  const course = all.filter((one) => !("own" in one.dataset));
-  const latest = [...progress.lessons.keys()].flatMap((id) => course.filter((one) => one.dataset.progress === id));
-  const from = Math.max(0, course.indexOf(/** @type {HTMLElement} */ (latest.at(-1))));
-  const next = [...course.slice(from), ...course].find((one) => !isDone(one));
-  for (const one of all) {
-    const state = isDone(one) ? "done" : one === next ? "next" : "";
-    one.dataset.state = state;
-    setText(/** @type {Element} */ (one.querySelector("[data-state-name]")), state && ` ${t(`course.state.${state}`)}`);
+  const course = milestones.filter((milestone) => !("own" in milestone.dataset));
+  // The progress lists lessons in the order in which the learner last worked on them.
+  const visited = [...progress.lessons.keys()].flatMap((id) => course.filter(({ dataset }) => dataset.progress === id));
+  const latest = visited.at(-1);
+  const fromLatest = latest ? course.slice(course.indexOf(latest)) : [];
+  const next = [...fromLatest, ...course].find((milestone) => !isDone(milestone));
+
+  for (const milestone of milestones) {
+    let state = "";
+    if (isDone(milestone)) state = "done";
+    else if (milestone === next) state = "next";
+    milestone.dataset.state = state;
+    const label = /** @type {Element} */ (milestone.querySelector("[data-state-name]"));
+    setText(label, state && ` ${t(`course.state.${state}`)}`);
   }
   for (const mark of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(".extra-solved")))
     mark.hidden = !readStored(SCORE + mark.dataset.challenge);
   return next;
 }
 
-/** Draw now, and whenever the learner may have made progress elsewhere. @param {Progress} progress @param {() => unknown} draw */
+/**
+ * Draw now, and whenever the learner may have made progress elsewhere.
+ *  @param {Progress} progress  @param {() => unknown} draw
+ */
 export function followProgress(progress, draw) {
   draw();
   for (const event of ["pageshow", "storage"])

@@ -2,7 +2,7 @@
  * A move is one thing that a task asks for: a command, or several at the same time. Pure.
  *
  * @import { Timeline } from "../model/timeline.js"
- * @typedef {import("../wire.js").RoomCommand & Record<string, any>} Command
+ * @typedef {import("../wire.js").RoomCommand & Record<string, any>} LessonCommand
  */
 import { clientName, listed, t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
@@ -17,7 +17,7 @@ const DEFAULTS = { disk: "kept", read_share: 0.5, keys: 1, cut: false, loss: 0, 
 /** The status of a node after each of these commands. @type {Record<string, string>} */
 const STATUS = { crash: "down", restart: "up", freeze: "frozen", thaw: "up" };
 
-/** Return the label of a move, such as “Crash n2 and n3”. @param {Command[]} move */
+/** Return the label of a move, such as “Crash n2 and n3”. @param {LessonCommand[]} move */
 export function labelOf(move) {
   const [first] = move;
   if (first?.loss && move.every(({ source, loss }) => source === first.source && loss === first.loss))
@@ -35,17 +35,31 @@ function label({ type, ...fields }) {
       .join(" + ");
   for (const name of ["client", "actor", "source", "target"]) fields[name] &&= clientName(fields[name]);
   const facts = { ...fields, percent: Math.round(100 * fields.loss), by_us: Math.abs(fields.skew_us) };
-  const text = t(`move.${variantOf(type, fields) || type}`, facts);
+  const text = t(`move.${variantOf(type, fields)}`, facts);
   return fields.via ? t("move.via", { move: text, node: fields.via }) : text;
 }
 
-/** Some commands do different things, depending on a field. @param {string} type @param {Record<string, any>} fields */
-function variantOf(type, { disk, node, rate, cut, loss, skew_us, read_from, key = "x" }) {
-  if (type === "link") return cut ? "cut" : loss === 1 ? "lose_all" : loss ? "loss" : "";
+/**
+ * Return the name of a command's text: its type, unless a field changes what it does.
+ *  @param {string} type  @param {Record<string, any>} fields
+ */
+function variantOf(type, fields) {
+  const { disk, node, rate, skew_us, read_from, key = "x" } = fields;
+  if (type === "link") return linkVariant(fields);
   if (type === "gossip" && node) return "gossip_node";
   if (read_from) return key === "x" ? "read_one" : "read_one_key";
   if (key !== "x") return `${type}_key`;
-  return disk === "lost" ? "crash_lost" : rate === 0 ? "stop" : skew_us < 0 ? "skew_back" : "";
+  if (disk === "lost") return "crash_lost";
+  if (rate === 0) return "stop";
+  if (skew_us < 0) return "skew_back";
+  return type;
+}
+
+/** @param {Record<string, any>} fields */
+function linkVariant({ cut, loss }) {
+  if (cut) return "cut";
+  if (loss === 1) return "lose_all";
+  return loss ? "loss" : "link";
 }
 
 /** Start with a verb, or the button reads like the current state. @param {string} name @param {unknown} value */
@@ -57,8 +71,8 @@ function settingLabel(name, value) {
 
 /**
  * Whether a command does what's expected. Settings may be changed one by one.
- * @param {Command} command
- * @param {Command} expected
+ * @param {LessonCommand} command
+ * @param {LessonCommand} expected
  */
 export function matches(command, expected) {
   const fields = Object.keys(command.type === "configure" ? command : Object.assign({}, command, expected));
@@ -67,7 +81,10 @@ export function matches(command, expected) {
   );
 }
 
-/** Whether the cluster is already as the command would leave it. @param {Command} command @param {Timeline} timeline */
+/**
+ * Whether the cluster is already as the command would leave it.
+ *  @param {LessonCommand} command  @param {Timeline} timeline
+ */
 export function isInEffect({ type, ...fields }, timeline) {
   const cluster = timeline.at("cluster", "cluster", Infinity) ?? {};
   if (type === "configure")
@@ -79,9 +96,9 @@ export function isInEffect({ type, ...fields }, timeline) {
 
 /**
  * Return a command without the settings that stay the same. The sliders always send n, w, and r.
- * @param {Command} command
+ * @param {LessonCommand} command
  * @param {Timeline} timeline
- * @returns {Command}
+ * @returns {LessonCommand}
  */
 export function changesOf(command, timeline) {
   if (command.type !== "configure") return command;
@@ -91,7 +108,7 @@ export function changesOf(command, timeline) {
   return changes.length > 0 ? { type: "configure", ...Object.fromEntries(changes) } : command;
 }
 
-/** Whether it makes sense to send a command again. @param {Command} command */
+/** Whether it makes sense to send a command again. @param {LessonCommand} command */
 export function isRepeatable({ type }) {
   return isOperation(type) || type === "gossip";
 }

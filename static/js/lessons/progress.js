@@ -1,7 +1,7 @@
 /**
  * Progress in the lessons. It's stored only in this browser, and can be exported to a file.
  *
- * @typedef {object} Known progress in one lesson
+ * @typedef {object} LessonProgress progress in one lesson
  * @property {string} step the current step; "" before the first visit
  * @property {number} reached the furthest step, counted from 0
  * @property {string | null} room the learner's cluster
@@ -35,7 +35,7 @@ export class Progress {
   constructor(storage, name = KEY) {
     this.storage = storage;
     this.name = name;
-    /** @type {Map<string, Known>} */
+    /** @type {Map<string, LessonProgress>} */
     this.lessons = new Map();
     this.read();
   }
@@ -49,7 +49,7 @@ export class Progress {
     }
   }
 
-  /** @param {string} slug @returns {Readonly<Known>} */
+  /** @param {string} slug @returns {Readonly<LessonProgress>} */
   lesson(slug) {
     return (
       this.lessons.get(slug) ?? {
@@ -65,7 +65,7 @@ export class Progress {
     );
   }
 
-  /** @param {string} slug @param {(known: Readonly<Known>) => Partial<Known>} change */
+  /** @param {string} slug @param {(known: Readonly<LessonProgress>) => Partial<LessonProgress>} change */
   change(slug, change) {
     // Another tab may have changed the progress.
     this.read();
@@ -93,11 +93,11 @@ export class Progress {
   merge(text) {
     const records = parse(text);
     this.read();
-    const all = new Map(this.lessons);
-    for (const [slug, record] of records) all.set(slug, further(this.lesson(slug), record));
+    const merged = new Map(this.lessons);
+    for (const [slug, record] of records) merged.set(slug, mergeLesson(this.lesson(slug), record));
     // Store only what can be read again.
-    if (!isAll(all)) throw new ProgressError("progress.other_file");
-    this.lessons = all;
+    if (!areValidLessons(merged)) throw new ProgressError("progress.other_file");
+    this.lessons = merged;
     this.write();
   }
 
@@ -120,10 +120,13 @@ export class Progress {
   }
 }
 
-/** @param {Known} local @param {Known} imported @returns {Known} */
-function further(local, imported) {
-  const isImportAhead = Number(imported.finished) - Number(local.finished) || imported.reached - local.reached;
-  const [ahead, behind] = isImportAhead > 0 ? [imported, local] : [local, imported];
+/**
+ * Merge two records of a lesson. In a conflict, the one that's further wins.
+ *  @param {LessonProgress} local  @param {LessonProgress} imported  @returns {LessonProgress}
+ */
+function mergeLesson(local, imported) {
+  const isImportAhead = imported.finished === local.finished ? imported.reached > local.reached : imported.finished;
+  const [ahead, behind] = isImportAhead ? [imported, local] : [local, imported];
   return {
     ...ahead,
     answers: { ...behind.answers, ...ahead.answers },
@@ -132,7 +135,7 @@ function further(local, imported) {
   };
 }
 
-/** Throws ProgressError. @param {string} text @returns {Map<string, Known>} */
+/** Throws ProgressError. @param {string} text @returns {Map<string, LessonProgress>} */
 function parse(text) {
   /** @type {any} */
   let data;
@@ -145,7 +148,7 @@ function parse(text) {
     throw new ProgressError("progress.other_file");
   if (data.version > VERSION) throw new ProgressError("progress.newer");
   const lessons = new Map(Object.entries(data.lessons));
-  if (data.version < 1 || !isAll(lessons)) throw new ProgressError("progress.other_file");
+  if (data.version < 1 || !areValidLessons(lessons)) throw new ProgressError("progress.other_file");
   return new Map(
     [...lessons].map(([slug, { step, reached, room, answers, hints = {}, done, finished, watched }]) => [
       slug,
@@ -155,12 +158,12 @@ function parse(text) {
 }
 
 /** @param {Map<string, unknown>} lessons */
-function isAll(lessons) {
-  return lessons.size <= LESSONS_MAX && [...lessons].every(([slug, record]) => ID.test(slug) && isKnown(record));
+function areValidLessons(lessons) {
+  return lessons.size <= LESSONS_MAX && [...lessons].every(([slug, record]) => ID.test(slug) && isValidLesson(record));
 }
 
 /** @param {any} record */
-function isKnown(record) {
+function isValidLesson(record) {
   if (!isObject(record)) return false;
   const { step, reached, room, answers, hints = {}, done, finished } = record;
   return (

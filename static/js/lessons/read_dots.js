@@ -7,7 +7,13 @@ import { html, render } from "lit";
 import { t } from "../lib/words.js";
 import { reads } from "../model/operations.js";
 
-/** @param {HTMLElement} box @param {DOMStringMap} options @param {{ timeline: Timeline, comparison: Timeline | null }} run */
+/**
+ * @param {HTMLElement} box
+ *
+ * @param {DOMStringMap} options
+ *
+ * @param {{ timeline: Timeline, comparison: Timeline | null }} run
+ */
 export function draw(box, { after = "", until = "", side }, { timeline, comparison }) {
   const cluster = side ? comparison : timeline;
   const needed = cluster?.at("goal", until, Infinity)?.needed ?? 0;
@@ -20,7 +26,10 @@ export function draw(box, { after = "", until = "", side }, { timeline, comparis
   render(html`<div class="read-dots" role="img" aria-label=${t("figure.reads", counts)}>${dots}</div>`, box);
 }
 
-/** Return the first reads that began after a goal. @param {Timeline} timeline @param {string} after @param {number} most */
+/**
+ * Return the first reads that began after a goal.
+ *  @param {Timeline} timeline  @param {string} after  @param {number} most
+ */
 function readsOf(timeline, after, most) {
   const from_us = after ? (timeline.at("goal", after, Infinity)?.done_us ?? Infinity) : 0;
   return timeline
@@ -32,8 +41,9 @@ function readsOf(timeline, after, most) {
       const missed = timeline.at("stale_read", id, Infinity);
       // A read that went back in time missed a write that wasn't OK yet, so it isn't stale.
       const isStale = missed !== null && missed.reason !== "inversion";
+      const freshness = isStale ? "stale" : "fresh";
       /** @type {"fresh" | "stale" | "failed"} */
-      const kind = outcome !== "ok" ? "failed" : isStale ? "stale" : "fresh";
+      const kind = outcome === "ok" ? freshness : "failed";
       return { kind, title: t(`figure.${kind}`, { value: value ?? "–", newer: missed?.value ?? "" }) };
     });
 }

@@ -63,11 +63,14 @@ function note(id) {
   return box;
 }
 
-/** Return the nearest place where a block can follow the term. @param {HTMLElement} term @param {HTMLElement} box */
+/**
+ * Insert a box at the nearest place where a block can follow the term.
+ *  @param {HTMLElement} term  @param {HTMLElement} box
+ */
 function place(term, box) {
-  const cell = term.closest("table");
+  const table = term.closest("table");
   const item = term.closest("li");
-  if (cell) cell.after(box);
+  if (table) table.after(box);
   else if (item) item.append(box);
   else (term.closest("p, h2, h3") ?? term).after(box);
 }

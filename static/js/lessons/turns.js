@@ -5,7 +5,7 @@
  * `_Player` in webapp/lessons/lesson.py checks lessons by the same rules.
  *
  * @import { App } from "../app.js"
- * @import { Command } from "./moves.js"
+ * @import { LessonCommand } from "./moves.js"
  */
 /** How long to wait for an operation without any messages in flight, in seconds of wall-clock time. */
 const PATIENCE_S = 30;
@@ -15,7 +15,7 @@ export class Turns {
   constructor(app, onChange) {
     this.app = app;
     this.onChange = onChange;
-    /** @type {{ move: Command[], send: () => Promise<any>, done: (answer: any) => void }[]} */
+    /** @type {{ move: LessonCommand[], send: () => Promise<any>, done: (answer: any) => void }[]} */
     this.waiting = [];
     /** The last move's place in its room's log; Infinity: the server hasn't answered yet. */
     this.last = { room: "", seq: 0 };
@@ -47,7 +47,7 @@ export class Turns {
 
   /**
    * Send a move when it's its turn, and return the server's answer; null: it was dropped.
-   * @param {Command[]} move
+   * @param {LessonCommand[]} move
    * @param {() => Promise<any>} send
    */
   take(move, send) {
@@ -58,8 +58,10 @@ export class Turns {
     });
   }
 
+  /** Send the next move in line, if the last one has settled. */
   move() {
-    const next = this.waiting.length > 0 && this.isSettled && this.waiting.shift();
+    if (this.waiting.length === 0 || !this.isSettled) return;
+    const next = this.waiting.shift();
     if (!next) return;
     const last = { room: this.app.run.room, seq: Infinity };
     this.last = last;

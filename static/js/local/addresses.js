@@ -29,7 +29,10 @@ export function folderAddresses(home, root) {
   };
 }
 
-/** Add the address's parameters to a page's data, and return it. Invalid ones are ignored. @param {any} boot @param {string} path the page's */
+/**
+ * Add the address's parameters to a page's data, and return it. Invalid ones are ignored.
+ *  @param {any} boot  @param {string} path the page's
+ */
 export function readQuery(boot, path) {
   const [, page, id] = path.match(WITH_ID) ?? [];
   if (id) Object.assign(boot, page === "run" ? { run: id } : { room: id, run: null });

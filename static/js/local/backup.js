@@ -26,18 +26,9 @@ export async function importRooms({ rooms = [], sandboxes = [] }) {
   const added = new Map();
   await transaction(async (store) => {
     for (const room of /** @type {SavedRoom[]} */ (rooms)) {
-      const { id } = room.row;
-      for (let copy = 2; ; copy += 1) {
-        const stored = await resultOf(store.get(room.row.id));
-        const here = stored && JSON.parse(stored.json);
-        if (here && continues(here, room)) break;
-        if (!here || continues(room, here)) {
-          store.put({ id: room.row.id, tree: room.row.root ?? room.row.id, json: JSON.stringify(room) });
-          added.set(id, room.row.id);
-          break;
-        }
-        room.row.id = `${id.slice(0, 24)}-${copy}`;
-      }
+      const idInFile = room.row.id;
+      const storedId = await storeRoom(store, room);
+      if (storedId) added.set(idInFile, storedId);
     }
   });
   for (const sandbox of sandboxes.toReversed()) {
@@ -45,6 +36,26 @@ export async function importRooms({ rooms = [], sandboxes = [] }) {
     if (id) addRecentRoom({ id, title: String(sandbox.title), opened_ms: Number(sandbox.opened_ms) });
   }
   return added.size;
+}
+
+/**
+ * Store a room, and return its ID; null: the database already has all of its log. If a different run has its ID, the
+ * room is renamed to ID-2, ID-3, and so on.
+ * @param {IDBObjectStore} store @param {SavedRoom} room
+ */
+async function storeRoom(store, room) {
+  const { row } = room;
+  const idPrefix = row.id.slice(0, 24);
+  for (let copy = 2; ; copy += 1) {
+    const record = await resultOf(store.get(row.id));
+    const existing = record && JSON.parse(record.json);
+    if (existing && continues(existing, room)) return null;
+    if (!existing || continues(room, existing)) {
+      store.put({ id: row.id, tree: row.root ?? row.id, json: JSON.stringify(room) });
+      return row.id;
+    }
+    row.id = `${idPrefix}-${copy}`;
+  }
 }
 
 /** Whether a room's log begins with all of another one's. @param {SavedRoom} room @param {SavedRoom} earlier */
@@ -55,5 +66,6 @@ function continues(room, earlier) {
 /** @param {any} room */
 function isRoom(room) {
   const { id, root } = room?.row ?? {};
-  return [id, root ?? id].every((one) => typeof one === "string" && ID.test(one)) && Array.isArray(room.entries);
+  const isId = (/** @type {unknown} */ value) => typeof value === "string" && ID.test(value);
+  return isId(id) && isId(root ?? id) && Array.isArray(room.entries);
 }

@@ -26,11 +26,13 @@ export async function transaction(work) {
   const database = await opened;
   // Don't block a newer version in another tab.
   database.onversionchange = () => database.close();
-  const begun = database.transaction(ROOMS, "readwrite");
-  const saved = new Promise((resolve, reject) =>
-    Object.assign(begun, { oncomplete: resolve, onabort: () => reject(begun.error) }),
-  );
-  return (await Promise.all([work(begun.objectStore(ROOMS)), saved]))[0];
+  const current = database.transaction(ROOMS, "readwrite");
+  const saved = new Promise((resolve, reject) => {
+    current.oncomplete = resolve;
+    current.onabort = () => reject(current.error);
+  });
+  const [result] = await Promise.all([work(current.objectStore(ROOMS)), saved]);
+  return result;
 }
 
 /**
@@ -42,7 +44,8 @@ export async function transaction(work) {
 export async function treesOf(store, ids) {
   const rooms = await Promise.all(ids.map((id) => resultOf(store.get(id))));
   const trees = new Set(rooms.flatMap((room) => room?.tree ?? []));
-  return (await Promise.all([...trees].map((tree) => resultOf(store.index("tree").getAll(tree))))).flat();
+  const roomsByTree = await Promise.all([...trees].map((tree) => resultOf(store.index("tree").getAll(tree))));
+  return roomsByTree.flat();
 }
 
 /** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */

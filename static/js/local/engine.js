@@ -2,7 +2,7 @@
  * The engine in this browser. It answers a page's connections and requests like a server. One worker has all rooms, and
  * others run long jobs, so that the rooms don't wait.
  *
- * @import { Call, Report } from "./worker.js"
+ * @import { Call, WorkerMessage } from "./worker.js"
  */
 import { findSnapshot } from "./snapshot.js";
 
@@ -89,7 +89,7 @@ export class LocalEngine extends EventTarget {
     return new Promise((resolve, reject) => {
       /** @type {Response | undefined} */
       let response;
-      const onPart = (/** @type {Report} */ { status, text }) => {
+      const onPart = (/** @type {WorkerMessage} */ { status, text }) => {
         response ??= new Response(stream, { status });
         resolve(response);
         if (!stop.signal.aborted) parts.enqueue(new TextEncoder().encode(text));
@@ -107,7 +107,10 @@ export class LocalEngine extends EventTarget {
     });
   }
 
-  /** @param {Call} call @param {(part: Report) => void} onPart @param {AbortSignal} signal */
+  /**
+   * Run a job once a worker is free, and then give the worker back.
+   * @param {Call} call @param {(part: WorkerMessage) => void} onPart @param {AbortSignal} signal
+   */
   async runJob(call, onPart, signal) {
     while (this.free.length === 0) await new Promise((wake) => this.queue.push(wake));
     if (signal.aborted) return;
@@ -155,7 +158,8 @@ class LocalSocket {
 
   /** Leave the room. Its clock stops if it has no other viewers. */
   disconnect() {
-    this.active = this.connected = false;
+    this.active = false;
+    this.connected = false;
     if (!this.engine.sockets.delete(this.number)) return;
     void this.engine.start().call(["disconnect", this.number]);
     this.receive("disconnect", "io client disconnect");
@@ -168,12 +172,13 @@ class LocalSocket {
 
   /** Remove a listener, or all of them. @param {string} [event] @param {(value: any) => void} [listener] */
   off(event, listener) {
-    this.listeners = this.listeners.filter((one) => event && (one.event !== event || one.listener !== listener));
+    if (event) this.listeners = this.listeners.filter((entry) => entry.event !== event || entry.listener !== listener);
+    else this.listeners = [];
   }
 
   /** @param {string} event @param {unknown} [value] */
   receive(event, value) {
-    for (const one of this.listeners) if (one.event === event) one.listener(value);
+    for (const entry of this.listeners) if (entry.event === event) entry.listener(value);
   }
 
   /** No answer gets lost, so there's no time limit. */
@@ -183,25 +188,26 @@ class LocalSocket {
 
   /** @param {string} event @param {Record<string, any>} request */
   async emitWithAck(event, request) {
-    return JSON.parse(
-      await this.engine
-        .start()
-        .call(["request", request.room, this.number, this.engine.language, event, JSON.stringify(request)]),
-    );
+    const worker = this.engine.start();
+    const json = JSON.stringify(request);
+    const answer = await worker.call(["request", request.room, this.number, this.engine.language, event, json]);
+    return JSON.parse(answer);
   }
 }
 
 /** A worker with Python in it. It answers calls in order. */
 class PythonWorker {
   hasEnded = false;
-  /** @type {{ resolve: (result: any) => void, reject: (error: Error) => void, onPart?: (part: Report) => void }[]} */
+  /**
+   * @type {{ resolve: (result: any) => void, reject: (error: Error) => void, onPart?: (part: WorkerMessage) => void }[]}
+   */
   calls = [];
 
-  /** @param {Call} first @param {(event: Report) => void} [onEvent] */
+  /** @param {Call} first @param {(event: WorkerMessage) => void} [onEvent] */
   constructor(first, onEvent) {
     this.worker = new Worker(new URL("../local/worker.js", import.meta.url), { type: "module" });
     this.worker.onerror = ({ message }) => this.end(message);
-    this.worker.onmessage = (/** @type {MessageEvent<Report>} */ { data }) => {
+    this.worker.onmessage = (/** @type {MessageEvent<WorkerMessage>} */ { data }) => {
       if (data.event) onEvent?.(data);
       else if (data.status) this.calls[0]?.onPart?.(data);
       else if (data.error) this.calls.shift()?.reject(new Error(data.error));
@@ -211,7 +217,7 @@ class PythonWorker {
     this.ready.catch(({ message }) => this.end(message));
   }
 
-  /** @param {Call} call @param {(part: Report) => void} [onPart] @returns {Promise<any>} */
+  /** @param {Call} call @param {(part: WorkerMessage) => void} [onPart] @returns {Promise<any>} */
   call(call, onPart) {
     this.worker.postMessage(call);
     return new Promise((resolve, reject) => this.calls.push({ resolve, reject, onPart }));

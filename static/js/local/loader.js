@@ -2,6 +2,8 @@
 
 /** The unit of a tar file. */
 const BLOCK = 512;
+/** The position of the file's size in a tar header. It has octal digits. The header starts with the file's name. */
+const SIZE_OFFSET = 124;
 const FOLDER = "lib";
 /**
  * How many of Pyodide's own objects a snapshot refers to. The others belong to its event loop, which the runtime leaves
@@ -66,11 +68,14 @@ export function load(runtime, more, { archive = "start.bin", importFile = (name)
 function unpack(tar, files) {
   const decoder = new TextDecoder();
   const textAt = (/** @type {number} */ start) => decoder.decode(tar.subarray(start, tar.indexOf(0, start)));
-  for (let at = 0; tar[at]; ) {
-    const [path, size] = [`${FOLDER}/${textAt(at)}`, parseInt(textAt(at + 124), 8)];
-    at += BLOCK;
+  let offset = 0;
+  // An empty name ends the archive.
+  while (tar[offset]) {
+    const path = `${FOLDER}/${textAt(offset)}`;
+    const size = parseInt(textAt(offset + SIZE_OFFSET), 8);
+    offset += BLOCK;
     files.mkdirTree(path.replace(/[^/]+$/, ""));
-    files.writeFile(path, tar.subarray(at, at + size), { canOwn: true });
-    at += Math.ceil(size / BLOCK) * BLOCK;
+    files.writeFile(path, tar.subarray(offset, offset + size), { canOwn: true });
+    offset += Math.ceil(size / BLOCK) * BLOCK;
   }
 }

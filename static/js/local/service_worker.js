@@ -33,7 +33,7 @@ worker.onfetch = (/** @type {any} */ event) => {
   const path = request.url.slice(scope.length).replace(/(index\.html)?([?#].*)?$/, "");
   const answerFrom = (/** @type {string=} */ cacheName) =>
     event.respondWith(
-      caches.match(scope + path, { cacheName, ignoreVary: true }).then((found) => found ?? fetch(request)),
+      caches.match(scope + path, { cacheName, ignoreVary: true }).then((response) => response ?? fetch(request)),
     );
   if (VERSIONED.test(path)) answerFrom(undefined);
   else if (paths.includes(path)) answerFrom(CACHE);
@@ -73,24 +73,30 @@ async function load(path) {
     : await fetch(url, { cache: "reload" });
   // During an upload, the host may still have pages of another version. Those of the docs don't name theirs.
   const page = path.includes(".") || docs.includes(path) ? null : await response.clone().text();
-  if (!response.ok || response.redirected || folders.some((folder) => page?.includes(folder) === false))
-    throw new Error(`${url} is missing or out of date`);
+  const isOutdated = page !== null && !folders.every((folder) => page.includes(folder));
+  if (!response.ok || response.redirected || isOutdated) throw new Error(`${url} is missing or out of date`);
   return response;
 }
 
 async function takeOver() {
   await worker.clients.claim();
   const older = (await caches.keys()).filter((name) => name.startsWith(PREFIX) && name !== CACHE);
-  await (await caches.open(CACHE)).put(HANDOVER, Response.json({ older, tabs: await openTabs() }));
+  const cache = await caches.open(CACHE);
+  await cache.put(HANDOVER, Response.json({ older, tabs: await openTabs() }));
 }
 
+/** Delete the caches of older versions, once all tabs from before the handover are closed. */
 async function deleteOlder() {
-  const handover = await (await caches.match(HANDOVER, { cacheName: CACHE }))?.json();
+  const response = await caches.match(HANDOVER, { cacheName: CACHE });
+  const handover = await response?.json();
   // The version that's being installed may be an older one again.
-  if (!handover || worker.registration.installing || (await openTabs()).some((tab) => handover.tabs.includes(tab)))
-    return;
+  if (!handover || worker.registration.installing) return;
+  const tabs = await openTabs();
+  if (tabs.some((tab) => handover.tabs.includes(tab))) return;
+
   await Promise.all(handover.older.map((/** @type {string} */ name) => caches.delete(name)));
-  await (await caches.open(CACHE)).delete(HANDOVER);
+  const cache = await caches.open(CACHE);
+  await cache.delete(HANDOVER);
 }
 
 /** @returns {Promise<string[]>} */

@@ -29,13 +29,13 @@ export async function readSnapshot(stored) {
 
 /** @param {string} runtime @param {Uint8Array<ArrayBuffer>} snapshot */
 export async function saveSnapshot(runtime, snapshot) {
-  await (await caches.open(CACHE)).put(
-    keyOf(runtime),
-    new Response(snapshot, { headers: { ETag: versionOf(runtime), Checksum: await checksum(snapshot) } }),
-  );
+  const cache = await caches.open(CACHE);
+  const headers = { ETag: versionOf(runtime), Checksum: await checksum(snapshot) };
+  await cache.put(keyOf(runtime), new Response(snapshot, { headers }));
 }
 
 /** @param {string} runtime */
 export async function deleteSnapshot(runtime) {
-  await (await caches.open(CACHE)).delete(keyOf(runtime));
+  const cache = await caches.open(CACHE);
+  await cache.delete(keyOf(runtime));
 }

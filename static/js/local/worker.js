@@ -6,7 +6,7 @@
  *
  * @typedef {[name: keyof typeof CALLS, ...values: unknown[]]} Call
  *
- * @typedef {object} Report an event, a part of a response, or the end of a call
+ * @typedef {object} WorkerMessage an event, a part of a response, or the end of a call
  * @property {string} [event]
  * @property {number} [viewer]
  * @property {string} [json]
@@ -31,7 +31,7 @@ let tabs = null;
 /** The stored form of each room that Python already has. @type {Map<string, string>} */
 const known = new Map();
 /** @type {Promise<unknown>} */
-let last = Promise.resolve();
+let queue = Promise.resolve();
 
 const respond = (/** @type {number} */ status, /** @type {string} */ text) => postMessage({ status, text });
 
@@ -94,7 +94,7 @@ self.onmessage = (/** @type {MessageEvent<Call>} */ { data: [name, ...values] })
 
 /** @param {() => Promise<unknown>} work */
 function enqueue(work) {
-  last = last.then(work, work);
+  queue = queue.then(work, work);
 }
 
 /**

@@ -4,10 +4,10 @@
  * @import { Facts } from "../lib/words.js"
  * @import { ClusterState } from "../wire.js"
  *
- * @typedef {{ code: string, facts: Facts }} Sentence
- * @typedef {{ lines: Sentence[], table: Sentence[][] }} Section
- * @typedef {Facts & { mistake: string, line: number, column: number, found: string }} Problem
- * @typedef {object} Answer
+ * @typedef {{ code: string, facts: Facts }} ReportSentence
+ * @typedef {{ lines: ReportSentence[], table: ReportSentence[][] }} Section
+ * @typedef {Facts & { mistake: string, line: number, column: number, found: string }} CqlProblem
+ * @typedef {object} Assessment
  * @property {{ title: string }} scenario
  * @property {ClusterState} settings
  * @property {Record<string, Section>} report each has an element with its name
@@ -52,7 +52,9 @@ let fragment = /** @type {string | null} */ (null);
 /** Offer only what the chosen system has, and return the inputs that aren't empty. */
 function readForm() {
   const hasLevels = boot.with_levels.includes(fields.find(({ name }) => name === "preset")?.value);
-  byId("keyspace-field").hidden = keyspace.disabled = datacenter.disabled = !hasLevels;
+  byId("keyspace-field").hidden = !hasLevels;
+  keyspace.disabled = !hasLevels;
+  datacenter.disabled = !hasLevels;
   for (const select of ["write_level", "read_level"].map((id) => byId(id, HTMLSelectElement))) {
     const has = (/** @type {string} */ level) => hasLevels || boot.plain_levels.includes(level);
     if (!select.value || !has(select.value)) select.value = "QUORUM";
@@ -73,40 +75,44 @@ function assess() {
   return request.done;
 }
 
-/** @param {URLSearchParams} inputs @param {AbortSignal} signal @returns {Promise<void>} */
+/**
+ * Request an assessment, and show it or what's wrong with the form. After a success, the address links to it.
+ * @param {URLSearchParams} inputs @param {AbortSignal} signal @returns {Promise<void>}
+ */
 async function load(inputs, signal) {
   answer.setAttribute("aria-busy", "true");
   setText(byId("progress"), t("mycluster.running"));
   const body = inputs.get("keyspace") ?? "";
   inputs.delete("keyspace");
-  const found = await fetchAnswer(`my-cluster/assess?${inputs}`, { method: "POST", body, signal });
+  const assessment = await fetchAnswer(`my-cluster/assess?${inputs}`, { method: "POST", body, signal });
   if (signal.aborted) return;
   // The choice of the client's place may be left over from another keyspace.
-  if (found.error?.field === "datacenter") {
+  if (assessment.error?.field === "datacenter") {
     offerDatacenters([]);
     return assess();
   }
 
-  const hasFailed = "error" in found || "problem" in found;
-  const wrong = found.problem ? "keyspace" : found.error?.field;
-  for (const field of fields) field.setAttribute("aria-invalid", String(field.name === wrong));
-  show(found.problem ? problem(found.problem, body) : nothing, byId("keyspace-problem"));
-  setText(byId("problem"), "error" in found ? (found.error?.sentence ?? t("mycluster.offline")) : "");
+  const hasFailed = "error" in assessment || "problem" in assessment;
+  const invalidField = assessment.problem ? "keyspace" : assessment.error?.field;
+  for (const field of fields) field.setAttribute("aria-invalid", String(field.name === invalidField));
+  show(assessment.problem ? problem(assessment.problem, body) : nothing, byId("keyspace-problem"));
+  setText(byId("problem"), "error" in assessment ? (assessment.error?.sentence ?? t("mycluster.offline")) : "");
   setText(byId("progress"), hasFailed ? "" : t("mycluster.ready"));
   answer.setAttribute("aria-busy", "false");
   answer.hidden = hasFailed;
   if (hasFailed) {
-    request = fragment = null;
+    request = null;
+    fragment = null;
     return;
   }
   // A link has only the statements that were used: a whole schema is too long, and may be private.
-  if (found.cql) inputs.set("keyspace", found.cql);
+  if (assessment.cql) inputs.set("keyspace", assessment.cql);
   fragment = `#${inputs}`;
   history.replaceState(null, "", fragment);
-  showAnswer(found);
+  showAnswer(assessment);
 }
 
-/** Show a mistake in its line. @param {Problem} facts @param {string} text */
+/** Show a mistake in its line. @param {CqlProblem} facts @param {string} text */
 function problem(facts, text) {
   const lines = text.split("\n");
   // The server counts code points, and a text field counts UTF-16 units.
@@ -126,7 +132,7 @@ function problem(facts, text) {
     <pre dir="ltr">${part(start - AROUND, start)}${mistake}${part(end, end + AROUND)}</pre>`;
 }
 
-/** @param {Answer} found */
+/** @param {Assessment} assessment */
 function showAnswer({ scenario, settings, report, packed }) {
   offerDatacenters(settings.datacenters.length > 1 ? settings.datacenters.map(({ name }) => name) : []);
   card.update(settings);
@@ -145,12 +151,12 @@ function showAnswer({ scenario, settings, report, packed }) {
   }
 }
 
-/** @param {Sentence} sentence */
+/** @param {ReportSentence} sentence */
 function textOf({ code, facts }) {
   return t(code, facts);
 }
 
-/** Whether something works also has a sign and a color. @param {Sentence} sentence */
+/** Whether something works also has a sign and a color. @param {ReportSentence} sentence */
 function cell(sentence) {
   const [, word = ""] = sentence.code.split(".works.");
   const text = textOf(sentence);
@@ -164,7 +170,8 @@ function offerDatacenters(names) {
     names.toSorted().map((name) => [name, name]),
   );
   datacenter.value = names[0] ?? "";
-  byId("datacenter-field").hidden = byId("distance_ms-field").hidden = !names.length;
+  byId("datacenter-field").hidden = !names.length;
+  byId("distance_ms-field").hidden = !names.length;
 }
 
 function openLink() {

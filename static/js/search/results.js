@@ -16,7 +16,9 @@ export async function startResults(url) {
     return { kind: "", also: "", text: "", ...link.dataset, title, about };
   });
   const search = createSearch(entries, list.dataset);
-  const [field, status, hits] = [byId("search-words", HTMLInputElement), byId("search-status"), byId("search-hits")];
+  const field = byId("search-words", HTMLInputElement);
+  const status = byId("search-status");
+  const hits = byId("search-hits");
 
   function show() {
     const words = field.value.trim();
@@ -25,12 +27,14 @@ export async function startResults(url) {
     for (const title of hits.querySelectorAll("b"))
       title.replaceChildren(...split(title.textContent).map(({ text, isMatch }) => (isMatch ? marked(text) : text)));
     hits.parentElement?.scrollTo(0, 0);
-    const [text = "", fact] = !found.length
-      ? [list.dataset.nothing, words]
-      : unknown.length
-        ? [list.dataset.partly, unknown.join(" ")]
-        : [list.dataset.found, found.length];
-    status.textContent = words && text.replace(/\{\w+\}/, () => String(fact));
+    if (!found.length) showStatus(words, list.dataset.nothing);
+    else if (unknown.length) showStatus(unknown.join(" "), list.dataset.partly);
+    else showStatus(String(found.length), list.dataset.found);
+  }
+
+  /** Fill in a text's placeholder. Without a query, show nothing. @param {string} fact */
+  function showStatus(fact, text = "") {
+    status.textContent = field.value.trim() ? text.replace(/\{\w+\}/, () => fact) : "";
     // Only screen readers need the number of results.
     status.classList.toggle("unseen", text === list.dataset.found);
   }
@@ -39,7 +43,8 @@ export async function startResults(url) {
   byId("search").addEventListener("keydown", (event) => {
     const stops = [field, ...hits.querySelectorAll("a")];
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (event.isComposing || !(step || (event.key === "Enter" && event.target === field))) return;
+    const isEnterInField = event.key === "Enter" && event.target === field;
+    if (event.isComposing || !(step || isEnterInField)) return;
     event.preventDefault();
     if (step) stops.at((stops.indexOf(/** @type {any} */ (event.target)) + step) % stops.length)?.focus();
     else stops[1]?.click();

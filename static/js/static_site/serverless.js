@@ -15,7 +15,8 @@ start();
 
 function start() {
   const { site = "", top = "", python = "" } = document.documentElement.dataset;
-  const [home, root] = [new URL(site, location.href), new URL(top, location.href)];
+  const home = new URL(site, location.href);
+  const root = new URL(top, location.href);
   const addresses = folderAddresses(home, root);
   // The sandbox changes the page's address. Relative links would then lead elsewhere.
   for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (
@@ -56,18 +57,21 @@ async function startPython(engine) {
     setTimeout(() => void engine.prepareSnapshot().catch(() => {}), FIRST_CLICK_MS);
 }
 
-/** Let the engine answer a link to one of a room's files. @param {MouseEvent} event @param {LocalEngine} engine @param {URL} home */
+/**
+ * Let the engine answer a link to one of a room's files.
+ *  @param {MouseEvent} event  @param {LocalEngine} engine  @param {URL} home
+ */
 function saveDownload(event, engine, home) {
   const link = /** @type {HTMLAnchorElement | null} */ (/** @type {Element} */ (event.target).closest("a[download]"));
   if (!link?.href.startsWith(`${home}r/`)) return;
   event.preventDefault();
   engine
     .fetch(link.href.slice(home.href.length))
-    .then(async (answer) =>
-      answer.ok
-        ? download(await answer.blob(), link.pathname.split(/\//).slice(-2).join("."))
-        : toast((await answer.json()).error.sentence),
-    )
+    .then(async (response) => {
+      if (!response.ok) return toast((await response.json()).error.sentence);
+      const roomAndFile = link.pathname.split(/\//).slice(-2);
+      download(await response.blob(), roomAndFile.join("."));
+    })
     .catch(() => toast(t("share.failed")));
 }
 
@@ -76,40 +80,51 @@ function savedLanguages(worker) {
   return worker ? (new URL(worker.scriptURL).searchParams.get("languages") ?? "en").split(",") : [];
 }
 
-/** Store the site in this language when the visitor asks. The browser then keeps it up to date. @param {LocalEngine} engine @param {URL} root */
+/**
+ * Store the site in this language when the visitor asks. The browser then keeps it up to date.
+ *  @param {LocalEngine} engine  @param {URL} root
+ */
 function offerOffline(engine, root) {
   const button = document.getElementById("offline");
   // Browsers only allow this with HTTPS or on localhost.
   if (!button || !navigator.serviceWorker) return;
-  const say = (/** @type {"storing" | "stored" | "failed"} */ state) => {
+  const showState = (/** @type {"storing" | "stored" | "failed"} */ state) => {
     setText(button, t(`local.offline.${state}`));
     button.ariaDisabled = String(state !== "failed");
   };
   button.hidden = false;
   const { lang } = document.documentElement;
-  if (savedLanguages(navigator.serviceWorker.controller).includes(lang)) say("stored");
+  if (savedLanguages(navigator.serviceWorker.controller).includes(lang)) showState("stored");
   button.addEventListener("click", async (event) => {
     // The menu stays open, because this button shows the progress.
     event.stopPropagation();
     if (button.ariaDisabled === "true") return;
-    say("storing");
+    showState("storing");
     try {
-      // Another tab may have saved its language since this page was loaded, or may still be saving it.
-      const known = await navigator.serviceWorker.getRegistration(root);
-      const languages = new Set([...savedLanguages(known?.installing ?? known?.active), lang]);
-      const script = new URL(`service-worker.js?languages=${[...languages]}`, root);
-      const { installing } = await navigator.serviceWorker.register(script);
-      await new Promise((resolve, reject) => {
-        if (!installing) return resolve(navigator.serviceWorker.ready);
-        installing.addEventListener("statechange", () => {
-          if (installing.state === "redundant") reject();
-          if (installing.state === "activated") resolve(null);
-        });
-      });
+      await installServiceWorker(root, lang);
       await engine.prepareSnapshot();
-      say("stored");
+      showState("stored");
     } catch {
-      say("failed");
+      showState("failed");
     }
+  });
+}
+
+/**
+ * Add a language to those that the service worker stores, and wait until it's active.
+ *  @param {URL} root  @param {string} language
+ */
+async function installServiceWorker(root, language) {
+  // Another tab may have saved its language since this page was loaded, or may still be saving it.
+  const registration = await navigator.serviceWorker.getRegistration(root);
+  const languages = new Set([...savedLanguages(registration?.installing ?? registration?.active), language]);
+  const script = new URL(`service-worker.js?languages=${[...languages]}`, root);
+  const { installing } = await navigator.serviceWorker.register(script);
+  if (!installing) return navigator.serviceWorker.ready;
+  return new Promise((resolve, reject) => {
+    installing.addEventListener("statechange", () => {
+      if (installing.state === "redundant") reject();
+      if (installing.state === "activated") resolve(null);
+    });
   });
 }

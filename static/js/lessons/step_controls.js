@@ -4,9 +4,10 @@
  * @import { App } from "../app.js"
  * @import { Action } from "../draw/stage_types.js"
  * @import { Course } from "./course.js"
- * @import { Command } from "./moves.js"
+ * @import { LessonCommand } from "./moves.js"
  *
- * @typedef {{ task?: string, movesLeft: Command[][], targets: Command[], leads: boolean, mayAct: boolean }} Offer
+ * @typedef {{ task?: string, movesLeft: LessonCommand[][], targets: LessonCommand[], leads: boolean, mayAct: boolean }} Offer
+ *   the current task, its moves that are still to make, and the commands to highlight
  */
 import { t } from "../lib/words.js";
 import { isOperation, reads } from "../model/operations.js";
@@ -14,25 +15,32 @@ import { isOperation, reads } from "../model/operations.js";
 /** On a narrow screen, the panel's controls are out of sight while the learner reads the task. */
 const NARROW = "(max-width: 60rem)";
 
-/** Return the selector of a command's control on the stage or in its bar; "": there is none. @param {Command} command */
+/**
+ * Return the selector of a command's control on the stage or in its bar; "": there is none.
+ *  @param {LessonCommand} command
+ */
 export function stageControl({ type, client, node, disk, groups }) {
   if (isOperation(type)) return `.stage-actions[data-client="${client}"] [data-do="${type}"]`;
   if (type === "restart" || (type === "crash" && disk !== "lost")) return `[data-switch="${node}"]`;
-  const label = type === "partition" ? `[data-members="${groups[0]?.join(" ")}"]` : "";
-  if (label && document.querySelector(label)) return label;
-  return type === "heal" ? "#network" : type === "gossip" && !node ? "#gossip" : "";
+  if (type === "heal") return "#network";
+  if (type === "gossip" && !node) return "#gossip";
+  if (type === "partition") {
+    const datacenterLabel = `[data-members="${groups[0]?.join(" ")}"]`;
+    if (document.querySelector(datacenterLabel)) return datacenterLabel;
+  }
+  return "";
 }
 
-/** Return a command's controls, if the page shows any. @param {Command} command */
+/** Return a command's controls, if the page shows any. @param {LessonCommand} command */
 export function controlsOf(command) {
   const { type, ...settings } = command;
   const names = type === "configure" && !matchMedia(NARROW).matches ? Object.keys(settings) : [];
   const selector = stageControl(command) || names.map((name) => `#set-${name}, #setting-${name}`).join();
-  const found = selector ? [...document.querySelectorAll(selector)] : [];
-  return found.filter((control) => !control.closest("[data-control]:not([data-in]), details:not([open])"));
+  const controls = selector ? [...document.querySelectorAll(selector)] : [];
+  return controls.filter((control) => !control.closest("[data-control]:not([data-in]), details:not([open])"));
 }
 
-export class Hands {
+export class StepControls {
   /** @param {App} app @param {Course} course */
   constructor(app, course) {
     this.app = app;
@@ -50,12 +58,9 @@ export class Hands {
     const { movesLeft, task } = this.offer;
     const { kind, allowed, tasks, moves } = this.course.step;
     if (kind === "puzzle") return allowed.flat();
-    const all = (/** @type {string[]} */ ids) => ids.flatMap((id) => moves[id]?.flat() ?? []);
-    return [
-      ...movesLeft.flat(),
-      ...all(tasks.slice(task ? tasks.indexOf(task) + 1 : tasks.length)),
-      ...all(tasks).reverse(),
-    ];
+    const commandsOf = (/** @type {string[]} */ ids) => ids.flatMap((id) => moves[id]?.flat() ?? []);
+    const laterTasks = task ? tasks.slice(tasks.indexOf(task) + 1) : [];
+    return [...movesLeft.flat(), ...commandsOf(laterTasks), ...commandsOf(tasks).reverse()];
   }
 
   /** Whether the step lets the learner use a kind of control. @param {string} control */
@@ -64,20 +69,24 @@ export class Hands {
     return course.step.tasks.length > 0 && (course.step.kind === "puzzle" || app.introduced?.has(control) === true);
   }
 
-  /** @param {string} client @returns {Action[]} */
+  /**
+   * Return the buttons on a client's card. A puzzle has all its writes, and a story only the next one, and always a
+   * read.
+   * @param {string} client @returns {Action[]}
+   */
   actionsOf(client) {
     const { app, course } = this;
     const { movesLeft, targets, mayAct } = this.offer;
     if (!this.offers("clients") || !this.commands.some(({ type }) => isOperation(type))) return [];
-    /** @type {Command[]} */
-    const own = this.commands.filter(
+    /** @type {LessonCommand[]} */
+    const operations = this.commands.filter(
       (command) => isOperation(command.type) && Reflect.get(command, "client") === client,
     );
-    const write = own.filter(({ type }) => !reads(type));
-    const read = own.find(({ type }) => reads(type));
-    /** @type {(Command | undefined)[]} */
+    const writes = operations.filter(({ type }) => !reads(type));
+    const read = operations.find(({ type }) => reads(type));
+    /** @type {(LessonCommand | undefined)[]} */
     const offered =
-      course.step.kind === "puzzle" ? [...write, read] : [write[0], read ?? { type: "read", client, key: app.key }];
+      course.step.kind === "puzzle" ? [...writes, read] : [writes[0], read ?? { type: "read", client, key: app.key }];
     return offered
       .filter((command) => command !== undefined)
       .map((command, i) => ({
@@ -93,7 +102,7 @@ export class Hands {
 
   /** Whether a node has a switch. @param {string} node */
   hasSwitch(node) {
-    const isAllowed = (/** @type {Command} */ command) => command.node === node && stageControl(command) !== "";
+    const isAllowed = (/** @type {LessonCommand} */ command) => command.node === node && stageControl(command) !== "";
     return this.offers("nodes") && (this.course.step.kind !== "puzzle" || this.commands.some(isAllowed));
   }
 
