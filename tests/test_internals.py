@@ -24,7 +24,11 @@ def parameters(function: Callable[..., object]) -> list[str]:
 def test_only_packages_with_a_test_here_have_an_upper_limit() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
     declared = map(Requirement, sum(project["optional-dependencies"].values(), project["dependencies"]))
-    limited = {one.name for one in declared if any(rule.operator not in (">=", "!=") for rule in one.specifier)}
+    limited = {
+        requirement.name
+        for requirement in declared
+        if any(rule.operator not in (">=", "!=") for rule in requirement.specifier)
+    }
     tested = {name.removeprefix("test_internals_of_") for name in globals() if name.startswith("test_internals_of_")}
     assert {name.replace("-", "_") for name in limited} == tested
 

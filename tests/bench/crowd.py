@@ -88,10 +88,16 @@ class Watched:
         stretch.changes_s.append(wall_s - frame.changes[0].at_us / 1e6 / frame.pace.speed)
 
     def late_ms(self) -> list[float]:
-        return [1000 * (one - each.soonest_s) for each in self._stretches.values() for one in each.changes_s]
+        return [
+            1000 * (delay_s - stretch.soonest_s)
+            for stretch in self._stretches.values()
+            for delay_s in stretch.changes_s
+        ]
 
     def under_way_ms(self) -> list[float]:
-        return [1000 * (one - each.soonest_s) for each in self._stretches.values() for one in each.frames_s]
+        return [
+            1000 * (delay_s - stretch.soonest_s) for stretch in self._stretches.values() for delay_s in stretch.frames_s
+        ]
 
     def restart(self) -> None:
         """Start a new measurement, but keep the most punctual frames."""
@@ -308,8 +314,8 @@ async def gathered(count: int, come: Callable[[int], Any], at_once: int = 16) ->
     """Call ``come`` with 0 to ``count`` - 1, ``at_once`` in parallel. Return the results."""
     free = asyncio.Semaphore(at_once)
 
-    async def one(number: int) -> Any:
+    async def run_one(number: int) -> Any:
         async with free:
             return await come(number)
 
-    return list(await asyncio.gather(*(one(number) for number in range(count))))
+    return list(await asyncio.gather(*(run_one(number) for number in range(count))))

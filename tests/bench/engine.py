@@ -46,7 +46,9 @@ def ours(operations: int, drain: bool = False) -> Simulation:
 
 def delivered(sim: Simulation) -> int:
     """Count the messages that a run has delivered."""
-    return sum(isinstance(one.fields, MessageState) and one.fields.fate == "delivered" for one in sim.take_changes())
+    return sum(
+        isinstance(change.fields, MessageState) and change.fields.fate == "delivered" for change in sim.take_changes()
+    )
 
 
 def heap(messages: int) -> None:

@@ -48,8 +48,10 @@ REPLACEMENTS = {
 def mutants_of(source: str) -> Iterator[tuple[str, str]]:
     """Yield the changed line and the changed code. Only the bodies of methods change."""
     lines = source.splitlines()
-    functions = [one for one in ast.walk(ast.parse(source)) if isinstance(one, ast.FunctionDef | ast.AsyncFunctionDef)]
-    for statement in (one for function in functions for one in ast.walk(function) if one is not function):
+    functions = [
+        node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
+    ]
+    for statement in (node for function in functions for node in ast.walk(function) if node is not function):
         if not isinstance(statement, ast.stmt):
             continue
         line = lines[statement.lineno - 1]
@@ -100,7 +102,7 @@ def main() -> None:
             rows.append(len(findings.charts[0].rows))
     print(f"{count} of {len(mutants)} changes: {dict(words)}")
     print(
-        f"Registers and Paxos: {sum(one <= 10 for one in rows)} of {len(rows)} failures have at most 10 rows",
+        f"Registers and Paxos: {sum(size <= 10 for size in rows)} of {len(rows)} failures have at most 10 rows",
         flush=True,
     )
     wrong = 0

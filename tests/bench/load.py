@@ -218,7 +218,7 @@ async def stop_reading(load: Load, seconds: float) -> list[str]:
             pong_s = now_s + PONG_EVERY_S
             stalled[0][1].send("3")
         most_mb = max(most_mb, process.memory_info().rss / 1e6)
-        there = {one.raddr.port for one in process.net_connections("tcp") if one.raddr}
+        there = {connection.raddr.port for connection in process.net_connections("tcp") if connection.raddr}
         held_s |= {port: now_s - began_s for port in held_s if port in there}
         await asyncio.sleep(1)
     after_mb = process.memory_info().rss / 1e6
@@ -263,7 +263,7 @@ def recorded(load: Load, begins_s: float, ends_s: float) -> list[Sent]:
         for at_s, packet in line.keeps or ()
         if begins_s <= at_s < ends_s
     ]
-    return sorted(sent, key=lambda one: one.at_s)
+    return sorted(sent, key=lambda command: command.at_s)
 
 
 async def _put_to_the_test(load: Load, args: argparse.Namespace) -> list[str]:

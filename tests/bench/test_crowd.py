@@ -16,10 +16,10 @@ from webapp.rooms.room import REST_AFTER_S
 
 async def a_lesson(server: Server) -> None:
     crowd = Crowd(server.address)
-    one = new_class(server)
-    one.go_live()
-    teacher = await crowd.member(one.token)
-    students = [await crowd.member(one.join(f"Student {number}")) for number in range(2)]
+    known = new_class(server)
+    known.go_live()
+    teacher = await crowd.member(known.token)
+    students = [await crowd.member(known.join(f"Student {number}")) for number in range(2)]
     acting = asyncio.create_task(act(crowd, teacher, "A", every_s=0.2))
     async with asyncio.timeout(60):
         while students[0].number < 25:

@@ -65,7 +65,7 @@ def sign_in(page: Page, site: Server, name: str) -> None:
 
 def tokens(page: Page) -> list[str]:
     """The classes that this browser has tokens for."""
-    return [one[0] for one in json.loads(page.evaluate("localStorage['quorumscope.classes'] ?? '[]'"))]
+    return [entry[0] for entry in json.loads(page.evaluate("localStorage['quorumscope.classes'] ?? '[]'"))]
 
 
 def test_an_invited_teacher_finds_a_class_on_another_device(

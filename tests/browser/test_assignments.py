@@ -94,7 +94,7 @@ def test_a_student_does_an_assigned_chapter_on_a_phone(
     for key, result in results.items():
         expect(item(page, key)).to_contain_text(result["receipt"])
         assert result["receipt"] in saved.value.path().read_text(encoding="utf-8")
-    expect(teacher.locator(".student")).to_have_text(f"Ada {sum(one['points'] for one in results.values())}")
+    expect(teacher.locator(".student")).to_have_text(f"Ada {sum(result['points'] for result in results.values())}")
     teacher.get_by_role("button", name="Due").click()
     press(teacher, "Withdraw")
     expect(teacher.locator(".student")).to_have_text("Ada 0")

@@ -66,8 +66,8 @@ def test_a_colleague_opens_the_file_of_a_changed_copy(
     expect(page.locator("#chapter-title")).to_have_value("Week 1")
     save(page, "Week 2")
     items = other.ask("GET")["chapters"][-1]["items"]
-    _, moved, second, third, *rest = (one.key for one in BUILT_IN["replication"].items)
-    assert [one["key"] for one in items] == [second, third, moved, *rest, "challenge-amnesia"]
+    _, moved, second, third, *rest = (item.key for item in BUILT_IN["replication"].items)
+    assert [item["key"] for item in items] == [second, third, moved, *rest, "challenge-amnesia"]
     assert items[0]["notes"] == "Recap last week."
 
 

@@ -68,7 +68,13 @@ def test_the_grid_and_its_csv_file_have_the_results(server: Server, open_page: O
     page = open_grid(open_page, week.known)
     for name, word in (("Ada 1", "solved"), ("Ben 0", "late")):
         marks = page.get_by_role("row").filter(has=page.get_by_role("button", name=name)).locator(".mark")
-        assert marks.evaluate_all("all => all.map((one) => one.dataset.word)") == ["open", word, "open", "open", "open"]
+        assert marks.evaluate_all("all => all.map((mark) => mark.dataset.word)") == [
+            "open",
+            word,
+            "open",
+            "open",
+            "open",
+        ]
     with page.expect_download() as saved:
         press(page, "Download CSV")
     assert saved.value.suggested_filename == "Quorums-results.csv"

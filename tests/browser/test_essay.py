@@ -60,7 +60,7 @@ def test_the_first_surprise_takes_two_clicks_and_under_a_minute(
     expect(figure.locator(".caption")).to_be_in_viewport(ratio=1)
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
     is_loaded(page)
-    loaded = page.evaluate("performance.getEntries().flatMap((one) => one.encodedBodySize ?? [])")
+    loaded = page.evaluate("performance.getEntries().flatMap((entry) => entry.encodedBodySize ?? [])")
     assert len(loaded) <= REQUESTS_MAX and not page.workers
     assert sum(loaded) <= BYTES_MAX or not isinstance(server, Server), "only a server compresses here"
     check_accessible(page)
@@ -68,19 +68,23 @@ def test_the_first_surprise_takes_two_clicks_and_under_a_minute(
 
 def check_walk(seen: list[dict[str, Any]]) -> None:
     """Check that each clip was on screen, and that the log in its link leads to the nodes that it shows."""
-    recorded = [(name, one) for name, figure in figures().items() for one in figure.clips()]
+    recorded = [(name, clip) for name, figure in figures().items() for clip in figure.clips()]
     # One clip only prepares the coordinator's cluster for others.
     assert len(seen) == len(recorded) - 1
-    for one in seen:
-        assert one["fits"] and "{" not in one["caption"] and "essay." not in one["caption"], one
-        states = [change.fields for change in replay_strictly(*unpack(one["link"].partition("#")[2])).present()[0]]
+    for shown_clip in seen:
+        assert shown_clip["fits"] and "{" not in shown_clip["caption"] and "essay." not in shown_clip["caption"], (
+            shown_clip
+        )
+        states = [
+            change.fields for change in replay_strictly(*unpack(shown_clip["link"].partition("#")[2])).present()[0]
+        ]
         records = sorted((state for state in states if isinstance(state, RecordState)), key=lambda state: state.node)
         nodes = sorted((state for state in states if isinstance(state, NodeState)), key=lambda state: state.place)
         pairs = zip(nodes, records, strict=True)
         expected = [f"{node.status} {record.value} v{record.version.counter}" for node, record in pairs]
-        if (one["figure"], one["clip"]) == ("versions", 0):
+        if (shown_clip["figure"], shown_clip["clip"]) == ("versions", 0):
             expected[:2] = ["down ? v3"] * 2
-        assert one["nodes"] == expected, one
+        assert shown_clip["nodes"] == expected, shown_clip
 
 
 @pytest.mark.parametrize("viewport", [pytest.param(DESKTOP, marks=pytest.mark.long), PHONE])
@@ -120,7 +124,7 @@ def test_no_instant_fits_the_real_history_and_the_checker_agrees(server: Server,
     figure = page.locator("[data-figure=real]")
     figure.get_by_role("slider").press("Home")
     for _ in range(35):
-        assert "false" in figure.locator(".history-read").evaluate_all("all => all.map((one) => one.dataset.fits)")
+        assert "false" in figure.locator(".history-read").evaluate_all("all => all.map((read) => read.dataset.fits)")
         page.keyboard.press("ArrowRight")
     expect(figure.locator(".caption")).to_contain_text("No instant fits both.")
     figure.get_by_role("link", name="Ask our checker").click()

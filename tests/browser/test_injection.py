@@ -81,9 +81,9 @@ def shows(page: Page, *texts: str) -> None:
     """Check that each text is visible exactly as typed."""
     page.wait_for_function(
         """(texts) => {
-          const own = (one) => [...one.childNodes].map((node) => (node instanceof Text ? node.data : "")).join("");
-          const read = [...document.querySelectorAll("body *:not(script)")].flatMap((one) => [
-            own(one), one.value, one.getAttribute("aria-label"), one.title, one.alt,
+          const own = (tag) => [...tag.childNodes].map((node) => (node instanceof Text ? node.data : "")).join("");
+          const read = [...document.querySelectorAll("body *:not(script)")].flatMap((element) => [
+            own(element), element.value, element.getAttribute("aria-label"), element.title, element.alt,
           ]);
           return texts.every((text) => read.some((shown) => typeof shown === "string" && shown.includes(text)));
         }""",
@@ -133,7 +133,7 @@ def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None
         watch(each)
     # None of these is a valid name.
     page.goto(f"{server.address}join/{week.code}")
-    for name in (*(one[:24] for one in EVERY), *UNSEEN):
+    for name in (*(payload[:24] for payload in EVERY), *UNSEEN):
         page.fill("#join-name", name)
         page.click("#join-go")
         expect(page.locator("#join-name-problem")).not_to_be_empty()

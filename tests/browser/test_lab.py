@@ -347,7 +347,9 @@ def test_a_live_run_with_the_keyboard_and_hasty_clicks(server: Server, open_page
 
     # A move that was stopped doesn't come back with a later one.
     page.get_by_role("slider").fill("1")
-    page.get_by_role("switch", name="n3").evaluate("one => { one.click(); document.getElementById('break').click() }")
+    page.get_by_role("switch", name="n3").evaluate(
+        "toggle => { toggle.click(); document.getElementById('break').click() }"
+    )
     page.get_by_role("slider").press("End")
     page.locator("[data-do=read]").last.click()
     expect(page.locator("g[data-client=B]")).to_contain_text("apple")

@@ -54,7 +54,7 @@ def dialog(key: str, name: str, last: str) -> Act:
 
 def unfold(page: Page) -> None:
     page.evaluate(
-        "() => document.querySelectorAll('.panel details, dialog details').forEach((one) => (one.open = true))"
+        "() => document.querySelectorAll('.panel details, dialog details').forEach((details) => (details.open = true))"
     )
     expect(page.locator("#settings-list p").first).not_to_be_empty()
 

@@ -24,14 +24,15 @@ from webapp.classroom.chapters import BUILT_IN
 pytestmark = pytest.mark.browser
 
 CONTROLS = """() => [...document.querySelectorAll("a[href], button, input, select, textarea, summary, [role=switch]")]
-  .filter((one) => one.checkVisibility({ visibilityProperty: true }) && one.getBoundingClientRect().width > 2)
-  .map((one) => one.id || one.textContent.trim() || one.ariaLabel)"""
+  .filter((control) => control.checkVisibility({ visibilityProperty: true })
+    && control.getBoundingClientRect().width > 2)
+  .map((control) => control.id || control.textContent.trim() || control.ariaLabel)"""
 
 
 def live_at(server: Server, key: str) -> Class:
     """Return a class that's live with this item of chapter 1."""
     known = new_class(server)
-    known.do("go_to_item", chapter="replication", place=[one.key for one in BUILT_IN["replication"].items].index(key))
+    known.do("go_to_item", chapter="replication", place=[item.key for item in BUILT_IN["replication"].items].index(key))
     return known
 
 

@@ -31,9 +31,9 @@ def lessons(*sample: str) -> pytest.MarkDecorator:
 
 @pytest.fixture
 def learn(browser: Browser, contexts: list[BrowserContext], server: Server) -> Callable[..., Learner]:
-    def learn(slug: str, screen: str, hands: type) -> Learner:
+    def learn(slug: str, screen: str, device: type) -> Learner:
         contexts.append(browser.new_context(viewport=SCREENS[screen], reduced_motion="reduce"))
-        return Learner(contexts[-1], server, built_in().get(slug), hands)
+        return Learner(contexts[-1], server, built_in().get(slug), device)
 
     return learn
 
@@ -71,7 +71,7 @@ def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen:
     learner = learn(slug, screen, Keys if screen == "desktop" else Mouse)
     for step in learner.steps:
         check_step(learner)
-        if step is next(one for one in learner.steps if one.tasks):
+        if step is next(candidate for candidate in learner.steps if candidate.tasks):
             if learner.lesson.experiment.scenario.settings.failover_us:
                 # Heartbeats never let the page come to rest.
                 learner.wait(0)
@@ -85,7 +85,7 @@ def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen:
         if step.kind == "predict":
             learner.choose(learner.wrong())
         elif step.kind == "puzzle":
-            learner.hands.press(learner.page.locator("#lesson-hint"))
+            learner.device.press(learner.page.locator("#lesson-hint"))
             learner.check_in_sight(".step[data-kind=puzzle] .hint")
             expect(learner.page.locator("#lesson-show")).not_to_be_focused()
             settled(learner.page)

@@ -93,7 +93,7 @@ class School:
         return requests.post(f"{self.server.address}classes/{self.known.id}/lti", headers=headers)
 
     def ids(self) -> dict[str, str]:
-        return {one["name"]: one["student_id"] for one in self.known.ask("GET", "results")["students"]}
+        return {student["name"]: student["student_id"] for student in self.known.ask("GET", "results")["students"]}
 
     def set_id(self, token: str, student_id: str) -> bool:
         command = {"type": "set_student_id", "student_id": student_id}

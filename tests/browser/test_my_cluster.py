@@ -40,4 +40,4 @@ def test_buttons_show_the_whole_consistency_level_on_a_phone(server: Server, ope
     page.get_by_text("Open in sandbox").click()
     levels = page.locator(".stage-actions small")
     expect(levels.first).to_have_text("LOCAL_QUORUM")
-    assert levels.evaluate_all("all => all.every((one) => one.scrollWidth <= one.clientWidth)")
+    assert levels.evaluate_all("all => all.every((select) => select.scrollWidth <= select.clientWidth)")

@@ -341,9 +341,9 @@ def test_the_gallery_has_exactly_these_screenshots() -> None:
     assert {name for name in named if name not in readme} == set()
 
 
-def difference(one: Path, other: Path) -> float:
+def difference(first: Path, other: Path) -> float:
     pictures = []
-    for path in (one, other):
+    for path in (first, other):
         with Image.open(path) as picture:
             size = (picture.width // COARSER, picture.height // COARSER)
             pictures.append(picture.convert("RGB").resize(size, Image.Resampling.BOX))

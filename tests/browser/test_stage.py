@@ -76,8 +76,8 @@ def story(nodes: list[str], clients: list[str]) -> Iterator[Command]:
 def story_of_places(nodes: list[str], clients: list[str], datacenters: Datacenters) -> Iterator[Command]:
     """Yield the usual story, and then what only happens with data centers."""
     yield from story(nodes, clients)
-    for one in datacenters[:2]:
-        own = (*one.nodes, *one.clients)
+    for datacenter in datacenters[:2]:
+        own = (*datacenter.nodes, *datacenter.clients)
         yield Partition((own, tuple(actor for actor in nodes + clients if actor not in own)))
         yield Write(clients[0], "x", "pear")
         yield Read(clients[-1], "x", via=nodes[0], level="ALL")
@@ -101,8 +101,8 @@ def run_of(node_count: int, client_count: int, kind: str = "client", datacenters
     simulation, moments = Simulation(scenario, seed=node_count), []
     for command in story_of_places(nodes, clients, datacenters) if datacenters else story(nodes, clients):
         rivals = clients if kind == "paxos" and isinstance(command, Write) else ()
-        for one in [CompareAndSet(client, "x", command.value) for client in rivals] or [command]:
-            simulation.apply(one)
+        for variant in [CompareAndSet(client, "x", command.value) for client in rivals] or [command]:
+            simulation.apply(variant)
         if isinstance(command, Write | Read | Gossip):
             later_us = (400, 400_000) if kind in ("client", "sloppy", "sessions") else (400, 1500, 3500, 400_000)
             moments += [simulation.now_us + us for us in later_us]
@@ -160,9 +160,13 @@ def random_run(seed: int) -> dict[str, Any]:
         # Some operations overlap.
         simulation.run_until(simulation.now_us + rng.choice((1000, 30_000, 30_000)))
     changes = simulation.take_changes()
-    flights = [one.fields for one in changes if isinstance(one.fields, MessageState) and one.fields.fate == "in_flight"]
-    chosen = rng.choices(flights, [one.due_us - one.sent_us for one in flights], k=6)
-    moments = sorted(min(simulation.now_us, rng.randint(one.sent_us, one.due_us)) for one in chosen)
+    flights = [
+        change.fields
+        for change in changes
+        if isinstance(change.fields, MessageState) and change.fields.fate == "in_flight"
+    ]
+    chosen = rng.choices(flights, [flight.due_us - flight.sent_us for flight in flights], k=6)
+    moments = sorted(min(simulation.now_us, rng.randint(flight.sent_us, flight.due_us)) for flight in chosen)
     return {"changes": msgspec.to_builtins(changes), "moments": moments}
 
 

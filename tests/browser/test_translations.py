@@ -30,11 +30,11 @@ SCREENS = pytest.mark.parametrize("viewport", [DESKTOP, PHONE], ids=["desktop", 
 
 WALK = (ROOT / "tests/support/browser/essay_walk.js").read_text().replace("export ", "")
 VISIBLE_TEXTS = """() => [...document.body.querySelectorAll("*")]
-  .filter((one) => one.checkVisibility() && !one.closest("[lang=en], [translate=no]"))
-  .flatMap((one) => [...one.childNodes].flatMap((node) => (node.nodeType === 3 ? node.data : [])))"""
+  .filter((element) => element.checkVisibility() && !element.closest("[lang=en], [translate=no]"))
+  .flatMap((element) => [...element.childNodes].flatMap((node) => (node.nodeType === 3 ? node.data : [])))"""
 LONG_CAPTIONS = """[...document.querySelectorAll(".caption-text")]
-  .filter((one) => one.getBoundingClientRect().height > one.parentElement.offsetHeight + 1)
-  .map((one) => one.textContent)"""
+  .filter((element) => element.getBoundingClientRect().height > element.parentElement.offsetHeight + 1)
+  .map((element) => element.textContent)"""
 # No font has U+0378, so it looks like every other character that's missing.
 MISSING_GLYPHS = """(text) => {
   const context = new OffscreenCanvas(24, 24).getContext("2d", { willReadFrequently: true });
@@ -61,7 +61,9 @@ def check_screen(page: Page, code: str, name: str) -> None:
 
 def is_shortened(text: str, code: str) -> bool:
     """Return True if a text has an ellipsis that isn't from the catalog."""
-    return text.endswith("…") and not any(one.endswith(text[-5:]) for one in TRANSLATED[code].words.values())
+    return text.endswith("…") and not any(
+        translation.endswith(text[-5:]) for translation in TRANSLATED[code].words.values()
+    )
 
 
 @pytest.mark.long
@@ -73,7 +75,9 @@ def test_the_essay(server: Server, open_page: Open, code: str, viewport: dict) -
     check_screen(page, code, "essay")
     clips = page.evaluate(f"({WALK})()")
     assert (
-        sorted({one["caption"] for one in clips if not one["fits"] or latin_words(one["caption"]) - vocabulary(code)})
+        sorted(
+            {clip["caption"] for clip in clips if not clip["fits"] or latin_words(clip["caption"]) - vocabulary(code)}
+        )
         == []
     )
     check_screen(page, code, "essay-end")
@@ -112,7 +116,7 @@ def test_another_page(server: Server, open_page: Open, code: str, viewport: dict
         f"{server.address}{code}/{path}", viewport, ready=lambda page: page.wait_for_load_state("networkidle")
     )
     check_screen(page, code, path.replace("/", "-"))
-    assert page.locator(".main-places").evaluate("one => one.scrollWidth <= one.clientWidth")
+    assert page.locator(".main-places").evaluate("links => links.scrollWidth <= links.clientWidth")
 
 
 def test_the_browsers_language_is_offered_until_it_is_dismissed(browser: Browser, server: Server) -> None:
@@ -138,7 +142,7 @@ def test_a_page_fits_below_the_offer_of_a_language(browser: Browser, server: Ser
         page = context.new_page()
         page.goto(server.address + path)
         expect(page.locator("#language-offer")).to_be_visible()
-        offer, main = (page.locator(one).bounding_box() for one in ("#language-offer", "main"))
+        offer, main = (page.locator(selector).bounding_box() for selector in ("#language-offer", "main"))
         assert offer and main
         assert offer["y"] + offer["height"] <= main["y"] <= 800 - main["height"]
 

@@ -48,18 +48,20 @@ def check_file(folder: Path) -> None:
 def run(folder: Path, kills: int, seed: int) -> None:
     rng = random.Random(seed)
     with Server(folder) as server:
-        one = new_class(server)
+        known = new_class(server)
         site = Plain(server)
-        rooms = json.loads(call(server, "GET", f"classes/{one.id}/export", token=one.token).content)["rooms"]
+        rooms = json.loads(call(server, "GET", f"classes/{known.id}/export", token=known.token).content)["rooms"]
         (stage,) = (room["id"] for room in rooms)
-        teacher = Visitor(site, stage, token=one.token, class_id=one.id, commands=writes("teacher"), acts_every_s=0.25)
+        teacher = Visitor(
+            site, stage, token=known.token, class_id=known.id, commands=writes("teacher"), acts_every_s=0.25
+        )
         # Each student also changes their own sandbox outside the class. Others watch the class cluster.
         visitors = [teacher]
         for number in range(STUDENTS):
             sandbox = new_room(site, "", seed=number)
             visitors.append(Visitor(site, sandbox, commands=writes(f"s{number}"), acts_every_s=0.25))
-        tokens = [one.join(f"Student {number}") for number in range(WATCHERS)]
-        visitors += [Visitor(site, stage, token=token, class_id=one.id) for token in tokens]
+        tokens = [known.join(f"Student {number}") for number in range(WATCHERS)]
+        visitors += [Visitor(site, stage, token=token, class_id=known.id) for token in tokens]
         for visitor in visitors:
             visitor.start()
         until_heard(visitors, 0.0)

@@ -80,9 +80,9 @@ class Person:
 def until(people: list[Person], holds: Callable[[], object]) -> None:
     deadline = time.monotonic() + WITHIN_S
     while not holds():
-        assert time.monotonic() < deadline, [(one.latest, len(one.frames)) for one in people]
-        for one in people:
-            one.line.listen(0.01)
+        assert time.monotonic() < deadline, [(person.latest, len(person.frames)) for person in people]
+        for person in people:
+            person.line.listen(0.01)
 
 
 @pytest.fixture(scope="module")
@@ -115,14 +115,14 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     people = [teacher, *viewers]
 
     def all_stand_with_the_teacher() -> bool:
-        return all(one.stands == teacher.stands for one in viewers)
+        return all(viewer.stands == teacher.stands for viewer in viewers)
 
     # They see the current state: the class, their role, and the class cluster.
-    assert {one.entered["role"] for one in viewers} == {"viewer"}
-    until(people, lambda: all(one.frames for one in viewers))
-    assert all(one.frames[0]["is_keyframe"] and one.latest["own_view"]["role"] == "viewer" for one in viewers)
-    joined = [one.line.ask("join", {"room": stage}) for one in viewers]
-    assert {(one["room"], one["scenario"]) for one in joined} == {(stage, "five-nodes")}
+    assert {viewer.entered["role"] for viewer in viewers} == {"viewer"}
+    until(people, lambda: all(viewer.frames for viewer in viewers))
+    assert all(viewer.frames[0]["is_keyframe"] and viewer.latest["own_view"]["role"] == "viewer" for viewer in viewers)
+    joined = [viewer.line.ask("join", {"room": stage}) for viewer in viewers]
+    assert {(answer["room"], answer["scenario"]) for answer in joined} == {(stage, "five-nodes")}
     owners = site.owners()
     assert (stage, None) not in owners
 
@@ -132,30 +132,33 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     assert in_class({"type": "share_view", "key": "k"})["accepted"]
     assert in_class({"type": "rename_class", "title": "Monday"})["accepted"]
     until(
-        people, lambda: all(one.latest["class"]["title"] == "Monday" and "teacher_view" in one.latest for one in people)
+        people,
+        lambda: all(
+            person.latest["class"]["title"] == "Monday" and "teacher_view" in person.latest for person in people
+        ),
     )
     until(people, all_stand_with_the_teacher)
-    assert sum(one.gaps for one in viewers) == 0
+    assert sum(viewer.gaps for viewer in viewers) == 0
     refused = viewers[0].line.ask("command", {"command": {"type": "write", "client": "A", "key": "k", "value": "w"}})
     assert refused["error"]["code"] == "viewers_cannot_act"
     assert viewers[0].line.ask("peek", {"room": stage})["error"]["code"] == "wrong_worker"
 
     other = teacher.line.ask("open", {"seed": 1})["room"]
-    until(people, lambda: all(one.latest["class"]["stage"] == other for one in people))
-    assert all(one.line.ask("join", {"room": other})["accepted"] for one in viewers)
-    until(people, lambda: all(one.frames[-1]["room"] == other for one in viewers))
+    until(people, lambda: all(person.latest["class"]["stage"] == other for person in people))
+    assert all(viewer.line.ask("join", {"room": other})["accepted"] for viewer in viewers)
+    until(people, lambda: all(viewer.frames[-1]["room"] == other for viewer in viewers))
     assert viewers[0].line.ask("join", {"room": stage})["error"]["code"] == "not_your_room"
     assert command({"type": "write", "client": "A", "key": "k", "value": "x"})["accepted"]
     until(people, lambda: teacher.frames[-1]["seq"] == 1 and all_stand_with_the_teacher())
 
     # After a short failure of Redis, they get a keyframe with what they missed.
-    before = [len(one.frames) for one in viewers]
+    before = [len(viewer.frames) for viewer in viewers]
     site.redis.restart()
     assert in_class({"type": "rename_class", "title": "Tuesday"})["accepted"]
-    until(people, lambda: all(one.latest["class"]["title"] == "Tuesday" for one in viewers))
-    until(people, lambda: all(len(one.frames) > n for one, n in zip(viewers, before, strict=True)))
+    until(people, lambda: all(viewer.latest["class"]["title"] == "Tuesday" for viewer in viewers))
+    until(people, lambda: all(len(viewer.frames) > n for viewer, n in zip(viewers, before, strict=True)))
     until(people, all_stand_with_the_teacher)
-    assert not any("reconnect" in one.latest for one in viewers)
+    assert not any("reconnect" in viewer.latest for viewer in viewers)
 
     # Worker b owns nothing.
     mine = dict(owners)[class_id]
@@ -165,15 +168,15 @@ def test_viewers_can_watch_from_another_worker(site: RelayedSite) -> None:
     new_token = made.do("replace_link")["token"]
     assert teacher.line.ask("enter", {"token": new_token})["accepted"]
     assert teacher.line.ask("join", {"room": other})["accepted"]
-    until(people, lambda: all("access_ended" in one.latest for one in viewers))
-    assert {one.latest["access_ended"]["code"] for one in viewers} == {"revoked"}
-    ended = [len(one.frames) for one in viewers]
+    until(people, lambda: all("access_ended" in viewer.latest for viewer in viewers))
+    assert {viewer.latest["access_ended"]["code"] for viewer in viewers} == {"revoked"}
+    ended = [len(viewer.frames) for viewer in viewers]
     assert command({"type": "write", "client": "A", "key": "k", "value": "y"})["accepted"]
     until(people, lambda: teacher.frames[-1]["seq"] == 2)
     assert viewers[0].line.ask("enter", {"token": token})["error"]["code"] == "revoked"
-    assert [len(one.frames) for one in viewers] == ended
-    for one in people:
-        one.line.close()
+    assert [len(viewer.frames) for viewer in viewers] == ended
+    for person in people:
+        person.line.close()
 
 
 @pytest.mark.long
@@ -192,5 +195,5 @@ def test_if_the_worker_of_the_class_is_down_its_viewers_move(site: RelayedSite) 
     assert back.line.ask("join", {"room": back.latest["class"]["stage"]})["accepted"]
     assert back.frames[0]["is_keyframe"]
     site.a.start()
-    for one in (teacher, viewer, back):
-        one.line.close()
+    for person in (teacher, viewer, back):
+        person.line.close()

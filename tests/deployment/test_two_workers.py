@@ -41,18 +41,18 @@ def test_rooms_and_classes_stay_with_the_worker_in_their_id(site: TwoWorkers) ->
         assert {sign: store.owner_of(room) for sign, room in rooms.items()} == owners
     # Either worker can create a class, whose ID starts with the worker's prefix. Both can find it and let people join.
     begun = [site.ask("POST", "classes", {"title": "Quorums"}, User_Agent=f"number {number}") for number in range(8)]
-    assert {one["class_id"][0] for one in begun} == {"a", "b"}
-    for number, one in enumerate(begun[:4]):
-        found = site.ask("POST", "classes/find", {"code": one["code"]}, User_Agent=f"other {number}")
-        assert found == {"class_id": one["class_id"]}
-        body = {"code": one["code"], "name": "Anna"}
-        assert site.ask("POST", f"classes/{one['class_id']}/members", body)["class_id"] == one["class_id"]
+    assert {created["class_id"][0] for created in begun} == {"a", "b"}
+    for number, created in enumerate(begun[:4]):
+        found = site.ask("POST", "classes/find", {"code": created["code"]}, User_Agent=f"other {number}")
+        assert found == {"class_id": created["class_id"]}
+        body = {"code": created["code"], "name": "Anna"}
+        assert site.ask("POST", f"classes/{created['class_id']}/members", body)["class_id"] == created["class_id"]
         with site.store() as store:
             ownership = SqlOwnership(classes, store.database, store.owner, store.clock_ns)
-            owner = ownership.owner_of(one["class_id"])
+            owner = ownership.owner_of(created["class_id"])
             for name in ("Ana", "Eva", "Luis", "Pia"):
-                site.ask("POST", f"es/classes/{one['class_id']}/members", body | {"name": name})
-                assert owner and ownership.owner_of(one["class_id"]) == owner
+                site.ask("POST", f"es/classes/{created['class_id']}/members", body | {"name": name})
+                assert owner and ownership.owner_of(created["class_id"]) == owner
 
 
 @pytest.mark.usefixtures("built_lab")

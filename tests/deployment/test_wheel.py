@@ -240,8 +240,8 @@ def _declared(*extras: str, groups: tuple[str, ...] = ()) -> list[Requirement]:
     texts += given["build-system"]["requires"] if "build" in groups else []
     asked = [*map(Requirement, texts)]
     # An extra can consist of other ones.
-    nested = [one for own in asked if own.name == "quorumscope" for one in _declared(*own.extras)]
-    return [one for one in asked if one.name != "quorumscope"] + nested
+    nested = [requirement for own in asked if own.name == "quorumscope" for requirement in _declared(*own.extras)]
+    return [requirement for requirement in asked if requirement.name != "quorumscope"] + nested
 
 
 def _locked(file: str) -> set[tuple[str, str]]:
@@ -253,7 +253,9 @@ def _locked(file: str) -> set[tuple[str, str]]:
 def test_every_imported_package_is_declared() -> None:
     names_of = packages_distributions()
     for folders, groups in (PACKAGES, ()), (("tests",), ("test",)):
-        declared = {canonicalize_name(one.name) for one in _declared("all", "build-site", groups=groups)}
+        declared = {
+            canonicalize_name(requirement.name) for requirement in _declared("all", "build-site", groups=groups)
+        }
         for package in _imported(*folders):
             assert declared & set(map(canonicalize_name, names_of[package])), f"{package} isn't in pyproject.toml"
 

@@ -96,8 +96,8 @@ test("the stage shows each number, outcome, value, and node in the caption, and 
     counts.runs += 1;
     counts.actions += run.actions.length;
   }
-  for (const one of new Set(problems.map(({ seed, caption, command }) => `${seed}: ${caption ?? command.type}`)))
-    console.log(one);
+  for (const summary of new Set(problems.map(({ seed, caption, command }) => `${seed}: ${caption ?? command.type}`)))
+    console.log(summary);
   console.log(`Checked ${JSON.stringify(counts)}`);
   assert.equal(problems.length, 0, JSON.stringify(problems[0], null, 1));
   assert.ok(counts.claims > counts.moments);

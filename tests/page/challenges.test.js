@@ -30,7 +30,7 @@ const TWO_LEADERS = custom(
 
 /** @param {string} path @param {Page} [profile] */
 async function open(path, profile) {
-  const page = await openPage(path, { profile, isReady: (one) => one.all("h1").length });
+  const page = await openPage(path, { profile, isReady: (opening) => opening.all("h1").length });
   page.browser.settings.device.prefersReducedMotion = "reduce";
   return page;
 }

@@ -141,7 +141,7 @@ test("the table says which levels Ada can write at, and the engine agrees", asyn
     [[apart("n1", "n2", "n3", "A")], 1],
   ]) {
     const writes = levels.map((level, i) => [50 + 30 * i, write("fig", { level })]);
-    const page = await openPage(await runAt(200, [...faults.map((one) => [40, one]), ...writes], START));
+    const page = await openPage(await runAt(200, [...faults.map((fault) => [40, fault]), ...writes], START));
     await until(() => page.all(".level").length && page.app.timeline.invoked.length === 8);
     const expected = levels.map((_, i) => i < working);
     const outcomes = page.app.timeline.all("operation", Infinity).map(([, { outcome }]) => outcome === "ok");

@@ -23,8 +23,8 @@ test("messages arrive in the order that you choose", async () => {
   rows("write request")[0].querySelector("[data-do=drop]").click();
   await until(() => rows().length === 4);
   // Clicks that are faster than the answers deliver each message once.
-  const [one, other] = rows("acknowledgment");
-  for (const row of [one, other, one]) row.querySelector("[data-do=deliver]").click();
+  const [first, other] = rows("acknowledgment");
+  for (const row of [first, other, first]) row.querySelector("[data-do=deliver]").click();
   await until(() => rows("acknowledgment").length === 1);
   rows("acknowledgment")[0].querySelector("[data-do=deliver]").click();
   await until(() => page.scene.operations[0][1].outcome === "ok");

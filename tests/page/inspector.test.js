@@ -23,7 +23,7 @@ async function select(page, kind, id, title = id) {
  * @param {string} title
  */
 async function expand(page, title) {
-  const summary = await until(() => page.all("#inspector summary").find((one) => textOf(one).includes(title)));
+  const summary = await until(() => page.all("#inspector summary").find((heading) => textOf(heading).includes(title)));
   if (!summary.parentElement.open) summary.click();
 }
 

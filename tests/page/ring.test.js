@@ -27,7 +27,9 @@ async function selectKey(page, key) {
 
 /** Return the nodes that the latest write of a key has asked. @param {Page} page @param {string} key */
 function asked(page, key) {
-  return [...page.scene.operations.find(([, one]) => one.key === key && one.type === "write")[1].asked];
+  return [
+    ...page.scene.operations.find(([, operation]) => operation.key === key && operation.type === "write")[1].asked,
+  ];
 }
 
 /** @param {string} key */

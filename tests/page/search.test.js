@@ -10,7 +10,7 @@ const QUESTIONS = [...read("../support/data/questions.txt").matchAll(/^([\w -]*)
   ([, names, mark, text]) => ({ answers: names.match(/\S+/g)?.map((name) => WORDS[`faq.${name}.asks`]), mark, text }),
 );
 
-const page = await openPage("glossary?q=incidents", { isReady: (one) => one.document.querySelector(".hit") });
+const page = await openPage("glossary?q=incidents", { isReady: (opening) => opening.document.querySelector(".hit") });
 const kinds = () => [...page.document.querySelectorAll(".hit")].map(({ dataset }) => dataset.kind);
 
 /** Return the titles of the results. @param {string} words */

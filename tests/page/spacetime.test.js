@@ -261,8 +261,8 @@ test("the view is chosen by mouse or key, and shows two clusters", async () => {
   await page.command({ type: "write", client: "A", key: "x", value: "apple" });
   await until(() => page.all("[data-op=op1]").length === 2);
   assert.deepEqual(page.texts(".st-title"), ["w = 3", "w = 1"]);
-  const [one, other] = page.all("[data-op=op1] .st-box").map((box) => box.getAttribute("x"));
-  assert.equal(one, other);
+  const [first, other] = page.all("[data-op=op1] .st-box").map((box) => box.getAttribute("x"));
+  assert.equal(first, other);
   page.key("v");
   assert.deepEqual(shown(), ["#stages"]);
 });

@@ -143,11 +143,12 @@ test("shortcuts are off while the user types, and can be turned off", async () =
 });
 
 test("an idle picture requests no frames, and resumes when something happens", async () => {
-  const [one, other] = [await openPage(), page];
-  const { app } = one;
+  const first = await openPage();
+  const other = page;
+  const { app } = first;
   await until(() => app.playhead.wall_ms() - app.changed_ms > 1100);
   assert.equal(app.resting, null, "time is running, so the page must keep drawing");
-  await one.press("#run");
+  await first.press("#run");
   await until(() => app.resting !== null);
   app.playhead.seek(0);
   await until(() => app.view.at_us === 0);
@@ -155,7 +156,7 @@ test("an idle picture requests no frames, and resumes when something happens", a
   await until(() => app.resting !== null);
   await other.goto(`r/${app.joined.room}`);
   await other.command({ type: "crash", node: "n3" });
-  for (const each of [one, other]) await each.shows("[data-node=n3]", "down");
+  for (const each of [first, other]) await each.shows("[data-node=n3]", "down");
 });
 
 /** Return the moment on screen in µs, once it's drawn. */

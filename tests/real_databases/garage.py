@@ -33,7 +33,7 @@ class Garage(RealCluster):
         for node, address in self._addresses.items():
             run(*self._command("n1", "layout", "assign", "--zone", node, "--capacity", "1G", address[:16]))
         run(*self._command("n1", "layout", "apply", "--version", "1"))
-        assert eventually(lambda: all(self._admin(one, "GetClusterLayoutHistory")["minAck"] for one in self.nodes))
+        assert eventually(lambda: all(self._admin(node, "GetClusterLayoutHistory")["minAck"] for node in self.nodes))
         run(*self._command("n1", "key", "import", "--yes", ACCESS_KEY, SECRET))
         run(*self._command("n1", "bucket", "create", "shop"))
         run(*self._command("n1", "bucket", "allow", "--read", "--write", "shop", "--key", ACCESS_KEY))
@@ -106,7 +106,7 @@ class Garage(RealCluster):
                 peers = tuple(self._admin(node, "GetNodeInfo?node=*", within_s=0.5)["success"])
             except OSError:
                 return False
-            missing = [self._addresses[one] for one in self.up if not self._addresses[one].startswith(peers)]
+            missing = [self._addresses[peer] for peer in self.up if not self._addresses[peer].startswith(peers)]
             if missing:
                 self._admin(node, "ConnectClusterNodes", json.dumps(missing))
             return not missing

@@ -49,7 +49,10 @@ def page() -> str:
     """Return the text of docs/ideas/real-databases.md."""
     agrees = [not story.differs(database) for story in STORIES for database in story.databases]
     results = [(story.title, *(_result(story, database) for database in NAMES)) for story in STORIES]
-    settings = [(NAMES[one], ", ".join(f"`{name}={value}`" for name, value in SETTINGS[one].items())) for one in NAMES]
+    settings = [
+        (NAMES[database], ", ".join(f"`{name}={value}`" for name, value in SETTINGS[database].items()))
+        for database in NAMES
+    ]
     return PAGE.format(
         same=sum(agrees),
         total=len(agrees),

@@ -60,10 +60,14 @@ class SimulatedCluster:
 
     def disks(self) -> list[str]:
         states = [change.fields for change in self._sim.snapshot()]
-        values = {one.holder: one.value for one in states if isinstance(one, HintState)}
-        values |= {one.node: one.value for one in states if isinstance(one, RecordState)}
+        values = {state.holder: state.value for state in states if isinstance(state, HintState)}
+        values |= {state.node: state.value for state in states if isinstance(state, RecordState)}
         return [values.get(node, "-") if is_up else "." for node, is_up in sorted(self._nodes().items())]
 
     def _nodes(self) -> dict[str, bool]:
         """Return whether each node is up."""
-        return {one.id: one.fields.status == "up" for one in self._sim.snapshot() if isinstance(one.fields, NodeState)}
+        return {
+            change.id: change.fields.status == "up"
+            for change in self._sim.snapshot()
+            if isinstance(change.fields, NodeState)
+        }

@@ -17,7 +17,9 @@ from tools import programs
 
 DATABASES = {"garage": (Garage, programs.garage), "swift": (Swift, programs.swift_python)}
 CASES = [(database, story) for database in DATABASES for story in STORIES if database in story.databases]
-each_story = pytest.mark.parametrize(("database", "story"), CASES, ids=[f"{name}: {one.title}" for name, one in CASES])
+each_story = pytest.mark.parametrize(
+    ("database", "story"), CASES, ids=[f"{name}: {story.title}" for name, story in CASES]
+)
 
 # Disks still change after the answer. A result must appear within the first time, and hold after the second.
 APPEARS_WITHIN_S, HOLDS_FOR_S = 10, 0.2
@@ -72,7 +74,9 @@ def real_surprise(cluster: RealCluster, database: str, step: Step) -> str | None
 
 def simulated_surprises(database: str, story: Story) -> list[str]:
     cluster = SimulatedCluster(database, story.nodes)
-    found = (compare(one, cluster.apply(one.command), cluster.disks(), one.simulated(database)) for one in story.steps)
+    found = (
+        compare(step, cluster.apply(step.command), cluster.disks(), step.simulated(database)) for step in story.steps
+    )
     return list(filter(None, found))
 
 

@@ -78,7 +78,7 @@ class Person:
         """The account's classes: their IDs, and their teachers' access tokens."""
         answer = self.ask("/account/classes")
         assert answer.status_code == 200, answer.text
-        return {one["id"]: one["token"] for one in answer.json["classes"]}
+        return {entry["id"]: entry["token"] for entry in answer.json["classes"]}
 
     def enter(self, name: str, account_id: str | None = None) -> "Person":
         """Create an account and its session directly, without the cost of a password."""

@@ -15,7 +15,7 @@ def seeds(short: int, long: int) -> list[Any]:
 def sentences_of(run: Walkthrough) -> list[str]:
     return [
         " ".join(
-            sentence(one.code, {"nodes": ", ".join(one.nodes), "reason": "…"} | one.facts) for one in step.sentences
+            sentence(part.code, {"nodes": ", ".join(part.nodes), "reason": "…"} | part.facts) for part in step.sentences
         )
         for step in run.steps
     ]

@@ -123,7 +123,7 @@ class Client:
         self.do("set_speed", speed=1.0)
         for text in too_long_for_a_link():
             self.do("write", client="A", key="x", value=text)
-            self.until(lambda: all(one["outcome"] != "pending" for one in self.operations()))
+            self.until(lambda: all(operation["outcome"] != "pending" for operation in self.operations()))
         self.do("pause")
 
     def until(self, holds: Callable[[], bool], within_s: float = ANSWER_WITHIN_S) -> None:

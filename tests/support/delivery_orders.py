@@ -84,7 +84,9 @@ class _State(Struct):
         return [structs.replace(op, start_us=self.started[op.id], end_us=self.ended.get(op.id)) for op in operations]
 
     def key(self) -> Hashable:
-        messages = Counter((one.source, one.target, one.body) for one in self.sim._cluster.network.in_flight.values())
+        messages = Counter(
+            (message.source, message.target, message.body) for message in self.sim._cluster.network.in_flight.values()
+        )
         order = frozenset((a, b) for a, end in self.ended.items() for b, start in self.started.items() if end < start)
         results = tuple((op.id, op.client, op.value) for op in self.history())
         return tuple(self.actors.values()), frozenset(messages.items()), self.waiting, order, results

@@ -40,8 +40,8 @@ def client(server: Server) -> Iterator[Callable[..., Client]]:
         return made[-1]
 
     yield make
-    for one in made:
-        one.close()
+    for connection in made:
+        connection.close()
 
 
 @pytest.fixture

@@ -7,4 +7,4 @@ from webapp.lessons.experiment import read_yaml
 WITHOUT_A_PAGE = {
     path.stem: read_yaml(path, catalog.Incident)[0] for path in (ROOT / "tests/support/data/incidents").glob("*.yaml")
 }
-RUNS = catalog.RUNS | {name: one.runs(name) for name, one in WITHOUT_A_PAGE.items()}
+RUNS = catalog.RUNS | {name: incident.runs(name) for name, incident in WITHOUT_A_PAGE.items()}

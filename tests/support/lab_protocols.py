@@ -112,7 +112,7 @@ SUBTLE_BUGS = {
     ),
     "Paxos by the alphabet": (
         "paxos",
-        solution("paxos", "max(promises)", "max(promises, key=lambda one: one[1] or '')"),
+        solution("paxos", "max(promises)", "max(promises, key=lambda promise: promise[1] or '')"),
     ),
     "a value keeps its first ballot": (
         "paxos",

@@ -78,7 +78,7 @@ class Handler(BaseHTTPRequestHandler):
             sign = edx.key_handler.encode_and_sign
             edx.key_handler = SimpleNamespace(encode_and_sign=lambda message, expiration: sign(message, -expiration))
         fields = "".join(
-            f'<input name="{key}" value="{one}">' for key, one in edx.generate_launch_request(query).items()
+            f'<input name="{key}" value="{value}">' for key, value in edx.generate_launch_request(query).items()
         )
         form = f'<form method="post" action="{query["redirect_uri"]}">{fields}</form>'
         self.answer(f"{form}<script>document.forms[0].submit()</script>")

@@ -107,7 +107,12 @@ def document() -> dict[str, Any]:
     for endpoint in ENDPOINTS:
         path = endpoint.path.replace("<", "{").replace(">", "}")
         paths.setdefault(path, {})[endpoint.method] = _endpoint(endpoint, path)
-    structs = [one for each in ENDPOINTS for one in (each.body, each.arguments) if one is not None and one != "text"]
+    structs = [
+        struct
+        for endpoint in ENDPOINTS
+        for struct in (endpoint.body, endpoint.arguments)
+        if struct is not None and struct != "text"
+    ]
     _, schemas = msgspec.json.schema_components([*structs, Failed], ref_template=_REFS)
     return {
         "openapi": "3.1.0",

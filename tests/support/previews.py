@@ -80,8 +80,16 @@ def _outcome(changes: Sequence[Change]) -> Still:
 
 def _requests(changes: Sequence[Change]) -> dict[Us, MessageState]:
     """Return requests by a moment when they're in flight. Replies would show what the nodes answer."""
-    sent = (one.fields for one in changes if isinstance(one.fields, MessageState) and one.fields.fate == "in_flight")
-    return {one.sent_us + int(SPREAD * (one.due_us - one.sent_us)): one for one in sent if one.role == "request"}
+    sent = (
+        change.fields
+        for change in changes
+        if isinstance(change.fields, MessageState) and change.fields.fate == "in_flight"
+    )
+    return {
+        message.sent_us + int(SPREAD * (message.due_us - message.sent_us)): message
+        for message in sent
+        if message.role == "request"
+    }
 
 
 if __name__ == "__main__":

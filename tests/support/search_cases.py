@@ -72,7 +72,7 @@ def unsafe() -> Iterator[tuple[str, SearchSpace]]:
     """Yield a name and a search space for each way to break a row of the table of guarantees."""
     for row, rule in enumerate(RULES, start=1):
         # The search neither promotes leaders nor makes nodes break the rules.
-        for change in (one for one in changes(rule) if one in (*NEEDS, "lost_disks", "far_coordinators")):
+        for change in (name for name in changes(rule) if name in (*NEEDS, "lost_disks", "far_coordinators")):
             yield f"{row} {rule.guarantee} {'without' if change in NEEDS else 'with'} {change}", space_for(rule, change)
 
 

@@ -8,8 +8,8 @@ from webapp.cli.translations import messages
 from webapp.i18n.translations import TRANSLATIONS, read_all
 from webapp.incidents.catalog import INCIDENTS
 
-_ALL = {one.language.code: one for one in read_all(TRANSLATIONS)}
-TRANSLATED = {code: one.language for code, one in _ALL.items()}
+_ALL = {translation.language.code: translation for translation in read_all(TRANSLATIONS)}
+TRANSLATED = {code: translation.language for code, translation in _ALL.items()}
 
 # These texts have English words on purpose: for the search, or from code.
 _MIXED = re.compile(r"faq\.|search\.(fillers|synonyms|untaught)|exercise|check\.|history\.|mycluster\.|refused\.")
@@ -25,12 +25,17 @@ def vocabulary(code: str) -> set[str]:
     """Return a language's words. A text without a translation adds its English ones, so changing it fails no test."""
     known = _ALL[code].known
     shown = (
-        known.get(one.key, one.key[1]) for one in messages() if not (one.key in known and _MIXED.match(one.context))
+        known.get(message.key, message.key[1])
+        for message in messages()
+        if not (message.key in known and _MIXED.match(message.context))
     )
-    names = [one.system for one in INCIDENTS.values()]
+    names = [incident.system for incident in INCIDENTS.values()]
     return latin_words(" ".join([*names, *(_NOT_SHOWN.sub(" ", form) for forms in shown for form in forms)]))
 
 
 if __name__ == "__main__":
-    found = [{"code": code, "words": one.words, "vocabulary": [*vocabulary(code)]} for code, one in TRANSLATED.items()]
+    found = [
+        {"code": code, "words": language.words, "vocabulary": [*vocabulary(code)]}
+        for code, language in TRANSLATED.items()
+    ]
     print(json.dumps(found))

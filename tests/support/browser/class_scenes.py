@@ -65,8 +65,8 @@ def _vote(known: Class, stack: ExitStack, choices: tuple[int, ...]) -> None:
     item = {"kind": "question", "packed": packed, "operation": {"type": "read", "client": "B", "key": "x"}}
     known.do("go_to_item", chapter=known.add_chapter(item), place=0)
     students = [stack.enter_context(Person(known.server, known.join(name))) for name in NAMES]
-    for one, choice in zip(students, choices, strict=False):
-        one.does("vote", number=one.view["poll"]["number"], choice=choice)
+    for student, choice in zip(students, choices, strict=False):
+        student.does("vote", number=student.view["poll"]["number"], choice=choice)
 
 
 def _on_stage(page: Page) -> Page:

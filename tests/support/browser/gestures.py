@@ -44,7 +44,7 @@ WATCH = """() => {
 }"""
 
 
-class Hands(ABC):
+class InputDevice(ABC):
     """One way to use a page."""
 
     def __init__(self, page: Page) -> None:
@@ -71,7 +71,7 @@ class Hands(ABC):
         """Choose one radio button of a group."""
 
 
-class Mouse(Hands):
+class Mouse(InputDevice):
     def press(self, button: Locator) -> None:
         button.click()
 
@@ -109,7 +109,7 @@ class Mouse(Hands):
         radio.click()
 
 
-class Keys(Hands):
+class Keys(InputDevice):
     """The keyboard only."""
 
     def reach(self, target: Locator) -> Locator:
@@ -186,9 +186,9 @@ def _arrows(slider: Locator, value: float) -> None:
 class Gestures:
     """Give commands by hand. This fails if the page doesn't offer them."""
 
-    def __init__(self, page: Page, hands: Hands) -> None:
+    def __init__(self, page: Page, device: InputDevice) -> None:
         self.page = page
-        self.hands = hands
+        self.device = device
         # Nodes that took an operation in place of the script's, where learners can't choose the node.
         self.instead: dict[str, str] = {}
         page.evaluate(WATCH)
@@ -198,15 +198,15 @@ class Gestures:
         before, operations = self.page.evaluate("[taken.count, quorumscope.run.timeline.invoked.length]")
         match command:
             case _ if button is not None:
-                self.hands.press(button)
+                self.device.press(button)
             case Write() | Read() | CompareAndSet() | AddItem() | RemoveItem():
                 self._ask(command)
             case Delete(client):
-                self.hands.press(self.page.locator(f"#stage .stage-actions[data-client={client}] [data-do=delete]"))
+                self.device.press(self.page.locator(f"#stage .stage-actions[data-client={client}] [data-do=delete]"))
             case Crash(node, "kept") | Restart(node):
                 switch = self.page.locator(f"#stage [data-switch={self.instead.get(node, node)}]")
                 expect(switch).to_be_checked(checked=isinstance(command, Crash))
-                self.hands.press(switch)
+                self.device.press(switch)
             case Crash(node):
                 self._act("node", node, "crash_lost")
             case Wipe(node) | Freeze(node) | Promote(node):
@@ -215,13 +215,13 @@ class Gestures:
                 self._skew(actor, skew_us / 1000)
             case Gossip(node):
                 if node is None:
-                    self.hands.press(self.page.locator("#gossip"))
+                    self.device.press(self.page.locator("#gossip"))
                 else:
                     self._act("node", node, "gossip")
             case Heal():
-                self.hands.press(self.page.locator("#network[data-do=heal]"))
+                self.device.press(self.page.locator("#network[data-do=heal]"))
             case Partition(groups):
-                self.hands.press(self.page.locator(f"#stage [data-members='{' '.join(groups[0])}']"))
+                self.device.press(self.page.locator(f"#stage [data-members='{' '.join(groups[0])}']"))
             case Workload():
                 self._load(command)
             case Configure():
@@ -238,24 +238,24 @@ class Gestures:
         title = self.page.locator("#inspector-title")
         if title.is_visible() and title.inner_text() == heading_of(name):
             return
-        self.hands.pick(self.page.locator(f"#stage g.{kind}[data-{kind}={name}]"))
+        self.device.pick(self.page.locator(f"#stage g.{kind}[data-{kind}={name}]"))
         expect(title).to_have_text(heading_of(name))
         # A hidden card still has its old title.
         expect(title).to_be_visible()
 
     def _ask(self, command: Write | Read | CompareAndSet | AddItem | RemoveItem) -> None:
         if self.page.locator("#key").input_value() != command.key:
-            self.hands.type(reveal(self.page, "#key", self.hands.press), command.key)
+            self.device.type(reveal(self.page, "#key", self.device.press), command.key)
         name = "read-one" if command.asks_one else command.kind
         row = self.page.locator(f"form[data-client={command.client}]")
         if command.value and row.locator("input").input_value() != command.value:
-            reveal(self.page, "#clients", self.hands.press)
-            self.hands.type(row.locator("input"), command.value)
+            reveal(self.page, "#clients", self.device.press)
+            self.device.type(row.locator("input"), command.value)
         # The panel has the buttons if the card is too small for them. In a lesson, the card has only the story's.
         button = self.page.locator(f"#stage .stage-actions[data-client={command.client}] [data-do={name}]")
         if self.page.locator("#lesson").count() and not isinstance(command, CompareAndSet):
-            button = reveal(self.page, f"form[data-client={command.client}] [data-do={name}]", self.hands.press)
-        self.hands.press(button.or_(row.locator(f"[data-do={name}]:visible")).first)
+            button = reveal(self.page, f"form[data-client={command.client}] [data-do={name}]", self.device.press)
+        self.device.press(button.or_(row.locator(f"[data-do={name}]:visible")).first)
 
     def _see_who_took_it(self, meant: str, before: int) -> None:
         self.page.wait_for_function("before => quorumscope.run.timeline.invoked.length > before", arg=before)
@@ -267,43 +267,43 @@ class Gestures:
         if not button.is_visible():
             self._unfold()
         expect(button).not_to_have_attribute("aria-disabled", "true")
-        self.hands.press(button)
+        self.device.press(button)
 
     def _unfold(self) -> None:
-        self.hands.press(self.page.locator("#inspector .actions details > summary"))
+        self.device.press(self.page.locator("#inspector .actions details > summary"))
 
     def _skew(self, actor: str, ms: float) -> None:
         self.select("client" if actor.isupper() else "node", actor)
         form = self.page.locator("#inspector .skew")
         if not form.is_visible():
             self._unfold()
-        self.hands.type(form.locator("input"), f"{ms:g}")
-        self.hands.press(form.locator("button"))
+        self.device.type(form.locator("input"), f"{ms:g}")
+        self.device.press(form.locator("button"))
 
     def _load(self, command: Workload) -> None:
-        reveal(self.page, "#workload", self.hands.press)
+        reveal(self.page, "#workload", self.device.press)
         if command.rate:
-            self.hands.slide(self.page.locator("#load-rate"), math.log10(command.rate))
-            self.hands.slide(self.page.locator("#load-reads"), 100 * command.read_share)
-            self.hands.slide(self.page.locator("#load-keys"), command.keys)
+            self.device.slide(self.page.locator("#load-rate"), math.log10(command.rate))
+            self.device.slide(self.page.locator("#load-reads"), 100 * command.read_share)
+            self.device.slide(self.page.locator("#load-keys"), command.keys)
         # The button's action depends on what's drawn.
         button = self.page.locator("#load-run")
         expect(button).to_have_text("Start" if command.rate else "Stop")
-        self.hands.press(button)
+        self.device.press(button)
 
     def _configure(self, command: Configure) -> None:
         for name, value in structs.asdict(command).items():
             if value is None:
                 continue
             if name in ("n", "w", "r"):
-                self.hands.slide(self.page.locator(f"#set-{name}"), value)
+                self.device.slide(self.page.locator(f"#set-{name}"), value)
             elif name.endswith("_level"):
-                self.hands.choose(self.page.locator(f"#set-{name}"), value)
+                self.device.choose(self.page.locator(f"#set-{name}"), value)
             else:
-                reveal(self.page, "#settings-list", self.hands.press)
+                reveal(self.page, "#settings-list", self.device.press)
                 # The field is blank until it's drawn.
                 expect(self.page.locator(f"#means-{name}")).not_to_be_empty()
-                self.hands.choose(self.page.locator(f"#setting-{name}"), str(value))
+                self.device.choose(self.page.locator(f"#setting-{name}"), str(value))
             self.page.wait_for_function(
                 "([name, value]) => quorumscope.run.timeline.at('cluster', 'cluster', Infinity)[name] === value",
                 arg=[name, value],

@@ -106,7 +106,7 @@ class Learner:
         context: BrowserContext,
         server: Server,
         lesson: Lesson,
-        hands: type[Mouse] | type[Keys],
+        device: type[Mouse] | type[Keys],
         language: Language = ENGLISH,
     ) -> None:
         self.language = language
@@ -114,7 +114,7 @@ class Learner:
         self.steps = lesson.experiment.steps
         self.page: Page = context.new_page()
         watch(self.page)
-        self.hands = hands(self.page)
+        self.device = device(self.page)
         self.place = 0
         self.answers: dict[str, str] = {}
         self.page.goto(f"{server.address}{language.folder}lessons/{lesson.slug}")
@@ -122,7 +122,7 @@ class Learner:
 
     def ready(self) -> None:
         ready(self.page)
-        self.gestures = Gestures(self.page, self.hands)
+        self.gestures = Gestures(self.page, self.device)
 
     # State
 
@@ -157,7 +157,7 @@ class Learner:
         room = self.room
         # Time may not have stopped yet.
         self._set_speed(1 if self.step.stops else 5)
-        self.hands.press(self.next)
+        self.device.press(self.next)
         self.place += 1
         if self.step.kind == "puzzle":
             self.arrive_after(room)
@@ -186,7 +186,7 @@ class Learner:
 
     def choose(self, choice: str) -> None:
         self.answers[self.step.id] = choice
-        self.hands.check(self.section.locator(f"input[value='{choice}']"))
+        self.device.check(self.section.locator(f"input[value='{choice}']"))
 
     def wrong(self) -> str:
         return next(choice for choice in self.step.choices if choice != self.step.right)
@@ -194,7 +194,7 @@ class Learner:
     def check_feedback(self) -> None:
         """Check that only the feedback for this learner's choice is shown."""
         for feedback in self.section.locator("[data-feedback]").all():
-            answers = [one.split(":") for one in (feedback.get_attribute("data-feedback") or "").split()]
+            answers = [answer.split(":") for answer in (feedback.get_attribute("data-feedback") or "").split()]
             expect(feedback).to_be_visible(visible=any(self.answers.get(step) == choice for step, choice in answers))
 
     def check_in_sight(self, selector: str) -> None:
@@ -210,7 +210,7 @@ class Learner:
         title = self.page.locator("#inspector-title")
         if by.startswith("op"):
             expect(title).to_be_hidden()
-            self.hands.press(self.page.locator("#lesson-details"))
+            self.device.press(self.page.locator("#lesson-details"))
         expect(title).to_have_text(heading_of(re.split("[/@]", by)[0]))
         expect(title).to_be_visible()
         if by.startswith("op"):
@@ -290,7 +290,7 @@ class Learner:
 
     def _is_offered(self, cue: Cue) -> bool:
         """Return True if only the task's button can give this command."""
-        is_scripted = any(cue.command == one.command for one in self.step.script)
+        is_scripted = any(cue.command == scripted.command for scripted in self.step.script)
         return is_scripted and (isinstance(cue.command, Workload) or getattr(cue.command, "via", None) is not None)
 
     def start_over(self) -> None:
@@ -305,7 +305,7 @@ class Learner:
 
     def _begin(self, button: str) -> None:
         room = self.room
-        self.hands.press(self.page.locator(button))
+        self.device.press(self.page.locator(button))
         self.arrive_after(room)
 
     def arrive_after(self, room: str) -> None:

@@ -16,7 +16,7 @@ PROJECTOR = {"width": 1280, "height": 720}
 # No one can scroll a projector.
 _FITS = """() => document.documentElement.scrollWidth <= innerWidth
   && [...document.querySelectorAll("#projector-main > *")].every(
-    (one) => one.scrollHeight <= one.clientHeight && one.getBoundingClientRect().bottom <= innerHeight + 1)"""
+    (box) => box.scrollHeight <= box.clientHeight && box.getBoundingClientRect().bottom <= innerHeight + 1)"""
 
 
 def press(place: Page | Locator, name: str) -> None:

@@ -110,7 +110,7 @@ def reveal(page: Page, selector: str, press: Callable[[Locator], None] = _click_
     )
     while rows.count():
         press(rows.first.locator("> summary"))
-    if control.first.evaluate("one => one.closest('.time, .views') !== null") and not control.is_visible():
+    if control.first.evaluate("element => element.closest('.time, .views') !== null") and not control.is_visible():
         press(page.locator("#time-toggle"))
     return control
 

@@ -9,9 +9,9 @@ RECIPES = ROOT / "docs" / "recipes"
 
 def put(text: str, instead: Mapping[str, str]) -> str:
     """Replace parts of the text. Each of them must be there."""
-    for one, other in instead.items():
-        assert one in text, f"the recipe has no {one}"
-        text = text.replace(one, other)
+    for original, replacement in instead.items():
+        assert original in text, f"the recipe has no {original}"
+        text = text.replace(original, replacement)
     return text
 
 

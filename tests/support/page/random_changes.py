@@ -41,10 +41,10 @@ def describe(seed: int) -> dict[str, object]:
     for i in range(ACTIONS):
         client, began_us, before = rng.choice(run.clients), run.sim.now_us, len(run.log)
         groups = tuple(run.nodes)[:1], tuple(run.nodes)[1:]
-        cluster = next(one.fields for one in reversed(run.changes) if isinstance(one.fields, ClusterState))
-        if places := [one for one in cluster.datacenters if 0 < len(one.nodes) < len(run.nodes)]:
+        cluster = next(change.fields for change in reversed(run.changes) if isinstance(change.fields, ClusterState))
+        if places := [datacenter for datacenter in cluster.datacenters if 0 < len(datacenter.nodes) < len(run.nodes)]:
             alone = (*(place := rng.choice(places)).nodes, *place.clients)
-            groups = alone, tuple(one for one in (*run.nodes, *run.clients) if one not in alone)
+            groups = alone, tuple(actor for actor in (*run.nodes, *run.clients) if actor not in alone)
         command = rng.choice(
             (
                 commands.Write(client, "x", f"w{i}"),
