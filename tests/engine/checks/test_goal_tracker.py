@@ -1,10 +1,13 @@
 """Goals and measures are entities among a run's changes."""
 
+import copy
+
 import msgspec
 import pytest
+from msgspec import structs
 
 from engine import SCENARIOS, Simulation
-from engine.checks.goal_tracker import LiveGoals
+from engine.checks.goal_tracker import Derived, LiveGoals
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.model.changes import (
     Change,
@@ -215,6 +218,7 @@ NODES = [
         ({"id": "n2", "status": "up"}, 0),
         ({"status": "down", "slow": {"min": 5}}, 1),
         ({"no_such": 1}, 0),
+        ({"id": "n2", "no_such": 1}, 0),
         ({"__class__": {"not": None}}, 0),
         ({"status.upper": {"not": None}}, 0),
         ({"term.real": 3}, 0),
@@ -394,6 +398,8 @@ def test_an_operation_counts_if_it_began_after_the_goal() -> None:
         ("w(b)@2 0-1, r(a)@3 2-3", "stale", 0),
         ("w(b)@2 0-1, r(a)@3 2-3, r(a)@1 4-5", "stale", 1),
         ("r() 0-1 timed out", "stale", None),
+        ("r() 0-1", "saw", "nothing"),
+        ("r() 0-1", "asked", None),
         ("w(a)@1 0-1, r(a)@1 2-3", "saw", "ok"),
         ("r(a)@1 2-3 from 9", "saw", "unknown"),
         ("w(a)@1 0-1, w(b)@1 0-1, r(a|b)@1 2-3", "saw", None),
@@ -424,3 +430,75 @@ def test_a_record_can_meet_a_goal_about_the_copies_of_a_write() -> None:
     live.watch([Change(6, "record", "n2/x", RecordState("n2", "x", "b", version, "2", parts=both))])
     assert live.goal("g") == GoalState(6, "1", 1, 1)
     assert live.comparisons == 6, "both patterns see the write begin and end, and the goal sees each new copy"
+
+
+@pytest.mark.parametrize(
+    ("text", "fields", "where", "count"),
+    [
+        ("w(a) 0-1", {"round": 0, "have": 2}, {"acks": 0}, 1),
+        ("r() 0-1", {"round": 0, "have": 2}, {"acks": 2}, 1),
+        ("r() 0-1", {"parts": (Sibling("1", Version(1, "A"), "1"),)}, {"saw": None}, 1),
+        ("cas(>a) 0-1", {"applied": True}, {"applied": {"min": 0}}, 0),
+        ("w(a) 0-1", {}, {"fallbacks": 1}, 0),
+    ],
+    ids=["asking for versions", "a read's replies", "a counter has no single write", "true isn't 1", "nor is a dict"],
+)
+def test_an_unusual_answer(text: str, fields: dict[str, object], where: dict[str, object], count: int) -> None:
+    answer = changes_of(text)[-1]
+    live = watching(measure(kind="operation", where=where))
+    live.watch([structs.replace(answer, fields=structs.replace(answer.fields, **fields))])
+    assert number(final(live, "m")) == count
+
+
+def test_with_together_a_count_follows_each_change() -> None:
+    is_down = {"where": {"status": "down"}}
+    live = watching(
+        goal(together=True, at_least=2, **is_down),
+        measure(together=True, **is_down),
+        measure(id="ever", **is_down),
+        measure(id="share", what="share", among={"id": "n1"}, **is_down),
+    )
+
+    def after(change: Change) -> list[object]:
+        live.watch([change])
+        return [live.goal("g").count, *(number(final(live, name)) for name in ("m", "ever", "share"))]
+
+    assert after(node(1, "n1", "down")) == after(node(2, "n1", "down", slow=2)) == [1, 1, 1, 1]
+    assert after(node(3, "n1", "up")) == [0, 0, 1, 1]
+    assert after(node(4, "n1", "down")) == [1, 1, 1, 1]
+    assert after(Change(5, "node", "n1", None)) == [0, 0, 1, 1]
+
+
+def test_an_operation_that_has_ended_is_no_longer_counted_as_pending() -> None:
+    live = watching(measure(kind="operation", where={"outcome": "pending"}, together=True))
+    watched = live.watch(changes_of("r() 1-2"))
+    assert [number(state) for _, state in states_of(watched, "m")] == [0, 1, 0]
+
+
+def test_a_node_becomes_the_last_one_even_if_its_value_stays() -> None:
+    live = watching(measure(what="last", of="slow"), measure(id="text", what="max", of="status"))
+    live.watch([node(0, "n1", slow=2), node(1, "n2", slow=3), node(2, "n1", "down", slow=2)])
+    assert (number(final(live, "m")), number(final(live, "text"))) == (2, None)
+
+
+def test_a_copy_continues_from_the_initial_states() -> None:
+    live = watching(goal(where={"id": "n2"}))
+    assert live.watch([]) == [Change(0, "goal", "g", GoalState(None, None, 0, 1))]
+    fork = copy.deepcopy(live)
+    fork.watch(NODES)
+    assert (live.goal("g").count, fork.goal("g").count) == (0, 1)
+
+
+def test_a_late_reply_does_not_change_how_stale_a_read_was() -> None:
+    live = watching(measure(kind="operation", what="last", of="stale"))
+    changes = changes_of("w(a)@1 0-1, r() 2-3, d()@2 4-5")
+    (answer,) = (change for change in changes if change.at_us == 3)
+    live.watch([*changes, answer])
+    assert number(final(live, "m")) == 1
+
+
+def test_each_derived_field_only_asks_for_the_entities_that_it_needs() -> None:
+    assert Derived({"acks"}).kinds == set()
+    assert Derived({"saw"}).kinds == {"operation"}
+    assert Derived({"copies"}).kinds == {"operation", "record"}
+    assert Derived({"behind_ms"}).kinds == {"operation", "cluster"}

@@ -97,7 +97,8 @@ def test_compare_and_set_has_one_winner_with_paxos_across_all_data_centers() -> 
 
 
 @pytest.mark.parametrize(
-    "settings", [{"strategy": "leader"}, {"versions": "vector"}, {"datatype": "set"}, CASSANDRA | {"versions": "ask"}]
+    "settings",
+    [{"strategy": "leader"}, {"versions": "vector"}, CASSANDRA | {"datatype": "set"}, CASSANDRA | {"versions": "ask"}],
 )
 def test_a_cluster_that_refuses_compare_and_set_has_no_row_for_it(settings: dict[str, Any]) -> None:
     assert winner(settings_of(**settings)) is None
@@ -166,3 +167,14 @@ def test_no_fix_asks_for_more_than_the_cluster_has() -> None:
     assert {"write_level" in fix.settings for fix in fixes("read_your_writes", impossible)} == {True}
     two_copies = settings_of(**CASSANDRA, nodes=2, datacenters=lay_out({"us": 1, "eu": 1}))
     assert {"n" in fix.settings for fix in fixes("read_your_writes", structs.replace(two_copies, nodes=3))} == {False}
+
+
+def test_the_sizes_that_fixes_try() -> None:
+    """Two, a majority, all but one, and those that just overlap the current w and r."""
+    settings = settings_of(nodes=9, n=9, w=3, r=6)
+    assert {fix.settings.get("w", 3) for fix in fixes("read_your_writes", settings)} == {2, 3, 4, 5, 7, 8}
+
+
+def test_a_fix_has_the_quorum_sizes_of_its_new_levels() -> None:
+    settings = settings_of(**CASSANDRA, write_level="ONE", read_level="ONE")
+    assert fixes("read_your_writes", settings)[0] == Fix({"read_level": "QUORUM", "write_level": "QUORUM"}, ())

@@ -282,6 +282,7 @@ WRITE_1, WRITE_2, READ_1, READ_2, READ_NOTHING = (
         (line(WRITE_1, WRITE_2 + ', "type": "info"', READ_1), "ok"),
         (line(WRITE_1, WRITE_2 + ', "type": "info"', READ_2), "ok"),
         (line(READ_1, rest=', "initial": 1'), "ok"),
+        (line(READ_NOTHING, WRITE_2, rest=', "initial": 1'), "ok"),
         (line(READ_NOTHING, rest=', "initial": 1'), "ok"),
         (line(WRITE_2, READ_1, rest=', "initial": 1'), "violated"),
         (line(WRITE_1, '"op": "cas", "value": [1, 2]', READ_2), "ok"),

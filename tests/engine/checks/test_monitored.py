@@ -65,4 +65,4 @@ def test_more_patterns_make_shorter_slices() -> None:
             simulation.apply(Read("A", "x"))
         return len(list(MonitoredCluster(simulation).advance(100_000)))
 
-    assert slices(0, 0) == slices(PATTERNS_PER_SLICE, 0) < slices(20, 20)
+    assert slices(0, 0) == slices(PATTERNS_PER_SLICE, 0) < slices(20, 20) == slices(40, 0)

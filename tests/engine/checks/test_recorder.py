@@ -85,3 +85,14 @@ def test_a_purge_only_marks_the_later_operations_on_its_key() -> None:
 
 def test_a_history_is_in_order_of_invocation() -> None:
     assert [operation.id for operation in from_changes(changes_of("r() 1-9, w(a) 2-3"))] == ["1", "2"]
+
+
+def test_a_write_is_its_own_source() -> None:
+    assert [write.source for write in with_answer("w(a) 1-2", write=None)] == ["1"]
+
+
+@pytest.mark.parametrize(("applied", "events"), [(True, "invoke 1, ok 1"), (False, "invoke 1, fail 1, ok 1")])
+def test_a_compare_and_set_fails_as_a_write_unless_it_was_applied(applied: bool, events: str) -> None:
+    *changes, answer = changes_of("cas(a>b) 1-2")
+    changes.append(structs.replace(answer, fields=structs.replace(answer.fields, applied=applied)))
+    assert events_of(changes) == events

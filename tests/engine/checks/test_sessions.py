@@ -23,6 +23,8 @@ LEGAL = {
     "and after it failed": story("w(1)@1 0-? by A, r() 50-90 by A"),
     "another key": story("w(1)@1 0-5 by A on x, r() 6-9 by A on y"),
     "two readers, each forwards": story("r(2)@2W 0-5 by A, r(1)@1W 6-9 by B, r(2)@2W 10-12 by A"),
+    "two writes at once, after a third": story("w(1)@1 0-1, w(2)@5 2-5, w(3)@6 3-4"),
+    "a delete between equal values": story("w(1)@1 0-1, d()@2 2-3, w(1)@3 4-5"),
     "two reads at once": story("r(2)@2W 0-5 by A, r(1)@1W 3-9 by A"),
     "a write after what was read": story("r(1)@1W 0-5 by A, w(2)@2 6-9 by A"),
     "a write after nothing was read": story("r() 0-5 by A, w(1)@1 6-9 by A"),
@@ -132,6 +134,12 @@ READ_YOUR_WRITES = {
     "an equal version isn't newer": ("w(b)@2A 0-3 by B, w(a)@2 2-3, r(b)@2 4-5", "3 2"),
     "the own write expires": ("w(a)@1 0-1, expiry(1) 2-?, r()@1 4-5", ""),
     "an older write expires": ("w(b)@1 0-1 by B, w(a)@2 2-3, expiry(1) 4-?, r() 5-6", "4 2"),
+    "even one with the same value": ("w(a)@3 0-1, expiry(1) 2-?, w(a)@6 3-4, r()@3 5-5", "4 3"),
+    "or with a higher version": ("w(a)@5 0-1, expiry(1) 1-?, w(a)@1 2-2, r() 3-4", "4 3"),
+    "an expired write is back": ("w(a)@2 0-1, expiry(1) 2-?, r()@2 3-4, r(a)@2 5-6", "3 1"),
+    "two higher versions outweigh the times": ("w(b)@3 0-1 by B, w(a)@2 2-3, r(b)@4B 4-5", ""),
+    "an excused read doesn't excuse the next": ("w(a)@2 0-1, d() 2-? by B, r() 4-5, r(b)@1 6-7", "4 1"),
+    "a newer value doesn't refute the excuse": ("w(a)@2 0-1, d() 2-? by B, r() 4-5, r(b)@3 6-7", ""),
     "a tombstone needs a delete": ("w(a)@1 0-1, r()@2 2-3", "2 1"),
     "the write is back because it was repeated": ("w(a)@1 0-1, d()@2 2-? by B, r() 4-5, w(a) 6-? by B, r(a)@1 7-8", ""),
     "or because the tombstone was purged": ("w(a)@1 0-1, d()@2 2-? by B, r() 4-5 after purge, r(a)@1 6-7", ""),
@@ -156,6 +164,16 @@ MONOTONIC_READS = {
         "5 4",
     ),
     "a value without an acknowledged version expires": ("w(a) 0-? by B, r(a)@1 1-2, expiry(1) 3-?, r() 4-5", ""),
+    "nor does it come back": ("w(a) 0-?, r(a)@5 1-2, expiry(1) 3-?, r()@5 4-4, r(a)@5 5-6", "5 4 2"),
+    "the latest other value shows that the session moved on": ("r() 0-1, r(b)@1 1-1, r(b)@1 2-2, r() 3-4", "4 3 1"),
+    "the read before an overlapping one counts": ("r(b)@2 0-1, r(c)@3 2-5, r(a)@1 4-6", "3 1"),
+    "a write after an excused read is newer": ("r(a)@5 0-1, d()@6 2-? by B, r() 3-4, w(b) 5-? by B, r(b)@1 6-7", ""),
+    "an earlier one isn't": ("r() 0-0 by B, r(a)@5 0-1, d()@6 2-? by B, r() 3-4, w(b) 4-? by B, r(b)@1 6-7", "6 4"),
+    "a delete without a version isn't known from an old empty read": (
+        "r() 0-0 by B, r(a)@5 0-1, d() 2-? by B, r()@2 3-4, w(b) 4-? by B, r(b)@1 6-7",
+        "6 4",
+    ),
+    "a version that no write had still counts": ("w(a)@3 0-0, r(c)@1 1-2, w(c)@4 3-4, r(a)@7 5-6, r(c)@1 7-8", "5 4"),
     "the expiry of another value doesn't help": ("w(b) 0-? by B, r(a)@1 1-2, expiry(1) 3-?, r() 4-5", "4 2"),
 }
 
@@ -246,6 +264,25 @@ REPORTS = {
     "another client may miss them": ("w(a)@1 0-1, r() 4-5 by B", []),
     "a missed delete is a tombstone": ("d()@2 0-1, r(a)@1 2-3", [(3, missed_own("2", TOMBSTONE))]),
     "siblings have no order": ("w(a)@1 0-1 by B, w(b)@1 0-1 by C, w(c)@2 2-3, r(a|b)@1 4-5", []),
+    "a client that only reads": ("r(b)@2 0-1, r(a)@1 2-3", [(3, went_back("2", "b"))]),
+    "a write without OK may be missed": ("w(a)@1 0-1, w(b)@2 2-3 timed out, r(a)@1 4-5", []),
+    "both deletes that explained a read are refused": (
+        "w(a)@2 0-1, r()@1 2-4, d() 3-6 refused, d() 3-5 refused",
+        [(6, missed_own("2", "a"))],
+    ),
+    "only an old write of the value is left": (
+        "w(b)@2 0-1, w(a)@4 2-3, w(b) 4-7 refused, r(b)@5 5-6",
+        [(7, missed_own("4", "a"))],
+    ),
+    "judging a read again keeps earlier violations": (
+        "d()@3 0-0, r(a)@1 1-1, r() 2-3, d()@7 2-4",
+        [(1, missed_own("2", TOMBSTONE))],
+    ),
+    "and keeps concurrent reads apart": ("r()@5 0-1, d()@5 1-6, r()@6 2-5, r(c)@6 3-4", []),
+    "a write clears the blame of an earlier read": (
+        "w(a)@1 0-1, d() 2-? by B, r() 4-5, r(a)@1 6-7, w(a) 7-9 by B refused",
+        [(7, missed_own("3", "a")), (7, None), (9, missed_own("3", "a"))],
+    ),
     "a doubt isn't reported": ("d() 0-? by B, w(a)@2 2-3, r() 4-5 after purge", []),
     "the latest violation on any key counts": (
         "r() 0-0 by B on z, w(a)@1 0-1, w(b)@1 0-1 on y, r() 2-3, r() 4-5 on y, r() 6-7",
@@ -291,3 +328,26 @@ def test_a_run_reports_each_clients_latest_violation(name: str) -> None:
 def test_a_run_without_an_order_of_versions_reports_nothing(settings: dict[str, str]) -> None:
     changes = changes_of("w(a)@1 0-1, r() 2-3", **settings)
     assert LiveSessions().watch(changes) == changes
+
+
+def test_a_write_is_only_compared_with_other_values() -> None:
+    assert sessions(story("r(a)@5 0-1, r(b)@1 2-3, w(a)@3 4-5"))["writes_follow_reads"] == HELD
+
+
+def test_a_read_of_siblings_is_never_a_violation() -> None:
+    assert sessions(story("w(c)@5 0-1, r(a|b)@1 2-3"))["read_your_writes"] == unknown(
+        "siblings", "2", reader="A", count=2
+    )
+
+
+def test_only_the_latest_writes_of_a_value_can_explain_a_read() -> None:
+    def word(later_writes: int) -> str:
+        old_writes = ", ".join(["w(b)@1 1-1 by B"] * later_writes)
+        return sessions(story(f"w(b)@9 0-? by B, {old_writes}, w(a)@2 2-3, r(b)@1 4-5"))["read_your_writes"].word
+
+    assert (word(23), word(24)) == ("ok", "violated")
+
+
+def test_among_many_writes_of_a_value_the_session_continues_from_the_new_one() -> None:
+    history = in_turn(*["w(a)@1 {} by B"] * 23, "r(b)@2 {}", "w(a)@5 {} by B", "r(a)@1 {}", "r(c)@4 {}")
+    assert sessions(history)["monotonic_reads"].witness == ("27", "26")

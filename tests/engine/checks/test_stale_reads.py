@@ -1,6 +1,7 @@
 """Every read that returns old data is an entity among a run's changes."""
 
 import pytest
+from msgspec import structs
 
 from engine import SCENARIOS, Simulation
 from engine.checks import from_changes, linearizable
@@ -128,6 +129,16 @@ STORIES = {
         "w(a)@1 0-1 ttl 4, r(a)@1 2-3, r()@1 4-5 by B from 1, r(a)@1 6-7",
         "4 inversion 1: B knew ∅ at 5",
     ),
+    "the same without an OK for its write": (
+        "w(a) 0-? ttl 4, r(a)@1 2-3, r()@1 4-5 from 1, r(a)@1 6-7",
+        "4 inversion 1: A knew ∅ at 5",
+    ),
+    "a write that timed out isn't known": ("w(a)@1 0-1 timed out, r() 2-3", ""),
+    "a read shows the version of a pending write": ("w(a)@1 0-1, w(b) 1-?, r(b)@2 2-3", ""),
+    "of equal versions, the first is named": (
+        "w(b)@4 0-1, w(c)@3 1-1, w(a)@4 1-2, r(c)@3 3-3",
+        "4 missed 1: A knew b at 1",
+    ),
     "a value that no one wrote": ("w(a)@1 0-1, r(z)@1 2-3 from 1", "2 missed 1: A knew a at 1"),
 }
 
@@ -166,3 +177,14 @@ def test_a_stale_read_follows_its_response() -> None:
     stale = Change(3, "stale_read", "2", StaleReadState("missed", "1", "a", "A", 1))
     assert live.watch(changes) == [*changes, stale]
     assert live.present() == [stale]
+
+
+def test_a_read_makes_all_of_its_siblings_known() -> None:
+    text = "w(a)@1 0-?, w(b)@1 1-? by B, r(b|a)@1 2-3, r(a)@1 4-5"
+    assert last_stale_read(text, versions="vector") == "4 inversion 2: A knew b at 3"
+
+
+def test_any_sibling_can_have_the_value_of_a_newer_write() -> None:
+    *changes, answer = changes_of("w(a)@1 0-1, w(b)@1 0-1 by B, w(a)@2 2-3, r(a|b)@1B 4-5", versions="vector")
+    old_siblings = structs.replace(answer.fields, siblings=answer.fields.siblings[:2])
+    assert stale_reads([*changes, structs.replace(answer, fields=old_siblings)]) == {}

@@ -56,7 +56,12 @@ MISSED_WRITES = {
     "a write's highest version counts": ("w(a)@1 0-1, w(b)@2 2-3, r(a)@3 4-5, r(a)@1 6-7", [0, 0]),
     "a value is known from its first read on": ("w(a) 0-9, r(a) 1-2, w(b) 3-4, r(a) 5-6", [0, 1]),
     "a write that begins as the read ends explains it": ("w(a)@1 0-1, w(b)@2 2-3, r(a)@1 4-5, w(a)@3 5-?", [0]),
-    "a later one doesn't": ("w(a)@1 0-1 from 1, w(b)@2 2-3, r(a)@1 4-5 from 1, w(a)@3 6-7 from 4", [1]),
+    "without versions, a write that begins as another ends isn't newer": ("w(a) 0-2, w(b) 2-3, r(a) 4-5", [0]),
+    "a tombstone whose delete is missing has its own version": ("w(a)@1 0-1, r()@2 2-3", [0]),
+    "a write that begins after the read doesn't explain it": (
+        "w(a)@1 0-1 from 1, w(b)@2 2-3, r(a)@1 4-5 from 1, w(a)@3 6-7 from 4",
+        [1],
+    ),
     "an expiry has the version of its write": ("w(a)@1 0-1, w(b)@2 2-3, expiry(1) 4-?, r() 5-6", [1]),
     "a tombstone is told apart by its version": ("d()@1 0-1, w(a)@2 2-3, r()@1 4-5, d()@3 6-7", [1]),
     "a value whose write is missing has its own version": ("w(a)@1 0-1, r(b)@2 2-3", [0]),

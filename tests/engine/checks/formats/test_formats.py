@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.checks import History, HistoryError
 from engine.checks.formats import parse_value, read_histories
 from tests.support.history_files import WRITE_1, edn, error_in, picture
 
@@ -92,3 +93,8 @@ def test_lines_of_json_are_read_one_at_a_time() -> None:
 )
 def test_a_typed_value(text: str, value: object) -> None:
     assert parse_value(text) == value
+
+
+def test_one_history_in_an_array_makes_it_our_format() -> None:
+    results = read_histories([f"[{OURS}, {EVENT}]".encode()], "it")
+    assert [type(result) for _, result in results] == [History, HistoryError]

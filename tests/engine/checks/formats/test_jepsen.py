@@ -336,3 +336,12 @@ def test_an_export_has_a_process_for_each_concurrent_operation() -> None:
     ]
     write, siblings, expiry, _ = read("\n".join(lines)).operations
     assert (siblings.client, siblings.siblings, expiry.expires) == ("B", 2, write.id)
+
+
+def test_an_export_of_several_keys_names_all_of_them() -> None:
+    history = read("\n".join(write_edn(story("w(a) 0-1, w(b) 2-3 on y"))))
+    assert [write.key for write in history.operations] == ["x", "y"]
+
+
+def test_an_event_without_an_index_is_not_a_jump() -> None:
+    assert read(edn("0 invoke write 1") + "{:process 0 :type :fail :f :write}").notes == []

@@ -48,6 +48,9 @@ LOGS = {
     "text after a damaged value": (["0 :ok :write ]", "hello"], "damaged_event"),
     "something like an event": ([MESSAGE, QUOTE], "skipped_lines"),
     "the analysis quotes an event": ([ANALYZING, QUOTE], "harmless"),
+    "it quotes a map on one line": ([ANALYZING, " :type :ok :f :read :value 2}"], "harmless"),
+    "an event's process is damaged": ([EVENT, "a: :ok :read 1"], "damaged_event"),
+    "a single letter": ([EVENT, "a"], "skipped_lines"),
     "an event ends the analysis": ([ANALYZING, EVENT, MESSAGE, QUOTE], "skipped_lines"),
 }
 

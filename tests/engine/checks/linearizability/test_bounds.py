@@ -39,6 +39,11 @@ STORIES = {
     ),
     "a refused decrement leaves no doubt": ("increment(1) 0-1, increment(-2) 2-9 refused, r(1) 3-4", LINEARIZABLE),
     "a doubt doesn't hide a violation": ("increment(1) 0-9, r(2) 2-3, r(1) 4-5", wrong_sum("counted_twice", "2", 2, 1)),
+    "the others still count once": ("increment(4) 0-2 refused, increment(1) 0-1, r(1) 3-4", LINEARIZABLE),
+    "a later add doesn't replace a refused one": (
+        "add_item(a) 0-4 refused, r({a}) 0-1, add_item(a) 2-3",
+        violated("item_unknown", "2", reader="A", item="a"),
+    ),
     "a counter isn't a number": ("increment(1) 0-1, r(many) 2-3, r(7) 4-5", UNREADABLE),
     "both items are there": ("add_item(a) 0-1, add_item(b) 0-1, r({a b}) 2-3", LINEARIZABLE),
     "an item is missing": ("add_item(a) 0-1 by B, r() 2-3", wrong_item("item_missing", "2 1")),

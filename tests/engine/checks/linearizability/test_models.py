@@ -51,7 +51,7 @@ def test_a_number_becomes_text_when_something_is_appended() -> None:
 
     assert word(("write", 1), ("read", 1), ("append", 2), ("read", "12")) == "ok"
     assert word(("write", 1), ("append", 2), ("read", "12")) == "ok"
-    assert word(("write", 1), ("append", 2), ("read", 12)) == "violated"
+    assert word(("write", 1), ("read", 1), ("append", 2), ("read", 12)) == "violated"
     assert word(("write", 1), ("read", "1"), ("append", 2)) == "violated"
 
 
@@ -76,3 +76,19 @@ def test_an_append_pays_once_for_each_state() -> None:
     steps_before = budget.steps
     assert append(empty) == append(empty)
     assert (steps_before - budget.steps, budget.bytes_retained) == (6, 300)
+
+
+def test_texts_that_can_never_be_read_have_the_same_state() -> None:
+    history = story("append(a) 0-1, append(b) 0-1, append(c) 0-1, r(b) 2-3")
+    (append_a, append_b, append_c, _), empty = model(history, None, Budget(100, 10_000))
+    assert append_a(empty) == append_c(empty) == append_b(append_a(empty)) != append_b(empty)
+
+
+def test_a_register_forgets_how_often_it_was_written() -> None:
+    (write, _), empty = model(story("w(a) 0-1, cas(a>b) 2-3"), None, Budget(0, 0))
+    assert write(write(empty)) == write(empty)
+
+
+def test_a_read_leaves_the_version_as_it_is() -> None:
+    (read,), empty = model(story("r(0>) 0-1"), None, Budget(0, 0))
+    assert read(empty) == empty

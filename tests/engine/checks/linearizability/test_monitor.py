@@ -129,6 +129,8 @@ LINEARIZATIONS = {
         "4 2 1 3",
         False,
     ),
+    "a write without an answer is read": ("w(a) 0-?, r(a) 1-2, r(a) 1-99, w(b) 3-4", "1 2 3 4", False),
+    "a compare-and-set waits for its value": ("cas(a>b) 0-5, w(a) 1-2", "2 1", True),
     "an empty read follows a delete": ("w(a) 0-1, d() 2-3, r() 4-5", "1 2 3", True),
     "a read names the wrong write of its value": ("w(a) 0-1 from 1, w(a) 2-3 from 2, r(a) 4-5 from 1", "1 2 3", True),
 }
@@ -144,3 +146,12 @@ def test_a_linearization_explains_the_history(name: str) -> None:
 @pytest.mark.parametrize("text", ["w(a) 0-1, r() 2-3", "w(a) 0-1, r(b|a) 2-3", "increment(1) 0-1"])
 def test_violations_siblings_and_counters_have_no_linearization(text: str) -> None:
     assert linearization(story(text)) is None
+
+
+def test_an_invocation_can_change_the_verdict() -> None:
+    assert verdicts(LiveVerdict().watch(changes_of("increment(many) 1-?")))[1:] == [(1, "unknown", "not_merged")]
+
+
+def test_an_equal_verdict_is_not_reported_again() -> None:
+    changes = changes_of("increment(1) 0-?, increment(1) 0-9 refused, r(0) 1-2")
+    assert verdicts(LiveVerdict().watch(changes))[1:] == [(2, "unknown", "within_bounds")]

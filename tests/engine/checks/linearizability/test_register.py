@@ -22,6 +22,9 @@ RUNS = {
     "another write has the same value": ("w(a) 0-1, w(b) 2-3, w(a) 4-5, r(a) 6-7 from 1", ""),
     "the search goes on from there": ("w(a) 0-1, w(a) 2-3, r(a) 4-5 from 1, r() 6-7", "changed_back_initial at 7"),
     "the zone test has the better sentence": ("w(a) 0-1, w(a) 2-3, w(b) 4-5, r(a) 6-7 from 2", "lost_write at 7"),
+    "unless it names no write": ("w(a) 0-1, w(b) 2-3, w(a) 3-4 refused, r(a) 5-6 from 3", "changed_back at 6"),
+    "or an innocent read": ("w(a) 0-1, w(b) 2-3, w(a) 4-5, r(a) 6-7 from 1, r() 8-9", "changed_back_initial at 9"),
+    "a violation is final": ("cas(a>b) 0-1, w(a) 2-3, r() 4-5", "unexplained_cas at 1"),
     "a compare-and-set needs the search": ("w(a) 0-1, cas(b>c) 2-3", "unexplained_cas at 3"),
     "so does an expiry": ("w(a) 0-1 ttl 4, w(b) 2-3, r() 5-6", "changed_back_initial at 6"),
     "skipped time lets a value expire": ("w(a) 0-1 ttl 99, skip(99) 2-2, r() 5-6", ""),
@@ -54,6 +57,10 @@ SETTLED = {
     "the value stays": (f"cas(>a) 0-1, {reads_of('a')}, cas(>b) 40-41", "unexplained_cas at 41"),
     "a delete stays": (f"cas(>a) 0-1, d() 2-3, {reads_of('')}, cas(a>b) 40-41", "unexplained_cas at 41"),
     "the value can still expire": (f"cas(>b) 0-1, w(a) 2-3 ttl 5, {reads_of('a')}, r() 40-41", ""),
+    "the last write is refused just after it was settled": (
+        f"cas(>a) 0-26 refused, {reads_of('a')}",
+        "value_from_nowhere at 26",
+    ),
     "the last write is refused": (f"cas(>a) 0-40 refused, {reads_of('a')}", "value_from_nowhere at 40"),
     "an earlier write is refused": (f"w(b) 0-40 refused, cas(b>a) 1-2, {reads_of('a')}", "unexplained_cas at 40"),
     "another write takes its place": (f"w(b) 0-40 refused, w(b) 0-?, cas(b>a) 1-2, {reads_of('a')}", ""),
@@ -104,3 +111,23 @@ def test_a_run_is_searched_up_to_a_limit(count: int, verdict: Verdict) -> None:
     register.begin(cas)
     register.respond(cas)
     assert register.verdict == verdict
+
+
+@pytest.mark.parametrize("text", ["cas(>a) 0-1", "w(b) 0-1, expiry(1) 1-?, w(a) 2-3, expiry(3) 4-?"])
+def test_the_next_search_only_gets_the_recent_operations_and_the_value_before_them(text: str) -> None:
+    register = LiveRegister()
+    history = story(f"{text}, {reads_of('a')}")
+    for operation in history:
+        if operation.writes:
+            register.begin(operation)
+        if operation.end_us is not None:
+            register.respond(operation)
+    current_value = story(text)[-2:]
+    assert register._unsettled.keys() == {operation.id for operation in current_value + history[-16:]}
+
+
+def test_the_zone_tests_sentence_must_be_about_the_right_read_and_different_values() -> None:
+    innocent_read = story("w(a) 0-1 from 1, w(b) 2-3, w(a) 4-5 from 3, r(a) 6-7 from 1, r() 8-9")
+    assert linearizable(innocent_read).witness[0] == "5"
+    same_values = story("w(a) 0-1 from 1, w(a) 2-3 from 2, r(a) 5-5 from 2, w(b) 4-5, r(a) 6-7 from 1")
+    assert linearizable(same_values).facts["newer"] == "b"

@@ -7,6 +7,7 @@ from engine.checks import Operation, linearizable
 from engine.checks.history import beginning_with
 from engine.checks.linearizability.monitor import linearization
 from engine.checks.linearizability.search import search, search_order
+from engine.checks.linearizability.zones import LINEARIZABLE
 from tests.support.brute_force import explained, is_linearization, prefix
 from tests.support.check_codes import REASONS
 from tests.support.random_histories import SERVICES, histories
@@ -165,6 +166,22 @@ VERDICTS = {
         "put(0>a) 0-1, put(1>b) 2-3, put(0>c) 4-5",
         violated("unexplained_put", "3 2", client="A", value="c", expected=0),
     ),
+    "a put has no source": (
+        "put(1>a) 0-0, maybe(2>a) 0-?",
+        violated("unexplained_put", "1", client="A", value="a", expected=1),
+    ),
+    "a maybe isn't a rival": (
+        "put(0>a) 0-0, maybe(1>b) 1-1, put(1>b) 2-3",
+        violated("unexplained_put", "3 2", client="A", value="b", expected=1),
+    ),
+    "only the version is wrong": (
+        "put(0>a) 0-1, put(1>a) 2-3, r(1>a) 4-5",
+        violated("unexplained_read", "3 2", client="A", value="a"),
+    ),
+    "later answers and earlier reads aren't named": (
+        "r() 0-0, w(a) 0-1, r(a) 1-5, r() 3-3",
+        violated("changed_back_initial", "4 2", reader="A", newer="a"),
+    ),
     "siblings can't be judged": ("w(a) 0-1, r(a|b) 2-3", unknown("siblings", "2", reader="A", count=2)),
 }
 
@@ -198,3 +215,39 @@ def test_the_order_that_the_search_finds(name: str) -> None:
 def test_the_initial_value_comes_first() -> None:
     history = beginning_with("a", story("r(a) 0-1"))
     assert search_order(history) == history
+
+
+def test_a_value_from_a_file_is_expected_in_quotes() -> None:
+    assert search([Operation("1", "A", "cas", "x", "b", 0, 1, expected="a")]).facts["expected"] == '"a"'
+
+
+# The steps and the bytes that each search needs. They decide when a verdict is unknown, and they grow if one of the
+# search's shortcuts stops working. If you change the search, they shouldn't grow.
+COSTS = {
+    "equal writes": (", ".join(["w(a) 0-9"] * 6 + ["r(a) 1-2", "r(a) 10-11"]), 262, 1_007),
+    "writes without an answer": (
+        "w(a) 0-?, w(a) 0-?, w(b) 0-?, cas(a>b) 0-?, w(a) 0-6, r(b) 1-2, r(a) 3-4, r(b) 7-8",
+        234,
+        2_515,
+    ),
+    "expiries": ("w(a) 0-1, w(b) 0-1, expiry(1) 2-?, expiry(2) 2-?, r() 3-4, w(c) 5-6", 143, 2_004),
+    "many pending reads": (", ".join(["w(a) 0-1"] + ["r(a) 0-2"] * 500), 9_537, 19_250),
+}
+
+
+@pytest.mark.parametrize("name", COSTS)
+def test_a_search_ends_exactly_at_its_limits(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    text, steps, size = COSTS[name]
+    history = story(text)
+    monkeypatch.setattr("engine.checks.linearizability.search.BYTES_MAX", size)
+    assert search(history, steps) == LINEARIZABLE
+    assert search(history, steps - 1) == unknown("undecided", count=steps - 1)
+    assert search_order(history) is None, "an order needs more memory"
+    monkeypatch.setattr("engine.checks.linearizability.search.BYTES_MAX", size - 1)
+    assert search(history) == unknown("too_large", megabytes=0)
+
+
+def test_a_witness_is_only_shortened_while_the_budget_lasts() -> None:
+    history = story("w(a) 0-1, w(b) 2-3, w(c) 4-5, r() 6-7")
+    assert search(history).witness == ("4", "3")
+    assert search(history, budget=100).witness == ("4", "3", "2", "1")

@@ -7,8 +7,10 @@ import pytest
 
 from engine.checks import HistoryError, Operation, Verdict, from_json, linearizable
 from engine.checks.linearizability.monitor import Monitor, linearizable_by_key
+from engine.checks.linearizability.zones import Zones
+from tests.support.brute_force import explained
 from tests.support.data import DATA
-from tests.support.short_histories import story
+from tests.support.short_histories import story, violated
 from webapp.i18n.catalog import sentence
 
 LEGAL = {
@@ -193,3 +195,149 @@ def _fed_by_time(history: list[Operation]) -> Monitor:
         else:
             monitor.begin(Operation(op.id, op.client, op.kind, op.key, op.value, op.start_us, None))
     return monitor
+
+
+OK = "linearizable"
+BY_READ = "new_old_inversion_by_read"
+
+# Each story, with its code and its witness.
+BOUNDARIES = {
+    "a zone grows from a single moment": ("w(a) 0-1, r(a) 1-1, r(a) 2-2, r(a) 3-3, r(a) 4-5", OK),
+    "a backward zone follows a forward one": ("w(a) 0-2, r() 1-2, r(a) 2-3", OK),
+    "it touches its end": ("w(a) 0-1, w(b) 0-2, r(a) 2-2, r(b) 2-2", OK),
+    "it touches its beginning": ("w(a) 0-2, w(b) 1-1, r(a) 1-5, r(b) 3-4", OK),
+    "it shrinks until it's inside": ("w(a) 0-1, w(b) 0-0, r(a) 1-4, r(b) 2-3", "disagreement 3 4 2 1"),
+    "an early read puts it inside": ("w(a) 0-3, w(b) 1-1, r(a) 2-2, r(b) 4-5", f"{BY_READ} 4 3 1 2"),
+    "a forward zone ends as the next begins": ("r() 0-2, w(a) 0-0, r(a) 1-1", OK),
+    "two forward zones begin together": ("w(a) 0-1, w(b) 1-1, r(a) 2-3, r(b) 4-5", f"{BY_READ} 4 3 1 2"),
+    "the previous forward zone reaches into one": ("w(a) 0-2, w(b) 1-1, r(b) 3-3, r(a) 4-4", f"{BY_READ} 4 3 2 1"),
+    "the one before that doesn't": ("w(a) 0-1, w(b) 0-3, r(a) 2-2, w(c) 2-2, r(c) 4-4, r(b) 5-5", f"{BY_READ} 6 5 4 2"),
+    "a long write doesn't hide a short one": ("w(c) 0-3, w(a) 1-1, w(b) 2-2, r(a) 4-5", "lost_write 4 3 2"),
+    "a late answer doesn't hide a later write": (
+        "w(a) 0-1, w(b) 1-1, r(a) 1-4, w(c) 2-3, r(b) 4-4",
+        "lost_write 5 4 2",
+    ),
+    "writes that touch don't show their order": ("w(a) 0-1, w(b) 1-1, r(b) 2-2, r(a) 3-4", f"{BY_READ} 4 3 2 1"),
+    # Which of several conflicts is named.
+    "the newest is a forward zone": ("w(a) 0-0, w(b) 1-3, w(c) 2-2, r(b) 4-6, r(a) 5-7", "stale_read 5 2 1"),
+    "the newest is a backward zone": ("w(a) 0-1, w(b) 2-3, r(b) 4-4, w(c) 5-5, r(a) 6-6", "lost_write 5 4 1"),
+    "in a tie, the backward zone": ("w(a) 0-2, w(b) 1-3, r(a) 3-3, r(b) 3-3, r() 4-5", "stale_read_initial 5 2"),
+    "the next forward zone": ("w(a) 0-0, r(a) 1-4, w(b) 2-3, w(c) 5-6, r(b) 6-6, r(a) 7-8", "stale_read 6 3 1"),
+    "a read makes a backward zone the newest": ("w(a) 0-3, w(b) 1-2, r(a) 3-5, r() 4-5", "stale_read_initial 4 1"),
+    "also before a later write": ("w(a) 0-1, w(b) 2-3, w(c) 3-3, r(b) 3-5, r(a) 4-6, w(d) 4-4", "stale_read 5 2 1"),
+    "of writes that began together, the shorter": ("w(a) 0-1, w(b) 0-0, r() 2-2", "lost_write_initial 3 2"),
+    "of concurrent reads, the last": ("w(a) 0-1, w(b) 0-1, r(a) 2-5, r(b) 3-3, r(b) 4-4", "disagreement 3 5 2 1"),
+    "the first read is enough": ("w(a) 0-3, w(b) 1-1, r(a) 2-2, r(a) 3-3, r(b) 3-4", f"{BY_READ} 5 3 1 2"),
+    "the first read is too early": ("w(a) 0-2, w(b) 1-1, r(b) 2-2, r(b) 3-3, r(a) 4-4", f"{BY_READ} 5 4 2 1"),
+    # Deletes.
+    "a write hides before a delete": ("d() 0-0, w(a) 0-0, r() 1-1", OK),
+    "the key is empty until a write ends": ("d() 0-0, w(a) 1-2, r() 2-2", OK),
+    "a delete fits just before a forward zone": ("w(a) 0-0, r() 1-3, w(b) 2-2, d() 2-4, r(b) 4-4", OK),
+    "also if it has ended": ("w(a) 0-0, d() 1-3, r() 1-4, w(b) 2-2, r(b) 4-5", OK),
+    "it begins too late for that": ("w(a) 0-0, r() 1-3, w(b) 2-2, d() 3-5, r(b) 4-6", "unexplained_read 5 2 3 1"),
+    "it doesn't fit into one": ("w(a) 0-1, d() 1-4, r() 2-2, r(a) 3-3", "vanished 4 3 1"),
+    "nor does one that a read had borrowed": ("w(a) 0-0, d() 1-3, r() 1-3, r() 2-2, r(a) 3-3", "vanished 5 4 1"),
+    "a read moves it before its value": ("w(a) 0-5, r(a) 1-1, d() 1-1, r(a) 2-6, r() 3-4", "unexplained_read 4 5 2 1"),
+    "a short write doesn't end a forward zone": (
+        "w(a) 0-1, w(b) 1-1, d() 1-1, r() 2-4, r(a) 3-3",
+        "changed_back_initial 4 2",
+    ),
+    "the delete that ends first is used first": (
+        "w(a) 0-1, d() 1-5, r() 2-2, d() 2-3, w(b) 3-3, r() 4-7, r(b) 5-6",
+        OK,
+    ),
+    "a delete that a read has used is used up": (
+        "w(a) 0-0, d() 1-3, r() 2-2, w(b) 4-4, d() 1-6, r() 7-7, w(c) 8-8, r() 9-9",
+        "changed_back_initial 8 7",
+    ),
+    "a late answer doesn't use up another": ("w(a) 0-0, r(a) 1-3, d() 1-4, r() 2-2, w(b) 5-5, d() 1-6, r() 7-7", OK),
+    "the value before an empty read is named": ("d() 0-0, w(a) 1-2, w(b) 3-4, r() 4-5", "changed_back_initial 4 2"),
+    "with the read that shows it": ("d() 0-0, w(a) 1-4, r(a) 2-2, r() 3-3", "changed_back_initial 4 3 2"),
+    "but not reads that began with its write": (
+        "d() 0-1, w(a) 2-3, r(a) 2-2, r(a) 2-3, r() 4-5",
+        "changed_back_initial 5 2",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", BOUNDARIES)
+def test_zones_at_their_boundaries(name: str) -> None:
+    text, expected = BOUNDARIES[name]
+    verdict = linearizable_by_key(story(text), budget=0)["x"]
+    assert " ".join((verdict.code, *verdict.witness)) == expected
+    assert explained(story(text)) == (expected == OK)
+
+
+def zones_after(history: list[Operation]) -> Zones:
+    """Add operations in the given order: the responses, and the invocations of those without one."""
+    zones = Zones()
+    for operation in history:
+        if operation.end_us is None:
+            zones.begin(operation)
+        else:
+            zones.respond(operation)
+    return zones
+
+
+LIVE = {
+    "a write begins as its read ends": ("w(a) 3-?, r(a) 2-3", OK),
+    "a delete begins just after an empty read, in the same moment": ("w(a) 0-1, r() 2-3, d() 3-?", OK),
+    "it begins a moment later": ("w(a) 0-1, r() 2-3, d() 4-?", "lost_write_initial"),
+    "the other reads of that moment still count": ("w(a) 0-1, r() 2-3, r(z) 2-3, d() 3-?", "value_from_nowhere"),
+    "so do earlier siblings": ("w(a) 0-1, r(a|b) 1-1, r() 2-3, d() 3-?", "siblings"),
+    "a sibling doesn't show that a write survived": ("w(a) 0-1, r() 2-3, r(b|a) 4-5", "lost_write_initial"),
+    "a read names a write of another value": ("w(a) 0-1 from 1, r(b) 2-3 from 1", "value_from_nowhere"),
+}
+
+
+@pytest.mark.parametrize("name", LIVE)
+def test_zones_during_a_run(name: str) -> None:
+    text, code = LIVE[name]
+    assert zones_after(story(text)).verdict.code == code
+
+
+def test_a_response_cannot_repeat_another_writes_value() -> None:
+    with pytest.raises(HistoryError, match="written_twice"):
+        zones_after(story("w(a) 0-1, w(a) 2-3"))
+
+
+@pytest.mark.parametrize(
+    ("text", "can_cancel"),
+    [
+        ("w(a) 5-?, d() 0-?, r() 6-7", True),
+        ("w(a) 5-?, r(a) 6-7", False),
+        ("d() 5-?", True),
+        ("d() 5-?, r() 4-5", False),
+        ("d() 5-?, d() 0-1, r() 3-4", True),
+    ],
+)
+def test_a_write_can_be_taken_back_unless_a_read_may_depend_on_it(text: str, can_cancel: bool) -> None:
+    history = story(text)
+    assert zones_after(history).cancel(history[0]) == can_cancel
+
+
+def test_a_violation_is_not_proven_if_one_of_its_values_was_written_twice() -> None:
+    assert not zones_after(story("w(a) 0-1 from 1, w(b) 2-3, w(a) 4-? from 3, r(a) 5-6 from 1")).is_proven()
+
+
+@pytest.mark.parametrize(
+    ("write_id", "value", "code", "facts"),
+    [
+        ("initial", "", "lost_write_initial", {}),
+        ("initial", 0, "lost_write", {"value": 0}),
+        ("0", "", "lost_write", {"value": '""'}),
+    ],
+)
+def test_only_initial_empty_text_is_called_nothing(
+    write_id: str, value: str | int, code: str, facts: dict[str, str]
+) -> None:
+    old = Operation(write_id, "A", "write", "x", value, 0, 0)
+    read = Operation("2", "B", "read", "x", value, 3, 4)
+    verdict = linearizable([old, *story("w(a) 1-2"), read])
+    assert verdict == violated(code, f"2 1 {write_id}", reader="B", writer="A", newer="a", **facts)
+
+
+def test_a_number_is_only_confused_with_text_that_was_written_in_time() -> None:
+    read = Operation("2", "B", "read", "x", 7, 0, 3)
+    assert linearizable([*story("w(7) 3-5"), read]) == violated("other_type", "2 1", reader="B", value=7, other='"7"')
+    assert linearizable([*story("w(7) 4-5"), read]) == violated("value_from_nowhere", "2", reader="B", value=7)
