@@ -36,7 +36,7 @@ TIME_MAX = 2**63 - 1
 ONLY_KEY = "x"
 # The ID and the client of the write that stands for a register's initial value.
 INITIAL = "initial"
-# How many characters of a value a sentence shows, and how many of those are from its beginning.
+# How many characters of a value a sentence shows, and how many of those come before the gap.
 SHOWN_MAX = 40
 _SHOWN_HEAD = 10
 _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
@@ -317,15 +317,17 @@ def _check_digits(field: str, value: object) -> None:
 def _gaps(ops: list[_Op]) -> list[Note]:
     """Name the operations without an optional field that the others have. It may have been lost."""
     notes: list[Note] = []
-    named_keys = {op.key for op in ops} - {UNSET}
-    without_key = [index for index, op in enumerate(ops) if op.key is UNSET]
-    if without_key and named_keys and ONLY_KEY not in named_keys:
+    keys = {op.key for op in ops}
+    only_some_have_keys = UNSET in keys and len(keys) > 1
+    if only_some_have_keys and ONLY_KEY not in keys:
+        without_key = [index for index, op in enumerate(ops) if op.key is UNSET]
         notes.append(Note("no_key", {"count": len(without_key), "first": f"ops[{without_key[0]}]", "key": ONLY_KEY}))
 
-    answered_reads = (index for index, op in enumerate(ops) if _OPS[op.op] in READS and op.end is not None)
-    without_version = [index for index in answered_reads if ops[index].version is None]
-    if without_version and any(op.version is not None for op in ops):
-        notes.append(Note("no_version", {"count": len(without_version), "first": f"ops[{without_version[0]}]"}))
+    if any(op.version is not None for op in ops):
+        answered_reads = (index for index, op in enumerate(ops) if _OPS[op.op] in READS and op.end is not None)
+        without_version = [index for index in answered_reads if ops[index].version is None]
+        if without_version:
+            notes.append(Note("no_version", {"count": len(without_version), "first": f"ops[{without_version[0]}]"}))
     return notes
 
 

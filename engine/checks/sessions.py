@@ -137,7 +137,7 @@ class _KeyHistory:
         return any(write.end_us is None or rank_of(write.version) >= rank_of(read.version) for write in writes)
 
     def locate(self, operation: Operation) -> _SeenValue:
-        """Return an operation with the position of its own version. An expiry has the version of its write."""
+        """Return where an operation's version puts it in the order. An expiry has the version of its write."""
         version = self.write_of(operation).version
         position = rank_of(version), bool(operation.expires)
         if version is None and operation.writes:
@@ -231,7 +231,7 @@ class _SessionCheck:
         return operation
 
     def _is_highest(self, new: _SeenValue) -> bool:
-        """Return True if a value has a higher position than all that the session has seen."""
+        """Return True if a value has a higher position than everything that the session has seen."""
         return not self._seen or new.position > self._seen[self._seen[-1].highest].position
 
     def _may_be_behind(self, new: _SeenValue) -> list[_SeenValue]:
@@ -282,10 +282,14 @@ class _SessionCheck:
         # If even the oldest of the latest sources explains the read, an older one may, so its position stays open.
         may_have_older_source = len(sources) == _LATEST and newer_sources[0] is sources[0]
         if missed_values and not may_have_older_source:
-            candidates = [self._key.locate(source) for source in newer_sources]
-            new.position = max(new.position, min(source.position for source in candidates))
-            new.known_us = min(read.end_us or 0, *(source.known_us for source in candidates))
+            self._move_to_sources(new, newer_sources)
         return _HELD
+
+    def _move_to_sources(self, seen: _SeenValue, sources: list[Operation]) -> None:
+        """Let the session continue from an excused read's source. It may be any of these, so assume the oldest."""
+        candidates = [self._key.locate(source) for source in sources]
+        seen.position = max(seen.position, min(source.position for source in candidates))
+        seen.known_us = min(seen.operation.end_us or 0, *(source.known_us for source in candidates))
 
     def _may_follow_purged_delete(self, read: Operation, sources: list[Operation]) -> bool:
         """Without a version, a delete has no position. Once its tombstone is purged, no read can show one."""

@@ -47,7 +47,7 @@ class Map(dict[str, Any]):
 
 
 class _OpenCollection(Struct):
-    """A collection whose closing bracket hasn't come yet. ``outer_items`` are those of the collection around it."""
+    """A collection whose closing bracket hasn't come yet. ``outer_items`` belong to the collection around it."""
 
     bracket: str
     line: int

@@ -63,7 +63,7 @@ MISSED_WRITES = {
         [1],
     ),
     "an expiry has the version of its write": ("w(a)@1 0-1, w(b)@2 2-3, expiry(1) 4-?, r() 5-6", [1]),
-    "a tombstone is told apart by its version": ("d()@1 0-1, w(a)@2 2-3, r()@1 4-5, d()@3 6-7", [1]),
+    "a tombstone is identified by its version": ("d()@1 0-1, w(a)@2 2-3, r()@1 4-5, d()@3 6-7", [1]),
     "a value whose write is missing has its own version": ("w(a)@1 0-1, r(b)@2 2-3", [0]),
 }
 

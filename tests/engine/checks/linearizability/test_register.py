@@ -20,7 +20,7 @@ def codes(text: str) -> str:
 
 RUNS = {
     "another write has the same value": ("w(a) 0-1, w(b) 2-3, w(a) 4-5, r(a) 6-7 from 1", ""),
-    "the search goes on from there": ("w(a) 0-1, w(a) 2-3, r(a) 4-5 from 1, r() 6-7", "changed_back_initial at 7"),
+    "the search continues from there": ("w(a) 0-1, w(a) 2-3, r(a) 4-5 from 1, r() 6-7", "changed_back_initial at 7"),
     "the zone test has the better sentence": ("w(a) 0-1, w(a) 2-3, w(b) 4-5, r(a) 6-7 from 2", "lost_write at 7"),
     "unless it names no write": ("w(a) 0-1, w(b) 2-3, w(a) 3-4 refused, r(a) 5-6 from 3", "changed_back at 6"),
     "or an innocent read": ("w(a) 0-1, w(b) 2-3, w(a) 4-5, r(a) 6-7 from 1, r() 8-9", "changed_back_initial at 9"),
