@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from engine import Scenario, Scripted
 from engine.checks import Verdict
 from engine.counterexamples import InjectedFault, SearchSpace
+from engine.counterexamples.trial import Trial
 from engine.model.commands import Crash, Delete, Drop, Hold, Increment, OperationCommand, Read, Release, Write
 from engine.model.outcomes import Refused
 from engine.model.sentence import Sentence
@@ -89,6 +90,17 @@ def test_a_challenge_has_one_to_six_operations() -> None:
 @pytest.mark.parametrize("option", [{"latency": "EVEN"}, {"offers": "crash link_delay"}, {"offers": "node_delay"}])
 def test_a_challenge_has_no_latency_profile_and_no_lasting_delays(option: dict[str, str]) -> None:
     assert refusal(play, challenge(WRITE, READ, **option)) == ("invalid", "space")
+
+
+def test_a_run_can_have_as_many_changes_as_the_limit_but_no_more(monkeypatch: pytest.MonkeyPatch) -> None:
+    space = challenge(WRITE)
+    changes = len(Trial(space, space.operations, ()).take_changes())
+    monkeypatch.setattr("webapp.challenges.rules.CHANGES_MAX", changes)
+    assert not play(space).won
+    monkeypatch.setattr("webapp.challenges.rules.CHANGES_MAX", changes - 1)
+    with pytest.raises(Refused) as refused:
+        play(space)
+    assert (refused.value.code, refused.value.facts) == ("too_long", {"max": changes - 1})
 
 
 def test_a_node_can_have_two_faults_at_the_same_time_but_a_message_only_one() -> None:
@@ -177,6 +189,23 @@ def test_a_fresh_read_does_not_name_late_replies() -> None:
 
 def test_a_fresh_read_from_a_leader_names_the_leader() -> None:
     assert play(challenge(WRITE, READ, strategy="leader")).feedback == Sentence("challenges.held.fresh", PEAR, ("n1",))
+
+
+def test_if_no_reply_has_the_merged_value_its_source_is_the_coordinator() -> None:
+    increments = (Increment("A", "x", via="n1"), Increment("B", "x", via="n2"))
+    space = challenge(
+        *increments,
+        replace(READ, via="n2"),
+        nodes=2,
+        w=1,
+        r=2,
+        strategy="coordinator",
+        datatype="counter",
+        merge="crdt",
+        versions="vector",
+    )
+    run = Playthrough(space, (InjectedFault("crash", "n2", 0), InjectedFault("crash", "n1", 1)))
+    assert (run.operations["op3"].value, run.sources("op3")) == ("2", ("n2",))
 
 
 def test_a_read_that_fails_violates_nothing() -> None:
@@ -270,6 +299,12 @@ def test_a_design_wins_if_it_meets_all_requirements_and_its_score_is_its_price(w
 )
 def test_a_design_has_one_offered_value_for_each_setting(design: dict[str, int], field: str) -> None:
     assert refusal(SHOP.price, design) == ("invalid", field)
+
+
+def test_an_incomplete_design_learns_which_settings_it_needs() -> None:
+    with pytest.raises(Refused) as refused:
+        SHOP.price({})
+    assert refused.value.facts == {"reason": "Expected w, r"}
 
 
 def test_availability_is_refuted_with_the_fewest_crashes_during_its_own_operation() -> None:

@@ -45,7 +45,6 @@ steps:
     lasts_ms: 6
 """
 LESSON = Lesson(Path("22-failed-read"), LessonFiles(PROSE, EXPERIMENT))
-PUZZLE = puzzle_of(LESSON)
 START = LESSON.opening("puzzle", show=False)
 BEGINS_US = 10 * MS
 
@@ -63,9 +62,10 @@ def attempt(
     first_us: Us = BEGINS_US,
     gap_us: Us = 5 * MS,
     engine: int = ENGINE_VERSION,
-    puzzle: Puzzle = PUZZLE,
+    puzzle: Puzzle | None = None,
 ) -> object:
     """Judge a log with these moves. For a refusal, return its code, its field, and its facts."""
+    puzzle = puzzle or puzzle_of(LESSON)
     row, entries = start.log()
     for number, move in enumerate(moves):
         entries.append(Entry(len(entries) + 1, first_us + number * gap_us, "Ada", msgspec.json.encode(move).decode()))
@@ -150,9 +150,10 @@ def test_the_times_between_moves_count() -> None:
 
 
 def test_the_run_continues_for_30_seconds_of_the_learners_time_after_the_last_move() -> None:
-    assert PUZZLE.patience_us == 60 * MS
-    assert attempt(*SOLUTION, first_us=SECOND, puzzle=replace(PUZZLE, patience_us=2 * MS)) == SOLVED
-    assert attempt(*SOLUTION, puzzle=replace(PUZZLE, patience_us=2 * MS - 1)) == PuzzleResult(False, 3)
+    puzzle = puzzle_of(LESSON)
+    assert puzzle.patience_us == 60 * MS
+    assert attempt(*SOLUTION, first_us=SECOND, puzzle=replace(puzzle, patience_us=2 * MS)) == SOLVED
+    assert attempt(*SOLUTION, puzzle=replace(puzzle, patience_us=2 * MS - 1)) == PuzzleResult(False, 3)
 
 
 def test_an_unknown_command_ends_a_log_from_another_engine_and_spoils_one_from_this_engine() -> None:
