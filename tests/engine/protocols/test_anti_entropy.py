@@ -4,7 +4,7 @@ from typing import Any
 
 from engine.model.commands import Crash, Gossip, Restart
 from engine.model.values import Version
-from engine.protocols.quorum.merkle import Tree, children
+from engine.protocols.quorum.merkle import Tree, children, leaf
 from engine.protocols.quorum.messages import GossipDelta, GossipDigest, GossipPush, MerkleDiffers
 from tests.support.traces import APPLE, KEY, PEAR, TracedCluster, arrives, record, stored
 
@@ -137,3 +137,19 @@ def test_a_hash_covers_the_whole_version_of_every_key_below_it() -> None:
     assert root(a=first, b=first) == root(a=first) ^ root(b=first)
     assert root() == 0
     assert children([2]) == list(range(32, 48))
+
+
+def test_a_reply_only_covers_the_leaves_that_were_asked_about() -> None:
+    digest = GossipDigest(versions={}, pull=True, push=False, buckets=(leaf("b"),))
+    assert diverged().trace(arrives("n1", "n2", digest)) == ["0 n2 > n1: gossip_delta missed=b:pear@2"]
+
+
+def test_with_vectors_each_side_gets_a_key_that_it_has_never_had() -> None:
+    apple = record("apple", 1, context=())
+    cluster = TracedCluster(nodes=2, versions="vector", gossip_mode="push_pull").run(
+        stored("n1", apple, key="a"), stored("n2", apple, key="b")
+    )
+    assert cluster.trace(Gossip("n1"), 5, only="record") == [
+        "2 record n1/b: apple@1",
+        "3 record n2/a: apple@1",
+    ]

@@ -215,3 +215,10 @@ def test_a_refusal_after_the_timeout_brings_no_speculative_retry() -> None:
 def test_without_speculation_a_refused_read_asks_no_other_replica() -> None:
     cluster = cassandra(copies=(2, 1)).run(read(), 1, Crash("n2"))
     assert cluster.trace(205, only="get_request outcome") == ["201 outcome op1: timeout"]
+
+
+def test_a_write_is_unavailable_if_it_cannot_count_on_a_joining_replica() -> None:
+    cluster = cassandra().run(write("apple", key=MOVING_KEY), 5, AddNode(), Crash("n4"))
+    assert cluster.trace(write("pear", key=MOVING_KEY, level="ALL"), 5, only="unavailable") == [
+        "1 unavailable client=n1 level=ALL up=3 needed=4"
+    ]

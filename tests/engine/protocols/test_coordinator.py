@@ -93,3 +93,13 @@ def test_a_write_is_retried_at_the_same_coordinator_an_increment_at_another_and_
 def test_a_new_disk_signs_with_a_new_name_and_can_retry_its_own_writes() -> None:
     cluster = coordinated().run(Wipe("n1"), write("apple"), 1, Crash("n1"), 5, Restart("n1"), retry(), 1)
     assert cluster.records("n1")[0].version == Version(1, "n1.2")
+
+
+def test_the_answers_to_a_read_show_their_values_with_every_protocol() -> None:
+    def values(cluster: TracedCluster, command: OperationCommand) -> set[str | None]:
+        answers = cluster.run(write("apple"), 10, command, 10).state("coordination", "op2@n1").answers
+        return {answer.value for answer in answers if answer.reply_kind == "value"}
+
+    assert values(coordinated(), read()) == {"apple"}
+    assert values(coordinated(strategy="leader", confirmed_reads=True), read()) == {"apple"}
+    assert values(coordinated(strategy="cassandra"), read(level="SERIAL")) == {"apple"}

@@ -2,6 +2,8 @@
 
 from functools import partial
 
+from msgspec import UNSET
+
 from engine.model.commands import AddNode, Configure, Crash, Freeze, Promote, Restart, Wipe
 from engine.model.units import MS, SECOND
 from engine.protocols.leader.log import NO_BALLOT, Ballot, VoteReply, VoteRequest
@@ -158,3 +160,7 @@ def test_a_candidate_that_votes_for_a_later_one_cannot_win_anymore() -> None:
     later = VoteRequest(ballot=Ballot(3, "n3", 1), last=NO_BALLOT, length=0)
     cluster = electing().run(stands("n2"), arrives("n3", "n2", later))
     assert cluster.trace(votes_for_n2("n1", 2), only="leads") == []
+
+
+def test_a_voter_shows_no_leader_while_the_election_is_open() -> None:
+    assert electing().run(stands("n2"), 1).state("node", "n1").leader is UNSET

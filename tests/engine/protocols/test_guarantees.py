@@ -346,3 +346,8 @@ def test_protocols_share_their_rules_for_sessions_deletes_and_merges() -> None:
     assert {*session_rules(("leader",))} <= {*table(leader()).rules}
     shared_rules = {*session_rules(LEADERLESS, "one_value"), *delete_rules(LEADERLESS, "strict_quorums")}
     assert shared_rules <= {*table(quorum()).rules}
+
+
+def test_any_is_only_to_blame_if_one_would_overlap() -> None:
+    assert risk("read_your_writes", "levels_overlap", levels("ANY", "QUORUM")) == ("overlap", True)
+    assert table(levels()).shared(levels("ALL", "ONE")) == 1

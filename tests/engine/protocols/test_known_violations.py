@@ -9,6 +9,7 @@ from msgspec import structs
 
 from engine.cluster import protocol_of
 from engine.model.commands import Partition, SkipTime
+from engine.model.datacenters import lay_out
 from engine.model.guarantees import Attempt, Guarantee
 from engine.model.plans import Gap, Intercept, Overlapping, Plan, PlanStep
 from engine.model.units import DAY, MS
@@ -333,4 +334,20 @@ def test_a_local_serial_read_takes_the_data_center_that_a_majority_can_leave_out
 def test_no_stale_read_goes_through_a_replica_that_every_write_needs() -> None:
     assert with_levels("read_your_writes", copies=(3, 1), write_level="EACH_QUORUM", read_level="ONE")[:1] == [
         "Write A apple n4, 22, Hold values to n1, Write A pear n4, Read B n1"
+    ]
+
+
+def test_a_plan_begins_in_the_data_centers_of_its_clients() -> None:
+    # A is in the last data center, with n3, and B in the second, with n2.
+    places = lay_out({"dc1": 1, "dc2": 1, "dc3": 1}, clients=("C", "A", "B"))
+    spread_out = partial(with_levels, datacenters=places, write_level="ONE", read_level="ONE")
+    assert spread_out("no_lost_writes", "one_copy")[0].endswith("Wipe n3")
+    assert "Skew n3" in spread_out("no_lost_writes", "clocks")[0]
+    assert spread_out("read_your_writes")[0].endswith("Write A pear n3, Read B n2")
+    assert "Write B fig n2, Write A pear n3" in spread_out("no_lost_writes")[0]
+
+
+def test_a_read_goes_back_from_the_new_leader_to_the_old_one() -> None:
+    assert with_leader("monotonic_reads") == [
+        "Write A apple n1, n1 | n2 n3, 31, begin Write A pear n3, 7, Read B n3, Read B n1"
     ]

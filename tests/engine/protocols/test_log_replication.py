@@ -7,7 +7,7 @@ from msgspec import structs
 
 from engine.cluster import ClientRequest
 from engine.model.commands import AddNode, Configure, Crash, Gossip, Link, Promote, Restart, Wipe
-from engine.model.units import SECOND
+from engine.model.units import MS, SECOND
 from engine.model.values import Version
 from engine.protocols.leader.log import NO_BALLOT, Append, AppendReply, Ballot, CatchUp, LogEntry
 from engine.protocols.leader.log_replication import ElectionDue
@@ -386,3 +386,23 @@ def test_a_new_follower_is_assumed_to_have_nothing() -> None:
 def test_a_new_leader_confirms_a_read_of_a_log_with_a_single_entry() -> None:
     cluster = led(confirmed_reads=True).run(write("apple"), 5, Promote("n2"))
     assert cluster.trace(read(via="n2"), 5, only="outcome") == ["4 outcome op2: quorum_reached apple"]
+
+
+def test_a_conflict_keeps_the_entries_before_it() -> None:
+    cluster = with_two_writes()
+    assert cluster.trace(
+        append_to_n3(SECOND_BALLOT, LogEntry(SECOND_BALLOT, "other", PEAR), index=1, after=FIRST_BALLOT), only="record"
+    ) == [
+        "0 record n3/f: apple@1",
+        "0 record n3/other: pear@2",
+    ]
+
+
+def test_a_retry_counts_the_followers_that_already_have_the_write() -> None:
+    cluster = with_two_writes().run(arrives("A", "n1", RETRY))
+    assert [answer.at_us for answer in cluster.state("coordination", "op1@n1").answers] == [5 * MS] * 3
+
+
+def test_a_follower_that_has_confirmed_a_read_counts_once_it_has_caught_up() -> None:
+    cluster = led(nodes=4, w=1, confirmed_reads=True).run(Crash("n4"), lose("append", "n2"), write("apple"), 5, release)
+    assert cluster.trace(read(), 10, only="outcome") == ["6 outcome op2: quorum_reached apple"]

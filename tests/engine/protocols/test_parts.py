@@ -4,6 +4,7 @@ from msgspec import UNSET
 
 from engine.model.commands import AddItem, Clear, Command, Configure, Increment, RemoveItem
 from engine.model.datatypes import ITEMS_MAX
+from engine.model.units import MS
 from tests.support.traces import KEY, TracedCluster, read, write
 
 ADD_APPLE = AddItem("A", KEY, "apple")
@@ -79,3 +80,10 @@ def test_a_timestamp_is_refused_if_nothing_would_use_it() -> None:
     refusal = ("no_timestamps", "timestamp_us", {})
     assert TracedCluster(merge="timestamps").refusal(write("apple", timestamp_us=0)) == refusal
     assert TracedCluster(datatype="set").refusal(Clear("A", KEY, timestamp_us=5)) == refusal
+
+
+def test_a_part_names_its_operation_and_each_key_has_its_own_timestamps() -> None:
+    for merge_mode in ("lww", "timestamps"):
+        cluster = TracedCluster(datatype="set", merge=merge_mode).run(5, AddItem("A", "other", "apple"), ADD_APPLE, 5)
+        (part,) = cluster.records("n1")
+        assert (part.write, part.version.counter) == ("op2", 5 * MS)

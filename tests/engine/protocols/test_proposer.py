@@ -336,3 +336,19 @@ def test_no_timer_is_left_of_a_transaction_that_is_over() -> None:
 def test_a_refused_prepare_is_only_counted() -> None:
     cluster = cassandra().run(claim(), 1, Crash("n2"), Freeze("n3"))
     assert len(cluster.trace(5, only="coordination")) == 2
+
+
+def test_each_key_has_its_own_ballots() -> None:
+    cluster = cassandra().run(read(key="other", level="SERIAL"), claim(), 10)
+    assert cluster.disks()[0] == "apple@1000"
+
+
+def test_a_rejection_is_added_to_the_earlier_answers() -> None:
+    cluster = cassandra().run(rival("n2"), claim(), 3)
+    assert [answer.reply_kind for answer in cluster.state("coordination", "op1@n1").answers] == ["ack", "stale"]
+
+
+def test_forgetting_marks_nothing_as_proposed() -> None:
+    cluster = cassandra().run(claim())
+    cluster.actor("n1").role(Proposer).forget_except({"op1"})
+    assert steps(cluster.run(1)) == "prepare: pending"

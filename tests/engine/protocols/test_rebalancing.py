@@ -275,3 +275,8 @@ def test_with_levels_one_lost_replica_of_two_that_leave_is_enough_to_ask_all_oth
     ]
     moves = strict_transfers(ring(4, n=2), structs.replace(ring(4, n=2), members=("n1", "n3")), lost=("n4",))
     assert all("n4" not in move.sources for move in moves)
+
+
+def test_a_replica_prefers_itself_as_a_source_so_each_of_three_asks_one_other() -> None:
+    cluster = with_moving_key(r=2)
+    assert len(cluster.run(Configure(n=1, w=1, r=1)).network.in_flight) == 3

@@ -87,3 +87,8 @@ def test_a_repair_or_a_compaction_needs_a_node_that_runs() -> None:
     cluster = TracedCluster(nodes=1, tombstone_gc="timeout").run(Crash("n1"))
     assert cluster.refusal(Repair()) == cluster.refusal(Compact()) == ("no_node_up", None, {})
     assert cluster.refusal(Restart("n1")) is None
+
+
+def test_a_failure_names_both_the_nodes_that_refused_and_the_silent_ones() -> None:
+    cluster = TracedCluster().run(Crash("n2"), Freeze("n3"))
+    assert cluster.trace(Repair(), 205, only="repair_fails") == ["200 repair_fails node=n1 nodes=n2, n3"]

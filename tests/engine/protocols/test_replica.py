@@ -1,5 +1,6 @@
 """How a replica answers, by the rules and against them."""
 
+from engine.model.changes import MessageState
 from engine.model.commands import Link, Misbehavior, Mishandle, OperationCommand
 from engine.model.units import MS
 from engine.model.values import Record
@@ -78,3 +79,13 @@ def test_a_mistake_has_to_fit_its_message() -> None:
 def test_a_message_on_a_cut_link_is_lost_instead_of_mishandled() -> None:
     cluster = TracedCluster().run(write("apple"), Link("A", "n1", cut=True))
     assert cluster.trace(Mishandle("m1", "overwrite")) == []
+
+
+def test_a_mishandled_message_counts_as_delivered() -> None:
+    cluster = TracedCluster().run(write("apple"), Mishandle("m1", "skip_write"))
+    fates = [
+        change.fields.fate
+        for change in cluster.sim.take_changes()
+        if change.id == "m1" and isinstance(change.fields, MessageState)
+    ]
+    assert fates == ["in_flight", "delivered"]

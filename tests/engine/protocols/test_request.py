@@ -7,17 +7,21 @@ from msgspec import UNSET
 from engine.cluster.actor import Refusal
 from engine.model.commands import (
     AddNode,
+    Compact,
     CompareAndSet,
     Configure,
     Crash,
     Freeze,
     OperationCommand,
+    Repair,
     Restart,
     Skew,
+    SkipTime,
     Thaw,
+    Wipe,
 )
 from engine.model.operations import TOMBSTONE
-from engine.model.units import MS, SECOND
+from engine.model.units import DAY, MS, SECOND
 from engine.model.values import Record, Version
 from engine.protocols.quorum.messages import GetReply, PutAck, PutRequest, RepairAck
 from engine.protocols.quorum.request import OPERATIONS_KEPT
@@ -485,3 +489,42 @@ def test_a_reply_during_the_write_back_no_longer_counts_for_the_read() -> None:
     assert cluster.trace(read(), 5, only="read_ok") == [
         "4 read_ok client=A key=f value=apple counter=1 needed=1 winner=n1"
     ]
+
+
+def test_each_key_has_its_own_timestamps() -> None:
+    cluster = TracedCluster(versions="clock").run(5, write("apple"), write("pear", key="other"), 5)
+    assert cluster.disks("other")[0] == "pear@5000"
+
+
+def test_a_timestamp_has_no_writer_if_values_break_ties() -> None:
+    assert (
+        TracedCluster(versions="clock", ties="cassandra").run(write("apple"), 5).records("n1")[0].version.writer == ""
+    )
+
+
+def test_a_client_does_not_forget_what_it_has_seen_when_a_read_finds_less() -> None:
+    cluster = TracedCluster(versions="vector", r=1).run(write("apple"), 2, Wipe("n1"), read(), 2, write("pear"), 2)
+    assert cluster.disks() == ["pear@2"] * 3
+
+
+def test_a_write_back_needs_a_quorum_of_the_new_replicas_too() -> None:
+    cluster = TracedCluster(read_repair="blocking").run(
+        read(), 2, lose("gossip_digest", "n1 n2 n3"), AddNode(), Crash("n3")
+    )
+    assert cluster.trace(stored("n1 n2", APPLE, key=MOVING_KEY), read(key=MOVING_KEY), 10, only="record outcome") == [
+        "0 record n1/i: apple@1",
+        "0 record n2/i: apple@1",
+        "5 record n4/i: apple@1",
+        "6 outcome op2: quorum_reached apple",
+    ]
+
+
+def test_a_write_that_has_started_over_still_puts() -> None:
+    cluster = TracedCluster(versions="ask").run(lose("get_request", "n2 n3"), write("apple", key=MOVING_KEY), 2)
+    assert cluster.trace(AddNode(), 10, only="put_request") == ["4 A > n1 n3 n4: put_request apple@1"]
+
+
+def test_a_coordinator_does_not_spread_a_tombstone_of_a_key_that_is_repaired() -> None:
+    cluster = TracedCluster(strategy="coordinator", read_repair="async", tombstone_gc="repair", auto_compaction=False)
+    cluster.run(delete(), 5, SkipTime(11 * DAY), Repair(), 10, Compact("n2"))
+    assert cluster.trace(read(), 5, only="repair_request") == []

@@ -191,3 +191,16 @@ def test_a_read_does_not_wait_for_a_replica_that_has_already_refused() -> None:
         "2 session_waits client=A",
         "4 outcome op2: too_old",
     ]
+
+
+def test_a_session_accepts_a_version_that_is_newer_than_its_own() -> None:
+    for strategy in ("client", "coordinator"):
+        cluster = TracedCluster(strategy=strategy, session="version").run(
+            write("apple"), 5, write("pear", "B"), 5, read(), 5
+        )
+        assert cluster.state("operation", "op3").value == "pear"
+
+
+def test_a_rejected_answer_shows_its_older_value() -> None:
+    cluster = following().run(write("apple"), 5, lose("append", "n2"), write("pear"), 5, read(via="n2"), 5)
+    assert [answer.value for answer in cluster.state("operation", "op3").answers] == ["apple", "pear"]

@@ -1,6 +1,6 @@
 """What one protocol hands over to the next."""
 
-from engine.model.commands import Configure, Crash, Increment, Partition, Promote, Wipe
+from engine.model.commands import Configure, Crash, Gossip, Increment, Partition, Promote, Wipe
 from tests.support.traces import APPLE, KEY, PEAR, TracedCluster, lose, read, stored, write
 
 TO_LEADER = Configure(strategy="leader")
@@ -76,3 +76,8 @@ def test_a_leader_that_has_lost_its_log_discards_nothing() -> None:
 def test_a_log_reaches_to_the_newest_record_of_all_keys() -> None:
     cluster = TracedCluster().run(write("apple"), write("pear"), write("fig", key="other"), 5, TO_LEADER)
     assert cluster.sim.inspect("n1").log == 2
+
+
+def test_the_first_log_belongs_to_the_first_leader() -> None:
+    cluster = TracedCluster().run(write("apple"), 5, TO_LEADER)
+    assert cluster.trace(Gossip("n1"), only="append") == ["0 n1 > n2 n3: append ballot=1.n1 index=1 after=1.n1"]
