@@ -692,7 +692,7 @@ class Cause:
         return True
 
     def _say_last_change(self) -> None:
-        """Blame the run's last change. If a reply has caused it, and nothing is said yet, begin with that reply."""
+        """Blame the run's last change. If a reply has caused it, and no sentence exists yet, begin with that reply."""
         changes = _changes_in(self.moments)
         if not changes:
             return

@@ -147,7 +147,7 @@ class _Sampler:
                 return run
 
     def _random_run(self) -> ScheduledRun:
-        """Return a new run that has come to its end. Can raise Undecided."""
+        """Play a new random run to its end, and return it. Can raise Undecided."""
         seed = next(self._run_seeds)
         check = self.check
         may_overtake = False

@@ -124,7 +124,7 @@ class ProcessTable:
         return [output.kind for output in transition.outputs] == ["reply"]
 
     def stays_read_only(self, states: list[ProcessState], request: Event) -> bool:
-        """Return whether a request is read-only in these states, and in all that are known to follow from them."""
+        """Return whether a request is read-only in these states, and in every known state that follows them."""
         queue = deque(states)
         seen = set(states)
         while queue:

@@ -124,7 +124,7 @@ class _Settler:
         run = self.run
         if not run.program.has_timer:
             return
-        # Gossip needs every node to have its turn. Elections need chance, or the nodes would depose each other forever.
+        # Gossip needs the timer of every node. Elections need chance, or the nodes would depose each other forever.
         next_in_turn = run.nodes[self._timers_fired % len(run.nodes)]
         node = next_in_turn if self._must_converge else self._chance.pick(run.nodes)
         unused_root = -1 - len(run.actions)
