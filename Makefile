@@ -37,7 +37,6 @@ LOCK := $(UV) pip compile pyproject.toml --quiet --universal --python-version $(
   --no-header --no-annotate
 # These browser tests also run against a site without a server.
 SITE_TESTS := branches challenges contents embed essay guarantees inspector lesson_page lessons linearizability page panel present questions share spacetime stage staleness story time
-FAST_TESTS := engine $(addprefix webapp/,assignments challenges classroom course essay histories lab lessons mycluster rooms) test_docs.py test_python_api.py test_tidy.py
 BENCHMARKS := browser checker engine first_click lab large_class large_rooms load search
 SET_UP_FILES := pyproject.toml hatch_build.py package-lock.json static/vendor/.stamp dist/esbuild
 
@@ -48,7 +47,7 @@ export npm_config_cache ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/npm
 
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help run test site install test-fast test-deploy test-long mutations check format generate pictures bench lock release clean
+.PHONY: help run test site install test-deploy test-long check format generate pictures bench lock release clean
 
 help:
 	@echo "make run          serve on 127.0.0.1:8000 (change it with PORT; ARGS=--share lets your network in)"
@@ -56,10 +55,8 @@ help:
 	@echo "make site         build a site that needs no server into dist/site"
 	@echo
 	@echo "make install      install everything that the tests need. Then: . .venv/bin/activate; pytest"
-	@echo "make test-fast    run the tests that need no server or browser: about a minute"
 	@echo "make test-deploy  test the static site, and what needs Linux, root, PostgreSQL, Redis, a proxy, or systemd"
 	@echo "make test-long    run everything that takes long, and look for new failures with random examples"
-	@echo "make mutations    plant small bugs in the rules, and list the ones that no test catches (ARGS=--help)"
 	@echo "make check        run only the linters, the type checkers, and the rules for imports, and build the docs"
 	@echo "make format       format the Python, JavaScript, and CSS"
 	@echo "make generate     update the files that are made from the code, write dist/messages.pot, and check all translations"
@@ -91,9 +88,6 @@ test: $(TEST_READY) $(NODE_READY)
 	@$(BIN)/python -m pytest --collect-only --quiet > /dev/null & $(MAKE) --no-print-directory check && $(BUILD_LAB) && wait
 	$(PYTEST) $(ARGS)
 
-test-fast: $(TEST_READY)
-	$(PYTEST) -m 'not (slow or long or deploy or server)' $(addprefix tests/,$(FAST_TESTS)) $(ARGS)
-
 test-deploy: $(TEST_READY) $(NODE_READY)
 	@$(PROVIDE) browser services open-edx
 	$(BUILD_DOCS)
@@ -108,9 +102,6 @@ test-long: $(TEST_READY) $(NODE_READY) site
 	$(BIN)/python -m tests.deployment.sigkills --kills 100
 	$(BIN)/python -m tests.engine.properties.verdicts
 	$(PYTEST) -m 'slow or long or hypothesis' --hypothesis-profile long -o faulthandler_timeout=3600 $(ARGS)
-
-mutations: $(TEST_READY)
-	$(BIN)/python -m tools.mutations $(ARGS)
 
 check: $(TEST_READY) $(NODE_READY)
 	$(BIN)/ruff check

@@ -1,7 +1,8 @@
-"""``make mutations``: try a random sample of mutations, and list the ones that no test catches."""
+"""``python -m tools.mutations``: try a random sample of mutations, and list the ones that no test catches."""
 
 import importlib
 import json
+import math
 import random
 from pathlib import Path
 
@@ -72,6 +73,8 @@ def main(
     LAST_SURVIVORS.write_text(json.dumps([mutation.describe() for mutation in runner.survivors]))
     caught = len(sample) - len(runner.survivors)
     print(f"The tests caught {caught} of {len(sample)} mutations, drawn from {len(mutations):,} with the seed {seed}.")
+    if runner.survivors and math.isfinite(seconds):
+        print(f"Each had {seconds:g} s of tests. To give the survivors all tests, add: --survivors --seconds inf")
 
 
 def _python_files(sources: tuple[Path, ...]) -> list[Path]:
