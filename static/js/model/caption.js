@@ -2,9 +2,13 @@
  * Put a picture into words: a short headline, and a line of detail. It has only the picture to go by, so it can't
  * disagree with the stage.
  *
+ * A caption is about an operation, a gossip round, news of a tombstone, or a note (a line of the engine's log). Its texts
+ * are in static/words/en/caption.json. A text has a code, and facts fill its placeholders. In a list of sentences,
+ * anything falsy is left out, so `condition && t(code)` is an optional sentence.
+ *
  * @import { Facts } from "../lib/words.js"
  * @import { NoteState } from "../wire.js"
- * @import { NodeCard, Operation, Picture } from "./picture_types.js"
+ * @import { NodeCard, Operation, Picture, Reply } from "./picture_types.js"
  * @import { TombstoneNews } from "./tombstones.js"
  * @import { Value } from "./values.js"
  *
@@ -12,6 +16,11 @@
  * @property {(string | Value)[]} headline
  * @property {string} detail
  * @property {string | null} staleRead the stale read that it describes
+ *
+ * @typedef {object} Draft what to say about an operation, before it's cut to length
+ * @property {string} code of the headline
+ * @property {unknown[]} sentences of the detail, the most important first
+ * @property {Facts} [facts] for the headline, in addition to the operation's own
  *
  * @typedef {object} CaptionOptions where a caption is shown
  * @property {string} [start] the detail before anything has happened
@@ -37,7 +46,7 @@ import { inOrder, isLocal, localOverlap } from "./quorums.js";
 import { valuesText } from "./values.js";
 
 /** The most nodes or pairs to name. */
-const NAMED = 5;
+const NAMED_MAX = 5;
 /** Marks the place of a value in a headline. Its character is private, so no translation has it. */
 export const CHIP = "\ue000";
 /** Notes that say what an operation does about a node that doesn't answer. */
@@ -60,20 +69,33 @@ const DETOURS = new Set([
  * @returns {Caption}
  */
 export function captionOf(picture, { start = "", suggests = false } = {}) {
-  const { line, operation, nodes, cluster } = picture;
+  const { line, operation, nodes } = picture;
   if (picture.isRushing && line) {
     const cut = picture.sides.length > 0 && t("caption.workload.cut");
-    return caption(t("caption.workload"), [areDown(nodes), cut, suggests && t("caption.workload.detail")]);
+    return caption(t("caption.workload"), [whoIsDown(nodes), cut, suggests && t("caption.workload.detail")]);
   }
-  if (operation) return aboutOperation(picture, operation, suggests);
-  if (line && picture.news) return aboutNews(picture, picture.news);
-  if (line) return isGossip(line.note.code) ? aboutGossip(picture) : aboutNote(picture, line.note, suggests);
-  const isEmpty = nodes.every(({ values, otherKeys }) => !values.length && !otherKeys);
-  const [first, ...others] = nodes.map(({ values }) => values);
-  if (first?.length === 1 && others.length && others.every((values) => valuesText(values) === valuesText(first)))
-    return caption(t("caption.start.same", { value: CHIP }, nodes.length), [areDown(nodes)], first);
-  const kind = !isEmpty ? "used" : uses(cluster, "r") ? "leaderless" : "empty";
-  return caption(t(`caption.start.${kind}`, {}, nodes.length), [isEmpty ? start : standing(picture)]);
+  if (operation) return operationCaption(picture, operation, suggests);
+  if (!line) return startCaption(picture, start);
+  if (picture.news) return tombstoneCaption(picture, picture.news);
+  return isGossip(line.note.code) ? gossipCaption(picture) : noteCaption(picture, line.note, suggests);
+}
+
+/**
+ * Say what the nodes store before anything has happened.
+ * @param {Picture} picture @param {string} emptyDetail the detail if they store nothing
+ */
+function startCaption(picture, emptyDetail) {
+  const { nodes, cluster } = picture;
+  const firstValues = nodes[0]?.values ?? [];
+  const allAgree = nodes.length > 1 && nodes.every(({ values }) => valuesText(values) === valuesText(firstValues));
+  if (allAgree && firstValues.length === 1)
+    return caption(t("caption.start.same", { value: CHIP }, nodes.length), [whoIsDown(nodes)], firstValues);
+
+  const hasData = nodes.some(({ values, otherKeys }) => values.length || otherKeys);
+  if (hasData) return caption(t("caption.start.used", {}, nodes.length), [whoIsBehind(picture)]);
+
+  const code = uses(cluster, "r") ? "caption.start.leaderless" : "caption.start.empty";
+  return caption(t(code, {}, nodes.length), [emptyDetail]);
 }
 
 /**
@@ -100,143 +122,219 @@ export function headlineText({ headline }) {
 export const captionText = (caption) => joinSentences([withPeriod(headlineText(caption)), caption.detail]);
 
 /**
+ * Make a caption, with the values in the places of the headline's CHIPs.
  * @param {string} headline with a CHIP for each value
  * @param {unknown[]} sentences of the detail. Only texts count
  * @param {readonly Value[]} [values]
  * @returns {Caption}
  */
 export function caption(headline, sentences = [], values = []) {
-  return {
-    headline: headline.split(CHIP).flatMap((text, i) => [...(i ? values.slice(i - 1, i) : []), text]),
-    detail: joinSentences(sentences),
-    staleRead: null,
-  };
+  const parts = headline.split(CHIP).flatMap((text, i) => {
+    const valueBefore = values[i - 1];
+    return valueBefore ? [valueBefore, text] : [text];
+  });
+  return { headline: parts, detail: joinSentences(sentences), staleRead: null };
 }
 
-/** Name some nodes, or count them if they're many. @param {readonly string[]} ids @param {unknown} [subject] of the sentence */
-function names(ids, subject) {
+/**
+ * Name some nodes, or count them if they're many.
+ * @param {readonly string[]} ids @param {unknown} [subject] of the sentence. That node is called "itself"
+ */
+function nodeNames(ids, subject) {
+  if (ids.length > NAMED_MAX) return t("caption.nodes", {}, ids.length);
   const others = ids.filter((id) => id !== subject).sort(inOrder);
-  if (ids.length > NAMED) return t("caption.nodes", {}, ids.length);
-  return listed(
-    others.length < ids.length ? [...others, t(others.length ? "caption.also_itself" : "caption.itself")] : others,
-  );
+  if (others.length === ids.length) return listed(others);
+  return listed([...others, t(others.length ? "caption.also_itself" : "caption.itself")]);
 }
 
 /** Say something about some nodes; "": there are none. @param {string} code @param {readonly string[]} ids */
-function about(code, ids, /** @type {Facts} */ facts = {}) {
-  return ids.length ? t(code, { ...facts, nodes: names(ids, facts.subject) }, ids.length) : "";
+function aboutNodes(code, ids, /** @type {Facts} */ facts = {}) {
+  return ids.length ? t(code, { ...facts, nodes: nodeNames(ids, facts.subject) }, ids.length) : "";
 }
 
-/** @param {NodeCard[]} nodes @param {(node: NodeCard) => unknown} fits */
-const idsOf = (nodes, fits) => nodes.filter(fits).map(({ id }) => id);
+/** @param {NodeCard[]} nodes @param {(node: NodeCard) => unknown} matches */
+const idsWhere = (nodes, matches) => nodes.filter(matches).map(({ id }) => id);
 /** @param {NodeCard} node */
 const isDown = ({ state }) => state.status === "down";
 /** @param {NodeCard} node */
 const isRunning = ({ state }) => !["down", "frozen"].includes(state.status);
 /** @param {NodeCard[]} nodes */
-const areDown = (nodes) => about("caption.down", idsOf(nodes, isDown));
-/** Name a value within a sentence. @param {Value} value */
-const named = (value) => valuesText([value.text === TOMBSTONE ? { ...value, text: t("caption.tombstone") } : value]);
+const whoIsDown = (nodes) => aboutNodes("caption.down", idsWhere(nodes, isDown));
+/** Name a value and its version within a sentence. @param {Value} value */
+const valueName = (value) =>
+  valuesText([value.text === TOMBSTONE ? { ...value, text: t("caption.tombstone") } : value]);
+/** @param {Value} value */
+const nameWithoutVersion = (value) => valueName({ ...value, version: "" });
+/** Turn the code of an outcome into a sentence. @param {string} code */
+const reasonSentence = (code) => withPeriod(capitalized(textOr(`reason.${code}`, code)));
 
-/** Say which nodes are behind. @param {Picture} picture */
-function standing({ nodes, cluster, hasKeys, key, tie }) {
-  const having = (/** @type {NodeCard["standing"]} */ standing) => idsOf(nodes, (node) => node.standing === standing);
-  const held = nodes.filter((node) => node.standing !== "aside").map(({ values }) => valuesText(values));
+/** Say which nodes are behind, or have purged their tombstone. @param {Picture} picture */
+function whoIsBehind({ nodes, cluster, hasKeys, key, tie }) {
+  const behind = idsWhere(nodes, ({ standing }) => standing === "behind");
+  const purgers = idsWhere(nodes, ({ standing }) => standing === "purged");
+  const replicas = nodes.filter(({ standing }) => standing !== "aside");
+  const distinctValues = new Set(replicas.map(({ values }) => valuesText(values)));
+
+  let sentence;
+  if (purgers.length) sentence = aboutNodes("caption.have_purged", purgers);
   // Concurrent versions have no order, so no one can tell from them which node is behind.
-  const order = hasSiblings(cluster)
-    ? t(new Set(held).size > 1 ? "caption.differ" : "caption.agree")
-    : about("caption.behind", having("behind")) || t("caption.behind.zero");
-  const sentence = about("caption.have_purged", having("purged")) || order;
+  else if (hasSiblings(cluster)) sentence = t(distinctValues.size > 1 ? "caption.differ" : "caption.agree");
+  else sentence = aboutNodes("caption.behind", behind) || t("caption.behind.zero");
+
   return hasKeys ? t("caption.for_key", { key, sentence }) : joinSentences([sentence, tie && aboutTie(tie)]);
 }
 
-/** @param {Picture} picture @param {Operation} operation @param {boolean} suggests @returns {Caption} */
-function aboutOperation(picture, operation, suggests) {
+// Operations
+
+/**
+ * Return the caption of an operation. Its detail has room for two sentences, after the key if that isn't obvious.
+ * @param {Picture} picture @param {Operation} operation @param {boolean} suggests @returns {Caption}
+ */
+function operationCaption(picture, operation, suggests) {
   const { state, outcome } = operation;
+  const draft = draftOf(picture, operation, suggests);
+  const ranked = rankedSentences(picture, operation, draft);
+  const earlier = aboutEarlierOperation(picture, state.client);
+  const sentences = earlier ? [...ranked.slice(0, 1), earlier] : ranked.slice(0, 2);
+  const namesKey = sentences.length > 0 && (picture.hasKeys || state.key !== picture.key);
+
+  if (outcome === "ok" && !earlier && !namesKey) {
+    const splitBrain = splitBrainCaption(picture, operation);
+    if (splitBrain) return splitBrain;
+  }
+
   // A write gets its version from its coordinator.
   const values = outcome === "pending" && isHandled(picture, operation) ? operation.handled : operation.values;
-  const succeeded = state.applied !== undefined ? compared : reads(state.type) ? read : wrote;
-  const describe = outcome === "pending" ? pending : state.outcome !== "ok" ? failed : succeeded;
-  const [code, sentences, facts] = describe(picture, operation, factsOf(operation), suggests);
-  if (state.via && state.attempt > 1 && typeOf(state.type).datatype === "counter" && sendsParts(picture.cluster))
-    sentences.unshift(t("caption.resent"));
-  const earlier = picture.clients.find(({ id }) => id === state.client)?.earlier;
-  const known = factsOf(earlier ?? operation);
-  // The card shows the latest operation, even if an earlier one has just ended.
-  const ending = earlier?.state.applied === false ? "not_applied" : earlier?.state.outcome;
-  const aside = earlier && t(`caption.earlier.${ending}`, { ...known, what: t("caption.what", known) });
-  const session = aboutSession(picture, operation);
-  const more = session || (state.outcome === "ok" && aboutRivals(picture, operation));
-  const ranked = more ? [sentences.find(Boolean), more] : sentences;
-  const said = [...ranked.filter(Boolean).slice(0, aside ? 1 : 2), ...(aside ? [aside] : [])];
-  const key = said.length && (picture.hasKeys || state.key !== picture.key) && t("caption.key", { key: state.key });
-  const split = operation.outcome === "ok" && !aside && !key && aboutTwoLeaders(picture, operation);
-  if (split) return split;
-  const chips = values.length > 2 ? t("caption.siblings", {}, values.length) : listed(values.map(() => CHIP));
+  const headline = t(draft.code, {
+    ...factsOf(operation),
+    ...draft.facts,
+    values: values.length,
+    value: chipsFor(values),
+  });
+  const detail = [namesKey && t("caption.key", { key: state.key }), ...sentences];
+  const staleRead = operation.missed && !picture.isRushing ? operation.id : null;
+  return { ...caption(headline, detail, values), staleRead };
+}
+
+/** Return a CHIP for each value in a headline, or words if there are none or too many. @param {Value[]} values */
+function chipsFor(values) {
+  if (!values.length) return t("caption.nothing");
+  return values.length > 2 ? t("caption.siblings", {}, values.length) : listed(values.map(() => CHIP));
+}
+
+/** @param {Picture} picture @param {Operation} operation @param {boolean} suggests @returns {Draft} */
+function draftOf(picture, operation, suggests) {
+  const { state } = operation;
+  if (operation.outcome === "pending") return describePending(picture, operation);
+  if (state.outcome === "unknown") return describeUnknown(picture, operation);
+  if (state.outcome !== "ok") return describeFailure(picture, operation, suggests);
+  if (state.applied !== undefined) return describeCompareAndSet(operation);
+  return reads(state.type) ? describeRead(picture, operation) : describeWrite(picture, operation);
+}
+
+/**
+ * Return a draft's sentences, and those about a retry, a session, or a rival value. The most important comes first.
+ * @param {Picture} picture @param {Operation} operation @param {Draft} draft
+ */
+function rankedSentences(picture, operation, draft) {
+  const { via, attempt, type, outcome } = operation.state;
+  const mayCountTwice = via && attempt > 1 && typeOf(type).datatype === "counter" && sendsParts(picture.cluster);
+  const sentences = [mayCountTwice && t("caption.resent"), ...draft.sentences].filter(Boolean);
+  const second = aboutSession(picture, operation) || (outcome === "ok" && aboutRivals(picture, operation));
+  return second ? [...sentences.slice(0, 1), second] : sentences;
+}
+
+/**
+ * Say what became of an operation that overlaps a client's latest one, because the card doesn't show it; "": there's none.
+ * @param {Picture} picture @param {string} client
+ */
+function aboutEarlierOperation({ clients }, client) {
+  const earlier = clients.find(({ id }) => id === client)?.earlier;
+  if (!earlier) return "";
+  const facts = factsOf(earlier);
+  const ending = earlier.state.applied === false ? "not_applied" : earlier.state.outcome;
+  return t(`caption.earlier.${ending}`, { ...facts, what: t("caption.what", facts) });
+}
+
+/** Return the facts that any text about an operation can use. @param {Operation} operation */
+function factsOf({ state: { client, type, via }, by, values: [firstValue], have, needed, level = "", place }) {
   return {
-    ...caption(
-      t(code, { ...factsOf(operation), ...facts, values: values.length, value: chips || t("caption.nothing") }),
-      [key, ...said],
-      values,
-    ),
-    staleRead: operation.missed && !picture.isRushing ? operation.id : null,
+    type,
+    what: textOr(`caption.type.${type}`, type),
+    client: clientName(client),
+    // The coordinator or client that contacts the replicas.
+    hub: by ?? clientName(client),
+    via: via ?? "",
+    value: firstValue && !reads(type) ? nameWithoutVersion(firstValue) : "",
+    have,
+    needed: needed ?? "",
+    level,
+    place,
   };
 }
 
-/** @param {Operation} operation */
-function factsOf({ state: { client, type, via }, by, values: [first], have, needed, level = "", place }) {
-  const value = first && !reads(type) ? named({ ...first, version: "" }) : "";
-  const who = { client: clientName(client), hub: by ?? clientName(client), via: via ?? "" };
-  return { type, what: textOr(`caption.type.${type}`, type), ...who, value, have, needed: needed ?? "", level, place };
-}
+/** Return the leaders' cards. Unlike a coordinator's, they aren't for one client. @param {Picture} picture */
+const leaderCards = ({ coordinators }) => coordinators?.filter(({ client }) => !client) ?? [];
 
-/** Return the caption of two leaders that have each said OK to another value. @param {Picture} picture @param {Operation} operation */
-function aboutTwoLeaders(picture, operation) {
-  const writes = picture.coordinators?.flatMap(({ client, operation: one }) => (!client && one) || []) ?? [];
-  const areOk = writes.every(
+/**
+ * Return the caption of two leaders that have each said OK to another value; null: this operation isn't one of the two.
+ * @param {Picture} picture @param {Operation} operation
+ */
+function splitBrainCaption(picture, operation) {
+  const operations = leaderCards(picture).flatMap((card) => card.operation ?? []);
+  if (operations.length !== 2 || !operations.some(({ id }) => id === operation.id)) return null;
+
+  const areOkWrites = operations.every(
     ({ state, values }) => state.outcome === "ok" && !reads(state.type) && values.length === 1,
   );
-  const values = writes.flatMap((one) => one.values);
-  if (writes.length !== 2 || !areOk || !writes.some(({ id }) => id === operation.id)) return null;
-  if (values[0]?.text === values[1]?.text) return null;
+  const values = operations.flatMap((write) => write.values);
+  if (!areOkWrites || values[0]?.text === values[1]?.text) return null;
   return caption(t("caption.both_ok", { value: CHIP, newer: CHIP }), [aboutRivals(picture, operation)], values);
 }
 
-/** Say which value wins, if an operation's competes with one that no number tells apart. @param {Picture} picture @param {Operation} operation */
-function aboutRivals({ tie, coordinators }, { values, by }) {
-  const leaders = coordinators?.filter(({ client, isDown }) => !client && !isDown) ?? [];
-  const [newest, other] = leaders.toSorted((a, b) => Number(b.term) - Number(a.term));
-  if (by && other && Number(newest?.term) > Number(other.term))
-    return about(
-      "caption.two_leaders",
-      leaders.flatMap((one) => (one === newest ? [] : String(one.node))),
-      { node: String(newest?.node) },
-    );
-  return tie && values.some(({ text }) => [tie.winner.text, tie.loser.text].includes(text)) && aboutTie(tie);
+/**
+ * Say who wins if there are two leaders, or if an operation's value has the same version as another one; "": neither.
+ * @param {Picture} picture @param {Operation} operation
+ */
+function aboutRivals(picture, { values, by }) {
+  const leaders = leaderCards(picture).filter((card) => !card.isDown);
+  const [newest, second] = leaders.toSorted((a, b) => Number(b.term) - Number(a.term));
+  if (by && second && Number(newest.term) > Number(second.term)) {
+    const oldLeaders = leaders.filter((card) => card !== newest).map(({ node }) => String(node));
+    return aboutNodes("caption.two_leaders", oldLeaders, { node: String(newest.node) });
+  }
+
+  const { tie } = picture;
+  const isTied = tie && values.some(({ text }) => text === tie.winner.text || text === tie.loser.text);
+  return isTied ? aboutTie(tie) : "";
 }
 
-/** @param {NonNullable<Picture["tie"]>} tie */
+/** Say which of two values with the same version wins, and why. @param {NonNullable<Picture["tie"]>} tie */
 function aboutTie({ winner, loser, rule, writer }) {
-  const [first, second] = [winner, loser].map((value) => named({ ...value, version: "" }));
-  return t(`caption.tie.${rule}`, { winner: String(first), loser: String(second), writer });
+  return t(`caption.tie.${rule}`, { winner: nameWithoutVersion(winner), loser: nameWithoutVersion(loser), writer });
 }
 
-/** Say what a read's session has bought, and what it cost. @param {Picture} picture @param {Operation} operation */
+/** Say what a read's session has bought, and what it cost; "": nothing. @param {Picture} picture @param {Operation} operation */
 function aboutSession({ notes }, operation) {
   const { id, state, session } = operation;
-  const own = notes.filter(({ code, facts }) => facts.operation === id && code.startsWith("session_"));
-  const kind = state.code === "too_old" ? "too_old" : `${session}.${state.outcome}${own.length ? ".detour" : ""}`;
-  const code = own.at(-1)?.code === "session_switches" ? "switches" : kind;
-  return (
-    hasText(`caption.session.${code}`) && t(`caption.session.${code}`, { ...own.at(-1)?.facts, ...factsOf(operation) })
-  );
+  const lastNote = notes.findLast(({ code, facts }) => facts.operation === id && code.startsWith("session_"));
+
+  let code = `caption.session.${session}.${state.outcome}`;
+  if (lastNote?.code === "session_switches") code = "caption.session.switches";
+  else if (state.code === "too_old") code = "caption.session.too_old";
+  else if (lastNote) code += ".detour";
+
+  return hasText(code) ? t(code, { ...lastNote?.facts, ...factsOf(operation) }) : "";
 }
 
-/** Return where the replicas that an operation waits for have to be. @param {Operation} operation */
-const scopeOf = ({ level, place }) =>
-  !place ? "one_place" : isLocal(level) ? "local" : level === "EACH_QUORUM" ? "each" : "anywhere";
+/** Return in which data centers the replicas that an operation waits for have to be. @param {Operation} operation */
+function scopeOf({ level, place }) {
+  if (!place) return "one_place";
+  if (isLocal(level)) return "local";
+  return level === "EACH_QUORUM" ? "each" : "anywhere";
+}
 
-/** @param {Operation} operation */
+/** Return the name of an operation's current round. @param {Operation} operation */
 const phaseOf = ({ state, rounds, round }) => rounds?.[round] ?? (reads(state.type) ? "read" : "store");
 
 /** Return true if a coordinator that is up has an operation on its card. @param {Picture} picture @param {Operation} operation */
@@ -247,416 +345,607 @@ const isHandled = ({ coordinators }, { id, by }) =>
 const showsCount = (picture, operation) =>
   operation.needed !== null && (!operation.by || isHandled(picture, operation));
 
-/** Return the nodes whose answers counted, if the stage shows them all. @param {Picture} picture @param {Operation} operation */
-function countedIn(picture, operation) {
+/** Return the nodes whose answers counted; []: the stage doesn't show them all. @param {Picture} picture @param {Operation} operation */
+function visibleQuorum(picture, operation) {
   const { by, counted, state, received } = operation;
   // After a detour, these can be from an attempt whose answer the client didn't use.
-  if (state.via && by !== state.via && received?.some(({ node }) => !counted.includes(node))) return [];
-  const areHere = counted.every((id) => picture.nodes.some((node) => node.id === id));
-  return areHere && (!by || picture.areas.length || isHandled(picture, operation)) ? counted : [];
+  const tookDetour = state.via && by !== state.via;
+  if (tookDetour && received?.some(({ node }) => !counted.includes(node))) return [];
+
+  const areOnStage = counted.every((id) => picture.nodes.some((node) => node.id === id));
+  const areMarked = !by || picture.areas.length || isHandled(picture, operation);
+  return areOnStage && areMarked ? counted : [];
+}
+
+// Operations in progress
+
+/** @param {Picture} picture @param {Operation} operation @returns {Draft} */
+function describePending(picture, operation) {
+  const { state, by, decision, steps } = operation;
+  const facts = factsOf(operation);
+  if (state.via && !isHandled(picture, operation)) {
+    const code = reads(state.type) ? "caption.asks_via" : "caption.sends_via";
+    return { code, sentences: [aboutDetour(picture, operation) || t("caption.via.detail", facts)] };
+  }
+  if (operation.isUnavailable)
+    return { code: "caption.unavailable.answers", sentences: [t("caption.unavailable.why", facts)] };
+  if (operation.isHinted) return { code: "caption.hinted.answers", sentences: [t("caption.hinted", facts)] };
+
+  const hasCoordinatorDecided = by && decision !== "pending";
+  if (hasCoordinatorDecided) {
+    const namesQuorum = decision === "ok" && !steps && !picture.hidesThreshold;
+    const quorum = namesQuorum && aboutNodes("caption.heard", visibleQuorum(picture, operation), { subject: by });
+    return { code: "caption.answers", sentences: [quorum || t("caption.answers.detail", facts)] };
+  }
+  return steps ? describePaxosRound(picture, operation) : describeFanOut(picture, operation);
+}
+
+/** Say what an operation has just done about a node that doesn't answer; "": nothing. @param {Picture} picture @param {Operation} operation */
+function aboutDetour({ line }, { id }) {
+  return line?.note.facts.operation === id && DETOURS.has(line.note.code) ? sentenceOf(line.note) : "";
+}
+
+/** Say which replicas an operation has asked, and what it waits for. @param {Picture} picture @param {Operation} operation @returns {Draft} */
+function describeFanOut(picture, operation) {
+  const { nodes, cluster, hidesThreshold } = picture;
+  const { by, counted, holders, needed, level } = operation;
+  const facts = factsOf(operation);
+  const asked = idsWhere(nodes, ({ id }) => operation.asked.includes(id));
+  // A coordinator may know that all replicas are down, or those that it has asked may have left.
+  if (!asked.length) return { code: "caption.handles", sentences: [t("caption.waits", facts)] };
+
+  const isStoring = phaseOf(operation) === "store";
+  const isLeaderCopying = isStoring && protocolOf(cluster).has_leader && asked.length > 1;
+  const asksAll = asked.length === nodes.length && asked.length > 2;
+  const includesOwnDisk = isStoring && asksAll && by !== null && !isLeaderCopying && !level;
+  const awaited = nodes.filter(({ id }) => asked.includes(id) && !counted.includes(id) && !holders.includes(id));
+  const downCode = isStoring && !hidesThreshold ? "caption.will_miss" : "caption.down";
+  const remark =
+    aboutDetour(picture, operation) ||
+    aboutNodes(downCode, idsWhere(awaited, isDown)) ||
+    (includesOwnDisk && t("caption.own_disk"));
+  return {
+    code: fanOutCode(picture, operation, isLeaderCopying),
+    sentences: [remark, t(waitingCode(picture, operation, isLeaderCopying), facts, needed ?? 0)],
+    facts: {
+      targets: asksAll ? t("caption.all", {}, asked.length) : nodeNames(asked, by),
+      // A leader sends no copy to itself.
+      count: isLeaderCopying ? asked.length - 1 : asked.length,
+    },
+  };
 }
 
 /**
- * @typedef {(picture: Picture, operation: Operation, facts: Facts, suggests: boolean) => [string, unknown[], Facts?]}
- *   Describe return the code of the headline, the sentences of the detail with the most important first, and more facts for the headline
+ * Return the code of the headline that says what an operation sends to the replicas.
+ * @param {Picture} picture @param {Operation} operation @param {boolean} isLeaderCopying
  */
-
-/** @type {Describe} */
-function pending(picture, operation, facts) {
-  const { nodes, line, cluster, hidesThreshold } = picture;
-  const { id, state, by, counted, holders, needed, rounds, decision } = operation;
+function fanOutCode({ cluster }, operation, isLeaderCopying) {
   const phase = phaseOf(operation);
-  const detour = line?.note.facts.operation === id && DETOURS.has(line.note.code) && sentenceOf(line.note);
-  if (state.via && !isHandled(picture, operation))
-    return [`caption.${reads(state.type) ? "asks" : "sends"}_via`, [detour || t("caption.via.detail", facts)]];
-  if (operation.isUnavailable) return ["caption.unavailable.answers", [t("caption.unavailable.why", facts)]];
-  if (operation.isHinted) return ["caption.hinted.answers", [t("caption.hinted", facts)]];
-  if (by && decision !== "pending") {
-    const enough =
-      decision === "ok" &&
-      !operation.steps &&
-      about("caption.heard", hidesThreshold ? [] : countedIn(picture, operation), { subject: by });
-    return ["caption.answers", [enough || t("caption.answers.detail", facts)]];
-  }
-  if (operation.steps) return transacts(picture, operation, facts, false);
-  const asked = idsOf(nodes, ({ id }) => operation.asked.includes(id));
-  // A coordinator may know that all replicas are down, or those that it has asked may have left.
-  if (!asked.length) return ["caption.handles", [t("caption.waits", facts)]];
-  const absent = nodes.filter(({ id }) => asked.includes(id) && !counted.includes(id) && !holders.includes(id));
-  const down = about(`caption.${phase === "store" && !hidesThreshold ? "will_miss" : "down"}`, idsOf(absent, isDown));
-  const isAll = asked.length === nodes.length && asked.length > 2;
-  const targets = isAll ? t("caption.all", {}, asked.length) : names(asked, by);
-  const goal = `${phase === "read" && hasSiblings(cluster) ? "collect" : phase}.detail`;
-  const rule = operation.level && phase !== "ask" ? `level.${scopeOf(operation)}` : "coordinates";
-  const isLed = protocolOf(cluster).has_leader && phase === "store" && asked.length > 1;
-  const wait = !showsCount(picture, operation)
-    ? "waits"
-    : !by
-      ? goal
-      : isLed && counted.includes(by)
-        ? "copies.detail"
-        : rule;
-  const isOwn = phase === "store" && !isLed && isAll && by !== null && !operation.level;
-  const isWhole = merges(cluster) && !sendsParts(cluster);
-  const store = isWhole ? "store_whole" : rounds ? "store_second" : isLed ? "copies" : "store";
-  return [
-    `caption.${phase === "store" ? store : phase}`,
-    [detour || down || (isOwn && t("caption.own_disk")), t(`caption.${wait}`, facts, needed ?? 0)],
-    { targets, count: asked.length - Number(isLed) },
-  ];
+  if (phase !== "store") return `caption.${phase}`;
+  if (merges(cluster) && !sendsParts(cluster)) return "caption.store_whole";
+  if (operation.rounds) return "caption.store_second";
+  return isLeaderCopying ? "caption.copies" : "caption.store";
 }
 
-/** Describe a round of Paxos, and a rival that it has just beaten. @type {Describe} */
-function transacts({ toBallot, coordinators }, operation, facts) {
+/**
+ * Return the code of the sentence that says which answers an operation waits for.
+ * @param {Picture} picture @param {Operation} operation @param {boolean} isLeaderCopying
+ */
+function waitingCode(picture, operation, isLeaderCopying) {
+  const { by, counted, level } = operation;
+  const phase = phaseOf(operation);
+  if (!showsCount(picture, operation)) return "caption.waits";
+  if (!by)
+    return phase === "read" && hasSiblings(picture.cluster) ? "caption.collect.detail" : `caption.${phase}.detail`;
+  if (isLeaderCopying && counted.includes(by)) return "caption.copies.detail";
+  return level && phase !== "ask" ? `caption.level.${scopeOf(operation)}` : "caption.coordinates";
+}
+
+/** @param {Picture} picture @param {Operation} operation @returns {Draft} */
+function describePaxosRound(picture, operation) {
   const step = operation.steps?.at(-1);
-  const known = { ...facts, ...ballotOf(operation, toBallot) };
-  const code = `caption.paxos.${step === "back_off" && known.count ? "rejected" : step}`;
-  const sameKey = coordinators?.filter((card) => card.operation?.state.key === operation.state.key);
-  const rival = sameKey?.find(
-    (card) =>
-      card.operation !== operation &&
-      !card.isDown &&
-      card.operation?.decision === "pending" &&
-      card.operation.steps?.at(-1) === "back_off",
-  )?.operation;
-  const lost = rival && ballotOf(rival, toBallot);
+  const facts = { ...factsOf(operation), ...ballotFacts(picture, operation) };
+  const isRejected = step === "back_off" && facts.count > 0;
   // Once a value is chosen, the rival's loss is old news.
-  const aside = step !== "commit" && lost?.count && withPeriod(t("caption.paxos.rejected", lost, lost.count));
-  const winner =
-    step === "back_off" &&
-    sameKey?.find((card) => card.operation && ballotOf(card.operation, toBallot).ballot === known.rival);
-  return [
-    code,
-    [
-      // One node can coordinate both transactions.
-      aside ||
-        (winner &&
-          winner.node !== operation.by &&
-          t("caption.paxos.rival", { ballot: known.rival, node: String(winner.node) })),
-      t(`caption.paxos.${step}.detail`, known),
-    ],
-    known,
-  ];
+  const loser = step !== "commit" && aboutLosingRival(picture, operation);
+  const winner = step === "back_off" && aboutWinningRival(picture, operation);
+  return {
+    code: `caption.paxos.${isRejected ? "rejected" : step}`,
+    sentences: [loser || winner, t(`caption.paxos.${step}.detail`, facts)],
+    facts,
+  };
 }
 
-/** Return a transaction's ballot, the nodes that have rejected it, and their promises. @param {Operation} operation @param {Picture["toBallot"]} toBallot */
-function ballotOf({ ballots = [], replies, state }, toBallot) {
-  const rejecting = replies.filter(({ promised }) => promised);
-  const [ballot = "", ...rivals] = [ballots.at(-1), ...rejecting.map(({ promised }) => promised)].map((one) =>
-    one ? toBallot(one, state.key).text : "",
-  );
-  const nodes = names(rejecting.map(({ node }) => node));
-  return { ballot, rival: listed([...new Set(rivals)]), nodes, count: rejecting.length };
+/** Return the coordinators' cards that have an operation on a key. @param {Picture} picture @param {string} key */
+const cardsWithKey = ({ coordinators }, key) => coordinators?.filter((card) => card.operation?.state.key === key) ?? [];
+
+/** Say which nodes have rejected another transaction on the same key; "": none. @param {Picture} picture @param {Operation} operation */
+function aboutLosingRival(picture, operation) {
+  const rivals = cardsWithKey(picture, operation.state.key)
+    .filter((card) => card.operation !== operation && !card.isDown)
+    .map((card) => card.operation);
+  const loser = rivals.find((rival) => rival?.decision === "pending" && rival.steps?.at(-1) === "back_off");
+  if (!loser) return "";
+  const facts = ballotFacts(picture, loser);
+  return facts.count ? withPeriod(t("caption.paxos.rejected", facts, facts.count)) : "";
 }
 
-/** @type {Describe} */
-function wrote(picture, operation, facts) {
-  const counted = countedIn(picture, operation);
-  const text = valuesText(operation.values);
+/** Say which other node has the ballot that beat a transaction; "": none. @param {Picture} picture @param {Operation} operation */
+function aboutWinningRival(picture, operation) {
+  const ballot = ballotFacts(picture, operation).rival;
+  const cards = cardsWithKey(picture, operation.state.key);
+  const winner = cards.find((card) => card.operation && ballotFacts(picture, card.operation).ballot === ballot);
+  // One node can coordinate both transactions.
+  if (!winner || winner.node === operation.by) return "";
+  return t("caption.paxos.rival", { ballot, node: String(winner.node) });
+}
+
+/**
+ * Return a transaction's ballot, the nodes that have rejected it, and the rival ballots that they had promised.
+ * @param {Picture} picture @param {Operation} operation
+ */
+function ballotFacts({ toBallot }, { ballots = [], replies, state }) {
+  const ballot = ballots.at(-1);
+  const rejectingNodes = replies.filter(({ promised }) => promised).map(({ node }) => node);
+  const rivals = replies.flatMap(({ promised }) => (promised ? toBallot(promised, state.key).text : []));
+  return {
+    ballot: ballot ? toBallot(ballot, state.key).text : "",
+    rival: listed([...new Set(rivals)]),
+    nodes: nodeNames(rejectingNodes),
+    count: rejectingNodes.length,
+  };
+}
+
+// Writes that are OK
+
+/** @param {Picture} picture @param {Operation} write @returns {Draft} */
+function describeWrite(picture, write) {
+  const facts = factsOf(write);
+  const quorum = visibleQuorum(picture, write);
+  const acksCode = quorum.length === write.needed ? "caption.enough" : "caption.acknowledged";
+  const acks = write.isHinted ? t("caption.hinted", facts) : aboutNodes(acksCode, quorum, facts);
+  const local = scopeOf(write) === "local" && !picture.hidesThreshold && t("caption.level.near_write", facts);
+  return { code: "caption.ok", sentences: [local, acks, ...aboutHints(picture, write)] };
+}
+
+/** Say which nodes get no hint of a write, and which store one. @param {Picture} picture @param {Operation} write */
+function aboutHints({ nodes, notes }, write) {
+  const noHintNotes = notes.filter(({ code, facts }) => code === "no_hint" && facts.operation === write.id);
+  const unhinted = idsWhere(nodes, ({ id }) => noHintNotes.some(({ facts }) => facts.node === id));
+
+  const text = valuesText(write.values);
   const hintsOn = (/** @type {NodeCard} */ { hints }) => hints.filter(({ value }) => valuesText([value]) === text);
-  const hinted = idsOf(picture.nodes, (node) => hintsOn(node).length);
-  const targets = picture.nodes.flatMap(hintsOn).map(({ target }) => target);
-  const acks = about(`caption.${counted.length === operation.needed ? "enough" : "acknowledged"}`, counted, facts);
-  const unhinted = idsOf(picture.nodes, ({ id }) =>
-    picture.notes.some(
-      ({ code, facts }) => code === "no_hint" && facts.operation === operation.id && facts.node === id,
-    ),
-  );
-  const isNear = scopeOf(operation) === "local" && !picture.hidesThreshold;
-  const more = [
-    about("caption.no_hint", unhinted),
-    about(`caption.${operation.level ? "hints_for" : "hints"}`, hinted, { targets: names([...new Set(targets)]) }),
+  const holders = idsWhere(nodes, (node) => hintsOn(node).length);
+  const targets = new Set(nodes.flatMap(hintsOn).map(({ target }) => target));
+  return [
+    aboutNodes("caption.no_hint", unhinted),
+    aboutNodes(write.level ? "caption.hints_for" : "caption.hints", holders, { targets: nodeNames([...targets]) }),
   ];
-  const near = isNear && t("caption.level.near_write", facts);
-  return ["caption.ok", [near, operation.isHinted ? t("caption.hinted", facts) : acks, ...more]];
 }
 
-/** @type {Describe} */
-function compared(_, { state: { applied, expected }, steps, values }, facts) {
-  const rounds = steps?.filter((step) => step !== "back_off").length;
-  const how = rounds ? t("caption.paxos.cost", {}, rounds) : applied && t("caption.applied.unguarded");
-  const known = { ...facts, expected: expected ?? "" };
-  if (applied) return ["caption.applied", [t("caption.applied.detail", known), how]];
-  const found = values.length && values[0]?.text !== TOMBSTONE ? "" : "_empty";
-  return [`caption.not_applied${found}`, [t("caption.not_applied.detail", known), how]];
+/** @param {Operation} operation @returns {Draft} */
+function describeCompareAndSet(operation) {
+  const { state, steps, values } = operation;
+  const facts = { ...factsOf(operation), expected: state.expected ?? "" };
+  const paxosRounds = steps?.filter((step) => step !== "back_off").length;
+  const cost = paxosRounds && t("caption.paxos.cost", {}, paxosRounds);
+  if (state.applied)
+    return {
+      code: "caption.applied",
+      sentences: [t("caption.applied.detail", facts), cost || t("caption.applied.unguarded")],
+    };
+
+  const foundValue = values.length > 0 && values[0].text !== TOMBSTONE;
+  const code = foundValue ? "caption.not_applied" : "caption.not_applied_empty";
+  return { code, sentences: [t("caption.not_applied.detail", facts), cost] };
 }
 
-/** @type {Describe} */
-function failed(picture, operation, facts, suggests) {
-  const { hidesThreshold, nodes, sides, coordinators, cluster } = picture;
-  const { state, by, replies, counted, have } = operation;
+// Operations that aren't OK
+
+/** Return the nodes that show a write's value. @param {Picture} picture @param {Operation} write */
+function visibleHolders({ nodes, cluster }, { holders, values }) {
   // A value that has expired is still the same write's record, but it's a tombstone now.
   const hasValue = (/** @type {NodeCard} */ node) =>
-    merges(picture.cluster) || node.values.some(({ text }) => text === operation.values[0]?.text);
-  const showing = idsOf(nodes, (node) => operation.holders.includes(node.id) && hasValue(node));
-  const [phase, needed] = [phaseOf(operation), operation.needed ?? 0];
-  if (state.outcome === "unknown")
-    return [
-      "caption.unknown",
-      [
-        t(state.code === "interrupted" ? "caption.interrupted" : "caption.unknown.detail", facts),
-        about("caption.stored", showing, facts),
-      ],
-    ];
-  const [leader] = coordinators ?? [];
+    merges(cluster) || node.values.some(({ text }) => text === values[0]?.text);
+  return idsWhere(nodes, (node) => holders.includes(node.id) && hasValue(node));
+}
+
+/** @param {Picture} picture @param {Operation} operation @returns {Draft} */
+function describeUnknown(picture, operation) {
+  const facts = factsOf(operation);
+  const reason = t(operation.state.code === "interrupted" ? "caption.interrupted" : "caption.unknown.detail", facts);
+  const copies = aboutNodes("caption.stored", visibleHolders(picture, operation), facts);
+  return { code: "caption.unknown", sentences: [reason, copies] };
+}
+
+/** @param {Picture} picture @param {Operation} operation @param {boolean} suggests @returns {Draft} */
+function describeFailure(picture, operation, suggests) {
+  const { nodes, cluster } = picture;
+  const { state, steps } = operation;
+  const facts = factsOf(operation);
+  const [leader] = leaderCards(picture);
   const up = nodes.filter(isRunning).length;
-  if (state.code === "no_leader" && leader?.isDown && !leader.client && up) {
+
+  if (state.code === "no_leader" && leader?.isDown && up > 0) {
     const advice = suggests && !cluster.failover_us && t("caption.leader_down.try");
-    return [
-      "caption.fails.although",
-      [t("caption.leader_down", { ...facts, node: String(leader.node) }), advice],
-      { up, all: nodes.length, count: up },
-    ];
+    return {
+      code: "caption.fails.although",
+      sentences: [t("caption.leader_down", { ...facts, node: String(leader.node) }), advice],
+      facts: { up, all: nodes.length, count: up },
+    };
   }
-  if (state.code === "too_old") return ["caption.fails", [tooOld(picture, operation, facts)]];
+  if (state.code === "too_old") return { code: "caption.fails", sentences: [whyTooOld(picture, operation)] };
   if (operation.isUnavailable) {
     // An earlier attempt may have reached replicas through another coordinator.
     const isUnsent = !reads(state.type) && state.attempt === 1 && !operation.holders.length;
-    return ["caption.unavailable", [t("caption.unavailable.why", facts), isUnsent && t("caption.unavailable.unsent")]];
+    return {
+      code: "caption.unavailable",
+      sentences: [t("caption.unavailable.why", facts), isUnsent && t("caption.unavailable.unsent")],
+    };
   }
-  if (operation.steps) {
-    const isOpen =
-      !reads(state.type) &&
-      (operation.steps.includes("propose") || state.code === "preempted") &&
-      t("caption.paxos.open");
-    return ["caption.fails", [withPeriod(capitalized(textOr(`reason.${state.code}`, state.code))), isOpen]];
+  if (steps) {
+    const mayStillApply = !reads(state.type) && (steps.includes("propose") || state.code === "preempted");
+    return { code: "caption.fails", sentences: [reasonSentence(state.code), mayStillApply && t("caption.paxos.open")] };
   }
-  if (operation.isConfirmed) return ["caption.fails", [t("caption.unconfirmed", facts)]];
-  const having = (/** @type {string[]} */ ...all) =>
-    replies.flatMap((one) => (all.includes(one.status) ? one.node : []));
-  const refused = having("refused");
-  const isStillDown = refused.every((id) => idsOf(nodes, isDown).includes(id));
-  const side = sides.find((one) => [...one.nodes, ...one.clients].includes(by ?? state.client));
-  const isCutOff = side && side.nodes.length < needed && counted.every((id) => side.nodes.includes(id));
-  const isBeyond = side && !refused.length && !having("missing").some((id) => side.nodes.includes(id));
-  // Only a card has sockets that show who was silent.
-  const reason =
-    (state.code === "timeout" && isCutOff && t("caption.cut_off", facts)) ||
-    (state.code === "timeout" && !state.via && isBeyond && about("caption.beyond_cut", having("missing"))) ||
-    (state.code === "timeout" && !state.via && about("caption.silent", having("missing", "late", "refused"))) ||
-    (state.code === "quorum_impossible" && isStillDown && about("caption.down", refused)) ||
-    withPeriod(capitalized(textOr(`reason.${state.code}`, state.code)));
+  if (operation.isConfirmed) return { code: "caption.fails", sentences: [t("caption.unconfirmed", facts)] };
+  return describeMissingQuorum(picture, operation);
+}
+
+/** Say why too few nodes have answered, and what became of the value. @param {Picture} picture @param {Operation} operation @returns {Draft} */
+function describeMissingQuorum(picture, operation) {
+  const { state, by, have, needed } = operation;
+  const facts = factsOf(operation);
+  const phase = phaseOf(operation);
+  const holders = visibleHolders(picture, operation);
+  const isUnsent = ["ask", "compare"].includes(phase) && !state.via;
   // What a failed write leaves behind can be the answer to an open question.
-  const stays = about("caption.stays", hidesThreshold ? [] : showing, facts);
-  const rest = ["ask", "compare"].includes(phase) && !state.via ? t("caption.unsent", facts) : stays;
-  const isCounted = showsCount(picture, operation) && have < needed && state.via === by;
-  if (isCounted && isCutOff && state.code === "timeout" && !by && phase !== "write_back") {
-    const [other] = sides.find(({ canWrite }) => canWrite)?.clients ?? [];
-    const more = [
-      (phase === "store" && about("caption.fails.stays", showing, facts)) || rest,
-      other && t("caption.fails.other_side", { other: clientName(other) }),
-    ];
-    return ["caption.fails.cut", [t("caption.fails.count", facts), joinSentences(more)]];
+  const revealedHolders = picture.hidesThreshold ? [] : holders;
+  const valueFate = isUnsent ? t("caption.unsent", facts) : aboutNodes("caption.stays", revealedHolders, facts);
+
+  const showsShortfall = showsCount(picture, operation) && have < (needed ?? 0) && state.via === by;
+  const isClientCutOff = !by && state.code === "timeout" && isCutOff(picture, operation);
+  if (showsShortfall && isClientCutOff && phase !== "write_back") {
+    const otherClient = picture.sides.find(({ canWrite }) => canWrite)?.clients[0];
+    const copies = phase === "store" && aboutNodes("caption.fails.stays", holders, facts);
+    const otherSide = otherClient && t("caption.fails.other_side", { other: clientName(otherClient) });
+    return {
+      code: "caption.fails.cut",
+      sentences: [t("caption.fails.count", facts), joinSentences([copies || valueFate, otherSide])],
+    };
   }
-  return [isCounted ? `caption.fails.${phase}` : "caption.fails", [reason, rest]];
+
+  const reason = whoDidNotAnswer(picture, operation) || reasonSentence(state.code);
+  return { code: showsShortfall ? `caption.fails.${phase}` : "caption.fails", sentences: [reason, valueFate] };
 }
 
-/** Say why a session has turned down all replies. @param {Picture} picture @param {Operation} operation @param {Facts} facts */
-function tooOld({ toValue }, { state, replies }, facts) {
-  const had = state.via ? [] : replies.filter(({ status }) => status === "counted");
-  const values = new Set(had.map(({ value }) => (value ? named(value) : t("caption.nothing"))));
-  const version = state.at_least && toValue("", state.at_least).version;
-  const known = { ...facts, older: listed([...values]), version: version ?? "" };
-  return (
-    (version &&
-      about(
-        "caption.too_old",
-        had.map(({ node }) => node),
-        known,
-      )) ||
-    withPeriod(capitalized(t("reason.too_old")))
+/** Return the side of a partition from which an operation contacts the replicas. @param {Picture} picture @param {Operation} operation */
+const sideOf = ({ sides }, { by, state }) =>
+  sides.find((side) => [...side.nodes, ...side.clients].includes(by ?? state.client));
+
+/** Return true if an operation has only heard from its own side, which is too small for a quorum. @param {Picture} picture @param {Operation} operation */
+function isCutOff(picture, operation) {
+  const side = sideOf(picture, operation);
+  if (!side) return false;
+  return side.nodes.length < (operation.needed ?? 0) && operation.counted.every((id) => side.nodes.includes(id));
+}
+
+/** Say which nodes were down, silent, or beyond a cut; "": the stage doesn't show that. @param {Picture} picture @param {Operation} operation */
+function whoDidNotAnswer(picture, operation) {
+  const { state, replies } = operation;
+  const nodesWith = (/** @type {Reply["status"][]} */ ...statuses) =>
+    replies.filter(({ status }) => statuses.includes(status)).map(({ node }) => node);
+  const refused = nodesWith("refused");
+  const missing = nodesWith("missing");
+
+  if (state.code === "quorum_impossible") {
+    const areStillDown = refused.every((id) => idsWhere(picture.nodes, isDown).includes(id));
+    return areStillDown ? aboutNodes("caption.down", refused) : "";
+  }
+  if (state.code !== "timeout") return "";
+  if (isCutOff(picture, operation)) return t("caption.cut_off", factsOf(operation));
+  // Only a client that asks the replicas itself has sockets that show who was silent.
+  if (state.via) return "";
+
+  const side = sideOf(picture, operation);
+  const areBeyondCut = side && missing.length > 0 && !missing.some((id) => side.nodes.includes(id));
+  if (areBeyondCut && !refused.length) return aboutNodes("caption.beyond_cut", missing);
+  return aboutNodes("caption.silent", nodesWith("missing", "late", "refused"));
+}
+
+/** Say why a session has turned down all replies. @param {Picture} picture @param {Operation} read */
+function whyTooOld({ toValue }, read) {
+  const { via, at_least } = read.state;
+  const replies = read.replies.filter(({ status }) => status === "counted");
+  const version = at_least && toValue("", at_least).version;
+  if (via || !version || !replies.length) return reasonSentence("too_old");
+
+  const nodes = replies.map(({ node }) => node);
+  const olderValues = new Set(replies.map(({ value }) => (value ? valueName(value) : t("caption.nothing"))));
+  return aboutNodes("caption.too_old", nodes, { ...factsOf(read), older: listed([...olderValues]), version });
+}
+
+// Reads that are OK
+
+/** Return the draft of a read whose headline only names its value. @param {unknown[]} sentences @returns {Draft} */
+const plainRead = (...sentences) => ({ code: "caption.reads", sentences });
+
+/** @param {Picture} picture @param {Operation} read @returns {Draft} */
+function describeRead(picture, read) {
+  const { state, values, missed } = read;
+  if (missed) return describeStaleRead(picture, read, missed);
+  if (merges(picture.cluster)) return describeMergedRead(picture, read);
+
+  const quorum = visibleQuorum(picture, read);
+  const repairs = aboutRepairs(picture, read);
+  if (read.isConfirmed) return plainRead(aboutNodes("caption.confirmed", quorum, factsOf(read)));
+  if (values.length > 1) return plainRead(t("caption.siblings.detail", factsOf(read)), repairs);
+  if (!values.length)
+    return plainRead(aboutNodes(state.version ? "caption.deleted" : "caption.empty", quorum), repairs);
+
+  const write = picture.areas[0]?.operation;
+  const showsItsWrite = write && write.id === state.write && visibleQuorum(picture, write).length > 0;
+  if (showsItsWrite && quorum.length) return describeOverlap(picture, write, read);
+  return plainRead(aboutNodes("caption.newest", quorum), repairs);
+}
+
+/** Say which nodes a read repairs, if that's the latest news. @param {Picture} picture @param {Operation} read */
+function aboutRepairs({ line, notes }, read) {
+  if (line?.note.code !== "repairs") return "";
+  const nodes = notes.filter(({ code }) => code === "repairs").map(({ facts }) => String(facts.node));
+  return aboutNodes("caption.repairs", [...new Set(nodes)], factsOf(read));
+}
+
+/**
+ * Say why a read didn't return a newer value.
+ * @param {Picture} picture @param {Operation} read @param {NonNullable<Operation["missed"]>} missed @returns {Draft}
+ */
+function describeStaleRead(picture, read, missed) {
+  const { areas, shared, nodes } = picture;
+  const facts = { ...factsOf(read), newer: valueName(missed.value), other: clientName(missed.client) };
+  const follower = nodes.find(({ id, state }) => id === read.state.via && state.role === "follower");
+  if (follower?.lag && isRunning(follower) && missed.reason === "missed")
+    return {
+      code: "caption.lags",
+      sentences: [t(`caption.why.${missed.isInFlight ? "in_flight" : "missed"}`, { ...facts, node: follower.id })],
+      facts: { node: follower.id, count: follower.lag },
+    };
+
+  const quorum = visibleQuorum(picture, read);
+  const purgers = quorum.filter((id) => missed.purgers.includes(id));
+  const reason =
+    aboutNodes("caption.why.purged", purgers, facts) ||
+    (missed.reason === "missed" && aboutNodes("caption.why.lacked", quorum, facts)) ||
+    t(`caption.why.${missed.reason}`, facts);
+
+  const missedLocally = scopeOf(read) === "local" && ["missed", "inversion"].includes(missed.reason);
+  const areQuorumsApart = areas.length === 2 && !shared.length;
+  const remark =
+    aboutRepairs(picture, read) ||
+    (missedLocally && t("caption.level.near_read", factsOf(read))) ||
+    (areQuorumsApart && t("caption.apart"));
+  return { code: `caption.${read.outcome}`, sentences: [reason, remark] };
+}
+
+/**
+ * Say whether a read has found a write thanks to a node in both of their quorums.
+ * @param {Picture} picture @param {Operation} write @param {Operation} read @returns {Draft}
+ */
+function describeOverlap(picture, write, read) {
+  const { shared, nodes, hidesThreshold } = picture;
+  const { counted, replies, values } = read;
+  const source = aboutNodes("caption.newest", counted);
+  const repairs = aboutRepairs(picture, read);
+  if (!shared.length) return plainRead(source, repairs || t("caption.apart.luck"));
+
+  const freshReplies = replies.filter(
+    ({ node, value }) => counted.includes(node) && value?.version === values[0].version,
   );
+  // A node that has lost its disk is in both quorums, but the value came from elsewhere.
+  if (!freshReplies.some(({ node }) => shared.includes(node))) return plainRead(source, repairs);
+
+  const coordinator = nodes.find(({ id }) => id === read.by);
+  const isCoordinatorBehind = coordinator?.standing === "behind" && counted.includes(coordinator.id);
+  const sentences = isCoordinatorBehind
+    ? [aboutNodes("caption.in_both", shared), repairs || t("caption.hub_behind", { node: coordinator.id })]
+    : [aboutNodes("caption.shared", shared), repairs || (!hidesThreshold && overlapRule(picture, write, read))];
+  // One node isn't a quorum.
+  if (counted.length === 1) return plainRead(...sentences);
+
+  const isDecisive = freshReplies.length < counted.length && freshReplies.every(({ node }) => shared.includes(node));
+  return { code: `caption.overlap.${isDecisive ? "because" : "and"}`, sentences };
 }
 
-/** @type {Describe} */
-function read(picture, operation, facts) {
-  const { state, outcome, values, replies, missed } = operation;
-  const counted = countedIn(picture, operation);
-  const { areas, shared, notes, line, nodes, cluster, hidesThreshold } = picture;
-  const [write, own] = areas.map(({ operation }) => operation);
-  const repaired = notes.filter((note) => note.code === "repairs" && line?.note.code === note.code);
-  const repairs = about("caption.repairs", [...new Set(repaired.map((note) => String(note.facts.node)))], facts);
-  if (missed) {
-    const known = { ...facts, newer: named(missed.value), other: clientName(missed.client) };
-    const purgers = counted.filter((id) => missed.purgers.includes(id));
-    const follower = nodes.find(({ id, state }) => id === operation.state.via && state.role === "follower");
-    if (follower?.lag && isRunning(follower) && missed.reason === "missed")
-      return [
-        "caption.lags",
-        [t(`caption.why.${missed.isInFlight ? "in_flight" : "missed"}`, { ...known, node: follower.id })],
-        { node: follower.id, count: follower.lag },
-      ];
-    const why =
-      about("caption.why.purged", purgers, known) ||
-      (missed.reason === "missed" && about("caption.why.lacked", counted, known)) ||
-      t(`caption.why.${missed.reason}`, known);
-    const near =
-      scopeOf(operation) === "local" &&
-      ["missed", "inversion"].includes(missed.reason) &&
-      t("caption.level.near_read", facts);
-    return [`caption.${outcome}`, [why, repairs || near || (own && !shared.length && t("caption.apart"))]];
-  }
-  const [value] = values;
-  if (merges(cluster)) return merged(cluster, operation, repairs);
-  if (operation.isConfirmed) return ["caption.reads", [about("caption.confirmed", counted, facts)]];
-  if (values.length > 1) return ["caption.reads", [t("caption.siblings.detail", facts), repairs]];
-  if (!value) return ["caption.reads", [about(`caption.${state.version ? "deleted" : "empty"}`, counted), repairs]];
-  const source = about("caption.newest", counted);
-  if (!write || write.id !== state.write || !source || !countedIn(picture, write).length)
-    return ["caption.reads", [source, repairs]];
-  if (!shared.length) return ["caption.reads", [source, repairs || t("caption.apart.luck")]];
-  const fresh = replies.filter((reply) => counted.includes(reply.node) && reply.value?.version === value.version);
-  // A node that has lost its disk is in both quorums, but the value came from elsewhere.
-  if (!fresh.some(({ node }) => shared.includes(node))) return ["caption.reads", [source, repairs]];
-  const isDecisive = fresh.length < counted.length && fresh.every(({ node }) => shared.includes(node));
+/** Say whether two quorums had to overlap, or only happened to. @param {Picture} picture @param {Operation} write @param {Operation} read */
+function overlapRule({ cluster, nodes }, write, read) {
+  const local = localOverlap(cluster, write, read);
+  if (local) return t("caption.always_local", local);
+
+  const w = write.counted.length;
+  const r = read.counted.length;
+  const markedReplicas = nodes.filter(({ isHome }) => isHome).length;
   // Fallback nodes aren't among the n replicas, so a sloppy quorum can be anywhere.
-  const n = (!cluster.sloppy && idsOf(nodes, ({ isHome }) => isHome).length) || nodes.length;
-  const sizes = { w: write.counted.length, r: counted.length, n };
-  const isSure = sizes.w + sizes.r > (cluster.sloppy ? n : cluster.n);
-  const local = localOverlap(cluster, write, operation);
-  const total = !isSure ? "luck" : sizes.w + sizes.r > n ? "always" : "always_unnumbered";
-  const rule = local ? "always_local" : total;
-  const hub = nodes.find(({ id }) => id === operation.by);
-  const isHubBehind =
-    hub?.standing === "behind" && counted.includes(hub.id) && t("caption.hub_behind", { node: hub.id });
-  const sentences = [
-    about(isHubBehind ? "caption.in_both" : "caption.shared", shared),
-    repairs || isHubBehind || (!hidesThreshold && t(`caption.${rule}`, local ?? sizes)),
-  ];
-  // One node isn't a quorum.
-  if (counted.length === 1) return ["caption.reads", sentences];
-  return [`caption.overlap.${isDecisive ? "because" : "and"}`, sentences];
+  const n = cluster.sloppy || !markedReplicas ? nodes.length : markedReplicas;
+  const isGuaranteed = w + r > (cluster.sloppy ? n : cluster.n);
+  if (!isGuaranteed) return t("caption.luck", { w, r, n });
+  return t(w + r > n ? "caption.always" : "caption.always_unnumbered", { w, r, n });
 }
 
 /**
  * Describe a read of a counter or a set: what it lacks or has too much of, and how its value came about.
- * @param {Picture["cluster"]} cluster @param {Operation} operation @param {string} repairs @returns {ReturnType<Describe>}
+ * @param {Picture} picture @param {Operation} read @returns {Draft}
  */
-function merged(cluster, { wrong, values }, repairs) {
-  const { datatype, merge } = cluster;
-  const rule = values.length && t(`caption.merge.${hasSiblings(cluster) ? `${datatype}_${merge}` : "lww"}`);
-  if (!wrong || !hasText(`caption.${wrong.code}`)) return ["caption.reads", [rule, repairs]];
+function describeMergedRead(picture, read) {
+  const { cluster } = picture;
+  const { wrong, values } = read;
+  const merge = hasSiblings(cluster) ? `${cluster.datatype}_${cluster.merge}` : "lww";
+  const rule = values.length > 0 && t(`caption.merge.${merge}`);
+  if (!wrong || !hasText(`caption.${wrong.code}`)) return plainRead(rule, aboutRepairs(picture, read));
+
   const facts = { ...wrong.facts, other: clientName(String(wrong.facts.writer)) };
   // Only a client that writes the whole set can put an item back without adding it.
-  const code = wrong.code === "item_back" && sendsParts(cluster) ? "item_stays" : wrong.code;
-  return [`caption.${code}`, [t(`caption.${wrong.code}.detail`, facts), rule], facts];
+  const anomaly = wrong.code === "item_back" && sendsParts(cluster) ? "item_stays" : wrong.code;
+  return { code: `caption.${anomaly}`, sentences: [t(`caption.${wrong.code}.detail`, facts), rule], facts };
 }
 
-/** @param {Picture} picture @param {TombstoneNews} news */
-function aboutNews({ nodes, key, hasKeys }, news) {
+// Tombstones and gossip
+
+/** Return the caption of a purge, an expiry, or a deleted value that returns. @param {Picture} picture @param {TombstoneNews} news */
+function tombstoneCaption({ nodes, key, hasKeys }, news) {
   const values = nodes.find(({ id }) => id === news.nodes[0])?.values.slice(-1);
-  const holders = idsOf(nodes, (node) => node.values.some(({ text }) => text !== TOMBSTONE));
-  const headline = about(`caption.news.${news.code}`, news.nodes, { value: CHIP });
-  const left = news.code === "purged" && about("caption.news.left", holders);
-  return caption(
-    headline,
-    [t(`caption.news.${news.code}_detail`), hasKeys && t("caption.news.key", { key }), left],
-    values,
-  );
+  const holders = idsWhere(nodes, (node) => node.values.some(({ text }) => text !== TOMBSTONE));
+  const headline = aboutNodes(`caption.news.${news.code}`, news.nodes, { value: CHIP });
+  const sentences = [
+    t(`caption.news.${news.code}_detail`),
+    hasKeys && t("caption.news.key", { key }),
+    news.code === "purged" && aboutNodes("caption.news.left", holders),
+  ];
+  return caption(headline, sentences, values);
 }
 
-/** @param {Picture} picture */
-function aboutGossip(picture) {
-  const { notes, nodes, cluster, isGossiping } = picture;
-  const having = (/** @type {string[]} */ ...codes) => notes.filter(({ code }) => codes.includes(code));
-  const isHere = (/** @type {unknown} */ node) => nodes.some(({ id }) => id === node);
-  /** @param {string} code @param {NoteState[]} all */
-  const pairs = (code, all) => {
-    const known = all.filter(({ facts }) => isHere(facts.node) && isHere(facts.peer));
-    const named = [...new Set(known.map(({ facts }) => t(code, facts)))];
-    return (
-      named.length &&
-      withPeriod(listed([...named.slice(0, NAMED), ...(named.length > NAMED ? [t("caption.so_on")] : [])]))
-    );
-  };
-  const followers = idsOf(nodes, ({ id }) => having("catches_up", "recovers").some(({ facts }) => facts.node === id));
+/** @param {Picture} picture @param {string[]} codes */
+const notesWith = ({ notes }, ...codes) => notes.filter(({ code }) => codes.includes(code));
+
+/** Return the caption of a gossip round, or of followers that catch up with their leader. @param {Picture} picture */
+function gossipCaption(picture) {
+  const { nodes, cluster, isGossiping, transfer } = picture;
+  const catchUps = notesWith(picture, "catches_up", "recovers");
+  const followers = idsWhere(nodes, ({ id }) => catchUps.some(({ facts }) => facts.node === id));
   if (followers.length)
-    return caption(about(`caption.${isGossiping ? "catch_up" : "caught_up"}`, followers), [standing(picture)]);
-  const repairs = having("gossip_pulled", "gossip_received");
-  const repaired = nodes.filter(({ id }) => repairs.some(({ facts }) => facts.node === id));
-  if (isGossiping && picture.transfer) {
-    const { value, ...ends } = picture.transfer;
-    return caption(
-      t("caption.gossip.passes", { ...ends, value: CHIP }),
-      [t("caption.gossip.detail"), about("caption.gossip.same", picture.agreeing)],
-      [value],
-    );
+    return caption(aboutNodes(isGossiping ? "caption.catch_up" : "caption.caught_up", followers), [
+      whoIsBehind(picture),
+    ]);
+
+  if (isGossiping && transfer) {
+    const sentences = [t("caption.gossip.detail"), aboutNodes("caption.gossip.same", picture.agreeing)];
+    return caption(t("caption.gossip.passes", { ...transfer, value: CHIP }), sentences, [transfer.value]);
   }
-  if (isGossiping || (cluster.gossip_every_us && !repaired.length))
-    return caption(t("caption.gossip"), [t("caption.gossip.detail"), standing(picture)]);
-  if (repaired.length) {
-    const isFixed = !hasSiblings(cluster) && !picture.hasKeys && repaired.every((node) => node.standing === "newest");
-    const headline = about(`caption.gossip.${isFixed ? "fixed" : "brought"}`, idsOf(repaired, Boolean));
-    return caption(headline, [pairs("caption.gossip.got", repairs), standing(picture)]);
-  }
-  const refusals = having("gossip_refused");
-  const asks = having("gossip_asks").filter(({ facts }) => !refusals.some((one) => one.facts.peer === facts.peer));
-  // The nodes that are behind had something to gain, so name their partners.
-  const needy = asks.filter(({ facts }) => nodes.some((node) => node.id === facts.node && node.standing === "behind"));
-  const who = pairs("caption.gossip.asked", needy.length ? needy : asks) || t("caption.gossip.alone");
-  return caption(t("caption.gossip.nothing"), [who, standing(picture)]);
+
+  const repairs = notesWith(picture, "gossip_pulled", "gossip_received");
+  const repairedNodes = nodes.filter(({ id }) => repairs.some(({ facts }) => facts.node === id));
+  if (isGossiping || (cluster.gossip_every_us && !repairedNodes.length))
+    return caption(t("caption.gossip"), [t("caption.gossip.detail"), whoIsBehind(picture)]);
+  if (!repairedNodes.length) return caption(t("caption.gossip.nothing"), [whoAskedWhom(picture), whoIsBehind(picture)]);
+
+  const areUpToDate =
+    !hasSiblings(cluster) && !picture.hasKeys && repairedNodes.every((node) => node.standing === "newest");
+  const ids = repairedNodes.map(({ id }) => id);
+  const headline = aboutNodes(`caption.gossip.${areUpToDate ? "fixed" : "brought"}`, ids);
+  return caption(headline, [aboutGossipPairs(picture, "caption.gossip.got", repairs), whoIsBehind(picture)]);
 }
+
+/** Say which peers the nodes have reached in a gossip round. @param {Picture} picture */
+function whoAskedWhom(picture) {
+  const refusingPeers = notesWith(picture, "gossip_refused").map(({ facts }) => facts.peer);
+  const requests = notesWith(picture, "gossip_asks").filter(({ facts }) => !refusingPeers.includes(facts.peer));
+  // The nodes that are behind had something to gain, so name their partners.
+  const behind = idsWhere(picture.nodes, ({ standing }) => standing === "behind");
+  const fromBehind = requests.filter(({ facts }) => behind.includes(String(facts.node)));
+  const pairs = aboutGossipPairs(picture, "caption.gossip.asked", fromBehind.length ? fromBehind : requests);
+  return pairs || t("caption.gossip.alone");
+}
+
+/**
+ * List the node and the peer of each note in one sentence; "": no such pair is on the stage.
+ * @param {Picture} picture @param {string} code of the text for one pair @param {NoteState[]} notes
+ */
+function aboutGossipPairs({ nodes }, code, notes) {
+  const isOnStage = (/** @type {unknown} */ node) => nodes.some(({ id }) => id === node);
+  const visibleNotes = notes.filter(({ facts }) => isOnStage(facts.node) && isOnStage(facts.peer));
+  const pairs = [...new Set(visibleNotes.map(({ facts }) => t(code, facts)))];
+  if (!pairs.length) return "";
+  return withPeriod(listed(pairs.length > NAMED_MAX ? [...pairs.slice(0, NAMED_MAX), t("caption.so_on")] : pairs));
+}
+
+// Faults, settings, and other notes
 
 /** @param {Picture} picture @param {NoteState} note @param {boolean} suggests */
-function aboutNote(picture, note, suggests) {
-  const { nodes, clients, notes, sides, cluster, hidesThreshold } = picture;
-  const node = nodes.find(({ id }) => id === note.facts.node);
-  const newest = nodes.find(({ standing }) => standing === "newest")?.values ?? [];
-  const isWiped = notes.some(({ code }) => code === "disk_lost" || code === "disk_wiped");
-  if (note.code === "node_up" && isWiped && !node?.values.length && !node?.otherKeys)
-    return caption(t("caption.back_wiped", note.facts), [standing(picture)]);
-  if (note.code === "node_up" && node?.standing === "behind" && newest.length && !hasSiblings(cluster)) {
-    const writer = clients.find(
-      ({ operation: write }) =>
-        write?.outcome === "ok" &&
-        !reads(write.state.type) &&
-        write.state.applied !== false &&
-        write.state.value !== TOMBSTONE &&
-        valuesText(write.values) === valuesText(newest) &&
-        !write.counted.includes(node.id),
-    );
-    const outlook = !uses(cluster, "r") ? "detail" : suggests ? "try" : "risk";
-    const sentences = [
-      writer && t("caption.back_behind.ok", { client: writer.name }),
-      t(`caption.back_behind.${outlook}`, note.facts),
-    ];
-    return caption(t("caption.back_behind", { node: node.id, value: CHIP }), hidesThreshold ? [] : sentences, newest);
+function noteCaption(picture, note, suggests) {
+  const { cluster, sides, hidesThreshold } = picture;
+  if (note.code === "node_up") {
+    const missingData = restartCaption(picture, note, suggests);
+    if (missingData) return missingData;
   }
-  if (["partitioned", "link_cut"].includes(note.code) && sides.length) {
-    const small = sides.filter((side) => side.canWrite === false).flatMap((side) => side.clients.map(clientName));
-    const apart = about(
-      "caption.cut.detail",
-      sides.toSorted((a, b) => a.nodes.length - b.nodes.length)[0]?.nodes ?? [],
-    );
-    const [alone, ...others] = picture.datacenters.filter(({ isCutOff }) => isCutOff);
-    if (alone && !others.length && sides.length === 2)
-      return caption(t("caption.cut.datacenter", { place: alone.name }), [about("caption.cut.detail", alone.nodes)]);
-    return caption(t("caption.cut", { count: sides.length }), [apart, about("caption.cut.small", small)]);
-  }
-  if (note.code === "node_down") {
-    const up = nodes.filter(isRunning);
-    const isTooFew = uses(cluster, "w") && up.length < cluster.w;
-    // A write that asks for versions first needs a read quorum, too.
-    const canAsk = cluster.versions !== "ask" || up.length >= cluster.r;
-    const isEnough = uses(cluster, "r") && cluster.n === nodes.length && !sides.length && canAsk;
-    const isLeaderless = protocolOf(cluster).has_leader && !up.some(({ state }) => leads(state));
-    const kind = hidesThreshold ? "" : isTooFew ? ".too_few" : isEnough ? ".enough" : isLeaderless ? ".no_leader" : "";
-    return caption(t("caption.crash", note.facts), [t("caption.crash.detail"), t(`caption.up${kind}`, {}, up.length)]);
-  }
-  const isCopies = note.code === "settings" && hasLeaderQuorum(cluster);
-  const text =
-    note.code === "settings" && hidesThreshold
-      ? t("caption.settings")
-      : isCopies
-        ? t("log.copies", {}, cluster.w)
-        : sentenceOf(note, { standing: standing(picture) });
+  if (note.code === "node_down")
+    return caption(t("caption.crash", note.facts), [t("caption.crash.detail"), howManyAreUp(picture)]);
+  if (["partitioned", "link_cut"].includes(note.code) && sides.length) return partitionCaption(picture);
+  if (note.code === "settings" && hidesThreshold) return captionFromText(t("caption.settings"));
+  if (note.code === "settings" && hasLeaderQuorum(cluster)) return captionFromText(t("log.copies", {}, cluster.w));
+  return captionFromText(sentenceOf(note, { standing: whoIsBehind(picture) }));
+}
+
+/** Make a text's first sentence the headline, and the rest the detail. @param {string} text */
+function captionFromText(text) {
   const [first = "", ...rest] = text.split(/(?<=\.) |(?<=。)/);
   return caption(first.replace(/[.。]$/, ""), rest);
 }
 
-/** Return a note's own caption, or else its sentence in the log. @param {NoteState} note @param {Facts} [more] */
-function sentenceOf({ code, facts }, more = {}) {
+/**
+ * Return the caption of a node that's back with a wiped disk, or without the newest value; null: neither.
+ * @param {Picture} picture @param {NoteState} note @param {boolean} suggests
+ */
+function restartCaption(picture, note, suggests) {
+  const { nodes, clients, cluster, hidesThreshold } = picture;
+  const node = nodes.find(({ id }) => id === note.facts.node);
+  const wasWiped = notesWith(picture, "disk_lost", "disk_wiped").length > 0;
+  const isEmpty = !node?.values.length && !node?.otherKeys;
+  if (wasWiped && isEmpty) return caption(t("caption.back_wiped", note.facts), [whoIsBehind(picture)]);
+
+  const newest = nodes.find(({ standing }) => standing === "newest")?.values ?? [];
+  if (node?.standing !== "behind" || !newest.length || hasSiblings(cluster)) return null;
+
+  const writer = clients.find(
+    ({ operation }) => operation && hasWritten(operation, newest) && !operation.counted.includes(node.id),
+  );
+  let outlook = "detail";
+  if (uses(cluster, "r")) outlook = suggests ? "try" : "risk";
+  const sentences = [
+    writer && t("caption.back_behind.ok", { client: writer.name }),
+    t(`caption.back_behind.${outlook}`, note.facts),
+  ];
+  return caption(t("caption.back_behind", { node: node.id, value: CHIP }), hidesThreshold ? [] : sentences, newest);
+}
+
+/** Return true if an operation is an OK write of these values. @param {Operation} operation @param {Value[]} values */
+function hasWritten(operation, values) {
+  const { type, applied, value } = operation.state;
+  const isWrite = !reads(type) && applied !== false && value !== TOMBSTONE;
+  return isWrite && operation.outcome === "ok" && valuesText(operation.values) === valuesText(values);
+}
+
+/** Name the data center that's cut off, or else the smallest side and the clients that can't write. @param {Picture} picture */
+function partitionCaption({ sides, datacenters }) {
+  const cutOff = datacenters.filter((datacenter) => datacenter.isCutOff);
+  if (cutOff.length === 1 && sides.length === 2) {
+    const { name, nodes } = cutOff[0];
+    return caption(t("caption.cut.datacenter", { place: name }), [aboutNodes("caption.cut.detail", nodes)]);
+  }
+  const [smallest] = sides.toSorted((a, b) => a.nodes.length - b.nodes.length);
+  const blockedClients = sides
+    .filter((side) => side.canWrite === false)
+    .flatMap((side) => side.clients.map(clientName));
+  const sentences = [aboutNodes("caption.cut.detail", smallest.nodes), aboutNodes("caption.cut.small", blockedClients)];
+  return caption(t("caption.cut", { count: sides.length }), sentences);
+}
+
+/** Say how many nodes are up, and whether that's enough for a write. @param {Picture} picture */
+function howManyAreUp({ nodes, cluster, sides, hidesThreshold }) {
+  const running = nodes.filter(isRunning);
+  const count = running.length;
+  if (hidesThreshold) return t("caption.up", {}, count);
+  if (uses(cluster, "w") && count < cluster.w) return t("caption.up.too_few", {}, count);
+
+  const anyNodesWillDo = uses(cluster, "r") && cluster.n === nodes.length && !sides.length;
+  // A write that asks for versions first needs a read quorum, too.
+  const canGetVersion = cluster.versions !== "ask" || count >= cluster.r;
+  if (anyNodesWillDo && canGetVersion) return t("caption.up.enough", {}, count);
+
+  const lacksLeader = protocolOf(cluster).has_leader && !running.some(({ state }) => leads(state));
+  return t(lacksLeader ? "caption.up.no_leader" : "caption.up", {}, count);
+}
+
+/** Return a note's own caption, or else its sentence in the log. @param {NoteState} note @param {Facts} [moreFacts] */
+function sentenceOf({ code, facts }, moreFacts = {}) {
   if (!hasText(`caption.note.${code}`)) return noteText({ code, facts });
   const type = textOr(`message.${facts.type}`, String(facts.type));
-  return t(`caption.note.${code}`, { ...withClientNames(facts), ...more, type });
+  return t(`caption.note.${code}`, { ...withClientNames(facts), ...moreFacts, type });
 }

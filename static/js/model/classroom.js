@@ -53,15 +53,15 @@ export class Classroom {
     return Boolean(poll?.card) && poll?.phase !== "answered";
   }
 
-  /** @param {ClassUpdate} what @param {any} value */
-  receive(what, value) {
-    if (what === "class") this.classView = value;
-    else if (what === "own_view") this.ownView = value;
-    else if (what === "teacher_view") this.teacherView = value;
-    else if (what === "roster") this.roster = value;
-    else if (what === "item") this.item = value;
+  /** @param {ClassUpdate} kind @param {any} value */
+  receive(kind, value) {
+    if (kind === "class") this.classView = value;
+    else if (kind === "own_view") this.ownView = value;
+    else if (kind === "teacher_view") this.teacherView = value;
+    else if (kind === "roster") this.roster = value;
+    else if (kind === "item") this.item = value;
     else this.accessError = value;
-    for (const { kinds, listener } of this.listeners) if (kinds.includes(what)) listener(what);
+    for (const { kinds, listener } of this.listeners) if (kinds.includes(kind)) listener(kind);
   }
 
   /** @param {ClassUpdate[]} kinds @param {(what: ClassUpdate) => void} listener */

@@ -68,16 +68,20 @@ export function foundBy(read) {
  * @returns {OperationState["outcome"] | "stale" | "inversion"}
  */
 export function outcomeOf(timeline, id, { outcome }) {
-  const old = outcome === "ok" && timeline.at("stale_read", id, Infinity);
-  return old ? (old.reason === "inversion" ? "inversion" : "stale") : outcome;
+  const stale = outcome === "ok" && timeline.at("stale_read", id, Infinity);
+  if (!stale) return outcome;
+  return stale.reason === "inversion" ? "inversion" : "stale";
 }
 
 /**
  * Name the outcome to show. Unavailable and a condition that didn't hold have their own names.
  * @param {string} outcome @param {Pick<OperationState, "code" | "applied">} state
  */
-export const outcomeName = (outcome, { code, applied }) =>
-  t(`operation.${code === "unavailable" ? code : applied === false ? "too_late" : outcome}`);
+export function outcomeName(outcome, { code, applied }) {
+  if (code === "unavailable") return t("operation.unavailable");
+  if (applied === false) return t("operation.too_late");
+  return t(`operation.${outcome}`);
+}
 
 /**
  * Say what a stale read returned, and what it missed; "": it isn't one.
@@ -99,16 +103,19 @@ export function staleText(timeline, id, at_us) {
 /** The notes that report what a read returned. */
 const RESULTS = new Set(["read_ok", "read_empty", "read_siblings", "result_ok", "result_empty"]);
 
-/** @param {Timeline} timeline @param {LogLine} line */
+/** Return the sentence for a line of the log. @param {Timeline} timeline @param {LogLine} line */
 export function lineText(timeline, line) {
   const { code, facts } = line.note;
   const cluster = timeline.at("cluster", "cluster", line.at_us);
   if (code === "settings" && hasLeaderQuorum(cluster)) return t("log.copies", {}, Number(facts.w));
-  let text = (RESULTS.has(code) && staleText(timeline, String(facts.operation), line.at_us)) || noteText(line.note);
+
+  const staleResult = RESULTS.has(code) && staleText(timeline, String(facts.operation), line.at_us);
+  const text = staleResult || noteText(line.note);
+  const { counter } = facts;
+  if (typeof counter !== "number") return text;
   // The command line shares these texts, so they have plain numbers where the stage may show times.
-  for (const counter of [facts.counter].filter((fact) => typeof fact === "number"))
-    text = text.replace(t("value.version", { counter }), versionLabel({ counter }, cluster) || "$&");
-  return text;
+  const label = versionLabel({ counter }, cluster);
+  return label ? text.replace(t("value.version", { counter }), label) : text;
 }
 
 /** Describe the faults of one direction of a link. @param {LinkState | null} state */

@@ -42,6 +42,7 @@ export const isGossip = (name) =>
   /^(gossip|merkle)_(?!runs|by_hand)|^(catch_up|catches_up|recovers|append)$/.test(name);
 
 /**
+ * Return the latest note that's worth a caption, and the notes that belong with it.
  * @param {Timeline} timeline @param {number} at_us
  * @param {{ hidesHolds?: boolean, prepared_us?: number }} [setting] hidesHolds: messages are held only to put them in
  *   order; prepared_us: everything before this time has only set the scene
@@ -52,32 +53,46 @@ export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 }
   const isByHand = (/** @type {LogLine} */ line) => !timeline.at("cluster", "cluster", line.at_us)?.gossip_every_us;
   /** @param {LogLine} line @param {number} i */
   const matters = (line, i) => {
-    const { code, facts } = line.note;
-    const before = lines[i - 1]?.at_us === line.at_us ? lines[i - 1]?.note : undefined;
-    if (SEQUELS.has(code) && lines.some((one) => one.at_us === line.at_us && CAUSES.has(one.note.code))) return false;
-    if (!DETAILS.has(code) && !ASKS.has(code)) return code !== "moves" && !(hidesHolds && HOLDS.has(code));
+    const { code } = line.note;
+    if (code === "moves" || isSequel(line, lines)) return false;
+    if (HOLDS.has(code)) return !hidesHolds;
+    if (!DETAILS.has(code) && !ASKS.has(code)) return true;
     if (!isGossip(code)) return code === "requests";
     // Automatic rounds begin at different times on each node, so several together come from a command.
-    return isByHand(line) || (ASKS.has(code) && before?.code === code && before.facts.node !== facts.node);
+    return isByHand(line) || askTogether(line, lines[i - 1]);
   };
-  const place = lines.findLastIndex(matters);
-  const line = lines[place];
+  const index = lines.findLastIndex(matters);
+  const line = lines[index];
   if (!line) return { line: null, notes: [], isGossiping: false };
+
+  const linesSoFar = lines.slice(0, index + 1);
   if (!isGossip(line.note.code)) {
     const topic = "operation" in line.note.facts ? "operation" : "node";
-    const same = lines.slice(0, place + 1).filter(({ note }) => note.facts[topic] === line.note.facts[topic]);
-    return { line, notes: same.map(({ note }) => note), isGossiping: false };
+    const onTopic = linesSoFar.filter(({ note }) => note.facts[topic] === line.note.facts[topic]);
+    return { line, notes: onTopic.map(({ note }) => note), isGossiping: false };
   }
   if (!isByHand(line)) return { line, notes: [line.note], isGossiping: false };
-  const round = roundOf(lines.slice(0, place + 1));
+  const round = lastRound(linesSoFar);
   return { line, notes: round.map(({ note }) => note), isGossiping: isRunning(timeline, round, at_us) };
 }
 
+/** Return true if a line only follows from another one of the same moment. @param {LogLine} line @param {LogLine[]} lines */
+function isSequel({ note, at_us }, lines) {
+  return SEQUELS.has(note.code) && lines.some((other) => other.at_us === at_us && CAUSES.has(other.note.code));
+}
+
+/** Return true if two nodes begin to gossip at the same moment. @param {LogLine} line @param {LogLine} [previous] */
+function askTogether({ note, at_us }, previous) {
+  if (!ASKS.has(note.code) || previous?.at_us !== at_us) return false;
+  return previous.note.code === note.code && previous.note.facts.node !== note.facts.node;
+}
+
 /** Return the lines of the last gossip round. @param {LogLine[]} lines */
-function roundOf(lines) {
-  const start = lines.findLast(
-    ({ note: { code } }, i) => MOVES.has(code) || (ASKS.has(code) && lines[i - 1]?.note.code !== "gossip_refused"),
-  );
+function lastRound(lines) {
+  const start = lines.findLast(({ note: { code } }, i) => {
+    const isRetry = lines[i - 1]?.note.code === "gossip_refused";
+    return MOVES.has(code) || (ASKS.has(code) && !isRetry);
+  });
   return lines.filter(({ at_us, note }) => at_us >= (start?.at_us ?? 0) && isGossip(note.code));
 }
 
@@ -86,11 +101,14 @@ function roundOf(lines) {
  * @param {Timeline} timeline @param {LogLine[]} round @param {number} at_us
  */
 function isRunning(timeline, round, at_us) {
-  const turns = new Set(round.map(({ at_us, note }) => `${note.facts.node} ${at_us}`));
-  return timeline.flightsBetween(round[0]?.at_us ?? at_us, at_us).some(({ id, from_us, until_us }) => {
+  // The nodes and moments at which the round can send a message.
+  const triggers = new Set(round.map(({ at_us, note }) => `${note.facts.node} ${at_us}`));
+  for (const { id, from_us, until_us } of timeline.flightsBetween(round[0]?.at_us ?? at_us, at_us)) {
     const message = timeline.at("message", id, from_us);
-    if (!message || !isGossip(message.type) || !turns.has(`${message.source} ${from_us}`)) return false;
-    turns.add(`${message.target} ${until_us}`);
-    return timeline.at("message", id, at_us)?.fate === "in_flight";
-  });
+    const isInRound = message && isGossip(message.type) && triggers.has(`${message.source} ${from_us}`);
+    if (!isInRound) continue;
+    if (timeline.at("message", id, at_us)?.fate === "in_flight") return true;
+    triggers.add(`${message.target} ${until_us}`);
+  }
+  return false;
 }

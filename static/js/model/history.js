@@ -17,22 +17,23 @@ import { fetchFrom } from "../lib/http.js";
 import { Timeline } from "./timeline.js";
 
 /**
+ * Fetch lines of JSON. If the server refuses, throw an error with its refusal as the cause.
  * @param {string} path
  * @param {RequestInit} [request]
  * @returns {AsyncGenerator<any, void, void>} one value per line. Between lines, the page can do other work
  */
 export async function* lines(path, request) {
-  const answer = await fetchFrom(path, request);
-  if (!answer.ok || !answer.body) {
-    const refusal = (await answer.json().catch(() => null))?.error;
-    throw new Error(refusal?.sentence ?? answer.statusText, { cause: refusal });
+  const response = await fetchFrom(path, request);
+  if (!response.ok || !response.body) {
+    const refusal = (await response.json().catch(() => null))?.error;
+    throw new Error(refusal?.sentence ?? response.statusText, { cause: refusal });
   }
-  const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = "";
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let unfinishedLine = "";
   try {
-    for (let part = await reader.read(); !part.done; part = await reader.read()) {
-      const texts = (rest + part.value).split("\n");
-      rest = texts.pop() ?? "";
+    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+      const texts = (unfinishedLine + chunk.value).split("\n");
+      unfinishedLine = texts.pop() ?? "";
       for (const text of texts) {
         yield JSON.parse(text);
         // A hidden page has nothing to draw in between, and its timers are slow.
@@ -100,6 +101,7 @@ export class Run {
     this.comparison = null;
     /** Frames that arrived after the snapshot. They're added to the history. @type {Frame[]} */
     this.since = [];
+    /** Counts the keyframes. A history that was requested before the latest one is ignored. */
     this.generation = 0;
     /** Whether the history is still loading. */
     this.waiting = false;
@@ -125,25 +127,19 @@ export class Run {
     const shouldContinue = () => generation === this.generation;
     // Load as much as the timeline keeps, with the moment near the middle.
     const until_us = Math.floor(Math.min(timeline.from_us, at_us + (timeline.until_us - timeline.from_us) / 2));
-    const found = await history(`r/${this.room}/history?until=${until_us}`, undefined, shouldContinue).catch(
-      () => null,
-    );
+    const path = `r/${this.room}/history?until=${until_us}`;
+    const past = await history(path, undefined, shouldContinue).catch(() => null);
     this.reaching = false;
     if (!shouldContinue()) return;
-    if (found)
-      this.earlier = {
-        from_us: found.timeline.from_us,
-        until_us,
-        timeline: found.timeline,
-        comparison: found.comparison,
-      };
+
+    const { from_us } = past?.timeline ?? timeline;
+    if (past) this.earlier = { from_us, until_us, timeline: past.timeline, comparison: past.comparison };
     // Treat a part that doesn't load as deleted.
-    if (!found || found.timeline.from_us > at_us)
-      this.starts_us = Math.max(this.starts_us, found?.timeline.from_us ?? timeline.from_us);
+    if (!past || from_us > at_us) this.starts_us = Math.max(this.starts_us, from_us);
     this.onHistory();
   }
 
-  /** @param {Frame} frame */
+  /** Add a frame. A keyframe starts the run over, and loads the history before it. @param {Frame} frame */
   receive(frame) {
     this.seq = frame.seq;
     if (!frame.is_keyframe) {
@@ -169,7 +165,7 @@ export class Run {
     if (this.waiting) void this.loadPast(frame, this.generation);
   }
 
-  /** @param {Frame} frame */
+  /** Append a frame's changes to the timelines. @param {Frame} frame */
   follow(frame) {
     this.timeline.append(frame.changes);
     if (!frame.comparison) this.comparison = null;
@@ -179,7 +175,7 @@ export class Run {
     }
   }
 
-  /** @param {Frame} frame @param {number} generation */
+  /** Load the history up to a keyframe, and replay the frames since then on top. @param {Frame} frame @param {number} generation */
   async loadPast(frame, generation) {
     const shouldContinue = () => generation === this.generation;
     const path = `r/${frame.room}/history?seq=${frame.seq}&until=${frame.now_us}`;
@@ -189,18 +185,18 @@ export class Run {
         if (OVER_LIMIT.has(error.cause?.code)) refusal = error.message;
         return null;
       });
-    let found = await load();
+    let past = await load();
     for (const wait_ms of RETRY_MS) {
-      if (found || refusal || !shouldContinue()) break;
+      if (past || refusal || !shouldContinue()) break;
       await new Promise((resolve) => setTimeout(resolve, wait_ms));
-      if (shouldContinue()) found = await load();
+      if (shouldContinue()) past = await load();
     }
     if (!shouldContinue()) return;
     // Without a history, the run starts at the snapshot, and the timeline shows that.
     this.waiting = false;
-    if (found) {
-      this.timeline = found.timeline;
-      this.comparison = found.comparison;
+    if (past) {
+      this.timeline = past.timeline;
+      this.comparison = past.comparison;
       this.starts_us = 0;
       for (const later of this.since) this.follow(later);
     }

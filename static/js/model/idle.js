@@ -27,10 +27,10 @@ export function movingAt(timeline, at_us) {
 export function afterIdleTime({ timeline, other }, { from_us, now_us, to_us, speed }) {
   const timelines = other ? [timeline, other.timeline] : [timeline];
   const idle_us = IDLE_US * speed;
-  const last_us = Math.max(from_us, ...timelines.map((one) => one.momentBefore(now_us + 1) ?? 0));
-  const next_us = Math.min(to_us, ...timelines.map((one) => one.momentAfter(now_us) ?? Infinity));
+  const last_us = Math.max(from_us, ...timelines.map((run) => run.momentBefore(now_us + 1) ?? 0));
+  const next_us = Math.min(to_us, ...timelines.map((run) => run.momentAfter(now_us) ?? Infinity));
   if (now_us < last_us + idle_us || now_us >= next_us - idle_us) return null;
-  return timelines.some((one) => movingAt(one, now_us).length) ? null : next_us - idle_us;
+  return timelines.some((run) => movingAt(run, now_us).length) ? null : next_us - idle_us;
 }
 
 /**

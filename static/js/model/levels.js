@@ -12,23 +12,24 @@ import { hasLevels } from "../lib/protocols.js";
  */
 export function levelsOf({ cluster, datacenters, nodes, sides }, client, isCut) {
   const side = sides.find(({ clients }) => clients.includes(client));
-  const isPlain = nodes.every(({ state }) => state.status === "up" || state.status === "down");
-  if (!hasLevels(cluster) || !isPlain || (isCut && !side)) return [];
-  const isAll = !nodes.some(({ isHome }) => isHome);
-  const reached = nodes.filter(
-    ({ id, isHome, state }) => (isAll || isHome) && state.status === "up" && (side?.nodes.includes(id) ?? true),
-  );
-  const places = datacenters.map((one) => ({ ...one, up: reached.filter(({ id }) => one.nodes.includes(id)).length }));
-  const home = places.find(({ clients }) => clients.includes(client));
-  const all = places.reduce((sum, { n }) => sum + n, 0);
+  const areUpOrDown = nodes.every(({ state }) => state.status === "up" || state.status === "down");
+  if (!hasLevels(cluster) || !areUpOrDown || (isCut && !side)) return [];
+  const home = datacenters.find(({ clients }) => clients.includes(client));
+  if (!home || datacenters.some(({ n }) => n !== home.n)) return [];
+
+  // Replicas are only marked if some node isn't one.
+  const replicas = nodes.some(({ isHome }) => isHome) ? nodes.filter(({ isHome }) => isHome) : nodes;
+  const reachable = replicas.filter(({ id, state }) => state.status === "up" && (!side || side.nodes.includes(id)));
   const majority = (/** @type {number} */ n) => Math.floor(n / 2) + 1;
-  const hasMajority = (/** @type {{ n: number, up: number }} */ { n, up }) => up >= majority(n);
-  if (!home || places.some(({ n }) => n !== home.n)) return [];
+  const hasMajority = (/** @type {typeof home} */ datacenter) =>
+    reachable.filter(({ id }) => datacenter.nodes.includes(id)).length >= majority(datacenter.n);
+
+  const total = home.n * datacenters.length;
   const local = { needed: majority(home.n), of: home.n };
   return [
     { level: "LOCAL_QUORUM", ...local, isEnough: hasMajority(home) },
-    { level: "QUORUM", needed: majority(all), of: all, isEnough: reached.length >= majority(all) },
-    { level: "EACH_QUORUM", ...local, isEnough: places.every(hasMajority) },
-    { level: "ALL", needed: all, of: all, isEnough: reached.length >= all },
+    { level: "QUORUM", needed: majority(total), of: total, isEnough: reachable.length >= majority(total) },
+    { level: "EACH_QUORUM", ...local, isEnough: datacenters.every(hasMajority) },
+    { level: "ALL", needed: total, of: total, isEnough: reachable.length >= total },
   ];
 }

@@ -1,7 +1,8 @@
 /**
  * What a message says on the stage: the value that it carries, or a few words.
  *
- * @import { MessageState } from "../wire.js"
+ * @import { Facts } from "../lib/words.js"
+ * @import { MessageState, OperationState } from "../wire.js"
  * @import { Contents, Picture } from "./picture_types.js"
  * @import { Timeline } from "./timeline.js"
  */
@@ -27,54 +28,99 @@ const ACKS = new Set(["put_ack", "commit_ack", "append_reply"]);
  * @param {Timeline} timeline @param {string} id @param {MessageState} message
  * @param {Pick<Picture, "toValue" | "toBallot" | "hasKeys" | "key">} picture @returns {Contents}
  */
-export function contentsOf(timeline, id, message, { toValue, toBallot, hasKeys, key }) {
-  const { type, source, version, count } = message;
+export function contentsOf(timeline, id, message, picture) {
+  const { type, version, code } = message;
   const operation = timeline.at("operation", message.operation ?? "", Infinity);
-  const isWrite = operation !== null && writes(operation.type);
-  const written = isWrite ? signed(operation) : null;
-  /** @param {string} code @param {import("../lib/words.js").Facts} [facts] */
-  const words = (code, facts) => ({
-    value: null,
-    text: hasText(`carries.${code}`) ? t(`carries.${code}`, facts, count ?? undefined) : readable(type),
-  });
   if (type in BALLOTS && version) {
-    const ballot = toBallot(version, message.key ?? operation?.key);
+    const ballot = picture.toBallot(version, message.key ?? operation?.key);
     const facts = { ballot: ballot.text, value: message.value ?? "" };
-    return { ...words(type, facts), about: ballot, verdict: BALLOTS[type] };
+    return { ...words(message, type, facts), about: ballot, verdict: BALLOTS[type] };
   }
-  if (message.code) return { ...words(hasText(`carries.${message.code}`) ? message.code : "fail"), verdict: "no" };
-  if (ACKS.has(type) && written) return { ...words("put_ack"), about: toValue(written, null), verdict: "ok" };
-  if (type === "client_reply" && written && message.value === operation?.value)
-    return { ...words("ok"), about: toValue(written, null), verdict: "ok" };
-  if (type === "client_reply" && (message.value ?? TOMBSTONE) === TOMBSTONE && !count) return words("get_reply");
-  // A batch of log entries ends with the newest one.
-  if (type === "append" && message.value !== null) return { value: toValue(message.value, version), text: "" };
-  const wantsVersion = isWrite && !typeOf(operation.type).compares;
-  if (type === "get_request" && wantsVersion) return words("version_request");
-  if (type === "get_reply" && wantsVersion)
-    return version ? words("version", { version: toValue("", version).version }) : words("get_reply");
-  if (type.endsWith("_ack") || (type === "client_reply" && wantsVersion)) return words(type);
+  if (code) return { ...words(message, hasText(`carries.${code}`) ? code : "fail"), verdict: "no" };
+
+  let special = null;
+  if (BATCHES.has(type) && !picture.hasKeys) special = batchContents(timeline, id, message, picture);
+  else if (operation && writes(operation.type))
+    special =
+      writtenValueContents(timeline, message, operation, picture) ?? versionContents(message, operation, picture);
+  return special ?? plainContents(message, picture);
+}
+
+/**
+ * Return contents without a value: the text for a code, or else the name of the message's type.
+ * @param {MessageState} message @param {string} [code] @param {Facts} [facts] @returns {Contents}
+ */
+function words({ type, count }, code = type, facts = {}) {
+  const text = hasText(`carries.${code}`) ? t(`carries.${code}`, facts, count ?? undefined) : readable(type);
+  return { value: null, text };
+}
+
+/** Return true if a message answers a client without any value. @param {MessageState} message */
+const isEmptyResult = ({ type, value, count }) =>
+  type === "client_reply" && (value === null || value === TOMBSTONE) && !count;
+
+/** Return what a message's own fields say. @param {MessageState} message @param {Pick<Picture, "toValue">} picture @returns {Contents} */
+function plainContents(message, { toValue }) {
+  const { type, value, version, count } = message;
+  if (isEmptyResult(message)) return words(message, "get_reply");
+  if (value === null || type.endsWith("_ack")) return words(message);
+  // An append counts log entries, not siblings, and its value is the newest one.
+  if (count && type !== "append") return words(message, "siblings");
+  return { value: toValue(value, version), text: "" };
+}
+
+/**
+ * Describe a message that acknowledges a write's value, or carries it in a special form; null: it does neither.
+ * @param {Timeline} timeline @param {MessageState} message @param {OperationState} write
+ * @param {Pick<Picture, "toValue">} picture @returns {Contents | null}
+ */
+function writtenValueContents(timeline, message, write, { toValue }) {
+  const { type, version } = message;
+  const value = signed(write);
   // A write has no version until its coordinator or leader gives it one.
-  if (type === "client_request" && written !== null) return { ...words(type), value: toValue(written, version) };
-  if (
-    type === "put_request" &&
-    isWrite &&
-    written &&
-    version &&
-    sendsParts(timeline.at("cluster", "cluster", Infinity))
-  ) {
+  if (type === "client_request" && value !== null) return { ...words(message), value: toValue(value, version) };
+  if (!value) return null;
+
+  if (ACKS.has(type)) return { ...words(message, "put_ack"), about: toValue(value, null), verdict: "ok" };
+  if (type === "client_reply" && message.value === write.value)
+    return { ...words(message, "ok"), about: toValue(value, null), verdict: "ok" };
+  if (type === "put_request" && version && sendsParts(timeline.at("cluster", "cluster", Infinity))) {
     // A counter's part is the sum of its writer, which may have more than this increment.
-    const isSum = typeOf(operation.type).datatype === "counter";
-    return { ...words(type), value: toValue(isSum ? `${version.writer}: ${message.value}` : written, null) };
+    const part = typeOf(write.type).datatype === "counter" ? `${version.writer}: ${message.value}` : value;
+    return { ...words(message), value: toValue(part, null) };
   }
-  if (BATCHES.has(type) && !hasKeys) {
-    // With only one key, that's the record which the sender had. Holding a message changes its `sent_us`.
-    const sent_us = timeline.versions("message", id)[0]?.at_us ?? message.sent_us;
-    const [own, other] = [source, message.target].map((node) => timeline.at("record", `${node}/${key}`, sent_us));
-    const value = own && !own.siblings.length ? toValue(own.value, own.version) : null;
-    if (value && count) return { ...words(type), value };
-    if (value?.version && own?.write === other?.write) return words("same", { version: value.version });
-  }
-  if (message.value === null) return words(type);
-  return count ? words("siblings") : { value: toValue(message.value, version), text: "" };
+  return null;
+}
+
+/**
+ * Leave out the values that a write reads, because it only needs their versions; null: the message has no such value.
+ * @param {MessageState} message @param {OperationState} write @param {Pick<Picture, "toValue">} picture
+ */
+function versionContents(message, write, { toValue }) {
+  const { type, version } = message;
+  // A compare-and-set does need the values.
+  if (typeOf(write.type).compares) return null;
+  if (type === "get_request") return words(message, "version_request");
+  if (type === "get_reply" && version) return words(message, "version", { version: toValue("", version).version });
+  if (type === "get_reply" || (type === "client_reply" && !isEmptyResult(message))) return words(message);
+  return null;
+}
+
+/**
+ * Describe a batch in a cluster with only one key: it has the sender's record, or it's empty because both nodes have
+ * the same one; null: neither.
+ * @param {Timeline} timeline @param {string} id @param {MessageState} message
+ * @param {Pick<Picture, "toValue" | "key">} picture @returns {Contents | null}
+ */
+function batchContents(timeline, id, message, { toValue, key }) {
+  // Holding a message changes its `sent_us`.
+  const sent_us = timeline.versions("message", id)[0]?.at_us ?? message.sent_us;
+  const sourceRecord = timeline.at("record", `${message.source}/${key}`, sent_us);
+  const targetRecord = timeline.at("record", `${message.target}/${key}`, sent_us);
+  if (!sourceRecord || sourceRecord.siblings.length) return null;
+
+  const value = toValue(sourceRecord.value, sourceRecord.version);
+  if (message.count) return { ...words(message), value };
+  const haveSameWrite = sourceRecord.write === targetRecord?.write;
+  return haveSameWrite && value.version ? words(message, "same", { version: value.version }) : null;
 }

@@ -15,7 +15,9 @@ export function messageName(type) {
 /** Return a record, a number of records, or "". @param {MessageState} message @param {Timeline} timeline */
 export function carries({ key, value, version, count, sent_us }, timeline) {
   if (count !== null) return t("message.carries_many", {}, count);
-  const held = version ? ` ${versionLabel(version, timeline.at("cluster", "cluster", sent_us))}`.trimEnd() : "";
-  if (value !== null) return `${dataText(key ?? "")} = ${dataText(value)}${held}`;
-  return key === null ? "" : `${dataText(key)}${held}`;
+  const versionSuffix = version
+    ? ` ${versionLabel(version, timeline.at("cluster", "cluster", sent_us))}`.trimEnd()
+    : "";
+  if (value !== null) return `${dataText(key ?? "")} = ${dataText(value)}${versionSuffix}`;
+  return key === null ? "" : `${dataText(key)}${versionSuffix}`;
 }

@@ -15,12 +15,20 @@ import { versionLabel } from "./values.js";
  */
 export function countText({ type }, { outcome, round, have, needed, level, steps }) {
   if (steps) return steps.map((step) => t(`card.step.${step}`)).join(" → ");
-  const asked = typeOf(type).compares ? "replies" : "versions";
-  const phase = writes(type) ? (round === 0 ? asked : "acks") : round > 1 ? "written_back" : "replies";
-  return t(`operation.${phase}`, {
+  return t(`operation.${answersOfRound(type, round)}`, {
     have: outcome === "ok" && !level ? needed : Math.min(have, needed),
     needed,
   });
+}
+
+/**
+ * Name the answers that a round collects. A write may read in round 0, and a read may write back in round 2.
+ * @param {OperationState["type"]} type @param {number} round
+ */
+function answersOfRound(type, round) {
+  if (!writes(type)) return round > 1 ? "written_back" : "replies";
+  if (round > 0) return "acks";
+  return typeOf(type).compares ? "replies" : "versions";
 }
 
 /** Name the level, the coordinator, and how many attempts the operation took. @param {OperationState} state */
@@ -41,11 +49,12 @@ export function meaningText(state, request, winner, copies, cluster) {
   if (state.applied === false) return t("operation.not_applied", { saw: state.found ?? "" });
   if (state.applied && request.steps) return t("operation.applied_paxos", { messages: 2 * request.asked.length + 2 });
   if (outcome === "pending" && request.round === 0) return t("operation.asks_first", { type });
-  if (outcome === "fail" && request.steps && writes(type)) return "";
-  if (outcome === "ok" && reads(type)) return found(state, winner, cluster);
-  if (outcome === "fail" && reads(type)) return t("operation.read_failed");
-  if (reads(type) || (outcome !== "fail" && outcome !== "unknown")) return "";
-  return t(outcome === "fail" ? "operation.copies" : "operation.copies_unknown", {}, copies);
+  if (reads(type)) {
+    if (outcome === "ok") return readResultText(state, winner, cluster);
+    return outcome === "fail" ? t("operation.read_failed") : "";
+  }
+  if (outcome === "unknown") return t("operation.copies_unknown", {}, copies);
+  return outcome === "fail" && !request.steps ? t("operation.copies", {}, copies) : "";
 }
 
 /**
@@ -64,7 +73,7 @@ export function outcomeExplanation(state, request) {
 }
 
 /** @param {OperationState} state @param {string | null} winner @param {ClusterState} cluster */
-function found(state, winner, cluster) {
+function readResultText(state, winner, cluster) {
   const { value, version, siblings } = state;
   if (siblings.length > 1) return t("operation.got_siblings", { value: foundBy(state) }, siblings.length);
   if (version === null) return t("operation.got_nothing");
@@ -87,7 +96,7 @@ export function costText(state, messages, trips, isLed) {
   return parts.join(" · ");
 }
 
-/** @param {Answer | undefined} answer @param {ClusterState} cluster */
+/** Return what follows a node's name to show its answer: a version, or a symbol. @param {Answer | undefined} answer @param {ClusterState} cluster */
 export function answerSign(answer, cluster) {
   if (!answer) return "";
   if (answer.reply_kind === "value")
@@ -97,8 +106,9 @@ export function answerSign(answer, cluster) {
 
 /** @param {string} node @param {Answer | undefined} answer @param {ClusterState} cluster */
 export function answerText(node, answer, cluster) {
-  const reply_kind = !answer ? "none" : answer.reply_kind === "value" && !answer.version ? "empty" : answer.reply_kind;
-  return t(`operation.answer.${reply_kind}`, {
+  const isEmpty = answer?.reply_kind === "value" && !answer.version;
+  const kind = isEmpty ? "empty" : (answer?.reply_kind ?? "none");
+  return t(`operation.answer.${kind}`, {
     node,
     version: answer?.version ? versionLabel(answer.version, cluster) || String(answer.value) : "",
   });

@@ -47,7 +47,8 @@ export const effectOf = (state) =>
  */
 export function signed({ type, value }) {
   const { sign } = typeOf(type);
-  return !sign ? value : value === null ? TOMBSTONE : sign + value;
+  if (!sign) return value;
+  return value === null ? TOMBSTONE : sign + value;
 }
 
 /**
@@ -55,11 +56,11 @@ export function signed({ type, value }) {
  * @param {RecordState} record @param {string} id @param {OperationState} state
  */
 export function holds(record, id, { type, key, version }) {
+  const parts = record.parts ?? [record, ...record.siblings];
+  if (parts.some(({ write }) => write === id)) return true;
+
   const sums = typeOf(type).datatype === "counter" && record.key === key ? (record.parts ?? []) : [];
-  return (
-    (record.parts ?? [record, ...record.siblings]).some(({ write }) => write === id) ||
-    sums.some((sum) => sum.version.writer === version?.writer && sum.version.counter >= version.counter)
-  );
+  return sums.some((sum) => sum.version.writer === version?.writer && sum.version.counter >= version.counter);
 }
 
 /** Return true if a command of this type begins an operation. @param {string} type @returns {type is OperationKind} */

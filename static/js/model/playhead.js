@@ -27,9 +27,12 @@ export class Playhead {
     this.clock = clock;
     /** The speed of the room. @type {Pace} */
     this.pace = { running: false, speed: 1, stops_left: 0 };
+    /** A wall-clock time, and the server's virtual time then. The estimate of its clock runs on from there. */
     this.anchor = { wall_ms: 0, at_us: 0 };
+    /** The latest moment that the server has confirmed. */
     this.limit_us = 0;
     this.shown_us = 0;
+    /** While the room is paused, the animation of its last step. */
     this.glide = { from_us: 0, wall_ms: 0, lasts_ms: 0 };
     /**
      * The position in the past; null: live.
@@ -42,7 +45,7 @@ export class Playhead {
     this.moved = () => {};
   }
 
-  /** @param {Frame} frame */
+  /** Follow the server's clock, or glide to the moment where it has paused. @param {Frame} frame */
   receive(frame) {
     const wall_ms = this.clock();
     if (frame.is_keyframe) this.shown_us = frame.pace.running ? -Infinity : frame.now_us;
@@ -56,12 +59,12 @@ export class Playhead {
       this.shown_us = Math.min(this.shown_us, frame.now_us);
     } else {
       this.limit_us = frame.quiet_until_us ?? Infinity;
-      const changed = !this.pace.running || this.pace.speed !== speed;
-      const off_us = frame.now_us - this.serverTime(wall_ms);
-      if (frame.is_keyframe || changed || Math.abs(off_us) > JUMP_MS * speed * 1000) {
+      const isNewPace = !this.pace.running || this.pace.speed !== speed;
+      const error_us = frame.now_us - this.serverTime(wall_ms);
+      if (frame.is_keyframe || isNewPace || Math.abs(error_us) > JUMP_MS * speed * 1000) {
         this.anchor = { wall_ms, at_us: frame.now_us };
       } else {
-        this.anchor.at_us += SMOOTHING * off_us;
+        this.anchor.at_us += SMOOTHING * error_us;
       }
     }
     this.pace = frame.pace;
@@ -74,11 +77,13 @@ export class Playhead {
    */
   hurryTo(at_us, timelines) {
     const from_us = this.present();
-    const isEmpty = timelines.every((one) => one.momentAfter(from_us) === null && !one.inFlight(from_us).length);
+    const isEmpty = timelines.every(
+      (timeline) => timeline.momentAfter(from_us) === null && !timeline.inFlight(from_us).length,
+    );
     if (this.pace.running && isEmpty) this.shown_us = Math.max(from_us, at_us);
   }
 
-  /** @param {number} wall_ms */
+  /** Estimate the server's virtual time at a wall-clock time. @param {number} wall_ms */
   serverTime(wall_ms) {
     return this.anchor.at_us + (wall_ms - this.anchor.wall_ms) * this.pace.speed * 1000;
   }
@@ -101,6 +106,7 @@ export class Playhead {
     return this.shown_us;
   }
 
+  /** Return the moment that the animation of a single step has reached. */
   gliding() {
     const { from_us, wall_ms, lasts_ms } = this.glide;
     const part = lasts_ms > 0 ? (this.clock() - wall_ms) / lasts_ms : 1;

@@ -2,8 +2,8 @@
  * The quorums of a write and a read, from the timeline: the nodes that acknowledged the write, those that answered the
  * read, and those that did both. Pure.
  *
- * @import { Answer, ClusterState, OperationState, Version } from "../wire.js"
- * @import { Timeline } from "./timeline.js"
+ * @import { Answer, ClusterState, CoordinationState, OperationState, Version } from "../wire.js"
+ * @import { EntityVersion, Timeline } from "./timeline.js"
  *
  * @typedef {object} QuorumRequest an operation as seen by the client or coordinator that contacts the replicas
  * @property {string | null} by the coordinator; null: the client does it itself
@@ -52,6 +52,7 @@ const SEARCHED_MAX = 500;
 const OFFERED = 12;
 
 /**
+ * Return an operation as its coordinator sees it, or as its client does if it has none.
  * @param {Timeline} timeline
  * @param {string} id
  * @param {OperationState} state
@@ -64,27 +65,43 @@ export function requestOf(timeline, id, state, at_us) {
   const name = `${id}@${by}`;
   const coordination = timeline.at("coordination", name, at_us);
   const versions = coordination ? timeline.versions("coordination", name) : timeline.versions("operation", id);
-  const ended = versions.find(({ fields }) => fields && fields.outcome !== "pending");
-  const timely = ended?.fields?.answers.length ?? Infinity;
+  const ending = versions.find(({ fields }) => fields && fields.outcome !== "pending");
+  const timely = ending?.fields?.answers.length ?? Infinity;
   if (!by || !coordination) {
     const node = replier(state);
     return { ...state, asked: node ? [node] : state.asked, by: null, timely, ended_us: state.responded_us ?? Infinity };
   }
-  const ended_us = ended && ended.at_us <= at_us ? ended.at_us : Infinity;
-  if (coordination.steps) {
-    // The round that matters is the current one, the one that was rejected, or the read that gave the result.
-    const { steps, ballots, outcome, code } = coordination;
-    const hasRead = state.outcome === "ok" && reads(effectOf(state).type);
-    const round = hasRead ? steps.lastIndexOf("read") + 1 : steps.length - Number(steps.at(-1) === "back_off");
-    const then = round < steps.length ? versions.findLast(({ fields }) => fields?.round === round)?.fields : null;
-    const answers = coordination.answers.filter((one) => one.round === round).map((one) => ({ ...one, round: 1 }));
-    const latest = { steps, ballots, outcome, code };
-    return { ...coordination, ...then, ...latest, answers, round: 1, by, timely: Infinity, ended_us };
-  }
+
+  const ended_us = ending && ending.at_us <= at_us ? ending.at_us : Infinity;
+  if (coordination.steps)
+    return { ...decisivePaxosRound(state, coordination, versions), by, timely: Infinity, ended_us };
+
   // A read that writes back counts again, but its replies are what matters.
-  const isRead = reads(state.type) && coordination.round > 1;
-  const { counted } = isRead ? (versions.findLast(({ fields }) => fields?.round === 1)?.fields ?? {}) : coordination;
+  const writesBack = reads(state.type) && coordination.round > 1;
+  const counted = writesBack ? lastStateInRound(versions, 1)?.counted : coordination.counted;
   return { ...coordination, counted, by, timely, ended_us };
+}
+
+/** @param {readonly EntityVersion[]} versions of a coordination @param {number} round @returns {CoordinationState | undefined} */
+const lastStateInRound = (versions, round) => versions.findLast(({ fields }) => fields?.round === round)?.fields;
+
+/**
+ * Return a transaction as if it had only one round: the read that gave the result, the round that was rejected, or the
+ * current one.
+ * @param {OperationState} state @param {CoordinationState} coordination @param {readonly EntityVersion[]} versions its history
+ */
+function decisivePaxosRound(state, coordination, versions) {
+  const { steps = [], ballots, outcome, code } = coordination;
+  // Rounds count from 1.
+  let round = steps.length;
+  if (state.outcome === "ok" && reads(effectOf(state).type)) round = steps.lastIndexOf("read") + 1;
+  else if (steps.at(-1) === "back_off") round -= 1;
+
+  const stateThen = round < steps.length ? lastStateInRound(versions, round) : null;
+  const answers = coordination.answers
+    .filter((answer) => answer.round === round)
+    .map((answer) => ({ ...answer, round: 1 }));
+  return { ...coordination, ...stateThen, steps, ballots, outcome, code, answers, round: 1 };
 }
 
 /**
@@ -103,10 +120,9 @@ export function replier({ via, outcome, answers }) {
  */
 export function hasQuorums(timeline, { write, read }, at_us) {
   const cluster = timeline.at("cluster", "cluster", at_us);
-  return (
-    (hasLevels(cluster) || (uses(cluster, "w") && (uses(cluster, "r") || protocolOf(cluster).has_leader))) &&
-    [write, read].every(([id, state]) => isCounted(state, requestOf(timeline, id, state, at_us), cluster))
-  );
+  const usesQuorums = uses(cluster, "w") && (uses(cluster, "r") || protocolOf(cluster).has_leader);
+  if (!usesQuorums && !hasLevels(cluster)) return false;
+  return [write, read].every(([id, state]) => isCounted(state, requestOf(timeline, id, state, at_us), cluster));
 }
 
 /**
@@ -159,40 +175,40 @@ export function winnerOf(state, request) {
  * @param {Timeline} timeline @param {string} id @param {OperationState} state @param {number} at_us @returns {Pair[]}
  */
 export function pairs(timeline, id, state, at_us) {
+  const cluster = timeline.at("cluster", "cluster", at_us);
   // No single write explains a counter or a set.
-  if (merges(timeline.at("cluster", "cluster", at_us))) return [];
+  if (merges(cluster)) return [];
   if (state.applied === false) return [];
+
   // Only earlier writes matter for a read, and many operations may have followed it.
   const until_us = reads(state.type) ? state.invoked_us : at_us;
-  const others = timeline
+  const counterparts = timeline
     .operationsBy(until_us, SEARCHED_MAX)
-    .filter(
-      ([, other]) => other.key === state.key && other.applied !== false && writes(other.type) !== writes(state.type),
-    );
-  const ordered = !hasSiblings(timeline.at("cluster", "cluster", at_us));
+    .filter(([, other]) => other.key === state.key && other.applied !== false)
+    .filter(([, other]) => writes(other.type) !== writes(state.type));
+  const areVersionsOrdered = !hasSiblings(cluster);
   if (writes(state.type)) {
-    return others
+    return counterparts
       .filter(([, read]) => read.responded_us === null || read.responded_us >= state.invoked_us)
-      .map((read) => pair(timeline, [id, state], read, ordered))
+      .map((read) => pair(timeline, [id, state], read, areVersionsOrdered))
       .sort((a, b) => Number(isMissed(b)) - Number(isMissed(a)))
       .slice(0, OFFERED);
   }
-  const newest = newestBefore(others, ordered);
-  /** @type {Pair[]} */
-  const found = [];
-  for (const write of new Set([timeline.at("stale_read", id, at_us)?.write ?? null, state.write, newest])) {
-    const known = write === null ? null : timeline.at("operation", write, at_us);
-    if (write !== null && known) found.push(pair(timeline, [write, known], [id, state], ordered));
-  }
-  return found;
+
+  const missedId = timeline.at("stale_read", id, at_us)?.write;
+  const writeIds = new Set([missedId, state.write, newestBefore(counterparts, areVersionsOrdered)]);
+  return [...writeIds].flatMap((writeId) => {
+    const write = writeId && timeline.at("operation", writeId, at_us);
+    return write ? pair(timeline, [writeId, write], [id, state], areVersionsOrdered) : [];
+  });
 }
 
 /**
  * Return the pair with an operation that the user chose, or else the most useful one.
- * @param {Pair[]} found @param {string} [id]
+ * @param {Pair[]} candidates the most useful first @param {string} [id]
  */
-export function chosenPair(found, id) {
-  return found.find(({ write, read }) => write[0] === id || read[0] === id) ?? found[0];
+export function chosenPair(candidates, id) {
+  return candidates.find(({ write: [writeId], read: [readId] }) => writeId === id || readId === id) ?? candidates[0];
 }
 
 /** Return true if the read should have returned the write. @param {Pair} pair */
@@ -203,92 +219,97 @@ export function isMissed({ relation }) {
 /**
  * Return the newest write that was acknowledged when the read began.
  * @param {Entry[]} writes their state at that time
- * @param {boolean} ordered
+ * @param {boolean} areVersionsOrdered
  * @returns {string | null}
  */
-function newestBefore(writes, ordered) {
-  /** @type {Entry | null} */
+function newestBefore(writes, areVersionsOrdered) {
   let newest = null;
-  for (const entry of writes) {
-    const write = entry[1];
-    if (write.outcome === "ok" && (!newest || isLater(write, newest[1], ordered))) newest = entry;
+  for (const [id, write] of writes) {
+    if (write.outcome !== "ok") continue;
+    if (!newest || isLater(write, newest.write, areVersionsOrdered)) newest = { id, write };
   }
-  return newest?.[0] ?? null;
+  return newest?.id ?? null;
 }
 
-/** @param {OperationState} write @param {OperationState} other @param {boolean} ordered */
-function isLater(write, other, ordered) {
-  if (ordered && write.version && other.version) return compare(write.version, other.version) > 0;
+/** @param {OperationState} write @param {OperationState} other @param {boolean} areVersionsOrdered */
+function isLater(write, other, areVersionsOrdered) {
+  if (areVersionsOrdered && write.version && other.version) return compare(write.version, other.version) > 0;
   return (write.responded_us ?? 0) > (other.responded_us ?? 0);
 }
 
-/** @param {Timeline} timeline @param {Entry} write @param {Entry} read @param {boolean} ordered @returns {Pair} */
-function pair(timeline, write, read, ordered) {
-  return { write, read, relation: relation(timeline, write, read, ordered) };
+/** @param {Timeline} timeline @param {Entry} write @param {Entry} read @param {boolean} areVersionsOrdered @returns {Pair} */
+function pair(timeline, write, read, areVersionsOrdered) {
+  return { write, read, relation: relation(timeline, write, read, areVersionsOrdered) };
 }
 
-/** @param {Timeline} timeline @param {Entry} write @param {Entry} read @param {boolean} ordered @returns {Relation} */
-function relation(timeline, [id, write], [readId, read], ordered) {
+/**
+ * Return whether a read saw a write, or else why it didn't.
+ * @param {Timeline} timeline @param {Entry} write @param {Entry} read @param {boolean} areVersionsOrdered @returns {Relation}
+ */
+function relation(timeline, [id, write], [readId, read], areVersionsOrdered) {
   if (read.outcome === "pending") return "pending";
   if (read.outcome !== "ok") return "unanswered";
   if (read.write === id || read.siblings.some((sibling) => sibling.write === id)) return "saw";
   const stale = timeline.at("stale_read", readId, Infinity);
   if (stale?.write === id) return stale.reason;
-  if (!isAfter(write, read)) return "not_yet_ok";
+  if (!wasOkBefore(write, read)) return "not_yet_ok";
   if (read.version === null) return "missed";
-  if (!ordered || !write.version) return "other";
-  const returned = timeline.at("operation", read.write ?? "", Infinity);
-  if (returned && isAfter(write, returned)) return "newer";
+  if (!areVersionsOrdered || !write.version) return "other";
+  const returnedWrite = timeline.at("operation", read.write ?? "", Infinity);
+  if (returnedWrite && wasOkBefore(write, returnedWrite)) return "newer";
   if (compare(read.version, write.version) <= 0) return "missed";
-  if (!returned) return "newer";
-  return isAfter(returned, write) ? "outranked" : "concurrent";
+  if (!returnedWrite) return "newer";
+  return wasOkBefore(returnedWrite, write) ? "outranked" : "concurrent";
 }
 
 /**
- * Return true if the write was acknowledged before the read started.
- * @param {OperationState} write @param {OperationState} read
+ * Return true if a write was acknowledged before another operation started.
+ * @param {OperationState} write @param {OperationState} other
  */
-function isAfter(write, read) {
-  return write.outcome === "ok" && write.responded_us !== null && write.responded_us <= read.invoked_us;
+function wasOkBefore(write, other) {
+  return write.outcome === "ok" && write.responded_us !== null && write.responded_us <= other.invoked_us;
 }
 
-/** @param {Timeline} timeline @param {Pair} pair @param {number} at_us @returns {Overlap} */
+/**
+ * Return the sizes of a pair's quorums, and the nodes that are in both.
+ * @param {Timeline} timeline @param {Pair} pair @param {number} at_us @returns {Overlap}
+ */
 export function overlap(timeline, { write: [writeId, write], read: [readId, read] }, at_us) {
   const writeRequest = requestOf(timeline, writeId, write, at_us);
   const readRequest = requestOf(timeline, readId, read, at_us);
-  const [atWrite, atRead] = [write, read].map((operation) => timeline.at("cluster", "cluster", operation.invoked_us));
+  const atWrite = timeline.at("cluster", "cluster", write.invoked_us);
+  const atRead = timeline.at("cluster", "cluster", read.invoked_us);
   const n = Math.max(atWrite?.n ?? 0, atRead?.n ?? 0);
-  const names = [
-    ...new Set([
-      ...writeRequest.asked,
-      ...readRequest.asked,
-      ...writeRequest.answers.map(({ node }) => node),
-      ...readRequest.answers.map(({ node }) => node),
-    ]),
-  ];
-  const after = isAfter(write, read);
-  const columns = names.sort(inOrder).map((node) => {
-    const isInBoth = isInQuorum(writeRequest, "ack", node) && isInQuorum(readRequest, "value", node);
-    const held = counted(readRequest, "value").find((answer) => answer.node === node)?.version ?? null;
-    const hasWrite = shows(read, write, writeId, held);
-    const both = isInBoth && (hasWrite || after);
-    return { node, both, forgot: both && !hasWrite };
-  });
-  const shifted = columns.length > n;
-  const isSame = JSON.stringify(atWrite?.datacenters) === JSON.stringify(atRead?.datacenters);
+  const nodes = [...new Set([...contactedBy(writeRequest), ...contactedBy(readRequest)])].sort(inOrder);
+
+  const isWriteFirst = wasOkBefore(write, read);
+  const repliedWithWrite = (/** @type {string} */ node) => {
+    const reply = counted(readRequest, "value").find((answer) => answer.node === node);
+    return containsWrite(read, write, writeId, reply?.version ?? null);
+  };
+  const both = nodes
+    .filter((node) => isInQuorum(writeRequest, "ack", node) && isInQuorum(readRequest, "value", node))
+    // If the two are concurrent, a node may have replied before it got the write. That's not an overlap.
+    .filter((node) => isWriteFirst || repliedWithWrite(node));
+
+  const shifted = nodes.length > n;
+  const hasSameDatacenters = JSON.stringify(atWrite?.datacenters) === JSON.stringify(atRead?.datacenters);
   return {
     n,
     // A write that looks for the newest version first needs r replies. A read that writes back needs acknowledgments,
     // too.
     w: writeRequest.round === 0 ? (atWrite?.w ?? writeRequest.needed) : writeRequest.needed,
     r: readRequest.round > 1 && !readRequest.level ? (atRead?.r ?? readRequest.needed) : readRequest.needed,
-    promised: after && !shifted,
+    promised: isWriteFirst && !shifted,
     shifted,
-    local: atRead && isSame ? localOverlap(atRead, writeRequest, readRequest) : undefined,
-    both: columns.filter(({ both }) => both).map(({ node }) => node),
-    forgot: columns.filter(({ forgot }) => forgot).map(({ node }) => node),
+    local: atRead && hasSameDatacenters ? localOverlap(atRead, writeRequest, readRequest) : undefined,
+    both,
+    forgot: both.filter((node) => !repliedWithWrite(node)),
   };
 }
+
+/** Return the nodes that a request has asked or heard from. Some appear twice. @param {Pick<QuorumRequest, "asked" | "answers">} request */
+export const contactedBy = ({ asked, answers }) => [...asked, ...answers.map(({ node }) => node)];
 
 /** Return true if only the replicas in the coordinator's data center count. @param {string} [level] */
 export const isLocal = (level) => Boolean(level?.startsWith("LOCAL_"));
@@ -302,7 +323,8 @@ export function localOverlap({ datacenters }, ...requests) {
   const sizes = datacenters.map(({ name, n, racks }) => {
     const [w = 0, r = 0] = requests.map(({ level, by }) => {
       const isHere = level === "EACH_QUORUM" || (isLocal(level) && racks.flat().includes(String(by)));
-      return !isHere ? 0 : level === "LOCAL_ONE" ? 1 : Math.floor(n / 2) + 1;
+      if (!isHere) return 0;
+      return level === "LOCAL_ONE" ? 1 : Math.floor(n / 2) + 1;
     });
     return { place: name, n, w, r };
   });
@@ -311,16 +333,16 @@ export function localOverlap({ datacenters }, ...requests) {
 
 /**
  * Return true if a reply contained the write, or something newer.
- * @param {OperationState} read @param {OperationState} write @param {string} id @param {Version | null} held
+ * @param {OperationState} read @param {OperationState} write @param {string} writeId @param {Version | null} replyVersion
  */
-function shows(read, write, id, held) {
-  if (!held || !write.version) return false;
-  return compare(held, write.version) >= 0 || read.siblings.some((sibling) => sibling.write === id);
+function containsWrite(read, write, writeId, replyVersion) {
+  if (!replyVersion || !write.version) return false;
+  return compare(replyVersion, write.version) >= 0 || read.siblings.some((sibling) => sibling.write === writeId);
 }
 
 /** @param {QuorumRequest} request @param {Answer["reply_kind"]} reply_kind @param {string} node */
 function isInQuorum(request, reply_kind, node) {
-  const answer = counted(request, reply_kind).find((one) => one.node === node);
+  const answer = counted(request, reply_kind).find((candidate) => candidate.node === node);
   return answer !== undefined && !isLate(request, answer);
 }
 
@@ -339,5 +361,5 @@ export function stillHas(timeline, node, { key, write }, at_us) {
     .all("hint", at_us)
     .map(([, hint]) => hint)
     .filter(({ holder }) => holder === node);
-  return [record, ...(record?.siblings ?? []), ...hints].some((one) => one?.write === write);
+  return [record, ...(record?.siblings ?? []), ...hints].some((stored) => stored?.write === write);
 }

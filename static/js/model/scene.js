@@ -59,17 +59,19 @@ export function sceneAt(timeline, at_us, chosenKey) {
   const hints = timeline.all("hint", at_us).map(([, hint]) => hint);
   const operations = timeline.operationsBy(at_us, OPERATIONS);
   // A workload with several keys doesn't use the first key, and its nodes would look empty.
-  const isUsed = (/** @type {{ key: string }} */ one) => one.key === FIRST_KEY;
-  const isUnused = chosenKey === FIRST_KEY && !records.some(isUsed) && !operations.some(([, one]) => isUsed(one));
+  const hasFirstKey = (/** @type {{ key: string }} */ { key }) => key === FIRST_KEY;
+  const isUnused =
+    chosenKey === FIRST_KEY && !records.some(hasFirstKey) && !operations.some(([, state]) => hasFirstKey(state));
   const key = (isUnused && records[0]?.key) || chosenKey;
+
   const nodes = nodesAt(timeline, at_us, key, cluster, records, hints, operations);
   const current = operations.filter(([id]) => isCurrent(id, cluster));
-  const earlier = staleInWorkload(timeline, at_us);
+  const staleReads = staleInWorkload(timeline, at_us);
   const clients = timeline
     .all("client", at_us)
     .map(([id, state]) => {
       const latest = current.find(([, operation]) => operation.client === id) ?? null;
-      return { id, state, latest, staleRead: earlier.get(id) ?? null };
+      return { id, state, latest, staleRead: staleReads.get(id) ?? null };
     })
     .sort((a, b) => a.state.place - b.state.place);
   const links = timeline.all("link", at_us).map(([, link]) => link);
@@ -86,10 +88,23 @@ export function sceneAt(timeline, at_us, chosenKey) {
     links,
     verdict: timeline.at("verdict", "verdict", at_us),
     workload: timeline.at("workload", "workload", at_us),
-    copies: countBy(records, (record) =>
-      (record.parts ?? (record.siblings.length ? record.siblings : [record])).map(({ write }) => write),
-    ),
+    copies: countBy(records, writesIn),
   };
+}
+
+/** Return the IDs of the writes in a record: one, or one for each sibling or part. @param {RecordState} record */
+export function writesIn(record) {
+  const siblings = record.siblings.length ? record.siblings : [record];
+  return (record.parts ?? siblings).map(({ write }) => write);
+}
+
+/**
+ * Return the index of a node's or a client's data center. A client that none lists is in the first.
+ * @param {ClusterState} cluster @param {string} id
+ */
+export function homeOf({ datacenters }, id) {
+  const index = datacenters.findIndex(({ racks, clients }) => [...racks.flat(), ...clients].includes(id));
+  return Math.max(0, index);
 }
 
 /** Return true if an operation began under a cluster's current strategy. @param {string} id @param {ClusterState} cluster */
@@ -104,8 +119,8 @@ export function isCurrent(id, { earlier_operations = 0 }) {
  */
 function staleInWorkload(timeline, at_us) {
   /** @type {Map<string, string>} */
-  const found = new Map();
-  if (!timeline.at("workload", "workload", at_us)) return found;
+  const readByClient = new Map();
+  if (!timeline.at("workload", "workload", at_us)) return readByClient;
   const configured_us = timeline.changedAt("cluster", "cluster", at_us);
   const since_us = Math.max(timeline.changedAt("workload", "workload", at_us), configured_us);
   for (const [id, { reason, write }] of timeline.all("stale_read", at_us)) {
@@ -113,9 +128,9 @@ function staleInWorkload(timeline, at_us) {
     // Missing a write that had the old w says nothing about the new settings.
     const began_us = timeline.at("operation", write, at_us)?.invoked_us ?? read?.invoked_us ?? 0;
     if (read && reason !== "inversion" && read.invoked_us >= since_us && began_us >= configured_us)
-      found.set(read.client, id);
+      readByClient.set(read.client, id);
   }
-  return found;
+  return readByClient;
 }
 
 /**
@@ -132,20 +147,15 @@ export function isRushing({ scene, isMoving }) {
  * @returns {SceneNode[]}
  */
 function nodesAt(timeline, at_us, key, cluster, records, hints, operations) {
-  const ofKey = records.filter((record) => record.key === key);
-  const versions = distinctNewestFirst(ofKey.map((record) => record.version));
-  const replicas = replicasOf(
-    timeline,
-    at_us,
-    cluster,
-    operations.filter(([, operation]) => operation.key === key),
-    ofKey,
-  );
+  const keyRecords = records.filter((record) => record.key === key);
+  const versions = distinctNewestFirst(keyRecords.map((record) => record.version));
+  const keyOperations = operations.filter(([, operation]) => operation.key === key);
+  const replicas = replicasOf(timeline, at_us, cluster, keyOperations, keyRecords);
   return timeline
     .all("node", at_us)
     .sort(([, a], [, b]) => a.place - b.place)
     .map(([id, state], position) => {
-      const record = ofKey.find((held) => held.node === id) ?? null;
+      const record = keyRecords.find(({ node }) => node === id) ?? null;
       return {
         id,
         position,
@@ -167,14 +177,16 @@ function nodesAt(timeline, at_us, key, cluster, records, hints, operations) {
 function replicasOf(timeline, at_us, cluster, operations, records) {
   const { n, nodes } = cluster;
   if (n >= nodes || !uses(cluster, "n")) return null;
-  const found = new Set(records.map(({ node }) => node));
+  const replicas = new Set(records.map(({ node }) => node));
   for (const [id, operation] of operations) {
-    const then = timeline.at("cluster", "cluster", operation.invoked_us);
-    if (found.size >= n || (then && (then.n !== n || then.nodes !== nodes))) break;
+    const clusterThen = timeline.at("cluster", "cluster", operation.invoked_us) ?? cluster;
+    const hadOtherReplicas = clusterThen.n !== n || clusterThen.nodes !== nodes;
+    if (replicas.size >= n || hadOtherReplicas) break;
+
     const request = operation.via ? timeline.at("coordination", `${id}@${operation.via}`, at_us) : operation;
-    if (request) for (const node of request.asked) found.add(request.fallbacks[node] ?? node);
+    for (const node of request?.asked ?? []) replicas.add(request?.fallbacks[node] ?? node);
   }
-  return found.size === n ? found : null;
+  return replicas.size === n ? replicas : null;
 }
 
 /**
@@ -218,28 +230,31 @@ export function cutLinks({ links }) {
   return new Set(links.filter(({ cut }) => cut).map(({ source, target }) => `${source}>${target}`));
 }
 
+/** @param {Set<string>} cut the IDs of the links that are cut @param {string} a @param {string} b */
+export const isCutBothWays = (cut, a, b) => cut.has(`${a}>${b}`) && cut.has(`${b}>${a}`);
+
 /**
  * Return groups that can't exchange messages in either direction; []: the cut links don't form such groups.
  * @param {Set<string>} cut the IDs of the links that are cut
  * @param {string[]} actors all nodes and clients, in the order to list them
  */
 export function islands(cut, actors) {
-  const isApart = (/** @type {string} */ a, /** @type {string} */ b) => cut.has(`${a}>${b}`) && cut.has(`${b}>${a}`);
-  const touched = actors.filter((actor) => actors.some((other) => isApart(actor, other)));
+  const affected = actors.filter((actor) => actors.some((other) => isCutBothWays(cut, actor, other)));
   /** @type {string[][]} */
   const groups = [];
-  const left = new Set(touched);
-  for (const first of touched) {
-    if (!left.delete(first)) continue;
+  const ungrouped = new Set(affected);
+  for (const first of ungrouped) {
+    ungrouped.delete(first);
+    // A breadth-first search: the loop also visits the members that it adds.
     const group = [first];
     for (const member of group) {
-      for (const other of left) {
-        if (isApart(member, other)) continue;
-        left.delete(other);
+      for (const other of ungrouped) {
+        if (isCutBothWays(cut, member, other)) continue;
+        ungrouped.delete(other);
         group.push(other);
       }
     }
-    groups.push(touched.filter((actor) => group.includes(actor)));
+    groups.push(affected.filter((actor) => group.includes(actor)));
   }
   return groups.length > 1 ? groups : [];
 }
@@ -262,20 +277,20 @@ export function lastProgress({ versions, until_us }) {
   return progress(versions.at(-1)?.fields, ended_us, ended_us);
 }
 
-/** @param {Version} a @param {Version} b negative: a is older */
+/** Order versions by counter, writer, and tiebreakers. Negative: a is older. @param {Version} a @param {Version} b */
 export function compare(a, b) {
   if (a.counter !== b.counter) return a.counter - b.counter;
-  const mine = [a.writer, ...(a.tie ?? [])];
-  const theirs = [b.writer, ...(b.tie ?? [])];
-  const place = mine.findIndex((part, i) => part !== theirs[i]);
-  return place < 0 ? 0 : (mine[place] ?? "") < (theirs[place] ?? "") ? -1 : 1;
+  const partsOfA = [a.writer, ...(a.tie ?? [])];
+  const partsOfB = [b.writer, ...(b.tie ?? [])];
+  const firstDifference = partsOfA.findIndex((part, i) => part !== partsOfB[i]);
+  if (firstDifference < 0) return 0;
+  return (partsOfA[firstDifference] ?? "") < (partsOfB[firstDifference] ?? "") ? -1 : 1;
 }
 
 /** @param {Version[]} versions */
 function distinctNewestFirst(versions) {
-  return [...versions]
-    .sort((a, b) => compare(b, a))
-    .filter((v, i, all) => i === 0 || compare(v, /** @type {Version} */ (all[i - 1])) !== 0);
+  const sorted = versions.toSorted((a, b) => compare(b, a));
+  return sorted.filter((version, i) => i === 0 || compare(version, sorted[i - 1]) !== 0);
 }
 
 /** @template T @param {T[]} items @param {(item: T) => string | string[]} names */

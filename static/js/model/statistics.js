@@ -62,7 +62,9 @@ class Tallies {
     const { from_us, until_us, size, flights, invoked } = timeline;
     if (size === last.size && until_us === last.until_us) return this;
     this.last = { from_us, until_us, size };
-    for (const flight of flights.slice(flights.findLastIndex((one) => this.counted.has(one)) + 1)) this.count(flight);
+
+    const firstNew = flights.findLastIndex((flight) => this.counted.has(flight)) + 1;
+    for (const flight of flights.slice(firstNew)) this.count(flight);
     // Forget the messages of operations that the timeline has dropped.
     if (from_us !== last.from_us)
       for (const id of this.sentFor.keys()) if (!timeline.versions("operation", id).length) this.sentFor.delete(id);
@@ -71,16 +73,16 @@ class Tallies {
     return this;
   }
 
-  /** @param {Flight} flight */
+  /** Record when a message was sent, for the run and for its operation. @param {Flight} flight */
   count(flight) {
     this.counted.add(flight);
     this.sent.push(flight.from_us);
     const { operation, type } = flight.versions[0]?.fields ?? {};
     if (!operation) return;
-    const own = this.sentFor.get(operation) ?? { sent: [], requests: [] };
-    this.sentFor.set(operation, own);
-    own.sent.push(flight.from_us);
-    if (type === "client_request") own.requests.push(flight.from_us);
+    const times = this.sentFor.get(operation) ?? { sent: [], requests: [] };
+    this.sentFor.set(operation, times);
+    times.sent.push(flight.from_us);
+    if (type === "client_request") times.requests.push(flight.from_us);
   }
 
   /** Return how an operation ended, or an empty list if it's pending. @param {string} id */
@@ -89,7 +91,7 @@ class Tallies {
     return ending ? [{ id, ...ending }] : [];
   }
 
-  /** @param {string} id @param {number} at_us @param {OperationState} state */
+  /** Add an operation that has ended to the running sums. @param {string} id @param {number} at_us @param {OperationState} state */
   add(id, at_us, { outcome, type, invoked_us }) {
     if (outcome === "pending") return;
     this.ended.add(id);
@@ -105,7 +107,7 @@ class Tallies {
     this.endings.push({ at_us, outcome, sums });
   }
 
-  /** @param {number} at_us @returns {RunTotals} */
+  /** Return the totals up to a moment. @param {number} at_us @returns {RunTotals} */
   by(at_us) {
     const ended = countUntil(this.endings, at_us, (ending) => ending.at_us);
     const { ok, fail, unknown, writes, writes_us, reads, reads_us } = this.endings[ended - 1]?.sums ?? NONE;
@@ -121,12 +123,12 @@ class Tallies {
 }
 
 /** @type {WeakMap<Timeline, Tallies>} */
-const known = new WeakMap();
+const talliesByTimeline = new WeakMap();
 
 /** Return a run's tallies, up to date. @param {Timeline} timeline */
 export function talliesOf(timeline) {
-  const tallies = known.get(timeline) ?? new Tallies(timeline);
-  known.set(timeline, tallies);
+  const tallies = talliesByTimeline.get(timeline) ?? new Tallies(timeline);
+  talliesByTimeline.set(timeline, tallies);
   return tallies.follow();
 }
 

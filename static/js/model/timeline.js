@@ -2,7 +2,7 @@
  * The timeline stores each entity's versions in time order. An entity's state at time t is its last version at or
  * before t. So the page can draw any moment.
  *
- * It stores up to `KEPT` changes. In longer runs, it drops the oldest ones, and model/history.js can load them again.
+ * It stores up to `CHANGES_MAX` changes. In longer runs, it drops the oldest ones, and model/history.js can load them again.
  * The timeline is complete from `from_us` on. For a single snapshot, `from_us` is the snapshot's time.
  *
  * @import { Change, MessageState, NoteState, OperationState, States } from "../wire.js"
@@ -19,6 +19,8 @@
  */
 /** The most changes to store. That's enough for a little over 10,000 messages. */
 export const CHANGES_MAX = 60_000;
+/** How many are left after dropping the oldest. Dropping is slow, so it makes room for many new ones. */
+const CHANGES_RETAINED = CHANGES_MAX * 0.8;
 
 /** Flights are searched in blocks of this size. */
 const BLOCK = 64;
@@ -31,7 +33,7 @@ export class Timeline {
   }
 
   clear() {
-    /** @type {Map<string, Map<string, EntityVersion[]>>} */
+    /** The versions of each entity, by its kind and ID. @type {Map<string, Map<string, EntityVersion[]>>} */
     this.kinds = new Map();
     /** All times at which something changed, in order. @type {number[]} */
     this.moments = [];
@@ -45,7 +47,7 @@ export class Timeline {
     this.turns = [];
     /** The IDs of operations, in order of invocation. @type {string[]} */
     this.invoked = [];
-    /** @type {Map<string, number>} */
+    /** The index in `flights`, by the message's ID. @type {Map<string, number>} */
     this.flightOf = new Map();
   }
 
@@ -75,8 +77,7 @@ export class Timeline {
   /** Add the changes that follow, in time order. @param {readonly Change[]} changes */
   append(changes) {
     for (const change of changes) this.add(change);
-    if (this.moments.length > CHANGES_MAX)
-      this.forget(/** @type {number} */ (this.moments[this.moments.length - Math.floor(CHANGES_MAX * 0.8)]));
+    if (this.size > CHANGES_MAX) this.forget(this.moments[this.size - CHANGES_RETAINED]);
   }
 
   /** @param {Change} change */
@@ -97,42 +98,47 @@ export class Timeline {
       entities.set(change.id, versions);
     }
     versions.push({ at_us: change.at_us, fields: change.fields });
-    if (change.kind === "message") this.follow(change.id, versions, change.at_us, change.fields);
-    if (change.kind === "operation" && change.fields) this.turn(change.id, versions, change.fields);
+    if (change.kind === "message") this.indexFlight(change.id, versions, change.at_us, change.fields);
+    if (change.kind === "operation" && change.fields) this.indexOperation(change.id, versions, change.fields);
   }
 
-  /** @param {string} id @param {EntityVersion[]} versions @param {number} at_us @param {MessageState | null} state */
-  follow(id, versions, at_us, state) {
-    let place = this.flightOf.get(id);
-    if (place === undefined) {
-      place = this.flights.length;
-      this.flightOf.set(id, place);
+  /**
+   * Record when a message's flight begins or ends.
+   * @param {string} id @param {EntityVersion[]} versions @param {number} at_us @param {MessageState | null} state
+   */
+  indexFlight(id, versions, at_us, state) {
+    let index = this.flightOf.get(id);
+    if (index === undefined) {
+      index = this.flights.length;
+      this.flightOf.set(id, index);
       this.flights.push({ id, versions, from_us: at_us, until_us: Infinity });
-      this.ends[Math.floor(place / BLOCK)] = Infinity;
+      this.ends[Math.floor(index / BLOCK)] = Infinity;
     }
     if (state && (state.fate === "in_flight" || state.fate === "held")) return;
-    /** @type {Flight} */ (this.flights[place]).until_us = at_us;
-    this.closeBlock(Math.floor(place / BLOCK));
+    this.flights[index].until_us = at_us;
+    this.updateBlockEnd(Math.floor(index / BLOCK));
   }
 
-  /** @param {number} block */
-  closeBlock(block) {
+  /** Record when the last flight of a block ends. A block that isn't full has no end yet. @param {number} block */
+  updateBlockEnd(block) {
     const first = block * BLOCK;
-    let end = this.flights.length < first + BLOCK ? Infinity : -Infinity;
-    for (let i = first; i < Math.min(first + BLOCK, this.flights.length); i++) {
-      end = Math.max(end, /** @type {Flight} */ (this.flights[i]).until_us);
+    if (this.flights.length < first + BLOCK) {
+      this.ends[block] = Infinity;
+      return;
     }
-    this.ends[block] = end;
+    let end_us = -Infinity;
+    for (let i = first; i < first + BLOCK; i++) end_us = Math.max(end_us, this.flights[i].until_us);
+    this.ends[block] = end_us;
   }
 
-  /** @param {string} id @param {EntityVersion[]} versions @param {OperationState} state */
-  turn(id, versions, state) {
+  /** Record when an operation begins or ends. @param {string} id @param {EntityVersion[]} versions @param {OperationState} state */
+  indexOperation(id, versions, state) {
     if (versions.length === 1) {
       this.invoked.push(id);
       insert(this.turns, state.invoked_us);
     }
-    const before = versions.length > 1 ? /** @type {OperationState} */ (versions[versions.length - 2]?.fields) : null;
-    if (state.responded_us !== null && before?.responded_us !== state.responded_us)
+    const previous = versions.at(-2)?.fields;
+    if (state.responded_us !== null && previous?.responded_us !== state.responded_us)
       insert(this.turns, state.responded_us);
   }
 
@@ -153,12 +159,12 @@ export class Timeline {
    */
   all(kind, at_us) {
     /** @type {[string, States[K]][]} */
-    const found = [];
+    const entities = [];
     for (const [id, versions] of this.kinds.get(kind) ?? []) {
       const state = lastAt(versions, at_us);
-      if (state) found.push([id, state]);
+      if (state) entities.push([id, state]);
     }
-    return found;
+    return entities;
   }
 
   /**
@@ -167,12 +173,12 @@ export class Timeline {
    */
   inFlight(at_us) {
     /** @type {[string, MessageState][]} */
-    const found = [];
+    const messages = [];
     for (const flight of this.flightsBetween(at_us, at_us)) {
       const state = flight.until_us > at_us ? lastAt(flight.versions, at_us) : null;
-      if (state) found.push([flight.id, state]);
+      if (state) messages.push([flight.id, state]);
     }
-    return found;
+    return messages;
   }
 
   /**
@@ -182,37 +188,37 @@ export class Timeline {
   flightsBetween(from_us, to_us) {
     const end = countUntil(this.flights, to_us, (flight) => flight.from_us);
     /** @type {Flight[]} */
-    const found = [];
+    const flights = [];
     for (let block = 0; block * BLOCK < end; block++) {
       if (/** @type {number} */ (this.ends[block]) < from_us) continue;
       for (let i = block * BLOCK; i < Math.min(end, (block + 1) * BLOCK); i++) {
         const flight = /** @type {Flight} */ (this.flights[i]);
-        if (flight.until_us >= from_us) found.push(flight);
+        if (flight.until_us >= from_us) flights.push(flight);
       }
     }
-    return found;
+    return flights;
   }
 
   /**
    * Return the last operations invoked by a moment, newest first.
-   * @param {number} at_us @param {number} most @returns {[id: string, state: OperationState][]}
+   * @param {number} at_us @param {number} limit @returns {[id: string, state: OperationState][]}
    */
-  operationsBy(at_us, most) {
+  operationsBy(at_us, limit) {
     const operations = this.kinds.get("operation");
     /** @type {[string, OperationState][]} */
-    const found = [];
-    for (let i = this.invoked.length - 1; i >= 0 && found.length < most; i--) {
+    const latest = [];
+    for (let i = this.invoked.length - 1; i >= 0 && latest.length < limit; i--) {
       const id = /** @type {string} */ (this.invoked[i]);
       const state = lastAt(operations?.get(id) ?? [], at_us);
-      if (state) found.push([id, state]);
+      if (state) latest.push([id, state]);
     }
-    return found;
+    return latest;
   }
 
-  /** Return the last notes by a moment, oldest first. @param {number} at_us @param {number} most */
-  notesBy(at_us, most) {
+  /** Return the last notes by a moment, oldest first. @param {number} at_us @param {number} limit */
+  notesBy(at_us, limit) {
     const end = countUntil(this.notes, at_us, (note) => note.at_us);
-    return this.notes.slice(Math.max(0, end - most), end);
+    return this.notes.slice(Math.max(0, end - limit), end);
   }
 
   // Changes over time
@@ -277,23 +283,21 @@ export class Timeline {
       for (const [id, versions] of entities) {
         const firstRetained = countUntil(versions, at_us, (version) => version.at_us) - 1;
         if (firstRetained > 0) versions.splice(0, firstRetained);
-        const only = /** @type {EntityVersion} */ (versions[0]);
-        if (versions.length === 1 && only.at_us <= at_us && isOver(kind, only.fields)) entities.delete(id);
+        const oldest = /** @type {EntityVersion} */ (versions[0]);
+        if (versions.length === 1 && oldest.at_us <= at_us && isOver(kind, oldest.fields)) entities.delete(id);
       }
     }
     const operations = this.kinds.get("operation");
     for (const id of this.ids("stale_read")) if (!operations?.has(id)) this.kinds.get("stale_read")?.delete(id);
     this.invoked = this.invoked.filter((id) => operations?.has(id));
-    this.notes.splice(
-      0,
-      countUntil(this.notes, at_us, (note) => note.at_us),
-    );
+    const oldNotes = countUntil(this.notes, at_us, (note) => note.at_us);
+    this.notes.splice(0, oldNotes);
     this.moments.splice(0, countUntil(this.moments, at_us, identity));
     this.turns.splice(0, countUntil(this.turns, at_us, identity));
     this.flights = this.flights.filter((flight) => flight.until_us > at_us);
     this.flightOf = new Map(this.flights.map((flight, place) => [flight.id, place]));
     this.ends = [];
-    for (let block = 0; block * BLOCK < this.flights.length; block++) this.closeBlock(block);
+    for (let block = 0; block * BLOCK < this.flights.length; block++) this.updateBlockEnd(block);
   }
 }
 
@@ -304,7 +308,7 @@ function isOver(kind, state) {
   return (kind === "operation" || kind === "coordination") && state.outcome !== "pending";
 }
 
-/** @param {readonly EntityVersion[]} versions @param {number} at_us */
+/** Return the state in the last version at or before a moment, or null. @param {readonly EntityVersion[]} versions @param {number} at_us */
 function lastAt(versions, at_us) {
   const last = versions.length - 1;
   // Most calls ask for the current state.
@@ -334,8 +338,7 @@ export function countUntil(items, at_us, time) {
  */
 function before(moments, at_us, first_us) {
   const count = countUntil(moments, at_us - 1, identity);
-  const found = count ? /** @type {number} */ (moments[count - 1]) : first_us;
-  const moment = Math.max(found, first_us);
+  const moment = count ? Math.max(moments[count - 1], first_us) : first_us;
   return moment < at_us ? moment : null;
 }
 

@@ -40,44 +40,55 @@ export function timeLeft({ record, state }, { cluster, at_us }) {
   ];
 }
 
-/** Return true if a purge took a node's last record of the key. @param {string} id @param {SceneInRun} moment */
-export function hasPurged(id, { timeline, scene: { cluster, key, at_us } }) {
+/**
+ * Return the versions of a node's record up to a moment. One without fields means that the record was removed.
+ * @param {Timeline} timeline @param {string} node @param {string} key @param {number} at_us
+ */
+export const recordHistory = (timeline, node, key, at_us) =>
+  timeline.versions("record", `${node}/${key}`).filter((version) => version.at_us <= at_us);
+
+/** Return true if a purge took a node's last record of the key. @param {string} node @param {SceneInRun} moment */
+export function hasPurged(node, { timeline, scene: { cluster, key, at_us } }) {
   if (!purges(cluster)) return false;
-  const [before, gone] = timeline
-    .versions("record", `${id}/${key}`)
-    .filter((one) => one.at_us <= at_us)
-    .slice(-2);
-  return before?.fields?.value === TOMBSTONE && !!gone && purgesAt(id, gone.at_us, timeline);
+  const [previous, removal] = recordHistory(timeline, node, key, at_us).slice(-2);
+  if (!removal || previous.fields?.value !== TOMBSTONE) return false;
+  return purgesAt(node, removal.at_us, timeline);
 }
 
 /**
  * Return true if a node had purged a delete's tombstone when a read began. It may have another record by now.
- * @param {string} id @param {string} write the delete @param {OperationState} read @param {Timeline} timeline
+ * @param {string} node @param {string} write the delete @param {OperationState} read @param {Timeline} timeline
  */
-export function hadPurged(id, write, { key, invoked_us }, timeline) {
-  const stored = timeline.versions("record", `${id}/${key}`).filter((one) => one.at_us <= invoked_us);
-  const last = stored.findLastIndex(({ fields }) => fields?.write === write && fields.value === TOMBSTONE);
-  const gone = last >= 0 && stored[last + 1];
-  return !!gone && purgesAt(id, gone.at_us, timeline);
+export function hadPurged(node, write, { key, invoked_us }, timeline) {
+  const history = recordHistory(timeline, node, key, invoked_us);
+  const tombstoneIndex = history.findLastIndex(({ fields }) => fields?.write === write && fields.value === TOMBSTONE);
+  if (tombstoneIndex < 0) return false;
+  const removal = history[tombstoneIndex + 1];
+  return removal !== undefined && purgesAt(node, removal.at_us, timeline);
 }
 
-/** A wiped disk loses its tombstones, too, so only a note can tell. @param {string} id @param {number} when_us @param {Timeline} timeline */
-const purgesAt = (id, when_us, timeline) =>
+/**
+ * Return true if a node purges at a moment. A wiped disk loses its tombstones, too, so only a note can tell.
+ * @param {string} node @param {number} when_us @param {Timeline} timeline
+ */
+const purgesAt = (node, when_us, timeline) =>
   timeline
     .notesBy(when_us, SEARCHED)
-    .some(({ at_us, note }) => at_us === when_us && note.code === "purged" && note.facts.node === id);
+    .some(({ at_us, note }) => at_us === when_us && note.code === "purged" && note.facts.node === node);
 
 /** Return true if a tombstone has replaced a record's value on some node. @param {RecordState} record @param {SceneInRun} moment */
 export function wasDeleted(record, { timeline, scene: { cluster, nodes, at_us } }) {
   if (record.value === TOMBSTONE || !purges(cluster)) return false;
   return nodes.some(({ id }) => {
-    const stored = timeline.versions("record", `${id}/${record.key}`).filter((one) => one.at_us <= at_us);
-    const deleted = stored.findLastIndex(({ fields }) => fields?.value === TOMBSTONE && fields.write !== record.write);
-    // After a purge, a new write can get the same version. A retry is the same write with another version.
-    return stored.some(
-      ({ fields }, i) =>
-        i < deleted && fields?.write === record.write && fields.version.counter === record.version.counter,
+    const history = recordHistory(timeline, id, record.key, at_us);
+    const deleteIndex = history.findLastIndex(
+      ({ fields }) => fields?.value === TOMBSTONE && fields.write !== record.write,
     );
+    if (deleteIndex < 0) return false;
+    // After a purge, a new write can get the same version. A retry is the same write with another version.
+    return history
+      .slice(0, deleteIndex)
+      .some(({ fields }) => fields?.write === record.write && fields.version.counter === record.version.counter);
   });
 }
 
@@ -88,15 +99,17 @@ export function wasDeleted(record, { timeline, scene: { cluster, nodes, at_us } 
  */
 export function newsOf(timeline, { at_us, key, nodes }) {
   const notes = timeline.notesBy(at_us, SEARCHED).map(({ note }) => note);
-  const kept = notes.filter(({ code }) => !isGossip(code) && code !== "repair_done" && code !== "nothing_to_purge");
-  const { code, facts } = kept.at(-1) ?? {};
-  if (code !== "value_returns" && ((code !== "purged" && code !== "expired") || kept.at(-1) !== notes.at(-1)))
-    return null;
-  const value = String(facts?.value ?? "");
-  const now = { purged: undefined, expired: TOMBSTONE, value_returns: value }[code];
-  const same = kept.slice(kept.findLastIndex((note) => note.code !== code) + 1);
-  const named = nodes.filter(
-    ({ id, record }) => record?.value === now && same.some((one) => one.facts.node === id && one.facts.key === key),
-  );
-  return named.length ? { code, nodes: named.map(({ id }) => id), value } : null;
+  const events = notes.filter(({ code }) => !isGossip(code) && code !== "repair_done" && code !== "nothing_to_purge");
+  const latest = events.at(-1);
+  const code = latest?.code;
+  if (code !== "purged" && code !== "expired" && code !== "value_returns") return null;
+  if (code !== "value_returns" && latest !== notes.at(-1)) return null;
+
+  // Several nodes can report the same thing in a row. Name those that still show its result.
+  const streak = events.slice(events.findLastIndex((note) => note.code !== code) + 1);
+  const reporters = streak.filter(({ facts }) => facts.key === key).map(({ facts }) => facts.node);
+  const value = String(latest?.facts.value ?? "");
+  const result = { purged: undefined, expired: TOMBSTONE, value_returns: value }[code];
+  const ids = nodes.filter(({ id, record }) => reporters.includes(id) && record?.value === result).map(({ id }) => id);
+  return ids.length ? { code, nodes: ids, value } : null;
 }

@@ -1,7 +1,7 @@
 /**
  * How values look and what their versions are called, the same on nodes, messages, cards, and in captions.
  *
- * @import { ClusterState, Version } from "../wire.js"
+ * @import { ClusterState, OperationState, RecordState, Version } from "../wire.js"
  *
  * @typedef {object} Value a value as it's shown
  * @property {string} text
@@ -13,7 +13,7 @@
  */
 import { hasSiblings, uses } from "../lib/protocols.js";
 import { clientName, sampleText, t } from "../lib/words.js";
-import { TOMBSTONE } from "./operations.js";
+import { signed, TOMBSTONE } from "./operations.js";
 
 /** The values that buttons suggest, in this order. Each one prefers the style with its index. */
 export const VALUES = ["apple", "plum", "mango", "pear", "berry", "cocoa", "lemon", "fig", "peach", "kiwi"];
@@ -68,12 +68,13 @@ export class Palette {
   }
 }
 
-/** @param {string} text */
+/** Return the style that a value had last, that of its fruit, or one from its hash. @param {string} text */
 function preferredStyle(text) {
-  const known = lastStyles.get(text) ?? VALUES.indexOf(text);
+  const usual = lastStyles.get(text) ?? VALUES.indexOf(text);
+  if (usual >= 0) return usual;
   const hash = [...text].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 9973, 0);
   // Other values leave the first half of the styles to the fruit that comes up most.
-  return known >= 0 ? known : STYLES / 2 + (hash % (STYLES / 2));
+  return STYLES / 2 + (hash % (STYLES / 2));
 }
 
 /** @type {WeakMap<object, Palette>} */
@@ -114,8 +115,32 @@ export function colorOf(value) {
 }
 
 /** Return the word for a value. @param {Pick<Value, "text">} value */
-export const wordOf = ({ text }) =>
-  text === TOMBSTONE ? t("value.deleted") : text === "{}" ? t("value.empty") : sampleText(text);
+export function wordOf({ text }) {
+  if (text === TOMBSTONE) return t("value.deleted");
+  return text === "{}" ? t("value.empty") : sampleText(text);
+}
+
+/**
+ * Return the values of a record or an operation: none, one, or its siblings.
+ * @param {RecordState | OperationState} state @returns {readonly { value: string, version: Version | null }[]}
+ */
+export function siblingsOf(state) {
+  const { version, siblings } = state;
+  if (siblings.length > 1) return siblings;
+  const value = "type" in state ? signed(state) : state.value;
+  // A read that finds a tombstone returns no value, but has a version.
+  return value === null && version === null ? [] : [{ value: value ?? TOMBSTONE, version }];
+}
+
+/**
+ * Return the values of a record or an operation as they're shown.
+ * @param {RecordState | OperationState} state
+ * @param {(text: string, version: Version | null, isSibling: boolean) => Value} toValue
+ */
+export function valuesOf(state, toValue) {
+  const siblings = siblingsOf(state);
+  return siblings.map(({ value, version }) => toValue(value, version, siblings.length > 1));
+}
 
 /** Return values with their versions as plain text: "plum v2". @param {readonly Value[]} values */
 export function valuesText(values) {

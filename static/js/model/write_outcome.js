@@ -9,7 +9,7 @@
 import { hasSiblings, protocolOf } from "../lib/protocols.js";
 import { clientName, joinSentences, listed, t } from "../lib/words.js";
 import { holds, signed } from "./operations.js";
-import { counted, inOrder, replier, requestOf } from "./quorums.js";
+import { contactedBy, counted, inOrder, replier, requestOf } from "./quorums.js";
 import { compare } from "./scene.js";
 import { versionLabel } from "./values.js";
 
@@ -23,39 +23,30 @@ import { versionLabel } from "./values.js";
 export function explainWrite(timeline, id, write, at_us) {
   const request = requestOf(timeline, id, write, at_us);
   const { outcome, client, via } = write;
-  const { needed, have, steps } = request;
+  const { needed, have, steps, level, round } = request;
   if (write.applied === false) return [t("operation.not_applied", { saw: write.found ?? "" })];
   const timely = counted(request, "ack").filter((answer) => answer.at_us <= request.ended_us);
   const acks = [...new Set(timely.map(({ node }) => node))];
   const facts = { client: clientName(client), node: replier(write) ?? via ?? "", nodes: list(acks), needed, have };
   // Without a coordinator that began the write, there are no replicas to count.
   const hasQuorum = via === request.by && request.code !== "unavailable" && (!steps || outcome === "ok");
-  const isHinted = hasQuorum && request.level === "ANY" && !acks.length;
-  const result = {
-    ok: () =>
-      t(
-        isHinted ? "why.write.hinted" : hasQuorum && acks.length ? "why.write.ok" : "why.write.result_ok",
-        facts,
-        needed,
-      ),
-    fail: () => t("why.write.fail", { reason: t(`reason.${write.code}`) }),
-    unknown: () => t("why.write.unknown", facts),
-    pending: () => t("why.write.pending"),
-  }[outcome]();
-  const count =
-    hasQuorum && outcome !== "ok"
-      ? t(request.round === 0 ? "why.write.versions" : "why.write.acks", { ...facts, type: write.type }, acks.length)
-      : "";
-  const rule =
-    hasQuorum && request.level && request.round > 0 ? `${request.level}: ${t(`level.${request.level}`)}` : "";
-  const paragraphs =
-    outcome === "pending"
-      ? [[count, rule]]
-      : [
-          [count, rule, ...(steps ? [] : obstacles(timeline, write, request))],
-          describeCopies(timeline, id, write, at_us),
-        ];
-  return [result, ...paragraphs.map((sentences) => joinSentences(sentences).trim())].filter(Boolean);
+
+  let result;
+  if (outcome === "pending") result = t("why.write.pending");
+  else if (outcome === "unknown") result = t("why.write.unknown", facts);
+  else if (outcome === "fail") result = t("why.write.fail", { reason: t(`reason.${write.code}`) });
+  else if (hasQuorum && acks.length) result = t("why.write.ok", facts, needed);
+  else if (hasQuorum && level === "ANY") result = t("why.write.hinted", facts, needed);
+  else result = t("why.write.result_ok", facts, needed);
+
+  const reasons = [];
+  if (hasQuorum && outcome !== "ok")
+    reasons.push(t(round === 0 ? "why.write.versions" : "why.write.acks", { ...facts, type: write.type }, acks.length));
+  if (hasQuorum && level && round > 0) reasons.push(`${level}: ${t(`level.${level}`)}`);
+  if (outcome !== "pending" && !steps) reasons.push(...obstacles(timeline, write, request));
+
+  const copies = outcome === "pending" ? [] : describeCopies(timeline, id, write, at_us);
+  return [result, joinSentences(reasons).trim(), joinSentences(copies).trim()].filter(Boolean);
 }
 
 /**
@@ -70,24 +61,32 @@ function obstacles(timeline, write, quorum) {
   const request = write.outcome === "unknown" ? { ...write, by: null, timely: Infinity, ended_us } : quorum;
   const at_us = Math.min(request.ended_us, ended_us);
   const sender = request.by ?? write.client;
-  const obstacle = (/** @type {string} */ node) => {
-    const answer = request.answers.findLast(
-      (one) => one.node === node && one.round === request.round && one.at_us <= at_us,
-    );
-    if (answer && answer.reply_kind !== "refused") return "";
-    for (const when_us of [answer?.at_us ?? at_us, write.invoked_us]) {
-      const status = timeline.at("node", node, when_us)?.status;
-      if (status === "down" || status === "frozen") return status;
-      if ([`${sender}>${node}`, `${node}>${sender}`].some((link) => timeline.at("link", link, when_us)?.cut))
-        return "cut";
-    }
-    return !answer && write.code === "timeout" ? "silent" : "";
+  const answers = request.answers.filter((answer) => answer.round === request.round && answer.at_us <= at_us);
+
+  const obstacleOf = (/** @type {string} */ node) => {
+    const lastAnswer = answers.findLast((answer) => answer.node === node);
+    if (lastAnswer && lastAnswer.reply_kind !== "refused") return "";
+    const fault =
+      faultAt(timeline, sender, node, lastAnswer?.at_us ?? at_us) || faultAt(timeline, sender, node, write.invoked_us);
+    if (fault) return fault;
+    return !lastAnswer && write.code === "timeout" ? "silent" : "";
   };
-  const asked = [...new Set([...request.asked, ...request.answers.map(({ node }) => node)])];
+  const asked = [...new Set(contactedBy(request))];
   return ["down", "frozen", "cut", "silent"].flatMap((kind) => {
-    const nodes = asked.filter((node) => obstacle(node) === kind);
+    const nodes = asked.filter((node) => obstacleOf(node) === kind);
     return nodes.length ? t(`why.write.${kind}`, { sender: clientName(sender), nodes: list(nodes) }, nodes.length) : [];
   });
+}
+
+/**
+ * Return why a node can't answer a sender at a moment; "": it can.
+ * @param {Timeline} timeline @param {string} sender @param {string} node @param {number} at_us
+ */
+function faultAt(timeline, sender, node, at_us) {
+  const status = timeline.at("node", node, at_us)?.status;
+  if (status === "down" || status === "frozen") return status;
+  const links = [`${sender}>${node}`, `${node}>${sender}`];
+  return links.some((link) => timeline.at("link", link, at_us)?.cut) ? "cut" : "";
 }
 
 /**
@@ -105,15 +104,17 @@ function describeCopies(timeline, id, write, at_us) {
     .filter((record) => record.key === key);
   const holders = new Set(records.filter((record) => holds(record, id, write)).map(({ node }) => node));
   for (const [, hint] of timeline.all("hint", at_us)) if (hint.write === id) holders.add(hint.holder);
-  const stored = t("why.write.stored", { nodes: list([...holders]), value: signed(write) ?? "" }, holders.size);
-  const [top] = records.sort((a, b) => compare(b.version, a.version));
-  if (!top || !version || top.write === id || compare(top.version, version) <= 0) return [stored];
+  const whoHasIt = t("why.write.stored", { nodes: list([...holders]), value: signed(write) ?? "" }, holders.size);
+  const [newest] = records.sort((a, b) => compare(b.version, a.version));
+  if (!newest || !version || newest.write === id || compare(newest.version, version) <= 0) return [whoHasIt];
   // Counters don't order version vectors, or the writes of two leaders.
   const cluster = timeline.at("cluster", "cluster", at_us);
-  if (protocolOf(cluster).has_leader ? top.version.writer !== version.writer : hasSiblings(cluster)) return [stored];
-  const nodes = list(records.filter(({ write }) => write === top.write).map(({ node }) => node));
-  const label = versionLabel(top.version, cluster);
-  return [stored, t("why.write.replaced", { nodes, value: top.value, version: label })];
+  const areOrdered = protocolOf(cluster).has_leader ? newest.version.writer === version.writer : !hasSiblings(cluster);
+  if (!areOrdered) return [whoHasIt];
+
+  const nodes = list(records.filter(({ write }) => write === newest.write).map(({ node }) => node));
+  const label = versionLabel(newest.version, cluster);
+  return [whoHasIt, t("why.write.replaced", { nodes, value: newest.value, version: label })];
 }
 
 /** @param {string[]} nodes */

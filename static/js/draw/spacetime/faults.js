@@ -18,10 +18,9 @@
 import { leads } from "../../lib/protocols.js";
 import { clientName, t } from "../../lib/words.js";
 import { roleName } from "../../model/descriptions.js";
-import { valuesOf } from "../../model/picture.js";
 import { endsOf, islands, isPartitioned } from "../../model/scene.js";
 import { countUntil } from "../../model/timeline.js";
-import { colorOf, valuesText } from "../../model/values.js";
+import { colorOf, valuesOf, valuesText } from "../../model/values.js";
 import { fitted, ICONS, widthOf } from "../labels.js";
 import { mark, px } from "../svg.js";
 import { shapeOf } from "../values.js";

@@ -8,8 +8,9 @@
 import { listed, t, textOr, withClientNames } from "../../lib/words.js";
 import { CHIP, caption } from "../../model/caption.js";
 import { reads } from "../../model/operations.js";
-import { pictureOf, valuesOf } from "../../model/picture.js";
+import { pictureOf } from "../../model/picture.js";
 import { inOrder } from "../../model/quorums.js";
+import { valuesOf } from "../../model/values.js";
 
 /** Name a violation in a few words. @param {VerdictState} verdict */
 export const violationName = ({ code }) =>

@@ -26,8 +26,8 @@ import { leads, protocolOf, purges, uses } from "../../lib/protocols.js";
 import { showRow } from "../../lib/rows.js";
 import { clientName, sampleText, t } from "../../lib/words.js";
 import { changesIn, furtherIn, isOperation, typeOf } from "../../model/operations.js";
-import { homeOf, pictureOf } from "../../model/picture.js";
-import { actorsOf, cutLinks, endsOf, isPartitioned, linksBetween } from "../../model/scene.js";
+import { pictureOf } from "../../model/picture.js";
+import { actorsOf, cutLinks, endsOf, homeOf, isPartitioned, linksBetween } from "../../model/scene.js";
 
 const SLOW_FACTORS = [1, 3, 10];
 /** The message loss of a link that's made lossy with one click. */

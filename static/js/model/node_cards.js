@@ -1,0 +1,130 @@
+/**
+ * The part of the picture about nodes: what each one stores, and its standing, which is how its record of the key
+ * compares with those of the other nodes.
+ *
+ * @import { ClusterState, RecordState } from "../wire.js"
+ * @import { NodeCard, Picture, Shown } from "./picture_types.js"
+ * @import { SceneNode } from "./scene.js"
+ */
+import { hasSiblings } from "../lib/protocols.js";
+import { leaderOf } from "./coordinators.js";
+import { homeOf, writesIn } from "./scene.js";
+import { countUntil } from "./timeline.js";
+import { hasPurged, recordHistory, timeLeft, wasDeleted } from "./tombstones.js";
+import { valuesOf } from "./values.js";
+
+/** How many of a node's earlier records to search for writes that it has replaced. */
+const REPLACED_MAX = 20;
+
+/**
+ * @param {Shown} shown @param {Picture["toValue"]} toValue
+ * @param {Picture["toBallot"] | null} toBallot null: the nodes show no ballots
+ * @returns {NodeCard[]}
+ */
+export function nodeCards(shown, toValue, toBallot) {
+  const { nodes, hints, records, key, cluster } = shown.scene;
+  const leader = leaderOf(shown.scene);
+  const siblingStanding = hasSiblings(cluster) ? siblingStandings(shown) : null;
+
+  /** @param {SceneNode} node @returns {NodeCard["standing"]} */
+  const standingOf = (node) => {
+    const { record } = node;
+    if (!record) return standingWithoutRecord(shown, node);
+    // The leader's log decides, whatever numbers an earlier leader has used.
+    if (leader && record.write === leader.record?.write) return "newest";
+    if (leader) return lagBehind(shown, leader, record) > 0 ? "behind" : "differs";
+    const standing = siblingStanding?.(record) ?? (node.behind ? "behind" : "newest");
+    return standing !== "behind" && wasDeleted(record, shown) ? "was_deleted" : standing;
+  };
+
+  return nodes.map((node) => {
+    const { id, state, record, replica } = node;
+    const hasRacks = cluster.datacenters[homeOf(cluster, id)]?.racks.length > 1;
+    return {
+      id,
+      state,
+      values: record ? storedValues(record, cluster, toValue) : [],
+      counter: record?.version.counter ?? 0,
+      standing: standingOf(node),
+      isHome: replica === true,
+      rack: hasRacks ? Number(state.rack) + 1 : 0,
+      lag: leader ? lagBehind(shown, leader, record) : 0,
+      paxos: toBallot ? acceptorOf(shown, id, toValue, toBallot) : undefined,
+      hints: hints
+        .filter(({ holder }) => holder === id)
+        .map(({ target, value, version }) => ({ target, value: toValue(value, version) })),
+      timeLeft: timeLeft(node, shown.scene),
+      otherKeys: records.filter((other) => other.node === id && other.key !== key).length,
+    };
+  });
+}
+
+/** @param {Shown} shown @param {SceneNode} node @returns {NodeCard["standing"]} */
+function standingWithoutRecord(shown, { id, replica, behind }) {
+  if (hasPurged(id, shown)) return "purged";
+  if (replica === false) return "aside";
+  return behind ? "behind" : "empty";
+}
+
+/**
+ * Return how a record compares with those of other nodes if versions are vectors, whose numbers have no order. A write
+ * is only known to be old once some node has replaced it.
+ * @param {Shown} shown @returns {(record: RecordState) => NodeCard["standing"]}
+ */
+function siblingStandings(shown) {
+  const records = shown.scene.nodes.flatMap(({ record }) => record ?? []);
+  const oldWrites = new Set(records.flatMap((record) => writesReplacedBy(shown, record)));
+  const currentWrites = records.flatMap(writesIn).filter((write) => !oldWrites.has(write));
+  return (record) => {
+    const writes = writesIn(record);
+    if (writes.some((write) => oldWrites.has(write))) return "behind";
+    return currentWrites.every((write) => writes.includes(write)) ? "newest" : "differs";
+  };
+}
+
+/** Return the writes that a node has stored recently, but that its record no longer has. @param {Shown} shown @param {RecordState} record */
+function writesReplacedBy({ timeline, scene }, record) {
+  const history = recordHistory(timeline, record.node, record.key, scene.at_us);
+  // A wiped disk replaces nothing.
+  const sinceWipe = history.slice(history.findLastIndex(({ fields }) => !fields) + 1);
+  const recentWrites = sinceWipe.slice(-REPLACED_MAX).flatMap(({ fields }) => writesIn(fields));
+  const currentWrites = writesIn(record);
+  return recentWrites.filter((write) => !currentWrites.includes(write));
+}
+
+/**
+ * Return how many writes a record is behind the leader. Versions can have gaps, so count those that it has stored.
+ * @param {Shown} shown @param {SceneNode} leader @param {RecordState | null} record
+ */
+function lagBehind({ timeline, scene: { key, at_us } }, leader, record) {
+  const counter = record?.version.counter ?? 0;
+  const leaderHistory = timeline.versions("record", `${leader.id}/${key}`);
+  const latest = countUntil(leaderHistory, at_us, (version) => version.at_us) - 1;
+  let lag = 0;
+  while (leaderHistory[latest - lag]?.fields?.version.counter > counter) lag += 1;
+  return lag;
+}
+
+/**
+ * Return a record's values. A set that's a CRDT shows its changes instead of its items, because they make it work.
+ * @param {RecordState} record @param {ClusterState} cluster @param {Picture["toValue"]} toValue
+ */
+function storedValues(record, cluster, toValue) {
+  const values = valuesOf(record, toValue);
+  if (cluster.datatype !== "set" || !record.parts) return values;
+  const items = record.parts.map((part) => toValue(part.value, part.version, true));
+  return values.map((value) => ({ ...value, items }));
+}
+
+/**
+ * Return what a node has promised and accepted in Paxos.
+ * @param {Shown} shown @param {string} node @param {Picture["toValue"]} toValue @param {Picture["toBallot"]} toBallot
+ */
+function acceptorOf({ timeline, scene: { key, at_us } }, node, toValue, toBallot) {
+  const { promised, accepted, value } = timeline.at("acceptor", `${node}/${key}`, at_us) ?? {};
+  return {
+    promised: promised ? toBallot(promised) : null,
+    accepted: accepted ? toBallot(accepted) : null,
+    value: value ? toValue(value, null) : null,
+  };
+}
