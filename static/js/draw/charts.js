@@ -39,14 +39,14 @@ export function chart(curve, measured, [marked_ms, markedShare], onPoint) {
   const last_ms = curve.at(-1)?.[0] || 1;
   const bins = binned(measured, last_ms);
   const lowest = Math.min(0.9, ...curve.map(([, share, margin]) => share - margin), ...bins.map(({ low }) => low));
-  const least = Math.max(0, Math.floor(lowest * 10) / 10);
+  const axisMin = Math.max(0, Math.floor(lowest * 10) / 10);
   /** The square root gives short times more room, and long ones still fit. @param {number} ms */
   const x = (ms) => left + (right - left) * Math.sqrt(Math.min(1, ms / last_ms));
   /** @param {number} share */
-  const y = (share) => bottom - ((bottom - top) * (Math.max(least, Math.min(1, share)) - least)) / (1 - least);
+  const y = (share) => bottom - ((bottom - top) * (Math.max(axisMin, Math.min(1, share)) - axisMin)) / (1 - axisMin);
   /** Return the points of the curve, or of an edge of its band. @param {-1 | 0 | 1} side */
   const points = (side) => curve.map(([ms, share, margin]) => `${x(ms)} ${y(share + side * margin)}`);
-  const point = (/** @type {PointerEvent & { currentTarget: Element }} */ { offsetX, currentTarget }) => {
+  const reportNearestPoint = (/** @type {PointerEvent & { currentTarget: Element }} */ { offsetX, currentTarget }) => {
     const distances = curve.map(([ms]) => Math.abs(x(ms) - (offsetX / currentTarget.clientWidth) * WIDTH));
     onPoint(distances.indexOf(Math.min(...distances)));
   };
@@ -68,8 +68,8 @@ export function chart(curve, measured, [marked_ms, markedShare], onPoint) {
     </g>`;
   };
   return html`<svg viewBox="0 0 ${WIDTH} ${HEIGHT + (title.length - 1) * LINE}" role="img"
-    aria-label=${t("staleness.chart")} @pointermove=${point} @pointerdown=${point}>
-    ${shareTicks(least).map(shareTick)} ${timeTicks(last_ms, x).map(timeTick)} ${title}
+    aria-label=${t("staleness.chart")} @pointermove=${reportNearestPoint} @pointerdown=${reportNearestPoint}>
+    ${shareTicks(axisMin).map(shareTick)} ${timeTicks(last_ms, x).map(timeTick)} ${title}
     <path class="band" d="M${[...points(1), ...points(-1).reverse()].join("L")}Z"></path>
     <path class="curve" d="M${points(0).join("L")}"></path>
     ${bins.map(dot)}
@@ -80,18 +80,18 @@ export function chart(curve, measured, [marked_ms, markedShare], onPoint) {
   </svg>`;
 }
 
-/** @param {readonly Measured[]} measured @param {number} last_ms @returns {Bin[]} */
+/** Group reads by their place on the time axis. @param {readonly Measured[]} measured @param {number} last_ms @returns {Bin[]} */
 function binned(measured, last_ms) {
   /** @type {{ ms: number, count: number, fresh: number }[]} */
   const bins = [];
   for (const { since_us, fresh } of measured) {
     const ms = Math.min(last_ms, since_us / 1000);
-    const place = Math.min(BINS - 1, Math.floor(Math.sqrt(ms / last_ms) * BINS));
-    bins[place] ??= { ms: 0, count: 0, fresh: 0 };
-    const bin = bins[place];
+    const index = Math.min(BINS - 1, Math.floor(Math.sqrt(ms / last_ms) * BINS));
+    bins[index] ??= { ms: 0, count: 0, fresh: 0 };
+    const bin = bins[index];
     bin.ms += ms;
     bin.count += 1;
-    bin.fresh += Number(fresh);
+    if (fresh) bin.fresh += 1;
   }
   return bins
     .filter(Boolean)
@@ -110,11 +110,14 @@ function wilson(hits, count) {
   return { low: Math.max(0, center - half), high: Math.min(1, center + half) };
 }
 
-/** @param {number} least */
-function shareTicks(least) {
-  const step = least < 0.5 ? 0.2 : least < 0.8 ? 0.1 : 0.05;
+/** Return round shares from 1 down to the start of the axis. @param {number} axisMin */
+function shareTicks(axisMin) {
+  let step = 0.05;
+  if (axisMin < 0.5) step = 0.2;
+  else if (axisMin < 0.8) step = 0.1;
   const ticks = [];
-  for (let share = 1; share >= least - 1e-9; share -= step) ticks.push(share);
+  // Rounding errors must not drop the last tick.
+  for (let share = 1; share >= axisMin - 1e-9; share -= step) ticks.push(share);
   return ticks;
 }
 
@@ -190,11 +193,12 @@ function moveFocus(event) {
   if (!step) return;
   event.preventDefault();
   event.stopPropagation();
+  const [down, right] = step;
   const { r, w } = event.currentTarget.dataset;
   const table = /** @type {HTMLTableElement} */ (event.currentTarget.closest("table"));
-  const next = table.querySelector(`[data-w="${Number(w) + step[0]}"][data-r="${Number(r) + step[1]}"]`);
+  const next = table.querySelector(`[data-w="${Number(w) + down}"][data-r="${Number(r) + right}"]`);
   if (!(next instanceof HTMLElement)) return;
-  for (const one of table.querySelectorAll("button")) one.tabIndex = one === next ? 0 : -1;
+  for (const button of table.querySelectorAll("button")) button.tabIndex = button === next ? 0 : -1;
   next.focus();
 }
 

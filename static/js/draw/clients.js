@@ -1,6 +1,9 @@
 /**
  * The clients' cards: what each one sees, in large type. A card has a socket for each node, where its answer lands.
  *
+ * From the top, a card has a title (who does what), the result (its values), the reason (a sentence), and its buttons.
+ * The verdict is a pill with the outcome, such as OK. Wordings are alternative texts: the first one that fits is drawn.
+ *
  * @import { ClientCard, Operation, Reply } from "../model/picture_types.js"
  * @import { Box, Layout, Place } from "./geometry.js"
  * @import { Drawing, Mark } from "./stage_types.js"
@@ -28,7 +31,8 @@ import {
   valueBox,
   widthOf,
 } from "./labels.js";
-import { ahead } from "./nodes.js";
+import { skewText } from "./nodes.js";
+import { classes } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
 
 /** By the card's size: its padding, the middle of its title and of its result, their font sizes, and the result's height. */
@@ -56,13 +60,20 @@ export const VERDICT_ICONS = {
 const whySize = () => ({ width: Math.max(52, widthOf(t("card.why"), 650) * 14 + 8), height: 26 });
 /** With more nodes than this, a sentence counts them instead of naming them. */
 const NAMED = 4;
+/** A verdict with this many letters, such as UNKNOWN, needs more room. */
+const LONG_VERDICT = 7;
 
 /** Return where a card's buttons are. @param {Layout} layout @param {Place} place @returns {Box} */
 export function buttonsBox({ card, buttonsHeight }, { x, y, width, height }) {
   const { padding } = SIZES[card === "wide" ? card : "narrow"];
-  const [top, bottom] = card === "wide" ? [10, 14] : [4, 8];
-  const inner = buttonsHeight - top;
-  return { x: x + padding, y: y + height - bottom - inner, width: width - 2 * padding, height: inner };
+  const margin = card === "wide" ? { top: 10, bottom: 14 } : { top: 4, bottom: 8 };
+  const innerHeight = buttonsHeight - margin.top;
+  return {
+    x: x + padding,
+    y: y + height - margin.bottom - innerHeight,
+    width: width - 2 * padding,
+    height: innerHeight,
+  };
 }
 
 /** Return where a card's “Why?” button is; null: there's no room. @param {Layout} layout @param {Place} place */
@@ -75,47 +86,46 @@ export function whyBox(layout, { x, y, width }) {
 
 /** @type {Mark} */
 export function drawClients(drawing) {
+  const { picture, layout, selection } = drawing;
+  /** @param {ClientCard} client */
+  const drawIfChanged = (client) => {
+    const { id, operation, staleRead } = client;
+    const words = wordsOf(client, drawing);
+    const answers = picture.isRushing ? null : [operation?.received, operation?.state.via];
+    const signature = [words, operation?.values, answers, selection.is("client", id), !staleRead];
+    return guard([layout, JSON.stringify(signature)], () => drawClient(client, words, drawing));
+  };
+  return repeat(picture.clients, ({ id }) => id, drawIfChanged);
+}
+
+/** @param {ClientCard} client @param {Words} words @param {Drawing} drawing */
+function drawClient(client, words, drawing) {
   const { picture, layout, selection, isPicture } = drawing;
-  return repeat(
-    picture.clients,
-    ({ id }) => id,
-    (client) => {
-      const { id, operation } = client;
-      const isSelected = selection.is("client", id);
-      const words = wordsOf(client, drawing);
-      // In a workload, sockets would only flicker.
-      const answered = picture.isRushing ? null : operation;
-      const signature = [
-        words,
-        operation?.values,
-        answered?.received,
-        answered?.state.via,
-        isSelected,
-        picture.isRushing,
-        !client.staleRead,
-      ];
-      return guard([layout, JSON.stringify(signature)], () => {
-        const place = /** @type {Place} */ (layout.places.get(id));
-        const result = words.blank || valuesText(operation?.values ?? []);
-        const name = [
-          words.letter,
-          words.name,
-          withKey(words.verb, words.key),
-          words.skew,
-          result,
-          words.verdict,
-          words.reason,
-        ];
-        // The sockets are outside the button, because its name has to include all of its text.
-        return svg`<g class=${`client${isSelected ? " selected" : ""}${picture.isRushing ? " rushing" : ""}`} data-client=${id}
-          data-outcome=${operation?.outcome ?? "none"} role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : 0}
-          aria-pressed=${isPicture ? nothing : isSelected} .facts=${name}>
-          ${plate(place, 17, 4)}
-          ${layout.card === "tiny" ? tinyCard(client, words, place) : fullCard(client, words, place, drawing)}</g>
-          <g class="sockets" aria-hidden="true">${guard([layout, answered], () => (layout.tier ? onlySocket(answered, place, layout) : sockets(answered?.received, place, drawing)))}</g>`;
-      });
-    },
-  );
+  const { id, operation } = client;
+  const place = /** @type {Place} */ (layout.places.get(id));
+  const isSelected = selection.is("client", id);
+  const result = words.blank || valuesText(operation?.values ?? []);
+  // Screen readers also get the words that don't fit.
+  const facts = [
+    words.letter,
+    words.name,
+    withKey(words.verb, words.key),
+    words.skew,
+    result,
+    words.verdict,
+    words.reason,
+  ];
+  // In a workload, sockets would only flicker.
+  const socketOperation = picture.isRushing ? null : operation;
+  const drawSockets = () =>
+    layout.tier ? onlySocket(socketOperation, place, layout) : sockets(socketOperation?.received, place, drawing);
+  // The sockets are outside the button, because its name has to include all of its text.
+  return svg`<g class=${classes("client", { selected: isSelected, rushing: picture.isRushing })} data-client=${id}
+    data-outcome=${operation?.outcome ?? "none"} role=${isPicture ? nothing : "button"}
+    tabindex=${isPicture ? nothing : 0} aria-pressed=${isPicture ? nothing : isSelected} .facts=${facts}>
+    ${plate(place, 17, 4)}
+    ${layout.card === "tiny" ? tinyCard(client, words, place) : fullCard(client, words, place, drawing)}</g>
+    <g class="sockets" aria-hidden="true">${guard([layout, socketOperation], drawSockets)}</g>`;
 }
 
 /** Say in two words what an earlier operation was, and how it ended. @param {Operation} operation */
@@ -126,69 +136,96 @@ function summaryOf({ state, outcome, values }) {
 }
 
 /** Return the words on a card. @param {ClientCard} client @param {Drawing} drawing @returns {Words} */
-function wordsOf({ id, name, skew_us, operation, earlier, staleRead, words: own }, { picture, actions }) {
-  const words = { letter: id.charAt(0), name: name.length > 1 ? name : "", skew: skew_us ? ahead(skew_us) : "" };
-  if (own) return { ...words, ...own };
+function wordsOf(client, { picture, actions }) {
+  const { id, name, skew_us, operation } = client;
+  const identity = { letter: id.charAt(0), name: name.length > 1 ? name : "", skew: skew_us ? skewText(skew_us) : "" };
+  if (client.words) return { ...identity, ...client.words };
   if (!operation) {
-    const reason = actions.get(id)?.some(({ value }) => value) ? t("card.start") : "";
-    return { ...words, verb: "", blank: t("card.nothing"), verdict: "", reason };
+    const canWrite = actions.get(id)?.some(({ value }) => value);
+    return { ...identity, verb: "", blank: t("card.nothing"), verdict: "", reason: canWrite ? t("card.start") : "" };
   }
-  const { state, outcome, values, have, needed } = operation;
+
+  const { state, values } = operation;
   const tense = state.outcome === "pending" || state.outcome === "ok" ? state.outcome : "tried";
-  const verb = t(state.applied === false ? "card.found" : `card.${state.type}.${tense}`);
-  const count = state.via
-    ? t("card.waiting")
-    : needed === null
-      ? ""
-      : t("card.count", { have: Math.min(have, needed), needed });
-  const before = earlier && summaryOf(earlier);
-  // In a workload, sentences would change faster than anyone can read.
-  const reason = picture.isRushing ? (staleRead ? t("card.was_stale") : "") : reasonOf(operation);
   return {
-    ...words,
-    verb,
+    ...identity,
+    verb: t(state.applied === false ? "card.found" : `card.${state.type}.${tense}`),
     key: picture.hasKeys || state.key !== picture.key ? state.key : "",
     blank: values.length ? "" : t(`card.blank.${tense}`),
-    verdict: outcome === "pending" ? count : outcomeName(outcome, state),
-    reason: before ? `${t("card.earlier", before)} ${reason}` : reason,
+    verdict: verdictOf(operation),
+    reason: reasonLine(client, operation, picture.isRushing),
   };
 }
 
+/** Name an operation's outcome, or count its answers while it's pending. @param {Operation} operation */
+function verdictOf({ state, outcome, have, needed }) {
+  if (outcome !== "pending") return outcomeName(outcome, state);
+  if (state.via) return t("card.waiting");
+  return needed === null ? "" : t("card.count", { have: Math.min(have, needed), needed });
+}
+
+/** Return the text below a card's result. @param {ClientCard} client @param {Operation} operation @param {boolean} isRushing */
+function reasonLine({ earlier, staleRead }, operation, isRushing) {
+  let reason = "";
+  // In a workload, sentences would change faster than anyone can read.
+  if (!isRushing) reason = reasonOf(operation);
+  else if (staleRead) reason = t("card.was_stale");
+  return earlier ? `${t("card.earlier", summaryOf(earlier))} ${reason}` : reason;
+}
+
 /** Say why a client sees what it sees. @param {Operation} operation */
-function reasonOf({ state, outcome, values, counted, have, needed, rounds, round, by, missed }) {
-  const { via, code, type } = state;
-  const isRead = reads(type);
-  const answers = isRead || (rounds && round === 0) ? "replies" : "acks";
+function reasonOf(operation) {
+  const { state, outcome, missed } = operation;
   if (missed) {
     const facts = { value: valuesText([missed.value]), client: clientName(missed.client) };
     // A write that lost to a higher version isn't "newer" in the picture.
     return t(`card.${["outranked", "expired"].includes(missed.reason) ? missed.reason : outcome}`, facts);
   }
-  if (outcome === "unknown") return t(`card.${code === "interrupted" ? code : "unknown"}`, { node: via ?? "" });
-  if (outcome === "pending") {
-    if (via) return t("card.waits_for", { node: via });
-    if (rounds) return t("card.round", { round: round + 1, name: t(`card.round.${rounds[round]}`) });
-    return needed === null ? t("card.waits") : t(`card.waits_${answers}`, {}, Math.max(1, needed - have));
-  }
-  if (outcome === "fail") {
-    if (code === "unavailable") return t("card.unavailable", { node: via ?? "" });
-    const isCounted = !via && needed !== null && have < needed && !(isRead && rounds) && code !== "too_old";
-    return isCounted
-      ? t(`card.few_${answers}`, { needed }, have)
-      : withPeriod(capitalized(textOr(`reason.${code}`, code)));
-  }
-  if (state.applied !== undefined)
-    return t(state.applied ? "card.applied" : "card.not_applied", {
-      expected: state.expected ?? "",
-      value: state.value ?? "",
-    });
+  if (outcome === "unknown")
+    return t(state.code === "interrupted" ? "card.interrupted" : "card.unknown", { node: state.via ?? "" });
+  if (outcome === "pending") return whyPending(operation);
+  return outcome === "fail" ? whyFailed(operation) : whyOk(operation);
+}
+
+/** Return what the answers of an operation's current round are called. @param {Operation} operation */
+const answerKind = ({ state, rounds, round }) => (reads(state.type) || (rounds && round === 0) ? "replies" : "acks");
+
+/** @param {Operation} operation */
+function whyPending(operation) {
+  const { state, have, needed, rounds, round } = operation;
+  if (state.via) return t("card.waits_for", { node: state.via });
+  if (rounds) return t("card.round", { round: round + 1, name: t(`card.round.${rounds[round]}`) });
+  if (needed === null) return t("card.waits");
+  return t(`card.waits_${answerKind(operation)}`, {}, Math.max(1, needed - have));
+}
+
+/** @param {Operation} operation */
+function whyFailed(operation) {
+  const { have, needed, rounds } = operation;
+  const { via, code, type } = operation.state;
+  if (code === "unavailable") return t("card.unavailable", { node: via ?? "" });
+
+  const hasTooFew = !via && needed !== null && have < needed;
+  const wasWritingBack = reads(type) && rounds;
+  if (hasTooFew && !wasWritingBack && code !== "too_old")
+    return t(`card.few_${answerKind(operation)}`, { needed }, have);
+  return withPeriod(capitalized(textOr(`reason.${code}`, code)));
+}
+
+/** @param {Operation} operation */
+function whyOk({ state, values, counted, by }) {
+  const { via, applied, expected, value } = state;
+  if (applied !== undefined)
+    return t(applied ? "card.applied" : "card.not_applied", { expected: expected ?? "", value: value ?? "" });
   if (values.length > 1) return t("card.siblings", {}, values.length);
-  if (via && (!by || !counted.length))
-    return t(isRead ? "card.from" : "card.acknowledged", { nodes: state.answers.at(-1)?.node ?? via });
+
+  const code = reads(state.type) ? "card.from" : "card.acknowledged";
+  const isQuorumUnknown = via && (!by || !counted.length);
+  if (isQuorumUnknown) return t(code, { nodes: state.answers.at(-1)?.node ?? via });
+
   const nodes = counted.length > NAMED ? t("card.nodes", {}, counted.length) : listed(counted);
-  return t(!isRead ? "card.acknowledged" : counted.length > 1 && !state.parts ? "card.newest_from" : "card.from", {
-    nodes,
-  });
+  const pickedNewest = reads(state.type) && counted.length > 1 && !state.parts;
+  return t(pickedNewest ? "card.newest_from" : code, { nodes });
 }
 
 /**
@@ -199,72 +236,88 @@ function fullCard({ operation, earlier, staleRead }, words, place, { picture, la
   const isWide = layout.card === "wide";
   const { padding } = sizesOf(layout);
   const outcome = operation?.outcome ?? "pending";
-  const isPlain = operation?.isUnavailable || operation?.state.applied === false;
-  const reason = {
+  const isNotApplied = operation?.state.applied === false;
+  const verdict = { outcome: isNotApplied ? "unknown" : outcome, hasIcon: !isNotApplied && !operation?.isUnavailable };
+  const top = head(words, operation?.values ?? [], verdict, place, layout, Boolean(staleRead && canExplain));
+  if (!layout.reasonHeight) return [top, nothing];
+
+  const reasonBox = {
     x: place.x + padding,
     y: place.y + layout.headHeight + (isWide ? 2 : 0),
     width: place.width - 2 * padding,
     height: layout.reasonHeight,
   };
-  const hasSteps = outcome === "pending" && !operation?.state.via && !earlier && !picture.isRushing;
-  const steps = hasSteps && operation ? roundsOf(operation, reason) : null;
-  const verdict = { outcome: operation?.state.applied === false ? "unknown" : outcome, hasIcon: !isPlain };
-  return [
-    head(words, operation?.values ?? [], verdict, place, layout, Boolean(staleRead && canExplain)),
-    reason.height ? svg`<g class="reason">${steps ?? paragraph(words.reason, reason, isWide ? 14 : 12)}</g>` : nothing,
-  ];
+  const showsRounds =
+    operation?.rounds && outcome === "pending" && !operation.state.via && !earlier && !picture.isRushing;
+  const fontSize = isWide ? 14 : 12;
+  const reason = showsRounds ? drawRounds(operation, reasonBox) : paragraph(words.reason, reasonBox, fontSize);
+  return [top, svg`<g class="reason">${reason}</g>`];
 }
 
 /**
- * Draw who does what, the values, and the verdict. A narrow card has its verdict next to the title.
+ * Draw who does what, the values, and the verdict. The verdict ends one of the two lines, and “Why?” the other. A card
+ * with only one line has them all in a row.
  * @param {Omit<Words, "reason">} words @param {Operation["values"]} values
- * @param {{ outcome: string, hasIcon: boolean }} verdict @param {Place} place @param {Layout} layout
+ * @param {{ outcome: string, hasIcon: boolean }} look of the verdict @param {Place} place @param {Layout} layout
  * @param {boolean} [hasWhy] whether to leave room for that button
  */
-export function head(words, values, { outcome, hasIcon }, place, layout, hasWhy = false) {
-  const [isWide, sizes] = [layout.card === "wide", sizesOf(layout)];
+export function head(words, values, look, place, layout, hasWhy = false) {
+  const isWide = layout.card === "wide";
+  const sizes = sizesOf(layout);
   const isOneLine = sizes.titleY === sizes.resultY;
-  const [left, right] = [place.x + sizes.padding, place.x + place.width - sizes.padding];
-  const [titleY, resultY] = [place.y + sizes.titleY, place.y + sizes.resultY];
-  const whyEdge = hasWhy ? right - whySize().width - 4 : right;
+  const left = place.x + sizes.padding;
+  const right = place.x + place.width - sizes.padding;
+  const titleY = place.y + sizes.titleY;
+  const resultY = place.y + sizes.resultY;
+  const whyLeft = hasWhy ? right - whySize().width - 4 : right;
+
   // Below a coordinator, a narrow card needs its first line for the title.
-  const isBeside = isWide || (layout.tier !== null && !hasWhy && (!values.length || words.verdict.length < 7));
-  const mark = pill(`verdict ${outcome}`, words.verdict, {
-    ...(isWide ? { size: isOneLine ? 17 : 21, height: sizes.height - 2 } : { size: 13.5, height: 23 }),
-    width: (right - left) * (!isBeside ? 0.66 : isOneLine ? 0.42 : !hasIcon || words.verdict.length >= 7 ? 0.5 : 0.42),
+  const fitsAfterResult = !hasWhy && (!values.length || words.verdict.length < LONG_VERDICT);
+  const isAfterResult = isWide || (layout.tier !== null && fitsAfterResult);
+  const verdict = verdictPill(words.verdict, { ...look, isAfterResult, lineWidth: right - left }, place, layout);
+  const verdictRight = isOneLine ? whyLeft : right;
+  const verdictLeft = words.verdict ? verdictRight - verdict.width - 4 : verdictRight;
+
+  let titleRight = isAfterResult && !isOneLine ? whyLeft : verdictLeft;
+  if (isOneLine && values.length) titleRight = left + (verdictLeft - left) * 0.58;
+  const heading = title(words, left, titleRight, titleY, sizes.title, isWide);
+
+  const x = isOneLine ? heading.end + 4 : left;
+  const width = (isAfterResult ? verdictLeft : whyLeft) - x;
+  const result = words.blank
+    ? label("blank", words.blank, { x, y: resultY }, { size: sizes.result * 0.85, width, weight: 600, anchor: "start" })
+    : chips(values, { x, y: resultY - sizes.height / 2, width, height: sizes.height }, sizes.result);
+  const verdictCenter = { x: verdictRight - verdict.width / 2, y: isAfterResult ? resultY : titleY };
+  return [heading.template, result, words.verdict ? verdict.draw(verdictCenter) : nothing];
+}
+
+/**
+ * Return the pill of a verdict, which may take only a share of its line.
+ * @param {string} text @param {{ outcome: string, hasIcon: boolean, isAfterResult: boolean, lineWidth: number }} look
+ * @param {Place} place @param {Layout} layout
+ */
+function verdictPill(text, { outcome, hasIcon, isAfterResult, lineWidth }, place, layout) {
+  const sizes = sizesOf(layout);
+  const isOneLine = sizes.titleY === sizes.resultY;
+  const isLong = !hasIcon || text.length >= LONG_VERDICT;
+  let share = 0.42;
+  if (!isAfterResult) share = 0.66;
+  else if (isLong && !isOneLine) share = 0.5;
+
+  const onWideCard = { size: isOneLine ? 17 : 21, height: sizes.height - 2 };
+  return pill(`verdict ${outcome}`, text, {
+    ...(layout.card === "wide" ? onWideCard : { size: 13.5, height: 23 }),
+    width: lineWidth * share,
     weight: outcome === "pending" ? 600 : 700,
     path: hasIcon && place.width >= 130 ? VERDICT_ICONS[outcome] : undefined,
   });
-  const markEnd = isOneLine ? whyEdge : right;
-  const markEdge = words.verdict ? markEnd - mark.width - 4 : markEnd;
-  const titleEnd = isOneLine
-    ? values.length
-      ? left + (markEdge - left) * 0.58
-      : markEdge
-    : isBeside
-      ? whyEdge
-      : markEdge;
-  const heading = title(words, left, titleEnd, titleY, sizes.title, isWide);
-  const x = isOneLine ? heading.end + 4 : left;
-  const result = { x, y: resultY - sizes.height / 2, width: (isBeside ? markEdge : whyEdge) - x, height: sizes.height };
-  const lettering = /** @type {const} */ ({
-    size: sizes.result * 0.85,
-    width: result.width,
-    weight: 600,
-    anchor: "start",
-  });
-  return [
-    heading.drawn,
-    words.blank ? label("blank", words.blank, { x, y: resultY }, lettering) : chips(values, result, sizes.result),
-    words.verdict ? mark.draw({ x: markEnd - mark.width / 2, y: isBeside ? resultY : titleY }) : nothing,
-  ];
 }
 
 /** @param {string} verb @param {string} [key] */
 const withKey = (verb, key) => (key ? t("card.of_key", { verb, key }) : verb);
 
 /** Name both rounds of an operation, and mark the current one. @param {Operation} operation @param {Box} box */
-function roundsOf({ rounds, round }, box) {
+function drawRounds({ rounds, round }, box) {
   const isStacked = box.height > 30;
   const size = isStacked ? 11.5 : 13.5;
   const width = box.width / (isStacked ? 1 : 2) - 2 * size;
@@ -273,7 +326,7 @@ function roundsOf({ rounds, round }, box) {
     const text = t(`card.round.${name}`);
     const lettering = /** @type {const} */ ({ size, width, weight: i === round ? 700 : 400, anchor: "start" });
     const at = { x: x + size * 0.65, y: box.y + (isStacked ? 16 * i + 9 : 12) };
-    x += isStacked ? 0 : fitted(text, lettering).width + 3 * size;
+    if (!isStacked) x += fitted(text, lettering).width + 3 * size;
     return svg`<g class=${i === round ? "round current" : "round"}><circle cx=${at.x} cy=${at.y} r=${size * 0.65}></circle>
       ${label("number", String(i + 1), at, { size: size * 0.85, weight: 700 })}
       ${label("", text, { ...at, x: at.x + size }, lettering)}</g>`;
@@ -286,41 +339,52 @@ function roundsOf({ rounds, round }, box) {
  * @param {number} size @param {boolean} isWide
  */
 function title({ key, letter, name, verb, skew, mark }, left, right, y, size, isWide) {
-  // A node's name needs a wider badge than a client's letter.
-  const badge = letter.length > 1 ? size * (0.7 + 0.6 * letter.length) : isWide || !name ? size * 1.5 : 0;
-  const at = { x: left + badge / 2, y };
-  let x = left + badge + (badge && size * 0.45);
-  const crown = mark ? icon("crown", mark, { x: x + size * 0.6, y }, size * 1.45) : nothing;
-  x += mark ? size * 1.55 : 0;
-  /** @param {string} kind @param {string[]} wordings @param {number} weight */
-  const next = (kind, wordings, weight) => {
-    const lettering = /** @type {const} */ ({ size, weight, width: right - x, anchor: "start" });
-    const drawn = label(kind, wordings, { x, y }, lettering);
-    x += fitted(wordings, lettering).width + size * 0.3;
-    return drawn;
+  // Each of these draws at x, and then moves it on.
+  let x = left;
+  const isNode = letter.length > 1;
+  const drawBadge = () => {
+    // A node's name needs a wider badge than a client's letter.
+    const width = size * (isNode ? 0.7 + 0.6 * letter.length : 1.5);
+    const text = label("", letter, { x: left + width / 2, y }, { size: size * 0.8, weight: 700 });
+    x = left + width + size * 0.45;
+    return svg`<g class="letter"><rect x=${left} y=${y - size * 0.75} width=${width} height=${size * 1.5}
+      rx=${size * (isNode ? 0.45 : 0.75)}></rect>${text}</g>`;
   };
+  const drawIcon = (/** @type {string} */ path) => {
+    const template = icon("crown", path, { x: x + size * 0.6, y }, size * 1.45);
+    x += size * 1.55;
+    return template;
+  };
+  /** @param {string} className @param {string[]} wordings @param {number} weight */
+  const drawText = (className, wordings, weight) => {
+    const lettering = /** @type {const} */ ({ size, weight, width: right - x, anchor: "start" });
+    const template = label(className, wordings, { x, y }, lettering);
+    x += fitted(wordings, lettering).width + size * 0.3;
+    return template;
+  };
+
   const verbs = [verb, verb.split(" ")[0] ?? ""];
-  const drawn = [
-    badge
-      ? svg`<g class="letter"><rect x=${left} y=${y - size * 0.75} width=${badge} height=${size * 1.5} rx=${size * (letter.length > 1 ? 0.45 : 0.75)}></rect>${label("", letter, at, { size: size * 0.8, weight: 700 })}</g>`
-      : nothing,
-    crown,
-    name ? next("name", [name, name.split(" ").at(-1) ?? ""], 700) : nothing,
-    verb ? next("verb", [...verbs.map((one) => withKey(one, key)), ...verbs, ""], 400) : nothing,
-    skew ? next("clock-skew", [t("card.clock", { skew }), skew, ""], 600) : nothing,
+  const template = [
+    isNode || isWide || !name ? drawBadge() : nothing,
+    mark ? drawIcon(mark) : nothing,
+    name ? drawText("name", [name, name.split(" ").at(-1) ?? ""], 700) : nothing,
+    verb ? drawText("verb", [...verbs.map((wording) => withKey(wording, key)), ...verbs, ""], 400) : nothing,
+    skew ? drawText("clock-skew", [t("card.clock", { skew }), skew, ""], 600) : nothing,
   ];
-  return { drawn, end: x };
+  return { template, end: x };
 }
 
-/** Draw values side by side. @param {Operation["values"]} values @param {Box} box @param {number} size */
+/** Draw values side by side. If they don't fit, they all shrink. @param {Operation["values"]} values @param {Box} box @param {number} size */
 export function chips(values, box, size) {
+  const gap = 4;
   const widths = values.map((value) => chipWidth(value) * size);
-  const share = Math.min(1, (box.width + 4) / widths.reduce((sum, width) => sum + width + 4, 0));
+  const neededWidth = widths.reduce((sum, width) => sum + width + gap, 0);
+  const scale = Math.min(1, (box.width + gap) / neededWidth);
   let { x } = box;
   return values.map((value, i) => {
-    const step = (Number(widths[i]) + 4) * share;
+    const step = (widths[i] + gap) * scale;
     x += step;
-    return valueBox(value, { ...box, x: x - step, width: Math.max(1, step - 4) }, size);
+    return valueBox(value, { ...box, x: x - step, width: Math.max(1, step - gap) }, size);
   });
 }
 
@@ -345,20 +409,29 @@ function tinyCard({ operation }, { letter, verdict }, place) {
 /** Draw a socket for each node. @param {Reply[] | undefined} replies @param {Place} place @param {Drawing} drawing */
 export function sockets(replies, place, { picture, layout }) {
   const step = socketStep(layout, place);
-  const ids = picture.nodes.map(({ id }) => id);
+  if (step < 2) return [];
   const replyOf = (/** @type {string} */ id) => replies?.find(({ node }) => node === id);
-  return (step < 2 ? [] : ids).map((id, i) => {
+  return picture.nodes.map(({ id }, i) => {
     const share = layout.socketShares?.[place.index]?.[i] ?? 1;
     // A data center that's far away has one socket, until its first answer arrives.
-    const far = share < 1 ? picture.datacenters.find(({ nodes }) => nodes.includes(id))?.nodes : undefined;
-    const group = far?.length && !far.some(replyOf) ? far : [id];
+    const isFar = share < 1;
+    const datacenter = picture.datacenters.find(({ nodes }) => nodes.includes(id));
+    const group = isFar && datacenter && !datacenter.nodes.some(replyOf) ? datacenter.nodes : [id];
     if (group[0] !== id) return nothing;
+
     const at = { x: socketX(layout, place, i + (group.length - 1) / 2), y: place.y };
     const width = Math.min(step > 100 ? 76 : 62, step * share * (group.length - 0.1));
-    const isRange = group.length > 1 && group.every((one, k) => Number(one.slice(1)) === Number(id.slice(1)) + k);
-    const name = isRange ? `${id}–${group.at(-1)?.slice(1)}` : group.join(" ");
-    return socket(group.length > 1 && width < 34 ? "" : name, replyOf(id), around(at, width, layout.socketHeight));
+    return socket(socketName(group, width), replyOf(id), around(at, width, layout.socketHeight));
   });
+}
+
+/** Name the nodes of a socket: "n1", "n4–6", or "n4 n7"; "": they don't fit. @param {string[]} nodes @param {number} width */
+function socketName(nodes, width) {
+  if (nodes.length === 1) return nodes[0];
+  if (width < 34) return "";
+  const numbers = nodes.map((id) => Number(id.slice(1)));
+  const isRange = numbers.every((number, i) => number === numbers[0] + i);
+  return isRange ? `${nodes[0]}–${numbers.at(-1)}` : nodes.join(" ");
 }
 
 /** Draw the socket of the one node that a client has asked. @param {Operation | null} operation @param {Place} place @param {Layout} layout */
@@ -372,28 +445,25 @@ function onlySocket(operation, place, { socketHeight }) {
 
 /** @param {string} id the node's @param {Reply | undefined} reply @param {Box} box */
 function socket(id, reply, box) {
-  const [at, { width, height }] = [center(box), box];
+  const { width, height } = box;
+  const { x, y } = center(box);
   const [wordings, path] = socketText(id, reply);
   const size = Math.min(12.5, height * 0.52);
   const hasIcon = path && width >= 11 && height > 10;
-  const text = fitted([...wordings, ""], {
-    size,
-    weight: 600,
-    width: height > 10 && width > 20 ? width - (hasIcon ? size + 4 : 5) : 0,
-  });
-  const lead = hasIcon && text.text ? size : 0;
-  const isShape = reply?.kind === "value" && reply.status === "counted";
-  return svg`<g class=${width < 12 ? "socket thin" : "socket"} data-socket=${id} data-status=${reply?.status ?? "idle"} data-kind=${reply?.kind ?? nothing}
-      data-color=${colorOf(reply?.kind === "version" || Number(reply?.count) > 1 ? null : reply?.value)}>${rect("", box, 8)}${
-        hasIcon
-          ? icon(
-              isShape ? "shape" : "icon",
-              path,
-              { x: at.x - (text.text ? text.width / 2 + 1 : 0), y: at.y },
-              size * 0.85,
-            )
-          : nothing
-      }${label("", text.text, { x: at.x + lead / 2, y: at.y }, { size: text.size, weight: 600 })}</g>`;
+  const canHaveText = width > 20 && height > 10;
+  const textRoom = width - (hasIcon ? size + 4 : 5);
+  const fit = fitted([...wordings, ""], { size, weight: 600, width: canHaveText ? textRoom : 0 });
+
+  // Together, the icon and the text are centered.
+  const iconX = fit.text ? x - (fit.width / 2 + 1) : x;
+  const textX = hasIcon ? x + size / 2 : x;
+  const iconClass = reply?.kind === "value" && reply.status === "counted" ? "shape" : "icon";
+  const symbol = hasIcon ? icon(iconClass, path, { x: iconX, y }, size * 0.85) : nothing;
+  const text = label("", fit.text, { x: textX, y }, { size: fit.size, weight: 600 });
+  const hasOneValue = reply && reply.kind !== "version" && reply.count <= 1;
+  return svg`<g class=${classes("socket", { thin: width < 12 })} data-socket=${id}
+    data-status=${reply?.status ?? "idle"} data-kind=${reply?.kind ?? nothing}
+    data-color=${colorOf(hasOneValue ? reply.value : null)}>${rect("", box, 8)}${symbol}${text}</g>`;
 }
 
 /** @param {string} node @param {Reply | undefined} reply @returns {[wordings: string[], icon?: string]} */

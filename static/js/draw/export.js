@@ -72,8 +72,8 @@ function standalone(svg, caption) {
   const copy = /** @type {SVGSVGElement} */ (svg.cloneNode(true));
   const copies = [...copy.querySelectorAll("*")];
   inlineStyles(svg, copy, null);
-  for (const [place, original] of [...svg.querySelectorAll("*")].entries())
-    inlineStyles(original, /** @type {Element} */ (copies[place]), original.parentElement);
+  for (const [i, original] of [...svg.querySelectorAll("*")].entries())
+    inlineStyles(original, /** @type {Element} */ (copies[i]), original.parentElement);
   for (const element of copy.querySelectorAll(`${NOT_SHOWN}, [display="none"]`)) element.remove();
   copy.prepend(
     mark("title", {}, headlineText(caption)),
@@ -117,19 +117,19 @@ function captionLines(caption, width) {
  */
 function inlineStyles(original, copy, parent) {
   const style = getComputedStyle(original);
-  const above = parent && getComputedStyle(parent);
+  const parentStyle = parent && getComputedStyle(parent);
   for (const { name } of [...copy.attributes]) {
     if (/^(class|style|tabindex|role|aria-|data-(?!hit))/.test(name) && !copy.matches(NOT_SHOWN))
       copy.removeAttribute(name);
   }
   for (const property of INHERITED) {
     const value = style.getPropertyValue(property);
-    if (value !== above?.getPropertyValue(property)) copy.setAttribute(property, value.replaceAll('"', "'"));
+    if (value !== parentStyle?.getPropertyValue(property)) copy.setAttribute(property, value.replaceAll('"', "'"));
     else copy.removeAttribute(property);
   }
-  for (const [property, usual] of Object.entries(OWN)) {
+  for (const [property, defaultValue] of Object.entries(OWN)) {
     const value = style.getPropertyValue(property);
-    if (parent && value !== usual) copy.setAttribute(property, value);
+    if (parent && value !== defaultValue) copy.setAttribute(property, value);
   }
 }
 

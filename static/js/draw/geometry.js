@@ -5,6 +5,9 @@
  * the clients' cards. Paths stay in the first and third, so they can't touch a third node or card. If nodes handle the
  * clients' operations, the lane ends at a tier of coordinators' cards, and a second, short lane leads on to the clients.
  *
+ * A port is where a path ends at a node, and a socket is where it ends at a card. The pitch is the distance from the
+ * middle of one node to that of the next.
+ *
  * @import { DatacenterView, PartitionSide } from "../model/picture_types.js"
  *
  * @typedef {{ x: number, y: number }} Point
@@ -56,6 +59,10 @@
  */
 /** The straight ends of a path. A message is less than twice as high, so it never covers a node or a card. */
 const STUB = 16;
+/** The same in the short lane. */
+const SHORT_STUB = 14;
+/** A narrower stage is on a phone, and has smaller margins. */
+export const PHONE_WIDTH = 560;
 /** The least that the picture needs. In a smaller box, it's scaled down. */
 const SMALLEST = { width: 300, height: 284 };
 const SMALLEST_WITH_BUTTONS = { width: 300, height: 336 };
@@ -67,6 +74,10 @@ const LARGE_LETTER = 18;
 /** A card without its sentence and buttons. Below a coordinator, it's lower. */
 const CARD_HEAD = { wide: 96, narrow: 80, tiny: 72 };
 const LOW_CARD_HEAD = { wide: 56, narrow: 62, tiny: 72 };
+/** The heights of a card's other parts. A narrow card has two lines for its sentence. */
+const REASON = { wide: 22, narrow: 32, tiny: 0 };
+const BUTTONS = { wide: 50, narrow: 46, tiny: 0, stacked: 96 };
+const SOCKET = { wide: 28, narrow: 22, tiny: 10 };
 /** The height of a coordinator's card, and what the phases of Paxos add to that. */
 const TIER = { wide: 64, narrow: 68, tiny: 36 };
 export const PHASES_HEIGHT = 28;
@@ -81,18 +92,18 @@ const ABOVE_CARDS = 220;
  * @param {boolean} hasButtons whether the cards have any @param {Plan["tier"]} [tier]
  */
 export function scaleOf({ width, height }, letter, hasButtons, tier) {
-  const fits = (/** @type {typeof USUAL} */ size, more = 0) =>
-    Math.min(width / size.width, height / (size.height + more));
-  const more = tier ? FOR_TIER[tier] : 0;
-  return (
-    Math.min(
-      fits(hasButtons ? SMALLEST_WITH_BUTTONS : SMALLEST, more),
-      Math.max(1, fits(USUAL), Math.min(letter / LARGE_LETTER, fits(ROOMY, more / 2))),
-    ) || 1
-  );
+  const scaleToFit = (/** @type {typeof USUAL} */ size, extraHeight = 0) =>
+    Math.min(width / size.width, height / (size.height + extraHeight));
+  const tierHeight = tier ? FOR_TIER[tier] : 0;
+  const forLargeText = Math.min(letter / LARGE_LETTER, scaleToFit(ROOMY, tierHeight / 2));
+  const preferred = Math.max(1, scaleToFit(USUAL), forLargeText);
+  const largest = scaleToFit(hasButtons ? SMALLEST_WITH_BUTTONS : SMALLEST, tierHeight);
+  // A hidden stage has no size.
+  return Math.min(preferred, largest) || 1;
 }
 
 /**
+ * Lay out the stage. The cards get the height that they need, and the other bands share the rest.
  * @param {number} width
  * @param {number} height
  * @param {string[]} nodeIds from left to right
@@ -103,67 +114,115 @@ export function scaleOf({ width, height }, letter, hasButtons, tier) {
  */
 export function layOut(width, height, nodeIds, clientIds, actionCount, plan = {}) {
   const { ceiling = 0, tier } = plan;
-  const margin = width < 560 ? 8 : 24;
-  const inner = width - 2 * margin;
-  const count = Math.max(1, clientIds.length);
-  const cardGap = Math.min(plan.card?.gap ?? (width < 560 ? 12 : 36), inner / count / 8);
-  const cardWidth = Math.min(480, plan.card?.width ?? Infinity, (inner - cardGap * (count - 1)) / count);
-  const card = cardWidth >= 290 ? "wide" : cardWidth >= 100 ? "narrow" : "tiny";
-  const isStacked = card === "narrow" && actionCount > 2 && height >= (tier && cardWidth >= 130 ? 640 : 520);
-  const buttonsHeight = !actionCount || card === "tiny" ? 0 : isStacked ? 96 : card === "wide" ? 50 : 46;
-  const foot = Math.min(margin, 16, height / 40);
-  const tierHeight = tier ? TIER[card] + (tier === "paxos" && card !== "tiny" ? PHASES_HEIGHT : 0) : 0;
-  const shortLane = tier ? Math.round(clamp(height * 0.115, 48, 76)) : 0;
-  const headHeight = (tier ? LOW_CARD_HEAD : CARD_HEAD)[card];
+  const isPhone = width < PHONE_WIDTH;
+  const margin = isPhone ? 8 : 24;
+  const innerWidth = width - 2 * margin;
+
+  const cardCount = Math.max(1, clientIds.length);
+  const cardGap = Math.min(plan.card?.gap ?? (isPhone ? 12 : 36), innerWidth / cardCount / 8);
+  const cardWidth = Math.min(480, plan.card?.width ?? Infinity, (innerWidth - cardGap * (cardCount - 1)) / cardCount);
+  const card = cardSizeFor(cardWidth);
+  const bottomMargin = Math.min(margin, 16, height / 40);
+  const { tierHeight, shortLane } = tierHeights(tier, card, height);
+  const headHeight = tier ? LOW_CARD_HEAD[card] : CARD_HEAD[card];
+  const buttonsHeight = buttonsHeightFor(actionCount, cardWidth, height, tier);
   // A coordinator's lane has more traffic than a client's, so its cards do without their sentences for longer.
-  const spare =
-    height - ceiling - foot - headHeight - buttonsHeight - ABOVE_CARDS - (tier ? 2.2 * (tierHeight + shortLane) : 0);
-  const reasonHeight = card === "wide" && spare >= 22 ? 22 : card === "narrow" && spare >= 32 ? 32 : 0;
-  const cardHeight = clientIds.length && headHeight + reasonHeight + buttonsHeight + (card === "wide" ? 14 : 8);
-  const cardTop = height - foot - cardHeight;
-  const above = cardTop - shortLane - tierHeight - ceiling;
-  const [arcShare, nodeShare] = tier === "paxos" ? [0.14, 0.47] : cardHeight ? [tier ? 0.19 : 0.24, 0.37] : [0.5, 0.46];
-  const top = ceiling + Math.round(clamp(above * (plan.arcShare ?? arcShare), 46, 130));
-  const nodeHeight = Math.round(clamp(above * (plan.nodeShare ?? nodeShare), 68, 200));
-  const pitch = Math.min(300, inner / nodeIds.length);
-  const nodeWidth = plan.node?.width ?? Math.min(210, pitch - clamp(pitch * (pitch < 100 ? 0.12 : 0.18), 1.5, 36));
-  /** @param {string[]} ids @param {number} step @param {Omit<Place, "id" | "x" | "index">} shape @returns {Place[]} */
-  const row = (ids, step, shape) =>
-    ids.map((id, index) => ({
-      ...shape,
-      id,
-      index,
-      x: (width - shape.width) / 2 + step * (index - (ids.length - 1) / 2),
-    }));
-  const nodes = row(nodeIds, pitch, { y: top, width: nodeWidth, height: nodeHeight, isClient: false });
-  const cards = row(clientIds, cardWidth + cardGap, {
-    y: cardTop,
-    width: cardWidth,
-    height: cardHeight,
-    isClient: true,
-  });
-  // A compact node has its name next to its switch.
-  const compact = nodeIds.some(({ length }) => length > 2) ? 70 : 58;
+  const tierReserve = 2.2 * (tierHeight + shortLane);
+  const spareHeight = height - ceiling - bottomMargin - headHeight - buttonsHeight - ABOVE_CARDS - tierReserve;
+  const reasonHeight = spareHeight >= REASON[card] ? REASON[card] : 0;
+  const cardPadding = card === "wide" ? 14 : 8;
+  const cardHeight = clientIds.length ? headHeight + reasonHeight + buttonsHeight + cardPadding : 0;
+  const cardTop = height - bottomMargin - cardHeight;
+  const cardShape = { y: cardTop, width: cardWidth, height: cardHeight, isClient: true };
+  const cards = centeredRow(clientIds, cardShape, cardWidth + cardGap, width);
+
+  const heightAbove = cardTop - shortLane - tierHeight - ceiling;
+  const shares = defaultShares(tier, clientIds.length > 0);
+  const top = ceiling + Math.round(clamp(heightAbove * (plan.arcShare ?? shares.arcs), 46, 130));
+  const nodeHeight = Math.round(clamp(heightAbove * (plan.nodeShare ?? shares.nodes), 68, 200));
+  const pitch = Math.min(300, innerWidth / nodeIds.length);
+  const nodeWidth = plan.node?.width ?? nodeWidthFor(pitch);
+  const nodes = centeredRow(nodeIds, { y: top, width: nodeWidth, height: nodeHeight, isClient: false }, pitch, width);
   return {
     width,
     height,
     places: new Map([...nodes, ...cards].map((place) => [place.id, place])),
     nodes,
     cards,
-    tier: tier ? { y: ceiling + above, height: tierHeight, cards: [], borders: null } : null,
+    tier: tier ? { y: ceiling + heightAbove, height: tierHeight, cards: [], borders: null } : null,
     columns: [],
     padding: 0,
     ceiling,
     top,
     bottom: top + nodeHeight,
     gap: plan.node?.gap ?? pitch - nodeWidth,
-    detail: nodeWidth >= 96 ? "full" : nodeWidth >= compact ? "compact" : nodeWidth >= 26 ? "slim" : "bar",
+    detail: nodeDetailFor(nodeWidth, nodeIds),
     card,
     headHeight,
     reasonHeight,
     buttonsHeight,
-    socketHeight: card === "wide" ? 28 : card === "narrow" ? 22 : 10,
+    socketHeight: SOCKET[card],
   };
+}
+
+/** @param {number} cardWidth @returns {Layout["card"]} */
+function cardSizeFor(cardWidth) {
+  if (cardWidth >= 290) return "wide";
+  return cardWidth >= 100 ? "narrow" : "tiny";
+}
+
+/** Return the width of a node, which leaves a gap to the next one. @param {number} pitch */
+function nodeWidthFor(pitch) {
+  const gapShare = pitch < 100 ? 0.12 : 0.18;
+  return Math.min(210, pitch - clamp(pitch * gapShare, 1.5, 36));
+}
+
+/** @param {number} nodeWidth @param {string[]} nodeIds @returns {Layout["detail"]} */
+function nodeDetailFor(nodeWidth, nodeIds) {
+  if (nodeWidth >= 96) return "full";
+  // A compact node has its name next to its switch.
+  const hasLongNames = nodeIds.some((id) => id.length > 2);
+  if (nodeWidth >= (hasLongNames ? 70 : 58)) return "compact";
+  return nodeWidth >= 26 ? "slim" : "bar";
+}
+
+/**
+ * Return the heights of the coordinators' cards, and of the lane below them.
+ * @param {Plan["tier"]} tier @param {Layout["card"]} card @param {number} stageHeight
+ */
+function tierHeights(tier, card, stageHeight) {
+  if (!tier) return { tierHeight: 0, shortLane: 0 };
+  const phasesHeight = tier === "paxos" && card !== "tiny" ? PHASES_HEIGHT : 0;
+  return { tierHeight: TIER[card] + phasesHeight, shortLane: Math.round(clamp(stageHeight * 0.115, 48, 76)) };
+}
+
+/**
+ * Return the height of a card's buttons. On a narrow card, three or more get two rows if the stage is high enough.
+ * @param {number} count @param {number} cardWidth @param {number} stageHeight @param {Plan["tier"]} tier
+ */
+function buttonsHeightFor(count, cardWidth, stageHeight, tier) {
+  if (!count) return 0;
+  const card = cardSizeFor(cardWidth);
+  const heightForTwoRows = tier && cardWidth >= 130 ? 640 : 520;
+  const isStacked = card === "narrow" && count > 2 && stageHeight >= heightForTwoRows;
+  return isStacked ? BUTTONS.stacked : BUTTONS[card];
+}
+
+/** Return how much of the height above all cards the arcs and the nodes get. @param {Plan["tier"]} tier @param {boolean} hasClients */
+function defaultShares(tier, hasClients) {
+  if (tier === "paxos") return { arcs: 0.14, nodes: 0.47 };
+  if (!hasClients) return { arcs: 0.5, nodes: 0.46 };
+  return { arcs: tier ? 0.19 : 0.24, nodes: 0.37 };
+}
+
+/**
+ * @param {string[]} ids @param {Omit<Place, "id" | "x" | "index">} shape @param {number} pitch
+ * @param {number} stageWidth @returns {Place[]}
+ */
+function centeredRow(ids, shape, pitch, stageWidth) {
+  const middleX = (stageWidth - shape.width) / 2;
+  const middleIndex = (ids.length - 1) / 2;
+  return ids.map((id, index) => ({ ...shape, id, index, x: middleX + pitch * (index - middleIndex) }));
 }
 
 /** Return the middle of a box. @param {Box} box @returns {Point} */
@@ -171,7 +230,9 @@ export const center = ({ x, y, width, height }) => ({ x: x + width / 2, y: y + h
 
 /** Return the distance from one of a card's sockets to the next. @param {Layout} layout @param {Place} card */
 export function socketStep({ nodes, card: size }, { width }) {
-  return Math.min(nodes.length > 3 ? 92 : 124, (width - (size === "wide" ? 32 : 8)) / nodes.length);
+  const stepMax = nodes.length > 3 ? 92 : 124;
+  const padding = size === "wide" ? 32 : 8;
+  return Math.min(stepMax, (width - padding) / nodes.length);
 }
 
 /**
@@ -180,8 +241,10 @@ export function socketStep({ nodes, card: size }, { width }) {
  */
 export function socketX(layout, card, index) {
   const shares = layout.socketShares?.[card.index];
-  const left = shares?.reduce((sum, share, i) => sum + share * clamp(index + 0.5 - i, 0, 1), 0) ?? index + 0.5;
-  return center(card).x + socketStep(layout, card) * (left - layout.nodes.length / 2);
+  const position = index + 0.5;
+  // Each socket counts with the part of it that's left of the position.
+  const stepsFromLeft = shares ? sum(shares.map((share, i) => share * clamp(position - i, 0, 1))) : position;
+  return center(card).x + socketStep(layout, card) * (stepsFromLeft - layout.nodes.length / 2);
 }
 
 /** Return where the paths of a card end at a node. Each card of a row has its own port. @param {Place} node @param {Place} card @param {Place[]} row */
@@ -194,16 +257,17 @@ const portX = (node, card, row) => center(node).x + node.width * 0.5 * ((card.in
  * @returns {Route | null}
  */
 export function routeOf(layout, source, target, aside = 0) {
-  const [a, b] = [layout.places.get(source), layout.places.get(target)];
-  if (!a || !b || (a.isClient && b.isClient)) return null;
-  if (!a.isClient && !b.isClient) return arc(layout, a, b, a.index < b.index ? aside : -aside);
-  const [card, node] = a.isClient ? [a, b] : [b, a];
-  const shift = a.isClient ? -aside : aside;
+  const from = layout.places.get(source);
+  const to = layout.places.get(target);
+  if (!from || !to || (from.isClient && to.isClient)) return null;
+  if (!from.isClient && !to.isClient) return arc(layout, from, to, from.index < to.index ? aside : -aside);
+  const [card, node] = from.isClient ? [from, to] : [to, from];
+  const shift = from.isClient ? -aside : aside;
   const port = portX(node, card, layout.cards) + shift;
   const down = layout.tier
     ? throughTier(layout, port, gapFor(layout, layout.tier, card) + shift, center(card).x + shift)
     : lane(layout, port, socketX(layout, card, node.index) + shift);
-  return a.isClient ? reversed(down) : down;
+  return from.isClient ? reversed(down) : down;
 }
 
 /**
@@ -212,19 +276,19 @@ export function routeOf(layout, source, target, aside = 0) {
  *   starts at the card
  */
 export function routeOfCoordinator(layout, index, other, isSource) {
-  const [card, end] = [layout.tier?.cards[index], layout.places.get(other)];
+  const card = layout.tier?.cards[index];
+  const end = layout.places.get(other);
   if (!layout.tier || !card || !end) return null;
-  const [{ x }, to] = [center(card), center(end).x];
-  const down = end.isClient
-    ? descent(
-        x + clamp(to - x, -card.width / 5, card.width / 5),
-        card.y + card.height,
-        to,
-        end.y - layout.socketHeight / 2,
-        14,
-      )
-    : lane(layout, portX(end, card, layout.tier.cards), socketX(layout, card, end.index));
-  return isSource === end.isClient ? down : reversed(down);
+  if (!end.isClient) {
+    const fromNode = lane(layout, portX(end, card, layout.tier.cards), socketX(layout, card, end.index));
+    return isSource ? reversed(fromNode) : fromNode;
+  }
+
+  const cardX = center(card).x;
+  const clientX = center(end).x;
+  const startX = cardX + clamp(clientX - cardX, -card.width / 5, card.width / 5);
+  const toClient = descent(startX, card.y + card.height, clientX, end.y - layout.socketHeight / 2, SHORT_STUB);
+  return isSource ? toClient : reversed(toClient);
 }
 
 /** @param {Route} route @returns {Route} */
@@ -244,11 +308,11 @@ function descent(x0 = 0, top = 0, x1 = 0, bottom = 0, stub = STUB) {
 
 /** Return a curve that leaves and arrives vertically. @returns {Curve} */
 function bend(x0 = 0, y0 = 0, x1 = 0, y1 = 0) {
-  const by = (y1 - y0) * 0.4;
+  const handle = (y1 - y0) * 0.4;
   return [
     { x: x0, y: y0 },
-    { x: x0, y: y0 + by },
-    { x: x1, y: y1 - by },
+    { x: x0, y: y0 + handle },
+    { x: x1, y: y1 - handle },
     { x: x1, y: y1 },
   ];
 }
@@ -265,7 +329,8 @@ export function lane({ bottom, tier, cards, socketHeight, height }, x0, x1) {
 function throughTier(layout, x0, x1, x2) {
   const { tier, cards, socketHeight, height } = layout;
   const upper = lane(layout, x0, x1);
-  const lower = descent(x1, Number(tier?.y) + Number(tier?.height), x2, (cards[0]?.y ?? height) - socketHeight / 2, 14);
+  const tierBottom = Number(tier?.y) + Number(tier?.height);
+  const lower = descent(x1, tierBottom, x2, (cards[0]?.y ?? height) - socketHeight / 2, SHORT_STUB);
   const between = bend(x1, pointAt(upper, 1).y, x1, pointAt(lower, 0).y);
   return { ...upper, curves: [...upper.curves, between, ...lower.curves], to: lower.to };
 }
@@ -276,16 +341,17 @@ function throughTier(layout, x0, x1, x2) {
  */
 function gapFor({ width }, { cards }, card) {
   const { x } = center(card);
-  const lefts = [0, ...cards.map((one) => one.x + one.width)];
-  const places = lefts.map((left, i) => {
+  const lefts = [0, ...cards.map((coordinator) => coordinator.x + coordinator.width)];
+  const candidates = lefts.map((left, i) => {
     const right = cards[i]?.x ?? width;
     // Leave room for a label if there is some.
     const margin = Math.min(60, (right - left) / 2);
     return clamp(x, left + margin, right - margin);
   });
   // In a tie, the outer one is on the client's side of a cut.
-  const cost = (/** @type {number} */ place) => Math.abs(place - x) + (Math.abs(place - width / 2) < 20 ? 40 : 0);
-  return places.reduce((best, place) => (cost(place) < cost(best) ? place : best));
+  const cost = (/** @type {number} */ candidate) =>
+    Math.abs(candidate - x) + (Math.abs(candidate - width / 2) < 20 ? 40 : 0);
+  return candidates.reduce((best, candidate) => (cost(candidate) < cost(best) ? candidate : best));
 }
 
 /**
@@ -293,11 +359,18 @@ function gapFor({ width }, { cards }, card) {
  * @param {Layout} layout @param {Place} a @param {Place} b @param {number} aside @returns {Route}
  */
 function arc({ ceiling, top, nodes }, a, b, aside) {
-  const reach = Math.max(0, Math.abs(b.index - a.index) - 1) / Math.max(1, nodes.length - 2);
-  const inward = (Math.sign(b.index - a.index) || 0.4) * (a.width * 0.3 * (1 - reach) + aside);
-  const [x0, x1, y] = [center(a).x + inward, center(b).x - inward, top - STUB];
+  // From 0 for neighbors to 1 for the outermost nodes.
+  const span = Math.max(0, Math.abs(b.index - a.index) - 1) / Math.max(1, nodes.length - 2);
+  // An arc from a node to itself is a small loop.
+  const direction = a === b ? 0.4 : Math.sign(b.index - a.index);
+  const heightShare = a === b ? 0.15 : 0.3 + 0.7 * span;
+
+  const inward = direction * (a.width * 0.3 * (1 - span) + aside);
+  const x0 = center(a).x + inward;
+  const x1 = center(b).x - inward;
+  const y = top - STUB;
   // A cubic curve rises three quarters of the way to its control points.
-  const rise = ((top - ceiling - 2 * STUB - 4) * (a === b ? 0.15 : 0.3 + 0.7 * reach) - aside) / 0.75;
+  const rise = ((top - ceiling - 2 * STUB - 4) * heightShare - aside) / 0.75;
   return {
     from: { x: x0, y: top - 1 },
     curves: [
@@ -319,7 +392,10 @@ function arc({ ceiling, top, nodes }, a, b, aside) {
  */
 function blossom([p, q, r, s], a, b = a, c = a) {
   const [u, v, w] = [1 - a, 1 - b, 1 - c];
-  const [first, second, third] = [u * v * w, a * v * w + u * b * w + u * v * c, a * b * w + a * v * c + u * b * c];
+  // The weights of the four control points.
+  const first = u * v * w;
+  const second = a * v * w + u * b * w + u * v * c;
+  const third = a * b * w + a * v * c + u * b * c;
   const last = a * b * c;
   return {
     x: first * p.x + second * q.x + third * r.x + last * s.x,
@@ -336,11 +412,16 @@ export function pointAt({ curves }, part) {
   return blossom(/** @type {Curve} */ (curves[index]), part * curves.length - index);
 }
 
+/** Return the ends of equal steps along a route's curves, including the start. @param {Route} route @param {number} steps */
+export const pointsAlong = (route, steps) => Array.from({ length: steps + 1 }, (_, i) => pointAt(route, i / steps));
+
 /** Return the SVG path of a route, up to a part of its curves. @param {Route} route @param {number} [part] */
 export function pathOf(route, part = 1) {
   const curves = route.curves.slice(0, Math.floor(part * route.curves.length) + 1).map((curve, i) => {
-    const own = Math.min(1, part * route.curves.length - i);
-    return `C${[blossom(curve, own, 0, 0), blossom(curve, own, own, 0), blossom(curve, own)].map(xy).join(" ")}`;
+    const end = Math.min(1, part * route.curves.length - i);
+    // These are the control points of the curve's piece from 0 to `end`.
+    const controls = [blossom(curve, end, 0, 0), blossom(curve, end, end, 0), blossom(curve, end)];
+    return `C${controls.map(xy).join(" ")}`;
   });
   return `M${xy(route.from)}L${xy(pointAt(route, 0))}${curves.join("")}${part < 1 ? "" : `L${xy(route.to)}`}`;
 }
@@ -350,6 +431,20 @@ export function along(route, isUpward = false) {
   const { curves } = isUpward ? reversed(route) : route;
   return curves.map(([start, ...rest]) => `V${start.y}C${rest.map(xy).join(" ")}`).join("");
 }
+
+/**
+ * Return the SVG commands that begin a clockwise outline with its top edge and both corners.
+ * @param {number} left @param {number} right @param {number} top @param {number} radius
+ */
+export const roundedTop = (left, right, top, radius) =>
+  `M${left} ${top + radius}q0 ${-radius} ${radius} ${-radius}H${right - radius}q${radius} 0 ${radius} ${radius}`;
+
+/**
+ * Return the SVG commands that continue a clockwise outline down its right side, and along its bottom edge.
+ * @param {number} left @param {number} bottom @param {number} radius
+ */
+export const roundedBottom = (left, bottom, radius) =>
+  `V${bottom - radius}q0 ${radius} ${-radius} ${radius}H${left + radius}q${-radius} 0 ${-radius} ${-radius}`;
 
 /** Return the SVG path of the arrowhead at a route's end. @param {Route} route @param {Layout} layout */
 export function arrowhead(route, { detail }) {
@@ -365,33 +460,47 @@ export function arrowhead(route, { detail }) {
  * @param {Layout} layout @param {PartitionSide[]} sides @returns {{ x: number, y: number, lane: Route | null }[]} y: its top
  */
 export function cutsOf(layout, sides) {
-  const [nodes = [], cards = []] = [layout.nodes, layout.cards].map((row) =>
-    row.map(({ id }) => sides.findIndex((side) => side.nodes.includes(id) || side.clients.includes(id))),
-  );
-  const isSorted = (/** @type {number[]} */ row) => row.every((side, i) => side >= (row[i - 1] ?? 0));
-  const hasLane = cards.length > 0 && isSorted(nodes) && isSorted(cards);
-  /** @param {Place[]} row @param {number} index */
-  const before = (row, index) => {
-    const left = row[index - 1];
-    return ((left ? left.x + left.width : 0) + (row[index]?.x ?? layout.width)) / 2;
-  };
-  return nodes.flatMap((side, i) => {
-    if (!i || side === nodes[i - 1]) return [];
-    const x = before(layout.nodes, i);
-    const index = cards.filter((other) => other < side).length;
-    const [left, right] = [layout.cards[index - 1], layout.cards[index]];
-    // Between data centers, the line only bends if a card is in its way.
-    const room = 2 * layout.padding;
-    const end = room
-      ? clamp(x, left ? left.x + left.width + room : 0, right ? right.x - room : layout.width)
-      : before(layout.cards, index);
-    const border = layout.tier?.borders?.[side - 1] ?? end;
-    return {
-      x,
-      y: isSorted(nodes) ? layout.ceiling + 3 : layout.top - STUB,
-      lane: !hasLane ? null : layout.tier ? throughTier(layout, x, border, end) : lane(layout, x, end),
-    };
+  const sideOf = (/** @type {Place} */ { id }) =>
+    sides.findIndex(({ nodes, clients }) => nodes.includes(id) || clients.includes(id));
+  const nodeSides = layout.nodes.map(sideOf);
+  const cardSides = layout.cards.map(sideOf);
+  // A client without a side has -1, so its row isn't in order.
+  const isInOrder = (/** @type {number[]} */ row) => row.every((side, i) => side >= (row[i - 1] ?? 0));
+  const crossesLane = cardSides.length > 0 && isInOrder(nodeSides) && isInOrder(cardSides);
+  const y = isInOrder(nodeSides) ? layout.ceiling + 3 : layout.top - STUB;
+
+  return nodeSides.flatMap((side, i) => {
+    if (i === 0 || side === nodeSides[i - 1]) return [];
+    const x = middleOfGap(layout, layout.nodes, i);
+    const cardsOnLeft = cardSides.filter((other) => other < side).length;
+    return { x, y, lane: crossesLane ? cutThroughLane(layout, x, side, cardsOnLeft) : null };
   });
+}
+
+/** Return the middle of the gap before a place in a row. @param {Layout} layout @param {Place[]} row @param {number} index */
+function middleOfGap({ width }, row, index) {
+  const previous = row[index - 1];
+  const left = previous ? previous.x + previous.width : 0;
+  const right = row[index]?.x ?? width;
+  return (left + right) / 2;
+}
+
+/**
+ * Return the path of a cut from a gap between the nodes to one between the cards.
+ * @param {Layout} layout @param {number} x where it starts @param {number} side the one on its right
+ * @param {number} cardsOnLeft
+ */
+function cutThroughLane(layout, x, side, cardsOnLeft) {
+  let endX = middleOfGap(layout, layout.cards, cardsOnLeft);
+  // Between data centers, the line only bends if a card is in its way.
+  if (layout.columns.length) {
+    const left = layout.cards[cardsOnLeft - 1];
+    const right = layout.cards[cardsOnLeft];
+    const clearance = 2 * layout.padding;
+    endX = clamp(x, left ? left.x + left.width + clearance : 0, right ? right.x - clearance : layout.width);
+  }
+  if (!layout.tier) return lane(layout, x, endX);
+  return throughTier(layout, x, layout.tier.borders?.[side - 1] ?? endX, endX);
 }
 
 /**
@@ -399,9 +508,9 @@ export function cutsOf(layout, sides) {
  * @param {Layout} layout @param {PartitionSide[]} sides @param {Route} route
  */
 export function cutAt(layout, sides, route) {
-  const meets = cutsOf(layout, sides).flatMap(({ x, lane: line }) => {
+  const crossings = cutsOf(layout, sides).flatMap(({ x, lane: line }) => {
     if (route.band === "lane" && !line) return [];
-    const corners = line ? Array.from({ length: 193 }, (_, i) => pointAt(line, i / 192)) : [];
+    const corners = line ? pointsAlong(line, 192) : [];
     const isLeft = (/** @type {number} */ part) => {
       const point = pointAt(route, part);
       return point.x < (corners.findLast(({ y }) => y <= point.y)?.x ?? x);
@@ -409,7 +518,7 @@ export function cutAt(layout, sides, route) {
     for (let part = 0; part <= 1; part += 1 / 128) if (isLeft(part) !== isLeft(0)) return [part];
     return [];
   });
-  return meets.length ? Math.min(...meets) : 0.5;
+  return crossings.length ? Math.min(...crossings) : 0.5;
 }
 
 /** Return true if two boxes overlap. @param {Box} a @param {Box} b */
@@ -424,10 +533,14 @@ export function distance(a, b) {
 
 /** Return true if two line segments cross. @param {Point} a @param {Point} b @param {Point} c @param {Point} d */
 export function cross(a, b, c, d) {
-  const side = (/** @type {Point} */ p, /** @type {Point} */ q, /** @type {Point} */ r) =>
-    (q.x - p.x) * (r.y - p.y) - (q.y - p.y) * (r.x - p.x);
-  return side(a, b, c) > 0 !== side(a, b, d) > 0 && side(c, d, a) > 0 !== side(c, d, b) > 0;
+  // The sign of the cross product tells on which side of the line through p and q the point r is.
+  const isRightOf = (/** @type {Point} */ p, /** @type {Point} */ q, /** @type {Point} */ r) =>
+    (q.x - p.x) * (r.y - p.y) - (q.y - p.y) * (r.x - p.x) > 0;
+  return isRightOf(a, b, c) !== isRightOf(a, b, d) && isRightOf(c, d, a) !== isRightOf(c, d, b);
 }
+
+/** @param {number[]} numbers */
+export const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
 
 /** @param {number} value @param {number} low @param {number} high */
 export function clamp(value, low, high) {

@@ -27,28 +27,24 @@ export async function gif(timeline, key, frames, onProgress, shouldContinue) {
   const offscreen = new OffscreenStage(timeline, key, SIZE, new Selection());
   try {
     const encoder = GIFEncoder();
-    let before = new Uint32Array();
-    for (const [place, { at_us, isStill }] of frames.entries()) {
+    let previousPixels = new Uint32Array();
+    for (const [frameIndex, { at_us, isStill }] of frames.entries()) {
       if (!shouldContinue()) return null;
       const canvas = await raster(offscreen.at(at_us, !isStill), 1);
-      const { data } = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d")).getImageData(
-        0,
-        0,
-        canvas.width,
-        canvas.height,
-      );
+      const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
+      const { data } = context.getImageData(0, 0, canvas.width, canvas.height);
       const palette = quantize(data, COLORS);
-      const delay = isStill || place === frames.length - 1 ? HOLD_MS : 1000 / FRAMES_PER_S;
+      const delay = isStill || frameIndex === frames.length - 1 ? HOLD_MS : 1000 / FRAMES_PER_S;
       // Pixels that haven't changed are transparent, which makes the file many times smaller.
       const pixels = new Uint32Array(data.buffer);
       const transparentIndex = palette.length;
       const indexes = applyPalette(data, palette).map((index, i) =>
-        pixels[i] === before[i] ? transparentIndex : index,
+        pixels[i] === previousPixels[i] ? transparentIndex : index,
       );
-      before = pixels;
+      previousPixels = pixels;
       const options = { palette: [...palette, [0, 0, 0]], delay, transparent: true, transparentIndex, dispose: 1 };
       encoder.writeFrame(indexes, canvas.width, canvas.height, options);
-      onProgress(place / frames.length);
+      onProgress(frameIndex / frames.length);
       await new Promise((resolve) => setTimeout(resolve));
     }
     encoder.finish();

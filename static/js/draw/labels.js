@@ -13,10 +13,20 @@
  * @property {boolean} [isCondensed] a text that's too wide gets narrower, but keeps its height
  *
  * @typedef {{ name: string, text: string, weight: number, width: number }} Piece a shape or a text; width: in ems
+ * @typedef {{ rows: Piece[][], height: number, size: number }} Arrangement a value's pieces on one line or several;
+ *   height: in ems; size: the largest font size at which they fit
+ *
+ * @typedef {object} Space where a value's pieces have to fit, in the direction of its text
+ * @property {number} width
+ * @property {number} height
+ * @property {number} largest font size
+ * @property {boolean} isFlat whether it's too low for a shape on its own line
+ * @property {boolean} isSlim whether it's in a box that's only a few letters wide
+ * @property {boolean} isTurned whether the text runs upward
  */
 import { nothing, svg } from "lit";
 import { wordOf } from "../model/values.js";
-import { center, xy } from "./geometry.js";
+import { center, sum, xy } from "./geometry.js";
 import { px } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
 
@@ -82,13 +92,13 @@ export function shortened(text, ems, weight) {
  * @param {string | string[]} wordings @param {Lettering} lettering
  */
 export function fitted(wordings, { size, width = Infinity, weight }) {
-  const all = [wordings].flat();
+  const candidates = [wordings].flat();
   const smallest = Math.max(LEGIBLE, size * 0.78);
   const text =
-    all.find((one) => widthOf(one, weight) * smallest <= width) ??
-    shortened(all.at(-1) ?? "", width / smallest, weight);
-  const fits = Math.min(size, width / widthOf(text, weight));
-  return { text, size: fits, width: text ? widthOf(text, weight) * fits : 0 };
+    candidates.find((wording) => widthOf(wording, weight) * smallest <= width) ??
+    shortened(candidates.at(-1) ?? "", width / smallest, weight);
+  const fittingSize = Math.min(size, width / widthOf(text, weight));
+  return { text, size: fittingSize, width: text ? widthOf(text, weight) * fittingSize : 0 };
 }
 
 /**
@@ -97,23 +107,23 @@ export function fitted(wordings, { size, width = Infinity, weight }) {
  * @param {Lettering} lettering
  */
 export function label(name, wordings, { x, y }, lettering) {
-  const { text, size: fits, width } = fitted(wordings, lettering);
+  const { text, size: fittingSize, width } = fitted(wordings, lettering);
   if (!text) return nothing;
-  const size = lettering.isCondensed ? lettering.size : fits;
+  const size = lettering.isCondensed ? lettering.size : fittingSize;
   // The browser prepares the font again for each new size, so use few sizes.
   return svg`<text class=${name} x=${px(x)} y=${px(y + size * 0.36)} font-size=${Math.floor(size * 10 + 0.001) / 10}
-    textLength=${size > fits ? px(width) : nothing} lengthAdjust="spacingAndGlyphs"
+    textLength=${size > fittingSize ? px(width) : nothing} lengthAdjust="spacingAndGlyphs"
     font-weight=${lettering.weight ?? 400} text-anchor=${lettering.anchor ?? "middle"}>${text}</text> `;
 }
 
 /** Split a text into lines. The last possible one gets the rest. @param {string} text @param {number} ems */
-export function wrap(text, ems, most = Infinity) {
+export function wrap(text, ems, linesMax = Infinity) {
   /** @type {string[]} */
   const lines = [];
   // Chinese can break before any character, but not before its punctuation.
   for (const word of text.split(/(?= )|(?<![ （“])(?=\p{sc=Han})/u)) {
     const longer = lines.at(-1) + word;
-    if (lines.length === most || (lines.length && widthOf(longer) <= ems)) lines[lines.length - 1] = longer;
+    if (lines.length === linesMax || (lines.length && widthOf(longer) <= ems)) lines[lines.length - 1] = longer;
     else lines.push(word.trimStart());
   }
   return lines;
@@ -121,9 +131,9 @@ export function wrap(text, ems, most = Infinity) {
 
 /** Draw a sentence on as many lines as fit into a box. @param {string} text @param {Box} box @param {number} largest */
 export function paragraph(text, box, largest) {
-  const most = Math.max(1, Math.floor(box.height / (largest * LINE)));
-  const size = Math.max(largest * 0.85, Math.min(largest, (box.width * most * 0.88) / widthOf(text)));
-  const lines = wrap(text, box.width / size, most);
+  const linesMax = Math.max(1, Math.floor(box.height / (largest * LINE)));
+  const size = Math.max(largest * 0.85, Math.min(largest, (box.width * linesMax * 0.88) / widthOf(text)));
+  const lines = wrap(text, box.width / size, linesMax);
   const lettering = /** @type {const} */ ({ size, width: box.width, anchor: "start" });
   return lines.map((line, i) => label("", line, { x: box.x, y: box.y + (i + 0.6) * largest * LINE }, lettering));
 }
@@ -158,17 +168,17 @@ export function icon(name, path, { x, y }, size) {
  * @param {Lettering & { height: number, path?: string }} lettering path: the icon
  */
 export function pill(name, wordings, { height, path, ...lettering }) {
-  const lead = path ? lettering.size * 1.1 : 0;
+  const iconWidth = path ? lettering.size * 1.1 : 0;
   const padding = Math.min(lettering.size * 0.55, (lettering.width ?? Infinity) * 0.07);
-  const room = (lettering.width ?? Infinity) - 2 * padding - lead;
+  const room = (lettering.width ?? Infinity) - 2 * padding - iconWidth;
   const text = fitted(wordings, { ...lettering, width: room });
-  const width = text.width + lead + 2 * padding;
+  const width = text.width + iconWidth + 2 * padding;
   const draw = (/** @type {Point} */ at) => {
     if (!text.text && !path) return nothing;
-    const mark = { x: text.text ? at.x - width / 2 + padding + lead * 0.4 : at.x, y: at.y };
+    const iconAt = { x: text.text ? at.x - width / 2 + padding + iconWidth * 0.4 : at.x, y: at.y };
     return svg`<g class=${`pill ${name}`}>${rect("", around(at, width, height), height * 0.36)}${
-      path ? icon("icon", path, mark, lettering.size) : nothing
-    }${label("", text.text, { x: at.x + lead / 2, y: at.y }, { ...lettering, width: room })}</g>`;
+      path ? icon("icon", path, iconAt, lettering.size) : nothing
+    }${label("", text.text, { x: at.x + iconWidth / 2, y: at.y }, { ...lettering, width: room })}</g>`;
   };
   return { width, draw };
 }
@@ -196,31 +206,43 @@ export function chipWidth(value) {
 function setBox(set, items, box, largest) {
   const inner = grown(box, -3);
   const isRow = box.height < 40 && box.width > box.height * 2;
-  const lines = [set, ...items].flatMap((one) => [
-    ...(one.version && !isRow ? [one.version] : []),
-    ...(one === set ? [] : [{ ...one, version: "" }]),
-  ]);
-  const shares = lines.map((line) => (typeof line === "string" ? 0.7 : isRow ? chipWidth(line) : 1));
-  const total = shares.reduce((sum, share) => sum + share, 0);
-  const unit = isRow ? inner.width / total : Math.min(largest * 1.6, inner.height / total);
-  if (unit < (isRow ? LEGIBLE : 15) || (!isRow && inner.width < 44)) {
-    // The items matter more than their writers.
-    const unnamed = (/** @type {Value} */ one) => ({ ...one, version: "" });
-    return lines.length > items.length ? setBox(unnamed(set), items.map(unnamed), box, largest) : null;
+  /** The items, and in a column the names of the writers above them. @type {(string | Value)[]} */
+  const cells = [];
+  if (set.version && !isRow) cells.push(set.version);
+  for (const item of items) {
+    if (item.version && !isRow) cells.push(item.version);
+    cells.push(withoutVersion(item));
   }
+  const shares = cells.map((cell) => {
+    if (typeof cell === "string") return 0.7;
+    return isRow ? chipWidth(cell) : 1;
+  });
+  const total = sum(shares);
+  const unit = isRow ? inner.width / total : Math.min(largest * 1.6, inner.height / total);
+  const fits = isRow ? unit >= LEGIBLE : unit >= 15 && inner.width >= 44;
+  if (!fits) {
+    // The items matter more than their writers.
+    const hasWriters = cells.length > items.length;
+    return hasWriters ? setBox(withoutVersion(set), items.map(withoutVersion), box, largest) : null;
+  }
+
   let offset = isRow ? 0 : (inner.height - unit * total) / 2;
-  const drawn = lines.map((line, i) => {
-    const length = unit * Number(shares[i]);
-    const own = isRow
+  const contents = cells.map((cell, i) => {
+    const length = unit * shares[i];
+    const cellBox = isRow
       ? { ...inner, x: inner.x + offset + 1, width: length - 2 }
       : { ...inner, y: inner.y + offset + 1, height: length - 2 };
     offset += length;
-    return typeof line === "string"
-      ? label("version", line, center(own), { size: Math.min(13, length * 0.85), width: own.width })
-      : svg`<g class=${line.text.startsWith("-") ? "item removed" : "item"}>${valueBox(line, own, largest * 0.85)}</g>`;
+    if (typeof cell === "string")
+      return label("version", cell, center(cellBox), { size: Math.min(13, length * 0.85), width: cellBox.width });
+    const isRemoved = cell.text.startsWith("-");
+    return svg`<g class=${isRemoved ? "item removed" : "item"}>${valueBox(cell, cellBox, largest * 0.85)}</g>`;
   });
-  return svg`<g class="value" data-color="none" data-value=${set.text}>${rect("", box, 11)}${drawn}</g>`;
+  return svg`<g class="value" data-color="none" data-value=${set.text}>${rect("", box, 11)}${contents}</g>`;
 }
+
+/** @param {Value} value */
+const withoutVersion = (value) => ({ ...value, version: "" });
 
 /**
  * Draw a value in a box: its color, and its shape, word, and version as large as they fit, on one line or several. In a
@@ -232,74 +254,96 @@ function setBox(set, items, box, largest) {
 export function valueBox(value, box, largest, title = "", isSlim = false) {
   const set = value.items?.length && !title && setBox(value, value.items, box, largest);
   if (set) return set;
+
   const isTurned = isSlim && box.height > box.width * 1.4 && widthOf(wordOf(value), 700) * LEGIBLE > box.width - 3;
-  const { width: across, height: down } = isTurned ? { width: box.height, height: box.width } : box;
-  const room = {
-    width: across - (isSlim && !isTurned ? 3 : Math.min(largest * 0.6, across * 0.12)),
-    height: down - Math.max(2, down * 0.1),
-  };
-  /** @type {typeof piece} */
-  const condensed = (...text) =>
-    piece(...text).map((one) =>
-      isSlim && one.width * LEGIBLE <= room.width ? { ...one, width: Math.min(one.width, room.width / READABLE) } : one,
-    );
+  const width = isTurned ? box.height : box.width;
+  const height = isTurned ? box.width : box.height;
+  const paddingX = isSlim && !isTurned ? 3 : Math.min(largest * 0.6, width * 0.12);
+  const paddingY = Math.max(2, height * 0.1);
+  const isFlat = width > height * 2.4;
+  const space = { width: width - paddingX, height: height - paddingY, largest, isFlat, isSlim, isTurned };
+  const pieces = drawPieces(value, arrange(value, title, space), center(box), space);
+  return svg`<g class="value" data-color=${colorOf(value)} data-value=${value.text}>${rect("", box, 11)}${pieces}</g>`;
+}
+
+/**
+ * Return the arrangement that keeps the most of a value's word, and is still legible. If none is, keep only its shape.
+ * @param {Value} value @param {string} title @param {Space} space @returns {Arrangement}
+ */
+function arrange(value, title, space) {
+  const smallest = Math.min(LEGIBLE, space.largest);
   // A clock time can be wider than a slim node, and must not push out the word.
-  const hasVersion = widthOf(value.version, 500) * Math.min(LEGIBLE, largest) <= room.width;
-  const head = condensed("title", title, 500);
-  const version = condensed("version", hasVersion ? value.version : "", 500);
-  const sized = (/** @type {Piece[][]} */ lines) => {
-    const rows = [head, ...lines]
-      .map((row) => (value.style === "none" ? row.filter((one) => one !== SHAPE) : row))
-      .filter((row) => row.length);
-    const height = rows.reduce((sum, row) => sum + rowHeight(row), 0);
-    return {
-      rows,
-      height,
-      size: Math.min(largest, room.width / Math.max(...rows.map(rowWidth)), room.height / height),
-    };
-  };
-  /** @param {Piece[]} word @param {Piece[]} tail */
-  const best = (word, tail) =>
-    [
-      ...(across > down * 2.4
-        ? []
-        : [
-            [[SHAPE], [...word, ...tail]],
-            [[SHAPE], word, tail],
-          ]),
-      [[SHAPE, ...word, ...tail]],
-      [[SHAPE, ...word], tail],
-      [word, [SHAPE, ...tail]],
-    ]
-      .map(sized)
-      .reduce((a, b) => (b.size > a.size * (isSlim ? 1 : 1.12) ? b : a));
-  const lineRoom = room.width / (LEGIBLE + 1);
-  const rooms = [Infinity, lineRoom, lineRoom - rowWidth([SHAPE, ...version]) - SPACE, 0];
-  let found = sized([[SHAPE]]);
-  for (const ems of rooms) {
-    const one = best(condensed("word", shortened(wordOf(value), ems, 700), 700), version);
-    if (one.size < Math.min(LEGIBLE, largest)) continue;
-    found = one;
-    break;
+  const hasVersion = widthOf(value.version, 500) * smallest <= space.width;
+  const version = hasVersion ? condensed(piece("version", value.version, 500), space) : [];
+  const heading = condensed(piece("title", title, 500), space);
+  const shape = value.style === "none" ? [] : [SHAPE];
+  // An arrangement has to be this much larger to win over an earlier one.
+  const margin = space.isSlim ? 1 : 1.12;
+
+  const lineEms = space.width / (LEGIBLE + 1);
+  const sharedLineEms = lineEms - rowWidth([SHAPE, ...version]) - SPACE;
+  for (const wordEms of [Infinity, lineEms, sharedLineEms, 0]) {
+    const word = condensed(piece("word", shortened(wordOf(value), wordEms, 700), 700), space);
+    const shapeAbove = [
+      [shape, [...word, ...version]],
+      [shape, word, version],
+    ];
+    const shapeInLine = [
+      [[...shape, ...word, ...version]],
+      [[...shape, ...word], version],
+      [word, [...shape, ...version]],
+    ];
+    const candidates = space.isFlat ? shapeInLine : [...shapeAbove, ...shapeInLine];
+    const arrangement = candidates
+      .map((rows) => measured([heading, ...rows], space))
+      .reduce((best, next) => (next.size > best.size * margin ? next : best));
+    if (arrangement.size >= smallest) return arrangement;
   }
-  const { rows, height, size } = found;
-  const middle = center(box);
-  const turned = (/** @type {unknown} */ text) =>
-    isTurned ? svg`<g transform=${`rotate(-90 ${xy(middle)})`}>${text}</g>` : text;
-  let top = middle.y - (height * size) / 2;
-  const drawn = rows.flatMap((row) => {
-    const y = top + (rowHeight(row) * size) / 2;
-    top += rowHeight(row) * size;
-    let left = middle.x - (rowWidth(row) * size) / 2;
-    return row.map((one) => {
-      const at = { x: left + (one.width * size) / 2, y };
-      left += (one.width + SPACE) * size;
-      const lettering = { size, weight: one.weight, width: room.width + 0.01, isCondensed: true };
-      if (one !== SHAPE) return size < LEGIBLE ? nothing : turned(label(one.name, one.text, at, lettering));
-      // A shape that's turned would be another value's.
-      const upright = isTurned ? { x: middle.x + y - middle.y, y: middle.y + middle.x - at.x } : at;
-      return icon("shape", shapeOf(value.style), upright, Math.min(room.width, size * (row.length > 1 ? 0.8 : 1.15)));
-    });
+  return measured([heading, shape], space);
+}
+
+/** In a slim box, make texts narrower, so that they keep a readable height. @param {Piece[]} texts @param {Space} space */
+function condensed(texts, { isSlim, width }) {
+  return texts.map((text) => {
+    const canCondense = isSlim && text.width * LEGIBLE <= width;
+    return canCondense ? { ...text, width: Math.min(text.width, width / READABLE) } : text;
   });
-  return svg`<g class="value" data-color=${colorOf(value)} data-value=${value.text}>${rect("", box, 11)}${drawn}</g>`;
+}
+
+/** @param {Piece[][]} lines some may be empty @param {Space} space @returns {Arrangement} */
+function measured(lines, space) {
+  const rows = lines.filter((row) => row.length);
+  const width = Math.max(...rows.map(rowWidth));
+  const height = sum(rows.map(rowHeight));
+  return { rows, height, size: Math.min(space.largest, space.width / width, space.height / height) };
+}
+
+/** Draw a value's rows, centered on a point. @param {Value} value @param {Arrangement} arrangement @param {Point} middle @param {Space} space */
+function drawPieces(value, { rows, height, size }, middle, { width, isTurned }) {
+  /** @param {Piece} piece @param {Point} at */
+  const drawText = ({ name, text, weight }, at) => {
+    if (size < LEGIBLE) return nothing;
+    const template = label(name, text, at, { size, weight, width: width + 0.01, isCondensed: true });
+    return isTurned ? svg`<g transform=${`rotate(-90 ${xy(middle)})`}>${template}</g>` : template;
+  };
+  /** @param {Point} at @param {boolean} isAlone on its line */
+  const drawShape = (at, isAlone) => {
+    // A shape that's turned would be another value's, so only its position turns.
+    const position = isTurned ? { x: middle.x + at.y - middle.y, y: middle.y + middle.x - at.x } : at;
+    return icon("shape", shapeOf(value.style), position, Math.min(width, size * (isAlone ? 1.15 : 0.8)));
+  };
+
+  const templates = [];
+  let top = middle.y - (height * size) / 2;
+  for (const row of rows) {
+    const y = top + (rowHeight(row) * size) / 2;
+    let left = middle.x - (rowWidth(row) * size) / 2;
+    for (const part of row) {
+      const at = { x: left + (part.width * size) / 2, y };
+      templates.push(part === SHAPE ? drawShape(at, row.length === 1) : drawText(part, at));
+      left += (part.width + SPACE) * size;
+    }
+    top += rowHeight(row) * size;
+  }
+  return templates;
 }

@@ -13,29 +13,40 @@ import { coordinatorEnd } from "../model/coordinators.js";
 import { endsOf } from "../model/scene.js";
 import { arrowhead, clamp, cutAt, overlaps, pathOf, pointAt, routeOf, routeOfCoordinator } from "./geometry.js";
 import { around, ICONS, icon, pill } from "./labels.js";
+import { classes } from "./svg.js";
 import { colorOf } from "./values.js";
 
 /** With more nodes or lines than this, lines that aren't needed are only a tangle. */
 const IDLE = { nodes: 7, lines: 32 };
 /** Distance between the two directions of a link. */
 const APART = 8;
+/** The label of a link with faults. */
+const TAG = { size: 11, weight: 600, height: 17 };
 
-/** @type {Mark} */
+/** Draw faint lines for the whole network, if nothing else needs the room. @type {Mark} */
 export function drawIdleLinks({ picture: { nodes, clients, areas, sides, trails, datacenters, hasNoArcs }, layout }) {
   const isQuiet = !layout.tier && !datacenters.length && !areas.length && !sides.length && !trails.length;
   return guard([layout, isQuiet], () => {
-    const wires = (/** @type {{ id: string }[]} */ sources) =>
+    const wiresFrom = (/** @type {{ id: string }[]} */ sources) =>
       sources
-        .flatMap((a) => nodes.flatMap((b) => (a.id !== b.id && routeOf(layout, a.id, b.id)) || []))
+        .flatMap((source) =>
+          nodes.filter(({ id }) => id !== source.id).flatMap(({ id }) => routeOf(layout, source.id, id) ?? []),
+        )
+        // Two nodes need only one arc.
         .filter(({ band, from, to }) => band === "lane" || from.x < to.x)
         .map((route) => pathOf(route))
         .join("");
-    return svg`<path class="in-arcs" d=${isQuiet && !hasNoArcs && nodes.length <= IDLE.nodes ? wires(nodes) : ""}></path>
-      <path class="in-lane" d=${isQuiet && nodes.length * clients.length <= IDLE.lines ? wires(clients) : ""}></path>`;
+    const showsArcs = isQuiet && !hasNoArcs && nodes.length <= IDLE.nodes;
+    const showsLane = isQuiet && nodes.length * clients.length <= IDLE.lines;
+    return svg`<path class="in-arcs" d=${showsArcs ? wiresFrom(nodes) : ""}></path>
+      <path class="in-lane" d=${showsLane ? wiresFrom(clients) : ""}></path>`;
   });
 }
 
-/** Return the links to draw, by ID. @param {Drawing} drawing @returns {Map<string, LinkState | null>} */
+/**
+ * Return the links to draw, by ID: those with faults that no partition line explains, and those of the selection.
+ * @param {Drawing} drawing @returns {Map<string, LinkState | null>} null: it has no faults
+ */
 export function linksOf({ scene, picture: { sides }, layout, selection: { thing } }) {
   const sideOf = new Map(sides.flatMap(({ nodes, clients }, i) => [...nodes, ...clients].map((id) => [id, i])));
   /** @param {string} a @param {string} b */
@@ -55,33 +66,58 @@ export function linksOf({ scene, picture: { sides }, layout, selection: { thing 
 export function drawLinks(drawing) {
   const { picture, layout, selection, isPicture } = drawing;
   const links = linksOf(drawing);
-  /** The labels so far. One that would cover another is left out. @type {Box[]} */
-  const taken = [];
+  /** @type {Box[]} */
+  const tagBoxes = [];
   /** @param {[string, LinkState | null]} link */
   const draw = ([id, state]) => {
     const [source, target] = endsOf(id);
     const route = routeOf(layout, source, target, links.has(`${target}>${source}`) ? APART / 2 : 0);
     if (!route) return nothing;
+
     const isSelected = selection.is("link", id);
     const what = state ? faults(state) : t("stage.link.whole");
-    const tag = pill("", what, { size: 11, weight: 600, height: 17 });
-    // A path that passes the coordinators only has room next to its node.
-    const half = 0.5 / route.curves.length;
-    const part = state?.cut && half === 0.5 ? cutAt(layout, picture.sides, route) : half;
-    const middle = pointAt(route, half < 0.5 && route.from.y > route.to.y ? 1 - part : part);
-    const at = { ...middle, x: clamp(middle.x, tag.width / 2, layout.width - tag.width / 2) };
-    const box = around(at, tag.width, 17);
-    const hasTag = state && !taken.some((other) => overlaps(box, other)) && taken.push(box);
-    return svg`<g class=${`link-mark ${state ? (state.cut ? "cut" : "lossy") : "whole"}${isSelected ? " selected" : ""}`}
-      data-link=${id} role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : state ? 0 : -1}
-      aria-label=${t("stage.link", withClientNames({ source, target, what }))} aria-pressed=${isPicture ? nothing : isSelected}>
+    const tabindex = state ? 0 : -1;
+    return svg`<g class=${classes(`link-mark ${conditionOf(state)}`, { selected: isSelected })}
+      data-link=${id} role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : tabindex}
+      aria-label=${t("stage.link", withClientNames({ source, target, what }))}
+      aria-pressed=${isPicture ? nothing : isSelected}>
       <path class="hit" d=${pathOf(route)}></path><path class="wire" d=${pathOf(route)}></path>
       ${state ? svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>` : nothing}
-      ${hasTag ? svg`<g class=${`in-${route.band}`}>${tag.draw(at)}</g>` : nothing}</g>`;
+      ${state ? faultTag(state, route, drawing, tagBoxes) : nothing}</g>`;
   };
-  return guard([layout, JSON.stringify([[...links], selection.thing, picture.sides])], () =>
-    repeat(links, ([id]) => id, draw),
-  );
+  const signature = JSON.stringify([[...links], selection.thing, picture.sides]);
+  return guard([layout, signature], () => repeat(links, ([id]) => id, draw));
+}
+
+/** Return the CSS class of a link. @param {LinkState | null} state */
+function conditionOf(state) {
+  if (!state) return "whole";
+  return state.cut ? "cut" : "lossy";
+}
+
+/**
+ * Draw the label that names a link's faults, unless it would cover another one.
+ * @param {LinkState} state @param {Route} route @param {Drawing} drawing
+ * @param {Box[]} tagBoxes the labels so far. This one is added
+ */
+function faultTag(state, route, { picture, layout }, tagBoxes) {
+  let part = 0.5;
+  if (route.curves.length > 1) {
+    // A path that passes the coordinators only has room next to its node.
+    const halfCurve = 0.5 / route.curves.length;
+    const endsAtNode = route.from.y > route.to.y;
+    part = endsAtNode ? 1 - halfCurve : halfCurve;
+  } else if (state.cut) {
+    part = cutAt(layout, picture.sides, route);
+  }
+
+  const tag = pill("", faults(state), TAG);
+  const { x, y } = pointAt(route, part);
+  const at = { x: clamp(x, tag.width / 2, layout.width - tag.width / 2), y };
+  const box = around(at, tag.width, TAG.height);
+  if (tagBoxes.some((other) => overlaps(box, other))) return nothing;
+  tagBoxes.push(box);
+  return svg`<g class=${`in-${route.band}`}>${tag.draw(at)}</g>`;
 }
 
 /** @param {LinkState} state */
@@ -132,10 +168,15 @@ export function drawTrails(drawing) {
   return picture.trails.map((trail) => {
     const route = routeOfMessage(drawing, trail);
     if (!route) return nothing;
-    const end = trail.lostAt === null ? 1 : Math.min(0.999, trail.lostAt, reachOf(drawing, trail, route));
-    return svg`<g class=${end < 1 ? "trail broken" : "trail"} data-trail=${`${trail.source}>${trail.target}`}
+    const isLost = trail.lostAt !== null;
+    // At 1, the path would go on to its target.
+    const end = isLost ? Math.min(0.999, Number(trail.lostAt), reachOf(drawing, trail, route)) : 1;
+    const tip = isLost
+      ? lostMark(pointAt(route, end), layout)
+      : svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>`;
+    return svg`<g class=${classes("trail", { broken: isLost })} data-trail=${`${trail.source}>${trail.target}`}
       data-color=${colorOf(trail.value)}>
       <path class="wire" d=${pathOf(route, end)}></path>
-      ${end < 1 ? lostMark(pointAt(route, end), layout) : svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>`}</g>`;
+      ${tip}</g>`;
   });
 }

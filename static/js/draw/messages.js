@@ -23,16 +23,27 @@
  * @property {number} reach how far it can get, from 0 to 1
  * @property {number} part how far it is
  * @property {Point} at
- * @property {number} round the last frame that contained it
- * @property {DotView | null} drawn null: drawn with many others
+ * @property {number} frame the last one that contained it
+ * @property {DotView | null} view null: drawn with many others
  *
- * @typedef {object} DotView
+ * @typedef {object} DotView a message's own elements, and what they show
  * @property {SVGGElement} element
  * @property {{ group: SVGGElement, behind: SVGPathElement, end: Point } | null} path
- * @property {string} look what the element contains
- * @property {string} place its transform
+ * @property {string} signature describes what the element contains, starting with its look
+ * @property {string} transform
  * @property {Box} box
  * @property {{ width: number, height: number }} [words] the size that its words need
+ *
+ * @typedef {Box & { home: Point, top: number, bottom: number }} DotLabel the box of a message's words. It stays near
+ *   `home`, between `top` and `bottom`
+ *
+ * @typedef {object} Placement how a message appears in one frame
+ * @property {Dot} dot
+ * @property {DotView} view
+ * @property {"words" | "bead" | "stopped" | "hidden"} look stopped: it has run into a cut
+ * @property {Box} box what it covers
+ * @property {DotLabel | null} label where its words would be
+ * @property {boolean} hasPath
  */
 import { nothing, svg } from "lit";
 import { show } from "../lib/templates.js";
@@ -42,10 +53,10 @@ import { contentsOf } from "../model/message_contents.js";
 import { lastProgress, progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
-import { arrowhead, center, clamp, distance, overlaps, pathOf, pointAt, xy } from "./geometry.js";
+import { arrowhead, center, clamp, distance, overlaps, pathOf, pointAt, pointsAlong, xy } from "./geometry.js";
 import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
 import { lostMark, reachOf, routeOfMessage } from "./links.js";
-import { mark, set } from "./svg.js";
+import { classes, mark, set } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
 
 /** With more messages than this, their paths and words are only clutter. */
@@ -90,36 +101,39 @@ export class Messages {
     this.moved = null;
     /** The messages that were lost recently, as of a drawing. @type {{ drawing?: Drawing, flights: Flight[] }} */
     this.losses = { flights: [] };
-    this.round = 0;
+    this.frame = 0;
     this.isMoving = true;
     /** The only dot in the tab order while time is paused. @type {Dot | null} */
-    this.stop = null;
+    this.tabStop = null;
   }
 
   /** Take over what has changed. @param {Drawing} drawing */
   draw(drawing) {
     const before = this.drawing;
     this.drawing = drawing;
-    const isSame = before?.layout === drawing.layout && before.timeline === drawing.timeline;
-    if (!isSame || routingOf(before) !== routingOf(drawing)) {
-      this.routes.clear();
-      set(this.crowd, { "stroke-width": SIZES[drawing.layout.detail].bead * 0.7 });
-      for (const dot of this.dots.values()) {
-        this.erasePath(dot);
-        const made = dotOf(dot.id, dot.state, this.routeFor(drawing, dot.state), drawing);
-        if (made)
-          Object.assign(dot, made, { drawn: dot.drawn && { ...dot.drawn, look: "", place: "", words: undefined } });
-        else this.leave(dot);
-      }
-    }
+    const isSameStage = before?.layout === drawing.layout && before.timeline === drawing.timeline;
+    if (!isSameStage || routingOf(before) !== routingOf(drawing)) this.reroute(drawing);
     if (drawing.isMoving && !this.isMoving) {
-      this.stop?.drawn?.element.setAttribute("tabindex", "-1");
-      this.stop = null;
+      this.tabStop?.view?.element.setAttribute("tabindex", "-1");
+      this.tabStop = null;
     }
     this.isMoving = drawing.isMoving;
   }
 
-  /** @param {Drawing} drawing @param {MessageState} state */
+  /** Give all dots new routes. They keep their elements, which the next frame fills again. @param {Drawing} drawing */
+  reroute(drawing) {
+    this.routes.clear();
+    set(this.crowd, { "stroke-width": SIZES[drawing.layout.detail].bead * 0.7 });
+    for (const dot of this.dots.values()) {
+      this.erasePath(dot);
+      const newDot = dotOf(dot.id, dot.state, this.routeFor(drawing, dot.state), drawing);
+      const view = dot.view && { ...dot.view, signature: "", transform: "", words: undefined };
+      if (newDot) Object.assign(dot, newDot, { view });
+      else this.leave(dot);
+    }
+  }
+
+  /** Return a message's route and how far it can get; null: one of its ends is gone. @param {Drawing} drawing @param {MessageState} state */
   routeFor(drawing, state) {
     const end = drawing.layout.tier && coordinatorEnd(drawing.picture, drawing.timeline, state);
     const link = `${state.source}>${state.target}${end ? ` ${end.index} ${end.isSource}` : ""}`;
@@ -133,7 +147,7 @@ export class Messages {
   /** Move all dots to where they are now. @param {Drawing} drawing @param {number} at_us */
   move(drawing, at_us) {
     const flights = drawing.timeline.flightsBetween(at_us, at_us);
-    this.round += 1;
+    this.frame += 1;
     this.moved = drawing;
     this.isCrowded = this.isMoving && flights.length > (this.isCrowded ? DOTS_MAX - LEEWAY : DOTS_MAX);
     this.bands.clear();
@@ -141,27 +155,39 @@ export class Messages {
     const crowd = new Map();
     /** @type {Dot[]} */
     const single = [];
-    for (const { id, versions, until_us } of flights) {
-      const version = until_us > at_us ? versionAt(versions, at_us) : null;
-      const state = version?.fields;
-      const dot = state && (this.dots.get(id) ?? this.add(id, state, drawing));
+    for (const flight of flights) {
+      const dot = this.advance(flight, at_us, drawing);
       if (!dot) continue;
-      dot.state = state;
-      dot.round = this.round;
-      dot.part = Math.min(dot.reach, progress(state, at_us, version.at_us));
-      dot.at = pointAt(dot.route, dot.part);
       this.bands.add(dot.route.band);
-      if (!this.isCrowded || state.fate === "held" || drawing.selection.is("message", id)) single.push(dot);
-      else {
-        if (dot.drawn) this.erase(dot);
-        // A line of zero length with round caps is the shortest path text for a dot.
-        crowd.set(dot.color, `${crowd.get(dot.color) ?? ""}M${Math.round(dot.at.x)} ${Math.round(dot.at.y)}h0`);
+      if (!this.isCrowded || dot.state.fate === "held" || drawing.selection.is("message", dot.id)) {
+        single.push(dot);
+        continue;
       }
+      if (dot.view) this.erase(dot);
+      // A line of zero length with round caps is the shortest path text for a dot.
+      crowd.set(dot.color, `${crowd.get(dot.color) ?? ""}M${Math.round(dot.at.x)} ${Math.round(dot.at.y)}h0`);
     }
-    for (const dot of this.dots.values()) if (dot.round !== this.round) this.leave(dot);
-    this.place(single, drawing);
+
+    for (const dot of this.dots.values()) if (dot.frame !== this.frame) this.leave(dot);
+    this.drawDots(single, drawing);
     this.drawCrowd(crowd);
-    if (!this.isMoving && !this.stop) this.makeStop();
+    if (!this.isMoving && !this.tabStop) this.setTabStop();
+  }
+
+  /**
+   * Update a message's dot for this frame, and return it; null: the message isn't on the stage.
+   * @param {Flight} flight @param {number} at_us @param {Drawing} drawing
+   */
+  advance({ id, versions, until_us }, at_us, drawing) {
+    const version = until_us > at_us ? versionAt(versions, at_us) : null;
+    if (!version?.fields) return null;
+    const dot = this.dots.get(id) ?? this.add(id, version.fields, drawing);
+    if (!dot) return null;
+    dot.state = version.fields;
+    dot.frame = this.frame;
+    dot.part = Math.min(dot.reach, progress(dot.state, at_us, version.at_us));
+    dot.at = pointAt(dot.route, dot.part);
+    return dot;
   }
 
   /** @param {Map<string, string>} crowd the path text of the beads that are drawn together, by color */
@@ -185,68 +211,54 @@ export class Messages {
   }
 
   /** Draw dots one by one, with their words if these cover no other dot. @param {Dot[]} dots @param {Drawing} drawing */
-  place(dots, drawing) {
+  drawDots(dots, drawing) {
     const { layout, picture, selection, isSmall, isPicture } = drawing;
     const { bead } = SIZES[layout.detail];
     const hasPaths = this.dots.size <= PATHS_MAX && !picture.isRushing;
     const hasWords = hasPaths && !isSmall;
-    // Values come first.
+    // Values get the first pick of the room for words.
     if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value));
-    const isMinor = (/** @type {Dot | undefined} */ dot) => !dot?.value && dot?.state.fate !== "held";
     // Arcs run both ways, and cross. While gossip carries a value, those that carry none stay out of its way.
     const carrier = picture.transfer && dots.find(({ value, route }) => value && route.band === "arcs");
-    const isAside = (/** @type {Dot} */ dot) =>
-      carrier && isMinor(dot) && !selection.is("message", dot.id) && shareSpan(dot.route, carrier.route);
-    const looks = dots.map((dot) =>
-      isAside(dot) ? "hidden" : dot.reach < 1 && dot.part === dot.reach ? "stopped" : "bead",
-    );
-    const boxes = dots.map((dot, i) =>
-      around(dot.at, looks[i] === "hidden" ? 0 : bead, looks[i] === "hidden" ? 0 : bead),
-    );
-    const labels = dots.map((dot, i) => {
-      const drawn = dot.drawn ?? this.enter(dot, isPicture);
-      if (!hasWords || looks[i] !== "bead") return null;
-      drawn.words ??= wordsOf(dot, layout);
-      return { ...around(dot.at, drawn.words.width, drawn.words.height), home: dot.at, ...roomOf(dot, layout) };
+
+    /** @type {Placement[]} */
+    const placements = dots.map((dot) => {
+      const view = dot.view ?? this.enter(dot, isPicture);
+      const givesWay =
+        carrier && isMinor(dot) && !selection.is("message", dot.id) && shareSpan(dot.route, carrier.route);
+      if (givesWay) return { dot, view, look: "hidden", box: around(dot.at, 0, 0), label: null, hasPath: false };
+
+      const look = dot.reach < 1 && dot.part === dot.reach ? "stopped" : "bead";
+      const label = hasWords && look === "bead" ? labelOf(dot, view, layout) : null;
+      return { dot, view, look, box: around(dot.at, bead, bead), label, hasPath: hasPaths };
     });
-    lean(
-      labels.filter((one) => one !== null),
-      layout.width,
-    );
-    const up = layout.socketHeight / 2;
-    const cards = (layout.tier?.cards ?? []).map((card) => ({ ...card, y: card.y - up, height: card.height + up }));
-    for (const [i, dot] of dots.entries()) {
-      const [drawn, label] = [/** @type {DotView} */ (dot.drawn), labels[i]];
-      /** @type {string} */
-      let look = String(looks[i]);
-      if (label) {
-        // Words need more room to appear than to stay, so that they don't flicker.
-        const room = this.isMoving && drawn.look.startsWith("bead") ? grown(label, 1) : label;
-        const isInWay = (/** @type {Box} */ other, /** @type {number} */ k) =>
-          k !== i && other.width > 0 && (k < i || !labels[k]) && overlaps(room, other);
-        if (!boxes.some(isInWay) && !cards.some((card) => overlaps(label, card))) [look, boxes[i]] = ["words", label];
-        else if (
-          isMinor(dot) &&
-          boxes.slice(0, i).some((other) => other.width > bead && overlaps(other, around(dot.at, bead, bead)))
-        )
-          look = "hidden";
-      }
-      drawn.box = /** @type {Box} */ (boxes[i]);
-      this.describe(dot, drawn, look, selection.is("message", dot.id), drawing);
-      const { x, y } = center(drawn.box);
-      const place = `translate(${xy(dot.at)}) translate(${xy({ x: x - dot.at.x, y: y - dot.at.y })})`;
-      const hasPath = hasPaths && !isAside(dot);
-      if (!hasPath) this.erasePath(dot);
-      if (place === drawn.place && hasPath === (drawn.path !== null)) continue;
-      drawn.place = place;
-      drawn.element.setAttribute("transform", place);
-      if (!hasPath) continue;
-      // The message hides the end of its solid path, so that path needs fewer updates.
-      const path = drawn.path ?? this.showPath(dot, drawn, layout);
-      if (this.isMoving && distance(path.end, dot.at) < Math.min(drawn.box.width, drawn.box.height) / 2) continue;
-      path.end = dot.at;
-      path.behind.setAttribute("d", pathOf(dot.route, dot.part));
+    if (hasWords) showWordsThatFit(placements, layout, this.isMoving);
+
+    for (const placement of placements) {
+      const { dot, view, look, box } = placement;
+      view.box = box;
+      this.describe(dot, view, look, selection.is("message", dot.id), drawing);
+      this.position(placement, layout);
     }
+  }
+
+  /** Move a message's element, and extend the solid path behind it. @param {Placement} placement @param {Layout} layout */
+  position({ dot, view, box, hasPath }, layout) {
+    if (!hasPath) this.erasePath(dot);
+    const { x, y } = center(box);
+    const transform = `translate(${xy(dot.at)}) translate(${xy({ x: x - dot.at.x, y: y - dot.at.y })})`;
+    const lacksPath = hasPath && !view.path;
+    if (transform === view.transform && !lacksPath) return;
+    view.transform = transform;
+    view.element.setAttribute("transform", transform);
+    if (!hasPath) return;
+
+    // The message hides the end of its solid path, so that path needs fewer updates.
+    const path = view.path ?? this.showPath(dot, view, layout);
+    const isEndHidden = distance(path.end, dot.at) < Math.min(box.width, box.height) / 2;
+    if (this.isMoving && isEndHidden) return;
+    path.end = dot.at;
+    path.behind.setAttribute("d", pathOf(dot.route, dot.part));
   }
 
   /** Give a message its own element. @param {Dot} dot @param {boolean} isPicture */
@@ -260,49 +272,39 @@ export class Messages {
     });
     if (!isPicture) set(element, { role: "button", tabindex: -1 });
     this.layer.append(element);
-    dot.drawn = { element, path: null, look: "", place: "", box: around(ORIGIN, 0, 0) };
-    return dot.drawn;
+    dot.view = { element, path: null, signature: "", transform: "", box: around(ORIGIN, 0, 0) };
+    return dot.view;
   }
 
-  /** @param {Dot} dot @param {DotView} drawn @param {Layout} layout */
-  showPath({ id, route, reach, color }, drawn, layout) {
+  /** @param {Dot} dot @param {DotView} view @param {Layout} layout */
+  showPath({ id, route, reach, color }, view, layout) {
     const group = this.paths.appendChild(
       mark("g", { class: `trail ${route.band}`, "data-path": id, "data-color": color }),
     );
     group.append(mark("path", { class: "wire ahead", d: pathOf(route, reach) }));
     if (reach === 1) group.append(mark("path", { class: "arrowhead", d: arrowhead(route, layout) }));
-    drawn.path = { group, behind: group.appendChild(mark("path", { class: "wire" })), end: ORIGIN };
-    return drawn.path;
+    view.path = { group, behind: group.appendChild(mark("path", { class: "wire" })), end: ORIGIN };
+    return view.path;
   }
 
   /**
    * Update everything but the position, if it has changed.
-   * @param {Dot} dot @param {DotView} drawn @param {string} look @param {boolean} isSelected @param {Drawing} drawing
+   * @param {Dot} dot @param {DotView} view @param {string} look @param {boolean} isSelected @param {Drawing} drawing
    */
-  describe(dot, drawn, look, isSelected, { layout, isPicture }) {
+  describe(dot, view, look, isSelected, { layout, isPicture }) {
     const { type, source, target, sent_us, due_us, fate, role } = dot.state;
     const signature = `${look} ${fate} ${due_us} ${isSelected}`;
-    if (signature === drawn.look) return;
-    drawn.look = signature;
-    const { element, box } = drawn;
+    if (signature === view.signature) return;
+    view.signature = signature;
+
+    const { element, box } = view;
     const isHeld = fate === "held";
-    const own = around(ORIGIN, box.width, box.height);
-    const bead = () =>
-      svg`<circle class=${dot.value ? "bead" : "bead plain"} r=${box.width / (dot.value ? 2 : 3)}></circle>${
-        dot.value ? icon("shape", shapeOf(dot.value.style), ORIGIN, box.width * 0.6) : nothing
-      }`;
-    /** @type {Record<string, () => unknown>} */
-    const looks = { words: () => wordsOf(dot, layout).draw(), bead, stopped: () => lostMark(ORIGIN, layout) };
-    const body = looks[look]?.();
-    const corner = { x: own.x + own.width, y: 0 };
-    const held = svg`<g class="bars"><circle cx=${corner.x + 4} r="7"></circle>${icon("icon", ICONS.pause, { x: corner.x + 4, y: 0 }, 9)}</g>`;
-    show(
-      svg`${rect("halo", grown(own, 4), 14)}<g data-color=${dot.color}>${body}</g>${isHeld ? held : nothing}`,
-      element,
-    );
+    const halo = rect("halo", grown(around(ORIGIN, box.width, box.height), 4), 14);
+    const pause = isHeld ? pauseMark(box.width / 2 + 4) : nothing;
+    show(svg`${halo}<g data-color=${dot.color}>${bodyOf(dot, look, layout)}</g>${pause}`, element);
     set(element, {
       "data-look": look,
-      class: `message ${role}${isHeld ? " held" : ""}${isSelected ? " selected" : ""}`,
+      class: classes(`message ${role}`, { held: isHeld, selected: isSelected }),
       "data-sent-us": sent_us,
       "data-due-us": due_us,
     });
@@ -314,17 +316,17 @@ export class Messages {
     set(element, { "aria-label": `${name}: ${words}`, "aria-pressed": String(isSelected) });
   }
 
-  /** @param {Dot} dot */
+  /** Remove a dot. While time is paused, pass its focus on. @param {Dot} dot */
   leave(dot) {
-    const hadFocus = dot.drawn !== null && document.activeElement === dot.drawn.element;
+    const hadFocus = dot.view !== null && document.activeElement === dot.view.element;
     this.dots.delete(dot.id);
     this.erase(dot);
     if (!hadFocus || this.isMoving) return;
-    this.makeStop();
+    this.setTabStop();
     // After the last message, focus its target.
     const { target } = dot.state;
     const next =
-      this.stop?.drawn?.element ??
+      this.tabStop?.view?.element ??
       this.layer.ownerSVGElement?.querySelector(`:is([data-node="${target}"], [data-client="${target}"])`);
     /** @type {SVGElement | null | undefined} */ (next)?.focus();
   }
@@ -332,15 +334,15 @@ export class Messages {
   /** @param {Dot} dot */
   erase(dot) {
     this.erasePath(dot);
-    dot.drawn?.element.remove();
-    dot.drawn = null;
-    if (this.stop === dot) this.stop = null;
+    dot.view?.element.remove();
+    dot.view = null;
+    if (this.tabStop === dot) this.tabStop = null;
   }
 
   /** @param {Dot} dot */
-  erasePath({ drawn }) {
-    drawn?.path?.group.remove();
-    if (drawn) drawn.path = null;
+  erasePath({ view }) {
+    view?.path?.group.remove();
+    if (view) view.path = null;
   }
 
   /**
@@ -372,11 +374,11 @@ export class Messages {
   // Input
 
   /** Put one dot into the tab order. @param {string} [id] default: the first one */
-  makeStop(id) {
+  setTabStop(id) {
     if (this.drawing?.isPicture) return;
-    this.stop?.drawn?.element.setAttribute("tabindex", "-1");
-    this.stop = this.dots.get(id ?? "") ?? this.dots.values().next().value ?? null;
-    this.stop?.drawn?.element.setAttribute("tabindex", "0");
+    this.tabStop?.view?.element.setAttribute("tabindex", "-1");
+    this.tabStop = this.dots.get(id ?? "") ?? this.dots.values().next().value ?? null;
+    this.tabStop?.view?.element.setAttribute("tabindex", "0");
   }
 
   /** Return the nearest message within reach of a point. @param {Point} point @param {number} reach */
@@ -386,12 +388,69 @@ export class Messages {
 
   /** Return the link whose path is nearest to a point. @param {Point} point @param {number} reach */
   linkNear(point, reach) {
-    const found = nearest(
-      [...this.dots.values()].filter(({ state, drawn }) => drawn?.path && state.source !== state.target),
-      ({ route }) => Math.min(...Array.from({ length: 129 }, (_, i) => distance(point, pointAt(route, i / 128)))),
-      reach,
-    );
-    return found && `${found.state.source}>${found.state.target}`;
+    const withPaths = [...this.dots.values()].filter(({ state, view }) => view?.path && state.source !== state.target);
+    const distanceToPath = (/** @type {Dot} */ { route }) =>
+      Math.min(...pointsAlong(route, 128).map((onPath) => distance(point, onPath)));
+    const dot = nearest(withPaths, distanceToPath, reach);
+    return dot && `${dot.state.source}>${dot.state.target}`;
+  }
+}
+
+/** Return true if a message may be hidden to make room for others. @param {Dot} dot */
+const isMinor = ({ value, state }) => !value && state.fate !== "held";
+
+/** Draw a message around the origin. @param {Dot} dot @param {string} look @param {Layout} layout */
+function bodyOf(dot, look, layout) {
+  if (look === "hidden") return nothing;
+  if (look === "words") return wordsOf(dot, layout).draw();
+  if (look === "stopped") return lostMark(ORIGIN, layout);
+
+  const { bead } = SIZES[layout.detail];
+  if (!dot.value) return svg`<circle class="bead plain" r=${bead / 3}></circle>`;
+  return svg`<circle class="bead" r=${bead / 2}></circle>${icon("shape", shapeOf(dot.value.style), ORIGIN, bead * 0.6)}`;
+}
+
+/** Draw the sign of a held message. @param {number} x */
+const pauseMark = (x) =>
+  svg`<g class="bars"><circle cx=${x} r="7"></circle>${icon("icon", ICONS.pause, { x, y: 0 }, 9)}</g>`;
+
+/** @param {Dot} dot @param {DotView} view @param {Layout} layout @returns {DotLabel} */
+function labelOf(dot, view, layout) {
+  view.words ??= wordsOf(dot, layout);
+  return { ...around(dot.at, view.words.width, view.words.height), home: dot.at, ...roomOf(dot, layout) };
+}
+
+/**
+ * Turn beads into words if these cover no other message or card. Earlier placements go first. A minor bead is hidden
+ * if another message's words cover it.
+ * @param {Placement[]} placements @param {Layout} layout @param {boolean} isMoving
+ */
+function showWordsThatFit(placements, layout, isMoving) {
+  const labels = placements.flatMap(({ label }) => label ?? []);
+  lean(labels, layout.width);
+  const { bead } = SIZES[layout.detail];
+  const overhang = layout.socketHeight / 2;
+  const cards = (layout.tier?.cards ?? []).map((card) => ({
+    ...card,
+    y: card.y - overhang,
+    height: card.height + overhang,
+  }));
+
+  // The boxes of the messages whose look is decided.
+  const obstacles = placements.filter(({ look }) => look === "stopped").map(({ box }) => box);
+  for (const placement of placements) {
+    const { dot, view, label } = placement;
+    if (!label) continue;
+    // Words need more room to appear than to stay, so that they don't flicker.
+    const room = isMoving && view.signature.startsWith("bead") ? grown(label, 1) : label;
+    const isFree = !obstacles.some((box) => overlaps(room, box)) && !cards.some((card) => overlaps(label, card));
+    if (isFree) {
+      placement.look = "words";
+      placement.box = label;
+    } else if (isMinor(dot) && obstacles.some((box) => box.width > bead && overlaps(box, placement.box))) {
+      placement.look = "hidden";
+    }
+    obstacles.push(placement.box);
   }
 }
 
@@ -407,74 +466,89 @@ function routingOf({ cut, picture }) {
 /** Return the heights between which a message's label has to stay. @param {Dot} dot @param {Layout} layout */
 function roomOf({ route, at }, { ceiling, top, bottom, tier, cards, socketHeight }) {
   if (route.band === "arcs") return { top: ceiling, bottom: top };
-  const isBelow = tier && at.y > tier.y + tier.height / 2;
-  const next = tier && !isBelow ? tier.y : Number(cards[0]?.y);
-  const isBetween = tier && at.y > tier.y - socketHeight && at.y < tier.y + tier.height + socketHeight / 3;
-  return isBetween
-    ? { top: bottom, bottom: Number(cards[0]?.y) }
-    : { top: isBelow ? tier.y + tier.height : bottom, bottom: next - socketHeight / 2 };
+  const clientsTop = Number(cards[0]?.y);
+  if (!tier) return { top: bottom, bottom: clientsTop - socketHeight / 2 };
+
+  const tierBottom = tier.y + tier.height;
+  if (at.y <= tier.y - socketHeight) return { top: bottom, bottom: tier.y - socketHeight / 2 };
+  if (at.y >= tierBottom + socketHeight / 3) return { top: tierBottom, bottom: clientsTop - socketHeight / 2 };
+  // It's passing between the coordinators' cards.
+  return { top: bottom, bottom: clientsTop };
 }
 
 /**
  * Move labels that overlap away from each other. Each stays on its message, and small steps keep that smooth.
- * @param {(Box & { home: Point, top: number, bottom: number })[]} labels @param {number} width of the stage
+ * @param {DotLabel[]} labels @param {number} stageWidth
  */
-function lean(labels, width) {
-  /** @param {(typeof labels)[number]} label */
-  const move = (label, dx = 0, dy = 0) => {
-    const { home, top, bottom } = label;
-    label.x = clamp(clamp(label.x + dx, home.x - label.width, home.x), 0, width - label.width);
-    label.y = clamp(
-      clamp(label.y + dy, home.y - label.height * 1.6, home.y + label.height * 0.6),
-      top + 1,
-      bottom - label.height - 1,
-    );
-  };
-  for (const label of labels) move(label);
-  for (let round = 0, isDone = false; round < LEAN_ROUNDS && !isDone; round++) {
-    isDone = true;
-    for (const [i, a] of labels.entries())
-      for (let k = 0; k < i; k++) {
-        const b = /** @type {typeof a} */ (labels[k]);
-        const [dx, dy] = [a.x - b.x + (a.width - b.width) / 2, a.y - b.y + (a.height - b.height) / 2];
-        const [across, down] = [
-          (a.width + b.width) / 2 + 3 - Math.abs(dx),
-          (a.height + b.height) / 2 + 3 - Math.abs(dy),
-        ];
-        if (across < 1 || down < 1) continue;
-        isDone = false;
-        // A label is about three times as wide as it's high. Two at the same height take turns.
-        const tilt = dy + (i % 2 ? 4 : -4);
-        const push = (Math.min(across / 3, down) * 0.7) / (Math.hypot(dx / 3, tilt) || 1);
-        move(a, push * dx, push * tilt);
-        move(b, -push * dx, -push * tilt);
-      }
+function lean(labels, stageWidth) {
+  for (const label of labels) nudge(label, 0, 0, stageWidth);
+  for (let round = 0; round < LEAN_ROUNDS; round++) {
+    if (!pushApart(labels, stageWidth)) return;
   }
+}
+
+/** Move each pair of overlapping labels a step apart, and return whether there was any. @param {DotLabel[]} labels @param {number} stageWidth */
+function pushApart(labels, stageWidth) {
+  let hadOverlap = false;
+  for (const [i, a] of labels.entries()) {
+    for (let k = 0; k < i; k++) {
+      const b = labels[k];
+      // From the center of b to that of a.
+      const dx = a.x - b.x + (a.width - b.width) / 2;
+      const dy = a.y - b.y + (a.height - b.height) / 2;
+      const overlapX = (a.width + b.width) / 2 + 3 - Math.abs(dx);
+      const overlapY = (a.height + b.height) / 2 + 3 - Math.abs(dy);
+      if (overlapX < 1 || overlapY < 1) continue;
+
+      hadOverlap = true;
+      // A label is about three times as wide as it's high. Two at the same height take turns.
+      const tilt = dy + (i % 2 ? 4 : -4);
+      const push = (Math.min(overlapX / 3, overlapY) * 0.7) / (Math.hypot(dx / 3, tilt) || 1);
+      nudge(a, push * dx, push * tilt, stageWidth);
+      nudge(b, -push * dx, -push * tilt, stageWidth);
+    }
+  }
+  return hadOverlap;
+}
+
+/**
+ * Move a label, but keep it near its message, and inside its band of the stage.
+ * @param {DotLabel} label @param {number} dx @param {number} dy @param {number} stageWidth
+ */
+function nudge(label, dx, dy, stageWidth) {
+  const { home, top, bottom, width, height } = label;
+  const x = clamp(label.x + dx, home.x - width, home.x);
+  const y = clamp(label.y + dy, home.y - height * 1.6, home.y + height * 0.6);
+  label.x = clamp(x, 0, stageWidth - width);
+  label.y = clamp(y, top + 1, bottom - height - 1);
 }
 
 /** Return true if two routes run above or below each other. @param {Route} a @param {Route} b */
 function shareSpan(a, b) {
-  const [left, right] = [Math.min(b.from.x, b.to.x), Math.max(b.from.x, b.to.x)];
+  const left = Math.min(b.from.x, b.to.x);
+  const right = Math.max(b.from.x, b.to.x);
   return a.band === b.band && Math.min(a.from.x, a.to.x) < right && Math.max(a.from.x, a.to.x) > left;
 }
 
-/** @param {Iterable<Dot>} dots @param {(dot: Dot) => number} away @param {number} most */
-function nearest(dots, away, most) {
-  /** @type {Dot | undefined} */
-  let found;
-  let least = most;
+/** Return the nearest dot within reach, if any. @param {Iterable<Dot>} dots @param {(dot: Dot) => number} distanceTo @param {number} reach */
+function nearest(dots, distanceTo, reach) {
+  let nearestDot;
+  let shortest = reach;
   for (const dot of dots) {
-    const by = away(dot);
-    if (by <= least) [found, least] = [dot, by];
+    const dotDistance = distanceTo(dot);
+    if (dotDistance <= shortest) {
+      nearestDot = dot;
+      shortest = dotDistance;
+    }
   }
-  return found;
+  return nearestDot;
 }
 
 /** Return the version at a moment. Most messages have only one. @param {EntityVersion[]} versions @param {number} at_us */
 function versionAt(versions, at_us) {
   const [first, second] = versions;
   if (first && first.at_us <= at_us && (!second || second.at_us > at_us)) return first;
-  return versions[countUntil(versions, at_us, (known) => known.at_us) - 1];
+  return versions[countUntil(versions, at_us, (version) => version.at_us) - 1];
 }
 
 /**
@@ -494,8 +568,8 @@ function dotOf(id, state, way, { picture, timeline }) {
     ...way,
     part: 0,
     at: ORIGIN,
-    round: 0,
-    drawn: null,
+    frame: 0,
+    view: null,
   };
 }
 
@@ -505,13 +579,10 @@ function wordsOf({ value, text, verdict }, { detail }) {
   if (value) {
     // Between narrow nodes, a value fits better on two lines.
     const isStacked = detail !== "full" && value.version !== "";
-    const lines = isStacked
-      ? [
-          { ...value, version: "" },
-          { ...value, text: "" },
-        ]
-      : [value];
-    const ems = Math.max(...lines.map((line, i) => chipWidth(line) - (isStacked && i === 0 ? 1.1 : 0)));
+    // The shape, which takes 1.1 ems, then goes on the version's line.
+    const ems = isStacked
+      ? Math.max(chipWidth({ ...value, version: "" }) - 1.1, chipWidth({ ...value, text: "" }))
+      : chipWidth(value);
     const box = around(ORIGIN, Math.min(ems, 11) * letter, isStacked ? 31 : height);
     return { ...box, draw: () => valueBox(value, box, letter) };
   }

@@ -2,12 +2,13 @@
  * A network partition: a jagged line between its sides. No message crosses it, so it only runs between the clients if
  * each of them is on one side. Links that it doesn't explain are drawn one by one (links.js).
  *
+ * @import { PartitionSide, Picture } from "../model/picture_types.js"
  * @import { Point } from "./geometry.js"
  * @import { Mark } from "./stage_types.js"
  */
 import { nothing, svg } from "lit";
 import { t } from "../lib/words.js";
-import { cutsOf, pointAt, xy } from "./geometry.js";
+import { cutsOf, pointsAlong, xy } from "./geometry.js";
 import { label } from "./labels.js";
 
 /** The length of one stroke of the line. */
@@ -18,48 +19,62 @@ export function drawPartition({ picture: { sides, areas, coordinators }, layout 
   const cuts = cutsOf(layout, sides);
   const swing = Math.min(4, layout.gap / 4 + layout.padding / 2);
   const lines = cuts.map(({ x, y, lane }) => {
-    const curve = lane ? Array.from({ length: 65 }, (_, i) => pointAt(lane, i / 64)) : [];
+    const curve = lane ? pointsAlong(lane, 64) : [];
     const end = lane ? { x: lane.to.x, y: layout.height - 3 } : { x, y: layout.bottom };
     return svg`<path class="cut-line" d=${jagged([{ x, y }, ...curve, end], swing)}></path>`;
   });
+
   const edges = [0, ...cuts.map(({ x }) => x), layout.width];
-  const leaders = coordinators?.filter(({ client, term }) => !client && term) ?? [];
-  const newest = Math.max(...leaders.map(({ term }) => Number(term)));
-  const labels = sides.map(({ nodes, up, canWrite }, i) => {
-    const leader = leaders.length > 1 && leaders.findLast(({ node }) => nodes.includes(String(node)));
-    if ((canWrite === null && !leader) || areas.length) return nothing;
-    const all = nodes.length;
-    const [left, right] = [Number(edges[i]) + 12, Number(edges[i + 1]) - 12];
-    const anchor = sides.length > 2 ? "middle" : i === 0 ? "end" : "start";
-    const verdict = leader ? (leader.term === newest ? "new_leader" : "old_leader") : canWrite ? "enough" : "too_few";
-    const facts = { nodes: t(up < all ? "side.up" : "side.nodes", { all }, up) };
-    return label(
-      "side-label",
-      [t(`side.${verdict}`, facts), t(`side.${verdict}_short`, facts), ""],
-      {
-        x: anchor === "middle" ? (left + right) / 2 : anchor === "end" ? right : left,
-        y: layout.top - (leader ? 27 : 20),
-      },
-      { size: 14, weight: 600, width: right - left, anchor },
-    );
+  const labels = sides.map((side, i) => {
+    const verdict = verdictOf(side, coordinators);
+    if (!verdict || areas.length) return nothing;
+    const all = side.nodes.length;
+    const facts = { nodes: t(side.up < all ? "side.up" : "side.nodes", { all }, side.up) };
+    const wordings = [t(`side.${verdict}`, facts), t(`side.${verdict}_short`, facts), ""];
+
+    const left = edges[i] + 12;
+    const right = edges[i + 1] - 12;
+    const towardCut = i === 0 ? "end" : "start";
+    const anchor = sides.length > 2 ? "middle" : towardCut;
+    const x = { start: left, middle: (left + right) / 2, end: right }[anchor];
+    // A leader may have its crown on top.
+    const y = layout.top - (verdict.endsWith("leader") ? 27 : 20);
+    return label("side-label", wordings, { x, y }, { size: 14, weight: 600, width: right - left, anchor });
   });
   return svg`${lines}<g class="in-arcs">${labels}</g>`;
 }
 
+/**
+ * Return which of several leaders a side has, or else whether it has enough nodes for a write; null: nothing to say.
+ * @param {PartitionSide} side @param {Picture["coordinators"]} coordinators
+ */
+function verdictOf({ nodes, canWrite }, coordinators) {
+  const leaders = coordinators?.filter(({ client, term }) => !client && term) ?? [];
+  const leader = leaders.findLast(({ node }) => nodes.includes(String(node)));
+  if (leader && leaders.length > 1) {
+    const highestTerm = Math.max(...leaders.map(({ term }) => Number(term)));
+    return leader.term === highestTerm ? "new_leader" : "old_leader";
+  }
+  if (canWrite === null) return null;
+  return canWrite ? "enough" : "too_few";
+}
+
 /** Return a path that zigzags along some points. @param {Point[]} points @param {number} swing to each side */
 function jagged(points, swing) {
+  /** @type {string[]} */
   const corners = [];
-  let rest = 0;
-  for (const [i, b] of points.slice(1).entries()) {
-    const a = /** @type {Point} */ (points[i]);
-    const length = Math.hypot(b.x - a.x, b.y - a.y);
-    const [dx, dy] = [(b.x - a.x) / length, (b.y - a.y) / length];
-    for (; rest < length; rest += TOOTH) {
-      /** @type {number} */
+  // How far the next corner is from the start of the current segment.
+  let offset = 0;
+  for (const [i, to] of points.slice(1).entries()) {
+    const from = points[i];
+    const length = Math.hypot(to.x - from.x, to.y - from.y);
+    const dx = (to.x - from.x) / length;
+    const dy = (to.y - from.y) / length;
+    for (; offset < length; offset += TOOTH) {
       const side = corners.length % 2 ? swing : -swing;
-      corners.push(xy({ x: a.x + dx * rest - dy * side, y: a.y + dy * rest + dx * side }));
+      corners.push(xy({ x: from.x + dx * offset - dy * side, y: from.y + dy * offset + dx * side }));
     }
-    rest -= length;
+    offset -= length;
   }
   return `M${corners.join("L")}`;
 }

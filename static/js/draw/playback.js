@@ -37,28 +37,19 @@ export class Playback {
    *   operation's quorum
    */
   play(timeline, from_us, until_us, { operation, onEnd, within_ms = STEP_MAX_MS } = {}) {
-    /** @type {number[]} */
-    const moments = [];
-    // Skip the wait for the first event if nothing moves.
-    const moves = timeline.inFlight(from_us).some(([, { fate }]) => fate === "in_flight");
-    for (
-      let at_us = moves ? from_us : timeline.momentAfter(from_us);
-      at_us != null && at_us < until_us;
-      at_us = timeline.momentAfter(at_us)
-    )
-      moments.push(at_us);
+    const moments = momentsBetween(timeline, from_us, until_us);
     const hop_ms = Math.min(HOP_MS, within_ms / moments.length);
     const selection = new Selection();
     /** @type {number | undefined} */
     let start_ms;
-    const next = (/** @type {number} */ now_ms) => {
-      if (this.animation !== next) return;
+    const drawFrame = (/** @type {number} */ now_ms) => {
+      if (this.animation !== drawFrame) return;
       start_ms ??= now_ms;
       const hops = this.stage.reducedMotion.matches ? moments.length : (now_ms - start_ms) / hop_ms;
       const [before_us = until_us, after_us = until_us] = moments.slice(Math.floor(hops));
       const at_us = before_us + (after_us - before_us) * (hops % 1);
       const isMoving = at_us < until_us;
-      if (isMoving) requestAnimationFrame(next);
+      if (isMoving) requestAnimationFrame(drawFrame);
       else if (operation) selection.select("operation", operation);
       const scene = sceneAt(timeline, at_us, "x");
       if (!scene) return;
@@ -70,7 +61,20 @@ export class Playback {
       this.redraw();
       if (!isMoving) onEnd?.();
     };
-    this.animation = next;
-    requestAnimationFrame(next);
+    this.animation = drawFrame;
+    requestAnimationFrame(drawFrame);
   }
+}
+
+/** Return the times of the events to play, without the last moment. @param {Timeline} timeline @param {number} from_us @param {number} until_us */
+function momentsBetween(timeline, from_us, until_us) {
+  // Skip the wait for the first event if nothing moves.
+  const isAnyMoving = timeline.inFlight(from_us).some(([, { fate }]) => fate === "in_flight");
+  const moments = [];
+  let at_us = isAnyMoving ? from_us : timeline.momentAfter(from_us);
+  while (at_us !== null && at_us < until_us) {
+    moments.push(at_us);
+    at_us = timeline.momentAfter(at_us);
+  }
+  return moments;
 }

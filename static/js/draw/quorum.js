@@ -10,7 +10,7 @@ import { nothing, svg } from "lit";
 import { clientName, t } from "../lib/words.js";
 import { writes } from "../model/operations.js";
 import { valuesText } from "../model/values.js";
-import { along, lane, socketX } from "./geometry.js";
+import { along, lane, roundedBottom, roundedTop, socketX } from "./geometry.js";
 import { pill } from "./labels.js";
 import { colorOf } from "./values.js";
 
@@ -20,14 +20,13 @@ const BEAMS_MAX = 3;
 /** @type {Mark} */
 export function drawQuorums({ picture: { areas, coordinators }, layout }) {
   /** @param {Area} area */
-  const cardOf = ({ operation: { id, state }, isOnCard }) =>
-    !isOnCard
-      ? undefined
-      : coordinators
-        ? layout.tier?.cards[coordinators.findIndex((one) => one.operation?.id === id)]
-        : layout.places.get(state.client);
-  const drawn = areas.map((area) => drawArea(area, layout, cardOf(area), area === areas.at(-1)));
-  return [drawn.map(({ shape }) => shape), svg`<g class="in-arcs">${drawn.map(({ name }) => name)}</g>`];
+  const cardOf = ({ operation: { id, state }, isOnCard }) => {
+    if (!isOnCard) return undefined;
+    if (!coordinators) return layout.places.get(state.client);
+    return layout.tier?.cards[coordinators.findIndex((card) => card.operation?.id === id)];
+  };
+  const parts = areas.map((area) => drawArea(area, layout, cardOf(area), area === areas.at(-1)));
+  return [parts.map(({ shape }) => shape), svg`<g class="in-arcs">${parts.map(({ name }) => name)}</g>`];
 }
 
 /** Split nodes into runs of neighbors. @param {Place[]} places */
@@ -42,51 +41,66 @@ function runsOf(places) {
 }
 
 /**
- * @param {Area} area @param {Layout} layout @param {Place | undefined} counter the card that shows these answers
+ * Return the templates of an area's shape and of its name.
+ * @param {Area} area @param {Layout} layout @param {Place | undefined} card the one that shows these answers
  * @param {boolean} isLatest whether no other area is drawn over it
  */
-function drawArea({ kind, operation }, layout, counter, isLatest) {
-  const { counted, values, state, by } = operation;
+function drawArea(area, layout, card, isLatest) {
+  const { counted, values, state } = area.operation;
   const isWrite = writes(state.type);
   // The write's area is larger, so both outlines and labels stay visible where they overlap.
-  const margin = Math.min(isWrite ? 14 : 8, layout.gap * (isWrite ? 0.48 : 0.25));
-  const line = Math.min(30, (layout.top - layout.ceiling - 4) / 2);
-  const top = layout.top - line * (isWrite ? 2 : 1) - 2;
+  const margin = isWrite ? Math.min(14, layout.gap * 0.48) : Math.min(8, layout.gap * 0.25);
+  const lineHeight = Math.min(30, (layout.top - layout.ceiling - 4) / 2);
+  const top = layout.top - lineHeight * (isWrite ? 2 : 1) - 2;
   const runs = runsOf(counted.flatMap((node) => layout.places.get(node) ?? [])).map((run) => {
-    const [first, last] = /** @type {[Place, Place]} */ ([run[0], run.at(-1)]);
+    const first = run[0];
+    const last = run[run.length - 1];
     const right = Math.min(layout.width - 1, last.x + last.width + margin);
     return { left: Math.max(1, first.x - margin), right, first: first.index, last: last.index };
   });
+
   // Scattered beams would cross the other area's, which would look like an overlap.
-  const card = runs.length <= (isLatest ? BEAMS_MAX : 1) && counter;
-  const round = Math.min(14, (layout.nodes[0]?.width ?? 0) / 3);
-  /** @param {(typeof runs)[number]} run */
-  const outline = ({ left, right, first, last }) => {
-    const cap = `M${left} ${top + round}q0 ${-round} ${round} ${-round}H${right - round}q${round} 0 ${round} ${round}`;
-    const bottom = layout.bottom + margin - round;
-    if (!card) return `${cap}V${bottom}q0 ${round} ${-round} ${round}H${left + round}q${-round} 0 ${-round} ${-round}z`;
-    const [near, far] = [socketX(layout, card, first - 0.5), socketX(layout, card, last + 0.5)];
-    return `${cap}${along(lane(layout, right, far))}V${card.y}H${near}${along(lane(layout, left, near), true)}z`;
-  };
-  const facts = { value: valuesText(values), client: by ?? clientName(state.client) };
-  const name = !isWrite && counted.length === 1 ? "read_one" : kind;
-  const wordings = [t(`area.${name}.long`, facts), t(`area.${name}.name`), t(`area.${kind}.short`), ""];
-  // Each part has its own label, unless there are so many that they need a common one.
-  const spans = runs.length > BEAMS_MAX ? [{ left: runs[0]?.left ?? 0, right: runs.at(-1)?.right ?? 0 }] : runs;
-  const widest = spans.toSorted((a, b) => b.right - b.left - (a.right - a.left))[0];
-  const labels = spans.map((span) => {
-    const { left, right } = span;
-    const padding = Math.min(6, (right - left) * 0.04);
-    const lettering = { size: Math.min(14, line * 0.62), weight: 650, height: line * 0.76 };
-    const own = wordings.slice(span === widest ? 0 : 1);
-    const { width, draw } = pill("area-label", own, { ...lettering, width: right - left - 2 * padding });
-    const x = left + right > layout.width + 1 ? right - padding - width / 2 : left + padding + width / 2;
-    return draw({ x, y: top + line / 2 + 1 });
+  const hasBeams = card && runs.length <= (isLatest ? BEAMS_MAX : 1);
+  const radius = Math.min(14, (layout.nodes[0]?.width ?? 0) / 3);
+  const outlines = runs.map(({ left, right, first, last }) => {
+    const cap = roundedTop(left, right, top, radius);
+    if (!hasBeams) return `${cap}${roundedBottom(left, layout.bottom + margin, radius)}z`;
+    const socketsLeft = socketX(layout, card, first - 0.5);
+    const socketsRight = socketX(layout, card, last + 0.5);
+    const down = along(lane(layout, right, socketsRight));
+    const up = along(lane(layout, left, socketsLeft), true);
+    return `${cap}${down}V${card.y}H${socketsLeft}${up}z`;
   });
+
   const color = isWrite ? colorOf(values[0]) : nothing;
   return {
-    shape: svg`<g class="area" data-kind=${kind} data-nodes=${counted.join(" ")} data-color=${color}><path
-      d=${runs.map(outline).join("")}></path></g>`,
-    name: svg`<g data-kind=${kind} data-color=${color}>${labels}</g>`,
+    shape: svg`<g class="area" data-kind=${area.kind} data-nodes=${counted.join(" ")} data-color=${color}><path
+      d=${outlines.join("")}></path></g>`,
+    name: svg`<g data-kind=${area.kind} data-color=${color}>${drawLabels(area, runs, top, lineHeight, layout)}</g>`,
   };
+}
+
+/**
+ * Name each run of an area at its outer end. Only the widest gets the long name.
+ * @param {Area} area @param {{ left: number, right: number }[]} runs @param {number} top @param {number} lineHeight
+ * @param {Layout} layout
+ */
+function drawLabels({ kind, operation: { counted, values, state, by } }, runs, top, lineHeight, layout) {
+  const name = kind === "read" && counted.length === 1 ? "read_one" : kind;
+  const longName = t(`area.${name}.long`, { value: valuesText(values), client: by ?? clientName(state.client) });
+  const shortNames = [t(`area.${name}.name`), t(`area.${kind}.short`), ""];
+  const lettering = { size: Math.min(14, lineHeight * 0.62), weight: 650, height: lineHeight * 0.76 };
+
+  // Many runs share one label.
+  const spans = runs.length > BEAMS_MAX ? [{ left: runs[0].left, right: runs[runs.length - 1].right }] : runs;
+  const widths = spans.map(({ left, right }) => right - left);
+  const widest = widths.indexOf(Math.max(...widths));
+  return spans.map(({ left, right }, i) => {
+    const padding = Math.min(6, widths[i] * 0.04);
+    const wordings = i === widest ? [longName, ...shortNames] : shortNames;
+    const { width, draw } = pill("area-label", wordings, { ...lettering, width: widths[i] - 2 * padding });
+    const isInRightHalf = left + right > layout.width + 1;
+    const x = isInRightHalf ? right - padding - width / 2 : left + padding + width / 2;
+    return draw({ x, y: top + lineHeight / 2 + 1 });
+  });
 }

@@ -14,7 +14,7 @@ import { pictureOf } from "../model/picture.js";
 import { cutLinks, endsOf } from "../model/scene.js";
 import { drawClients } from "./clients.js";
 import { drawControls } from "./controls.js";
-import { layOut, routeOf, scaleOf } from "./geometry.js";
+import { layOut, PHONE_WIDTH, routeOf, scaleOf } from "./geometry.js";
 import { forgetWidths } from "./labels.js";
 import { drawIdleLinks, drawLinks, drawTrails, linksOf, routeOfMessage } from "./links.js";
 import { Messages } from "./messages.js";
@@ -30,12 +30,12 @@ const SLIM = 50;
 const SET_PLAN = { arcShare: 0.15, nodeShare: 0.5 };
 
 /** @type {(typeof import("./coordinators.js") & typeof import("./datacenters.js")) | undefined} */
-let further;
+let furtherMarks;
 
 /** Load what draws coordinators and data centers. Until then, a stage only shows their nodes and clients. */
 export async function loadFurtherMarks() {
   const [coordinators, datacenters] = await Promise.all([import("./coordinators.js"), import("./datacenters.js")]);
-  further = { ...coordinators, ...datacenters };
+  furtherMarks = { ...coordinators, ...datacenters };
 }
 
 /**
@@ -44,16 +44,16 @@ export async function loadFurtherMarks() {
  * @type {Record<string, Mark | null>}
  */
 const MARKS = {
-  datacenters: (drawing) => further?.drawDatacenters(drawing),
+  datacenters: (drawing) => furtherMarks?.drawDatacenters(drawing),
   idle: drawIdleLinks,
   quorums: drawQuorums,
-  connectors: (drawing) => further?.drawConnectors(drawing),
+  connectors: (drawing) => furtherMarks?.drawConnectors(drawing),
   cuts: drawPartition,
   links: drawLinks,
   trails: drawTrails,
   paths: null,
   nodes: drawNodes,
-  coordinators: (drawing) => further?.drawCoordinators(drawing),
+  coordinators: (drawing) => furtherMarks?.drawCoordinators(drawing),
   clients: drawClients,
   moving: null,
 };
@@ -116,17 +116,9 @@ export class Stage {
   /** Draw everything that doesn't move. @param {Shown} shown */
   draw(shown) {
     const { handlers } = this;
-    let picture = shown.describe?.(pictureOf(shown)) ?? pictureOf(shown);
-    if (!further && (picture.coordinators || picture.datacenters.length))
-      void loadFurtherMarks().then(() => this.refresh());
-    // On a phone, the slim nodes of data centers need the height of the coordinators' cards for their values.
-    const isSlim = picture.datacenters.length > 0 && (this.size.width || Infinity) < SLIM * picture.nodes.length;
-    if (picture.coordinators && (!further || isSlim)) picture = { ...picture, coordinators: null };
+    const picture = this.pictureToDraw(shown);
     const actions = new Map(picture.clients.map(({ id }) => [id, handlers.actionsOf?.(id) ?? []]));
-    // On a phone, two buttons that name their levels need the room of three.
-    const roomFor = (/** @type {Action[]} */ own) =>
-      own.length + Number(this.size.width < 560 && own.some(({ level }) => level));
-    const buttons = handlers.coversCards?.() ? 0 : Math.max(0, ...[...actions.values()].map(roomFor));
+    const buttons = handlers.coversCards?.() ? 0 : this.buttonSlots([...actions.values()]);
     const drawing = {
       ...shown,
       picture,
@@ -147,15 +139,36 @@ export class Stage {
     if (!this.areCardsDue) this.drawCards(drawing);
     const routes = [
       ...[...linksOf(drawing).keys()].map((id) => routeOf(drawing.layout, ...endsOf(id))),
-      ...picture.trails.map((one) => routeOfMessage(drawing, one)),
+      ...picture.trails.map((trail) => routeOfMessage(drawing, trail)),
     ];
     this.hasArcs = routes.some((route) => route?.band === "arcs");
     this.messages.draw(drawing);
   }
 
+  /** Return a moment's picture, without the coordinators if they aren't loaded yet or don't fit. @param {Shown} shown */
+  pictureToDraw(shown) {
+    const picture = shown.describe?.(pictureOf(shown)) ?? pictureOf(shown);
+    if (!furtherMarks && (picture.coordinators || picture.datacenters.length))
+      void loadFurtherMarks().then(() => this.refresh());
+    // On a phone, the slim nodes of data centers need the height of the coordinators' cards for their values.
+    const isSlim = picture.datacenters.length > 0 && (this.size.width || Infinity) < SLIM * picture.nodes.length;
+    return picture.coordinators && (!furtherMarks || isSlim) ? { ...picture, coordinators: null } : picture;
+  }
+
+  /** Return for how many buttons the cards need room. @param {Action[][]} actionsByClient */
+  buttonSlots(actionsByClient) {
+    const slots = actionsByClient.map((actions) => {
+      // On a phone, two buttons that name their levels need the room of three.
+      const needsExtra = this.size.width < PHONE_WIDTH && actions.some(({ level }) => level);
+      return needsExtra ? actions.length + 1 : actions.length;
+    });
+    return Math.max(0, ...slots);
+  }
+
   /** @param {string} name @param {Drawing} drawing */
   drawLayer(name, drawing) {
-    const [draw, layer] = [MARKS[name], this.layers.get(name)];
+    const draw = MARKS[name];
+    const layer = this.layers.get(name);
     if (!draw || !layer) return;
     show(draw(drawing), layer);
     if (!this.isPicture) for (const card of layer.children) nameByText(card);
@@ -189,43 +202,66 @@ export class Stage {
    * @param {Picture} picture @param {number} buttons @returns {Layout}
    */
   layOut(picture, buttons) {
-    const [nodes = [], clients = []] = [picture.nodes, picture.clients].map((cards) => cards.map(({ id }) => id));
-    const { datacenters: places } = picture.cluster;
-    const tier = !picture.coordinators ? undefined : picture.hasPaxos ? "paxos" : "plain";
-    // A leader's card is on its side of a cut.
-    const leaders = picture.coordinators?.[0]?.client === null && [
-      picture.coordinators.map(({ node }) => node),
-      picture.sides.map((side) => [side.nodes, side.clients]),
-    ];
-    const isSet = picture.cluster.datatype === "set" && !tier;
-    const roster = [nodes, clients, buttons, isSet, picture.hasNoArcs, tier, JSON.stringify([leaders, places])].join(
-      " ",
-    );
+    const roster = rosterOf(picture, buttons);
     if (this.drawing && roster === this.roster) return this.drawing.layout;
+
     if (!this.size.width) {
       const { width, height } = this.box.getBoundingClientRect();
       this.size = { width, height };
     }
     // The labels of data centers take about a ninth of the smallest picture.
-    const room = { ...this.size, height: this.size.height * (places.length ? 0.88 : 1) };
-    this.times = scaleOf(room, parseFloat(getComputedStyle(this.box).fontSize), buttons > 0, tier);
+    const room = { ...this.size, height: this.size.height * (picture.cluster.datacenters.length ? 0.88 : 1) };
+    this.times = scaleOf(room, parseFloat(getComputedStyle(this.box).fontSize), buttons > 0, tierOf(picture));
     // A hidden stage has no size.
-    const [width, height] = [this.size.width / this.times || 940, this.size.height / this.times || 590];
-    const layout =
-      places.length && further
-        ? further.layOutDatacenters(width, height, picture, buttons, tier)
-        : layOut(width, height, nodes, clients, buttons, {
-            tier,
-            arcShare: picture.hasNoArcs ? 0 : undefined,
-            ...(isSet && SET_PLAN),
-          });
-    if (layout.tier) Object.assign(layout.tier, further?.placeCoordinators(layout, layout.tier, picture));
+    const width = this.size.width / this.times || 940;
+    const height = this.size.height / this.times || 590;
+    const layout = layOutNodesAndClients(width, height, picture, buttons);
+    if (layout.tier) Object.assign(layout.tier, furtherMarks?.placeCoordinators(layout, layout.tier, picture));
+
     this.roster = roster;
     set(this.svg, { viewBox: `0 0 ${width} ${height}`, ...this.size, "data-detail": layout.detail });
     set(this.controls, { "data-detail": layout.detail, "data-card": layout.card });
     this.controls.style.scale = String(this.times);
     return layout;
   }
+}
+
+/** @param {{ id: string }[]} cards */
+const idsOf = (cards) => cards.map(({ id }) => id);
+
+/** Return what the coordinators' cards show, if there are any. @param {Picture} picture */
+function tierOf({ coordinators, hasPaxos }) {
+  if (!coordinators) return undefined;
+  return hasPaxos ? "paxos" : "plain";
+}
+
+/** Return a text with everything that a layout depends on, except the stage's size. @param {Picture} picture @param {number} buttons */
+function rosterOf(picture, buttons) {
+  const { nodes, clients, coordinators, sides, cluster, hasNoArcs } = picture;
+  const hasLeaders = coordinators?.[0]?.client === null;
+  return JSON.stringify([
+    idsOf(nodes),
+    idsOf(clients),
+    buttons,
+    cluster.datatype === "set",
+    cluster.datacenters,
+    hasNoArcs,
+    tierOf(picture),
+    // A leader's card is on its side of a cut.
+    hasLeaders && coordinators.map(({ node }) => node),
+    hasLeaders && sides.map((side) => [side.nodes, side.clients]),
+  ]);
+}
+
+/** @param {number} width @param {number} height @param {Picture} picture @param {number} buttons */
+function layOutNodesAndClients(width, height, picture, buttons) {
+  const { nodes, clients, cluster, hasNoArcs } = picture;
+  const tier = tierOf(picture);
+  if (cluster.datacenters.length && furtherMarks)
+    return furtherMarks.layOutDatacenters(width, height, picture, buttons, tier);
+  if (cluster.datatype === "set" && !tier)
+    return layOut(width, height, idsOf(nodes), idsOf(clients), buttons, SET_PLAN);
+  return layOut(width, height, idsOf(nodes), idsOf(clients), buttons, { tier, arcShare: hasNoArcs ? 0 : undefined });
 }
 
 /**
@@ -240,7 +276,7 @@ function nameByText(card) {
   card.facts = undefined;
 }
 
-let count = 0;
+let patternCount = 0;
 
 /**
  * Add stripes for nodes that are down, so that color isn't the only sign. Each stage needs its own pattern, because
@@ -248,8 +284,8 @@ let count = 0;
  * @param {SVGSVGElement} svg
  */
 function addStripes(svg) {
-  count += 1;
-  const id = `hatch-${count}`;
+  patternCount += 1;
+  const id = `hatch-${patternCount}`;
   const pattern = mark("pattern", {
     id,
     width: 12,

@@ -3,12 +3,10 @@
  *
  * A line drawn across the stage splits the nodes and clients into two groups.
  *
- * @import { Kind } from "../model/selection.js"
+ * @import { Thing } from "../model/selection.js"
  * @import { Point } from "./geometry.js"
  * @import { Messages } from "./messages.js"
  * @import { Drawing, Handlers } from "./stage_types.js"
- *
- * @typedef {{ kind: Kind, id: string }} Thing
  *
  * @typedef {{ svg: SVGSVGElement, messages: Messages, drawing: Drawing | null, times: number }} Surface what input needs of
  *   the stage. times: pixels per unit of the drawing
@@ -37,7 +35,7 @@ export class StageInput {
     /** Where the finger touched the stage. @type {{ timer: number, from: Point } | null} */
     this.press = null;
     /** Ignore the click that follows a drawn line or a long press. */
-    this.isSpent = false;
+    this.ignoresClick = false;
     /** The menu was opened with a key or a long press. Ignore the browser's own event for it. */
     this.isMenuRequested = false;
     this.escape = (/** @type {KeyboardEvent} */ event) => {
@@ -45,7 +43,7 @@ export class StageInput {
       event.preventDefault();
       event.stopPropagation();
       this.cancel();
-      this.isSpent = true;
+      this.ignoresClick = true;
     };
     const { svg } = this;
     svg.addEventListener("click", (event) => this.click(event));
@@ -59,16 +57,19 @@ export class StageInput {
 
   // Targets
 
-  /** @param {PointerEvent | MouseEvent} event @returns {Thing | null} */
+  /**
+   * Return what an event points at. Messages and their paths are small, so a near miss counts, and messages go first.
+   * @param {PointerEvent | MouseEvent} event @returns {Thing | null}
+   */
   thingAt(event) {
-    const found = thingOf(event.target);
-    if (found && found.kind !== "link") return found;
+    const directHit = thingOf(event.target);
+    if (directHit && directHit.kind !== "link") return directHit;
     const { messages } = this.stage;
     const point = this.point(event);
     const reach = event instanceof PointerEvent && event.pointerType === "touch" ? REACH.finger : REACH.mouse;
     const message = messages.near(point, reach);
     if (message) return { kind: "message", id: message };
-    if (found) return found;
+    if (directHit) return directHit;
     const link = messages.linkNear(point, reach);
     return link ? { kind: "link", id: link } : null;
   }
@@ -82,8 +83,8 @@ export class StageInput {
 
   /** @param {MouseEvent} event */
   click(event) {
-    if (this.isSpent) {
-      this.isSpent = false;
+    if (this.ignoresClick) {
+      this.ignoresClick = false;
       return;
     }
     const thing = this.thingAt(event);
@@ -127,21 +128,24 @@ export class StageInput {
 
   /**
    * Focus the next thing of the same kind. After the last one comes the first.
-   * @param {Element} element @param {Thing} thing @param {number} by
+   * @param {Element} element @param {Thing} thing @param {number} direction
    */
-  step(element, thing, by) {
-    const all = /** @type {SVGGElement[]} */ ([...(element.parentElement?.children ?? [])]);
-    const next = all[(all.indexOf(/** @type {SVGGElement} */ (element)) + by + all.length) % all.length];
+  step(element, thing, direction) {
+    const siblings = /** @type {SVGGElement[]} */ ([...(element.parentElement?.children ?? [])]);
+    const next =
+      siblings[
+        (siblings.indexOf(/** @type {SVGGElement} */ (element)) + direction + siblings.length) % siblings.length
+      ];
     const { messages } = this.stage;
-    if (thing.kind === "message" && !messages.isMoving) messages.makeStop(next?.dataset.message);
+    if (thing.kind === "message" && !messages.isMoving) messages.setTabStop(next?.dataset.message);
     next?.focus();
   }
 
   // Drawn lines and long presses
 
-  /** @param {PointerEvent} event */
+  /** Begin a line on the background, or a long press on a thing. @param {PointerEvent} event */
   down(event) {
-    this.isSpent = false;
+    this.ignoresClick = false;
     this.isMenuRequested = false;
     if (!event.isPrimary || event.button !== 0) return this.cancel();
     const thing = this.thingAt(event);
@@ -152,7 +156,7 @@ export class StageInput {
       const at = { x: event.clientX, y: event.clientY };
       const timer = setTimeout(() => {
         this.press = null;
-        this.isSpent = true;
+        this.ignoresClick = true;
         this.isMenuRequested = true;
         this.handlers.onMenu?.(thing.kind, thing.id, at);
       }, LONG_PRESS_MS);
@@ -160,7 +164,7 @@ export class StageInput {
     }
   }
 
-  /** @param {PointerEvent} event */
+  /** Extend the line, and preview its sides. Moving also cancels a long press. @param {PointerEvent} event */
   move(event) {
     const point = this.point(event);
     if (this.press && distance(point, this.press.from) > STILL) this.endPress();
@@ -178,13 +182,13 @@ export class StageInput {
     this.tint(sidesOf(stroke.points, this.stage.drawing));
   }
 
-  /** @param {PointerEvent} event */
+  /** Finish the line, and report its sides. @param {PointerEvent} event */
   up(event) {
     this.endPress();
     const { stroke } = this;
     if (!stroke || stroke.pointer !== event.pointerId) return;
     const sides = stroke.line ? sidesOf(stroke.points, this.stage.drawing) : null;
-    this.isSpent = stroke.line !== null;
+    this.ignoresClick = stroke.line !== null;
     this.cancel();
     if (sides) this.handlers.onStroke?.(sides);
   }
@@ -206,8 +210,8 @@ export class StageInput {
   tint(sides) {
     for (const actor of this.svg.querySelectorAll("[data-node], [data-client]")) {
       const { node, client } = /** @type {SVGElement} */ (actor).dataset;
-      const side = sides ? (sides[0].includes(node ?? client ?? "") ? "0" : "1") : null;
-      if (side === null) actor.removeAttribute("data-side");
+      const side = sides?.[0].includes(node ?? client ?? "") ? "0" : "1";
+      if (!sides) actor.removeAttribute("data-side");
       else if (actor.getAttribute("data-side") !== side) actor.setAttribute("data-side", side);
     }
   }
@@ -218,8 +222,8 @@ export class StageInput {
  * @param {EventTarget | null} target @returns {Thing | null}
  */
 function thingOf(target) {
-  const found = target instanceof Element ? /** @type {SVGElement | null} */ (target.closest(THINGS)) : null;
-  const { message, coordinator, node = coordinator, client, link } = found?.dataset ?? {};
+  const element = target instanceof Element ? /** @type {SVGElement | null} */ (target.closest(THINGS)) : null;
+  const { message, coordinator, node = coordinator, client, link } = element?.dataset ?? {};
   if (message) return { kind: "message", id: message };
   if (node) return { kind: "node", id: node };
   if (client) return { kind: "client", id: client };
@@ -236,9 +240,11 @@ const FAR = 10_000;
  * @param {Point[]} points @param {Drawing | null} drawing @returns {[string[], string[]] | null}
  */
 function sidesOf(points, drawing) {
-  const [first, last] = [points[0], points.at(-1)];
+  const first = points[0];
+  const last = points.at(-1);
   if (!first || !last || lengthOf(points) < SHORTEST) return null;
   const line = isRing(points, first, last) ? [...points, first] : [beyond(first, last), ...points, beyond(last, first)];
+  // Ray casting: from one side, the way to a far point crosses the line an even number of times.
   const origin = { x: -FAR / 3, y: -FAR / 7 };
   /** @type {[string[], string[]]} */
   const sides = [[], []];
@@ -246,7 +252,7 @@ function sidesOf(points, drawing) {
     const point = center(place);
     let crossings = 0;
     for (let i = 1; i < line.length; i++) {
-      if (cross(point, origin, /** @type {Point} */ (line[i - 1]), /** @type {Point} */ (line[i]))) crossings += 1;
+      if (cross(point, origin, line[i - 1], line[i])) crossings += 1;
     }
     sides[crossings % 2 === 0 ? 0 : 1].push(actor);
   }

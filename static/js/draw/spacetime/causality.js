@@ -28,23 +28,26 @@ import { countUntil } from "../../model/timeline.js";
 /** How many messages to follow back. Earlier ones are left out. */
 const MESSAGES = 5000;
 
-/** @param {Timeline} timeline @param {string} actor @param {number} at_us @returns {Past} */
+/**
+ * Return what happened before an actor's event, by following the messages that it had received back to their senders.
+ * @param {Timeline} timeline @param {string} actor @param {number} at_us @returns {Past}
+ */
 export function pastOf(timeline, actor, at_us) {
   const arrivals = arrivalsBy(timeline, at_us);
   /** @type {Past} */
   const past = new Map([[actor, at_us]]);
   /** @type {Map<string, number>} how many messages to each actor have been followed */
   const followed = new Map();
-  const left = [actor];
-  for (let lane = left.pop(); lane !== undefined; lane = left.pop()) {
+  const toVisit = [actor];
+  for (let lane = toVisit.pop(); lane !== undefined; lane = toVisit.pop()) {
     const until_us = /** @type {number} */ (past.get(lane));
     const received = arrivals.get(lane) ?? [];
     let i = followed.get(lane) ?? 0;
-    for (; i < received.length && /** @type {Flight} */ (received[i]).until_us <= until_us; i++) {
-      const { source, sent_us } = sent(/** @type {Flight} */ (received[i]));
+    for (; i < received.length && received[i].until_us <= until_us; i++) {
+      const { source, sent_us } = sent(received[i]);
       if ((past.get(source) ?? -1) >= sent_us) continue;
       past.set(source, sent_us);
-      left.push(source);
+      toVisit.push(source);
     }
     followed.set(lane, i);
   }
@@ -72,11 +75,11 @@ function arrivalsBy(timeline, at_us) {
   for (const flight of timeline.flights.slice(Math.max(0, end - MESSAGES), end)) {
     if (flight.until_us > at_us || !isDelivered(flight)) continue;
     const { target } = sent(flight);
-    const of = arrivals.get(target);
-    if (of) of.push(flight);
+    const received = arrivals.get(target);
+    if (received) received.push(flight);
     else arrivals.set(target, [flight]);
   }
-  for (const of of arrivals.values()) of.sort((a, b) => a.until_us - b.until_us);
+  for (const received of arrivals.values()) received.sort((a, b) => a.until_us - b.until_us);
   return arrivals;
 }
 
@@ -128,9 +131,9 @@ const FIRST_SEARCH_US = 2000;
  */
 export function eventsOn(timeline, { id: lane, kind }, from_us, to_us) {
   /** @type {LaneEvent[]} */
-  const found = [];
+  const events = [];
   const add = (/** @type {LaneEvent["kind"]} */ what, /** @type {string} */ id, /** @type {number | null} */ at_us) => {
-    if (at_us !== null && at_us >= from_us && at_us <= to_us) found.push({ lane, kind: what, id, at_us });
+    if (at_us !== null && at_us >= from_us && at_us <= to_us) events.push({ lane, kind: what, id, at_us });
   };
   for (const { at_us } of timeline.versions(kind, lane)) add("state", lane, at_us);
   for (const flight of timeline.flightsBetween(from_us, to_us)) {
@@ -147,7 +150,7 @@ export function eventsOn(timeline, { id: lane, kind }, from_us, to_us) {
       add("respond", id, state.responded_us);
     }
   }
-  return found.sort((a, b) => a.at_us - b.at_us || ORDER[a.kind] - ORDER[b.kind]);
+  return events.sort((a, b) => a.at_us - b.at_us || ORDER[a.kind] - ORDER[b.kind]);
 }
 
 /**
@@ -155,13 +158,14 @@ export function eventsOn(timeline, { id: lane, kind }, from_us, to_us) {
  * @param {Timeline} timeline @param {Lane} lane @param {LaneEvent} event @param {1 | -1} step @returns {LaneEvent | null}
  */
 export function beside(timeline, lane, { kind, id, at_us }, step) {
-  const isAll = (/** @type {number} */ span_us) => (step > 0 ? at_us + span_us >= timeline.until_us : span_us >= at_us);
+  const reachesEnd = (/** @type {number} */ span_us) =>
+    step > 0 ? at_us + span_us >= timeline.until_us : span_us >= at_us;
   for (let span_us = FIRST_SEARCH_US; ; span_us *= 8) {
     const events =
       step > 0 ? eventsOn(timeline, lane, at_us, at_us + span_us) : eventsOn(timeline, lane, at_us - span_us, at_us);
-    const place = events.findIndex((other) => other.kind === kind && other.id === id && other.at_us === at_us);
-    const found = events[place + step];
-    if (found || isAll(span_us)) return found ?? null;
+    const index = events.findIndex((other) => other.kind === kind && other.id === id && other.at_us === at_us);
+    const neighbor = events[index + step];
+    if (neighbor || reachesEnd(span_us)) return neighbor ?? null;
   }
 }
 
@@ -172,8 +176,8 @@ export function beside(timeline, lane, { kind, id, at_us }, step) {
 export function nearest(timeline, lane, at_us) {
   for (let span_us = FIRST_SEARCH_US; ; span_us *= 8) {
     const events = eventsOn(timeline, lane, at_us - span_us, at_us + span_us);
-    const off = (/** @type {LaneEvent} */ event) => Math.abs(event.at_us - at_us);
-    if (events.length) return events.reduce((best, event) => (off(event) < off(best) ? event : best));
+    const distance_us = (/** @type {LaneEvent} */ event) => Math.abs(event.at_us - at_us);
+    if (events.length) return events.reduce((best, event) => (distance_us(event) < distance_us(best) ? event : best));
     if (span_us >= at_us && at_us + span_us >= timeline.until_us) return null;
   }
 }

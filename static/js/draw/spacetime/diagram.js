@@ -35,20 +35,20 @@ export class Diagram {
     this.boxes = new Boxes(timeline);
     diagrams += 1;
     layer.append(stripes(`st-down-${diagrams}`));
-    const next = () => layer.appendChild(mark("g"));
-    const bands = next();
+    const addLayer = () => layer.appendChild(mark("g"));
+    const bands = addLayer();
     this.reach = layer.appendChild(mark("path", { class: "st-reach" }));
     // Lines pass behind all text.
-    const lines = next();
-    this.conditions = new ConditionMarks(bands, next(), `st-down-${diagrams}`);
-    this.messages = new MessageMarks(lines, next());
-    this.operations = new OperationMarks(next());
+    const lines = addLayer();
+    this.conditions = new ConditionMarks(bands, addLayer(), `st-down-${diagrams}`);
+    this.messages = new MessageMarks(lines, addLayer());
+    this.operations = new OperationMarks(addLayer());
     /** @type {Lanes} */
     this.lanes = layLanes(timeline, new Map(), 0, 0);
     /** @type {LaneEvent | null} */
     this.traced = null;
-    /** @type {{ event: LaneEvent, past: Past } | null} */
-    this.known = null;
+    /** The past of the last event that was traced. @type {{ event: LaneEvent, past: Past } | null} */
+    this.cache = null;
   }
 
   /** @param {number} top @param {number} height */
@@ -59,14 +59,14 @@ export class Diagram {
     return this.lanes;
   }
 
-  /** @param {Shown} shown @param {Pick<Viewport, "scale" | "from" | "to" | "visibleFrom" | "now_us">} viewport */
-  draw(shown, viewport) {
+  /** @param {Shown} shown @param {Pick<Viewport, "scale" | "from" | "to" | "visibleFrom" | "now_us">} range */
+  draw(shown, range) {
     const { lanes, timeline } = this;
-    const { scale, from, to } = viewport;
+    const { scale, from, to } = range;
     const { scene, selection } = shown;
     const picture = pictureOf(shown);
-    const seen = {
-      ...viewport,
+    const withoutCuts = {
+      ...range,
       lanes,
       timeline,
       // The diagram also shows the ballots that come after the playhead.
@@ -75,11 +75,11 @@ export class Diagram {
       violation: scene.verdict?.word === "violated" ? scene.verdict : null,
       key: `${from} ${to} ${lanes.key}`,
     };
-    const window = { ...seen, cuts: this.conditions.cuts(seen) };
-    const words = this.conditions.draw(window);
-    this.operations.draw(this.boxes, window);
+    const viewport = { ...withoutCuts, cuts: this.conditions.cuts(withoutCuts) };
+    const wordBoxes = this.conditions.draw(viewport);
+    this.operations.draw(this.boxes, viewport);
     const flights = timeline.flightsBetween(scale.time(from), to > scale.width ? Infinity : scale.time(to));
-    this.messages.draw(flights, window, words);
+    this.messages.draw(flights, viewport, wordBoxes);
     this.scale = scale;
     if (this.traced) this.light();
   }
@@ -93,16 +93,16 @@ export class Diagram {
     else this.reach.setAttribute("d", "");
   }
 
+  /** Mark the traced event's past: its messages and operations, and how far it reaches on each lane. */
   light() {
     const event = /** @type {LaneEvent} */ (this.traced);
-    if (this.known?.event !== event) this.known = { event, past: pastOf(this.timeline, event.lane, event.at_us) };
-    const { past } = this.known;
+    if (this.cache?.event !== event) this.cache = { event, past: pastOf(this.timeline, event.lane, event.at_us) };
+    const { past } = this.cache;
     for (const element of /** @type {NodeListOf<SVGGElement>} */ (this.layer.querySelectorAll(".st-message, .st-op"))) {
-      const { flight: message, op } = element.dataset;
-      element.classList.toggle(
-        "past",
-        message === event.id || op === event.id || (op ? this.isBegun(op, past) : this.isIn(message ?? "", past)),
-      );
+      const { flight: message, op: operation } = element.dataset;
+      const isTraced = message === event.id || operation === event.id;
+      const isBefore = operation ? this.wasInvokedIn(operation, past) : this.wasReceivedIn(message ?? "", past);
+      element.classList.toggle("past", isTraced || isBefore);
     }
     const x = (/** @type {number} */ at_us) => px(this.scale?.x(at_us) ?? 0);
     const lines = this.lanes.list.filter(({ id }) => past.has(id));
@@ -110,13 +110,13 @@ export class Diagram {
   }
 
   /** @param {string} message @param {Past} past */
-  isIn(message, past) {
+  wasReceivedIn(message, past) {
     const flight = this.timeline.flights[this.timeline.flightOf.get(message) ?? -1];
     return flight !== undefined && isMessageIn(flight, past);
   }
 
   /** @param {string} operation @param {Past} past */
-  isBegun(operation, past) {
+  wasInvokedIn(operation, past) {
     const state = this.timeline.at("operation", operation, Infinity);
     return state !== null && state.invoked_us <= (past.get(state.client) ?? -1);
   }

@@ -57,7 +57,7 @@ const SHORT_US = 150;
 const GROWTH = 22;
 
 /** @param {number} gap_us */
-function natural(gap_us) {
+function naturalWidth(gap_us) {
   return GROWTH * Math.log1p(gap_us / SHORT_US);
 }
 
@@ -89,20 +89,27 @@ export class TimeScale {
   /** Add new moments. Existing ones keep their positions. @param {Timeline[]} timelines */
   extend(timelines) {
     const { last_us } = this;
-    const fresh = timelines.map(({ moments }) => moments.slice(countUntil(moments, last_us, (moment) => moment)));
-    const merged = fresh.length === 1 ? /** @type {number[]} */ (fresh[0]) : fresh.flat().sort((a, b) => a - b);
-    if (!merged.length) return;
-    const operations = timelines.flatMap((one) => one.all("operation", Infinity)).map(([, state]) => state);
-    /** By when they ended. Of several, the shortest counts. */
-    const ended = new Map(operations.sort((a, b) => a.invoked_us - b.invoked_us).map((one) => [one.responded_us, one]));
-    for (const moment of merged) {
+    const newMoments = timelines.flatMap(({ moments }) =>
+      moments.slice(countUntil(moments, last_us, (moment) => moment)),
+    );
+    if (!newMoments.length) return;
+    if (timelines.length > 1) newMoments.sort((a, b) => a - b);
+
+    const operations = timelines.flatMap((timeline) => timeline.all("operation", Infinity)).map(([, state]) => state);
+    // Of several operations that end together, the shortest counts.
+    operations.sort((a, b) => a.invoked_us - b.invoked_us);
+    const operationByEnd = new Map(operations.map((operation) => [operation.responded_us, operation]));
+    for (const moment of newMoments) {
       if (moment <= this.last_us) continue;
-      const { invoked_us = moment, type = "read", outcome } = ended.get(moment) ?? {};
-      const room = OPERATION_MIN[reads(type) && outcome === "ok" ? "read" : "other"];
-      const least = invoked_us < moment ? this.x(invoked_us) + room * this.share.operation : 0;
-      this.places.push(Math.max(this.x(moment), this.width + GAP_MIN, least));
+      let x = Math.max(this.x(moment), this.width + GAP_MIN);
+      const operation = operationByEnd.get(moment);
+      if (operation && operation.invoked_us < moment) {
+        const widthMin = reads(operation.type) && operation.outcome === "ok" ? OPERATION_MIN.read : OPERATION_MIN.other;
+        x = Math.max(x, this.x(operation.invoked_us) + widthMin * this.share.operation);
+      }
+      this.places.push(x);
       this.moments.push(moment);
-      this.gapMax = timelines.some((one) => movingAt(one, moment).length) ? GAP_MAX : GAP_IDLE;
+      this.gapMax = timelines.some((timeline) => movingAt(timeline, moment).length) ? GAP_MAX : GAP_IDLE;
     }
   }
 
@@ -111,7 +118,8 @@ export class TimeScale {
     const after = countUntil(this.moments, at_us, (moment) => moment);
     if (after === 0) return 0;
     const [from_us, from] = this.at(after - 1);
-    if (after === this.moments.length) return from + this.share.gap * Math.min(this.gapMax, natural(at_us - from_us));
+    if (after === this.moments.length)
+      return from + this.share.gap * Math.min(this.gapMax, naturalWidth(at_us - from_us));
     const [to_us, to] = this.at(after);
     return from + ((to - from) * (at_us - from_us)) / (to_us - from_us);
   }
@@ -129,15 +137,15 @@ export class TimeScale {
   /** Return the centers of shortened gaps, in pixels. @param {number} from @param {number} to */
   breaks(from, to) {
     /** @type {number[]} */
-    const found = [];
+    const centers = [];
     const first = countUntil(this.places, from, (place) => place);
     for (let i = Math.max(1, first); i < this.places.length; i++) {
       const [from_us, left] = this.at(i - 1);
       if (left > to) break;
       const [to_us, right] = this.at(i);
-      if (this.share.gap * natural(to_us - from_us) > right - left + GAP_MIN) found.push((left + right) / 2);
+      if (this.share.gap * naturalWidth(to_us - from_us) > right - left + GAP_MIN) centers.push((left + right) / 2);
     }
-    return found;
+    return centers;
   }
 
   /** @param {number} i @returns {[moment: number, place: number]} */
@@ -161,12 +169,12 @@ const FREE = 64;
  * @returns {{ at_us: number, x: number }[]}
  */
 export function ticks(scale, from, to) {
-  const found = [];
+  const marks = [];
   for (let column = Math.floor(from / COLUMN) * COLUMN; column < Math.min(to, scale.width + COLUMN); column += COLUMN) {
     const at_us = roundest(Math.max(0, scale.time(column)), scale.time(column + FREE));
-    if (at_us !== null) found.push({ at_us, x: scale.x(at_us) });
+    if (at_us !== null) marks.push({ at_us, x: scale.x(at_us) });
   }
-  return found;
+  return marks;
 }
 
 /**
@@ -184,8 +192,8 @@ function roundest(from_us, to_us) {
   return null;
 }
 
-/** The smallest and largest space between two lanes. From ROOMY on, bands and boxes have their full height. */
-const [LOW, ROOMY, HIGH] = [10, 26, 96];
+/** The space between two lanes. From `roomy` on, bands and boxes have their full height. */
+const LANE_GAP = { min: 10, roomy: 26, max: 96 };
 /** The heights of a client's box and a node's band, and the margin outside the clients, where a violation is named. */
 const SIZES = { full: { client: 34, node: 20, margin: 42 }, low: { client: 24, node: 14, margin: 28 } };
 /** The space between two rows of boxes. */
@@ -205,18 +213,23 @@ export function layLanes(timeline, rowsOf, top, height) {
   const kindOf = (/** @type {string} */ id) => (clients.includes(id) ? "client" : "node");
   /** @param {string} id @param {typeof SIZES.full} sizes */
   const heightOf = (id, sizes) => (rowsOf.get(id) ?? 1) * (sizes[kindOf(id)] + ROW_GAP) - ROW_GAP;
-  const taken = (/** @type {typeof SIZES.full} */ sizes) =>
+  const heightWithoutGaps = (/** @type {typeof SIZES.full} */ sizes) =>
     ids.reduce((sum, id) => sum + heightOf(id, sizes), 2 * sizes.margin);
-  const gaps = Math.max(1, ids.length - 1);
-  const sizes = height - taken(SIZES.full) >= gaps * ROOMY ? SIZES.full : SIZES.low;
-  const gap = Math.max(LOW, Math.min(HIGH, Math.floor((height - taken(sizes)) / gaps)));
+  const gapCount = Math.max(1, ids.length - 1);
+  const sizes = height - heightWithoutGaps(SIZES.full) >= gapCount * LANE_GAP.roomy ? SIZES.full : SIZES.low;
+  const gap = Math.max(
+    LANE_GAP.min,
+    Math.min(LANE_GAP.max, Math.floor((height - heightWithoutGaps(sizes)) / gapCount)),
+  );
   let y = top + sizes.margin;
   const list = ids.map((id) => {
     const kind = kindOf(id);
-    const own = heightOf(id, sizes);
-    const [half, outward] = [sizes[kind] / 2, above.includes(id) ? -1 : 1];
-    const middle = outward < 0 ? y + own - half : y + half;
-    y += own + gap;
+    const laneHeight = heightOf(id, sizes);
+    const half = sizes[kind] / 2;
+    const outward = above.includes(id) ? -1 : 1;
+    // A client's first row is the one nearest to the nodes.
+    const middle = outward < 0 ? y + laneHeight - half : y + half;
+    y += laneHeight + gap;
     return /** @type {Lane} */ ({ id, kind, y: middle, half, gap, rows: rowsOf.get(id) ?? 1, outward });
   });
   const key = list.map((lane) => `${lane.id} ${lane.y} ${lane.rows}`).join();

@@ -14,9 +14,9 @@ import { nothing, svg } from "lit";
 import { clientName, t } from "../../lib/words.js";
 import { contentsOf } from "../../model/message_contents.js";
 import { colorOf, valuesText } from "../../model/values.js";
-import { center, xy } from "../geometry.js";
+import { center, overlaps, xy } from "../geometry.js";
 import { around, chipWidth, grown, ICONS, icon, label, pill, valueBox } from "../labels.js";
-import { mark, px } from "../svg.js";
+import { classes, mark, px } from "../svg.js";
 import { courseOf, sent } from "./causality.js";
 import { Marks } from "./marks.js";
 
@@ -36,74 +36,76 @@ export class MessageMarks {
     this.hairs = layer.appendChild(mark("g", { class: "st-hairs" }));
     this.marks = new Marks(layer.appendChild(mark("g")));
     this.labels = new Marks(over);
-    this.crowded = "";
+    /** Describes the thin lines or bars on screen; "": there are none. */
+    this.crowdSignature = "";
     /** The labels that have a place, which they keep while the user scrolls; null: no room. @type {Map<string, Box | null>} */
     this.placed = new Map();
-    this.lanes = "";
+    /** The layout that those places are for. */
+    this.lanesKey = "";
   }
 
-  /** @param {Flight[]} flights @param {Viewport} window @param {Box[]} taken what labels must not cover */
-  draw(flights, window, taken) {
-    const few = flights.length <= HAIRS;
-    const drawn = flights.filter((flight) => few || isSelected(flight, window.selected));
-    const kept = this.lanes === window.lanes.key ? drawn.filter(({ id }) => this.placed.has(id)) : [];
-    this.placed = new Map(kept.map(({ id }) => [id, this.placed.get(id) ?? null]));
-    this.lanes = window.lanes.key;
-    /** @type {Set<string>} */
-    const said = new Set();
-    /** @type {Map<Flight, Point[]> | undefined} */
-    let paths;
+  /** @param {Flight[]} flights @param {Viewport} viewport @param {Box[]} obstacles what labels must not cover */
+  draw(flights, viewport, obstacles) {
+    const isCrowded = flights.length > HAIRS;
+    const arrows = isCrowded ? flights.filter((flight) => isSelected(flight, viewport.selected)) : flights;
+    const stillPlaced = this.lanesKey === viewport.lanes.key ? arrows.filter(({ id }) => this.placed.has(id)) : [];
+    this.placed = new Map(stillPlaced.map(({ id }) => [id, this.placed.get(id) ?? null]));
+    this.lanesKey = viewport.lanes.key;
+    this.drawArrows(arrows, viewport, obstacles);
+
+    const signature = isCrowded ? `${flights.length} ${flights.at(-1)?.id} ${viewport.key}` : "";
+    if (signature === this.crowdSignature) return;
+    this.crowdSignature = signature;
+    if (flights.length > CROWD) this.hairs.replaceChildren(...crowd(flights, viewport));
+    else if (isCrowded) this.hairs.replaceChildren(...hairs(flights, viewport));
+    else this.hairs.replaceChildren();
+  }
+
+  /** Draw messages one by one, with their labels. @param {Flight[]} flights @param {Viewport} viewport @param {Box[]} obstacles */
+  drawArrows(flights, viewport, obstacles) {
+    /** Only a new label needs them. @type {Point[][] | undefined} */
+    let lines;
     const othersThan = (/** @type {Flight} */ flight) => {
-      paths ??= new Map(drawn.map((one) => [one, pathOf(one, window).points]));
-      return [...paths].flatMap(([one, points]) => (one === flight ? [] : [points]));
+      lines ??= flights.map((other) => pathOf(other, viewport).points);
+      return lines.filter((_, i) => flights[i] !== flight);
     };
-    for (const flight of drawn) {
-      const contents = contentsOf(window.timeline, flight.id, sent(flight), window.picture);
-      const isLate = cameLate(flight, window);
-      this.line(flight, contents, isLate, window);
+    /** @type {Set<string>} */
+    const labeledGroups = new Set();
+    for (const flight of flights) {
+      const contents = contentsOf(viewport.timeline, flight.id, sent(flight), viewport.picture);
+      const isLate = cameLate(flight, viewport);
+      this.line(flight, contents, isLate, viewport);
       // Until a message has arrived, its line still moves.
       if (flight.until_us === Infinity) continue;
-      const shown = isLate ? { ...contents, value: null, text: t("card.late_short"), verdict: undefined } : contents;
-      // Equal messages of one operation share a label. Each value that a node reports matters.
-      const { operation, role, source } = sent(flight);
-      const group = [operation ?? flight.id, shown.text, shown.value && valuesText([shown.value])];
-      const name = [...group, role === "request" ? flight.from_us : shown.value && source].join();
-      if (!said.has(name) && this.label(flight, shown, window, taken, othersThan)) said.add(name);
+
+      const words = isLate ? { ...contents, value: null, text: t("card.late_short"), verdict: undefined } : contents;
+      const group = labelGroup(flight, words);
+      if (labeledGroups.has(group)) continue;
+      const hadRoom = this.label(flight, words, viewport, obstacles, othersThan);
+      if (hadRoom) labeledGroups.add(group);
     }
     this.marks.end();
     this.labels.end();
-    const crowded = few ? "" : `${flights.length} ${flights.at(-1)?.id} ${window.key}`;
-    if (crowded === this.crowded) return;
-    this.crowded = crowded;
-    this.hairs.replaceChildren(
-      ...(few ? [] : flights.length <= CROWD ? hairs(flights, window) : crowd(flights, window)),
-    );
   }
 
-  /** @param {Flight} flight @param {Contents} contents @param {boolean} isLate @param {Viewport} window */
-  line(flight, { value, about }, isLate, window) {
+  /** Draw a message's arrow. @param {Flight} flight @param {Contents} contents @param {boolean} isLate @param {Viewport} viewport */
+  line(flight, { value, about }, isLate, viewport) {
     const state = sent(flight);
-    const selected = isSelected(flight, window.selected);
+    const selected = isSelected(flight, viewport.selected);
     // Finished messages don't change. Only those in flight may need an update.
     const until =
       flight.until_us === Infinity
-        ? `${px(window.scale.x(window.now_us))} ${px(window.scale.x(lastDue(flight)))}`
+        ? `${px(viewport.scale.x(viewport.now_us))} ${px(viewport.scale.x(lastDue(flight)))}`
         : flight.until_us;
     const color = colorOf(value ?? about);
-    const signature = `${flight.versions.length} ${until} ${selected} ${color} ${window.lanes.key}`;
+    const signature = `${flight.versions.length} ${until} ${selected} ${color} ${viewport.lanes.key}`;
     this.marks.show(flight.id, signature, () => {
-      const { points, ending } = pathOf(flight, window);
+      const { points, ending } = pathOf(flight, viewport);
       const toItself = state.source === state.target;
-      const d = way(points, toItself);
-      const stays = points
-        .slice(1)
-        .flatMap((to, i) => (!toItself && points[i]?.y === to.y ? { from: points[i], to } : []));
-      /** @param {{ from: Point, to: Point }} stay */
-      const held = ({ from, to }) => svg`<path class="st-stay" d=${way([from, to], false)}></path>
-        ${label("st-word", [t("spacetime.held_for", { target: clientName(state.target) }), t("spacetime.held"), ""], { x: to.x - 14, y: to.y - 9 }, { size: 12, width: to.x - from.x - 14, anchor: "end" })}`;
-      return svg`<g class=${`st-message ${state.role} ${ending}${isLate ? " late" : ""}${selected ? " selected" : ""}`}
+      const d = svgPath(points, toItself);
+      return svg`<g class=${classes(`st-message ${state.role} ${ending}`, { late: isLate, selected })}
         data-flight=${flight.id} data-color=${color}><path class="hit" d=${d}></path><path class="st-line" d=${d}></path>
-        ${stays.map(held)}
+        ${toItself ? nothing : holdMarks(points, state.target)}
         ${endMark(points, ending, toItself)}</g>`;
     });
   }
@@ -111,32 +113,60 @@ export class MessageMarks {
   /**
    * Put a label on a message's line, between two lanes, and return whether there was room. It goes where it hides the
    * fewest other lines.
-   * @param {Flight} flight @param {Contents} contents @param {Viewport} window @param {Box[]} taken
+   * @param {Flight} flight @param {Contents} contents @param {Viewport} viewport @param {Box[]} obstacles
    * @param {(flight: Flight) => Point[][]} othersThan returns the other lines
    */
-  label(flight, { value, about, text, verdict }, window, taken, othersThan) {
+  label(flight, { value, about, text, verdict }, viewport, obstacles, othersThan) {
     const words = pill("", text, { ...LABEL, path: verdict && ICONS[verdict] });
     if (!this.placed.has(flight.id)) {
-      const others = [...taken, ...this.placed.values()];
+      const others = [...obstacles, ...this.placed.values()];
       const width = value ? chipWidth(value) * LABEL.size : words.width;
-      const boxes = spotsOn(pathOf(flight, window).points, window).map((at) => around(at, width, LABEL.height));
-      const isFree = (/** @type {Box} */ box) => box.x > 0 && !others.some((one) => one && meet(one, grown(box, 2)));
+      const boxes = spotsOn(pathOf(flight, viewport).points, viewport).map((at) => around(at, width, LABEL.height));
+      const isFree = (/** @type {Box} */ box) =>
+        box.x > 0 && !others.some((other) => other && overlaps(other, grown(box, 2)));
       const lines = othersThan(flight);
-      const hidden = (/** @type {Box} */ box) => lines.filter((line) => crosses(line, box)).length;
-      this.placed.set(flight.id, boxes.filter(isFree).sort((a, b) => hidden(a) - hidden(b))[0] ?? null);
+      const hiddenLines = (/** @type {Box} */ box) => lines.filter((line) => crosses(line, box)).length;
+      this.placed.set(flight.id, boxes.filter(isFree).sort((a, b) => hiddenLines(a) - hiddenLines(b))[0] ?? null);
     }
     const box = this.placed.get(flight.id);
+    if (!box) return false;
     // The words of a long fault move along when the user scrolls.
-    if (box && !taken.some((one) => meet(one, box)))
-      this.labels.show(
-        flight.id,
-        JSON.stringify([box, value, about, text]),
-        () =>
-          svg`<g class="st-says" data-color=${colorOf(about)}>${value ? valueBox(value, box, LABEL.size) : words.draw(center(box))}</g>`,
-      );
-    return Boolean(box);
+    const isCovered = obstacles.some((other) => overlaps(other, box));
+    if (!isCovered) {
+      this.labels.show(flight.id, JSON.stringify([box, value, about, text]), () => {
+        const body = value ? valueBox(value, box, LABEL.size) : words.draw(center(box));
+        return svg`<g class="st-says" data-color=${colorOf(about)}>${body}</g>`;
+      });
+    }
+    return true;
   }
 }
+
+/**
+ * Return a text that's the same for messages that share a label: an operation's equal requests of one moment, or its
+ * equal replies. But each value that a node reports gets its own.
+ * @param {Flight} flight @param {Contents} contents
+ */
+function labelGroup(flight, { text, value }) {
+  const { operation, role, source } = sent(flight);
+  const origin = role === "request" ? flight.from_us : value && source;
+  return [operation ?? flight.id, text, value && valuesText([value]), origin].join();
+}
+
+/** Mark the level pieces of a line, where its message was held. @param {Point[]} points @param {string} target */
+function holdMarks(points, target) {
+  return points.slice(1).flatMap((to, i) => {
+    const from = points[i];
+    if (from.y !== to.y) return [];
+    const wordings = [t("spacetime.held_for", { target: clientName(target) }), t("spacetime.held"), ""];
+    const at = { x: to.x - 14, y: to.y - 9 };
+    return svg`<path class="st-stay" d=${svgPath([from, to], false)}></path>
+      ${label("st-word", wordings, at, { size: 12, width: to.x - from.x - 14, anchor: "end" })}`;
+  });
+}
+
+/** Return true if a number is strictly between two others, in either order. @param {number} y @param {number} a @param {number} b */
+const isBetween = (y, a, b) => (y - a) * (b - y) > 0;
 
 /** @param {Flight} flight */
 function lastDue(flight) {
@@ -149,44 +179,47 @@ function isSelected(flight, selected) {
   return selected?.kind === "operation" && sent(flight).operation === selected.id;
 }
 
-/** Return true if a reply arrived after the operation had ended for its target. @param {Flight} flight @param {Viewport} window */
+/** Return true if a reply arrived after the operation had ended for its target. @param {Flight} flight @param {Viewport} viewport */
 function cameLate(flight, { timeline }) {
   const { operation, role, target } = sent(flight);
   if (role !== "reply" || !operation || flight.until_us === Infinity) return false;
   const before_us = flight.until_us - 1;
-  const own = timeline.at("operation", operation, before_us);
-  const request = own?.client === target ? own : timeline.at("coordination", `${operation}@${target}`, before_us);
+  const state = timeline.at("operation", operation, before_us);
+  const request = state?.client === target ? state : timeline.at("coordination", `${operation}@${target}`, before_us);
   return request !== null && request.outcome !== "pending";
 }
 
-/** Return the corners of a message's line, from the edge of one lane to that of another. @param {Flight} flight @param {Viewport} window */
+/** Return the corners of a message's line, from the edge of one lane to that of another. @param {Flight} flight @param {Viewport} viewport */
 function pathOf(flight, { lanes, scale, now_us, timeline, cuts }) {
   const { turns, ending } = courseOf(flight, now_us);
-  const [source, target] = [lanes.of.get(sent(flight).source), lanes.of.get(sent(flight).target)];
+  const source = lanes.of.get(sent(flight).source);
+  const target = lanes.of.get(sent(flight).target);
   if (!source || !target) return { points: [], ending };
-  const down = target.y > source.y ? 1 : -1;
-  const from = source.y + down * source.half;
-  const to = source === target ? from : target.y - down * target.half;
+  const direction = target.y > source.y ? 1 : -1;
+  const from = source.y + direction * source.half;
+  const to = source === target ? from : target.y - direction * target.half;
   const points = turns.map(({ at_us, part }) => ({ x: scale.x(at_us), y: from + (to - from) * part }));
   const end = /** @type {Point} */ (points.at(-1));
   if (ending === "lost" && timeline.at("link", `${source.id}>${target.id}`, flight.until_us)?.cut) {
-    const crossed = cuts.filter((cut) => cut.from <= end.x && end.x <= cut.to && (cut.y - from) * (to - cut.y) > 0);
+    const crossed = cuts.filter((cut) => cut.from <= end.x && end.x <= cut.to && isBetween(cut.y, from, to));
     // Its mark goes on the first line that it runs into.
-    end.y = crossed.sort((a, b) => (a.y - b.y) * down)[0]?.y ?? end.y;
+    end.y = crossed.sort((a, b) => (a.y - b.y) * direction)[0]?.y ?? end.y;
   }
   return { points, ending };
 }
 
-/** Return where a line has room for a label between two lanes, starting near its source. @param {Point[]} points @param {Viewport} window */
+/** Return where a line has room for a label between two lanes, starting near its source. @param {Point[]} points @param {Viewport} viewport */
 function spotsOn([from, to], { lanes }) {
   if (!from || !to) return [];
   const levels = lanes.list.slice(0, -1).flatMap(({ y, half, gap }) => {
     const spare = (gap - LABEL.height) / 2 - 4;
-    return (spare < -3 ? [] : spare < 8 ? [0] : [0, -spare, spare]).map((offset) => y + half + gap / 2 + offset);
+    if (spare < -3) return [];
+    const middle = y + half + gap / 2;
+    return spare < 8 ? [middle] : [middle, middle - spare, middle + spare];
   });
   const gapOf = (/** @type {number} */ y) => lanes.list.findIndex((lane) => lane.y > y);
   return levels
-    .filter((y) => (y - from.y) * (to.y - y) > 0 && Math.abs(to.y - y) > LABEL.height * 0.7)
+    .filter((y) => isBetween(y, from.y, to.y) && Math.abs(to.y - y) > LABEL.height * 0.7)
     .sort((a, b) => (gapOf(a) - gapOf(b)) * (to.y - from.y))
     .map((y) => ({ x: xAt(from, to, y), y }));
 }
@@ -196,16 +229,15 @@ const xAt = (from, to, y) => from.x + ((to.x - from.x) * (y - from.y)) / (to.y -
 
 /** Whether a line runs through the middle row of a box. @param {Point[]} line @param {Box} box */
 function crosses([from, to], box) {
+  if (!from || !to) return false;
   const { x, y } = center(box);
-  return Boolean(from && to && (y - from.y) * (to.y - y) > 0 && Math.abs(xAt(from, to, y) - x) < box.width / 2 + 2);
+  return isBetween(y, from.y, to.y) && Math.abs(xAt(from, to, y) - x) < box.width / 2 + 2;
 }
 
-/** @param {Box} a @param {Box} b */
-const meet = (a, b) => a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
-
-/** @param {Point[]} points @param {boolean} toItself */
-function way(points, toItself) {
-  const [from, to] = [points[0], points.at(-1)];
+/** Return the SVG path through some points, or a hump for a node's message to itself. @param {Point[]} points @param {boolean} toItself */
+function svgPath(points, toItself) {
+  const from = points[0];
+  const to = points.at(-1);
   if (!from || !to) return "";
   if (toItself) return `M${xy(from)}Q${xy({ x: (from.x + to.x) / 2, y: from.y - 2 * HUMP })} ${xy(to)}`;
   return `M${points.map(xy).join("L")}`;
@@ -220,7 +252,8 @@ function endMark(points, ending, toItself) {
   if (!end || !before || ending === "in_flight") return nothing;
   const from = toItself ? { x: (before.x + end.x) / 2, y: end.y - 2 * HUMP } : before;
   const length = Math.hypot(end.x - from.x, end.y - from.y) || 1;
-  const [dx, dy] = [(end.x - from.x) / length, (end.y - from.y) / length];
+  const dx = (end.x - from.x) / length;
+  const dy = (end.y - from.y) / length;
   /** Return a point this far back along the line, and this far to its side. @param {number} back @param {number} beside */
   const at = (back, beside) => ({ x: end.x - dx * back - dy * beside, y: end.y - dy * back + dx * beside });
   if (ending === "delivered")
@@ -230,45 +263,45 @@ function endMark(points, ending, toItself) {
     ${icon("icon", ending === "held" ? ICONS.pause : ICONS.no, stop, 10)}</g>`;
 }
 
-/** Draw all lines as one path. @param {Flight[]} flights @param {Viewport} window */
-function hairs(flights, window) {
-  const lines = flights.map((one) => way(pathOf(one, window).points, sent(one).source === sent(one).target));
+/** Draw all lines as one path. @param {Flight[]} flights @param {Viewport} viewport */
+function hairs(flights, viewport) {
+  const lines = flights.map((flight) =>
+    svgPath(pathOf(flight, viewport).points, sent(flight).source === sent(flight).target),
+  );
   return [mark("path", { class: "st-hair", d: lines.join("") })];
 }
 
 /**
  * Draw bars on each lane: messages sent go up, and messages that ended go down.
- * @param {Flight[]} flights @param {Viewport} window
+ * @param {Flight[]} flights @param {Viewport} viewport
  */
-function crowd(flights, window) {
-  const { lanes, scale, from, to } = window;
-  const bins = Math.ceil((to - from) / BIN);
-  /** @type {Map<string, [up: Uint32Array, down: Uint32Array]>} */
-  const counts = new Map(lanes.list.map(({ id }) => [id, [new Uint32Array(bins), new Uint32Array(bins)]]));
-  let most = 1;
-  const count = (/** @type {string} */ lane, /** @type {0 | 1} */ side, /** @type {number} */ at_us) => {
+function crowd(flights, viewport) {
+  const { lanes, scale, from, to } = viewport;
+  const binCount = Math.ceil((to - from) / BIN);
+  const emptyBins = () => new Map(lanes.list.map(({ id }) => [id, new Uint32Array(binCount)]));
+  const sentByLane = emptyBins();
+  const endedByLane = emptyBins();
+  let highest = 1;
+  /** @param {Uint32Array | undefined} bins @param {number} at_us */
+  const addTo = (bins, at_us) => {
     const bin = Math.floor((scale.x(at_us) - from) / BIN);
-    const of = counts.get(lane)?.[side];
-    if (of && bin >= 0 && bin < bins) {
-      of[bin] = (of[bin] ?? 0) + 1;
-      most = Math.max(most, of[bin]);
-    }
+    if (!bins || bin < 0 || bin >= binCount) return;
+    bins[bin] += 1;
+    highest = Math.max(highest, bins[bin]);
   };
   for (const flight of flights) {
     const { source, target, sent_us } = sent(flight);
-    count(source, 0, sent_us);
-    if (flight.until_us < Infinity) count(target, 1, flight.until_us);
+    addTo(sentByLane.get(source), sent_us);
+    if (flight.until_us < Infinity) addTo(endedByLane.get(target), flight.until_us);
   }
+
   return lanes.list.map(({ id, y, half, gap }) => {
-    const [up, down] = /** @type {[Uint32Array, Uint32Array]} */ (counts.get(id));
-    const bar = (/** @type {Uint32Array} */ of, /** @type {number} */ way) =>
-      [...of]
-        .map((n, i) =>
-          n
-            ? `M${px(from + i * BIN)} ${px(y)}h${BIN - 2}v${px((way * n * (half + gap * 0.42)) / most)}h${2 - BIN}z`
-            : "",
-        )
-        .join("");
-    return mark("path", { class: "st-crowd", d: bar(up, -1) + bar(down, 1) });
+    const heightMax = half + gap * 0.42;
+    /** @param {number} count negative: upward @param {number} bin */
+    const bar = (count, bin) =>
+      count ? `M${px(from + bin * BIN)} ${px(y)}h${BIN - 2}v${px((count * heightMax) / highest)}h${2 - BIN}z` : "";
+    const up = Array.from(sentByLane.get(id) ?? [], (count, bin) => bar(-count, bin));
+    const down = Array.from(endedByLane.get(id) ?? [], bar);
+    return mark("path", { class: "st-crowd", d: [...up, ...down].join("") });
   });
 }

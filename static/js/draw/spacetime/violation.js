@@ -36,22 +36,33 @@ export function violationCaption(shown) {
   const [, offender] = latest.find(([id]) => id === verdict?.witness[0]) ?? [];
   const isNews = offender && latest.every(([, { invoked_us }]) => invoked_us <= Number(offender.responded_us));
   if (verdict?.word !== "violated" || !isNews) return null;
-  const facts = withClientNames(verdict.facts);
-  const [second, first] = verdict.witness.map((id) => shown.timeline.at("operation", id, shown.at_us));
-  if (verdict.code === "new_old_inversion" && first && reads(first.type) && second && first.client === second.client) {
-    const write = shown.timeline.at("operation", first.write ?? "", second.invoked_us);
-    const values = [first, second].flatMap((one) => valuesOf(one, pictureOf(shown).toValue));
-    const records = shown.timeline.all("record", second.responded_us ?? shown.at_us).map(([, record]) => record);
-    const nodes = listed(records.flatMap((record) => (record.write === first.write ? record.node : [])).sort(inOrder));
-    const why = write?.outcome === "pending" && nodes && t("spacetime.inversion.pending", { ...facts, nodes });
-    const isMajority = [first, second].every(({ via, needed }) => !via && 2 * needed > shown.scene.cluster.n);
-    if (values.length === 2)
-      return caption(
-        t("spacetime.inversion", { ...facts, newer: CHIP, value: CHIP }),
-        [t(`spacetime.inversion.${isMajority ? "majority" : "detail"}`), why],
-        values,
-      );
-  }
-  const detail = t(`check.${verdict.code}`, facts);
+
+  const inversion = verdict.code === "new_old_inversion" && inversionCaption(shown, verdict);
+  if (inversion) return inversion;
+  const detail = t(`check.${verdict.code}`, withClientNames(verdict.facts));
   return { headline: [violationName(verdict)], detail, staleRead: null };
+}
+
+/**
+ * Return the caption of one client that has read a new value, and then an old one; null: the witness is different.
+ * @param {Shown} shown @param {VerdictState} verdict
+ */
+function inversionCaption(shown, verdict) {
+  const { timeline, scene, at_us } = shown;
+  const [second, first] = verdict.witness.map((id) => timeline.at("operation", id, at_us));
+  if (!first || !second || !reads(first.type) || first.client !== second.client) return null;
+  const values = [first, second].flatMap((read) => valuesOf(read, pictureOf(shown).toValue));
+  if (values.length !== 2) return null;
+
+  const facts = withClientNames(verdict.facts);
+  const write = timeline.at("operation", first.write ?? "", second.invoked_us);
+  const records = timeline.all("record", second.responded_us ?? at_us).map(([, record]) => record);
+  const holders = records.filter((record) => record.write === first.write).map(({ node }) => node);
+  const isPartialWrite = write?.outcome === "pending" && holders.length > 0;
+  const areMajorities = [first, second].every(({ via, needed }) => !via && 2 * needed > scene.cluster.n);
+  const sentences = [
+    t(`spacetime.inversion.${areMajorities ? "majority" : "detail"}`),
+    isPartialWrite && t("spacetime.inversion.pending", { ...facts, nodes: listed(holders.sort(inOrder)) }),
+  ];
+  return caption(t("spacetime.inversion", { ...facts, newer: CHIP, value: CHIP }), sentences, values);
 }
