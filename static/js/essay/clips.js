@@ -27,13 +27,17 @@ export class Clips {
   constructor({ clips }) {
     this.all = clips;
     /** The last fields of each entity, and of each kind. @type {Record<string, object>} */
-    const before = {};
-    /** @param {Clip["changes"][number]} change */
+    const lastFields = {};
+    /** A stored change only has the fields that differ from those. @param {Clip["changes"][number]} change */
     const completed = ([at_us, kind, id, differing, removed = []]) => {
+      const entity = `${kind} ${id}`;
       /** @type {Record<string, unknown> | null} */
-      const fields = differing && { ...(before[`${kind} ${id}`] ?? before[kind]), ...differing };
-      for (const name of removed) delete fields?.[name];
-      if (fields) before[`${kind} ${id}`] = before[kind] = fields;
+      const fields = differing && { ...(lastFields[entity] ?? lastFields[kind]), ...differing };
+      if (fields) {
+        for (const name of removed) delete fields[name];
+        lastFields[entity] = fields;
+        lastFields[kind] = fields;
+      }
       return /** @type {Change} */ (/** @type {unknown} */ ({ at_us, kind, id, fields }));
     };
     this.changes = new Map(clips.map((clip) => [clip, clip.changes.map(completed)]));
@@ -47,7 +51,7 @@ export class Clips {
 
   /** Return the run up to a clip's end. @param {Clip} clip */
   timelineOf(clip) {
-    const [first = [], ...later] = this.lineOf(clip).map((one) => this.changes.get(one) ?? []);
+    const [first = [], ...later] = this.lineOf(clip).map((part) => this.changes.get(part) ?? []);
     const timeline = new Timeline();
     timeline.begin(first, 0);
     timeline.append(later.flat());
@@ -61,7 +65,7 @@ export class Clips {
     const entries = line
       .flatMap(({ log }) => log)
       .map(([at_us, command], i) => ({ seq: i + 1, at_us, actor: "essay", command }));
-    const file = new Blob([header, ...entries].map((one) => `${JSON.stringify(one)}\n`));
+    const file = new Blob([header, ...entries].map((entry) => `${JSON.stringify(entry)}\n`));
     const bytes = await new Response(file.stream().pipeThrough(new CompressionStream("deflate"))).arrayBuffer();
     return toBase64(new Uint8Array(bytes)).replace(/\+/g, "-").replace(/\//g, "_");
   }
@@ -72,10 +76,12 @@ export const endOf = ({ steps }) => steps.at(-1) ?? steps[0];
 
 /** Return the step and the virtual time some ms into a clip; null: it has ended. @param {Clip} clip @param {number} ms */
 export function momentOf({ steps }, ms) {
-  let [from_us, rest_ms] = [steps[0].until_us, ms];
+  let from_us = steps[0].until_us;
+  let rest_ms = ms;
   for (const step of steps) {
     if (rest_ms < step.ms) return { step, at_us: from_us + ((step.until_us - from_us) * rest_ms) / step.ms };
-    [from_us, rest_ms] = [step.until_us, rest_ms - step.ms];
+    from_us = step.until_us;
+    rest_ms -= step.ms;
   }
   return null;
 }

@@ -36,11 +36,10 @@ async function startFigures() {
     const recordings = await (await fetch(String(byId("main", HTMLElement).dataset.figures))).json();
     for (const [name, recording] of Object.entries(recordings)) {
       const figure = new Figure(rootOf(name), recording);
-      const whenNear = new IntersectionObserver(
-        (entries) => !figure.stage && entries.some(({ isIntersecting }) => isIntersecting) && figure.addStage(),
-        { rootMargin: "50%" },
-      );
-      whenNear.observe(figure.root);
+      const addStageIfNear = (/** @type {IntersectionObserverEntry[]} */ entries) => {
+        if (!figure.stage && entries.some(({ isIntersecting }) => isIntersecting)) figure.addStage();
+      };
+      new IntersectionObserver(addStageIfNear, { rootMargin: "50%" }).observe(figure.root);
       // One section in each frame lets clicks on the first figure through.
       figure.root.closest("section")?.classList.add("loaded");
       await new Promise(requestAnimationFrame);
@@ -59,21 +58,21 @@ function startContents() {
   const details = byId("essay-contents", HTMLDetailsElement);
   const links = [...details.querySelectorAll("a")];
   const [title, place] = /** @type {[HTMLElement, HTMLElement]} */ ([...details.querySelectorAll("summary > *")]);
-  const usual = title.textContent;
+  const defaultTitle = title.textContent;
   const wide = matchMedia("(width > 75rem)");
   const fold = () => {
     details.open = wide.matches;
   };
-  const mark = () => {
-    const now = links.findLastIndex(
+  const markCurrentSection = () => {
+    const current = links.findLastIndex(
       ({ hash }) => byId(hash.slice(1), HTMLElement).getBoundingClientRect().top < innerHeight * 0.4,
     );
-    for (const [i, link] of links.entries()) link.ariaCurrent = i === now ? "location" : null;
-    setText(title, links[now]?.textContent ?? usual);
-    setText(place, now < 0 ? "" : t("essay.place", { number: now + 1, count: links.length }));
+    for (const [i, link] of links.entries()) link.ariaCurrent = i === current ? "location" : null;
+    setText(title, links[current]?.textContent ?? defaultTitle);
+    setText(place, current < 0 ? "" : t("essay.place", { number: current + 1, count: links.length }));
   };
   wide.addEventListener("change", fold);
   for (const link of links) link.addEventListener("click", fold);
-  addEventListener("scroll", mark, { passive: true });
+  addEventListener("scroll", markCurrentSection, { passive: true });
   fold();
 }

@@ -2,7 +2,9 @@
  * A figure of the essay: a caption, the stage, and controls. Each click plays a recorded clip, which also has the
  * caption and the next controls.
  *
- * @import { Operation, Picture, Reply } from "../model/picture_types.js"
+ * A move names what the reader does: a button, a node's switch, or the values of the sliders.
+ *
+ * @import { NodeCard, Operation, Picture, Reply } from "../model/picture_types.js"
  * @import { Value } from "../model/values.js"
  * @import { Button, Clip, ClipFacts, ClipRecording } from "./clips.js"
  */
@@ -39,7 +41,7 @@ export class Figure {
     /** The moves so far. @type {string[]} */
     this.moves = [];
     /** The moves that were offered before this clip. Others would give its ending away. @type {string[]} */
-    this.known = [];
+    this.offeredBefore = [];
     /** @type {{ value: Value, isWrong: boolean }[]} */
     this.reads = [];
     /** Drawing takes a while, so it waits until the figure is near the screen. @type {Stage | null} */
@@ -81,7 +83,7 @@ export class Figure {
 
   /** @param {string} move */
   offers(move) {
-    return move in this.menu.next && (!this.moment || this.known.includes(move));
+    return move in this.menu.next && (!this.moment || this.offeredBefore.includes(move));
   }
 
   restart() {
@@ -100,16 +102,17 @@ export class Figure {
     this.play(this.sliders.map(({ value }) => value).join(" "));
   }
 
-  /** @param {string} move */
+  /** Play the clip of a move. If it has several, they take turns. @param {string} move */
   play(move) {
     // A click never has to wait for the last one.
     if (this.moment) this.finish();
     const { next } = this.menu;
-    const turns = next[move] ?? [];
-    const clip = this.clips.all[turns[this.moves.filter((one) => one === move).length % turns.length] ?? -1];
+    const clipIndexes = next[move] ?? [];
+    const timesPlayed = this.moves.filter((earlier) => earlier === move).length;
+    const clip = this.clips.all[clipIndexes[timesPlayed % clipIndexes.length] ?? -1];
     if (!clip) return;
     this.moves.push(move);
-    this.known = Object.keys(next);
+    this.offeredBefore = Object.keys(next);
     this.load(clip);
     /** @type {number | undefined} */
     let began_ms;
@@ -134,20 +137,13 @@ export class Figure {
     });
   }
 
+  /** Go to the end of the clip, and sum it up for screen readers. */
   finish() {
-    this.animation = this.moment = null;
-    const { clients, nodes } = pictureOf(this.shownAt(endOf(this.clip).until_us));
+    this.animation = null;
+    this.moment = null;
+    const picture = pictureOf(this.shownAt(endOf(this.clip).until_us));
     const isHidden = this.recording.hides_versions && !this.moves.length;
-    const told = [
-      ...nodes.map(
-        ({ id, state, values }) =>
-          `${id}: ${valuesText(values)}, ${t(`node.${state.status === "up" ? "empty" : state.status}`)}.`,
-      ),
-      ...clients.flatMap(({ name, operation: one }) =>
-        one ? `${name}: ${valuesText(one.values)}, ${outcomeName(one.outcome, one.state)}.` : [],
-      ),
-    ];
-    this.summary.textContent = isHidden ? "" : told.join(" ");
+    this.summary.textContent = isHidden ? "" : summaryOf(picture);
     this.shown = null;
     this.draw();
   }
@@ -172,49 +168,27 @@ export class Figure {
 
   /** Leave out what the text hasn't come to yet. @param {Picture} picture @returns {Picture} */
   describe(picture) {
-    const { clients, hides_late, hides_versions } = this.recording;
-    const inTime = (/** @type {Reply[]} */ all) => all.filter(({ status }) => !hides_late || status !== "late");
-    /** @template {{ operation: Operation | null }} T @param {T} card */
-    const withoutLate = ({ ...card }) =>
-      Object.assign(
-        card,
-        card.operation && {
-          operation: {
-            ...card.operation,
-            replies: inTime(card.operation.replies),
-            received: inTime(card.operation.received),
-          },
-        },
-      );
-    const unversioned = (/** @type {Picture["nodes"][number]} */ node) => ({
-      ...node,
-      values: node.values.map((value) => ({
-        ...value,
-        version: "",
-        ...(node.state.status === "down" && { text: "?", style: /** @type {const} */ ("none") }),
-      })),
-      standing: /** @type {const} */ ("empty"),
-    });
-    return {
-      ...picture,
-      nodes: hides_versions && !this.moves.length ? picture.nodes.map(unversioned) : picture.nodes,
-      clients: picture.clients.filter(({ id }) => clients.includes(id)).map(withoutLate),
-      coordinators:
-        picture.coordinators?.filter(({ client }) => !client || clients.includes(client)).map(withoutLate) ?? null,
-      hasNoArcs: !this.root.dataset.arcs,
-    };
+    const { clients: visibleIds, hides_late, hides_versions } = this.recording;
+    let clients = picture.clients.filter(({ id }) => visibleIds.includes(id));
+    let coordinators = picture.coordinators?.filter(({ client }) => !client || visibleIds.includes(client));
+    if (hides_late) {
+      clients = clients.map(withoutLateReplies);
+      coordinators = coordinators?.map(withoutLateReplies);
+    }
+    const nodes = hides_versions && !this.moves.length ? picture.nodes.map(withoutVersions) : picture.nodes;
+    return { ...picture, nodes, clients, coordinators: coordinators ?? null, hasNoArcs: !this.root.dataset.arcs };
   }
 
   draw() {
     const { step, at_us } = this.moment ?? { step: endOf(this.clip), at_us: endOf(this.clip).until_us };
     const { timeline, shown: before } = this;
-    const isSame = before?.timeline === timeline && timeline.changesBy(before.at_us) === timeline.changesBy(at_us);
-    this.shown = isSame ? { ...before, at_us } : this.shownAt(at_us, step.operation);
+    const isSameScene = before?.timeline === timeline && timeline.changesBy(before.at_us) === timeline.changesBy(at_us);
+    this.shown = isSameScene ? { ...before, at_us } : this.shownAt(at_us, step.operation);
     this.stage?.move(this.shown);
     const read = pictureOf(this.shown).clients.at(-1)?.operation;
     if (this.recording.lists_reads && read?.values[0] && read.id === step.operation)
       this.reads[this.moves.length - 1] = { value: read.values[0], isWrong: read.missed !== null };
-    if (!isSame || this.caption.dataset.say !== step.say) {
+    if (!isSameScene || this.caption.dataset.say !== step.say) {
       this.caption.dataset.say = step.say;
       drawCaption(this.caption, captionFor(step.say, step.facts));
       this.drawControls();
@@ -224,15 +198,14 @@ export class Figure {
   drawControls() {
     const hadFocus = this.controls.contains(document.activeElement) || this.box.contains(document.activeElement);
     const { buttons } = this.menu;
-    const isWaiting = this.moment !== null && !buttons.every(({ move }) => this.known.includes(move));
+    const isWaiting = this.moment !== null && !buttons.every(({ move }) => this.offeredBefore.includes(move));
     const { is_menu, lists_reads } = this.recording;
-    const reads = this.reads
-      .slice(-READS_MAX)
-      .map(({ value, isWrong }) => html`<li class=${isWrong ? "wrong" : ""}>${valueChip(value)}</li>`);
+    const hidesRestart = !this.moves.length || (is_menu && !lists_reads);
+    const offeredButtons = isWaiting ? [null] : buttons;
     show(
-      html`${lists_reads ? html`<div class="figure-reads">${t("essay.reads")} ${reads.length ? html`<ol>${reads}</ol>` : t("essay.no_reads")}</div>` : nothing}
-        <div class="figure-buttons">${(isWaiting ? [null] : buttons).map((one) => this.button(one))}</div>
-        <button class="button quiet figure-again" type="button" ?hidden=${!this.moves.length || (is_menu && !lists_reads)}
+      html`${lists_reads ? this.readList() : nothing}
+        <div class="figure-buttons">${offeredButtons.map((button) => this.button(button))}</div>
+        <button class="button quiet figure-again" type="button" ?hidden=${hidesRestart}
           @click=${() => this.restart()}>${t("essay.again")}</button>`,
       this.controls,
     );
@@ -240,10 +213,18 @@ export class Figure {
     this.root.ariaBusy = String(this.moment !== null);
     // A button or a switch that has done its job is gone, and the keyboard continues from the next one.
     const focused = /** @type {HTMLElement} */ (document.activeElement);
-    if (hadFocus && (focused.hidden || !this.root.contains(focused)))
-      /** @type {HTMLElement | null} */ (this.controls.querySelector("button:not([hidden])"))?.focus({
-        preventScroll: true,
-      });
+    const hasLostFocus = hadFocus && (focused.hidden || !this.root.contains(focused));
+    const nextButton = /** @type {HTMLElement | null} */ (this.controls.querySelector("button:not([hidden])"));
+    if (hasLostFocus) nextButton?.focus({ preventScroll: true });
+  }
+
+  /** List the values of the latest reads. */
+  readList() {
+    const items = this.reads
+      .slice(-READS_MAX)
+      .map(({ value, isWrong }) => html`<li class=${isWrong ? "wrong" : ""}>${valueChip(value)}</li>`);
+    const list = items.length ? html`<ol>${items}</ol>` : t("essay.no_reads");
+    return html`<div class="figure-reads">${t("essay.reads")} ${list}</div>`;
   }
 
   /** @param {Button | null} button null: one that keeps the focus while the clip plays */
@@ -253,6 +234,9 @@ export class Figure {
       ? t(`essay.button.${label}`, { ...textsOf(facts), value: CHIP }).split(CHIP)
       : [t("essay.watch")];
     const value = after !== undefined && toValue(String(facts.value));
+    const chip = value
+      ? html`<span class="next-value">${valueShape(value.style)}${sampleText(value.text)}</span>`
+      : nothing;
     const press = () => {
       if (move.startsWith("#")) location.assign(move);
       else if (move) this.play(move);
@@ -260,8 +244,38 @@ export class Figure {
     const isChoice = this.recording.is_menu && !this.recording.lists_reads;
     return html`<button class="button ${is_primary ? "primary" : ""}" type="button" data-move=${move || nothing}
       aria-disabled=${button ? nothing : "true"} aria-pressed=${isChoice ? move === this.moves.at(-1) : nothing}
-      @click=${press}>${before}${value ? html`<span class="next-value">${valueShape(value.style)}${sampleText(value.text)}</span>` : nothing}${after}</button>`;
+      @click=${press}>${before}${chip}${after}</button>`;
   }
+}
+
+/** Say what each node stores, and what each client has seen. @param {Picture} picture */
+function summaryOf({ nodes, clients }) {
+  const sentences = nodes.map(({ id, state, values }) => {
+    const status = t(`node.${state.status === "up" ? "empty" : state.status}`);
+    return `${id}: ${valuesText(values)}, ${status}.`;
+  });
+  for (const { name, operation } of clients) {
+    if (!operation) continue;
+    sentences.push(`${name}: ${valuesText(operation.values)}, ${outcomeName(operation.outcome, operation.state)}.`);
+  }
+  return sentences.join(" ");
+}
+
+/** @template {{ operation: Operation | null }} T @param {T} card @returns {T} */
+function withoutLateReplies(card) {
+  if (!card.operation) return card;
+  const isInTime = (/** @type {Reply} */ { status }) => status !== "late";
+  const replies = card.operation.replies.filter(isInTime);
+  const received = card.operation.received.filter(isInTime);
+  return { ...card, operation: { ...card.operation, replies, received } };
+}
+
+/** Hide whether a node is behind, and even its value while it's down. @param {NodeCard} node @returns {NodeCard} */
+function withoutVersions(node) {
+  const isDown = node.state.status === "down";
+  /** @type {Partial<Value>} */
+  const mask = isDown ? { version: "", text: "?", style: "none" } : { version: "" };
+  return { ...node, values: node.values.map((value) => ({ ...value, ...mask })), standing: "empty" };
 }
 
 /** @param {string} words "plum", or "plum v2" @returns {Value} */
@@ -272,7 +286,9 @@ function toValue(words) {
 
 /** @param {ClipFacts} facts */
 function textsOf(facts) {
-  return Object.fromEntries(Object.entries(facts).map(([name, one]) => [name, Array.isArray(one) ? listed(one) : one]));
+  return Object.fromEntries(
+    Object.entries(facts).map(([name, fact]) => [name, Array.isArray(fact) ? listed(fact) : fact]),
+  );
 }
 
 /** Return the caption with this code. @param {string} code @param {ClipFacts} [facts] */

@@ -13,10 +13,15 @@ export function startRealHistory(root) {
   /** @param {Event} [event] */
   const draw = (event) => {
     const at = slider.valueAsNumber;
-    const fits = [at <= Number(first.dataset.ends), at >= Number(second.dataset.begins)];
-    const where = fits[0] ? "early" : fits[1] ? "late" : "between";
+    const fitsFirstRead = at <= Number(first.dataset.ends);
+    const fitsSecondRead = at >= Number(second.dataset.begins);
     root.style.setProperty("--at", slider.value);
-    [first.dataset.fits, second.dataset.fits] = fits.map(String);
+    first.dataset.fits = String(fitsFirstRead);
+    second.dataset.fits = String(fitsSecondRead);
+
+    let where = "between";
+    if (fitsFirstRead) where = "early";
+    else if (fitsSecondRead) where = "late";
     tried.add(where);
     const { headline, detail } = captionFor(`real.${event ? where : "start"}`);
     const hint = t(tried.has("late") ? "essay.real.never" : "essay.real.later");

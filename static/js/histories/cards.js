@@ -58,13 +58,12 @@ function warnings({ sheet }, { notes }) {
   return texts.map((text) => html`<p class="problem">${text}</p>`);
 }
 
-/** @param {HistoryVerdict} verdict */
+/** Say how many operations were checked, and how many of them failed or got no answer. @param {HistoryVerdict} verdict */
 function covered({ coverage: { operations, failed, unanswered } }) {
-  const some = [
-    failed ? t("history.covered_failed", {}, failed) : "",
-    unanswered ? t("history.covered_unanswered", {}, unanswered) : "",
-  ];
-  return [t("history.covered", {}, operations), ...some].filter(Boolean).join(" ");
+  const sentences = [t("history.covered", {}, operations)];
+  if (failed) sentences.push(t("history.covered_failed", {}, failed));
+  if (unanswered) sentences.push(t("history.covered_unanswered", {}, unanswered));
+  return sentences.join(" ");
 }
 
 /**
@@ -85,7 +84,7 @@ function otherInitial(editor, { notes }) {
   }</p>`;
 }
 
-/** @param {HistoryChart} chart @param {HistoryVerdict} verdict */
+/** List an order that explains the history, or say why there's none. @param {HistoryChart} chart @param {HistoryVerdict} verdict */
 function reason(chart, { order, code, facts }) {
   if (!order.length) return html`<p>${t(`check.${code}`, facts)}</p>`;
   const step = (/** @type {Bar} */ bar) =>
@@ -93,21 +92,20 @@ function reason(chart, { order, code, facts }) {
   return html`<ol class="history-order" aria-label=${t("history.order")}>${order.map((index) => step(chart.bars[index]))}</ol>`;
 }
 
-/** @param {Editor} editor */
+/** Say whether the guess was right, and offer the next history that has no guess yet. @param {Editor} editor */
 function feedback(editor) {
   const { chart, choices, guesses } = editor;
   const guess = guesses.get(chart.id);
-  const place = choices.findIndex(({ id }) => id === chart.id);
-  const next = [...choices.slice(place + 1), ...choices.slice(0, Math.max(0, place))].find(
-    ({ id }) => !guesses.has(id),
-  );
+  const index = choices.findIndex(({ id }) => id === chart.id);
+  const isUnguessed = (/** @type {HistoryChart} */ { id }) => id !== chart.id && !guesses.has(id);
+  const next = choices.slice(index + 1).find(isUnguessed) ?? choices.find(isUnguessed);
   return html`<p class="history-feedback">
     ${guess?.chart === chart ? t(guess.isRight ? "history.right" : "history.wrong") : nothing}
     ${next ? button(t("history.next"), () => editor.open(next), "primary") : nothing}
   </p>`;
 }
 
-/** @param {Editor} editor */
+/** Draw the controls that change the selected bar. @param {Editor} editor */
 export function tools(editor) {
   const { chart, selected } = editor;
   if (!editor.isEditable) return html`<p class="soft">${about(editor).join(" ")}</p>`;
@@ -117,16 +115,17 @@ export function tools(editor) {
   const choice = (text, isOn, fields) =>
     html`<button class="button" type="button" aria-pressed=${isOn}
       @click=${() => editor.change(fields)}>${text}</button>`;
-  const used = chart.bars.map((bar) => bar.value).filter(Boolean);
-  const usual = used.some((one) => VALUES.includes(one)) ? VALUES.slice(0, 4) : NUMBERS;
-  const values = [...new Set([...usual, ...used, ...(reads(kind) ? [""] : [])])];
+  const usedValues = chart.bars.map((bar) => bar.value).filter(Boolean);
+  const usesFruit = usedValues.some((text) => VALUES.includes(text));
+  const values = new Set([...(usesFruit ? VALUES.slice(0, 4) : NUMBERS), ...usedValues]);
+  // A read can also find nothing.
+  if (reads(kind)) values.add("");
+
+  const kindButtons = ["write", "read"].map((name) => choice(t(`history.make.${name}`), name === kind, { kind: name }));
+  const valueButtons = [...values].map((text) => choice(chipOf(text), text === value, { value: text }));
   return html`
-    <div role="group" aria-label=${t("history.operation")}>${["write", "read"].map((one) =>
-      choice(t(`history.make.${one}`), one === kind, { kind: one }),
-    )}</div>
-    <div role="group" aria-label=${t("history.value")}>${values.map((one) =>
-      choice(chipOf(one), one === value, { value: one }),
-    )}</div>
+    <div role="group" aria-label=${t("history.operation")}>${kindButtons}</div>
+    <div role="group" aria-label=${t("history.value")}>${valueButtons}</div>
     <label class="check"><input type="checkbox" .checked=${live(end === null)}
       @change=${() => editor.change({ end: end === null ? start + NEW_WIDTH : null })}>${t("history.unanswered")}</label>
     ${button(t("history.delete"), () => editor.edit(selected, null), "quiet")}
@@ -151,12 +150,12 @@ function about({ chart, selected, verdict, isAsking }) {
 
 /** List the text's histories if it has several, and otherwise the examples. @param {Editor} editor */
 export function choices(editor) {
-  const { guesses, guessFirst, examples, choices: all } = editor;
-  const results = all.flatMap(({ id }) => guesses.get(id) ?? []);
+  const { guesses, guessFirst, examples, choices: charts } = editor;
+  const results = charts.flatMap(({ id }) => guesses.get(id) ?? []);
   const mark = (/** @type {HistoryChart} */ chart) => {
     const guess = guesses.get(chart.id);
     if (guess) return html`<small>${t(guess.isRight ? "history.was_right" : "history.was_wrong")}</small>`;
-    const word = !guessFirst && all !== examples && editor.checker.verdict(chart)?.word;
+    const word = !guessFirst && charts !== examples && editor.checker.verdict(chart)?.word;
     return word
       ? html`<b role="img" data-word=${word} aria-label=${t(`history.mark.${word}`)}>${SIGNS[word]}</b>`
       : nothing;
@@ -173,10 +172,10 @@ export function choices(editor) {
   const right = results.filter(({ isRight }) => isRight).length;
   const score = t(results.length ? "history.score" : "history.exercise_hint", { right, answered: results.length });
   return html`<div class="card-head">
-      <h2>${t(all === examples ? "history.examples" : "history.histories")}</h2>
+      <h2>${t(charts === examples ? "history.examples" : "history.histories")}</h2>
       <label class="check"><input id="guess-first" type="checkbox" .checked=${live(guessFirst)}
         @change=${() => editor.setGuessFirst(!guessFirst)}>${t("history.guess_first")}</label>
     </div>
-    <ul>${all.map(choice)}</ul>
+    <ul>${charts.map(choice)}</ul>
     ${guessFirst ? html`<p class="soft">${score}</p>` : nothing}`;
 }

@@ -33,19 +33,19 @@ export const NEW_WIDTH = 6;
 
 /**
  * Complete a chart from the server. Without one, return an empty chart.
- * @param {Partial<HistoryChart>} [known]
+ * @param {Partial<HistoryChart>} [fields]
  * @returns {HistoryChart}
  */
-export function newChart(known = {}) {
-  const { bars = [] } = known;
-  const columns = Math.max(COLUMNS_MIN, ...bars.map((bar) => (bar.end ?? bar.start + leastWidth(bar)) + 3));
+export function newChart(fields = {}) {
+  const { bars = [] } = fields;
+  const columns = Math.max(COLUMNS_MIN, ...bars.map((bar) => lastColumn(bar) + 3));
   return {
     name: "",
     lanes: ["A", "B"].map(clientName),
     omitted: 0,
     is_drawable: true,
     verdict: null,
-    ...known,
+    ...fields,
     id: Symbol(),
     bars,
     columns,
@@ -57,21 +57,27 @@ export function drawingOf({ lanes, bars }) {
   const margin = Math.max(...bars.map(({ lane }) => lanes[lane].length)) + 2;
   /** @type {string[]} */
   const rows = [];
-  for (const { lane, kind, key, value, start, end } of bars) {
-    const label = `${typeOf(kind).letter.toUpperCase()}${key}${value}`;
-    const inside = end === null ? label.length + 2 : end - start - 1;
-    const dashes = label.padStart((inside + label.length) / 2, "-").padEnd(inside, "-");
-    rows[lane] = `${(rows[lane] ?? `${lanes[lane]}:`).padEnd(margin + start)}|${dashes}${end === null ? ">" : "|"}`;
+  for (const bar of bars) {
+    const rowSoFar = rows[bar.lane] ?? `${lanes[bar.lane]}:`;
+    rows[bar.lane] = rowSoFar.padEnd(margin + bar.start) + barText(bar);
   }
   return rows.map((row) => `${row}\n`).join("");
 }
 
+/** Return a bar as text: "|--Wx1--|", or "|-Wx1->" if it has no end. @param {Bar} bar */
+function barText({ kind, key, value, start, end }) {
+  const label = `${typeOf(kind).letter.toUpperCase()}${key}${value}`;
+  if (end === null) return `|-${label}->`;
+  const innerWidth = end - start - 1;
+  const centered = label.padStart((innerWidth + label.length) / 2, "-").padEnd(innerWidth, "-");
+  return `|${centered}|`;
+}
+
 /** Return charts as one text. Empty ones are left out. @param {HistoryChart[]} charts */
 export function textOf(charts) {
-  const drawn = charts.filter(({ bars }) => bars.length);
-  return drawn
-    .map((chart) => `${chart.name || drawn.length > 1 ? `# ${chart.name}\n` : ""}${drawingOf(chart)}`)
-    .join("");
+  const withBars = charts.filter(({ bars }) => bars.length);
+  const titleOf = (/** @type {HistoryChart} */ { name }) => (name || withBars.length > 1 ? `# ${name}\n` : "");
+  return withBars.map((chart) => titleOf(chart) + drawingOf(chart)).join("");
 }
 
 /**
@@ -82,9 +88,10 @@ export function textOf(charts) {
  * @returns {HistoryChart}
  */
 export function replaced(chart, old, bar) {
-  const bars = [...chart.bars.filter((one) => one !== old), ...(bar ? [bar] : [])];
+  const bars = chart.bars.filter((other) => other !== old);
+  if (bar) bars.push(bar);
   // A verdict names bars by their index, so sort them as the server does.
-  bars.sort((one, other) => one.start - other.start || one.lane - other.lane);
+  bars.sort((a, b) => a.start - b.start || a.lane - b.lane);
   const lanes = bar?.lane === chart.lanes.length ? [...chart.lanes, newClient(chart.lanes)] : chart.lanes;
   return { ...chart, bars, lanes, columns: Math.max(chart.columns, (bar?.end ?? 0) + 1), verdict: null };
 }
@@ -125,6 +132,9 @@ function leastWidth({ key, value }) {
   return key.length + value.length + 2;
 }
 
+/** Return where a bar ends, or where its text does if it has no end. @param {Bar} bar */
+const lastColumn = (bar) => bar.end ?? bar.start + leastWidth(bar);
+
 /**
  * Whether a chart has room for a bar in place of the old one. A client does one thing at a time.
  * @param {HistoryChart} chart
@@ -132,10 +142,10 @@ function leastWidth({ key, value }) {
  * @param {Bar} bar
  */
 export function fits({ bars }, old, bar) {
-  const others = bars.filter((one) => one !== old);
-  const last = bar.end ?? bar.start + leastWidth(bar);
-  const isApart = (/** @type {Bar} */ one) =>
-    one.lane !== bar.lane || (one.end ?? Infinity) < bar.start || (bar.end ?? Infinity) < one.start;
+  const others = bars.filter((other) => other !== old);
+  const last = lastColumn(bar);
+  const isApart = (/** @type {Bar} */ other) =>
+    other.lane !== bar.lane || (other.end ?? Infinity) < bar.start || (bar.end ?? Infinity) < other.start;
   return (
     others.length < BARS_MAX && last - bar.start >= leastWidth(bar) && last <= COLUMNS_MAX && others.every(isApart)
   );
@@ -150,20 +160,19 @@ export function fits({ bars }, old, bar) {
  * @returns {Bar[]}
  */
 export function positions(chart, old, bar, grip) {
-  const all = Array.from({ length: chart.columns + 1 }, (_, column) => {
+  const candidates = Array.from({ length: chart.columns + 1 }, (_, column) => {
     if (grip === "end") return { ...bar, end: column === chart.columns ? null : column };
-    return {
-      ...bar,
-      start: column,
-      end: grip === "start" || bar.end === null ? bar.end : bar.end - bar.start + column,
-    };
+    if (grip === "start" || bar.end === null) return { ...bar, start: column };
+    return { ...bar, start: column, end: column + bar.end - bar.start };
   });
-  return all.filter((one) => (one.end ?? one.start + leastWidth(one)) < chart.columns && fits(chart, old, one));
+  return candidates.filter((candidate) => lastColumn(candidate) < chart.columns && fits(chart, old, candidate));
 }
 
 /** Return the column of the part that moves. @param {HistoryChart} chart @param {Bar} bar @param {Grip} grip */
 export function columnOf({ columns }, { start, end }, grip) {
-  return grip === "end" ? (end ?? columns) : grip === "start" || end === null ? start : (start + end) / 2;
+  if (grip === "end") return end ?? columns;
+  if (grip === "start" || end === null) return start;
+  return (start + end) / 2;
 }
 
 /**
@@ -174,8 +183,8 @@ export function columnOf({ columns }, { start, end }, grip) {
  * @param {Grip} grip
  */
 export function nearest(chart, old, bar, grip, column = columnOf(chart, bar, grip)) {
-  const distance = (/** @type {Bar} */ one) => Math.abs(columnOf(chart, one, grip) - column);
+  const distance = (/** @type {Bar} */ candidate) => Math.abs(columnOf(chart, candidate, grip) - column);
   return positions(chart, old, bar, grip)
-    .sort((one, other) => distance(one) - distance(other))
+    .sort((a, b) => distance(a) - distance(b))
     .at(0);
 }

@@ -18,13 +18,12 @@ const CACHED_MAX = 5000;
  */
 export async function check(text, initial = "") {
   if (!text.trim()) return { charts: [newChart()], problems: [], error: "" };
-  const answer = await fetchAnswer(`linearizability/check${initial ? `?${new URLSearchParams({ initial })}` : ""}`, {
-    method: "POST",
-    body: text,
-  });
+  const query = initial ? `?${new URLSearchParams({ initial })}` : "";
+  const answer = await fetchAnswer(`linearizability/check${query}`, { method: "POST", body: text });
   if (!answer.charts) return { charts: [], problems: [], error: answer.error?.sentence ?? t("history.no_answer") };
   const problem = (/** @type {any} */ { line, code, facts, count }) => {
-    const reason = `${t(`check.refused.${code}`, facts)}${count > 1 ? ` ${t("history.repeated", { count })}` : ""}`;
+    let reason = t(`check.refused.${code}`, facts);
+    if (count > 1) reason += ` ${t("history.repeated", { count })}`;
     return line > 1 || text.trim().includes("\n") ? t("history.in_line", { line, reason }) : reason;
   };
   return { charts: answer.charts.map(newChart), problems: answer.problems.map(problem), error: "" };

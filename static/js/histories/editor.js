@@ -3,7 +3,7 @@
  *
  * @import { Bar, HistoryChart, Grip } from "./chart.js"
  *
- * @typedef {object} Sheet what Undo restores
+ * @typedef {object} HistorySheet what Undo restores
  * @property {string} text
  * @property {string} initial the value that all keys begin with, as it was typed, or ""
  * @property {HistoryChart[]} charts none if the text can't be read
@@ -21,11 +21,11 @@ const UNDO_MAX = 200;
 const BLANK = newChart();
 
 export class Editor {
-  /** @type {Sheet} */
+  /** @type {HistorySheet} */
   sheet = { text: "", initial: "", charts: [], number: 0, problems: [], error: "" };
-  /** @type {Sheet[]} */
+  /** @type {HistorySheet[]} */
   past = [];
-  /** @type {Sheet[]} */
+  /** @type {HistorySheet[]} */
   future = [];
   /** @type {HistoryChart[]} */
   examples = [];
@@ -121,14 +121,12 @@ export class Editor {
     const { chart } = this;
     this.selected = bar;
     this.grip = grip;
-    this.alternatives =
-      bar && grip
-        ? positions(chart, bar, bar, grip).map((one) => ({
-            column: columnOf(chart, one, grip),
-            chart: replaced(chart, bar, one),
-          }))
-        : [];
-    void this.checker.request([chart, ...this.alternatives.map((one) => one.chart)]);
+    this.alternatives = [];
+    if (bar && grip) {
+      for (const movedBar of positions(chart, bar, bar, grip))
+        this.alternatives.push({ column: columnOf(chart, movedBar, grip), chart: replaced(chart, bar, movedBar) });
+    }
+    void this.checker.request([chart, ...this.alternatives.map((alternative) => alternative.chart)]);
     this.onChange();
   }
 
@@ -137,7 +135,7 @@ export class Editor {
    * @param {Bar | null} old
    * @param {Bar | null} bar
    * @param {Grip | null} [grip]
-   * @param {Sheet} [base] the sheet to change. All edits of the same one, as in a drag, are one step for Undo
+   * @param {HistorySheet} [base] the sheet to change. All edits of the same one, as in a drag, are one step for Undo
    */
   edit(old, bar, grip = null, base = this.sheet) {
     const charts = [...base.charts];
@@ -162,15 +160,13 @@ export class Editor {
   /** Add a bar after the last one of the client that's free first. */
   addBar() {
     const { chart } = this;
-    const last = (/** @type {number} */ lane) =>
+    const lastEnd = (/** @type {number} */ lane) =>
       Math.max(-1, ...chart.bars.filter((bar) => bar.lane === lane).map(({ end }) => end ?? Infinity));
-    const bars = chart.lanes
-      .map((_, lane) => newBar(chart, lane, last(lane) + 2))
-      .sort((one, other) => one.start - other.start);
-    this.#place(
-      null,
-      [...bars, newBar(chart, chart.lanes.length, 1)].find((bar) => fits(chart, null, bar)),
-    );
+    const candidates = chart.lanes.map((_, lane) => newBar(chart, lane, lastEnd(lane) + 2));
+    candidates.sort((a, b) => a.start - b.start);
+    const forNewClient = newBar(chart, chart.lanes.length, 1);
+    const firstThatFits = [...candidates, forNewClient].find((bar) => fits(chart, null, bar));
+    this.#place(null, firstThatFits);
   }
 
   undo() {
@@ -195,14 +191,14 @@ export class Editor {
     this.onChange();
   }
 
-  /** @param {Bar | null} old @param {Bar | undefined} bar */
+  /** Put a bar in the place of another. Without one, say that there's no room. @param {Bar | null} old @param {Bar | undefined} bar */
   #place(old, bar) {
     if (bar) return this.edit(old, bar);
     toast(t("history.no_room"));
     this.onChange();
   }
 
-  /** @param {Sheet[]} from @param {Sheet[]} to */
+  /** @param {HistorySheet[]} from @param {HistorySheet[]} to */
   #restore(from, to) {
     const sheet = from.pop();
     if (!sheet) return;
@@ -210,14 +206,14 @@ export class Editor {
     this.#show(sheet);
   }
 
-  /** @param {Sheet} sheet @param {Bar | null} [bar] @param {Grip | null} [grip] */
+  /** Show a sheet, as a new step for Undo. @param {HistorySheet} sheet @param {Bar | null} [bar] @param {Grip | null} [grip] */
   #commit(sheet, bar, grip) {
     if (this.sheet.text || this.sheet.charts.length) this.past = [...this.past, this.sheet].slice(-UNDO_MAX);
     this.future = [];
     this.#show(sheet, bar, grip);
   }
 
-  /** @param {Sheet} sheet @param {Bar | null} [bar] @param {Grip | null} [grip] */
+  /** @param {HistorySheet} sheet @param {Bar | null} [bar] @param {Grip | null} [grip] */
   #show(sheet, bar = null, grip = null) {
     this.sheet = sheet;
     this.checker.initial = sheet.initial;
@@ -226,7 +222,7 @@ export class Editor {
   }
 }
 
-/** @param {HistoryChart[]} charts @param {number} number @param {string} initial @returns {Sheet} */
+/** @param {HistoryChart[]} charts @param {number} number @param {string} initial @returns {HistorySheet} */
 function sheetOf(charts, number, initial) {
   return { text: textOf(charts), initial, charts, number, problems: [], error: "" };
 }

@@ -2,8 +2,8 @@
  * Draw and move bars with a mouse, a finger, or the keyboard.
  *
  * @import { Bar, HistoryChart, Grip } from "./chart.js"
- * @import { Editor, Sheet } from "./editor.js"
- * @typedef {{ x: number, y: number, sheet: Sheet, chart: HistoryChart, old: Bar | null, grip: Grip, lane: number,
+ * @import { Editor, HistorySheet } from "./editor.js"
+ * @typedef {{ x: number, y: number, sheet: HistorySheet, chart: HistoryChart, old: Bar | null, grip: Grip, lane: number,
  *   column: number }} Drag how it began
  */
 import { columnOf, NEW_WIDTH, nearest, newBar, positions } from "./chart.js";
@@ -15,15 +15,15 @@ const SLOP_PX = 5;
 export function startInput(editor, root) {
   /** @type {Drag | null} */
   let drag = null;
-  const barAt = (/** @type {Event} */ { target }) =>
-    editor.chart.bars[Number(/** @type {Element} */ (target).closest("[data-bar]")?.getAttribute("data-bar") ?? -1)] ??
-    null;
+  const barAt = (/** @type {Event} */ { target }) => {
+    const index = /** @type {Element} */ (target).closest("[data-bar]")?.getAttribute("data-bar");
+    return editor.chart.bars[Number(index ?? -1)] ?? null;
+  };
 
   /** @param {PointerEvent} event */
   function placeOf({ clientX, clientY }) {
-    const { left, top, width, height } = /** @type {Element} */ (
-      root.querySelector(".chart-line")
-    ).getBoundingClientRect();
+    const firstLane = /** @type {Element} */ (root.querySelector(".chart-line"));
+    const { left, top, width, height } = firstLane.getBoundingClientRect();
     return { column: ((clientX - left) / width) * editor.chart.columns, lane: Math.floor((clientY - top) / height) };
   }
 
@@ -46,7 +46,8 @@ export function startInput(editor, root) {
 
   root.addEventListener("pointermove", (event) => {
     if (!drag || !event.isPrimary) return;
-    if (drag.sheet === editor.sheet && Math.hypot(event.clientX - drag.x, event.clientY - drag.y) < SLOP_PX) return;
+    const hasEdited = drag.sheet !== editor.sheet;
+    if (!hasEdited && Math.hypot(event.clientX - drag.x, event.clientY - drag.y) < SLOP_PX) return;
     const { bar, grip } = dragged(drag, placeOf(event));
     if (bar && JSON.stringify(bar) !== JSON.stringify(editor.selected)) editor.edit(drag.old, bar, grip, drag.sheet);
   });
@@ -75,8 +76,8 @@ export function startInput(editor, root) {
   root.addEventListener("keydown", (event) => {
     if (event.key === "Escape") return cancel();
     const bar = barAt(event);
-    const action =
-      bar && editor.isEditable && !drag && !event.ctrlKey && !event.metaKey && actionOf(editor, bar, event);
+    if (!bar || !editor.isEditable || drag || event.ctrlKey || event.metaKey) return;
+    const action = actionOf(editor, bar, event);
     if (!action) return;
     event.preventDefault();
     if (bar !== editor.selected) editor.select(bar);
@@ -103,12 +104,11 @@ export function focusSelected(root) {
  */
 function dragged({ chart, old, grip, lane, column }, now) {
   if (old) {
-    const to = grip === "whole" ? Math.max(0, Math.min(chart.lanes.length, now.lane)) : old.lane;
-    return {
-      bar: nearest(chart, old, { ...old, lane: to }, grip, columnOf(chart, old, grip) + now.column - column),
-      grip,
-    };
+    const newLane = grip === "whole" ? Math.max(0, Math.min(chart.lanes.length, now.lane)) : old.lane;
+    const newColumn = columnOf(chart, old, grip) + now.column - column;
+    return { bar: nearest(chart, old, { ...old, lane: newLane }, grip, newColumn), grip };
   }
+  // A new bar grows from where the drag began.
   const side = now.column < column ? "start" : "end";
   const bar = newBar(chart, lane, Math.round(column) - (side === "start" ? NEW_WIDTH : 0));
   return { bar: nearest(chart, null, bar, side, now.column), grip: side };
@@ -123,16 +123,20 @@ function dragged({ chart, old, grip, lane, column }, now) {
  */
 function actionOf(editor, bar, { key, shiftKey, altKey }) {
   const { chart } = editor;
-  const grip = shiftKey ? "end" : altKey ? "start" : "whole";
+  /** @type {Grip} */
+  let grip = "whole";
+  if (shiftKey) grip = "end";
+  else if (altKey) grip = "start";
+
   const step = (/** @type {1 | -1} */ direction) => {
     const ahead = positions(chart, bar, bar, grip).filter(
-      (one) => direction * (columnOf(chart, one, grip) - columnOf(chart, bar, grip)) > 0,
+      (candidate) => direction * (columnOf(chart, candidate, grip) - columnOf(chart, bar, grip)) > 0,
     );
     const next = ahead.at(direction > 0 ? 0 : -1);
     if (next) editor.edit(bar, next, grip);
   };
   const isLastAlone =
-    chart.bars.every((one) => one === bar || one.lane < bar.lane) && bar.lane === chart.lanes.length - 1;
+    chart.bars.every((other) => other === bar || other.lane < bar.lane) && bar.lane === chart.lanes.length - 1;
   if (/^\d$/.test(key)) return () => editor.change({ value: key });
   return {
     arrowleft: () => step(-1),

@@ -44,7 +44,7 @@ function draw() {
   if (initialField.value !== editor.initial) initialField.value = editor.initial;
   button("undo").disabled = !editor.past.length;
   button("redo").disabled = !editor.future.length;
-  button("add-bar").hidden = button("add-chart").hidden = byId("history-keys").hidden = !editor.isEditable;
+  for (const id of ["add-bar", "add-chart", "history-keys"]) byId(id).hidden = !editor.isEditable;
   if (drawnId !== editor.chart.id) scrollToProof();
   drawnId = editor.chart.id;
   clearTimeout(addressTimer);

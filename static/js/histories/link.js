@@ -20,9 +20,8 @@ export async function writeLink({ text, initial, number, guessFirst }) {
   if (text.length <= PLAIN_MAX) {
     fields.set("text", text);
   } else {
-    const packed = await new Response(
-      new Blob([text]).stream().pipeThrough(new CompressionStream("gzip")),
-    ).arrayBuffer();
+    const stream = new Blob([text]).stream().pipeThrough(new CompressionStream("gzip"));
+    const packed = await new Response(stream).arrayBuffer();
     fields.set("gzip", toBase64(new Uint8Array(packed)));
   }
   return fields.toString();
@@ -52,9 +51,9 @@ export async function readLink(fragment) {
  */
 export async function readFile(file) {
   const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
-  const reader = (
-    first === 0x1f && second === 0x8b ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream()
-  ).getReader();
+  const isGzip = first === 0x1f && second === 0x8b;
+  const stream = isGzip ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream();
+  const reader = stream.getReader();
   const chunks = [];
   let size = 0;
   for (let read = await reader.read(); !read.done; read = await reader.read()) {

@@ -2,6 +2,9 @@
  * Draw a chart: the bars, and the checker's proof. Values look as they do on the stage. Marks get their place from the CSS
  * properties `--from` and `--to` (columns) and `--row`.
  *
+ * Below the clients' lanes, each key has a row for its single copy: what one node would store if the operations took
+ * effect in the order that the checker has found.
+ *
  * @import { Bar, HistoryChart, HistoryVerdict } from "./chart.js"
  * @import { Editor } from "./editor.js"
  */
@@ -28,22 +31,25 @@ export function timelines(editor) {
   palette.show(new Set(chart.bars.map(({ value }) => value).filter(Boolean)));
   const keys = keysOf(chart);
   const copies = keys.length > COPIES_MAX ? [] : keys;
-  const lines = chart.lanes.length + Number(isEditable);
+  // An editable chart has an extra lane for a new client.
+  const lines = isEditable ? chart.lanes.length + 1 : chart.lanes.length;
   const rows = lines + copies.length;
+  const copyCode = keys.length > 1 ? "history.copy_of" : "history.copy";
+  const copyRow = (/** @type {string} */ key) => {
+    const remark = verdict?.violated.includes(key) ? html`<p>${t("history.no_order")}</p>` : nothing;
+    return html`<div class="chart-copy">${remark}</div>`;
+  };
   return html`<div class="history-chart" ?data-editable=${isEditable} ?data-wide=${chart.columns > NARROW_COLUMNS}
     ?data-tall=${!isEditable && rows > TALL_ROWS} .style=${`--columns: ${chart.columns}`}>
     <div class="chart-names" aria-hidden="true">
       ${chart.lanes.map((client) => html`<p><b>${client}</b></p>`)}
       ${isEditable ? html`<p><b class="new">+</b></p>` : nothing}
-      ${copies.map((key) => html`<p class="chart-copy">${t(keys.length > 1 ? "history.copy_of" : "history.copy", { key: keyName(key) })}</p>`)}
+      ${copies.map((key) => html`<p class="chart-copy">${t(copyCode, { key: keyName(key) })}</p>`)}
     </div>
     <div class="chart-plot">
       ${chart.lanes.map(() => html`<div class="chart-line"></div>`)}
       ${isEditable ? html`<div class="chart-line new"><span>${t("history.add_client")}</span></div>` : nothing}
-      ${copies.map(
-        (key) =>
-          html`<div class="chart-copy">${verdict?.violated.includes(key) ? html`<p>${t("history.no_order")}</p>` : nothing}</div>`,
-      )}
+      ${copies.map(copyRow)}
       ${chart.bars.map((bar, index) => barButton(editor, verdict, bar, index))}
       <div class="chart-proof" aria-hidden="true">
         ${verdict ? [order(chart, verdict, copies, lines), arrows(chart, verdict, rows)] : nothing}
@@ -100,8 +106,8 @@ function barButton({ chart, selected, isEditable }, verdict, bar, index) {
   const { lane, start, end } = bar;
   const label = labelOf(chart, bar);
   const isProof = verdict?.word === "violated" && verdict.witness.includes(index);
-  const isFaded =
-    verdict?.word === "violated" ? !isProof : Boolean(verdict?.order.length && !verdict.order.includes(index));
+  const isLeftOutOfOrder = Boolean(verdict?.order.length && !verdict.order.includes(index));
+  const isFaded = verdict?.word === "violated" ? !isProof : isLeftOutOfOrder;
   const name = t(end === null ? "history.bar_open" : "history.bar", {
     label,
     client: chart.lanes[lane],
@@ -127,19 +133,17 @@ function barButton({ chart, selected, isEditable }, verdict, bar, index) {
 function order(chart, verdict, copies, firstRow) {
   const bars = verdict.order.map((index) => chart.bars[index]);
   const points = pointsOf(bars, chart.columns);
-  return bars.map((bar, place) => {
+  return bars.map((bar, index) => {
     const row = copies.length ? firstRow + copies.indexOf(bar.key) : bar.lane;
-    const until =
-      points[bars.findIndex((later, index) => index > place && later.key === bar.key && isWriting(later))] ??
-      chart.columns;
+    const nextWrite = bars.findIndex((other, i) => i > index && other.key === bar.key && isWriting(other));
+    const until = points[nextWrite] ?? chart.columns;
     const value = { append: `…${bar.value}`, maybe: "?" }[bar.kind] ?? bar.value;
+    const copy = html`<span class="chart-value" data-color=${colorIn(bar)}
+      .style=${at(row, points[index], until)}>${value}</span>`;
     return html`
-      ${
-        copies.length && isWriting(bar)
-          ? html`<span class="chart-value" data-color=${colorIn(bar)} .style=${at(row, points[place], until)}>${value}</span>`
-          : nothing
-      }
-      <i class="chart-point" data-color=${colorIn(bar)} .style=${`${at(bar.lane, points[place])}; --drop: ${row - bar.lane}`}></i>`;
+      ${copies.length && isWriting(bar) ? copy : nothing}
+      <i class="chart-point" data-color=${colorIn(bar)}
+        .style=${`${at(bar.lane, points[index])}; --drop: ${row - bar.lane}`}></i>`;
   });
 }
 
@@ -149,22 +153,32 @@ function order(chart, verdict, copies, firstRow) {
  * @param {number} columns
  */
 function pointsOf(bars, columns) {
-  const bounds = (/** @type {number} */ gap) => {
-    let [low, high] = [0, columns];
-    const lows = bars.map(({ start }) => (low = Math.max(low, start) + gap));
-    const highs = [...bars]
-      .reverse()
-      .map(({ end }) => (high = Math.min(high, end ?? columns) - gap))
-      .reverse();
-    return { lows, highs };
-  };
-  const [strict, roomy] = [bounds(0), bounds(GAP)];
-  return bars.map((_, place) =>
-    Math.max(strict.lows[place], Math.min(strict.highs[place], (roomy.lows[place] + roomy.highs[place]) / 2)),
-  );
+  const possible = boundsOf(bars, columns, 0);
+  const preferred = boundsOf(bars, columns, GAP);
+  return bars.map((_, i) => {
+    const middle = (preferred.earliest[i] + preferred.latest[i]) / 2;
+    return Math.max(possible.earliest[i], Math.min(possible.latest[i], middle));
+  });
 }
 
-/** @param {HistoryChart} chart @param {HistoryVerdict} verdict @param {number} rows */
+/**
+ * Return the earliest and the latest column for each bar's point, if it keeps a gap to its neighbors and its bar's ends.
+ * @param {Bar[]} bars @param {number} columns @param {number} gap
+ */
+function boundsOf(bars, columns, gap) {
+  /** @type {number[]} */
+  const earliest = [];
+  for (const { start } of bars) earliest.push(Math.max(earliest.at(-1) ?? 0, start) + gap);
+  /** @type {number[]} */
+  const latest = [];
+  for (const { end } of bars.toReversed()) latest.unshift(Math.min(latest[0] ?? columns, end ?? columns) - gap);
+  return { earliest, latest };
+}
+
+/**
+ * Draw a violation's arrows, each from the end of one bar to the start of a later one.
+ * @param {HistoryChart} chart @param {HistoryVerdict} verdict @param {number} rows
+ */
 function arrows({ bars, columns }, verdict, rows) {
   const pairs = verdict.arrows.map((pair) => pair.map((index) => bars[index]));
   const x = (/** @type {number | null} */ column) => `${(100 * Number(column)) / columns}%`;
@@ -193,9 +207,9 @@ function arrows({ bars, columns }, verdict, rows) {
 /** Show below the selected bar which verdict each of its positions gets. @param {Editor} editor */
 function strip({ chart, selected, grip, alternatives, checker }) {
   if (!selected || !grip) return nothing;
-  const cell = (/** @type {{ column: number, chart: HistoryChart }} */ one) =>
-    html`<i class="chart-strip" data-word=${checker.verdict(one.chart)?.word ?? ""}
-      .style=${at(selected.lane, one.column - 0.5, one.column + 0.5)}></i>`;
+  const cell = (/** @type {{ column: number, chart: HistoryChart }} */ alternative) =>
+    html`<i class="chart-strip" data-word=${checker.verdict(alternative.chart)?.word ?? ""}
+      .style=${at(selected.lane, alternative.column - 0.5, alternative.column + 0.5)}></i>`;
   return html`${alternatives.map(cell)}<i class="chart-here"
     .style=${at(selected.lane, columnOf(chart, selected, grip))}></i>`;
 }

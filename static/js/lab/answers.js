@@ -2,16 +2,19 @@
  * What Python says about a learner's code. That code can forge it, and so can the author of an exercise or a link. So
  * this copies only the known fields, with their types and sizes. engine/lab explains them.
  *
+ * A reader takes untrusted JSON, and returns a checked copy or throws an error. `record`, `list`, `nullOr`, and `oneOf`
+ * build larger readers from smaller ones.
+ *
  * @import { Facts } from "../lib/words.js"
  *
- * @typedef {{ code: string, facts: Facts }} Sentence
- * @typedef {ReturnType<typeof readReport>} Report
- * @typedef {ReturnType<typeof readRecording>} Recording
- * @typedef {Recording["moments"][number]} Moment
+ * @typedef {{ code: string, facts: Facts }} LabSentence
+ * @typedef {ReturnType<typeof readReport>} LabReport
+ * @typedef {ReturnType<typeof readRecording>} LabRecording
+ * @typedef {LabRecording["moments"][number]} Moment
  * @typedef {Moment["actors"][number]} ActorView
  * @typedef {ReturnType<typeof label>} Label
  * @typedef {ReturnType<typeof readCharts>[number]} Chart
- * @typedef {Chart["rows"][number]} Row
+ * @typedef {Chart["rows"][number]} ChartRow
  */
 /** @template T @typedef {(value: any) => T} Reader */
 import { html } from "lit";
@@ -20,6 +23,7 @@ import { hasText, t, textOr, variantOf, withClientNames } from "../lib/words.js"
 const TEXT_MAX = 1000;
 const SOURCE_MAX = 100_000;
 const ACTORS_MAX = 9;
+const FACTS_MAX = 20;
 
 /** @returns {never} */
 function refuse() {
@@ -42,27 +46,33 @@ const id = (value) => (/^[A-Za-z]\d{0,5}$/.test(text(value)) ? value : refuse())
 const oneOf = (words) => (value) => (words.includes(value) ? value : refuse());
 /** @template T @param {Reader<T>} read @returns {Reader<T | null>} */
 const nullOr = (read) => (value) => (value === null ? null : read(value));
-/** @template T @param {Reader<T>} read @param {number} most @returns {Reader<T[]>} */
-const list = (read, most) => (value) => (Array.isArray(value) && value.length <= most ? value.map(read) : refuse());
+/** @template T @param {Reader<T>} read @param {number} lengthMax @returns {Reader<T[]>} */
+const list = (read, lengthMax) => (value) =>
+  Array.isArray(value) && value.length <= lengthMax ? value.map(read) : refuse();
 
 /**
+ * Return the reader of an object with these fields. Any others are dropped.
  * @template {Record<string, Reader<unknown>>} Fields @param {Fields} fields
  * @returns {Reader<{ [Name in keyof Fields]: ReturnType<Fields[Name]> }>}
  */
 const record = (fields) => (value) =>
   /** @type {any} */ (Object.fromEntries(Object.entries(fields).map(([name, read]) => [name, read(value?.[name])])));
 
-const SENTENCE = {
-  code: (/** @type {any} */ code) => (/^(exercise|check)\./.test(text(code)) && hasText(code) ? text(code) : refuse()),
-  /** @type {Reader<Facts>} */
-  facts: (value) =>
-    Object.fromEntries(
-      Object.entries(value ?? refuse())
-        .slice(0, 20)
-        .map(([name, fact]) => [name, typeof fact === "number" ? fact : text(fact)]),
-    ),
-};
-const said = record(SENTENCE);
+/** The code of one of the lab's or the checker's texts. @type {Reader<string>} */
+function sentenceCode(value) {
+  const code = text(value);
+  return /^(exercise|check)\./.test(code) && hasText(value) ? code : refuse();
+}
+
+/** The numbers and texts for a sentence's placeholders. @type {Reader<Facts>} */
+function sentenceFacts(value) {
+  const entries = Object.entries(value ?? refuse()).slice(0, FACTS_MAX);
+  return Object.fromEntries(entries.map(([name, fact]) => [name, typeof fact === "number" ? fact : text(fact)]));
+}
+
+const SENTENCE = { code: sentenceCode, facts: sentenceFacts };
+const readSentence = record(SENTENCE);
+/** Some of the learner's data. value: a client's value in it, such as "plum", or ""; rest: everything else. */
 const label = record({ value: text, rest: text });
 
 /** The fields of the engine's entities that the stage needs. */
@@ -77,12 +87,13 @@ const ENTITIES = {
     fate: oneOf(["in_flight", "held", "delivered", "lost"]),
   }),
 };
-const changeOf = record({ at_us: number, kind: oneOf(["node", "link", "message"]), id: text });
+const changeHeader = record({ at_us: number, kind: oneOf(["node", "link", "message"]), id: text });
 
-/** @param {any} value */
+/** Read a change of an entity, whose kind decides which fields it has. @param {any} value */
 function change(value) {
-  const known = changeOf(value);
-  return { ...known, fields: known.kind === "link" && !value.fields ? null : ENTITIES[known.kind](value.fields) };
+  const header = changeHeader(value);
+  const isRestoredLink = header.kind === "link" && !value.fields;
+  return { ...header, fields: isRestoredLink ? null : ENTITIES[header.kind](value.fields) };
 }
 
 const actor = record({
@@ -102,7 +113,7 @@ const moment = record({
   at_us: number,
   actor: text,
   line: number,
-  sentences: list(said, 40),
+  sentences: list(readSentence, 40),
   actors: list(actor, 2 * ACTORS_MAX),
 });
 
@@ -134,28 +145,28 @@ const cell = record({
 });
 
 const row = record({
-  text: said,
-  detail: nullOr(said),
+  text: readSentence,
+  detail: nullOr(readSentence),
   replies: list(record({ node: id, label: nullOr(label), decides: flag }), 8),
   caller: (value) => (value === "" ? "" : id(value)),
-  end: nullOr(record({ text: said, word: oneOf(["ok", "wrong", "unknown"]) })),
+  end: nullOr(record({ text: readSentence, word: oneOf(["ok", "wrong", "unknown"]) })),
   is_key: flag,
   sent_in: number,
   target: text,
   lines: list(number, 200),
   cells: list(cell, 4 * ACTORS_MAX),
-  details: list(said, 40),
+  details: list(readSentence, 40),
 });
 
 /** Return a checked copy of a failing run's chart and those of runs that pass, or throw an error with a sentence. */
 export const readCharts = list(
   record({
-    name: said,
+    name: readSentence,
     passes: flag,
-    title: said,
-    why: list(said, 3),
-    origin: nullOr(said),
-    marks: list(record({ line: number, row: number, note: said }), 3),
+    title: readSentence,
+    why: list(readSentence, 3),
+    origin: nullOr(readSentence),
+    marks: list(record({ line: number, row: number, note: readSentence }), 3),
     nodes: list(id, ACTORS_MAX),
     rows: list(row, 60),
   }),
@@ -165,11 +176,14 @@ export const readCharts = list(
 /** Return a checked copy of a report, or throw an error with a sentence. */
 export const readReport = record({
   checks: list(record({ name: text, is_long: flag }), 20),
-  results: list(record({ word: oneOf(["ok", "violated", "unknown"]), outcome: said, bounds: list(said, 10) }), 20),
+  results: list(
+    record({ word: oneOf(["ok", "violated", "unknown"]), outcome: readSentence, bounds: list(readSentence, 10) }),
+    20,
+  ),
   percent: number,
-  problem: nullOr(said),
+  problem: nullOr(readSentence),
   line: number,
-  hints: list(said, 5),
+  hints: list(readSentence, 5),
   costs,
   best: costs,
   charts: readCharts,
@@ -202,24 +216,28 @@ const WITH_TERMS = ["method", "fault", "kinds", "groups"];
 /** Translate the operations and faults in a text. @param {string} text */
 export const withTerms = (text) => text.replace(/[a-z]+/g, (word) => textOr(`exercise.word.${word}`, word));
 
-/** Return the text of a sentence: one of the lab's, or one of the checker's, `check.<code>`. @param {Sentence} one */
+/** Return the text of a sentence: one of the lab's, or one of the checker's, `check.<code>`. @param {LabSentence} sentence */
 export function sentence({ code, facts }) {
-  const known = { ...facts };
-  if ("text" in facts) known.text = quoted(String(facts.text));
-  for (const name of WITH_TERMS) if (name in facts) known[name] = withTerms(String(facts[name]));
+  const translatedFacts = { ...facts };
+  if ("text" in facts) translatedFacts.text = quoted(String(facts.text));
+  for (const name of WITH_TERMS) if (name in facts) translatedFacts[name] = withTerms(String(facts[name]));
   // Variants are named after the English words.
-  return t(variantOf(code, facts), withClientNames(known));
+  return t(variantOf(code, facts), withClientNames(translatedFacts));
 }
 
-/** Return a text or a sentence for a template, with what's between backticks as code. @param {string | Sentence} one */
-export function withCode(one) {
-  const parts = (typeof one === "string" ? one : sentence(one)).split("`");
+/** Return a text or a sentence for a template, with what's between backticks as code. @param {string | LabSentence} textOrSentence */
+export function withCode(textOrSentence) {
+  const parts = (typeof textOrSentence === "string" ? textOrSentence : sentence(textOrSentence)).split("`");
   return parts.map((part, i) => (i % 2 ? html`<code>${part}</code>` : part));
 }
 
-/** Return a sentence with its data in the font of code. @param {Sentence} one */
+/** Return a sentence with its data in the font of code. @param {LabSentence} sentence */
 export function withData({ code, facts }) {
-  const names = code === "exercise.step.invoke" ? [] : ["payload", "disk"].filter((name) => name in facts);
-  const marked = Object.fromEntries(names.map((name) => [name, `\`${String(facts[name]).replaceAll("`", "'")}\``]));
-  return withCode({ code, facts: { ...facts, ...marked } });
+  if (code === "exercise.step.invoke") return withCode({ code, facts });
+  const markedFacts = { ...facts };
+  for (const name of ["payload", "disk"]) {
+    // A backtick in the data would end the code too early.
+    if (name in facts) markedFacts[name] = `\`${String(facts[name]).replaceAll("`", "'")}\``;
+  }
+  return withCode({ code, facts: markedFacts });
 }

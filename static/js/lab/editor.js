@@ -36,42 +36,46 @@ class Aside extends cm.WidgetType {
 }
 
 /** The marks end with the first edit, because their lines may then mean something else. */
-const marks = cm.StateField.define({
+const marksField = cm.StateField.define({
   create: () => cm.Decoration.none,
-  update(shown, { docChanged, effects, newDoc }) {
-    const effect = effects.find((one) => one.is(setMarks));
-    return effect ? decorate(effect.value, newDoc) : docChanged ? cm.Decoration.none : shown;
+  update(decorations, { docChanged, effects, newDoc }) {
+    const newMarks = effects.find((effect) => effect.is(setMarks))?.value;
+    if (newMarks) return decorate(newMarks, newDoc);
+    return docChanged ? cm.Decoration.none : decorations;
   },
   provide: (field) => cm.EditorView.decorations.from(field),
 });
 
-/** @param {LineMark[]} all @param {cm.Text} text */
-function decorate(all, text) {
-  const lines = [...new Set(all.map(({ line }) => line))].flatMap((line) => {
-    const here = all.filter((mark) => mark.line === line);
+/** Give each marked line its classes and labels, and put the notes of a blamed one below it. @param {LineMark[]} marks @param {cm.Text} text */
+function decorate(marks, text) {
+  const markedLines = new Set(marks.map(({ line }) => line));
+  const decorations = [...markedLines].flatMap((line) => {
+    const lineMarks = marks.filter((mark) => mark.line === line);
     const attributes = {
-      class: here.map(({ kind }) => `is-${kind}`).join(" "),
-      "data-actors": [...new Set(here.map(({ actor }) => actor))].join(" ").trim(),
-      "data-note": here.find(({ kind, note }) => note && kind !== "blamed")?.note ?? "",
+      class: lineMarks.map(({ kind }) => `is-${kind}`).join(" "),
+      "data-actors": [...new Set(lineMarks.map(({ actor }) => actor))].join(" ").trim(),
+      "data-note": lineMarks.find(({ kind, note }) => note && kind !== "blamed")?.note ?? "",
     };
     const { from, to } = text.line(line);
-    const notes = here
+    const notes = lineMarks
       .filter(({ kind }) => kind === "blamed")
       .map(({ note }) => new Aside("note", () => html`<p>${withCode(note)}</p>`))
       .map((widget) => cm.Decoration.widget({ widget, block: true, side: 1 }).range(to));
     return [cm.Decoration.line({ attributes }).range(from), ...notes];
   });
-  return cm.Decoration.set(lines, true);
+  return cm.Decoration.set(decorations, true);
 }
 
 /** The end of the folded lines at the top, or 0. The cursor, an edit, or a mark in these lines unfolds them. */
-const fold = cm.StateField.define({
+const foldField = cm.StateField.define({
   create: () => 0,
-  update(before, { changes, effects, newDoc, selection }) {
-    const end = effects.find((one) => one.is(foldUntil))?.value ?? before;
-    const marked = effects.find((one) => one.is(setMarks))?.value ?? [];
-    const places = [selection?.main.from ?? Infinity, ...marked.map(({ line }) => newDoc.line(line).from)];
-    return changes.touchesRange(0, end + 1) || Math.min(...places) <= end ? 0 : end;
+  update(previousEnd, { changes, effects, newDoc, selection }) {
+    const end = effects.find((effect) => effect.is(foldUntil))?.value ?? previousEnd;
+    const newMarks = effects.find((effect) => effect.is(setMarks))?.value ?? [];
+    const hasCursor = selection && selection.main.from <= end;
+    const hasEdit = changes.touchesRange(0, end + 1);
+    const hasMark = newMarks.some(({ line }) => newDoc.line(line).from <= end);
+    return hasCursor || hasEdit || hasMark ? 0 : end;
   },
   provide: (field) => cm.EditorView.decorations.from(field, folded),
 });
@@ -82,13 +86,14 @@ const UNFOLD = new Aside(
     html`<button type="button" @click=${() => view.dispatch({ effects: foldUntil.of(0) })}>${t("exercise.unfold")}</button>`,
 );
 
-/** @param {number} end */
+/** Replace the text up to a position with the button that unfolds it. @param {number} end 0: fold nothing */
 function folded(end) {
   return cm.Decoration.set(end ? cm.Decoration.replace({ widget: UNFOLD, block: true }).range(0, end) : []);
 }
 
 /**
- * Left to itself, Chromium would add style attributes here, which the security policy forbids.
+ * Replace the selected text with what was typed, and return whether this has handled the event. Otherwise, Chromium
+ * would add style attributes here, which the security policy forbids.
  * @param {InputEvent} event @param {cm.EditorView} view
  */
 function typeOverSelection({ inputType, data }, view) {
@@ -104,12 +109,20 @@ function typeOverSelection({ inputType, data }, view) {
  */
 function scrollToLines(view, { from, to }, { y }) {
   if (y !== "center" && y !== "start") return false;
-  const [box, height] = [view.scrollDOM, view.defaultLineHeight];
-  const [{ top }, { bottom }] = [view.lineBlockAt(from), view.lineBlockAt(to)];
-  if (y === "start") box.scrollTop = top - height;
-  else box.scrollTop = Math.min(Math.max(box.scrollTop, bottom + 3 * height - box.clientHeight), top - 2 * height);
+  const scroller = view.scrollDOM;
+  const lineHeight = view.defaultLineHeight;
+  const { top } = view.lineBlockAt(from);
+  const { bottom } = view.lineBlockAt(to);
+  if (y === "start") {
+    scroller.scrollTop = top - lineHeight;
+  } else {
+    // Move as little as possible, and keep a few lines of context. If not all lines fit, the first one wins.
+    const toShowLast = bottom + 3 * lineHeight - scroller.clientHeight;
+    const toShowFirst = top - 2 * lineHeight;
+    scroller.scrollTop = Math.min(Math.max(scroller.scrollTop, toShowLast), toShowFirst);
+  }
   // The row that unfolds shouldn't be cut in half.
-  if (box.scrollTop < 2 * height) box.scrollTop = 0;
+  if (scroller.scrollTop < 2 * lineHeight) scroller.scrollTop = 0;
   return true;
 }
 
@@ -142,8 +155,8 @@ export class CodeEditor {
       cm.EditorView.updateListener.of(({ docChanged }) => docChanged && onEdit()),
       cm.EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
       cm.EditorView.scrollHandler.of(scrollToLines),
-      marks,
-      fold,
+      marksField,
+      foldField,
     ];
   }
 
@@ -169,17 +182,21 @@ export class CodeEditor {
 
   /** Make room for a failure's lines: fold the imports and the messages, unless the learner is working on them. */
   fold() {
-    const [end, { head }] = [this.code.search(FIRST_TO_EDIT) - 1, this.view.state.selection.main];
-    if (end > 0 && (head === 0 || head > end)) this.view.dispatch({ effects: foldUntil.of(end) });
+    const end = this.code.search(FIRST_TO_EDIT) - 1;
+    const cursor = this.view.state.selection.main.head;
+    const isCursorInside = cursor > 0 && cursor <= end;
+    if (end > 0 && !isCursorInside) this.view.dispatch({ effects: foldUntil.of(end) });
   }
 
-  /** Show only these marks, and scroll to those of the same kind as the first. @param {LineMark[]} all */
-  mark(all) {
+  /** Show only these marks, and scroll to those of the same kind as the first. @param {LineMark[]} marks */
+  mark(marks) {
     const text = this.view.state.doc;
-    const valid = all.filter(({ line }) => Number.isInteger(line) && line >= 1 && line <= text.lines);
-    const places = valid.filter(({ kind }) => kind === valid[0]?.kind).map(({ line }) => text.line(line).from);
-    const range = cm.EditorSelection.range(Math.min(...places), Math.max(...places));
-    const scroll = places.length ? [cm.EditorView.scrollIntoView(range, { y: "center" })] : [];
-    this.view.dispatch({ effects: [setMarks.of(valid), ...scroll] });
+    const validMarks = marks.filter(({ line }) => Number.isInteger(line) && line >= 1 && line <= text.lines);
+    const positions = validMarks
+      .filter(({ kind }) => kind === validMarks[0]?.kind)
+      .map(({ line }) => text.line(line).from);
+    const range = cm.EditorSelection.range(Math.min(...positions), Math.max(...positions));
+    const scroll = positions.length ? [cm.EditorView.scrollIntoView(range, { y: "center" })] : [];
+    this.view.dispatch({ effects: [setMarks.of(validMarks), ...scroll] });
   }
 }

@@ -2,6 +2,10 @@
  * The lab's page (templates/lab/lab.html): connects its buttons, its dialogs, and its address to the workbench. All
  * exercises share one page, so that Python only loads once.
  *
+ * An exercise of the course has a name, and its address is lab/NAME. A teacher's own has none: its file is in the
+ * address's fragment. So is shared work, which is someone's code and its run.
+ *
+ * @import { Work } from "./sharing.js"
  * @import { Exercise } from "./task.js"
  */
 
@@ -24,48 +28,59 @@ const boot = startReadingPage();
 keepSamples();
 useQuoted(boot.quoted);
 /** @type {Exercise[]} */
-const course = boot.course.map((/** @type {Exercise} */ one) => ({
-  ...one,
-  key: one.name,
+const course = boot.course.map((/** @type {Exercise} */ exercise) => ({
+  ...exercise,
+  key: exercise.name,
   fragment: "",
 }));
 await openAssignment();
 const bench = new Workbench(course);
 /** The exercise that the page was opened with. */
 let firstKey = "";
-await follow(true);
+await openAddress(true);
 startButtons();
 startMenu();
 startSharing();
 // This event also comes when only the fragment changes.
-addEventListener("popstate", () => follow());
+addEventListener("popstate", () => openAddress());
 for (const event of ["storage", "pageshow"]) addEventListener(event, () => bench.catchUp());
 addEventListener("beforeunload", (event) => unsaved.size && event.preventDefault());
 
 /** Open what the address names, or else the first exercise that the learner hasn't solved. */
-async function follow(isFirst = false) {
+async function openAddress(isFirst = false) {
   const { href, hash } = location;
-  const named = course.find(({ name }) => currentPath() === `lab/${name}`);
+  const fromPath = course.find(({ name }) => currentPath() === `lab/${name}`);
   const link = await unpack(hash).catch(() => toast(t("exercise.bad_link")));
-  const linked = link?.file ? await exerciseIn(link.file) : null;
-  if (href !== location.href) return follow(isFirst);
-  const unsolved = course.find(({ key }) => new SavedCode(key).passed === null);
-  const exercise = linked ?? named ?? unsolved ?? /** @type {Exercise} */ (course[0]);
-  if (isFirst) firstKey = (named ?? linked)?.key ?? "";
-  const url = new URL(linked || named ? href : urlOf(`lab/${exercise.name}`) + location.search + hash);
+  const fromLink = link?.file ? await exerciseIn(link.file) : null;
+  // The address may have changed while the link was unpacked.
+  if (href !== location.href) return openAddress(isFirst);
+
+  const requested = fromLink ?? fromPath;
+  const exercise = requested ?? firstUnsolved();
+  if (isFirst) firstKey = (fromPath ?? fromLink)?.key ?? "";
+
+  const url = new URL(requested ? href : urlOf(`lab/${exercise.name}`) + location.search + hash);
   if (!link) url.hash = "";
   // Otherwise, a reload would make this exercise the assigned one.
   if (exercise.key !== firstKey) url.searchParams.delete("assignment");
   history.replaceState(null, "", url);
+
+  const work = link?.work ?? null;
   const isOpen = !isFirst && exercise.file === bench.exercise.file && exercise.key === bench.exercise.key;
-  if (!isOpen || link?.work || bench.isShared) void bench.open(isOpen ? bench.exercise : exercise, link?.work ?? null);
+  if (!isOpen) void bench.open(exercise, work);
+  else if (work || bench.isShared) void bench.open(bench.exercise, work);
 }
 
-/** @param {string} path @param {string} [fragment] */
-function go(path, fragment = "") {
+/** Return the first exercise that the learner hasn't solved, or else the very first. */
+function firstUnsolved() {
+  return course.find(({ key }) => new SavedCode(key).passed === null) ?? course[0];
+}
+
+/** Go to another address of the lab without loading the page again. @param {string} path @param {string} [fragment] */
+function navigate(path, fragment = "") {
   const url = urlOf(path) + fragment;
   if (url !== location.href) history.pushState(null, "", url);
-  return follow();
+  return openAddress();
 }
 
 function startButtons() {
@@ -88,7 +103,7 @@ function startButtons() {
     const name = /** @type {Element} */ (event.target).closest("[data-exercise]")?.getAttribute("data-exercise");
     if (!name || event.shiftKey || hasModifier(/** @type {any} */ (event))) return;
     event.preventDefault();
-    await go(`lab/${name}`);
+    await navigate(`lab/${name}`);
     byId("exercise-title").focus();
   });
   // A teacher's exercise is in the fragment, so it has to come along into another language.
@@ -96,7 +111,8 @@ function startButtons() {
     link.addEventListener("click", () => (link.hash = location.hash));
   addEventListener("keydown", (event) => {
     if (event.key === "Escape") byId("api").hidePopover();
-    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || !byId("code").matches(":focus-within")) return;
+    const isCheckShortcut = event.key === "Enter" && (event.ctrlKey || event.metaKey);
+    if (!isCheckShortcut || !byId("code").matches(":focus-within")) return;
     event.preventDefault();
     start("check");
   });
@@ -107,31 +123,36 @@ function startMenu() {
   onClick("start-over", () => bench.replace(bench.exercise.start));
   startDialog("solution-dialog", "solution");
   onClick("use-solution", () => bench.replace(bench.exercise.solution));
-  startDialog("earlier-dialog", "earlier", () => {
-    const { earlier, passed } = bench.saved;
-    const versions = [...new Set(passed === null ? earlier : [passed, ...earlier])].map(
-      (code) => html`<li><pre tabindex="0" dir="ltr">${code}</pre><button class="button" type="button" data-close
-        @click=${() => bench.replace(code)}>${t(code === passed ? "exercise.restore_passed" : "exercise.restore")}</button></li>`,
-    );
-    show(versions.length ? versions : html`<li>${t("exercise.no_earlier")}</li>`, byId("versions"));
-  });
+  startDialog("earlier-dialog", "earlier", listEarlierVersions);
   onClick("download", () => {
     const { name } = bench.exercise;
     download(fileOf(name, bench.editor.code), `${name.replaceAll("-", "_") || "protocol"}.py`);
   });
   startPicker("upload", "file", (code) => bench.replace(code));
-  startPicker("open-exercise", "exercise-file", async (file) => go("lab", await pack(file, null)));
+  startPicker("open-exercise", "exercise-file", async (file) => navigate("lab", await pack(file, null)));
   byId("open-exercise").hidden = isAssigned();
 }
 
-/** @param {string} button @param {string} input @param {(code: string) => unknown} use */
-function startPicker(button, input, use) {
-  const picker = byId(input, HTMLInputElement);
-  onClick(button, () => picker.click());
+/** List the code that has passed and the code that was replaced, each with a button that restores it. */
+function listEarlierVersions() {
+  const { earlier, passed } = bench.saved;
+  const versions = new Set(passed === null ? earlier : [passed, ...earlier]);
+  const items = [...versions].map((code) => {
+    const label = t(code === passed ? "exercise.restore_passed" : "exercise.restore");
+    return html`<li><pre tabindex="0" dir="ltr">${code}</pre><buttonId class="button" type="button" data-close
+      @click=${() => bench.replace(code)}>${label}</buttonId></li>`;
+  });
+  show(items.length ? items : html`<li>${t("exercise.no_earlier")}</li>`, byId("versions"));
+}
+
+/** Let a button open a file picker, and pass on the file's text. @param {string} buttonId @param {string} inputId @param {(code: string) => unknown} onText */
+function startPicker(buttonId, inputId, onText) {
+  const picker = byId(inputId, HTMLInputElement);
+  onClick(buttonId, () => picker.click());
   picker.addEventListener("change", async () => {
     const file = picker.files?.[0];
     try {
-      if (file) await use(await sourceIn(file));
+      if (file) await onText(await sourceIn(file));
     } catch {
       toast(t("exercise.bad_file"));
     }
@@ -141,29 +162,40 @@ function startPicker(button, input, use) {
 }
 
 function startSharing() {
-  const [field, withCode] = [byId("share-link", HTMLInputElement), byId("share-code", HTMLInputElement)];
-  const fill = async () => {
-    const { file, name, solution } = bench.exercise;
-    const work = withCode.checked ? bench.work : null;
-    const what = [
-      name ? "" : t(solution ? "exercise.share_solution" : "exercise.share_exercise"),
-      work ? t(work.recording || work.charts.length ? "exercise.share_run" : "exercise.share_code") : "",
-      t("exercise.share_private"),
-    ];
-    field.value = "";
-    setText(byId("share-what"), what.filter(Boolean).join(" "));
-    try {
-      const fragment = await pack(name ? "" : file, work);
-      if (withCode.checked === Boolean(work)) field.value = sharedUrlOf(name ? `lab/${name}` : "lab") + fragment;
-    } catch {
-      setText(byId("share-what"), t("exercise.too_long"));
-    }
-  };
+  const includeCode = byId("share-code", HTMLInputElement);
   startDialog("share-dialog", "share", () => {
-    // A teacher who has tried their own exercise has the answer in the editor.
-    withCode.checked = byId("share-choice").hidden = bench.exercise.name !== "";
-    void fill();
+    // A teacher who has tried their own exercise has the answer in the editor, so they get a choice.
+    const isFromCourse = bench.exercise.name !== "";
+    includeCode.checked = isFromCourse;
+    byId("share-choice").hidden = isFromCourse;
+    void showShareLink();
   });
-  withCode.addEventListener("change", fill);
+  includeCode.addEventListener("change", showShareLink);
   onClick("share-copy", () => copy(byId("share-copy", HTMLButtonElement)));
+}
+
+/** Fill the dialog with the link and what it contains, or say that it would be too long. */
+async function showShareLink() {
+  const field = byId("share-link", HTMLInputElement);
+  const includeCode = byId("share-code", HTMLInputElement);
+  const { file, name } = bench.exercise;
+  const work = includeCode.checked ? bench.work : null;
+  field.value = "";
+  setText(byId("share-what"), describeLink(bench.exercise, work));
+  try {
+    const fragment = await pack(name ? "" : file, work);
+    const isStillWanted = includeCode.checked === (work !== null);
+    if (isStillWanted) field.value = sharedUrlOf(name ? `lab/${name}` : "lab") + fragment;
+  } catch {
+    setText(byId("share-what"), t("exercise.too_long"));
+  }
+}
+
+/** Say what a link contains. @param {Exercise} exercise @param {Work | null} work */
+function describeLink({ name, solution }, work) {
+  const sentences = [];
+  if (!name) sentences.push(t(solution ? "exercise.share_solution" : "exercise.share_exercise"));
+  if (work) sentences.push(t(work.recording || work.charts.length ? "exercise.share_run" : "exercise.share_code"));
+  sentences.push(t("exercise.share_private"));
+  return sentences.join(" ");
 }

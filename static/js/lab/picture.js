@@ -2,41 +2,58 @@
  * The stage's picture of a learner's protocol. The stage knows nothing about its versions or quorums, so nodes, messages,
  * and cards only say what the code has stored, sent, and returned.
  *
+ * A moment is one step of a recording, with a view of each actor: a node or a client. A label is some of the learner's
+ * data, split into a client's `value` in it, such as "plum", and the `rest`.
+ *
  * @import { ClientCard, Operation, Picture, Trail } from "../model/picture_types.js"
  * @import { Value } from "../model/values.js"
- * @import { ActorView, Label, Moment, Recording } from "./answers.js"
+ * @import { ActorView, Label, Moment, LabRecording } from "./answers.js"
  */
 import { listed, t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
 import { VALUES } from "../model/values.js";
 
 /** What the engine's entities have by default. A recording leaves that out. */
-const USUAL = {
+const DEFAULTS = {
   cluster: { strategy: "", datacenters: [] },
   node: { slow: 1, skew_us: 0, role: null, term: null },
   link: { loss: 0, duplicate: 0, reorder: 0 },
   message: { operation: null },
 };
 
+/** The most letters that fit into a socket, which is where a node's reply lands on a client's card. */
 const SOCKET_LETTERS = 8;
 
-/** @param {Recording} recording */
+/** Turn a recording into a timeline like the engine's. Unknown nodes and messages are left out. @param {LabRecording} recording */
 export function timelineOf({ nodes, clients, changes, messages }) {
   const timeline = new Timeline();
   const add = (/** @type {object} */ change) => timeline.add(/** @type {any} */ (change));
-  add({ at_us: 0, kind: "cluster", id: "cluster", fields: { ...USUAL.cluster, nodes: nodes.length, n: nodes.length } });
+  add({
+    at_us: 0,
+    kind: "cluster",
+    id: "cluster",
+    fields: { ...DEFAULTS.cluster, nodes: nodes.length, n: nodes.length },
+  });
   for (const [place, id] of clients.entries()) add({ at_us: 0, kind: "client", id, fields: { place, skew_us: 0 } });
-  const names = new Map(messages.map(({ id, name }) => [id, name]));
+
+  // A request has the name of its class, and a reply has "".
+  const messageNames = new Map(messages.map(({ id, name }) => [id, name]));
   for (const { kind, id, at_us, fields } of changes) {
-    const name = names.get(id);
-    const own = kind === "message" ? { type: name || "reply", role: name ? "request" : "reply" } : {};
-    if (kind === "link" || (kind === "node" ? nodes.includes(id) : name !== undefined))
-      add({ kind, id, at_us, fields: fields && { ...USUAL[kind], ...fields, ...own } });
+    if (kind === "node" && !nodes.includes(id)) continue;
+    if (kind === "message" && !messageNames.has(id)) continue;
+    const typeFields = kind === "message" ? typeAndRole(messageNames.get(id)) : {};
+    add({ kind, id, at_us, fields: fields && { ...DEFAULTS[kind], ...fields, ...typeFields } });
   }
   return timeline;
 }
 
-/** @param {Label} label @param {string} [name] what to say before it @returns {Value} */
+/** @param {string} [name] of a message. A reply has none */
+const typeAndRole = (name) => (name ? { type: name, role: "request" } : { type: "reply", role: "reply" });
+
+/**
+ * Turn a label into a value for the stage. A client's value gets its color, and the rest takes the place of its version.
+ * @param {Label} label @param {string} [name] what to say before it @returns {Value}
+ */
 export function toValue({ value, rest }, name = "") {
   const text = `${name} ${value || rest}`.trim();
   return value
@@ -46,21 +63,15 @@ export function toValue({ value, rest }, name = "") {
 
 /**
  * Return the function that turns the stage's own picture into that of a moment.
- * @param {Recording} recording @param {Timeline} timeline @param {Moment} moment
+ * @param {LabRecording} recording @param {Timeline} timeline @param {Moment} moment
  * @returns {(picture: Picture) => Picture}
  */
 export function describerOf(recording, timeline, moment) {
   const contents = new Map(recording.messages.map(({ id, label, name }) => [id, toValue(label, name)]));
   const viewOf = (/** @type {string} */ id) => moment.actors.find((view) => view.id === id);
   const problem = moment === recording.moments.at(-1) ? recording.problem : null;
-  /** @type {Trail[]} */
-  const trails = timeline.flightsBetween(moment.at_us, moment.at_us).flatMap(({ id, versions, until_us }) => {
-    const { source, target, role, fate } = versions.at(-1)?.fields ?? {};
-    const value = contents.get(id) ?? null;
-    return until_us === moment.at_us && fate === "delivered"
-      ? { operation: null, role, source, target, value, lostAt: null }
-      : [];
-  });
+  const trails = deliveredAt(timeline, moment.at_us, contents);
+  // Only messages between two nodes need the arcs above them.
   const hasNoArcs = timeline.flights.every(({ versions: [first] }) =>
     [first?.fields.source, first?.fields.target].some((id) => recording.clients.includes(id)),
   );
@@ -80,42 +91,79 @@ export function describerOf(recording, timeline, moment) {
     }),
     contentsOf(id) {
       const value = contents.get(id);
-      return { value: value?.style === "none" ? null : (value ?? null), text: value?.text ?? "" };
+      const isColored = value && value.style !== "none";
+      return { value: isColored ? value : null, text: value?.text ?? "" };
     },
   });
 }
 
 /**
- * Return the word for a client's part in a problem, or "". Disks that differ and a run that's too long aren't its fault.
- * @param {ActorView} view @param {Recording["problem"]} problem @param {Moment} moment
+ * Return the paths of the messages that arrive at a moment.
+ * @param {Timeline} timeline @param {number} at_us @param {Map<string, Value>} contents by message @returns {Trail[]}
  */
-function blameOf({ id, is_pending }, problem, { actor }) {
-  if (!problem || (problem.facts.client ?? actor) !== id || /\.(diverged|forgotten|too_long)$/.test(problem.code))
-    return "";
-  return t(
-    `exercise.theater.${problem.code.startsWith("exercise.mistake.") ? "error" : is_pending ? "stuck" : "wrong"}`,
-  );
+function deliveredAt(timeline, at_us, contents) {
+  return timeline.flightsBetween(at_us, at_us).flatMap(({ id, versions, until_us }) => {
+    const { source, target, role, fate } = versions.at(-1)?.fields ?? {};
+    if (until_us !== at_us || fate !== "delivered") return [];
+    return { operation: null, role, source, target, value: contents.get(id) ?? null, lostAt: null };
+  });
 }
 
-/** @param {ActorView} view @param {string} blame @returns {Pick<ClientCard, "operation" | "words">} */
-function cardOf({ operation, is_pending, value, replies, need, waits_at }, blame) {
-  const received = replies.map(({ node, label }) => {
-    const text = label.value || label.rest;
-    // A socket with an acknowledgment or a long reply only has a check mark.
-    const kind = label.value ? "value" : text.startsWith("✓") || text.length > SOCKET_LETTERS ? "ack" : "version";
-    return { node, status: "counted", kind, count: 1, value: { ...toValue(label), version: text } };
-  });
-  const count = need ? t("card.count", { have: replies.length, needed: need }) : "";
-  const nodes = listed(replies.map(({ node }) => node).sort());
-  const waits = waits_at ? t("exercise.theater.waits", { line: waits_at }) : "";
-  const outcome = blame ? "fail" : is_pending ? "pending" : "ok";
+/**
+ * Return the word for a client's part in a problem, or "". Disks that differ and a run that's too long aren't its fault.
+ * @param {ActorView} view @param {LabRecording["problem"]} problem @param {Moment} moment
+ */
+function blameOf({ id, is_pending }, problem, { actor }) {
+  if (!problem || /\.(diverged|forgotten|too_long)$/.test(problem.code)) return "";
+  const culprit = problem.facts.client ?? actor;
+  if (culprit !== id) return "";
+  if (problem.code.startsWith("exercise.mistake.")) return t("exercise.theater.error");
+  return t(is_pending ? "exercise.theater.stuck" : "exercise.theater.wrong");
+}
+
+/**
+ * Return what a client's card shows about its operation.
+ * @param {ActorView} view @param {string} blame replaces the verdict, unless it's ""
+ * @returns {Pick<ClientCard, "operation" | "words">}
+ */
+function cardOf(view, blame) {
+  const { outcome, verb, verdict, reason } = view.is_pending ? whilePending(view) : afterReturning(view);
+  const values = view.value ? [toValue(view.value)] : [];
+  const operation = { state: {}, outcome: blame ? "fail" : outcome, values, received: view.replies.map(socketOf) };
+  const placeholder = t(blame ? "card.blank.tried" : "card.blank.pending");
   return {
-    operation: /** @type {Operation} */ ({ state: {}, outcome, values: value ? [toValue(value)] : [], received }),
-    words: {
-      verb: t(`exercise.theater.${is_pending ? "does" : "did"}.${operation}`),
-      blank: value ? "" : t(blame ? "card.blank.tried" : "card.blank.pending"),
-      verdict: blame || (is_pending ? count : t("operation.ok")),
-      reason: is_pending ? waits : nodes && t("exercise.theater.replied", { nodes }),
-    },
+    operation: /** @type {Operation} */ (operation),
+    words: { verb, blank: view.value ? "" : placeholder, verdict: blame || verdict, reason },
   };
+}
+
+/** Say how many replies a client has, and in which line it waits. @param {ActorView} view */
+function whilePending({ operation, replies, need, waits_at }) {
+  return {
+    outcome: "pending",
+    verb: t(`exercise.theater.does.${operation}`),
+    verdict: need ? t("card.count", { have: replies.length, needed: need }) : "",
+    reason: waits_at ? t("exercise.theater.waits", { line: waits_at }) : "",
+  };
+}
+
+/** Say that a client's operation is OK, and which nodes have replied. @param {ActorView} view */
+function afterReturning({ operation, replies }) {
+  const nodes = replies.map(({ node }) => node).sort();
+  return {
+    outcome: "ok",
+    verb: t(`exercise.theater.did.${operation}`),
+    verdict: t("operation.ok"),
+    reason: nodes.length ? t("exercise.theater.replied", { nodes: listed(nodes) }) : "",
+  };
+}
+
+/** Return a reply as its socket shows it. The stage prints a value's version there. @param {ActorView["replies"][number]} reply */
+function socketOf({ node, label }) {
+  const text = label.value || label.rest;
+  let kind = "version";
+  if (label.value) kind = "value";
+  // A socket with an acknowledgment or a long reply only has a check mark.
+  else if (text.startsWith("✓") || text.length > SOCKET_LETTERS) kind = "ack";
+  return { node, status: "counted", kind, count: 1, value: { ...toValue(label), version: text } };
 }

@@ -1,14 +1,18 @@
 /**
  * A recording of a learner's protocol on the stage, with its caption and its time.
  *
- * A live run is a list of moves. A new one replaces those after the moment on screen, and Python runs them all again.
+ * A recording has a moment for each event in the code. A step shows one moment, and ends a little later, when the
+ * messages that it has sent are in flight.
+ *
+ * A live run is a list of moves, which are the learner's commands. A new one replaces those after the moment on screen,
+ * and Python runs them all again.
  *
  * @import { Action } from "../draw/stage_types.js"
  * @import { Shown } from "../model/picture_types.js"
- * @import { Moment, Recording, Report, Sentence } from "./answers.js"
+ * @import { Moment, LabRecording, LabReport, LabSentence } from "./answers.js"
  * @import { LineMark } from "./editor.js"
  *
- * @typedef {{ at_us: number, command: Record<string, unknown> }} Move
+ * @typedef {{ at_us: number, command: Record<string, unknown> }} LiveMove
  */
 import { html, nothing } from "lit";
 import { Stage } from "../draw/stage.js";
@@ -28,11 +32,13 @@ const HOP_MS = { live: 900, failure: 1500 };
 const REST_US = 650;
 /** The caption describes up to this many moments that happen at the same time. */
 const TOGETHER_MAX = 10;
+/** A live run is this much faster while no message moves, because there's nothing to watch. */
+const IDLE_SPEEDUP = 5;
 
 export class RunPlayer {
   /**
    * @param {HTMLElement} card
-   * @param {{ onMarks: (marks: LineMark[]) => void, run: (moves: Move[]) => Promise<Report | null> }} page
+   * @param {{ onMarks: (marks: LineMark[]) => void, run: (moves: LiveMove[]) => Promise<LabReport | null> }} page
    */
   constructor(card, page) {
     this.page = page;
@@ -53,16 +59,16 @@ export class RunPlayer {
     });
     this.box.append(this.notes);
     this.selection.onChange(() => this.playUntil(this.at_us));
-    /** @type {Recording | null} */
+    /** @type {LabRecording | null} */
     this.recording = null;
     this.timeline = new Timeline();
     this.isLive = false;
-    /** The moves that have led to the recording. @type {Move[]} */
+    /** The moves that have led to the recording. @type {LiveMove[]} */
     this.moves = [];
-    /** The moves that Python hasn't answered yet. @type {Move[]} */
-    this.asked = [];
+    /** The moves that Python hasn't answered yet. @type {LiveMove[]} */
+    this.pendingMoves = [];
     /** Where each moment's step ends. @type {number[]} */
-    this.rests = [];
+    this.stepEnds = [];
     this.at_us = 0;
     /** Time moves until here. */
     this.stop_us = 0;
@@ -71,34 +77,40 @@ export class RunPlayer {
     /** @type {Shown | null} */
     this.shown = null;
     /** The marks that the page has, as JSON. */
-    this.marks = "";
+    this.marksJson = "";
   }
 
-  /** Show a recording from its end. @param {Recording} recording @param {boolean} isLive whether it takes moves */
+  /** Show a recording from its end. @param {LabRecording} recording @param {boolean} isLive whether it takes moves */
   show(recording, isLive) {
-    [this.isLive, this.moves, this.asked, this.marks] = [isLive, [], [], ""];
+    this.isLive = isLive;
+    this.moves = [];
+    this.pendingMoves = [];
+    this.marksJson = "";
     this.selection.thing = null;
     this.load(recording);
     this.seek(this.end_us);
   }
 
+  /** Forget the recording, and stop its animation. */
   clear() {
     this.recording = null;
     this.animation++;
   }
 
-  /** @param {Recording} recording */
+  /** Take over a recording, and work out where its steps end. @param {LabRecording} recording */
   load(recording) {
     const { moments, problem, kind } = recording;
     this.recording = recording;
     this.timeline = timelineOf(recording);
     // After a problem, a live run has stopped, and its messages with it.
     const end_us = kind === "live" && problem ? 0 : this.timeline.until_us;
-    this.rests = moments.map(({ at_us }, i) => {
+    this.stepEnds = moments.map(({ at_us }, i) => {
       const next = moments[i + 1];
       if (!next) return Math.max(at_us, end_us);
+      if (i === 0) return 0;
       // A move takes a microsecond, and has to come before the next moment.
-      return i ? Math.max(at_us, Math.min(at_us + REST_US, next.at_us - 2)) : 0;
+      const latest_us = next.at_us - 2;
+      return Math.max(at_us, Math.min(at_us + REST_US, latest_us));
     });
     this.box.classList.toggle("is-live", kind === "live");
   }
@@ -106,7 +118,7 @@ export class RunPlayer {
   // Time
 
   get end_us() {
-    return this.rests.at(-1) ?? 0;
+    return this.stepEnds.at(-1) ?? 0;
   }
 
   /** The index of the latest moment. */
@@ -114,7 +126,7 @@ export class RunPlayer {
     return this.recording?.moments.findLastIndex(({ at_us }) => at_us <= this.at_us) ?? -1;
   }
 
-  /** @param {number} at_us */
+  /** Jump to a time, and pause there. @param {number} at_us */
   seek(at_us) {
     this.at_us = at_us;
     this.playUntil(at_us);
@@ -123,62 +135,79 @@ export class RunPlayer {
   /** Go to the end of the previous step. Moments with the same time are one step. */
   back() {
     const now_us = this.recording?.moments[this.step]?.at_us ?? 0;
-    this.seek(this.rests.findLast((at_us) => at_us < now_us) ?? 0);
+    this.seek(this.stepEnds.findLast((at_us) => at_us < now_us) ?? 0);
   }
 
+  /** Skip the rest of what's playing, and play the next step. */
   forward() {
-    const next_us = this.rests.find((at_us) => at_us > this.stop_us) ?? this.end_us;
+    const next_us = this.stepEnds.find((at_us) => at_us > this.stop_us) ?? this.end_us;
     if (this.stage.reducedMotion.matches) return this.seek(next_us);
     this.at_us = this.stop_us;
     this.playUntil(next_us);
   }
 
+  /** Pause, or play to the end. At the end, start over. */
   toggle() {
     const isMoving = this.at_us < this.stop_us;
     if (this.at_us === this.end_us) this.at_us = 0;
     this.playUntil(isMoving ? this.at_us : this.end_us);
   }
 
-  /** @param {number} stop_us */
+  /** Play from the time on screen to another one. If they're the same, that pauses. @param {number} stop_us */
   playUntil(stop_us) {
     this.stop_us = stop_us;
-    const animation = ++this.animation;
+    this.animation += 1;
+    const { animation } = this;
     this.draw();
-    const isFailure = this.recording?.kind !== "live";
-    /** @param {number} [before_ms] the time of the last frame */
-    const request = (before_ms) => {
+
+    /** @param {number} [previous_ms] the time of the last frame */
+    const requestFrame = (previous_ms) => {
       if (this.at_us >= stop_us) return;
       requestAnimationFrame((now_ms) => {
         if (animation !== this.animation) return;
-        const { timeline, at_us, step } = this;
-        const isIdle = !isFailure && timeline.inFlight(at_us).every(([, { fate }]) => fate === "held");
-        const elapsed_us = (1000 * (now_ms - (before_ms ?? now_ms))) / HOP_MS[isFailure ? "failure" : "live"];
-        this.at_us = Math.min(stop_us, at_us + elapsed_us * (isIdle ? 5 : 1));
-        const isSame = step === this.step && timeline.changesBy(at_us) === timeline.changesBy(this.at_us);
-        if (isSame && this.shown && this.at_us < stop_us)
-          this.stage.move({ ...this.shown, at_us: this.at_us }, REST_US);
-        else this.draw();
-        request(now_ms);
+        this.advance(now_ms - (previous_ms ?? now_ms));
+        requestFrame(now_ms);
       });
     };
-    request();
+    requestFrame();
+  }
+
+  /** Move time on by one frame, and draw what has changed. @param {number} frame_ms in wall-clock time */
+  advance(frame_ms) {
+    const { timeline, at_us: before_us, step: stepBefore } = this;
+    const isFailure = this.recording?.kind !== "live";
+    const isIdle = !isFailure && timeline.inFlight(before_us).every(([, { fate }]) => fate === "held");
+    let elapsed_us = (1000 * frame_ms) / (isFailure ? HOP_MS.failure : HOP_MS.live);
+    if (isIdle) elapsed_us *= IDLE_SPEEDUP;
+    this.at_us = Math.min(this.stop_us, before_us + elapsed_us);
+
+    const hasNews = this.step !== stepBefore || timeline.changesBy(this.at_us) !== timeline.changesBy(before_us);
+    if (hasNews || !this.shown || this.at_us === this.stop_us) this.draw();
+    else this.stage.move({ ...this.shown, at_us: this.at_us }, REST_US);
   }
 
   // Moves
 
-  /** @param {Move["command"]} command */
+  /** Make a move at the time on screen, let Python run all moves, and play on from here. @param {LiveMove["command"]} command */
   async act(command) {
     // A second click may come before Python has answered the first. A double click is only one move.
-    if (!this.isLive || this.asked.some((move) => JSON.stringify(move.command) === JSON.stringify(command))) return;
-    const [before, at_us] = [this.recording, Math.floor(this.at_us) + 1];
+    const isRepeated = this.pendingMoves.some((move) => JSON.stringify(move.command) === JSON.stringify(command));
+    if (!this.isLive || isRepeated) return;
+
+    const recordingBefore = this.recording;
+    const at_us = Math.floor(this.at_us) + 1;
     this.playUntil(this.at_us);
-    const asked = [...this.asked, { at_us, command }];
-    const moves = [...this.moves.filter((move) => asked.every((later) => move.at_us < later.at_us)), ...asked];
-    this.asked = asked;
+    const newMoves = [...this.pendingMoves, { at_us, command }];
+    const earlierMoves = this.moves.filter((move) => newMoves.every((newMove) => move.at_us < newMove.at_us));
+    const moves = [...earlierMoves, ...newMoves];
+    this.pendingMoves = newMoves;
+
     const report = await this.page.run(moves);
-    if (this.asked !== asked) return;
-    this.asked = [];
-    if (!report?.recording || this.recording !== before) return;
+    const isSuperseded = this.pendingMoves !== newMoves;
+    if (isSuperseded) return;
+    this.pendingMoves = [];
+    if (!report?.recording || this.recording !== recordingBefore) return;
+
     this.moves = moves;
     // A held message stays selected, so that its button can release it.
     if (command.type !== "hold") this.selection.thing = null;
@@ -192,18 +221,18 @@ export class RunPlayer {
     return this.timeline.at("node", node, this.at_us)?.status === "down";
   }
 
-  /** @param {string} client @returns {Action[]} */
+  /** Return the buttons on a client's card. Each write gets the next value. @param {string} client @returns {Action[]} */
   actionsOf(client) {
     const { recording, step } = this;
     if (!this.isLive || !recording) return [];
-    const writes = this.moves.filter(({ at_us, command }) => at_us <= this.at_us && command.value).length;
-    const value = VALUES[writes % VALUES.length];
+    const writeCount = this.moves.filter(({ at_us, command }) => at_us <= this.at_us && command.value).length;
+    const value = VALUES[writeCount % VALUES.length];
     const isOver = recording.problem !== null && step === recording.moments.length - 1;
     const isDisabled = isOver || recording.moments[step]?.actors.find(({ id }) => id === client)?.is_pending;
     return recording.operations.map((name) => {
-      const own = name === "read" ? { type: "read" } : { type: "write", value };
-      const run = () => this.act({ ...own, client, key: "x" });
-      return { name, label: t(`exercise.theater.do.${name}`), value: own.value, isDisabled, run };
+      const command = name === "read" ? { type: "read" } : { type: "write", value };
+      const run = () => this.act({ ...command, client, key: "x" });
+      return { name, label: t(`exercise.theater.do.${name}`), value: command.value, isDisabled, run };
     });
   }
 
@@ -216,9 +245,9 @@ export class RunPlayer {
     if (!recording || !moment || !scene) return;
     const describe = describerOf(recording, timeline, moment);
     this.shown = { scene, timeline, at_us, isMoving: at_us < this.stop_us, selection, hidesThreshold: true, describe };
-    const together = recording.moments.filter((one) => one.at_us === moment.at_us).slice(-TOGETHER_MAX);
+    const simultaneous = recording.moments.filter((other) => other.at_us === moment.at_us).slice(-TOGETHER_MAX);
     const focused = this.box.parentElement?.querySelector(":focus");
-    show(this.captionOf(recording, together), this.caption);
+    show(this.captionOf(recording, simultaneous), this.caption);
     show(this.barOf(recording, scene.links.length > 0), this.bar);
     this.stage.draw(this.shown);
     this.stage.move(this.shown, REST_US);
@@ -229,97 +258,128 @@ export class RunPlayer {
       this.bar.querySelector("button")?.focus({ preventScroll: true });
   }
 
-  /** @param {Recording} recording @param {Moment[]} moments those that happen now */
-  captionOf({ kind, problem, moments: all }, moments) {
-    const sentences = moments.flatMap((one) => one.sentences);
+  /**
+   * Say what happens now, or what the run is if nothing has yet. A live run only shows its problem at the end.
+   * @param {LabRecording} recording @param {Moment[]} currentMoments
+   */
+  captionOf({ kind, problem, moments }, currentMoments) {
+    const sentences = currentMoments.flatMap((moment) => moment.sentences);
     const headline = sentences.find(({ code }) => code === "exercise.step.returns") ?? sentences[0];
-    const showsProblem = problem && (kind !== "live" || moments.at(-1) === all.at(-1));
-    const start = `exercise.theater.start.${kind === "live" && !this.isLive ? "shared" : kind}`;
+    const details = sentences.filter((other) => other !== headline).map((detail) => html`${withData(detail)} `);
+    const isAtEnd = currentMoments.at(-1) === moments.at(-1);
+    const showsProblem = problem && (kind !== "live" || isAtEnd);
+    const isFromLink = kind === "live" && !this.isLive;
+    const intro = `exercise.theater.start.${isFromLink ? "shared" : kind}`;
     return html`${showsProblem ? html`<p class="player-problem">${withCode(withLine(problem))}</p>` : nothing}
-      <p class="player-step" aria-live="polite" tabindex="0"><b>${headline ? withData(headline) : t(start)}</b>
-        ${sentences.map((one) => (one === headline ? nothing : html`${withData(one)} `))}
-        ${headline ? nothing : t(`${start}_more`)}</p>`;
+      <p class="player-step" aria-live="polite" tabindex="0"><b>${headline ? withData(headline) : t(intro)}</b>
+        ${headline ? details : t(`${intro}_more`)}</p>`;
   }
 
-  /** @param {Recording} recording @param {boolean} isCut */
+  /** Draw the controls for time, and the moves for the whole cluster. @param {LabRecording} recording @param {boolean} isCut */
   barOf({ has_timer, moments }, isCut) {
-    const { at_us, step, rests, isLive } = this;
-    const play = at_us < this.stop_us ? "pause" : at_us < this.end_us ? "play" : "replay";
+    const { at_us, step, stepEnds, isLive } = this;
+    const isAtEnd = at_us >= this.end_us;
+    let toggleName = "play";
+    if (at_us < this.stop_us) toggleName = "pause";
+    else if (isAtEnd) toggleName = "replay";
+
     const last = moments.length - 1;
-    const where = t("exercise.theater.step", { step, last });
-    return html`${button(play, () => this.toggle(), !last)}
-      <input type="range" max=${last} .value=${String(step)} aria-label=${t("exercise.theater.steps")} aria-valuetext=${where}
-        @input=${(/** @type {{ target: HTMLInputElement }} */ { target }) => this.seek(rests[Number(target.value)] ?? 0)}>
-      <span class="player-where">${where}</span>
-      ${button("back", () => this.back(), !step, "‹")}${button("forward", () => this.forward(), at_us >= this.end_us, "›")}
+    const position = t("exercise.theater.step", { step, last });
+    const onSlide = (/** @type {{ target: HTMLInputElement }} */ { target }) =>
+      this.seek(stepEnds[Number(target.value)] ?? 0);
+    const back = button("back", () => this.back(), step === 0, "‹");
+    const forward = button("forward", () => this.forward(), isAtEnd, "›");
+    return html`${button(toggleName, () => this.toggle(), last === 0)}
+      <input type="range" max=${last} .value=${String(step)} aria-label=${t("exercise.theater.steps")}
+        aria-valuetext=${position} @input=${onSlide}>
+      <span class="player-where">${position}</span>
+      ${back}${forward}
       ${isLive && has_timer ? button("timers", () => this.act({ type: "gossip" })) : nothing}
       ${isLive && isCut ? button("heal", () => this.act({ type: "partition", groups: [] })) : nothing}`;
   }
 
-  /** Show above each node and card what its code printed when it last ran. @param {Recording} recording */
+  /** Show above each node and card what its code printed when it last ran. @param {LabRecording} recording */
   printedOf({ moments }) {
-    const { drawing, times } = this.stage;
+    const { drawing, times: scale } = this.stage;
+    const places = [...(drawing?.layout.places.values() ?? [])];
     const past = moments.slice(0, this.step + 1);
-    return [...(drawing?.layout.places.values() ?? [])].map(({ id, x, y, width, isClient }) => {
-      const latest = past.findLast(({ actor }) => actor === id) ?? past[0];
-      const printed = latest?.actors.find((view) => view.id === id)?.printed ?? [];
-      const box = { left: x, top: y - (isClient ? 18 : 4), "max-width": width };
-      const [left, top, most] = Object.entries(box).map(([name, units]) => style(name, `${units * times}px`));
-      return printed.length
-        ? html`<pre class="player-printed" data-actor=${id} tabindex="0" ${left} ${top} ${most}>${printed.join("\n")}</pre>`
-        : nothing;
+    return places.map(({ id, x, y, width, isClient }) => {
+      const lastTurn = past.findLast(({ actor }) => actor === id) ?? past[0];
+      const lines = lastTurn?.actors.find((view) => view.id === id)?.printed ?? [];
+      if (!lines.length) return nothing;
+      // A client's sockets stick out above its card.
+      const top = y - (isClient ? 18 : 4);
+      return html`<pre class="player-printed" data-actor=${id} tabindex="0" ${style("left", `${x * scale}px`)}
+        ${style("top", `${top * scale}px`)} ${style("max-width", `${width * scale}px`)}>${lines.join("\n")}</pre>`;
     });
   }
 
-  /** @param {Recording} recording @param {Moment} moment @param {string[]} actors */
+  /**
+   * Describe the selected node, client, or message in flight, and offer its moves.
+   * @param {LabRecording} recording @param {Moment} moment @param {string[]} actors all nodes and clients
+   */
   detailsOf({ messages, nodes }, moment, actors) {
-    const { id = "" } = this.selection.thing ?? {};
-    const view = moment.actors.find((one) => one.id === id);
-    const [state, contents] = [this.timeline.at("message", id, this.at_us), messages.find((one) => one.id === id)];
-    const panel = (/** @type {string} */ code, /** @type {any} */ facts, /** @type {unknown} */ buttons) =>
-      html`<div class="player-details"><p role="status">${withData({ code, facts })}</p>${this.isLive ? buttons : nothing}</div>`;
-    if (view) {
+    const id = this.selection.thing?.id ?? "";
+    const actor = moment.actors.find((view) => view.id === id);
+    if (actor) {
+      const code = nodes.includes(id) ? "exercise.theater.node" : "exercise.theater.client";
       const groups = [[id], actors.filter((other) => other !== id)];
       const cutOff = button("cut_off", () => this.act({ type: "partition", groups }));
-      return panel(
-        nodes.includes(id) ? "exercise.theater.node" : "exercise.theater.client",
-        { actor: id, name: id, disk: view.disk },
-        cutOff,
-      );
+      return this.panel({ code, facts: { actor: id, name: id, disk: actor.disk } }, cutOff);
     }
-    if (!contents || (state?.fate !== "held" && state?.fate !== "in_flight")) return nothing;
+
+    const contents = messages.find((message) => message.id === id);
+    const state = this.timeline.at("message", id, this.at_us);
+    const isInFlight = state?.fate === "in_flight" || state?.fate === "held";
+    if (!contents || !isInFlight) return nothing;
     const types = [state.fate === "held" ? "release" : "hold", "drop", "duplicate"];
     const buttons = types.map((type) => button(type, () => this.act({ type, message: id })));
-    const { source, target } = state;
-    return panel("exercise.theater.message", { source, target, payload: contents.text, line: contents.line }, buttons);
+    const facts = { source: state.source, target: state.target, payload: contents.text, line: contents.line };
+    return this.panel({ code: "exercise.theater.message", facts }, buttons);
   }
 
-  /** @param {Recording} recording @param {Moment} moment @returns {LineMark[]} the most important one first */
+  /** @param {LabSentence} description @param {unknown} buttons only a live run shows them */
+  panel(description, buttons) {
+    const moves = this.isLive ? buttons : nothing;
+    return html`<div class="player-details"><p role="status">${withData(description)}</p>${moves}</div>`;
+  }
+
+  /**
+   * Return the lines to mark in the editor: where the selected message was sent, the problem, the line that runs now,
+   * and where each actor waits.
+   * @param {LabRecording} recording @param {Moment} moment @returns {LineMark[]} the most important one first
+   */
   marksOf({ problem, moments, messages }, moment) {
-    const selected = messages.find(({ id }) => this.selection.is("message", id));
-    const sender = selected && this.timeline.at("message", selected.id, this.at_us)?.source;
-    const returned = moment.sentences.find(({ code }) => code === "exercise.step.returns");
-    const note = returned ? t("exercise.theater.returns", returned.facts) : "";
-    const blamed = String(problem?.facts.client ?? moment.actor);
     /** @type {LineMark[]} */
-    const marks = [
-      { line: selected?.line ?? 0, actor: sender ?? "", kind: "now", note: t("exercise.theater.sent_here") },
-      { line: moment === moments.at(-1) ? (problem?.line ?? 0) : 0, actor: blamed, kind: "bad", note },
-      { line: moment.line, actor: moment.actor, kind: "now", note },
-      ...moment.actors.map(
-        ({ id, waits_at }) => /** @type {const} */ ({ line: waits_at, actor: id, kind: "waits", note: "" }),
-      ),
-    ];
-    return marks.filter(
-      (mark, i) => mark.line && marks.findIndex(({ line, actor }) => line === mark.line && actor === mark.actor) === i,
-    );
+    const marks = [];
+    const add = (/** @type {LineMark} */ mark) => {
+      const isMarked = marks.some(({ line, actor }) => line === mark.line && actor === mark.actor);
+      // Line 0 means that there's none.
+      if (mark.line > 0 && !isMarked) marks.push(mark);
+    };
+
+    const message = messages.find(({ id }) => this.selection.is("message", id));
+    if (message) {
+      const sender = this.timeline.at("message", message.id, this.at_us)?.source ?? "";
+      add({ line: message.line, actor: sender, kind: "now", note: t("exercise.theater.sent_here") });
+    }
+
+    const result = moment.sentences.find(({ code }) => code === "exercise.step.returns");
+    const note = result ? t("exercise.theater.returns", result.facts) : "";
+    if (problem && moment === moments.at(-1)) {
+      const culprit = String(problem.facts.client ?? moment.actor);
+      add({ line: problem.line, actor: culprit, kind: "bad", note });
+    }
+    add({ line: moment.line, actor: moment.actor, kind: "now", note });
+    for (const { id, waits_at } of moment.actors) add({ line: waits_at, actor: id, kind: "waits", note: "" });
+    return marks;
   }
 
-  /** @param {LineMark[]} marks */
+  /** Pass marks on to the page, if they've changed. @param {LineMark[]} marks */
   mark(marks) {
     const json = JSON.stringify(marks);
-    if (json !== this.marks) this.page.onMarks(marks);
-    this.marks = json;
+    if (json !== this.marksJson) this.page.onMarks(marks);
+    this.marksJson = json;
   }
 }
 
@@ -332,7 +392,7 @@ function button(name, run, isDisabled = false, sign = "") {
 
 /**
  * Say where a mistake in the code is, because the step below it may name another line: the sender's.
- * @param {Sentence & { line: number }} problem
+ * @param {LabSentence & { line: number }} problem
  */
 function withLine(problem) {
   const { code, line } = problem;

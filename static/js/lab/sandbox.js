@@ -2,9 +2,9 @@
  * Run a learner's Python where it can't do harm: in a worker (worker.js), inside a frame that has no origin and no
  * network. Assume that the code takes over that worker, so nothing that comes back can be trusted.
  *
- * @typedef {"loading" | "ready" | "missing" | "failed"} State
+ * @typedef {"loading" | "ready" | "missing" | "failed"} SandboxState
  * @typedef {{ text: string, onProgress: (value: unknown) => void, resolve: (value: unknown) => void,
- *   reject: (error: Error) => void, isForeign: boolean, progress?: unknown }} Request
+ *   reject: (error: Error) => void, isForeign: boolean, progress?: unknown }} SandboxRequest
  */
 import { engine } from "../lib/http.js";
 import { urlOf } from "../lib/urls.js";
@@ -39,23 +39,26 @@ const MESSAGE_COST = 8000;
 
 /** It sends the event `change` when `state` has changed. */
 export class Sandbox extends EventTarget {
-  /** @type {State} */
+  /** @type {SandboxState} */
   state = "loading";
   /** @type {{ script: string, files: Record<string, Blob> } | null} */
   #runtime = null;
-  /** @type {{ frame: HTMLIFrameElement, port: MessagePort, isTainted: boolean } | null} */
+  /**
+   * isTainted: it has run someone else's code.
+   * @type {{ frame: HTMLIFrameElement, port: MessagePort, isTainted: boolean } | null}
+   */
   #worker = null;
-  /** The request that's waiting or running. @type {Request | null} */
+  /** The request that's waiting or running. @type {SandboxRequest | null} */
   #request = null;
   #watchdog = 0;
   /** How many characters the worker has sent in this second. */
-  #sent = 0;
+  #charactersSent = 0;
 
   /** Start to load Python. That doesn't run any learner's code. */
   constructor() {
     super();
     setInterval(() => {
-      this.#sent = 0;
+      this.#charactersSent = 0;
     }, 1000);
     void this.#load();
   }
@@ -86,35 +89,36 @@ export class Sandbox extends EventTarget {
   stop() {
     if (!this.#request) return;
     this.#reject(new DOMException(t("python.stopped"), "AbortError"));
-    if (this.state === "ready") this.#start();
+    if (this.state === "ready") this.#restartWorker();
   }
 
   /** Stop, and forget whatever someone else's code did to its worker. */
   reset() {
     this.stop();
-    if (this.#worker?.isTainted) this.#start();
+    if (this.#worker?.isTainted) this.#restartWorker();
   }
 
+  /** Download the runtime if necessary, and start a worker. If the server has none yet, keep asking. */
   async #load() {
-    if (this.state === "failed") this.#become("loading");
+    if (this.state === "failed") this.#setState("loading");
     try {
       const folder = await findRuntime();
       if (!folder) {
         setTimeout(() => this.#load(), RETRY_MS);
-        this.#become("missing");
+        this.#setState("missing");
         return;
       }
-      this.#become("loading");
+      this.#setState("loading");
       this.#runtime ??= await download(folder);
-      this.#start();
+      this.#restartWorker();
     } catch {
       this.#fail("failed");
     }
   }
 
   /** Replace the worker. Removing its frame ends it, even inside an endless loop. */
-  #start() {
-    this.#end();
+  #restartWorker() {
+    this.#endWorker();
     const frame = Object.assign(document.createElement("iframe"), { hidden: true });
     const { port1: port, port2 } = new MessageChannel();
     frame.setAttribute("sandbox", "allow-scripts");
@@ -122,13 +126,13 @@ export class Sandbox extends EventTarget {
     frame.addEventListener("load", () => frame.contentWindow?.postMessage(this.#runtime, "*", [port2]), { once: true });
     port.onmessage = ({ data }) => this.#receive(data);
     this.#worker = { frame, port, isTainted: false };
-    this.#sent = 0;
+    this.#charactersSent = 0;
     document.body.append(frame);
-    this.#watch();
-    this.#become("loading");
+    this.#resetWatchdog();
+    this.#setState("loading");
   }
 
-  #end() {
+  #endWorker() {
     clearTimeout(this.#watchdog);
     if (!this.#worker) return;
     this.#worker.port.onmessage = null;
@@ -137,42 +141,49 @@ export class Sandbox extends EventTarget {
     this.#worker = null;
   }
 
+  /** Give the waiting request to the worker. */
   #send() {
     if (!this.#worker || !this.#request) return;
     this.#worker.isTainted ||= this.#request.isForeign;
     this.#worker.port.postMessage(this.#request.text);
-    this.#watch();
+    this.#resetWatchdog();
   }
 
-  /** @param {unknown} message a word, a space, and JSON */
+  /** Handle a message from the worker. Anything unexpected ends it. @param {unknown} message a word, a space, and JSON */
   #receive(message) {
     if (typeof message !== "string") return this.#fail("crashed");
-    this.#sent += Math.max(message.length, MESSAGE_COST);
-    if (this.#sent > CHARACTERS_MAX) return this.#fail("too_much");
+    this.#charactersSent += Math.max(message.length, MESSAGE_COST);
+    if (this.#charactersSent > CHARACTERS_MAX) return this.#fail("too_much");
+
     const [kind] = message.split(" ", 1);
+    if (kind === "ready" && this.state !== "ready") return this.#becomeReady();
+    if (kind === "memory" || kind === "too_much") return this.#fail(kind);
+    if (kind !== "progress" && kind !== "answer") return this.#fail("crashed");
+
     const request = this.#request;
-    if (this.state !== "ready" && kind === "ready") {
-      clearTimeout(this.#watchdog);
-      this.state = "ready";
-      this.#send();
-      return void this.dispatchEvent(new Event("change"));
-    }
     const value = parsed(message.slice(kind.length));
-    if (!request || value === undefined || (kind !== "progress" && kind !== "answer"))
-      return this.#fail(kind === "memory" || kind === "too_much" ? kind : "crashed");
-    if (kind === "progress") return this.#report(request, value);
+    if (!request || value === undefined) return this.#fail("crashed");
+    if (kind === "progress") return this.#reportProgress(request, value);
     clearTimeout(this.#watchdog);
     this.#request = null;
     request.resolve(value);
   }
 
+  #becomeReady() {
+    clearTimeout(this.#watchdog);
+    this.state = "ready";
+    this.#send();
+    this.dispatchEvent(new Event("change"));
+  }
+
   /**
    * Pass on only the latest progress, because drawing takes longer than sending.
-   * @param {Request} request @param {unknown} value
+   * @param {SandboxRequest} request @param {unknown} value
    */
-  #report(request, value) {
-    this.#watch();
-    if (request.progress === undefined)
+  #reportProgress(request, value) {
+    this.#resetWatchdog();
+    const isScheduled = request.progress !== undefined;
+    if (!isScheduled)
       setTimeout(() => {
         if (request === this.#request) request.onProgress(request.progress);
         request.progress = undefined;
@@ -180,7 +191,7 @@ export class Sandbox extends EventTarget {
     request.progress = value;
   }
 
-  #watch() {
+  #resetWatchdog() {
     clearTimeout(this.#watchdog);
     this.#watchdog = setTimeout(() => this.#fail("stuck"), SILENCE_MS);
   }
@@ -189,9 +200,9 @@ export class Sandbox extends EventTarget {
   #fail(why) {
     const hasStarted = this.state === "ready";
     this.#reject(new Error(t(`python.${hasStarted ? why : "failed"}`)));
-    if (hasStarted) return this.#start();
-    this.#end();
-    this.#become("failed");
+    if (hasStarted) return this.#restartWorker();
+    this.#endWorker();
+    this.#setState("failed");
   }
 
   /** @param {Error} error */
@@ -200,8 +211,8 @@ export class Sandbox extends EventTarget {
     this.#request = null;
   }
 
-  /** @param {State} state */
-  #become(state) {
+  /** @param {SandboxState} state */
+  #setState(state) {
     if (state === this.state) return;
     this.state = state;
     this.dispatchEvent(new Event("change"));
@@ -210,7 +221,9 @@ export class Sandbox extends EventTarget {
 
 /** Return the runtime's URL, or null if a checkout hasn't built it yet. @returns {Promise<string | null>} */
 async function findRuntime() {
-  return engine ? engine.runtime : (await (await get(urlOf("python"))).json()).folder;
+  if (engine) return engine.runtime;
+  const response = await get(urlOf("python"));
+  return (await response.json()).folder;
 }
 
 /**

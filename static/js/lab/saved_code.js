@@ -41,6 +41,7 @@ export class SavedCode {
 
   /** @param {string} code */
   saveEarlier(code) {
-    writeStored(`${this.key}.earlier`, JSON.stringify([...new Set([code, ...this.earlier])].slice(0, EARLIER_MAX)));
+    const versions = [...new Set([code, ...this.earlier])].slice(0, EARLIER_MAX);
+    writeStored(`${this.key}.earlier`, JSON.stringify(versions));
   }
 }

@@ -2,8 +2,8 @@
  * Code in files and links. A link has the code, its run, and a teacher's exercise in the fragment, so none of them gets
  * to a server. `quorumscope lab` writes the same formats.
  *
- * @import { Chart, Recording } from "./answers.js"
- * @typedef {{ source: string, charts: Chart[], recording: Recording | null }} Work code, and the run that it had
+ * @import { Chart, LabRecording } from "./answers.js"
+ * @typedef {{ source: string, charts: Chart[], recording: LabRecording | null }} Work code, and the run that it had
  */
 import { readFile, readLink, writeLink } from "../histories/link.js";
 import { readCharts, readRecording, readSource } from "./answers.js";
@@ -28,6 +28,7 @@ export async function sourceIn(file) {
 export async function pack(file, work) {
   const text = JSON.stringify({ exercise: file || undefined, ...work });
   const fragment = `#${await writeLink({ text, initial: "", number: 0, guessFirst: false })}`;
+  // This throws if the link is too long to open.
   await unpack(fragment);
   return fragment;
 }

@@ -22,14 +22,18 @@ import { pack } from "./sharing.js";
 
 /** Return a teacher's exercise, still without its texts. @param {string} file @returns {Promise<Exercise>} */
 export async function exerciseIn(file) {
-  // This is FNV-1a. Without HTTPS, browsers have no hash function.
-  let hash = 0xcbf29ce484222325n;
-  for (const byte of new TextEncoder().encode(file)) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);
   const fragment = await pack(file, null);
-  return { name: "", key: `file.${hash.toString(36)}`, fragment, file, title: "", text: "", start: "", solution: "" };
+  return { name: "", key: `file.${hashOf(file)}`, fragment, file, title: "", text: "", start: "", solution: "" };
 }
 
-/** @param {Exercise} exercise @param {Exercise[]} course */
+/** Return a text's 64-bit FNV-1a hash. Without HTTPS, browsers have no hash function. @param {string} text */
+function hashOf(text) {
+  let hash = 0xcbf29ce484222325n;
+  for (const byte of new TextEncoder().encode(text)) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);
+  return hash.toString(36);
+}
+
+/** Show an exercise's title, number, and text, and update the links around it. @param {Exercise} exercise @param {Exercise[]} course */
 export function showTask(exercise, course) {
   const { name, text } = exercise;
   const title = exercise.title || t("exercise.untitled");
@@ -38,20 +42,30 @@ export function showTask(exercise, course) {
   setText(byId("exercise-title"), title);
   setText(byId("tabs-title"), name ? `${number}. ${title}` : title);
   setText(byId("number"), name ? t("exercise.number", { number, total: course.length }) : t("exercise.foreign"));
-  // Lists and indented code keep their lines.
-  const paragraph = (/** @type {string} */ one) =>
-    html`<p ?data-lines=${/^(\s|- |\d\. )/m.test(one)}>${withCode(one)}</p>`;
   show(text.split("\n\n").map(paragraph), byId("text"));
-  for (const link of document.querySelectorAll("[data-lesson-of]"))
-    link.toggleAttribute("hidden", link.getAttribute("data-lesson-of") !== name);
-  for (const link of document.querySelectorAll("nav [data-exercise]")) {
-    const its = link.getAttribute("data-exercise") ?? "";
-    link.ariaCurrent = its === name ? "page" : null;
-    link.querySelector(".solved")?.toggleAttribute("hidden", new SavedCode(its).passed === null);
-  }
-  const [next, link] = [name ? course[number] : null, byId("next", HTMLAnchorElement)];
-  link.hidden = !next;
-  link.dataset.exercise = next?.name ?? "";
-  link.href = urlOf(`lab/${next?.name}`);
   byId("last").hidden = number !== course.length;
+  showLinks(name, name ? course[number] : undefined);
+}
+
+/** Draw a paragraph of a task. Lists and indented code keep their lines. @param {string} text */
+const paragraph = (text) => html`<p ?data-lines=${/^(\s|- |\d\. )/m.test(text)}>${withCode(text)}</p>`;
+
+/**
+ * Link to an exercise's lesson and to the next exercise, and mark the current and the solved ones in the list.
+ * @param {string} currentName @param {Exercise | undefined} next
+ */
+function showLinks(currentName, next) {
+  for (const link of document.querySelectorAll("[data-lesson-of]"))
+    link.toggleAttribute("hidden", link.getAttribute("data-lesson-of") !== currentName);
+
+  for (const link of document.querySelectorAll("nav [data-exercise]")) {
+    const name = link.getAttribute("data-exercise") ?? "";
+    link.ariaCurrent = name === currentName ? "page" : null;
+    link.querySelector(".solved")?.toggleAttribute("hidden", new SavedCode(name).passed === null);
+  }
+
+  const nextLink = byId("next", HTMLAnchorElement);
+  nextLink.hidden = !next;
+  nextLink.dataset.exercise = next?.name ?? "";
+  nextLink.href = urlOf(`lab/${next?.name}`);
 }

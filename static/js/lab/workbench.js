@@ -1,7 +1,10 @@
 /**
  * The exercise that's open in the lab: the learner's code, what the checks said about it, and its run.
  *
- * @import { Chart, Report } from "./answers.js"
+ * A teacher's own exercise has no name, and no title until Python has read its file. Work is some code with its run.
+ * A run is shown as a chart, or on the stage.
+ *
+ * @import { Chart, LabReport } from "./answers.js"
  * @import { LineMark } from "./editor.js"
  * @import { Work } from "./sharing.js"
  * @import { Exercise } from "./task.js"
@@ -24,11 +27,12 @@ import { showTask } from "./task.js";
 export class Workbench {
   /** Whether the editor shows the code of a link. That's read-only, and is never saved. */
   isShared = false;
+  /** Whether the current edit comes from another tab. */
   isCatchingUp = false;
   /** The latest request, while it's in progress. @type {{ type: string } | null} */
   request = null;
-  /** The latest check, and its code. @type {{ source: string, report: Report | null } | null} */
-  checked = null;
+  /** The latest check, and its code. @type {{ source: string, report: LabReport | null } | null} */
+  lastCheck = null;
   /** The run or the problem on screen, with its code. @type {Work | null} */
   shown = null;
   /** The marks in that code. @type {LineMark[]} */
@@ -41,18 +45,18 @@ export class Workbench {
   problem = "";
   hintsShown = 0;
   /** The code that was just replaced, until the next edit. @type {string | null} */
-  replaced = null;
+  replacedCode = null;
 
   /** @param {Exercise[]} course */
   constructor(course) {
     this.course = course;
     this.exercise = /** @type {Exercise} */ (course[0]);
     this.sandbox = new Sandbox();
-    this.editor = new CodeEditor(byId("code"), { onEdit: () => this.#edited() });
+    this.editor = new CodeEditor(byId("code"), { onEdit: () => this.#onEdit() });
     this.chart = new ChartView(byId("chart"), (marks) => this.#mark(marks));
     this.player = new RunPlayer(byId("player"), {
       onMarks: (marks) => this.#mark(marks),
-      run: (moves) => this.#report({ type: "run", source: this.shown?.source ?? "", moves }),
+      run: (moves) => this.#askForReport({ type: "run", source: this.shown?.source ?? "", moves }),
     });
     this.sandbox.addEventListener("change", () => this.draw());
   }
@@ -76,16 +80,21 @@ export class Workbench {
     this.sandbox.reset();
     this.exercise = exercise;
     this.isShared = link !== null;
-    this.request = this.checked = this.replaced = null;
+    this.request = null;
+    this.lastCheck = null;
+    this.replacedCode = null;
     this.hintsShown = 0;
     showTask(exercise, this.course);
     this.#clear("code");
-    this.editor.open(link?.source ?? this.saved.draft ?? exercise.start, this.isShared || !exercise.title);
+    const isReadOnly = this.isShared || !exercise.title;
+    this.editor.open(link?.source ?? this.saved.draft ?? exercise.start, isReadOnly);
     if (link) this.#present(link, false);
     if (exercise.title) return;
+
+    // Let Python read the teacher's file, and open the exercise again with its texts.
     const texts = await this.#ask({ type: "describe" }, readDescription);
     if (texts?.title && !texts.error) await this.open({ ...exercise, ...texts }, link);
-    else if (texts) this.#complain(t("exercise.bad_exercise", { reason: texts.error }));
+    else if (texts) this.#showProblem(t("exercise.bad_exercise", { reason: texts.error }));
   }
 
   /** Leave a link's code for the learner's own. */
@@ -97,11 +106,12 @@ export class Workbench {
   /** Put other code into the editor, and keep the learner's own among the earlier versions. @param {string} code */
   replace(code) {
     if (this.isShared) this.leave();
-    const before = this.editor.code;
-    if (before === code) return;
-    if (before !== this.exercise.start && before !== this.exercise.solution) this.saved.saveEarlier(before);
+    const oldCode = this.editor.code;
+    if (oldCode === code) return;
+    const isLearnersOwn = oldCode !== this.exercise.start && oldCode !== this.exercise.solution;
+    if (isLearnersOwn) this.saved.saveEarlier(oldCode);
     this.editor.replace(code);
-    this.replaced = before;
+    this.replacedCode = oldCode;
     this.draw();
   }
 
@@ -118,13 +128,17 @@ export class Workbench {
   /** Search for a run that breaks the code. */
   async check() {
     const source = this.editor.code;
-    const checked = { source, report: /** @type {Report | null} */ (null) };
-    this.checked = checked;
+    const check = { source, report: /** @type {LabReport | null} */ (null) };
+    this.lastCheck = check;
     this.hintsShown = 0;
     this.#clear("result");
-    const report = await this.#report({ type: "check", source }, (soFar) => (checked.report = soFar));
-    if (this.checked !== checked || this.request || !report) return;
-    checked.report = report;
+    const report = await this.#askForReport({ type: "check", source }, (soFar) => {
+      check.report = soFar;
+    });
+    const isSuperseded = this.lastCheck !== check || this.request !== null;
+    if (isSuperseded || !report) return;
+
+    check.report = report;
     if (hasPassed(report) && !this.isShared) {
       this.saved.savePassed(source);
       showTask(this.exercise, this.course);
@@ -138,7 +152,7 @@ export class Workbench {
   async run() {
     const source = this.editor.code;
     this.#clear("result");
-    const report = await this.#report({ type: "run", source, moves: [] });
+    const report = await this.#askForReport({ type: "run", source, moves: [] });
     if (report) this.#present({ source, charts: [], recording: report.recording }, true);
   }
 
@@ -173,36 +187,38 @@ export class Workbench {
 
   /**
    * Return Python's report, or null if there's none. Show the problem, if there is one.
-   * @param {{ type: string, source: string, moves?: unknown[] }} request @param {(report: Report) => void} [onProgress]
+   * @param {{ type: string, source: string, moves?: unknown[] }} request @param {(report: LabReport) => void} [onProgress]
    */
-  async #report(request, onProgress) {
+  async #askForReport(request, onProgress) {
     const report = await this.#ask(request, readReport, onProgress);
     // A run explains its own problem.
     if (report?.problem && !report.recording && !report.charts.length) {
       const { line, problem } = report;
       this.shown = { source: request.source, charts: [], recording: null };
       this.marks = [{ line, actor: "", kind: "bad", note: "" }];
-      this.#complain(line ? t("exercise.line", { line, code: sentence(problem) }) : sentence(problem));
+      this.#showProblem(line ? t("exercise.line", { line, code: sentence(problem) }) : sentence(problem));
     }
     return report;
   }
 
   /**
-   * Return the sandbox's answer, or null if there's none.
+   * Return the sandbox's answer; null: the request has failed, was stopped, or a later one has replaced it.
    * @template T
-   * @param {{ type: string }} request @param {(value: unknown) => T} read @param {(soFar: T) => void} [onProgress]
+   * @param {{ type: string }} request @param {(value: unknown) => T} read checks the untrusted JSON
+   * @param {(soFar: T) => void} [onProgress]
    */
   async #ask(request, read, onProgress) {
     const progress = (/** @type {unknown} */ value) => {
       try {
         onProgress?.(read(value));
       } catch (error) {
-        this.#complain(/** @type {Error} */ (error).message);
+        this.#showProblem(/** @type {Error} */ (error).message);
         this.sandbox.stop();
       }
       this.draw();
     };
     const { file, name } = this.exercise;
+    // The code of a link or of a teacher's exercise isn't the learner's own.
     const isForeign = request.type !== "describe" && (this.isShared || !name);
     this.request = request;
     this.problem = "";
@@ -212,7 +228,7 @@ export class Workbench {
       return this.request === request ? answer : null;
     } catch (error) {
       const { name, message } = /** @type {Error} */ (error);
-      if (this.request === request && name !== "AbortError") this.#complain(message);
+      if (this.request === request && name !== "AbortError") this.#showProblem(message);
       return null;
     } finally {
       if (this.request === request) this.request = null;
@@ -221,7 +237,7 @@ export class Workbench {
   }
 
   /** @param {string} problem */
-  #complain(problem) {
+  #showProblem(problem) {
     this.problem = problem;
     this.draw();
     this.showTab("code");
@@ -229,23 +245,24 @@ export class Workbench {
     byId("notices").scrollIntoView({ block: "nearest" });
   }
 
-  #edited() {
+  #onEdit() {
     if (!this.isCatchingUp) this.saved.saveDraft(this.editor.code);
-    this.replaced = null;
+    this.replacedCode = null;
     this.draw();
     // After an undo, the marks fit again. CodeMirror allows no changes while it reports one.
     if (this.shown?.source === this.editor.code) queueMicrotask(() => this.#mark(this.marks));
   }
 
-  /** @param {LineMark[]} marks */
+  /** Remember the marks of the run on screen, and show them if the editor still has its code. @param {LineMark[]} marks */
   #mark(marks) {
     this.marks = marks;
     this.editor.mark(this.shown?.source === this.editor.code ? marks : []);
   }
 
-  /** @param {"code" | "result"} tab */
+  /** Remove the run and the problem from the screen, and go to a tab. @param {"code" | "result"} tab */
   #clear(tab) {
-    this.shown = this.view = null;
+    this.shown = null;
+    this.view = null;
     this.problem = "";
     this.player.clear();
     this.showTab(tab);
@@ -260,11 +277,11 @@ export class Workbench {
     this.marks = [];
     this.showTab("result");
     if (chart && work.source === this.editor.code) this.editor.fold();
-    this.#look(chart ?? "stage", isLive);
+    this.#showView(chart ?? "stage", isLive);
   }
 
-  /** @param {Chart | "stage"} view */
-  #look(view, isLive = false) {
+  /** Show one of the run's charts, or its recording on the stage. @param {Chart | "stage"} view */
+  #showView(view, isLive = false) {
     const { source = "", recording } = this.shown ?? {};
     this.view = view;
     this.showsChecks = false;
@@ -276,109 +293,172 @@ export class Workbench {
     this.draw();
   }
 
+  // Drawing
+
+  get #isChecking() {
+    return this.request?.type === "check";
+  }
+
+  /** Whether Python is checking or running the code. */
+  get #isBusy() {
+    return this.request !== null && this.request.type !== "describe";
+  }
+
+  /** Whether the code was edited after the latest check. */
+  get #isStale() {
+    return this.lastCheck !== null && this.lastCheck.source !== this.editor.code;
+  }
+
   draw() {
-    const { exercise, hintsShown, request, view } = this;
-    const report = this.checked?.report;
-    const isChecking = request?.type === "check";
-    const isBusy = request !== null && request.type !== "describe";
-    const isStale = this.checked !== null && this.checked.source !== this.editor.code;
-    const hasChecks = Boolean(report?.checks.length);
-    const showsRun = view !== null && !(this.showsChecks && hasChecks);
-
-    byId("result").toggleAttribute("data-stale", isStale);
-    show(report ? summaryOf(report, isChecking) : nothing, byId("summary"));
-    setText(byId("status"), this.#status(isStale));
-    byId("progress").hidden = !isChecking;
-    byId("percent", HTMLProgressElement).value = report?.percent ?? 0;
-    setText(byId("percent-text"), `${report?.percent ?? 0}%`);
-    byId("stop").hidden = !isBusy || (view !== null && this.sandbox.state === "ready");
-    byId("show-checks").hidden = !view || !hasChecks;
-    byId("show-checks").ariaExpanded = String(!showsRun);
-
-    const isPassed = Boolean(report && hasPassed(report)) && !isChecking && !isStale;
-    byId("report").hidden = showsRun || !hasChecks;
-    byId("passed").hidden = !isPassed;
-    show(report ? listOf(report, isChecking) : nothing, byId("checks"));
-    show(report && isPassed ? costsTable(report) : nothing, byId("costs"));
-    byId("no-run").hidden = showsRun || hasChecks;
-    setText(byId("no-run"), t(`exercise.empty.${this.problem ? "problem" : isBusy ? "busy" : "idle"}`));
-    byId("chart").hidden = !showsRun || view === "stage";
-    byId("player").hidden = !showsRun || view !== "stage";
-    byId("views").hidden = !showsRun || !this.shown?.charts.length;
-    show(this.#views(), byId("views"));
-
-    for (const id of ["break", "run", "hand-in", "upload", "earlier", "start-over"])
-      byId(id, HTMLButtonElement).disabled = !exercise.title;
-    byId("hand-in").hidden = !isAssigned();
-    byId("solution").hidden = isAssigned() || !exercise.solution;
-    byId("break").toggleAttribute("data-busy", isBusy);
-    setText(byId("break-label"), t(isBusy ? "exercise.stop" : "exercise.break"));
-    const hint = hintsShown ? (hintsShown < this.#hints().length ? "next" : "hide") : "first";
-    setText(byId("hint"), t(`exercise.hint_button.${hint}`));
+    this.#drawProgress();
+    this.#drawReport();
+    this.#drawPanes();
+    this.#drawButtons();
     show(this.#notices(), byId("notices"));
   }
 
-  /** @param {boolean} isStale */
-  #status(isStale) {
-    const { checked, shown, view } = this;
+  #drawProgress() {
+    const percent = this.lastCheck?.report?.percent ?? 0;
+    setText(byId("status"), this.#status());
+    byId("progress").hidden = !this.#isChecking;
+    byId("percent", HTMLProgressElement).value = percent;
+    setText(byId("percent-text"), `${percent}%`);
+    const isRunReady = this.view !== null && this.sandbox.state === "ready";
+    byId("stop").hidden = !this.#isBusy || isRunReady;
+  }
+
+  /** Show the results of the checks, and the costs if the code in the editor has passed them. */
+  #drawReport() {
+    const report = this.lastCheck?.report;
+    const isPassed = report && hasPassed(report) && !this.#isChecking && !this.#isStale;
+    byId("result").toggleAttribute("data-stale", this.#isStale);
+    byId("passed").hidden = !isPassed;
+    show(report ? summaryOf(report, this.#isChecking) : nothing, byId("summary"));
+    show(report ? listOf(report, this.#isChecking) : nothing, byId("checks"));
+    show(isPassed ? costsTable(report) : nothing, byId("costs"));
+  }
+
+  /** Show one of the result's panes: a chart, the player, the list of checks, or a placeholder. */
+  #drawPanes() {
+    const { view } = this;
+    const hasChecks = Boolean(this.lastCheck?.report?.checks.length);
+    const showsRun = view !== null && !(this.showsChecks && hasChecks);
+    byId("chart").hidden = !showsRun || view === "stage";
+    byId("player").hidden = !showsRun || view !== "stage";
+    byId("report").hidden = showsRun || !hasChecks;
+    byId("no-run").hidden = showsRun || hasChecks;
+    setText(byId("no-run"), this.#placeholder());
+
+    byId("show-checks").hidden = !view || !hasChecks;
+    byId("show-checks").ariaExpanded = String(!showsRun);
+    byId("views").hidden = !showsRun || !this.shown?.charts.length;
+    show(this.#viewButtons(), byId("views"));
+  }
+
+  #drawButtons() {
+    const { title, solution } = this.exercise;
+    for (const id of ["break", "run", "hand-in", "upload", "earlier", "start-over"])
+      byId(id, HTMLButtonElement).disabled = !title;
+    byId("hand-in").hidden = !isAssigned();
+    byId("solution").hidden = isAssigned() || !solution;
+    byId("break").toggleAttribute("data-busy", this.#isBusy);
+    setText(byId("break-label"), t(this.#isBusy ? "exercise.stop" : "exercise.break"));
+    setText(byId("hint"), this.#hintButtonLabel());
+  }
+
+  /** Say why there's no result to show. */
+  #placeholder() {
+    if (this.problem) return t("exercise.empty.problem");
+    return t(this.#isBusy ? "exercise.empty.busy" : "exercise.empty.idle");
+  }
+
+  #hintButtonLabel() {
+    if (this.hintsShown === 0) return t("exercise.hint_button.first");
+    return t(this.hintsShown < this.#hints().length ? "exercise.hint_button.next" : "exercise.hint_button.hide");
+  }
+
+  /** Say whether the result is out of date, where it comes from, or why there's none yet. */
+  #status() {
+    const { lastCheck, shown, view } = this;
     const isLive = view === "stage" && this.player.isLive;
-    if (isStale && !isLive) return t("exercise.status.stale");
+    if (this.#isStale && !isLive) return t("exercise.status.stale");
     if (view && shown?.source !== this.editor.code) return t("exercise.status.old_run");
-    if (view && this.isShared && !checked && !isLive) return t("exercise.status.shared");
+    if (view && this.isShared && !lastCheck && !isLive) return t("exercise.status.shared");
     const origin = shown?.charts[0]?.origin;
     if (origin) return sentence(origin);
     if (this.sandbox.state === "loading") return t("exercise.status.loading");
-    return checked?.report?.checks.length || this.request ? "" : t("exercise.status.unchecked");
+    return lastCheck?.report?.checks.length || this.request ? "" : t("exercise.status.unchecked");
   }
 
   /** Return the buttons for the failing run, its stage, and the runs that pass. */
-  #views() {
-    const [failing, ...others] = this.shown?.charts ?? [];
-    const choice = (/** @type {Chart | "stage"} */ view) =>
-      html`<button class="button" type="button" aria-pressed=${view === this.view}
-        @click=${() => this.#look(view)}>${view === "stage" ? t("exercise.chart.stage") : withCode(view.name)}</button>`;
-    return html`${failing ? choice(failing) : nothing}${this.shown?.recording ? choice("stage") : nothing}
-      ${others.length ? html`<span>${t("exercise.chart.passes")}</span>` : nothing}${others.map(choice)}`;
+  #viewButtons() {
+    const [failing, ...passing] = this.shown?.charts ?? [];
+    const buttonFor = (/** @type {Chart | "stage"} */ view) => {
+      const name = view === "stage" ? t("exercise.chart.stage") : withCode(view.name);
+      return html`<button class="button" type="button" aria-pressed=${view === this.view}
+        @click=${() => this.#showView(view)}>${name}</button>`;
+    };
+    return html`${failing ? buttonFor(failing) : nothing}${this.shown?.recording ? buttonFor("stage") : nothing}
+      ${passing.length ? html`<span>${t("exercise.chart.passes")}</span>` : nothing}${passing.map(buttonFor)}`;
   }
 
+  /** Return the hints of the latest check, or one sentence that says why there are none. */
   #hints() {
-    const report = this.checked?.report;
+    const report = this.lastCheck?.report;
     if (report?.hints.length) return report.hints.map(sentence);
-    return [t(report?.problem || report?.charts.length ? "exercise.no_hint" : "exercise.hint_later")];
+    const hasFailed = report?.problem || report?.charts.length;
+    return [t(hasFailed ? "exercise.no_hint" : "exercise.hint_later")];
   }
 
+  /** Return the notices below the editor. Each kind keeps its place in the list, so that its buttons keep the focus. */
   #notices() {
-    const { course, editor, exercise, problem, replaced, sandbox } = this;
-    const before = course[course.indexOf(exercise) - 1];
-    const inherited = before?.solution === exercise.start ? new SavedCode(before.key).passed : null;
-    const offers = inherited !== null && inherited !== exercise.start && editor.code === exercise.start;
-    const isOld = this.shown !== null && this.shown.source !== editor.code;
-    const ofLink = exercise.title && [
-      button(t("exercise.keep"), () => this.replace(editor.code)),
-      button(t("exercise.leave"), () => this.leave()),
-    ];
+    const { advice } = this.sandbox;
+    const hints = this.#hints().slice(0, this.hintsShown);
     return [
-      this.isShared && notice("info", t("exercise.from_link"), ofLink),
-      offers &&
-        !this.isShared &&
-        notice(
-          "info",
-          t("exercise.inherit"),
-          button(t("exercise.use_own"), () => this.replace(inherited)),
-        ),
-      replaced !== null &&
-        notice(
-          "info",
-          t("exercise.replaced"),
-          button(t("exercise.undo"), () => this.replace(replaced)),
-        ),
-      unsaved.has(this.saved.key) && notice("bad", t("exercise.unsaved")),
-      sandbox.advice && sandbox.advice !== problem && notice("info", sandbox.advice),
-      problem && (isOld ? notice("info", t("exercise.before_edit", { problem })) : notice("bad", problem)),
-      this.#hints()
-        .slice(0, this.hintsShown)
-        .map((hint) => notice("hint", hint)),
-    ].map((one) => one || nothing);
+      this.#linkNotice(),
+      this.#ownSolutionNotice(),
+      this.#undoNotice(),
+      unsaved.has(this.saved.key) ? notice("bad", t("exercise.unsaved")) : nothing,
+      advice && advice !== this.problem ? notice("info", advice) : nothing,
+      this.#problemNotice(),
+      hints.map((hint) => notice("hint", hint)),
+    ];
+  }
+
+  /** Offer to keep the code of a link, or to leave it. */
+  #linkNotice() {
+    if (!this.isShared) return nothing;
+    const keep = button(t("exercise.keep"), () => this.replace(this.editor.code));
+    const leave = button(t("exercise.leave"), () => this.leave());
+    return notice("info", t("exercise.from_link"), this.exercise.title ? [keep, leave] : nothing);
+  }
+
+  /** If the untouched code is our solution of the previous exercise, offer the learner's own instead. */
+  #ownSolutionNotice() {
+    const { course, editor, exercise } = this;
+    const previous = course[course.indexOf(exercise) - 1];
+    if (this.isShared || editor.code !== exercise.start || previous?.solution !== exercise.start) return nothing;
+
+    const ownSolution = new SavedCode(previous.key).passed;
+    if (ownSolution === null || ownSolution === exercise.start) return nothing;
+    const useOwn = button(t("exercise.use_own"), () => this.replace(ownSolution));
+    return notice("info", t("exercise.inherit"), useOwn);
+  }
+
+  /** Offer to bring back the code that was just replaced. */
+  #undoNotice() {
+    const oldCode = this.replacedCode;
+    if (oldCode === null) return nothing;
+    const undo = button(t("exercise.undo"), () => this.replace(oldCode));
+    return notice("info", t("exercise.replaced"), undo);
+  }
+
+  /** Show the problem. After an edit, it may be fixed, so it's no longer shown as an error. */
+  #problemNotice() {
+    const { problem, shown, editor } = this;
+    if (!problem) return nothing;
+    const wasEdited = shown !== null && shown.source !== editor.code;
+    return wasEdited ? notice("info", t("exercise.before_edit", { problem })) : notice("bad", problem);
   }
 }
 

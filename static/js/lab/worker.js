@@ -13,33 +13,23 @@
   const MESSAGE_COST = 1000;
   /** Progress that hasn't changed is only a sign of life. On a slow computer, it would use up the allowance. */
   const REPEAT_EVERY = 10;
-  let left = ALLOWANCE;
+  let allowanceLeft = ALLOWANCE;
   let isOutOfMemory = false;
 
   scope.onmessage = async (/** @type {MessageEvent} */ { data: files, ports: [port] }) => {
     const post = port.postMessage.bind(port);
     const send = (/** @type {string} */ text) => {
-      if (left < 0) return;
-      left -= text.length + MESSAGE_COST;
-      post(left < 0 || text.length > MESSAGE_LENGTH_MAX ? "too_much" : text);
+      if (allowanceLeft < 0) return;
+      allowanceLeft -= text.length + MESSAGE_COST;
+      post(allowanceLeft < 0 || text.length > MESSAGE_LENGTH_MAX ? "too_much" : text);
     };
     try {
-      limit();
-      const answer = await start(files);
+      restrictWorker();
+      const answer = await startPython(files);
       port.addEventListener("message", ({ data, isTrusted }) => {
-        if (isTrusted) left = ALLOWANCE;
-        isOutOfMemory = false;
-        let [last, repeats] = ["", 0];
-        try {
-          const json = answer(data, (/** @type {string} */ progress) => {
-            if (progress !== last || ++repeats % REPEAT_EVERY === 0) send(`progress ${progress}`);
-            last = progress;
-          });
-          send(isOutOfMemory ? "memory" : `answer ${json}`);
-        } catch (error) {
-          send(isOutOfMemory ? "memory" : "crashed");
-          console.warn(error);
-        }
+        // The learner's code could dispatch this event, too.
+        if (isTrusted) allowanceLeft = ALLOWANCE;
+        respond(answer, data, send);
       });
       port.start();
       send("ready");
@@ -49,8 +39,32 @@
     }
   };
 
+  /**
+   * Run a request, and send its progress, and then its answer or what went wrong.
+   * @param {(request: string, onProgress: (json: string) => void) => string} answer Python's function
+   * @param {string} request @param {(text: string) => void} send
+   */
+  const respond = (answer, request, send) => {
+    isOutOfMemory = false;
+    let lastProgress = "";
+    let repeats = 0;
+    const onProgress = (/** @type {string} */ progress) => {
+      const isRepeat = progress === lastProgress;
+      if (isRepeat) repeats += 1;
+      if (!isRepeat || repeats % REPEAT_EVERY === 0) send(`progress ${progress}`);
+      lastProgress = progress;
+    };
+    try {
+      const json = answer(request, onProgress);
+      send(isOutOfMemory ? "memory" : `answer ${json}`);
+    } catch (error) {
+      send(isOutOfMemory ? "memory" : "crashed");
+      console.warn(error);
+    }
+  };
+
   /** Limit Python's memory, and leave no way to post a message or start a thread, other than `send`. */
-  const limit = () => {
+  const restrictWorker = () => {
     const { grow } = WebAssembly.Memory.prototype;
     WebAssembly.Memory.prototype.grow = function (pages) {
       isOutOfMemory = this.buffer.byteLength + pages * WASM_PAGE > MEMORY_MAX;
@@ -62,7 +76,7 @@
   };
 
   /** Start Python, and return its function that answers requests. @param {Record<string, Blob>} files */
-  const start = async (files) => {
+  const startPython = async (files) => {
     const importFile = (/** @type {string} */ name) =>
       import(URL.createObjectURL(new Blob([files[name]], { type: "text/javascript" })));
     // Pyodide wants to download its files, and refuses to start if `importScripts` works.

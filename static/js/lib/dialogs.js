@@ -15,14 +15,14 @@ export function startDialog(dialog, button, onOpen) {
   };
   if (button) byId(button, HTMLButtonElement).addEventListener("click", open);
   // The press must start outside. Selecting text can end there, too.
-  let beside = false;
+  let isPressOutside = false;
   box.addEventListener("pointerdown", (event) => {
     const { left, right, top, bottom } = box.getBoundingClientRect();
-    beside = event.clientX < left || event.clientX > right || event.clientY < top || event.clientY > bottom;
+    isPressOutside = event.clientX < left || event.clientX > right || event.clientY < top || event.clientY > bottom;
   });
   box.addEventListener("click", (event) => {
     const target = /** @type {HTMLElement} */ (event.target);
-    if ((target === box && beside) || target.closest("[data-close]")) box.close();
+    if ((target === box && isPressOutside) || target.closest("[data-close]")) box.close();
   });
   return box;
 }

@@ -10,9 +10,9 @@ import { t } from "./words.js";
  * @returns {T}
  */
 export function byId(id, kind = /** @type {any} */ (HTMLElement)) {
-  const found = document.getElementById(id);
-  if (!(found instanceof kind)) throw new Error(`the page has no ${kind.name} #${id}`);
-  return found;
+  const element = document.getElementById(id);
+  if (!(element instanceof kind)) throw new Error(`the page has no ${kind.name} #${id}`);
+  return element;
 }
 
 /** @param {string} id @param {(event: MouseEvent) => unknown} listener */
@@ -36,7 +36,12 @@ export function onSubmit(form, act) {
 export function oneAtATime(act) {
   /** @type {Promise<unknown> | null} */
   let running = null;
-  return (/** @type {Values} */ ...values) => (running ??= act(...values).finally(() => (running = null)));
+  return (/** @type {Values} */ ...values) => {
+    running ??= act(...values).finally(() => {
+      running = null;
+    });
+    return running;
+  };
 }
 
 /**
@@ -54,14 +59,14 @@ export function whileDisabled(button, request) {
  * Create an element with a class and a text.
  * @template {keyof HTMLElementTagNameMap} K
  * @param {K} tag
- * @param {string} [name]
+ * @param {string} [className]
  * @param {string} [text]
  */
-export function createElement(tag, name = "", text = "") {
-  const created = document.createElement(tag);
-  if (name) created.className = name;
-  if (text) created.textContent = text;
-  return created;
+export function createElement(tag, className = "", text = "") {
+  const element = document.createElement(tag);
+  if (className) element.className = className;
+  if (text) element.textContent = text;
+  return element;
 }
 
 /**
@@ -110,9 +115,9 @@ const LASTS_MS = 6000;
 export function toast(text) {
   const box = byId("toasts", HTMLElement);
   if (box.lastElementChild?.textContent === text) box.lastElementChild.remove();
-  const shown = createElement("p", "toast", text);
-  box.append(shown);
-  setTimeout(() => shown.remove(), LASTS_MS);
+  const message = createElement("p", "toast", text);
+  box.append(message);
+  setTimeout(() => message.remove(), LASTS_MS);
 }
 
 /** Copy the text of the field whose ID is in `data-copy`. @param {HTMLButtonElement} button */

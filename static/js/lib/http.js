@@ -32,14 +32,12 @@ export function fetchFrom(path, request) {
   const url = new URL(urlOf(path));
   // A teacher's page is in English, whatever language its address has.
   url.searchParams.set("lang", document.documentElement.lang);
-  return fetch(
-    url.href,
-    token === null ? request : { ...request, headers: { Authorization: `Bearer ${token}`, ...request?.headers } },
-  );
+  if (token === null) return fetch(url.href, request);
+  return fetch(url.href, { ...request, headers: { Authorization: `Bearer ${token}`, ...request?.headers } });
 }
 
 /**
- * Return the object that the server sends. If it refuses, `error` says why. Without an answer, return null.
+ * Return the object that the server sends. If it refuses, `error` says why. Without an answer, `error` is null.
  * @param {string} path
  * @param {RequestInit} request
  * @returns {Promise<any>}

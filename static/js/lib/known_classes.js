@@ -14,12 +14,12 @@ const COOKIE = /(?:^|; )quorumscope_class\.([\w-]+)\.(teacher|student|viewer)=([
 /** Return all classes, the newest first. @returns {Map<string, KnownClass>} */
 export function knownClasses() {
   /** @type {Map<string, KnownClass>} */
-  const all = new Map(readList(CLASSES).filter((entry) => typeof entry?.[0] === "string" && entry[1]?.tokens));
+  const classes = new Map(readList(CLASSES).filter((entry) => typeof entry?.[0] === "string" && entry[1]?.tokens));
   for (const { id, role, token } of cookies()) {
-    const { title = "", tokens = {} } = all.get(id) ?? {};
-    all.set(id, { title, tokens: { [role]: token, ...tokens } });
+    const { title = "", tokens = {} } = classes.get(id) ?? {};
+    classes.set(id, { title, tokens: { [role]: token, ...tokens } });
   }
-  return all;
+  return classes;
 }
 
 /** Return the classes in which this browser has a role, the newest first. @param {Role} role */
@@ -32,17 +32,17 @@ export function classesAs(role) {
   });
 }
 
-/** Store these classes, and delete the cookies of all other tokens. @param {Map<string, KnownClass>} all */
-export function storeClasses(all) {
-  writeStored(CLASSES, all.size ? JSON.stringify([...all]) : null);
+/** Store these classes, and delete the cookies of all other tokens. @param {Map<string, KnownClass>} classes */
+export function storeClasses(classes) {
+  writeStored(CLASSES, classes.size ? JSON.stringify([...classes]) : null);
   for (const { id, role, token } of cookies()) {
-    if (all.get(id)?.tokens[role] === token) continue;
+    if (classes.get(id)?.tokens[role] === token) continue;
     // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API needs HTTPS
     document.cookie = `quorumscope_class.${id}.${role}=; Max-Age=0; Path=${document.documentElement.dataset.top}`;
   }
 }
 
 function cookies() {
-  const found = [...document.cookie.matchAll(COOKIE)].reverse();
-  return found.map(([, id = "", role, token = ""]) => ({ id, role: /** @type {Role} */ (role), token }));
+  const matches = [...document.cookie.matchAll(COOKIE)].reverse();
+  return matches.map(([, id = "", role, token = ""]) => ({ id, role: /** @type {Role} */ (role), token }));
 }

@@ -6,11 +6,9 @@ import { readStored } from "./storage.js";
 export function startSearch() {
   const link = document.getElementById("search-open");
   if (!(link instanceof HTMLAnchorElement)) return;
-  const [dialog, field, status] = [
-    startDialog("search"),
-    byId("search-words", HTMLInputElement),
-    byId("search-status"),
-  ];
+  const dialog = startDialog("search");
+  const field = byId("search-words", HTMLInputElement);
+  const status = byId("search-status");
   const script = new URL("../search/results.js", import.meta.url).href;
   let isRequested = false;
   /** @param {Event} [event] */
@@ -25,7 +23,7 @@ export function startSearch() {
       .then(({ startResults }) => startResults(new URL(link.href)))
       .catch(() => (status.textContent = status.dataset.failed ?? ""));
   };
-  for (const one of document.querySelectorAll("[data-search]")) one.addEventListener("click", open);
+  for (const opener of document.querySelectorAll("[data-search]")) opener.addEventListener("click", open);
   document.addEventListener("keydown", (event) => {
     const isBusy = document.querySelector("dialog[open], :is(input, textarea, select, [contenteditable]):focus");
     if (event.key === "/" && !isBusy && !hasModifier(event) && readStored("single-keys") !== "off") open(event);

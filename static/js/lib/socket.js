@@ -3,12 +3,12 @@ import { io, XHR as Polling, WebSocket as Transport } from "socket.io-client";
 
 /** It takes over the WebSocket that the head has opened, if there is one. */
 class EarlyTransport extends Transport {
-  /** @override @param {Parameters<Transport["createSocket"]>} given */
-  createSocket(...given) {
+  /** @override @param {Parameters<Transport["createSocket"]>} parameters */
+  createSocket(...parameters) {
     const page = /** @type {any} */ (window);
     const socket = page.earlySocket;
     page.earlySocket = null;
-    if (!socket || socket.readyState > WebSocket.OPEN) return super.createSocket(...given);
+    if (!socket || socket.readyState > WebSocket.OPEN) return super.createSocket(...parameters);
     if (socket.readyState === WebSocket.OPEN) {
       // The head has already sent Socket.IO's greeting, and kept the answers.
       socket.send = () => delete socket.send;

@@ -23,20 +23,14 @@ export function show(template, root) {
     (root.contains(focused) ? focused : root)?.focus({ preventScroll: true });
 }
 
-/** @param {Fact[]} all */
-export function facts(all) {
-  const row = (/** @type {Fact} */ { name, text, onClick }) =>
-    html`<div><dt>${name}</dt><dd>${
-      onClick
-        ? html`<button class="to" type="button"
-      @click=${onClick}>${text}</button>`
-        : text
-    }</dd></div>`;
-  return html`<dl class="facts">${repeat(
-    all.filter(({ text }) => text),
-    ({ name }) => name,
-    row,
-  )}</dl>`;
+/** Draw a list of names and texts. @param {Fact[]} allFacts */
+export function facts(allFacts) {
+  const row = (/** @type {Fact} */ { name, text, onClick }) => {
+    const value = onClick ? html`<button class="to" type="button" @click=${onClick}>${text}</button>` : text;
+    return html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
+  };
+  const visibleFacts = allFacts.filter(({ text }) => text);
+  return html`<dl class="facts">${repeat(visibleFacts, ({ name }) => name, row)}</dl>`;
 }
 
 /**

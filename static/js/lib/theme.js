@@ -44,7 +44,7 @@ function skip(event) {
   event.preventDefault();
   // In a class, an activity or a message can take the target's place.
   const targets = document.querySelectorAll(`main, ${byId("skip", HTMLAnchorElement).hash}`);
-  const target = /** @type {HTMLElement[]} */ ([...targets]).findLast((one) => one.checkVisibility());
+  const target = /** @type {HTMLElement[]} */ ([...targets]).findLast((element) => element.checkVisibility());
   if (!target) return;
   target.tabIndex = -1;
   // Otherwise, each click on its text would focus it.
@@ -58,7 +58,10 @@ function startThemes() {
   const root = document.documentElement;
   const field = byId("theme", HTMLSelectElement);
   const chosen = readStored(NAME);
-  if (chosen && THEMES.includes(chosen)) root.dataset.theme = field.value = chosen;
+  if (chosen && THEMES.includes(chosen)) {
+    field.value = chosen;
+    root.dataset.theme = chosen;
+  }
   field.addEventListener("change", () => {
     if (field.value === "system") delete root.dataset.theme;
     else root.dataset.theme = field.value;

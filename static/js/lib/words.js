@@ -31,12 +31,12 @@ export function useWords(words, language = document.documentElement.lang) {
  */
 export function t(code, facts = {}, count) {
   /** @type {Facts} */
-  let known = count === undefined ? facts : { count, ...facts };
+  let values = count === undefined ? facts : { count, ...facts };
   const sentence = pluralForm(variantOf(code, facts), count ?? facts.count);
-  if ("key" in facts && (code.startsWith("check.") || sentence.includes("{key} =")))
-    known = { ...known, key: keyName(facts.key) };
+  const isKeyNextToValues = "key" in facts && (code.startsWith("check.") || sentence.includes("{key} ="));
+  if (isKeyNextToValues) values = { ...values, key: keyName(facts.key) };
   if (!sentence.includes("{")) return sentence;
-  return sentence.replace(/\{(\w+)\}/g, (_, name) => show(name, known[name])).replace(NEEDLESS_SPACE, "");
+  return sentence.replace(/\{(\w+)\}/g, (_, name) => factText(name, values[name])).replace(NEEDLESS_SPACE, "");
 }
 
 /** Return the code of the variant for the value of a fact, or else the code. @param {string} code @param {Facts} facts */
@@ -48,7 +48,7 @@ export function variantOf(code, facts) {
 /** Join sentences. Anything that isn't a text is left out. @param {readonly unknown[]} sentences */
 export const joinSentences = (sentences) =>
   sentences
-    .filter((one) => one && typeof one === "string")
+    .filter((sentence) => sentence && typeof sentence === "string")
     .join(" ")
     .replace(NEEDLESS_SPACE, "");
 
@@ -68,15 +68,17 @@ export const sampleFor = (text) => replaced(text, new Map([...samples].map(([eng
 /** Show values as they are. On some pages, the reader also sees them in code. */
 export const keepSamples = () => samples.clear();
 
-/** @param {string} text @param {Map<string, string>} words with # for a number */
+/** Replace each item in a value that has an entry. @param {string} text @param {Map<string, string>} words with # for a number */
 function replaced(text, words) {
   if (!words.size) return text;
-  const wordFor = (/** @type {string} */ item) =>
-    words.get(item.replace(/\d+/, "#"))?.replace("#", item.match(/\d+/)?.[0] ?? "#") ?? item;
-  return text
-    .split(/([{}]|, | \/ |(?<![^ {])[+-])/)
-    .map(wordFor)
-    .join("");
+  const wordFor = (/** @type {string} */ item) => {
+    const number = item.match(/\d+/)?.[0] ?? "#";
+    const word = words.get(item.replace(number, "#"));
+    return word?.replace("#", number) ?? item;
+  };
+  // Items are separated by braces, commas, slashes, and the signs before them.
+  const parts = text.split(/([{}]|, | \/ |(?<![^ {])[+-])/);
+  return parts.map(wordFor).join("");
 }
 
 /**
@@ -117,13 +119,13 @@ const ABOUT_CLIENTS = ["client", "actor", "source", "target", "groups", "reader"
 
 /** Return a sentence's facts with the names that clients have on the stage. @param {Facts} facts */
 export function withClientNames(facts) {
-  const known = { ...facts };
+  const withNames = { ...facts };
   for (const name of ABOUT_CLIENTS)
-    if (name in facts) known[name] = String(facts[name]).replace(/\b[A-Z]\b/g, clientName);
-  return known;
+    if (name in facts) withNames[name] = String(facts[name]).replace(/\b[A-Z]\b/g, clientName);
+  return withNames;
 }
 
-/** @param {{ code: string, facts: Facts }} note */
+/** Return the sentence for a note of the engine's log. @param {{ code: string, facts: Facts }} note */
 export function noteText({ code, facts }) {
   const values = withClientNames(facts);
   if (typeof facts.code === "string") values.reason = textOr(`reason.${facts.code}`, facts.code);
@@ -132,9 +134,10 @@ export function noteText({ code, facts }) {
   // Siblings that are all tombstones have one variant, however many there are.
   if (/^∅(, ∅)+$/.test(String(facts.values))) values.values = "∅, ∅";
   if (code === "setting") Object.assign(values, setting(facts));
-  const needed = catalog[`note.${code}`]?.match(/(?<=\{)\w+(?=\})/g) ?? [];
-  if (!hasText(`note.${code}`) || needed.some((name) => name !== "count" && !(name in values)))
-    return plainNote(code, facts);
+
+  const placeholders = catalog[`note.${code}`]?.match(/(?<=\{)\w+(?=\})/g) ?? [];
+  const lacksFacts = placeholders.some((name) => name !== "count" && !(name in values));
+  if (!hasText(`note.${code}`) || lacksFacts) return plainNote(code, facts);
   const count = facts.acks ?? facts.records ?? facts.count ?? facts.needed;
   return t(`note.${code}`, values, typeof count === "number" ? count : undefined);
 }
@@ -146,29 +149,31 @@ export function noteText({ code, facts }) {
  */
 function plainNote(code, facts) {
   const details = Object.entries(facts).map(
-    ([name, value]) => `${readable(name.replace(/_us$/, ""))} ${show(name, value)}`,
+    ([name, value]) => `${readable(name.replace(/_us$/, ""))} ${factText(name, value)}`,
   );
-  return `${[capitalized(readable(code)), details.join(", ")].filter(Boolean).join(": ")}.`;
+  const title = capitalized(readable(code));
+  return `${[title, details.join(", ")].filter(Boolean).join(": ")}.`;
 }
 
 /** Return a setting's name and its current value. @param {Facts} facts @returns {Facts} */
 function setting({ name, value }) {
-  const is = catalog[`setting.${name}.is_${value}`] ?? catalog[`settings.${value}`];
-  return { name: textOr(`setting.${name}`, String(name)), value: is ?? show(String(name), value) };
+  const valueName = catalog[`setting.${name}.is_${value}`] ?? catalog[`settings.${value}`];
+  return { name: textOr(`setting.${name}`, String(name)), value: valueName ?? factText(String(name), value) };
 }
 
 /** Format virtual time in milliseconds, with two decimal places below 10 ms. @param {number} us */
 export function milliseconds(us) {
   const ms = us / 1000;
-  return ms < 10 ? ms.toFixed(2) : ms < 1000 ? ms.toFixed(1) : ms.toFixed(0);
+  if (ms < 10) return ms.toFixed(2);
+  return ms.toFixed(ms < 1000 ? 1 : 0);
 }
 
 /** Format a run's time for its clock: "2.50 ms", or "11 days + 2.50 ms". @param {number} at_us @param {number} skipped_us */
 export const clockText = (at_us, skipped_us) =>
   t(skipped_us ? "time.now_skipped" : "time.now", { ms: milliseconds(at_us), skipped_us });
 
-/** @param {string} name @param {string | number | undefined} value */
-function show(name, value) {
+/** Return what replaces a placeholder. @param {string} name @param {string | number | undefined} value */
+function factText(name, value) {
   if (value === undefined) return `{${name}}`;
   if (typeof value === "number") return name.endsWith("_us") ? duration(value) : String(value);
   // A student can be called Virginia.
