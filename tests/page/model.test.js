@@ -188,6 +188,54 @@ test("w + r > n means that a node is in both quorums, and otherwise a read can m
   }
 });
 
+/**
+ * Return the overlap of a write of v2, which n1 and n2 acknowledge at 10 ms, and a read that n2 and n3 answer. n3 has v1.
+ * @param {{ read_ms: number, versionOnN2: number | null }} story when the read begins, and what n2 replies
+ */
+function overlapIf({ read_ms, versionOnN2 }) {
+  const version = (counter) => counter && { counter, writer: "A" };
+  const operation = (type, invoked_us, answers) => ({
+    type,
+    invoked_us,
+    responded_us: invoked_us + 10_000,
+    outcome: "ok",
+    asked: ["n1", "n2", "n3"],
+    needed: 2,
+    round: 1,
+    siblings: [],
+    answers: answers.map((answer) => ({ ...answer, round: 1, at_us: invoked_us + 10_000 })),
+  });
+  const acks = ["n1", "n2"].map((node) => ({ node, reply_kind: "ack" }));
+  const write = { ...operation("write", 0, acks), version: version(2) };
+  const read = operation("read", read_ms * 1000, [
+    { node: "n2", reply_kind: "value", version: version(versionOnN2) },
+    { node: "n3", reply_kind: "value", version: version(1) },
+  ]);
+  const timeline = new Timeline();
+  timeline.append([
+    { at_us: 0, kind: "cluster", id: "cluster", fields: { n: 3, w: 2, r: 2, datacenters: [] } },
+    { at_us: write.responded_us, kind: "operation", id: "op1", fields: write },
+    { at_us: read.responded_us, kind: "operation", id: "op2", fields: read },
+  ]);
+  const { both, forgot } = overlap(timeline, { write: ["op1", write], read: ["op2", read] }, timeline.until_us);
+  return { both, forgot };
+}
+
+test("a node that has acknowledged a write, and later replies without it, forgot it", () => {
+  assert.deepEqual(overlapIf({ read_ms: 10, versionOnN2: null }), { both: ["n2"], forgot: ["n2"] });
+  assert.deepEqual(overlapIf({ read_ms: 10, versionOnN2: 1 }), { both: ["n2"], forgot: ["n2"] });
+});
+
+test("a node that replies with the write, or a newer one, forgot nothing", () => {
+  assert.deepEqual(overlapIf({ read_ms: 10, versionOnN2: 2 }), { both: ["n2"], forgot: [] });
+  assert.deepEqual(overlapIf({ read_ms: 10, versionOnN2: 3 }), { both: ["n2"], forgot: [] });
+});
+
+test("during a write, a node is only in both quorums if its reply has that write", () => {
+  assert.deepEqual(overlapIf({ read_ms: 9, versionOnN2: 1 }), { both: [], forgot: [] });
+  assert.deepEqual(overlapIf({ read_ms: 9, versionOnN2: 2 }), { both: ["n2"], forgot: [] });
+});
+
 test("totals and quorums agree with the operations", () => {
   const timeline = timelineOf("partition");
   for (const at_us of [5000, 15_000, timeline.until_us]) {

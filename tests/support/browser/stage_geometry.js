@@ -36,6 +36,55 @@ export async function flawsOf({ changes, moments }) {
   };
   const isIn = ({ x, y }, box) => x > box.left - 1 && x < box.right + 1 && y > box.top + 0.5 && y < box.bottom - 0.5;
   const nameOf = ({ element }) => element.textContent.trim() || element.getAttribute("aria-label") || "a path";
+
+  function* labelFlaws(labels) {
+    const edge = stage.svg.getBoundingClientRect();
+    for (const [i, label] of labels.entries()) {
+      const { left, right, top, bottom } = label.box;
+      if (left < edge.left || right > edge.right || top < edge.top || bottom > edge.bottom)
+        yield `${nameOf(label)} leaves the stage`;
+      const card = label.element.closest("g.node, g.client, g.coordinator");
+      const body = card?.querySelector(".body").getBoundingClientRect();
+      if (body && (left < body.left || right > body.right || bottom > body.bottom))
+        yield `${nameOf(label)} leaves its card`;
+      const overlapping = labels.slice(i + 1).filter((other) => overlap(label.box, other.box));
+      for (const other of overlapping) yield `${nameOf(label)} overlaps ${nameOf(other)}`;
+    }
+  }
+
+  /** No path or message touches a node, a card, or a label. */
+  function* pathFlaws(paths, bodies, labels) {
+    // Messages and a link's own tag are on paths.
+    const obstacles = [...bodies, ...labels.filter(({ element }) => !element.closest(".message, .link-mark"))];
+    for (const { element, box } of [...paths, ...all(".message .halo ~ *")]) {
+      // A straight path has a box without width.
+      const wider = { ...box, left: box.left - 1, right: box.right + 1 };
+      let touched = obstacles.filter((obstacle) => overlap(wider, obstacle.box));
+      if (touched.length && !element.closest(".message")) {
+        const points = pointsOn(element);
+        touched = touched.filter((obstacle) => points.some((point) => isIn(point, obstacle.box)));
+      }
+      for (const obstacle of touched) yield `a path touches ${nameOf(obstacle)}`;
+    }
+  }
+
+  function* cardFlaws(bodies) {
+    for (const [i, body] of bodies.entries())
+      if (bodies.slice(i + 1).some(({ box }) => overlap(body.box, box))) yield "two cards overlap";
+  }
+
+  /** An area covers exactly the nodes of its quorum. */
+  function* areaFlaws() {
+    for (const area of stage.box.querySelectorAll(".area"))
+      for (const node of stage.box.querySelectorAll("g.node")) {
+        const { x, y, width, height } = node.querySelector(".body").getBBox();
+        const probes = [0, 0.5, 1].map((share) => new DOMPoint(x + width * share, y + height / 2));
+        const isMember = area.dataset.nodes.split(" ").includes(node.dataset.node);
+        if (probes.some((point) => area.firstElementChild.isPointInFill(point) !== isMember))
+          yield `the ${area.dataset.kind} quorum is wrong about ${node.dataset.node}`;
+      }
+  }
+
   for (const at_us of moments) {
     const shown = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, isMoving: false, selection: app.selection };
     stage.draw(shown);
@@ -47,45 +96,17 @@ export async function flawsOf({ changes, moments }) {
     }
     stage.move(shown);
     for (const animation of document.getAnimations()) animation.finish();
-    const flaw = (text) => flaws.add(`${at_us} µs: ${text}`);
-    const edge = stage.svg.getBoundingClientRect();
+
     const bodies = all(":is(.node, .client, .coordinator) > .body");
     const labels = all("text, button");
-    for (const [i, label] of labels.entries()) {
-      const { left, right, top, bottom } = label.box;
-      if (left < edge.left || right > edge.right || top < edge.top || bottom > edge.bottom)
-        flaw(`${nameOf(label)} leaves the stage`);
-      const body = label.element
-        .closest("g.node, g.client, g.coordinator")
-        ?.querySelector(".body")
-        .getBoundingClientRect();
-      if (body && (left < body.left || right > body.right || bottom > body.bottom))
-        flaw(`${nameOf(label)} leaves its card`);
-      for (const other of labels.slice(i + 1))
-        if (overlap(label.box, other.box)) flaw(`${nameOf(label)} overlaps ${nameOf(other)}`);
-    }
-    // No path touches a node, a card, or a label. Messages and a link's own tag are on paths.
-    const fixed = labels.filter(({ element }) => !element.closest(".message, .link-mark"));
     const paths = all(".wire, .idle path");
-    for (const { element, box } of [...paths, ...all(".message .halo ~ *")]) {
-      // A straight path has a box without width.
-      const wider = { ...box, left: box.left - 1, right: box.right + 1 };
-      const near = [...bodies, ...fixed].filter((other) => overlap(wider, other.box));
-      const points = near.length && !element.closest(".message") ? pointsOn(element) : null;
-      for (const other of near)
-        if (points?.some((point) => isIn(point, other.box)) ?? true) flaw(`a path touches ${nameOf(other)}`);
-    }
-    for (const [i, body] of bodies.entries())
-      if (bodies.slice(i + 1).some(({ box }) => overlap(body.box, box))) flaw("two cards overlap");
-    for (const area of stage.box.querySelectorAll(".area"))
-      for (const node of stage.box.querySelectorAll("g.node")) {
-        const { x, y, width, height } = node.querySelector(".body").getBBox();
-        const covered = [x, x + width / 2, x + width].map((one) =>
-          area.firstElementChild.isPointInFill(new DOMPoint(one, y + height / 2)),
-        );
-        const isMember = area.dataset.nodes.split(" ").includes(node.dataset.node);
-        if (covered.includes(!isMember)) flaw(`the ${area.dataset.kind} quorum is wrong about ${node.dataset.node}`);
-      }
+    for (const flaw of [
+      ...labelFlaws(labels),
+      ...pathFlaws(paths, bodies, labels),
+      ...cardFlaws(bodies),
+      ...areaFlaws(),
+    ])
+      flaws.add(`${at_us} µs: ${flaw}`);
     counts.messages += stage.box.querySelectorAll(".message:not([data-look=stopped])").length;
     counts.labeled += stage.box.querySelectorAll(".message[data-look=words]").length;
     counts.paths += paths.length;

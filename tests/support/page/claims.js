@@ -86,7 +86,7 @@ export function readStage(svg) {
 }
 
 /** What a sentence can be checked against: the stage, and the card of the client that the caption names. */
-class Seen {
+class Evidence {
   constructor(stage, caption) {
     Object.assign(this, stage);
     const named = caption.match(/Ada|Ben|Cleo|Dev/)?.[0];
@@ -157,34 +157,22 @@ class Seen {
 
   /** Whether these are the nodes that fit. A node with too many values may have the right one among its "+3". */
   fit(text, fits) {
-    return (
-      this.are(text, this.ids(fits)) ||
-      (this.nodes.some(({ hasMore }) => hasMore) &&
-        this.among(
-          text,
-          this.ids((node) => fits(node) || node.hasMore),
-        ))
-    );
+    if (this.are(text, this.ids(fits))) return true;
+    const candidates = this.ids((node) => fits(node) || node.hasMore);
+    return this.nodes.some(({ hasMore }) => hasMore) && this.among(text, candidates);
   }
 
   /** Whether exactly these nodes store the value that is on the card. */
   stores({ nodes, value }) {
     const word = tombstone(value);
-    const fits = (node) => node.values.some((one) => isValue(word, one));
+    if (!isValue(word, this.card.values[0])) return false;
     // A change of a counter or a set is merged into what the node shows.
-    if (/^[+-]/.test(word) || this.card.verb.includes("clear"))
-      return (
-        isValue(word, this.card.values[0]) &&
-        this.among(
-          nodes,
-          this.ids(({ values }) => values.length),
-        )
-      );
+    const isMerged = /^[+-]/.test(word) || this.card.verb.includes("clear");
+    const withValues = this.ids(({ values }) => values.length);
+    if (isMerged) return this.among(nodes, withValues);
+    const hasWord = (node) => node.values.some((text) => isValue(word, text));
     // Tombstones of other deletes have the same word.
-    return (
-      isValue(word, this.card.values[0]) &&
-      (word === "tombstone" ? this.among(nodes, this.ids(fits)) : this.fit(nodes, fits))
-    );
+    return word === "tombstone" ? this.among(nodes, this.ids(hasWord)) : this.fit(nodes, hasWord);
   }
 }
 
@@ -220,7 +208,7 @@ const fails = ({ have, needed }, seen) => {
 const reads = (outcome) => (facts, seen) => seen.is(outcome) && seen.shows(facts.value);
 const hasItem = ({ value, item }) => value.split(" ").includes(item);
 const hasRead = (_, seen) =>
-  ["ok", "stale", "inversion"].some((one) => seen.is(one)) && /read|found/.test(seen.card.verb);
+  ["ok", "stale", "inversion"].some((outcome) => seen.is(outcome)) && /read|found/.test(seen.card.verb);
 const overlaps = (facts, seen) =>
   reads("ok")(facts, seen) && seen.areas.read.some((id) => seen.areas.write.includes(id));
 const apart = (_, { areas }) => !areas.read.some((id) => areas.write.includes(id));
@@ -250,7 +238,8 @@ const isNear = (kind) => (facts, seen) => {
 /** Whether two values with the same version are on the stage. */
 const isTie = ({ winner, loser }, { nodes, cards, coordinators }) => {
   const shown = [...nodes, ...cards, ...coordinators].flatMap(({ values }) => values);
-  const versions = (value) => shown.filter((one) => isValue(tombstone(value), one)).map((one) => one.split(" ").at(-1));
+  const versions = (value) =>
+    shown.filter((text) => isValue(tombstone(value), text)).map((text) => text.split(" ").at(-1));
   return versions(winner).some((version) => versions(loser).includes(version));
 };
 /** The sentence repeats a command, with numbers or names that the stage doesn't draw. */
@@ -266,16 +255,16 @@ const CLAIMS = {
   "caption.have_purged": ({ nodes }, seen) =>
     seen.fit(nodes, ({ text, standing }) => standing === "purged" && /purged|down|frozen|joining|leaving/.test(text)),
   "caption.news.left": ({ nodes }, seen) =>
-    seen.fit(nodes, ({ values }) => values.some((one) => !isValue("tombstone", one))),
+    seen.fit(nodes, ({ values }) => values.some((text) => !isValue("tombstone", text))),
   "caption.news.expired": ({ nodes }, seen) =>
     seen.among(
       nodes,
-      seen.ids(({ values, hasMore }) => hasMore || values.some((one) => isValue("tombstone", one))),
+      seen.ids(({ values, hasMore }) => hasMore || values.some((text) => isValue("tombstone", text))),
     ),
   "caption.news.value_returns": ({ nodes, value }, seen) =>
     seen.among(
       nodes,
-      seen.ids(({ values }) => values.some((one) => isValue(one, value))),
+      seen.ids(({ values }) => values.some((text) => isValue(text, value))),
     ),
   "caption.news.key": ({ key }, seen) => seen.nodes.some(({ text }) => text.includes(`key ${key}`)),
   "caption.start.leaderless": ({ count }, seen) => seen.ids((node) => !node.values.length).length === Number(count),
@@ -444,10 +433,11 @@ const CLAIMS = {
   "caption.applied.detail": ({ expected = "empty" }, seen) => seen.card.reason.includes(`Applied: it was ${expected}.`),
   "caption.not_applied": (facts, seen) => isNotApplied(seen) && seen.shows(facts.value),
   "caption.not_applied_empty": (_, seen) =>
-    isNotApplied(seen) && seen.card.values.every((one) => one.startsWith("tombstone")),
+    isNotApplied(seen) && seen.card.values.every((text) => text.startsWith("tombstone")),
   "caption.not_applied.detail": (_, seen) => isNotApplied(seen),
   "caption.paxos.cost": ({ count }, seen) =>
-    ["ok", "stale", "inversion"].some((one) => seen.is(one)) && Number(count) >= (seen.card.verdict === "OK" ? 4 : 3),
+    ["ok", "stale", "inversion"].some((outcome) => seen.is(outcome)) &&
+    Number(count) >= (seen.card.verdict === "OK" ? 4 : 3),
   "caption.stale": reads("stale"),
   "caption.inversion": reads("inversion"),
   "caption.why.lacked": (facts, seen) => counted(facts, seen) && missed(facts, seen),
@@ -490,7 +480,7 @@ const CLAIMS = {
   "caption.note.node_thawed": (facts, seen) => isUp(facts, seen) && !has("frozen")(facts, seen),
   "caption.note.node_joined": (facts, seen) => !has("joining")(facts, seen),
   "caption.note.write_lost": ({ node, value }, seen) =>
-    !seen.node(node).values.some((one) => one.split(" ")[0] === value),
+    !seen.node(node).values.some((text) => text.split(" ")[0] === value),
   "note.node_frozen": has("frozen"),
   "note.disk_lost": (facts, seen) => has("down")(facts, seen) && !seen.node(facts.node).values.length,
   "note.disk_wiped": (facts, seen) => has("down")(facts, seen) && !seen.node(facts.node).values.length,
@@ -515,10 +505,8 @@ const NAMES_ONLY = `caption.catch_up caption.caught_up caption.note.hint_deliver
   note.link_restored note.speculates note.keeps_hint note.no_hint caption.no_hint note.nothing_to_purge
   note.repair_begins note.repair_done note.repair_fails note.hint_expired note.expired note.purged note.value_returns`;
 for (const code of NAMES_ONLY.split(/\s+/)) CLAIMS[code] = exist;
-for (const code of "settings setting gossip_runs copies_set timeout_set latency_set skewed time_skipped switched".split(
-  " ",
-))
-  CLAIMS[`note.${code}`] = notDrawn;
+const NOT_DRAWN = "settings setting gossip_runs copies_set timeout_set latency_set skewed time_skipped switched";
+for (const code of NOT_DRAWN.split(" ")) CLAIMS[`note.${code}`] = notDrawn;
 CLAIMS["log.copies"] = notDrawn;
 
 const NODE = "n\\d+";
@@ -560,12 +548,15 @@ const matches = new Map();
 /** Return the claims that a sentence may be. It's wrong if none of them holds. */
 function claimsIn(sentence) {
   if (!matches.has(sentence)) {
-    const found = PATTERNS.flatMap(({ code, count, hasFacts, isFirst, pattern }) => {
+    const claims = PATTERNS.flatMap(({ code, count, hasFacts, isFirst, pattern }) => {
       const match = sentence.match(pattern);
-      const check = hasFacts || isFirst ? (CLAIMS[code] ?? (hasFacts ? null : notDrawn)) : notDrawn;
+      // A sentence with facts needs a claim. Without facts, only a text's first sentence can have one.
+      let check = notDrawn;
+      if (hasFacts) check = CLAIMS[code];
+      else if (isFirst) check = CLAIMS[code] ?? notDrawn;
       return match && check ? [{ code, check, facts: { ...(count && { count }), ...match.groups } }] : [];
     });
-    matches.set(sentence, found);
+    matches.set(sentence, claims);
   }
   return matches.get(sentence);
 }
@@ -576,8 +567,9 @@ function claimsIn(sentence) {
  */
 export function checkCaption(box, stage) {
   const [headline, detail] = [".headline", ".detail"].map((part) => textOf(box.querySelector(part)));
-  const seen = new Seen(stage, `${headline} ${detail}`);
-  const [wrong, checked] = [[], []];
+  const seen = new Evidence(stage, `${headline} ${detail}`);
+  const wrong = [];
+  const checked = [];
   const [, key] = detail.match(/Key (\w+):/) ?? [];
   const isOfNodes = /^Key \w+: (.* behind|.* ha(s|ve) purged|The replicas|All replicas)/.test(
     detail.slice(detail.indexOf("Key ")),
@@ -594,7 +586,7 @@ export function checkCaption(box, stage) {
       .filter(Boolean),
   ];
   const isPairs = (sentence) => /^n\d+ (asked|updated) n/.test(sentence);
-  for (const sentence of sentences.flatMap((one) => (isPairs(one) ? one.match(/n\d+ \w+ n\d+/g) : one))) {
+  for (const sentence of sentences.flatMap((text) => (isPairs(text) ? text.match(/n\d+ \w+ n\d+/g) : text))) {
     const holding = claimsIn(sentence).find(({ check, facts }) => {
       try {
         return check(facts, seen);

@@ -33,9 +33,9 @@ process.emit = (/** @type {string} */ event, /** @type {any[]} */ ...values) =>
 const opened = [];
 let isShared = false;
 
-/** Close this after the current test, or outside of a test, at the end of the file. @param {{ close(): void }} one */
-export function closeLater(one) {
-  opened.push(one);
+/** Close this after the current test, or outside of a test, at the end of the file. @param {{ close(): void }} resource */
+export function closeLater(resource) {
+  opened.push(resource);
 }
 
 /** Keep all pages open until the end of the current file, because its tests build on each other. */
@@ -49,7 +49,7 @@ export function sharePages() {
  */
 export function closePagesOf(file) {
   const closeFrom = (/** @type {number} */ first) => {
-    for (const one of opened.splice(first)) one.close();
+    for (const resource of opened.splice(first)) resource.close();
   };
   let before = 0;
   isShared = false;
@@ -91,8 +91,8 @@ export async function until(condition) {
     /** @type {unknown} */
     let cause;
     try {
-      const found = await condition();
-      if (found) return found;
+      const result = await condition();
+      if (result) return result;
     } catch (error) {
       cause = error;
     }
@@ -107,12 +107,10 @@ export class Page {
     /** Errors on the page. @type {string[]} */
     this.errors = [];
     // Leaving a page aborts its requests, and a test may turn off frames.
-    const error = (/** @type {any} */ thrown) =>
-      void (
-        thrown?.stack &&
-        !/abort|iframe page loading is disabled/i.test(thrown.message) &&
-        this.errors.push(thrown.stack)
-      );
+    const error = (/** @type {any} */ thrown) => {
+      if (thrown?.stack && !/abort|iframe page loading is disabled/i.test(thrown.message))
+        this.errors.push(thrown.stack);
+    };
     const settings = {
       enableJavaScriptEvaluation: true,
       suppressInsecureJavaScriptEnvironmentWarning: true,
@@ -178,9 +176,9 @@ export class Page {
 
   /** The only element that a user could see. @param {string} selector @param {string} [text] a part of its text */
   one(selector, text = "") {
-    const found = this.all(selector).filter((element) => textOf(element).includes(text));
-    assert.equal(found.length, 1, `${found.length} elements match ${selector} “${text}”`);
-    return found[0];
+    const matches = this.all(selector).filter((element) => textOf(element).includes(text));
+    assert.equal(matches.length, 1, `${matches.length} elements match ${selector} “${text}”`);
+    return matches[0];
   }
 
   /** The texts of all visible elements. @param {string} selector */
@@ -195,7 +193,8 @@ export class Page {
 
   /** Wait until a visible element has a text. @param {string} selector @param {string | RegExp} text a part of it */
   async shows(selector, text) {
-    const has = (/** @type {string} */ one) => (typeof text === "string" ? one.includes(text) : text.test(one));
+    const has = (/** @type {string} */ actual) =>
+      typeof text === "string" ? actual.includes(text) : text.test(actual);
     try {
       await until(() => this.texts(selector).some(has));
     } catch {
@@ -307,11 +306,11 @@ export function textOf(element) {
 
 /** @param {any} element */
 function isShown(element) {
-  for (let one = element; one; one = one.parentElement) {
-    if (one.hidden || one.hasAttribute("hidden")) return false;
-    const parent = one.parentElement;
-    if (parent?.localName === "details" && !parent.open && one.localName !== "summary") return false;
-    if (one.localName === "dialog" && !one.open) return false;
+  for (let ancestor = element; ancestor; ancestor = ancestor.parentElement) {
+    if (ancestor.hidden || ancestor.hasAttribute("hidden")) return false;
+    const parent = ancestor.parentElement;
+    if (parent?.localName === "details" && !parent.open && ancestor.localName !== "summary") return false;
+    if (ancestor.localName === "dialog" && !ancestor.open) return false;
   }
   return true;
 }

@@ -20,7 +20,7 @@ useProtocols(
 );
 
 /** @type {Map<string, any[]>} */
-const known = new Map();
+const changesByRun = new Map();
 
 /**
  * Run a scenario, and return all its changes.
@@ -29,8 +29,8 @@ const known = new Map();
  */
 export function changesOf(scenario, ...options) {
   const run = [scenario, ...options].join(" ");
-  if (!known.has(run)) known.set(run, runOf(scenario, options));
-  return /** @type {any[]} */ (known.get(run));
+  if (!changesByRun.has(run)) changesByRun.set(run, runOf(scenario, options));
+  return /** @type {any[]} */ (changesByRun.get(run));
 }
 
 /** @param {string} scenario @param {string[]} options */

@@ -12,9 +12,9 @@ export async function pass({ connection, playhead, run }, ms) {
   // A workload has too many events for single steps.
   const isWorkload = ms > 10 && run.timeline.at("workload", "workload", Infinity) !== null;
   /** @type {any} the room's latest frame */
-  let now = null;
-  const hear = (/** @type {any} */ frame) => (now = frame);
-  const pause = () => new Promise((done) => setTimeout(done, 5));
+  let latest = null;
+  const onFrame = (/** @type {any} */ frame) => (latest = frame);
+  const wait = () => new Promise((done) => setTimeout(done, 5));
   /** Send a command, and wait until everything that's due has happened. @param {string} type @param {object} [more] */
   const send = async (type, more) => {
     // A lesson may have stopped or continued time, too.
@@ -23,27 +23,27 @@ export async function pass({ connection, playhead, run }, ms) {
       { command: { type, ...more } },
       new Set(["already_running", "already_paused"]),
     );
-    while (seq && (!(now?.seq >= seq) || now.quiet_until_us === now.now_us)) await pause();
+    while (seq && (!(latest?.seq >= seq) || latest.quiet_until_us === latest.now_us)) await wait();
   };
   /** Let a few microseconds pass, so that the next command comes after the last event. */
   const tick = async () => {
-    const from_us = now.now_us;
-    while (now.now_us === from_us) await Promise.all([send("run"), send("pause")]);
+    const from_us = latest.now_us;
+    while (latest.now_us === from_us) await Promise.all([send("run"), send("pause")]);
   };
 
-  connection.socket.on("frame", hear);
+  connection.socket.on("frame", onFrame);
   if (playhead.pace.running) await send("pause");
-  while (!now) await Promise.all([send("run"), send("pause")]);
-  const until_us = now.now_us + 1000 * ms;
+  while (!latest) await Promise.all([send("run"), send("pause")]);
+  const until_us = latest.now_us + 1000 * ms;
   if (isWorkload) {
     const { speed } = playhead.pace;
     await send("set_speed", { speed: 0.2 });
     await send("run");
-    while (now.now_us < until_us && now.pace.running) await pause();
+    while (latest.now_us < until_us && latest.pace.running) await wait();
     await send("pause");
     await send("set_speed", { speed });
   }
-  while (now.quiet_until_us !== null && now.quiet_until_us <= until_us) await send("step");
+  while (latest.quiet_until_us !== null && latest.quiet_until_us <= until_us) await send("step");
   await tick();
-  connection.socket.off("frame", hear);
+  connection.socket.off("frame", onFrame);
 }
