@@ -86,7 +86,7 @@ function drawArea(area, layout, card, isLatest) {
  * @param {Layout} layout
  */
 function drawLabels({ kind, operation: { counted, values, state, by } }, runs, top, lineHeight, layout) {
-  const name = kind === "read" && counted.length === 1 ? "read_one" : kind;
+  const name = !writes(state.type) && counted.length === 1 ? "read_one" : kind;
   const longName = t(`area.${name}.long`, { value: valuesText(values), client: by ?? clientName(state.client) });
   const shortNames = [t(`area.${name}.name`), t(`area.${kind}.short`), ""];
   const lettering = { size: Math.min(14, lineHeight * 0.62), weight: 650, height: lineHeight * 0.76 };

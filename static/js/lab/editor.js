@@ -92,7 +92,7 @@ function folded(end) {
 }
 
 /**
- * Replace the selected text with what was typed, and return whether this has handled the event. Otherwise, Chromium
+ * Replace the selection with the typed text, and return whether this has handled the event. Otherwise, Chromium
  * would add style attributes here, which the security policy forbids.
  * @param {InputEvent} event @param {cm.EditorView} view
  */

@@ -227,7 +227,7 @@ async function findRuntime() {
 }
 
 /**
- * Keep the files as blobs. Buffers would be copied for each new worker, and the page would freeze meanwhile.
+ * Keep the files as blobs. Buffers would be copied for each new worker, which would freeze the page.
  * @param {string} folder the runtime's URL
  */
 async function download(folder) {

@@ -245,7 +245,7 @@ function rankedSentences(picture, operation, draft) {
 }
 
 /**
- * Say what became of an operation that overlaps a client's latest one, because the card doesn't show it; "": there's none.
+ * Name the outcome of an operation that overlaps a client's latest one, because the card doesn't show it; "": there's none.
  * @param {Picture} picture @param {string} client
  */
 function aboutEarlierOperation({ clients }, client) {
@@ -591,7 +591,7 @@ function describeFailure(picture, operation, suggests) {
   return describeMissingQuorum(picture, operation);
 }
 
-/** Say why too few nodes have answered, and what became of the value. @param {Picture} picture @param {Operation} operation @returns {Draft} */
+/** Say why too few nodes have answered, and where the value is now. @param {Picture} picture @param {Operation} operation @returns {Draft} */
 function describeMissingQuorum(picture, operation) {
   const { state, by, have, needed } = operation;
   const facts = factsOf(operation);

@@ -21,32 +21,64 @@ import { versionLabel } from "./values.js";
  * @returns {string[]} paragraphs
  */
 export function explainWrite(timeline, id, write, at_us) {
-  const request = requestOf(timeline, id, write, at_us);
-  const { outcome, client, via } = write;
-  const { needed, have, steps, level, round } = request;
   if (write.applied === false) return [t("operation.not_applied", { saw: write.found ?? "" })];
-  const timely = counted(request, "ack").filter((answer) => answer.at_us <= request.ended_us);
-  const acks = [...new Set(timely.map(({ node }) => node))];
-  const facts = { client: clientName(client), node: replier(write) ?? via ?? "", nodes: list(acks), needed, have };
-  // Without a coordinator that began the write, there are no replicas to count.
-  const hasQuorum = via === request.by && request.code !== "unavailable" && (!steps || outcome === "ok");
+  const request = requestOf(timeline, id, write, at_us);
+  const hasEnded = write.outcome !== "pending";
+  const reasons = describeQuorum(write, request);
+  if (hasEnded && !request.steps) reasons.push(...obstacles(timeline, write, request));
+  const copies = hasEnded ? describeCopies(timeline, id, write, at_us) : [];
+  return [describeOutcome(write, request), joinSentences(reasons).trim(), joinSentences(copies).trim()].filter(Boolean);
+}
 
-  let result;
-  if (outcome === "pending") result = t("why.write.pending");
-  else if (outcome === "unknown") result = t("why.write.unknown", facts);
-  else if (outcome === "fail") result = t("why.write.fail", { reason: t(`reason.${write.code}`) });
-  else if (hasQuorum && acks.length) result = t("why.write.ok", facts, needed);
-  else if (hasQuorum && level === "ANY") result = t("why.write.hinted", facts, needed);
-  else result = t("why.write.result_ok", facts, needed);
+/**
+ * Return true if a write has replicas to count. It has none if no coordinator began it, or until Paxos has succeeded.
+ * @param {OperationState} write @param {QuorumRequest} request
+ */
+function hasQuorum({ via, outcome }, { by, code, steps }) {
+  return via === by && code !== "unavailable" && (!steps || outcome === "ok");
+}
 
-  const reasons = [];
-  if (hasQuorum && outcome !== "ok")
-    reasons.push(t(round === 0 ? "why.write.versions" : "why.write.acks", { ...facts, type: write.type }, acks.length));
-  if (hasQuorum && level && round > 0) reasons.push(`${level}: ${t(`level.${level}`)}`);
-  if (outcome !== "pending" && !steps) reasons.push(...obstacles(timeline, write, request));
+/** Return the nodes that have acknowledged a write before its outcome. @param {QuorumRequest} request */
+function timelyAcks(request) {
+  const answers = counted(request, "ack").filter((answer) => answer.at_us <= request.ended_us);
+  return [...new Set(answers.map(({ node }) => node))];
+}
 
-  const copies = outcome === "pending" ? [] : describeCopies(timeline, id, write, at_us);
-  return [result, joinSentences(reasons).trim(), joinSentences(copies).trim()].filter(Boolean);
+/** Return the facts for the texts about a write. @param {OperationState} write @param {QuorumRequest} request */
+function factsOf(write, request) {
+  const { needed, have } = request;
+  const node = replier(write) ?? write.via ?? "";
+  return { client: clientName(write.client), node, nodes: list(timelyAcks(request)), needed, have };
+}
+
+/** @param {OperationState} write @param {QuorumRequest} request */
+function describeOutcome(write, request) {
+  const facts = factsOf(write, request);
+  if (write.outcome === "pending") return t("why.write.pending");
+  if (write.outcome === "unknown") return t("why.write.unknown", facts);
+  if (write.outcome === "fail") return t("why.write.fail", { reason: t(`reason.${write.code}`) });
+  if (hasQuorum(write, request)) {
+    if (timelyAcks(request).length) return t("why.write.ok", facts, request.needed);
+    if (request.level === "ANY") return t("why.write.hinted", facts, request.needed);
+  }
+  return t("why.write.result_ok", facts, request.needed);
+}
+
+/**
+ * Say how many answers a write has if it isn't OK, and what its consistency level needs.
+ * @param {OperationState} write @param {QuorumRequest} request
+ */
+function describeQuorum(write, request) {
+  if (!hasQuorum(write, request)) return [];
+  const { level, round } = request;
+  const isAskingForVersions = round === 0;
+  const sentences = [];
+  if (write.outcome !== "ok") {
+    const code = isAskingForVersions ? "why.write.versions" : "why.write.acks";
+    sentences.push(t(code, { ...factsOf(write, request), type: write.type }, timelyAcks(request).length));
+  }
+  if (level && !isAskingForVersions) sentences.push(`${level}: ${t(`level.${level}`)}`);
+  return sentences;
 }
 
 /**
