@@ -2,7 +2,6 @@
 
 import msgspec
 
-import engine.protocols  # noqa: F401  (It registers the built-in protocols.)
 from engine.cluster.actor import Wake
 from engine.cluster.cluster import Cluster
 from engine.cluster.inspection import inspect, walk_ring
@@ -20,6 +19,7 @@ from engine.model.outcomes import Refused, validated
 from engine.model.scenario import Scenario, Scripted
 from engine.model.settings import NODES_MAX
 from engine.model.units import Us
+from engine.protocols import OWN_DEFAULTS  # This import also registers the built-in protocols.
 
 # Increase this whenever the same log would produce a different run. Rooms store the version that made them.
 ENGINE_VERSION = 8
@@ -46,7 +46,7 @@ class Simulation:
         self.seed = seed
         self._schedule = Schedule()
         self._streams = Streams(seed)
-        self._journal = Journal()
+        self._journal = Journal(OWN_DEFAULTS)
         self._cluster = Cluster(scenario, self._schedule, self._streams, self._journal)
         for scripted in scenario.script:
             self._schedule.push(scripted.at_us, SCRIPT, scripted)

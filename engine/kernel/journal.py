@@ -2,6 +2,7 @@
 
 import hashlib
 from collections import deque
+from collections.abc import Mapping
 from functools import partial
 from typing import Protocol, TypeAlias
 
@@ -25,7 +26,7 @@ NOTES_KEPT = 200
 # Number of bytes to hash at a time.
 BLOCK = 4096
 
-_CLUSTER_FIELDS = msgspec.structs.fields(ClusterState)
+_DEFAULTS = {field.name: field.default for field in msgspec.structs.fields(ClusterState)}
 _encoder = msgspec.json.Encoder()
 _hash = partial(hashlib.blake2b, digest_size=16)
 
@@ -100,10 +101,14 @@ def _has_ended(operation: Change | None) -> bool:
     return isinstance(fields, OperationState) and fields.outcome != "pending"
 
 
-def _without_defaults(change: Change) -> object:
+def without_defaults(change: Change, own_defaults: Mapping[str, object]) -> object:
     """Return a change of the settings as the digest sees it. This way, adding a setting changes no digest."""
-    values = [(field.name, getattr(change.fields, field.name), field.default) for field in _CLUSTER_FIELDS]
-    return change.at_us, {name: value for name, value, default in values if value != default}
+    settings = change.fields
+    assert isinstance(settings, ClusterState)
+    values = msgspec.structs.asdict(settings)
+    own = {name: value for name, value in (settings.own or {}).items() if value != own_defaults.get(name)}
+    values["own"] = own or msgspec.UNSET
+    return change.at_us, {name: value for name, value in values.items() if value != _DEFAULTS[name]}
 
 
 class Journal:
@@ -112,7 +117,9 @@ class Journal:
     To keep the simulation fast, it only appends lines. They become changes when someone reads them.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, own_defaults: Mapping[str, object]) -> None:
+        """Begin a journal. Its digest leaves out a protocol's own setting while it has one of these defaults."""
+        self._own_defaults = own_defaults
         self._world = World()
         # Other parts keep a reference to ``lines.append``, so this list is cleared, never replaced.
         self.lines: list[_Line] = []
@@ -155,7 +162,9 @@ class Journal:
 
     def _add_to_digest(self, changes: list[Change]) -> None:
         """Hash each complete block of the encoded changes. The remaining bytes wait for the next call."""
-        hashed = [_without_defaults(change) if change.kind == "cluster" else change for change in changes]
+        hashed = [
+            without_defaults(change, self._own_defaults) if change.kind == "cluster" else change for change in changes
+        ]
         self._unhashed += _encoder.encode_lines(hashed)
         complete_bytes = len(self._unhashed) // BLOCK * BLOCK
         for start in range(0, complete_bytes, BLOCK):

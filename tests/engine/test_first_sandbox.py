@@ -15,7 +15,12 @@ def played(seed: int, *commands: Command) -> tuple[str, int, float, tuple[str, .
     story.play(*commands)
     last = story.last_operation()
     assert last.responded_us is not None
-    return last.outcome, last.round, (last.responded_us - last.invoked_us) / MS, tuple(one.node for one in last.answers)
+    return (
+        last.outcome,
+        last.round,
+        (last.responded_us - last.invoked_us) / MS,
+        tuple(answer.node for answer in last.answers),
+    )
 
 
 @pytest.mark.parametrize(

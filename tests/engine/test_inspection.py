@@ -43,9 +43,9 @@ def test_nodes_with_equal_data_have_equal_roots(story: Story) -> None:
     story.wait(5)
     story.do(Crash("n3"), Write("A", "x", "plum"))
     story.wait(5)
-    one, two, three = (story.sim.inspect(node) for node in ("n1", "n2", "n3"))
-    assert one.merkle_root == two.merkle_root != three.merkle_root
-    differ = [place.keys for place, other in zip(one.merkle_leaves, three.merkle_leaves, strict=True) if place != other]
+    n1, n2, n3 = (story.sim.inspect(node) for node in ("n1", "n2", "n3"))
+    assert n1.merkle_root == n2.merkle_root != n3.merkle_root
+    differ = [place.keys for place, other in zip(n1.merkle_leaves, n3.merkle_leaves, strict=True) if place != other]
     assert differ == [("x",)]
 
 

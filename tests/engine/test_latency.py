@@ -44,12 +44,12 @@ def test_samples_have_the_median_of_the_fit(leg: str, low: float, high: float) -
 
 def test_streams_are_uniform_and_independent() -> None:
     streams = Streams(7)
-    one = [streams.uniform(("one",)) for _ in range(10_000)]
-    assert abs(statistics.fmean(one) - 0.5) < 0.01
-    assert all(0 <= u < 1 for u in one)
+    numbers = [streams.uniform(("one",)) for _ in range(10_000)]
+    assert abs(statistics.fmean(numbers) - 0.5) < 0.01
+    assert all(0 <= u < 1 for u in numbers)
     alone = Streams(7)
     mixed = []
     for _ in range(100):
         mixed.append(alone.uniform(("one",)))
         alone.uniform(("two",))
-    assert mixed == one[:100]
+    assert mixed == numbers[:100]

@@ -6,7 +6,8 @@ from engine import SCENARIOS, Simulation
 from engine.checks.guarantees import RULES
 from engine.model.changes import NoteState
 from engine.model.commands import Configure, Crash, Link, Read, Wipe
-from tests.support.random_runs import NOTES, Run
+from tests.support.observed_run import NOTES
+from tests.support.random_runs import Run
 
 FAULTS = (None, "broken_rules", "promotions", "lost_disks")
 

@@ -126,7 +126,9 @@ def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], runs: 
                 assert word == "ok" and not any(isinstance(state, StaleReadState) for state in watched), seed
             notes = [state for state in watched if isinstance(state, NoteState) and strategy != "chain"]
             texts = [narrate(note.code, note.facts) for note in notes]
-            texts += [sentence(f"check.{one.code}", one.facts) for one in (live, *sessions(history).values())]
+            texts += [
+                sentence(f"check.{verdict.code}", verdict.facts) for verdict in (live, *sessions(history).values())
+            ]
             assert [text for text in texts if "  " in text or " ." in text or " ," in text] == []
             succeeded |= {operation.kind for operation in history if operation.end_us is not None}
             words[word] += 1

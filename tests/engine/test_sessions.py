@@ -1,6 +1,5 @@
 """Sticky clients, sessions that remember their version, and the live check of both."""
 
-from collections.abc import Sequence
 from itertools import product
 from typing import Any
 
@@ -11,10 +10,14 @@ from engine.checks.guarantees import RULES
 from engine.checks.sessions import LiveSessions
 from engine.cluster import has_siblings
 from engine.model.changes import Change, SessionState
-from engine.model.commands import Configure, Crash, Delete, Heal, Partition, Read, Restart, Wipe, Write
+from engine.model.commands import Configure, Crash, Delete, Heal, Hold, Mishandle, Partition, Read, Restart, Wipe, Write
+from engine.model.datacenters import Datacenter
+from engine.model.units import MS
 from tests.support import short_histories
 from tests.support.engine import Story, story_of
+from tests.support.observed_run import ObservedRun
 from tests.support.random_runs import Run
+from tests.support.scripts import Script
 
 CLUSTERS: dict[str, dict[str, Any]] = {
     "client": {"w": 1, "r": 1, "read_from": "exact", "versions": "counter"},
@@ -124,25 +127,68 @@ def first_violation(changes: list[Change], client: str, code: str) -> list[int |
     return [own[name].end_us for name in verdict.witness[:1]]
 
 
-@pytest.mark.parametrize("seeds", [[*range(90), 502], pytest.param(range(2_000), marks=pytest.mark.long)], ids=len)
-def test_the_live_check_agrees_with_the_offline_one_for_each_client(seeds: Sequence[int]) -> None:
-    """Both get the same part of a run. With seed 502, a delete's late answer explains a read that was marked."""
-    rules, words = [rule for rule in RULES if "session" in rule.needs], set()
-    for seed in seeds:
-        run = Run(rules[seed % len(rules)], seed, without="session")
-        assert not has_siblings(run.settings)
-        watched = LiveSessions().watch(run.changes)
-        ends = {operation.id: operation.end_us for operation in from_changes(watched)}
-        for client, code in product(run.clients, ("read_your_writes", "monotonic_reads")):
-            first: list[int | None] = []
-            for index, change in enumerate(watched):
-                if change.id == f"{client}/{code}":
-                    mark = change.fields
-                    first = (first or [ends[mark.operation]]) if isinstance(mark, SessionState) else []
-                    assert first == first_violation(watched[:index], client, code), (seed, change)
-            assert first == first_violation(watched, client, code), (seed, client, code)
-            words.add((code, bool(first)))
-    assert len(words) == 4
+SESSION_RULES = [rule for rule in RULES if "session" in rule.needs]
+
+
+def compare_live_and_offline(run: ObservedRun) -> set[tuple[str, bool]]:
+    """Give both checks the same parts of a run. Return each guarantee with whether it's violated, for any client."""
+    assert not has_siblings(run.settings)
+    watched = LiveSessions().watch(run.changes)
+    ends = {operation.id: operation.end_us for operation in from_changes(watched)}
+    results = set()
+    for client, code in product(run.clients, ("read_your_writes", "monotonic_reads")):
+        first: list[int | None] = []
+        for index, change in enumerate(watched):
+            if change.id == f"{client}/{code}":
+                mark = change.fields
+                first = (first or [ends[mark.operation]]) if isinstance(mark, SessionState) else []
+                assert first == first_violation(watched[:index], client, code), (run.sim.seed, change)
+        assert first == first_violation(watched, client, code), (run.sim.seed, client, code)
+        results.add((code, bool(first)))
+    return results
+
+
+@pytest.mark.parametrize("runs", [90, pytest.param(2_000, marks=pytest.mark.long)])
+def test_the_live_check_agrees_with_the_offline_one_for_each_client(runs: int) -> None:
+    results = set()
+    for seed in range(runs):
+        results |= compare_live_and_offline(Run(SESSION_RULES[seed % len(SESSION_RULES)], seed, without="session"))
+    assert len(results) == 4
+
+
+def test_the_late_answer_of_a_delete_explains_a_read_that_was_marked() -> None:
+    script = Script(
+        nodes=5,
+        settings={
+            "strategy": "cassandra",
+            "datacenters": (
+                Datacenter("dc1", 2, (("n1", "n2"),), clients=("A",)),
+                Datacenter("dc2", 0, (("n3",),), clients=("C",)),
+                Datacenter("dc3", 2, (("n4", "n5"),), clients=("B",)),
+            ),
+            "timeout_us": 50 * MS,
+            "retries": 1,
+            "far_us": 0,
+        },
+        steps=[
+            Delete("A", "x", via="n4"),
+            Hold("client_request A>n4"),
+            Write("B", "x", "v2", via="n3"),
+            10 * MS,
+            Read("A", "y"),
+            Read("A", "x"),
+            10 * MS,
+            Read("A", "x"),
+            Read("A", "x", level="ONE"),
+            1 * MS,
+            Mishandle("get_request n2>n2", "hide_record"),
+            60 * MS,
+        ],
+    )
+    run = script.play(SESSION_RULES[-1])
+    marks = [change.fields for change in LiveSessions().watch(run.changes) if change.id == "A/monotonic_reads"]
+    assert [mark is not None for mark in marks] == [True, False]
+    compare_live_and_offline(run)
 
 
 def test_a_session_does_not_take_a_missing_write_for_its_earlier_delete() -> None:

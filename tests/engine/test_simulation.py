@@ -90,9 +90,9 @@ def test_a_fork_continues_independently_like_the_original() -> None:
     fork, alone = sim.fork(), sim.fork()
     alone.apply(Crash("n1"))
     alone.run_until(50_000)
-    for one in (sim, fork):
-        one.apply(Read("B", "x"))
-        one.run_until(40_000)
+    for branch in (sim, fork):
+        branch.apply(Read("B", "x"))
+        branch.run_until(40_000)
     assert sim.digest() == fork.digest() != alone.digest()
     assert sim.snapshot() == fork.snapshot()
 

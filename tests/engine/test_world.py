@@ -3,9 +3,11 @@
 from contextlib import suppress
 from random import Random
 
+from msgspec import UNSET
+
 from engine import SCENARIOS, Simulation
-from engine.kernel.journal import OPERATIONS_KEPT
-from engine.model.changes import OperationState
+from engine.kernel.journal import OPERATIONS_KEPT, Journal
+from engine.model.changes import ClusterState, OperationState
 from engine.model.commands import AddClient, Read
 from engine.model.outcomes import Refused
 
@@ -43,3 +45,14 @@ def test_only_the_oldest_finished_operations_are_forgotten() -> None:
         sim = sim.fork()
     assert len(outcomes) > 5 * OPERATIONS_KEPT
     assert crowded > OPERATIONS_KEPT, "there was always one to forget"
+
+
+def test_the_digest_ignores_a_built_in_protocols_setting_while_it_has_its_default() -> None:
+    def digest(**own: int) -> str:
+        journal = Journal(own_defaults={"batch": 1})
+        journal.show(0, "cluster", ClusterState(nodes=1, overlap=True, n=1, w=1, r=1, own=own or UNSET))
+        return journal.digest()
+
+    assert digest(batch=1) == digest()
+    assert digest(batch=2) != digest()
+    assert digest(from_a_file=1) != digest()

@@ -1,6 +1,7 @@
 /**
  * Words and picture come from the same moment: in random runs, the stage shows everything that the caption says.
  * CAPTION_SEEDS has the first seed, and how many runs to check, or several such pairs with commas between them.
+ * Instead of a pair, "once_wrong" names the scripts in tests/support/page/once_wrong.py.
  * TEST_CAPTIONS can name a file that gets the translated captions.
  */
 import assert from "node:assert/strict";
@@ -49,7 +50,7 @@ const LEVELS = /\b(ANY|ONE|TWO|THREE|ALL|(LOCAL|EACH)_\w+)\b/g;
 const RUNS = (process.env.CAPTION_SEEDS ?? "0 4,1000000 2").split(",").flatMap(randomRuns);
 
 /** Draw each moment of a run, and yield the stage and the caption. */
-function* momentsOf({ seed, changes, actions }) {
+function* momentsOf({ mode, changes, actions }) {
   const timeline = new Timeline();
   timeline.append(changes);
   const [box, caption] = [document.createElement("div"), document.createElement("p")];
@@ -59,9 +60,8 @@ function* momentsOf({ seed, changes, actions }) {
   const selection = new Selection();
   for (const at_us of new Set(timeline.moments)) {
     const scene = sceneAt(timeline, at_us, "x");
-    // Some runs hide the threshold, as during a prediction. In others, an older operation is selected at first.
-    const hidesThreshold = seed % 5 === 3;
-    const older = seed % 5 === 4 && at_us < (actions[0]?.from_us ?? 0) && scene.operations[1];
+    const hidesThreshold = mode === "hides_threshold";
+    const older = mode === "selects_older" && at_us < (actions[0]?.from_us ?? Infinity) && scene.operations[1];
     selection.thing = older ? { kind: "operation", id: older[0] } : null;
     const view = { hidesThreshold, scene, timeline, at_us, selection, isMoving: false, other: null };
     stage.draw(view);

@@ -75,20 +75,16 @@ def test_site_lesson(tmp_path: Path) -> None:
         run_with(server, [SITE_LESSON])
 
 
-# In each of these runs, the caption and the stage once disagreed.
-ONCE_WRONG = ",".join(f"{seed} 1" for seed in (49, 99, 215, 281, 402, 407, 444, 458, 459, 583, 639, 722))
-
-
 @pytest.mark.parametrize(
     "seeds",
     [
         pytest.param("0 6", marks=pytest.mark.slow),
-        pytest.param(ONCE_WRONG, marks=pytest.mark.slow),
+        pytest.param("once_wrong", marks=pytest.mark.slow),
         *(pytest.param(f"{first} 50", marks=pytest.mark.long) for first in range(0, 1_000, 50)),
     ],
 )
 def test_the_stage_shows_what_the_caption_says(seeds: str) -> None:
-    """Check random runs: the first seed, and how many."""
+    """Check random runs: the first seed, and how many. Or check the scripts that once went wrong."""
     run_node([CAPTIONS], {"CAPTION_SEEDS": seeds})
 
 

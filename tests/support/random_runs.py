@@ -2,35 +2,33 @@
 
 Clusters are small, each run uses only some kinds of commands (Groce et al., "Swarm Testing", ISSTA 2012), most faults
 come in the middle of an operation, and a message may be held for hundreds of operations.
+
+Each setting is drawn from its own stream of random numbers, so a new setting changes nothing else in a run. A new move
+does change the runs. So never store a seed: store a script (``tests.support.scripts``).
 """
 
 import random
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import Any, TypeAlias, get_args
 
 from msgspec import structs
 
-from engine import Scenario, Simulation
+from engine import Scenario
 from engine.checks.guarantees import CAVEATS, caveats, missing
 from engine.cluster import PROTOCOLS, first_settings, protocol_of
 from engine.model import commands
-from engine.model.changes import Change, ClusterState, MessageState, NodeState, NoteState, OperationState
+from engine.model.changes import ClusterState
 from engine.model.commands import COMMANDS, Command, Configure
 from engine.model.datacenters import Datacenters, datacenter_of, lay_out
 from engine.model.guarantees import Guarantee, Rule
-from engine.model.operations import TOMBSTONE, OperationKind, writes
-from engine.model.outcomes import Refused
+from engine.model.operations import TOMBSTONE
 from engine.model.settings import SETTINGS as DECLARED
 from engine.model.settings import Settings, is_fixed, majority
 from engine.model.units import DAY, HOUR, MS, SECOND
-from engine.model.values import Level, ReadLevel, Version, WriteLevel
-from engine.protocols.levels import quorums_of
-from tests.support.catalog import note_facts
+from engine.model.values import Level, ReadLevel, WriteLevel
+from tests.support.observed_run import KEYS, ObservedRun, Step, has_levels
 
-NOTES = note_facts()
-KEYS = "xy"
 NODES_MAX = 7
 MINUTE = 60 * SECOND
 # All settings but n, w, and r.
@@ -54,7 +52,7 @@ SETTINGS: dict[str, Sequence[Any]] = {
     "latency": ("EVEN", "UNIFORM", "LNKD-DISK"),
     "vnodes": (1, 16),
 }
-# Those that only Cassandra's protocol uses. They're drawn separately, so that they don't change the runs of the others.
+# Those that only Cassandra's protocol uses.
 CASSANDRA_SETTINGS: dict[str, Sequence[Any]] = {
     "write_level": get_args(WriteLevel),
     "read_level": get_args(ReadLevel),
@@ -65,7 +63,7 @@ CASSANDRA_SETTINGS: dict[str, Sequence[Any]] = {
     "moves_data": (True, False),
     "far_us": (0, 3 * MS),
 }
-# Settings that stay off unless a rule needs them, so that they don't change the runs of other rules. By need.
+# Settings that stay off unless a rule needs them, by need.
 OPT_IN: dict[str, dict[str, Sequence[Any]]] = {
     "confirmed_reads": {"confirmed_reads": (False, True), "failover_us": (0, *[20 * MS, 50 * MS] * 3)},
     "one_majority": {"versions": ("clock",), "timeout_us": (50 * MS, 200 * MS)},
@@ -80,6 +78,9 @@ DELETE_SETTINGS: dict[str, Sequence[Any]] = {
     "timestamps": ("coordinator", "client"),
     "ties": ("writer", "cassandra"),
 }
+OPT_IN |= dict.fromkeys(("keeps_tombstones", "purges_after_repair"), DELETE_SETTINGS)
+# The chance of each setting to be part of a ``Configure``. That makes one or two in each.
+CHANGE_CHANCE = 0.08
 # The levels whose quorums contain one of another level, with any number of copies. So does ALL.
 STRONGER: dict[Level, tuple[Level, ...]] = {
     "ANY": ("ONE", "LOCAL_QUORUM"),
@@ -91,8 +92,19 @@ STRONGER: dict[Level, tuple[Level, ...]] = {
 }
 
 
-def has_levels(rule: Rule) -> bool:
-    return "read_level" in PROTOCOLS[rule.strategies[0]].settings
+class SettingStreams(dict[str, random.Random]):
+    """A stream of random numbers for each setting, by name. Together, they take a single number from ``rng``."""
+
+    def __init__(self, rng: random.Random) -> None:
+        self._seed = rng.getrandbits(64)
+
+    def __missing__(self, name: str) -> random.Random:
+        self[name] = random.Random(f"{self._seed} {name}")
+        return self[name]
+
+    def draw(self, choices: Mapping[str, Sequence[Any]]) -> dict[str, Any]:
+        """Choose a value for each of these settings."""
+        return {name: self[name].choice(values) for name, values in choices.items()}
 
 
 def is_possible(settings: ClusterState) -> bool:
@@ -105,26 +117,23 @@ def datacenters(rng: random.Random, copies: Sequence[int], *, is_local: bool = F
     nodes = [max(1, n + rng.choice((0, 0, 1))) for n in copies]
     names = {f"dc{place + 1}": n for place, n in enumerate(copies)}
     drawn = lay_out(names, nodes=nodes, racks=rng.randint(1, 3), clients=() if is_local else "ABC")
-    return tuple(structs.replace(one, gets_hints=rng.random() < 0.9) for one in drawn)
+    return tuple(structs.replace(datacenter, gets_hints=rng.random() < 0.9) for datacenter in drawn)
 
 
 def with_datacenters(drawn: Scenario, places: Datacenters) -> Scenario:
-    nodes = sum(len(one.nodes) for one in places)
+    nodes = sum(len(datacenter.nodes) for datacenter in places)
     return structs.replace(drawn, nodes=nodes, settings=structs.replace(drawn.settings, datacenters=places, n=None))
 
 
-def _with_levels(rule: Rule, drawn: Scenario, rng: random.Random) -> Scenario:
+def _with_levels(rule: Rule, drawn: Scenario, rng: random.Random, streams: SettingStreams) -> Scenario:
     """Add Cassandra's settings to a cluster, and usually data centers."""
-    more = {name: rng.choice(values) for name, values in CASSANDRA_SETTINGS.items()}
-    more |= {name: rng.choice(DELETE_SETTINGS[name]) for name in ("timestamps", "ties")}
-    more |= {"versions": "clock"} if rng.random() < 0.4 else {}  # Paxos needs timestamps.
+    more = streams.draw(CASSANDRA_SETTINGS | {name: DELETE_SETTINGS[name] for name in ("timestamps", "ties")})
+    if rng.random() < 0.4:
+        more["versions"] = "clock"  # Paxos needs timestamps.
     drawn = structs.replace(drawn, settings=structs.replace(drawn.settings, **more))
     count = rng.choice((2, 3) if rule.is_local else (0, 1, 2, 2, 3))
     copies = [rng.choice((1, 2, 3, 3) if place == 0 else (0, 1, 2, 3, 3)) for place in range(count)]
     return with_datacenters(drawn, datacenters(rng, copies, is_local=rule.is_local)) if copies else drawn
-
-
-OPT_IN |= dict.fromkeys(("keeps_tombstones", "purges_after_repair"), DELETE_SETTINGS)
 
 
 def lacks(guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...] | None:
@@ -133,14 +142,26 @@ def lacks(guarantee: Guarantee, settings: ClusterState) -> tuple[str, ...] | Non
     return stated.lacks(guarantee, settings) if stated and guarantee in stated.waivers else None
 
 
+def is_same_row(rule: Rule, before: ClusterState, after: ClusterState) -> bool:
+    """Return True if other settings lack the same needs, can do without the same ones, and add no caveat."""
+    return (
+        missing(rule, before) == missing(rule, after)
+        and (lacks(rule.guarantee, before) == ()) == (lacks(rule.guarantee, after) == ())
+        and is_possible(before) == is_possible(after)
+        and {*caveats(rule.guarantee, after)} <= {*caveats(rule.guarantee, before)}
+    )
+
+
 def scenario(rule: Rule, rng: random.Random, without: str | None = None) -> Scenario:
     """Draw a cluster that has everything a rule needs, except for ``without``."""
     n = rng.choice((1, 2, 2, 3, 3, 3, 4, 5, 5))
+    streams = SettingStreams(rng)
     while True:
-        settings = {name: rng.choice(values) for name, values in SETTINGS.items()}
-        settings |= {name: rng.choice(values) for need in rule.needs for name, values in OPT_IN.get(need, {}).items()}
+        settings = streams.draw(SETTINGS)
         if rng.random() < 0.5:
-            settings = {name: rng.choice(values) for name, values in DELETE_SETTINGS.items()} | settings
+            settings |= streams.draw(DELETE_SETTINGS)
+        for need in rule.needs:
+            settings |= streams.draw(OPT_IN.get(need, {}))
         # Quorums that are only just large enough leave no room for mistakes.
         w = rng.choice((majority(n), rng.randint(1, n)))
         r = rng.choice((n - w + 1, rng.randint(1, n)))
@@ -148,8 +169,9 @@ def scenario(rule: Rule, rng: random.Random, without: str | None = None) -> Scen
         nodes = n if settings["strategy"] == "leader" else n + rng.randint(0, 2)
         drawn = Scenario(name="t", title="", claim="", nodes=nodes, settings=Configure(**settings))
         if has_levels(rule):
-            drawn = _with_levels(rule, drawn, rng)
-        if not is_possible(first := first_settings(drawn)):
+            drawn = _with_levels(rule, drawn, rng, streams)
+        first = first_settings(drawn)
+        if not is_possible(first):
             continue
         unmet = missing(rule, first)
         if unmet == ((without,) if without else ()):
@@ -158,7 +180,7 @@ def scenario(rule: Rule, rng: random.Random, without: str | None = None) -> Scen
             n = rng.randint(1, 5)  # A single replica can't lack an overlap, for example.
 
 
-class Run:
+class Run(ObservedRun):
     """A random run of a cluster that a rule applies to. Its settings never lose anything that the rule needs.
 
     A rule without needs promises nothing. Its runs do whatever a learner can do.
@@ -173,9 +195,10 @@ class Run:
 
     Attributes:
         avoided: The caveats that the run stays clear of.
-        log: The accepted commands, each with its time.
-        newest: The newest version that has been acknowledged or read, with its write, by key and type of operation.
-        was_at_risk: Whether a quorum could have missed one of them at some point, even if none did.
+        rng: Decides the moves.
+        places: Decides data centers and levels.
+        variants: Decides the kinds of operations, and their values.
+        own_share: The share of operations that have their own quorum or level.
     """
 
     def __init__(
@@ -190,46 +213,15 @@ class Run:
         values: Sequence[str] = (),
     ) -> None:
         self.rng = rng = random.Random(seed)
-        self.rule, self.faults, self.values = rule, {*rule.faults, fault}, values
-        self.scenario = scenario(rule, rng, without)
-        while fault in CAVEATS and fault not in caveats(rule.guarantee, first_settings(self.scenario)):
-            self.scenario = scenario(rule, rng)
         self.places = random.Random(f"places {seed}")
-        n = self.scenario.settings.n
-        can_spread = "datacenters" in PROTOCOLS[self.scenario.settings.strategy].settings and not has_levels(rule)
-        # The runs that violate a guarantee have stored seeds, so they stay in one place.
-        if can_spread and n and not (without or fault) and self.places.random() < 0.3:
-            first = self.places.randint(1, n)
-            self.scenario = with_datacenters(self.scenario, datacenters(self.places, (first, n - first)))
-        possible = caveats(rule.guarantee, first_settings(self.scenario))
-        if "expired_hints" in possible:
-            fixed = {"gc_grace_us": 10 * DAY}  # Otherwise, they'd expire without any skipped time.
-        if "local_serial_read" in possible and fault != "local_serial_read":
-            fixed = {"read_level": "SERIAL"}
-        self.scenario = structs.replace(self.scenario, settings=structs.replace(self.scenario.settings, **fixed or {}))
-        self.sim = Simulation(self.scenario, seed)
         self.variants = random.Random(f"variants {seed}")
-        self.changes: list[Change] = []
-        self.log: list[tuple[int, Command]] = []
-        self.clients = list(self.scenario.clients)
-        self.nodes: dict[str, NodeState] = {}
-        self.messages: dict[str, MessageState] = {}
-        self.newest: dict[tuple[str, OperationKind], tuple[Version, str | None]] = {}
-        self.was_at_risk = False
-        self.settings: ClusterState
-        self.wait(0)
+        self.values = values
+        super().__init__(rule, self._draw_cluster(rule, without, fault, fixed or {}), seed)
+        if fault:
+            self.faults.add(fault)
+
         self._choose_operations()
-        share = rng.choice((0.1, 0.2, 0.5))
-        moves = [
-            move
-            for needed, move in dict.fromkeys(MOVES.values())
-            if needed in self.faults | {None} and (rng.random() < share or needed in (fault or "", "skipped_days"))
-        ]
-        moves += [_leave_data] if fault == "unmoved_data" else []
-        moves += [_outage, _late_write, _expiry] * (fault in self.caveats)
-        moves += [move for move in (_maintain, _skip_time, _outage, _late_write, _expiry) if rng.random() < share]
-        moves += [_outage] * 2 * (has_levels(rule) and self.settings.versions == "clock" and self.cas_share > 0)
-        moves += [_missed_write] * (1 + len(moves) // 2) * (not rule.needs)
+        moves = self._choose_moves(fault)
         # A later write hides that an earlier one was lost, so some runs have few.
         usual = rng.choice(((_write, _read), (_write, *[_read] * 7)))
         pauses = rng.choice(((0, 500, MS, 3 * MS), (0, MS, 3 * MS, 10 * MS, 60 * MS)))
@@ -245,115 +237,66 @@ class Run:
             self.wait(rng.choice(pauses))
         self.rng = random.Random(-seed)
 
+    def _draw_cluster(self, rule: Rule, without: str | None, fault: str | None, fixed: dict[str, Any]) -> Scenario:
+        cluster = scenario(rule, self.rng, without)
+        while fault in CAVEATS and fault not in caveats(rule.guarantee, first_settings(cluster)):
+            cluster = scenario(rule, self.rng)
+
+        # A cluster with levels already has its data centers. A search for a violation is simpler without any.
+        n = cluster.settings.n
+        can_spread = "datacenters" in PROTOCOLS[cluster.settings.strategy].settings and not has_levels(rule)
+        if can_spread and n and not (without or fault) and self.places.random() < 0.3:
+            first = self.places.randint(1, n)
+            cluster = with_datacenters(cluster, datacenters(self.places, (first, n - first)))
+
+        possible = caveats(rule.guarantee, first_settings(cluster))
+        if "expired_hints" in possible:
+            fixed = {"gc_grace_us": 10 * DAY}  # Otherwise, they'd expire without any skipped time.
+        if "local_serial_read" in possible and fault != "local_serial_read":
+            fixed = {"read_level": "SERIAL"}
+        return structs.replace(cluster, settings=structs.replace(cluster.settings, **fixed))
+
+    def _choose_moves(self, fault: str | None) -> list["Move"]:
+        """Choose some of the moves that the run may make. One that is listed twice is twice as likely."""
+        share = self.rng.choice((0.1, 0.2, 0.5))
+        moves = []
+        for its_fault, move in dict.fromkeys(MOVES.values()):
+            is_allowed = its_fault is None or its_fault in self.faults
+            is_required = its_fault is not None and its_fault in (fault, "skipped_days")
+            if is_allowed and (self.rng.random() < share or is_required):
+                moves.append(move)
+        if fault == "unmoved_data":
+            moves.append(_leave_data)
+        if fault in self.caveats:
+            moves += [_outage, _late_write, _expiry]
+        moves += [move for move in (_maintain, _skip_time, _outage, _late_write, _expiry) if self.rng.random() < share]
+        runs_paxos = has_levels(self.rule) and self.settings.versions == "clock" and self.cas_share > 0
+        if runs_paxos:
+            moves += [_outage, _outage]
+        if not self.rule.needs:
+            moves += [_missed_write] * (1 + len(moves) // 2)
+        return moves
+
     def _choose_operations(self) -> None:
         """Choose how often a write is a delete, a compare-and-set, or has a TTL, as far as the rule covers that."""
         rng, rule = self.variants, self.rule
         self.caveats = caveats(rule.guarantee, self.settings) if rule.needs else ()
         self.avoided = {*self.caveats} - self.faults
-        self.delete_share, self.ttl_share = rng.choice((0, 0.2, 0.5)), rng.choice((0, 0, 0.3, 0.7))
+        self.delete_share = rng.choice((0, 0.2, 0.5))
+        self.ttl_share = rng.choice((0, 0, 0.3, 0.7))
         self.cas_share = rng.choice((0, 0, 0.3, 0.7))
         # How much time has been skipped in all, and while something was in progress.
         self.skipped_us = self.late_us = 0
         if rule.guarantee == "one_winner":
-            self.cas_share, self.ttl_share = 0.5 if "plain_writes" in self.faults else 1, 0
+            self.cas_share = 0.5 if "plain_writes" in self.faults else 1
+            self.ttl_share = 0
         if self.avoided & {"racing_conditions", "unfinished_proposal"}:
             self.cas_share = 0
         # Only one guarantee covers purges.
         if rule.needs and rule.guarantee != "stays_deleted" and self.settings.tombstone_gc != "never":
             self.delete_share = self.ttl_share = 0
 
-    def do(self, *steps: Command | int) -> None:
-        """Apply commands, unless they're refused. A number is a pause in microseconds."""
-        for step in steps:
-            if isinstance(step, int):
-                self.wait(step)
-                continue
-            with suppress(Refused):
-                self.sim.apply(step)
-                self.log.append((self.sim.now_us, step))
-                self.wait(0)
-
-    def wait(self, us: int) -> None:
-        self.sim.run_until(self.sim.now_us + us)
-        changes = self.sim.take_changes()
-        self.changes += changes
-        for change in changes:
-            state = change.fields
-            if isinstance(state, MessageState):
-                self.messages[change.id] = state
-                if state.fate not in ("in_flight", "held"):
-                    del self.messages[change.id]
-            elif isinstance(state, NodeState):
-                self.nodes[change.id] = state
-            elif isinstance(state, ClusterState):
-                self.settings = state
-            elif isinstance(state, NoteState) and self.settings.strategy in self.rule.strategies:
-                assert state.facts.keys() >= NOTES[state.code], state
-            elif change.kind == "node":
-                self.nodes.pop(change.id, None)
-            elif (
-                isinstance(state, OperationState)
-                and state.outcome == "ok"
-                and state.version
-                and state.applied is not False
-            ):
-                seen = state.version, state.write
-                self.newest[state.key, state.type] = max(seen, self.newest.get((state.key, state.type), seen))
-        if changes:
-            self.was_at_risk |= any(self._can_miss(*which, *seen) for which, seen in self.newest.items())
-
-    def _can_miss(self, key: str, kind: OperationKind, version: Version, write: str | None) -> bool:
-        """Return True if enough nodes for a read or an election lack a value that the rule protects.
-
-        Waiting for exactly these nodes to form a quorum would take far more runs.
-        """
-        nodes = self.sim._cluster.nodes
-        placement = next(iter(nodes.values())).placements[0]
-        disks = [nodes[node].storage for node in placement.replicas(key) if node in nodes]
-        if "leader_knows_all" in self.rule.needs and self.settings.failover_us and writes(kind):
-            lacking = sum(all(entry.record.write != write for entry in reversed(disk.log)) for disk in disks)
-            return lacking >= majority(placement.n)
-        if has_levels(self.rule):
-            need = "levels_overlap" if writes(kind) else "reads_overlap"
-            replicas = placement.replicas(key)
-            held = {node: nodes[node].storage.records.get(key, ()) for node in replicas if node in nodes}
-            behind = {node for node, records in held.items() if all(one.version < version for one in records)}
-            return any(name.startswith(need) for name in self.rule.needs) and any(
-                all(
-                    len(behind.intersection(quorum.replicas)) >= quorum.needed
-                    for quorum in quorums_of(self.settings.read_level, replicas, placement.datacenters, local)
-                )
-                for local in [one.name for one in placement.datacenters[: 1 if self.rule.is_local else None]] or [None]
-            )
-        if ("overlap" if writes(kind) else "write_back") in self.rule.needs:
-            lacking = sum(all(record.version < version for record in disk.records.get(key, ())) for disk in disks)
-            return lacking >= placement.r
-        return False
-
-    def end_faults(self) -> None:
-        """End all faults. Held messages arrive last, one at a time, with reads before and after each."""
-        self.do(commands.Heal(), Configure(latency="EVEN", timeout_us=50 * MS))
-        for node in list(self.nodes):
-            self.do(commands.Thaw(node), commands.Slow(node, 1), commands.Restart(node))
-        for message in [None, *self.held]:
-            if message:
-                self.do(commands.Release(message))
-            self.do(20 * MS, *(commands.Read(self.clients[0], key) for key in KEYS), 10 * MS)
-        self.wait(200 * MS)
-
-    def stored(self, key: str) -> str | None:
-        """Return the value that a key's first replica has."""
-        return getattr(self.sim.get("record", f"{self.sim.replicas_of(key)[0]}/{key}"), "value", None)
-
     # What the moves choose from
-
-    @property
-    def held(self) -> list[str]:
-        return [name for name, message in self.messages.items() if message.fate == "held"]
-
-    @property
-    def leaders(self) -> list[str]:
-        return [node for node, state in self.nodes.items() if state.role == "leader"]
 
     def node(self, *statuses: str) -> str:
         """Choose a node: if possible, one with such a status. Otherwise, a leader is more likely than the others."""
@@ -390,16 +333,12 @@ class Run:
         return self.rng.choice(self.flying(*types) or ["m0"])
 
     def keeps_needs(self, **changed: Any) -> bool:
-        """Return True if other settings lack the same needs, can do without the same ones, and add no caveat."""
-        both = self.settings, structs.replace(self.settings, **changed)
-        guarantee = self.rule.guarantee
-        rows = {(missing(self.rule, one), lacks(guarantee, one) == (), is_possible(one)) for one in both}
-        return len(rows) == 1 and {*caveats(guarantee, both[1])} <= {*caveats(guarantee, both[0])}
+        return is_same_row(self.rule, self.settings, structs.replace(self.settings, **changed))
 
 
 # Moves. Each returns commands and pauses.
 
-Steps: TypeAlias = Iterator[Command | int]
+Steps: TypeAlias = Iterator[Step]
 
 
 def _operation(run: Run, quorum: int) -> tuple[str, str, str | None, int | None]:
@@ -472,13 +411,13 @@ def _workload(run: Run) -> Steps:
     if run.rule.guarantee == "one_winner":
         return
     is_late = any(run.messages[name].type == "client_request" for name in run.held) or run.rng.random() < 0.1
-    count = 400 if is_late and run.rule.needs and run.held and len(run.changes) < 3_000 else 5
+    is_short_run = sum(change.kind != "note" for change in run.changes) < 2_500
+    count = 400 if is_late and run.rule.needs and run.held and is_short_run else 5
     yield from (commands.Workload(2_000, read_share=0.1), count * MS // 2, commands.Workload(0))
 
 
 def _add_client(run: Run) -> Steps:
     if len(run.clients) < 4:
-        run.clients.append("ABCD"[len(run.clients)])
         yield commands.AddClient()
 
 
@@ -563,7 +502,7 @@ def _mishandle(run: Run) -> Steps:
         # One replica that keeps a change is enough.
         run.do(*_write(run))
         for _ in range(10):
-            yield from (*(commands.Mishandle(one, "skip_write") for one in run.flying("put_request")), MS // 2)
+            yield from (*(commands.Mishandle(put, "skip_write") for put in run.flying("put_request")), MS // 2)
     elif has_levels(run.rule) and mistake == "hide_record":
         # Reads ask few replicas, and are soon over.
         run.do(*_reads_in_turn(run), *_read(run))
@@ -585,7 +524,7 @@ def _change_members(run: Run, changes: Iterable[Command]) -> Steps:
 
 
 def _add_node(run: Run) -> Steps:
-    names = [one.name for one in run.settings.datacenters]
+    names = [datacenter.name for datacenter in run.settings.datacenters]
     if len(run.nodes) < NODES_MAX + 2 * len(names):
         yield from _change_members(run, [commands.AddNode(run.places.choice(names or [None]))] * run.rng.randint(1, 2))
 
@@ -608,7 +547,7 @@ def _other_copies(run: Run, n: int) -> list[dict[str, Any]]:
     if places:
         chosen = run.places.choice(places)
         changed = structs.replace(chosen, n=run.places.randint(chosen is places[0], len(chosen.nodes)))
-        change = {"datacenters": tuple(changed if one is chosen else one for one in places)}
+        change = {"datacenters": tuple(changed if place is chosen else place for place in places)}
         n = run.settings.n - chosen.n + changed.n
     if n == run.settings.n:
         return []
@@ -630,22 +569,32 @@ def _configure(run: Run) -> Steps:
     changes_n = "member_changes" in run.faults and n != run.settings.n and run.settings.strategy != "leader"
     # Without moving data, changing n is a separate fault.
     changes_n &= run.settings.moves_data or not has_levels(run.rule)
-    options: list[dict[str, Any]]
-    if changes_n:
-        options = _other_copies(run, n)
-    elif has_levels(run.rule) and rng.random() < 0.4:
-        name = rng.choice([name for name in CASSANDRA_SETTINGS if not name.endswith("_level")])
-        # A write at ANY that is in progress keeps its hints.
-        is_stuck = name == "hint_window_us" and run.settings.write_level == "ANY"
-        options = [{name: value} for value in CASSANDRA_SETTINGS[name] if not is_stuck]
-    else:
-        name = rng.choice([name for name in SETTINGS if not is_fixed(DECLARED[name])])
+    if not changes_n:
+        yield _other_settings(run)
+    elif allowed := [option for option in _other_copies(run, n) if run.keeps_needs(**option)]:
+        yield from _change_members(run, [Configure(**rng.choice(allowed))])
+
+
+def _other_settings(run: Run) -> Configure:
+    """Change a few settings. Each one's own stream decides whether it's among them."""
+    choices = {name: values for name, values in SETTINGS.items() if not is_fixed(DECLARED[name])}
+    if run.settings.failover_us:
         # Without failover, a cluster that has just lost its leader would never get one.
-        is_stuck = name == "failover_us" and run.settings.failover_us
-        options = [{name: value} for value in SETTINGS[name] if value or not is_stuck]
-    if allowed := [option for option in options if run.keeps_needs(**option)]:
-        change = Configure(**rng.choice(allowed))
-        yield from _change_members(run, [change]) if changes_n else [change]
+        choices["failover_us"] = [value for value in choices["failover_us"] if value]
+    if has_levels(run.rule):
+        choices |= {name: values for name, values in CASSANDRA_SETTINGS.items() if not name.endswith("_level")}
+        if run.settings.write_level == "ANY":
+            del choices["hint_window_us"]  # A write at ANY that is in progress keeps its hints.
+
+    streams = SettingStreams(run.rng)
+    # An empty command would be refused. Then a new setting could decide whether the run has this step.
+    changed: dict[str, Any] = {"latency": run.settings.latency}
+    for name, values in choices.items():
+        if streams[name].random() < CHANGE_CHANCE:
+            allowed = [value for value in values if run.keeps_needs(**changed | {name: value})]
+            if allowed:
+                changed[name] = streams[name].choice(allowed)
+    return Configure(**changed)
 
 
 def _maintain(run: Run) -> Steps:
@@ -752,7 +701,8 @@ def _late_write(run: Run) -> Steps:
 def _missed_write(run: Run) -> Steps:
     """Let a node miss a write, and read from that node. Sometimes, a write in between finds all nodes down."""
     rng, node, client = run.rng, run.rng.choice(run.sim.replicas_of("x")), run.rng.choice(run.clients)
-    read, others = commands.Read(client, "x"), [one for one in run.nodes if one != node]
+    read = commands.Read(client, "x")
+    others = [other for other in run.nodes if other != node]
     yield from (commands.Crash(node), *_write(run), 12 * MS, read, 8 * MS, *map(commands.Crash, others))
     if rng.random() < 0.3:
         yield from (*_write(run), rng.choice((0, 15 * MS)))
@@ -779,7 +729,7 @@ def _skip_time(run: Run) -> Steps:
         yield from _maintain(run)
 
 
-Move: TypeAlias = Callable[[Run], Iterable[Command | int]]
+Move: TypeAlias = Callable[[Run], Iterable[Step]]
 
 # For each command: the fault that it is, if any, and a move that uses it.
 MOVES: dict[type[Command], tuple[str | None, Move]] = {

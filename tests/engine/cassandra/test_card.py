@@ -19,7 +19,7 @@ from engine.model.values import ReadLevel, WriteLevel
 from engine.scenarios.presets import CASSANDRA
 from tests.engine.cassandra.outcomes import Ring, rows
 from tests.support.card import seeds, sentences_of
-from tests.support.random_runs import CASSANDRA_SETTINGS, datacenters
+from tests.support.random_runs import CASSANDRA_SETTINGS, SettingStreams, datacenters
 from webapp.i18n.catalog import ENGLISH
 from webapp.rooms.counterexamples import break_guarantee
 
@@ -37,7 +37,7 @@ def card(settings: ClusterState) -> dict[str, str]:
 def random_cluster(seed: int) -> ClusterState:
     rng = random.Random(seed)
     places = datacenters(rng, [rng.choice((1, 2, 3, 3, 3)) for _ in range(rng.randint(1, 3))])
-    more = {name: rng.choice(values) for name, values in CASSANDRA_SETTINGS.items()}
+    more = SettingStreams(rng).draw(CASSANDRA_SETTINGS)
     more |= {
         "datacenters": places,
         "versions": rng.choice(("clock", "clock", "ask", "counter", "vector")),

@@ -23,7 +23,8 @@ from engine.model.commands import (
 from engine.model.outcomes import OUTCOMES
 from engine.model.units import MS
 from tests.engine.cassandra.outcomes import Ring
-from tests.support.random_runs import Run, has_levels
+from tests.support.observed_run import has_levels
+from tests.support.random_runs import Run
 
 
 def key_that_moves(rf: int, nodes: int) -> tuple[str, str, list[str]]:

@@ -171,7 +171,9 @@ VARIANTS = (
 )
 
 
-@pytest.mark.parametrize("variant", [{}, *(pytest.param(one, marks=pytest.mark.long) for one in VARIANTS)], ids=str)
+@pytest.mark.parametrize(
+    "variant", [{}, *(pytest.param(variant, marks=pytest.mark.long) for variant in VARIANTS)], ids=str
+)
 def test_the_search_finds_no_run_with_fewer_faults_than_the_known_violation(variant: dict[str, Any]) -> None:
     for w, r in product(range(1, variant.get("nodes", 3) + 1), repeat=2):
         settings = cluster(w=w, r=r, **variant)

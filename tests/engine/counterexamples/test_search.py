@@ -14,7 +14,7 @@ from engine.counterexamples.trial import Trial
 from engine.model.commands import Configure, Drop, Hold, Read
 from engine.model.guarantees import Rule
 from tests.support.delivery_orders import explore
-from tests.support.random_runs import has_levels
+from tests.support.observed_run import has_levels
 from tests.support.search_cases import CLASSICS, space_for, unsafe
 from webapp.cli import main
 from webapp.cli.run import parse_operations

@@ -2,39 +2,38 @@
 
 For each rule, clients compete for two keys while nodes, links, and clocks fail in all the ways that the rule covers. No
 run may violate the guarantee, or one of the ``INVARIANTS``. Then each required setting is removed, and each other fault
-or caveat is added, and one run has to violate the guarantee.
+or caveat is added, and a script in ``violations`` has to violate the guarantee.
 
     python -m tests.engine.properties.guarantees          # 2,000 runs for each rule
     python -m tests.engine.properties.guarantees 10000
     python -m tests.engine.properties.guarantees 2000 cassandra   # only the rules with this in their name
 
-If a run breaks a rule, it's made as short as possible, and printed.
+If a run breaks a rule, it's made as short as possible, and printed as a script. If a script in ``violations`` is
+missing or no longer works, random runs look for a new one, and it's printed, too.
 """
 
-import json
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import replace
 from itertools import combinations, cycle
-from pathlib import Path
 
-from msgspec import to_builtins
-
-from engine.checks.guarantees import NEEDS, RULES
+from engine import Refused
+from engine.checks.guarantees import CAVEATS, RULES, caveats, missing
 from engine.cluster import PROTOCOLS
-from engine.model.changes import MessageState
+from engine.model.changes import ClusterState, MessageState
 from engine.model.commands import Compact, Configure, Read, Repair, SkipTime
 from engine.model.guarantees import Guarantee, Rule
-from engine.model.settings import named
 from engine.model.units import DAY, MS
+from tests.engine.properties.violations import VIOLATIONS
 from tests.judge import disks, sessions
 from tests.judge.linearizability import is_linearizable
 from tests.judge.observations import Call, observe
-from tests.support.random_runs import Run, has_levels
+from tests.support.observed_run import ObservedRun, has_levels
+from tests.support.random_runs import Run, is_possible, is_same_row
+from tests.support.scripts import Script, script_of, shrink
 
-VIOLATIONS = Path(__file__).with_name("violations.json")
 RUNS = 2_000
 TRIES = 20_000
 
@@ -42,10 +41,10 @@ TRIES = 20_000
 # The guarantees, checked after the faults have ended
 
 
-def _everywhere(holds: Callable[[list[Call]], bool], covers: Callable[[Call], bool]) -> Callable[[Run], bool]:
+def _everywhere(holds: Callable[[list[Call]], bool], covers: Callable[[Call], bool]) -> Callable[[ObservedRun], bool]:
     """Judge some calls of each key. If a read returns several values, there isn't one newest, so that's a violation."""
 
-    def check(run: Run) -> bool:
+    def check(run: ObservedRun) -> bool:
         keys = [list(filter(covers, key.calls)) for key in observe(run.changes).values()]
         return all(not any(call.versions[1:] for call in calls) and holds(calls) for calls in keys)
 
@@ -57,13 +56,13 @@ def _is_plain(call: Call) -> bool:
     return call.writes or not call.compares
 
 
-def _one_winner(run: Run) -> bool:
+def _one_winner(run: ObservedRun) -> bool:
     """Reads may be stale, unless they're serial."""
     serial = {change.id for change in run.changes if change.kind == "operation" and change.fields.level == "SERIAL"}
     return _everywhere(is_linearizable, lambda call: call.writes or call.compares or call.name in serial)(run)
 
 
-def _no_lost_writes(run: Run) -> bool:
+def _no_lost_writes(run: ObservedRun) -> bool:
     """The value at the end has to be from the last write, or from one that overlapped with it."""
     run.do(Configure(gossip_every_us=20 * MS))
     _convergence(run)
@@ -89,19 +88,19 @@ def _no_lost_writes(run: Run) -> bool:
     return False  # A value that no one can read is lost, too.
 
 
-def _stays_deleted(run: Run) -> bool:
+def _stays_deleted(run: ObservedRun) -> bool:
     run.do(SkipTime(11 * DAY), Compact(), Repair(), 50 * MS, Compact(), Repair(), 50 * MS)
     has_vectors, keys = run.settings.versions == "vector", observe(run.changes)
     return all(disks.stays_deleted(keys[name], run.sim.replicas_of(name), has_vectors=has_vectors) for name in keys)
 
 
-def _changes_count_once(run: Run) -> bool:
+def _changes_count_once(run: ObservedRun) -> bool:
     run.do(Configure(gossip_every_us=20 * MS))
     is_right = disks.has_right_sum if run.settings.datatype == "counter" else disks.has_right_items
     return _convergence(run) and all(is_right(key, run.stored(name)) for name, key in observe(run.changes).items())
 
 
-def _convergence(run: Run) -> bool:
+def _convergence(run: ObservedRun) -> bool:
     for _ in range(100):
         keys = observe(change for change in run.sim.snapshot() if change.kind == "record")
         if all(disks.have_converged(key, run.sim.replicas_of(name)) for name, key in keys.items()):
@@ -110,7 +109,7 @@ def _convergence(run: Run) -> bool:
     return False
 
 
-CHECKS: dict[Guarantee, Callable[[Run], bool]] = {
+CHECKS: dict[Guarantee, Callable[[ObservedRun], bool]] = {
     "linearizability": _everywhere(is_linearizable, lambda _: True),
     "monotonic_reads": _everywhere(sessions.monotonic_reads, _is_plain),
     "read_your_writes": _everywhere(sessions.read_your_writes, _is_plain),
@@ -125,7 +124,7 @@ CHECKS: dict[Guarantee, Callable[[Run], bool]] = {
 # What holds in every run, whatever its rule is
 
 
-def _writes_take_effect_once(run: Run) -> bool:
+def _writes_take_effect_once(run: ObservedRun) -> bool:
     """Check that no write has two versions. A new leader may number it again."""
     if run.settings.strategy == "leader":
         return True
@@ -134,20 +133,20 @@ def _writes_take_effect_once(run: Run) -> bool:
     return len(sent) == len(dict(sent))
 
 
-def _refused_writes_never_take_effect(run: Run) -> bool:
+def _refused_writes_never_take_effect(run: ObservedRun) -> bool:
     keys = observe(run.changes).values()
     return all({*key.authors.values()} <= {call.name for call in key.calls if call.writes} for key in keys)
 
 
-def _logs_match(run: Run) -> bool:
+def _logs_match(run: ObservedRun) -> bool:
     """Check Raft's Log Matching Property. Without it, a follower acknowledges entries that it doesn't have."""
     cluster = run.sim._cluster
     logs = [node.storage.log for node in cluster.nodes.values() if cluster.protocol.has_leader]
-    entries = (pair for one, other in combinations(logs, 2) for pair in zip(one, other, strict=False))
-    return all(mine == theirs for mine, theirs in entries if mine.ballot == theirs.ballot)
+    entries = (pair for log, other in combinations(logs, 2) for pair in zip(log, other, strict=False))
+    return all(entry == other for entry, other in entries if entry.ballot == other.ballot)
 
 
-def _changes_come_to_an_end(run: Run) -> bool:
+def _changes_come_to_an_end(run: ObservedRun) -> bool:
     """Check that no hint, joining node, or leaving node is left. A cluster that has lost its leader needs a new one."""
     for _ in range(20):
         has_hints = any(change.kind == "hint" for change in run.sim.snapshot())
@@ -157,7 +156,7 @@ def _changes_come_to_an_end(run: Run) -> bool:
     return run.settings.strategy == "leader" and "lost_disks" in run.faults and not run.leaders
 
 
-def _no_quorum_can_miss_a_value(run: Run) -> bool:
+def _no_quorum_can_miss_a_value(run: ObservedRun) -> bool:
     return not run.was_at_risk
 
 
@@ -170,7 +169,7 @@ INVARIANTS = (
 )
 
 
-def broken(run: Run) -> Iterator[str]:
+def broken(run: ObservedRun) -> Iterator[str]:
     """End the faults, and yield the name of each invariant that doesn't hold, and of the guarantee if it doesn't."""
     run.end_faults()
     yield from (holds.__name__.lstrip("_") for holds in INVARIANTS if not holds(run))
@@ -185,9 +184,38 @@ def violates(rule: Rule, seed: int, change: str | None = None) -> bool:
         change: A need that the cluster lacks, or a fault that the rule doesn't cover. Without one, the invariants
             count, too.
     """
-    need, fault = (change, None) if change in rule.needs else (None, change)
-    found = set(broken(Run(rule, seed, need, fault)))
-    return rule.guarantee in found if change else bool(found)
+    failures = set(broken(_random_run(rule, seed, change)))
+    return rule.guarantee in failures if change else bool(failures)
+
+
+def _random_run(rule: Rule, seed: int, change: str | None) -> Run:
+    return Run(rule, seed, without=change) if change in rule.needs else Run(rule, seed, fault=change)
+
+
+def _settings_in(run: ObservedRun) -> list[ClusterState]:
+    return [change.fields for change in run.changes if isinstance(change.fields, ClusterState)]
+
+
+def _differs_only_by(run: ObservedRun, change: str | None) -> bool:
+    """Return True if a cluster always had all that its rule needs, apart from this change."""
+    rule = run.rule
+    unmet = (change,) if change in rule.needs else ()
+    history = _settings_in(run)
+    if change in CAVEATS and change not in caveats(rule.guarantee, history[0]):
+        return False
+    return history[0].strategy in rule.strategies and all(
+        missing(rule, settings) == unmet and is_possible(settings) and settings.datatype == rule.datatype
+        for settings in history
+    )
+
+
+def has_known_violation(rule: Rule, change: str) -> bool:
+    """Return True if ``violations`` has a script for this change, and it does violate the guarantee."""
+    script = VIOLATIONS.get(name_of(rule), {}).get(change)
+    if script is None:
+        return False
+    run = script.play(rule)
+    return _differs_only_by(run, change) and rule.guarantee in broken(run)
 
 
 # The needs with which a caveat can't occur.
@@ -219,56 +247,67 @@ def find(rule: Rule, seeds: Iterable[int], change: str | None = None) -> int | N
     return next((seed for seed in seeds if violates(rule, seed, change)), None)
 
 
-def shortest(rule: Rule, seed: int) -> str:
-    """Leave out each step that a failing run doesn't need, and return the rest as text."""
-    run = Run(rule, seed)
-    name = next(broken(run))
-    skipped: list[int] = []
-    for step in [*reversed(range(run.steps))] * 2:
-        if step not in skipped and name in broken(shorter := Run(rule, seed, skipped=[*skipped, step])):
-            run = shorter
-            skipped.append(step)
-    lines = [f"{name}, seed {seed}, {run.scenario.nodes} nodes, {named(run.scenario.settings)}"]
-    return "\n".join(lines + [f"{at_us:>9} {to_builtins(command)}" for at_us, command in run.log])
+def shortest(run: ObservedRun, failure: str, change: str | None = None) -> Script:
+    """Return a short script that breaks the same guarantee or invariant as a run, in the same row of the table."""
+    original = _settings_in(run)[0]
+
+    def still_fails(script: Script) -> bool:
+        try:
+            shorter = script.play(run.rule)
+        except Refused:
+            return False
+        settings = _settings_in(shorter)[0]
+        # Next to other quorums, those of a step could be too small, and be the real cause.
+        if _quorums(settings) != _quorums(original) and any(map(_sets_quorum, script.steps)):
+            return False
+        is_fair = is_same_row(run.rule, original, settings) and _differs_only_by(shorter, change)
+        return is_fair and failure in broken(shorter)
+
+    return shrink(script_of(run), still_fails)
+
+
+def _quorums(settings: ClusterState) -> tuple[object, ...]:
+    return *settings.quorums, settings.write_level, settings.read_level
+
+
+def _sets_quorum(step: object) -> bool:
+    return any(getattr(step, field, None) for field in ("n", "w", "r", "level"))
 
 
 def name_of(rule: Rule) -> str:
     return f"{rule.guarantee} ({', '.join(rule.strategies)}) with {', '.join(rule.needs)}"
 
 
-def known_violations() -> list[dict[str, int]]:
-    """Return a seed for each way to violate each rule, in the order of RULES."""
-    stored = json.loads(VIOLATIONS.read_bytes())
-    return [stored.get(name_of(rule), {}) for rule in RULES]
+def _report_failure(rule: Rule, seed: int) -> str:
+    failure = next(broken(Run(rule, seed)))
+    return f"VIOLATED: {failure}, seed {seed}\n{shortest(Run(rule, seed), failure)}"
+
+
+def _suggest_script(rule: Rule, change: str) -> str:
+    seed = find(rule, range(TRIES), change)
+    if seed is None:
+        return "NO VIOLATION FOUND"
+    return f"NEEDS THIS SCRIPT: {shortest(_random_run(rule, seed, change), rule.guarantee, change)}"
 
 
 def main(runs: int, only: str = "") -> int:
-    """Check the rules, print the results, and save the seeds that violate. Return the number of wrong claims."""
+    """Check the rules, and print the results. Return the number of wrong claims and scripts."""
     wrong = 0
     start_s = time.monotonic()
-    parts = [range(start, min(start + 100, runs)) for start in range(0, runs, 100)]
-    found = dict(zip(map(name_of, RULES), known_violations(), strict=True))
+    batches = [range(start, min(start + 100, runs)) for start in range(0, runs, 100)]
     rules = [rule for rule in RULES if only in name_of(rule)]
     with ProcessPoolExecutor() as pool:
-        holding = [[pool.submit(find, rule, part) for part in parts] for rule in rules]
-        violating = [
-            {change: pool.submit(find, rule, [known.get(change, 0), *range(TRIES)], change) for change in changes(rule)}
-            for rule, known in ((rule, found[name_of(rule)]) for rule in rules)
-        ]
-        for rule, held, violated in zip(rules, holding, violating, strict=True):
-            seeds = [seed for part in held if (seed := part.result()) is not None]
-            wrong += bool(seeds)
-            result = f"VIOLATED: {shortest(rule, seeds[0])}" if seeds else f"holds in {runs} runs"
+        searches = {rule: [pool.submit(find, rule, batch) for batch in batches] for rule in rules}
+        for rule in rules:
+            seeds = [search.result() for search in searches[rule] if search.result() is not None]
+            if seeds:
+                wrong += 1
+            result = _report_failure(rule, seeds[0]) if seeds else f"holds in {runs} runs"
             print(f"{name_of(rule)}: {result}", flush=True)
-            found[name_of(rule)] = {}
-            for change, search in violated.items():
-                seed = search.result()
-                wrong += seed is None
-                if seed is not None:
-                    found[name_of(rule)][change] = seed
-                result = "NO VIOLATION FOUND" if seed is None else f"violated by seed {seed}"
-                print(f"    {'without' if change in NEEDS else 'with'} {change}: {result}", flush=True)
-    VIOLATIONS.write_text(json.dumps(found, indent=1) + "\n")
+            for change in changes(rule):
+                if not has_known_violation(rule, change):
+                    wrong += 1
+                    print(f"    {change}: {_suggest_script(rule, change)}", flush=True)
     print(f"{time.monotonic() - start_s:.0f} s")
     return wrong
 

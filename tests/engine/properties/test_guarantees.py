@@ -3,15 +3,30 @@
 from itertools import combinations, product
 
 import pytest
+from msgspec import structs
 
 from engine import Scenario, Simulation
 from engine.checks.guarantees import NEEDS, RULES, missing, rules_for, survives
 from engine.cluster import first_settings
 from engine.model.changes import OperationState
-from engine.model.commands import COMMANDS, Command, Configure, Crash, Read, Write
+from engine.model.commands import (
+    COMMANDS,
+    Command,
+    Configure,
+    Crash,
+    Mishandle,
+    Promote,
+    Read,
+    Skew,
+    SkipTime,
+    Wipe,
+    Write,
+)
 from engine.model.guarantees import Rule
-from tests.engine.properties.guarantees import changes, find, known_violations, name_of, violates
-from tests.support.random_runs import Run, has_levels
+from tests.engine.properties.guarantees import TRIES, broken, changes, find, has_known_violation, name_of
+from tests.engine.properties.violations import VIOLATIONS
+from tests.support.observed_run import has_levels
+from tests.support.random_runs import Run
 
 
 @pytest.mark.parametrize("runs", [5, pytest.param(1_000, marks=pytest.mark.long)])
@@ -26,18 +41,39 @@ def test_a_guarantee_of_levels_holds_in_another_thousand_runs(rule: Rule) -> Non
     assert find(rule, range(1_000, 2_000)) is None
 
 
-@pytest.mark.parametrize(
-    ("rule", "change", "seed"),
-    [
-        (rule, change, known.get(change))
-        for rule, known in zip(RULES, known_violations(), strict=True)
-        for change in changes(rule)
-    ],
-    ids=lambda value: value if isinstance(value, str) else "",
-)
-def test_each_need_is_necessary_and_each_uncovered_fault_matters(rule: Rule, change: str, seed: int) -> None:
-    advice = "If the engine or the random runs have changed, run `python -m tests.engine.properties.guarantees 5`."
-    assert seed is not None and violates(rule, seed, change), advice
+GAPS = [pytest.param(rule, change, id=f"{name_of(rule)}: {change}") for rule in RULES for change in changes(rule)]
+FAULT_COMMANDS = {
+    "lost_disks": Wipe,
+    "promotions": Promote,
+    "broken_rules": Mishandle,
+    "early_expiry": Skew,
+    "expired_hints": SkipTime,
+    "expired_proposal": SkipTime,
+    "late_write": SkipTime,
+    "unmoved_data": Configure,
+    "plain_writes": Write,
+}
+
+
+@pytest.mark.parametrize(("rule", "change"), GAPS)
+def test_each_need_is_necessary_and_each_uncovered_fault_matters(rule: Rule, change: str) -> None:
+    advice = "If that's intended, `python -m tests.engine.properties.guarantees 0` prints a new script."
+    assert has_known_violation(rule, change), advice
+    if change in FAULT_COMMANDS:
+        script = VIOLATIONS[name_of(rule)][change]
+        harmless = [step for step in script.steps if not isinstance(step, FAULT_COMMANDS[change])]
+        assert rule.guarantee not in broken(structs.replace(script, steps=harmless).play(rule))
+
+
+def test_no_script_is_left_over() -> None:
+    expected = {name_of(rule): set(changes(rule)) for rule in RULES}
+    assert {name: set(scripts) for name, scripts in VIOLATIONS.items()} == expected
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("rule", "change"), GAPS)
+def test_the_random_runs_are_nasty_enough_to_find_each_violation(rule: Rule, change: str) -> None:
+    assert find(rule, range(TRIES), change) is not None
 
 
 def test_the_random_runs_really_use_every_command() -> None:
@@ -45,11 +81,10 @@ def test_the_random_runs_really_use_every_command() -> None:
     with_leader = next(rule for rule in RULES if "leader" in rule.strategies)
     with_purges = next(rule for rule in RULES if "skipped_days" in rule.faults)
     with_paxos = next(rule for rule in RULES if rule.guarantee == "one_winner")
-    unused -= {type(command) for _, command in Run(with_paxos, 0).log}
-    for seed, datatype in product(range(3), ("counter", "set")):
-        unused -= {type(command) for _, command in Run(RULES[0], seed, fixed={"datatype": datatype}).log}
-    for seed, rule in product(range(100), (RULES[0], with_leader, with_purges)):
-        unused -= {type(command) for _, command in Run(rule, seed, fault=changes(rule)[-1]).log}
+    kinds = [(rule, {"fault": changes(rule)[-1]}) for rule in (RULES[0], with_leader, with_purges, with_paxos)]
+    kinds += [(RULES[0], {"fixed": {"datatype": datatype}}) for datatype in ("counter", "set")]
+    for seed, (rule, options) in product(range(100), kinds):
+        unused -= {type(command) for _, command in Run(rule, seed, **options).log}
         if not unused:
             break
     assert not unused

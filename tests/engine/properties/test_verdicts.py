@@ -18,12 +18,26 @@ from engine.checks.sessions import LiveSessions
 from engine.checks.stale_reads import LiveStaleReads
 from engine.cluster import has_siblings
 from engine.model.changes import Change, OperationState, operations_in
+from engine.model.commands import (
+    CompareAndSet,
+    Configure,
+    Crash,
+    Drop,
+    Read,
+    RestartAll,
+    Skew,
+    SkipTime,
+    Write,
+)
+from engine.model.guarantees import Rule
 from engine.model.operations import TOMBSTONE, writes
+from engine.model.units import MS, SECOND
 from tests import judge
-from tests.engine.properties.verdicts import compare, small_run
+from tests.engine.properties.verdicts import UNDECIDABLE, compare, comparisons, small_run
 from tests.judge.linearizability import is_linearizable
 from tests.judge.observations import Call
 from tests.support.data import DATA
+from tests.support.scripts import Script
 
 
 def test_the_second_judge_imports_nothing_from_the_product() -> None:
@@ -44,9 +58,94 @@ def test_the_second_judge_agrees_with_porcupine() -> None:
 
 
 def test_both_judges_agree() -> None:
-    # The last three once disagreed: about a write in progress, one that failed after a read had found its value, and a
-    # value that came back after its expiry.
-    assert [line for seed in (*range(100), 5_984, 8_983, 10_400) for line in compare(seed)[1]] == []
+    assert [line for seed in range(100) for line in compare(seed)[1]] == []
+
+
+ONCE_MISJUDGED = {
+    "a write in progress": Script(
+        nodes=2,
+        settings={
+            "versions": "counter",
+            "sloppy": True,
+            "handoff_every_us": 5 * MS,
+            "timeout_us": 50 * MS,
+            "retries": 1,
+        },
+        steps=[
+            Write("B", "x", "apple"),
+            Drop("put_request B>n2"),
+            Read("A", "x"),
+            5 * MS,
+            Configure(n=1, w=1, r=1),
+            6 * MS,
+            Crash("n2"),
+            Write("A", "x", "pear"),
+            12 * MS,
+            Read("B", "x"),
+            18 * MS,
+            RestartAll(),
+            1 * MS,
+            Read("B", "x"),
+            10 * MS,
+        ],
+    ),
+    "a write that fails after a read has found its value": Script(
+        nodes=6,
+        settings={
+            "latency": "LNKD-DISK",
+            "strategy": "cassandra",
+            "n": 5,
+            "session": "sticky",
+            "versions": "clock",
+            "vnodes": 1,
+        },
+        steps=[
+            CompareAndSet("B", "x", "a"),
+            CompareAndSet("B", "k47", "c", via="n6", level="LOCAL_ONE"),
+            20 * MS,
+            Drop("commit n6>n4"),
+            Drop("commit n6>n5"),
+            Drop("commit n6>n3"),
+            Read("A", "k47", via="n3"),
+            Write("A", "k47", "a", via="n3"),
+            Crash("n2"),
+            Crash("n6"),
+            CompareAndSet("B", "k47", "c"),
+            30 * MS,
+            Read("A", "k47"),
+            10 * MS,
+        ],
+        seed=8983,
+    ),
+    "a value that comes back after its expiry": Script(
+        nodes=5,
+        settings={"r": 4, "read_from": "exact", "versions": "counter", "vnodes": 1},
+        steps=[
+            Write("A", "x", "a", ttl_us=20 * SECOND),
+            Read("A", "x"),
+            10 * MS,
+            SkipTime(60 * SECOND),
+            Read("A", "x"),
+            Read("B", "x"),
+            10 * MS,
+            Write("B", "x", "b", ttl_us=20 * SECOND),
+            Skew("n2", 60 * SECOND),
+            Read("A", "x"),
+            10 * MS,
+            Read("A", "x"),
+            Read("A", "x"),
+            10 * MS,
+        ],
+        seed=10400,
+    ),
+}
+
+
+@pytest.mark.parametrize("case", ONCE_MISJUDGED)
+def test_both_judges_agree_where_they_once_did_not(case: str) -> None:
+    run = ONCE_MISJUDGED[case].play(Rule("convergence", ("client", "cassandra"), needs=()))
+    for name, verdict, holds in comparisons(run):
+        assert verdict.word == ("ok" if holds else "violated") or verdict.code in UNDECIDABLE, name
 
 
 @pytest.mark.slow

@@ -26,6 +26,7 @@ from engine.model.units import MS
 from tests.judge import disks, sessions
 from tests.judge.linearizability import is_linearizable
 from tests.judge.observations import observe
+from tests.support.observed_run import ObservedRun
 from tests.support.protocols import chain_replication
 from tests.support.random_runs import Run
 
@@ -55,7 +56,7 @@ def small_run(seed: int) -> Run:
     return run
 
 
-def comparisons(run: Run) -> Iterator[tuple[str, Verdict, bool]]:
+def comparisons(run: ObservedRun) -> Iterator[tuple[str, Verdict, bool]]:
     """Yield the name of each check, its verdict, and whether the second judge finds that its condition holds."""
     keys, history, snapshot = observe(run.changes), checks.from_changes(run.changes), run.sim.snapshot()
     replicas, has_vectors = run.sim.replicas_of, has_siblings(run.settings)
@@ -86,7 +87,11 @@ def comparisons(run: Run) -> Iterator[tuple[str, Verdict, bool]]:
         holds = all(getattr(sessions, name)(key.calls) for key in keys.values())
         yield name, verdict, holds
         if name in ("read_your_writes", "monotonic_reads") and verdict.word != "unknown":
-            yield f"{name}, live", _marked(any(live.get(("session", f"{one}/{name}")) for one in run.clients)), holds
+            yield (
+                f"{name}, live",
+                _marked(any(live.get(("session", f"{client}/{name}")) for client in run.clients)),
+                holds,
+            )
 
 
 def _marked(is_marked: bool) -> Verdict:
@@ -96,7 +101,9 @@ def _marked(is_marked: bool) -> Verdict:
 def compare(seed: int) -> tuple[Counter[tuple[str, str]], list[str]]:
     """Return how often a run has each verdict, command, and protocol, and a line for each disagreement."""
     run = small_run(seed)
-    counts = Counter([("protocol", run.settings.strategy), *(("command", type(one).__name__) for _, one in run.log)])
+    counts = Counter(
+        [("protocol", run.settings.strategy), *(("command", type(command).__name__) for _, command in run.log)]
+    )
     wrong = []
     with chain_replication():
         for name, verdict, holds in comparisons(run):
@@ -116,7 +123,7 @@ def main(runs: int) -> int:
     for name in sorted({name for name, _ in counts} - {"command"}):
         print(f"{name}: {', '.join(f'{count:,} {word}' for (of, word), count in sorted(counts.items()) if of == name)}")
     print(*wrong, f"{len(wrong)} disagreements in {runs:,} runs", sep="\n")
-    unused = [one.__name__ for one in COMMANDS if not counts["command", one.__name__]]
+    unused = [command.__name__ for command in COMMANDS if not counts["command", command.__name__]]
     unused += [name for name in STRATEGIES if not counts["protocol", name]]
     share = counts["linearizability", "violated"] / runs
     print(f"Not linearizable: {share:.1%}. Commands and protocols that weren't used: {', '.join(unused) or 'none'}")

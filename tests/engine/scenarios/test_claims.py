@@ -319,7 +319,7 @@ def last_read(run: Run) -> tuple[str | None, str]:
 
 def test_cart_siblings(run: Run) -> None:
     assert last_read(run) == ("{apple, plum}", "item_back")
-    assert [one.value for one in run.entity("record", "n1/x").siblings] == ["{apple, plum}", "{}"]
+    assert [sibling.value for sibling in run.entity("record", "n1/x").siblings] == ["{apple, plum}", "{}"]
 
 
 def test_deleted_value_returns(run: Run) -> None:
@@ -340,7 +340,7 @@ def outcomes_after(run: Run, *commands: Command) -> list[OperationState]:
 
 def test_coordinator(run: Run) -> None:
     (write,) = outcomes_after(run, Write("A", "x", "apple"))
-    assert write.outcome == "ok" and [one.node for one in write.answers] == [write.via]
+    assert write.outcome == "ok" and [answer.node for answer in write.answers] == [write.via]
 
 
 def test_one_leader(run: Run) -> None:
@@ -349,7 +349,7 @@ def test_one_leader(run: Run) -> None:
 
 
 def copies(run: Run) -> int:
-    return sum(one.kind == "record" for one in run.sim.snapshot())
+    return sum(change.kind == "record" for change in run.sim.snapshot())
 
 
 def test_ring(run: Run) -> None:
@@ -372,11 +372,11 @@ def test_data_centers(run: Run) -> None:
 def test_dynamo(run: Run) -> None:
     down = map(Crash, run.sim.replicas_of("x")[:2])
     assert run.entity("cluster", "cluster").quorums == (3, 2, 2)
-    assert [one.outcome for one in outcomes_after(run, *down, Write("A", "x", "apple"))] == ["ok"]
+    assert [write.outcome for write in outcomes_after(run, *down, Write("A", "x", "apple"))] == ["ok"]
 
 
 def test_cassandra(run: Run) -> None:
-    (racks,) = (one.racks for one in run.entity("cluster", "cluster").datacenters)
+    (racks,) = (datacenter.racks for datacenter in run.entity("cluster", "cluster").datacenters)
     assert all(len({*rack} & {*run.sim.replicas_of(key)}) == 1 for rack in racks for key in "xyz")
     write, read = outcomes_after(run, *map(Crash, racks[0]), Write("A", "x", "apple"), Read("B", "x"))
     assert (write.level, write.outcome, read.value) == ("QUORUM", "ok", "apple")
@@ -384,7 +384,7 @@ def test_cassandra(run: Run) -> None:
 
 def test_riak(run: Run) -> None:
     *_, read = outcomes_after(run, Write("A", "x", "apple"), Write("B", "x", "pear"), Read("A", "x"))
-    assert {one.value for one in read.siblings} == {"apple", "pear"}
+    assert {sibling.value for sibling in read.siblings} == {"apple", "pear"}
 
 
 def test_sticky_client(run: Run) -> None:

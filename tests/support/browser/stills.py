@@ -10,8 +10,10 @@ import msgspec
 from PIL import Image
 from PIL.PngImagePlugin import PngInfo
 
+from engine.kernel.journal import without_defaults
 from engine.model.changes import Change
 from engine.model.units import Us
+from engine.protocols import OWN_DEFAULTS
 from tools.chromium import launch
 from webapp.i18n.catalog import ENGLISH, all_words
 from webapp.paths import STATIC
@@ -75,7 +77,13 @@ class Still(msgspec.Struct, frozen=True):
         return msgspec.json.encode(msgspec.structs.replace(self, changes=changes))
 
     def digest(self) -> str:
-        return hashlib.sha256(self.encoded()).hexdigest()[:16]
+        """Return a hash of the moment. Like the digest of a run, it ignores settings that have their defaults."""
+        changes = [
+            without_defaults(change, OWN_DEFAULTS) if change.kind == "cluster" else change
+            for change in self.changes
+            if change.at_us <= self.at_us
+        ]
+        return hashlib.sha256(msgspec.json.encode(msgspec.structs.replace(self, changes=changes))).hexdigest()[:16]
 
     def is_in(self, file: Path) -> bool:
         """Return True if the file is a picture of this very moment. It needs no browser."""

@@ -1,7 +1,11 @@
-"""Print random runs as JSON lines, for tests/page/caption.test.js. The arguments are the first seed, and how many."""
+"""Print runs as JSON lines, for tests/page/caption_property.test.js.
+
+The arguments are the first seed and the number of random runs, or ``once_wrong`` for the scripts in that module.
+"""
 
 import random
 import sys
+from collections.abc import Iterator
 
 import msgspec
 from msgspec import structs
@@ -13,6 +17,7 @@ from engine.model.changes import ClusterState
 from engine.model.guarantees import LOST_DISKS, Rule
 from engine.model.units import MS
 from tests.engine.cassandra.contention import random_run
+from tests.support.page.once_wrong import ONCE_WRONG
 from tests.support.random_runs import SETTINGS, Run
 
 # It needs nothing, so the runs have all settings, and everything that can go wrong with them.
@@ -20,14 +25,22 @@ ANYTHING = Rule("convergence", tuple(SETTINGS["strategy"]), (), (*LOST_DISKS, "p
 WITH_LEVELS = structs.replace(ANYTHING, strategies=("cassandra",))
 STEPS = 16
 ACTIONS = 6
+# Some runs hide the threshold, as during a prediction. In others, an older operation is selected before the actions.
+MODES = ("plain", "plain", "plain", "hides_threshold", "selects_older")
 # Runs from this seed on have a counter or a set.
 MERGED = 1_000_000
 
 
 def describe(seed: int) -> dict[str, object]:
     """Return a hectic run, in which a learner then takes some actions, and waits for the end of each."""
+    mode = MODES[seed % len(MODES)]
     if seed % 9 == 1 and seed < MERGED:
-        return {"seed": seed, "changes": LiveStaleReads().watch(random_run(seed)), "actions": []}
+        return {
+            "seed": seed,
+            "mode": "plain" if mode == "selects_older" else mode,
+            "changes": LiveStaleReads().watch(random_run(seed)),
+            "actions": [],
+        }
     rule = WITH_LEVELS if seed % 3 == 2 else ANYTHING
     merge = ("crdt", "siblings", "timestamps", "lww")[seed // 2 % 4]
     fixed = {"datatype": ("counter", "set")[seed % 2], "merge": merge} if seed >= MERGED else None
@@ -64,10 +77,26 @@ def describe(seed: int) -> dict[str, object]:
             run.do(command, 100 * MS)
         if len(run.log) > before:
             actions.append({"from_us": began_us, "to_us": run.sim.now_us, "command": command})
-    return {"seed": seed, "changes": LiveStaleReads().watch(LiveVerdict().watch(run.changes)), "actions": actions}
+    return {
+        "seed": seed,
+        "mode": mode,
+        "changes": LiveStaleReads().watch(LiveVerdict().watch(run.changes)),
+        "actions": actions,
+    }
+
+
+def describe_scripts() -> Iterator[dict[str, object]]:
+    for name, script in ONCE_WRONG.items():
+        changes = LiveStaleReads().watch(LiveVerdict().watch(script.play(ANYTHING).changes))
+        for mode in ("plain", "selects_older"):
+            yield {"seed": name, "mode": mode, "changes": changes, "actions": []}
 
 
 if __name__ == "__main__":
-    first, count = map(int, sys.argv[1:])
-    for seed in range(first, first + count):
-        sys.stdout.buffer.write(msgspec.json.encode(describe(seed)) + b"\n")
+    if sys.argv[1] == "once_wrong":
+        runs = describe_scripts()
+    else:
+        first, count = map(int, sys.argv[1:])
+        runs = map(describe, range(first, first + count))
+    for run in runs:
+        sys.stdout.buffer.write(msgspec.json.encode(run) + b"\n")

@@ -16,6 +16,7 @@ from werkzeug.test import create_environ, run_wsgi_app
 
 from engine import SCENARIOS
 from engine.model.settings import Settings
+from engine.protocols import OWN_DEFAULTS
 from tests.support import ROOT
 from tests.support.classroom import new_class
 from tests.support.clients import Client
@@ -41,7 +42,7 @@ def test_the_sandbox_gets_its_initial_data(server: Server) -> None:
     assert [scenario["name"] for scenario in data["scenarios"]] == list(SCENARIOS)
     assert set(data["scenarios"][0]) == {"name", "title", "claim", "text", "ends_us", "is_start"}
     assert "LNKD-DISK" in next(setting["choices"] for setting in data["settings"] if setting["name"] == "latency")
-    assert [setting["name"] for setting in data["settings"]] == [*Settings.__struct_fields__]
+    assert [setting["name"] for setting in data["settings"]] == [*Settings.__struct_fields__, *OWN_DEFAULTS]
 
 
 def navigation(server: Server, path: str) -> tuple[list[str], set[str]]:
