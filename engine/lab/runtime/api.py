@@ -62,7 +62,11 @@ class Actor:
         return replies
 
     async def ask(self, node: str, message: Message, timeout: bool = False) -> Any:
-        """Send a request to one node, and return its reply. See ``quorum`` for ``timeout``."""
+        """Send a request to one node, and return its reply. See ``quorum`` for ``timeout``.
+
+        Raises:
+            Timeout: With ``timeout=True``, the reply took too long.
+        """
         replies = await self._process.call("ask", message, [node], need=1, has_timeout=timeout)
         return replies[0]
 

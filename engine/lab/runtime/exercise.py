@@ -105,6 +105,9 @@ class Check(Struct, frozen=True):
         overlap: Which operations can be in progress at the same time: ``"all"``, only ``"writes"``, or ``"none"``.
         may_wait: The methods that don't have to end, such as ``["write"]``.
         steps: The budget. A laptop takes about 30,000 steps a second, and a browser fewer.
+
+    Raises:
+        ValueError: A field is invalid. The message says which, and why.
     """
 
     name: str
@@ -138,6 +141,9 @@ class LongRuns(Struct, frozen=True):
     Attributes:
         workload: A function that returns the operations of one run. It can use ``random``. Without one, up to four
             clients do up to 25 operations on one or two keys.
+
+    Raises:
+        ValueError: A field is invalid. The message says which, and why.
     """
 
     name: str = "Long runs"
@@ -172,6 +178,9 @@ class Hint(Struct, frozen=True):
     Attributes:
         when: Conditions that the failing run has to meet: a kind of problem, a cause, a fault, the name of a check,
             or a function that gets the run, as an invariant does. Without any, the hint always fits.
+
+    Raises:
+        ValueError: A field is invalid. The message says which, and why.
     """
 
     steps: Sequence[str]
