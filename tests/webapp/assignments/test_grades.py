@@ -1,6 +1,7 @@
 """Which scores a learning platform gets, and when. The platform is a small gradebook in a thread."""
 
 import re
+import sys
 import threading
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -261,12 +262,25 @@ def test_another_worker_only_sends_scores_if_the_class_has_no_other_owner(course
     assert course.graded_at(2) == ["ben"]
 
 
-def test_a_deleted_class_is_no_failure(course: ConnectedClass, caplog: pytest.LogCaptureFixture) -> None:
+def test_a_deleted_class_is_no_failure_and_is_not_checked_again(
+    course: ConnectedClass, caplog: pytest.LogCaptureFixture
+) -> None:
     course.solve(ADA)
     course.sender.tick()
     course.hall.classes.delete(course.hall.id)
     assert course.graded_at(0) == []
+    # Another look at the store would now fail.
+    course.hall.site.store.close()
+    assert course.graded_at(60) == []
     assert caplog.messages == []
+
+
+def test_the_background_task_sends_what_is_due_and_then_sleeps(course: ConnectedClass) -> None:
+    course.solve(ADA)
+    course.sender.tick()
+    with pytest.raises(SystemExit):
+        course.sender.send_forever(sleep=sys.exit)
+    assert len(course.platform.scores) == 1
 
 
 def test_a_class_with_nothing_to_send_does_not_hold_up_the_next(course: ConnectedClass) -> None:

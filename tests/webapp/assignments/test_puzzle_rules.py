@@ -97,6 +97,12 @@ def test_an_unknown_command_ends_a_log_of_another_engine() -> None:
         judge(*moves)
 
 
+def test_a_run_that_costs_too_much_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("webapp.lessons.puzzle.WORK_MAX", 0)
+    with refusal("too_long", None):
+        judge(*BOTH_CRASH)
+
+
 @pytest.mark.parametrize(
     ("move_us", "second_crash_us", "is_solved"), [(20, 120, True), (20, 121, False), (3, 110, True), (3, 111, False)]
 )

@@ -9,7 +9,7 @@ A *line item* is the URL of a column in the platform's gradebook, and a *user* i
 import logging
 import math
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 
@@ -66,10 +66,10 @@ class GradeSender:
                     next_check.seq = classroom.state.seq
                     next_check.due_ms = 0
 
-    def send_forever(self) -> None:
+    def send_forever(self, sleep: Callable[[float], object] = time.sleep) -> None:
         while True:
             self.send_due()
-            time.sleep(ROUND_S)
+            sleep(ROUND_S)
 
     def send_due(self) -> None:
         """Send the grades of each class that's due. If that fails, it's due again after a pause."""
