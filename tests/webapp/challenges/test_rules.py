@@ -301,10 +301,25 @@ def test_a_design_has_one_offered_value_for_each_setting(design: dict[str, int],
     assert refusal(SHOP.price, design) == ("invalid", field)
 
 
-def test_an_incomplete_design_learns_which_settings_it_needs() -> None:
+@pytest.mark.parametrize(
+    ("attempt", "reason"),
+    [
+        (lambda: SHOP.price({}), "Expected w, r"),
+        (lambda: SHOP.price({"w": 9, "r": 1}), "Expected a value that this challenge offers"),
+        (
+            lambda: play(challenge(WRITE), "wipe n1 0"),
+            "Expected only faults that this run offers, at most one per message",
+        ),
+        (
+            lambda: play(challenge(WRITE, latency="EVEN")),
+            "Expected no latency profile, and no delays of whole links or nodes",
+        ),
+    ],
+)
+def test_a_refusal_says_what_was_expected(attempt: Callable[[], object], reason: str) -> None:
     with pytest.raises(Refused) as refused:
-        SHOP.price({})
-    assert refused.value.facts == {"reason": "Expected w, r"}
+        attempt()
+    assert refused.value.facts == {"reason": reason}
 
 
 def test_availability_is_refuted_with_the_fewest_crashes_during_its_own_operation() -> None:

@@ -6,7 +6,7 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
-from engine import ENGINE_VERSION
+from engine import ENGINE_VERSION, Scripted
 from engine.model.commands import Configure, Crash, Read, Restart
 from engine.model.outcomes import Refused
 from engine.model.units import MS, SECOND, Us
@@ -27,6 +27,7 @@ scenario:
 speed: 0.002
 steps:
   - {id: claim, kind: claim}
+  - {id: why, kind: why}
   - id: puzzle
     kind: puzzle
     allowed:
@@ -139,6 +140,16 @@ def test_the_goals_of_the_log_do_not_count() -> None:
 def test_moves_are_delayed_if_the_puzzle_used_to_begin_earlier() -> None:
     assert attempt(*SOLUTION, first_us=0, start=room_with(title="Old")) == SOLVED
     assert attempt(*SOLUTION, first_us=0, engine=OLD_ENGINE) == SOLVED
+
+
+def test_moves_that_are_late_enough_keep_their_times() -> None:
+    """Here, n1 restarts at 20 ms. The read only fails if its request arrives before that."""
+    room, _ = room_with(script=(*START.scenario.script, Scripted(20 * MS, Restart("n1")))).log()
+    puzzle = replace(puzzle_of(LESSON), start=room)
+    assert attempt(*SOLUTION, puzzle=puzzle, engine=OLD_ENGINE, gap_us=0, first_us=19 * MS - 1) == SOLVED
+    assert attempt(*SOLUTION, puzzle=puzzle, engine=OLD_ENGINE, gap_us=0, first_us=19 * MS + 1) == PuzzleResult(
+        False, 3
+    )
 
 
 def test_the_times_between_moves_count() -> None:
