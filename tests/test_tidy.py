@@ -1,6 +1,7 @@
 """Check the project's style rules."""
 
 import re
+from collections import defaultdict
 from graphlib import TopologicalSorter
 from pathlib import Path
 
@@ -53,6 +54,26 @@ def test_the_text_is_plain_english() -> None:
         text = re.sub(r"def test_\w+", lambda name: name[0].replace("_", " "), path.read_text().lower())
         hits += [f"{path}: {phrase!r}. Write: {better}" for phrase, better in STILTED.items() if f" {phrase}" in text]
     assert not hits, "\n".join(hits)
+
+
+def test_no_variable_is_called_one() -> None:
+    """Say what it holds: ``for write in writes``."""
+    binding = re.compile(
+        r"for one in \S+[:(\])]|lambda one\b|(?:const|let) one (?:=|of)|\bone\) =>|^ *one = |\bone\.[a-z]", re.M
+    )
+    paths = [path for path in (*PYTHON, *SCRIPTS) if not path.is_relative_to(CONTENT / "exercises")]
+    assert [f"{path}: {hit}" for path in paths for hit in binding.findall(path.read_text())] == []
+
+
+def test_a_class_name_has_one_meaning() -> None:
+    """Only what users import may repeat a name: the module quorumscope, and the classes for a learner's protocol."""
+    public = (ROOT / "quorumscope", ROOT / "engine" / "lab" / "runtime" / "api.py", CONTENT / "exercises")
+    paths_by_name = defaultdict(list)
+    for path in PYTHON:
+        if not any(path.is_relative_to(place) for place in public):
+            for name in re.findall(r"^class (\w+)", path.read_text(), re.M):
+                paths_by_name[name].append(path)
+    assert {name: paths for name, paths in paths_by_name.items() if len(paths) > 1} == {}
 
 
 def test_only_deployment_tests_and_benchmarks_assume_linux() -> None:

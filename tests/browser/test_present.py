@@ -23,8 +23,8 @@ CUT_OFF = """() => {
     });
   };
   const actors = within("#stage", "#stage :is(.node, .client)");
-  const hands = within(".controls", ".controls :is(button, input, output)");
-  return [...actors, ...hands].map((part) => part.id || part.dataset.node || part.dataset.client || part.outerHTML);
+  const controls = within(".controls", ".controls :is(button, input, output)");
+  return [...actors, ...controls].map((part) => part.id || part.dataset.node || part.dataset.client || part.outerHTML);
 }"""
 
 ENDED = "document.fullscreenElement === null && !document.documentElement.classList.contains('presenting')"

@@ -105,6 +105,7 @@ def random_run(strategy: str, seed: int) -> list[Change]:
     return sim.take_changes()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("runs", [25, pytest.param(1_500, marks=pytest.mark.long)])
 def test_the_live_verdict_and_the_full_check_agree(strategies: list[str], runs: int) -> None:
     """They also agree with the search, which works differently, and with the exports after reading them back."""

@@ -124,6 +124,7 @@ def test_what_a_protocol_lacks_is_refused(command: Command, code: str | None) ->
     assert story_of(5, strategy="chain").refusal(command) == code
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("after", ["client", "coordinator", "cassandra", "leader", "chain"])
 @pytest.mark.parametrize("before", ["client", "coordinator", "cassandra", "leader", "chain"])
 def test_the_strategy_can_change_with_messages_in_flight_and_nodes_that_are_down(before: str, after: str) -> None:

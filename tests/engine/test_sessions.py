@@ -148,6 +148,7 @@ def compare_live_and_offline(run: ObservedRun) -> set[tuple[str, bool]]:
     return results
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("runs", [90, pytest.param(2_000, marks=pytest.mark.long)])
 def test_the_live_check_agrees_with_the_offline_one_for_each_client(runs: int) -> None:
     results = set()

@@ -97,6 +97,7 @@ def test_a_fork_continues_independently_like_the_original() -> None:
     assert sim.snapshot() == fork.snapshot()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_an_unused_simulation_is_freed_immediately(name: str) -> None:
     # Exclude existing objects from garbage collection, which saves time.

@@ -144,6 +144,7 @@ def test_versions_count_up_with_any_crashes_and_cuts(strategy: str) -> None:
         )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("versions", ["counter", "ask"])
 def test_every_switch_keeps_the_data_and_the_nodes_still_converge(versions: str) -> None:
     for seed in range(40):

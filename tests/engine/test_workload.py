@@ -26,6 +26,7 @@ def operations(changes: list[Change]) -> list[OperationState]:
     return list(last.values())
 
 
+@pytest.mark.slow
 def test_operations_have_the_right_rate_and_exponential_gaps() -> None:
     began = [operation.invoked_us for operation in operations(run(Workload(1000), us=4 * SECOND))]
     gaps = [after - before for before, after in pairwise(began)]

@@ -17,16 +17,24 @@ from tools.mutations.runner import MutationRunner
 SOURCES = (
     "engine/protocols/**/*.py",
     "engine/checks/**/*.py",
-    "engine/lab/**/goals.py",
+    "engine/lab/runtime/goals.py",
     "webapp/assignments/hand_ins.py",
     "webapp/assignments/lti/grades.py",
     "webapp/assignments/results.py",
+    "webapp/challenges/rules.py",
     "webapp/classroom/course_2_0.py",
     "webapp/classroom/editing.py",
     "webapp/classroom/state.py",
     "webapp/lessons/puzzle.py",
 )
-TESTS = ("tests/engine", "tests/webapp/assignments", "tests/webapp/classroom", "tests/webapp/histories")
+TESTS = (
+    "tests/engine",
+    "tests/webapp/assignments",
+    "tests/webapp/challenges",
+    "tests/webapp/classroom",
+    "tests/webapp/histories",
+    "tests/webapp/lessons",
+)
 # A server is another process, which wouldn't have the mutation.
 MARKERS = "not (slow or long or deploy or server or browser)"
 LAST_SURVIVORS = ROOT / ".cache" / "surviving_mutations.json"

@@ -24,7 +24,7 @@ _HANG_MARGIN_S = 5
 _RELATED_WEIGHT = 30
 
 
-class Trial(NamedTuple):
+class FinishedTest(NamedTuple):
     """How one test ended."""
 
     test: pytest.Item
@@ -57,8 +57,8 @@ class MutationRunner:
         self._durations_s = session.config.cache.get(_DURATIONS, {})
         new_tests = [test for test in session.items if test.nodeid not in self._durations_s]
         print(f"Timing {len(new_tests)} new tests, then trying {len(self._mutations)} mutations ...", flush=True)
-        for trial in self._run(new_tests):
-            self._durations_s[trial.test.nodeid] = trial.cpu_s
+        for result in self._run(new_tests):
+            self._durations_s[result.test.nodeid] = result.cpu_s
         session.config.cache.set(_DURATIONS, self._durations_s)
 
     def _is_caught(self, mutation: Mutation, tests: list[pytest.Item]) -> bool:
@@ -67,8 +67,8 @@ class MutationRunner:
             return False
         if killer not in self._killers[mutation.path]:
             # A test that always fails would seem to catch everything.
-            [trial] = self._run([killer])
-            if not trial.has_passed:
+            [result] = self._run([killer])
+            if not result.has_passed:
                 pytest.exit(f"{killer.nodeid} also fails without a mutation.")
             self._killers[mutation.path].add(killer)
         return True
@@ -76,11 +76,11 @@ class MutationRunner:
     def _first_failure(self, mutation: Mutation, tests: list[pytest.Item]) -> pytest.Item | None:
         ordered = sorted(tests, key=lambda test: self._cost(test, mutation.path))
         spent_s = 0.0
-        with closing(self._run(ordered, mutation)) as trials:
-            for trial in trials:
-                if not trial.has_passed:
-                    return trial.test
-                spent_s += trial.cpu_s
+        with closing(self._run(ordered, mutation)) as results:
+            for result in results:
+                if not result.has_passed:
+                    return result.test
+                spent_s += result.cpu_s
                 if spent_s > self._budget_s:
                     break
         return None
@@ -94,7 +94,7 @@ class MutationRunner:
                 cost /= _RELATED_WEIGHT
         return cost
 
-    def _run(self, tests: list[pytest.Item], mutation: Mutation | None = None) -> Generator[Trial, None, None]:
+    def _run(self, tests: list[pytest.Item], mutation: Mutation | None = None) -> Generator[FinishedTest, None, None]:
         """Run the tests in a forked process. A test that hangs has failed, and is the last one."""
         receiver, sender = multiprocessing.Pipe(duplex=False)
         process = multiprocessing.get_context("fork").Process(target=self._work, args=(tests, mutation, sender))
@@ -103,12 +103,12 @@ class MutationRunner:
         try:
             for test in tests:
                 try:
-                    yield Trial(test, *receiver.recv())
+                    yield FinishedTest(test, *receiver.recv())
                 except EOFError:
                     process.join()
                     if process.exitcode != -signal.SIGPROF:
                         pytest.exit(f"The process crashed in or before {test.nodeid}.")
-                    yield Trial(test, has_passed=False, cpu_s=0)
+                    yield FinishedTest(test, has_passed=False, cpu_s=0)
                     return
         finally:
             process.kill()

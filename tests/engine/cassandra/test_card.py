@@ -86,6 +86,7 @@ def test_the_card_says_if_a_crash_only_stops_the_clients_of_a_small_data_center(
     assert card(cluster([3, 2], "EACH_QUORUM", "LOCAL_ONE"))["availability"] == "no: writes_stop"
 
 
+@pytest.mark.slow
 def test_the_order_of_the_data_centers_does_not_matter() -> None:
     for rng in map(random.Random, range(300)):
         places = [(n, n + rng.randint(0, 2)) for n in rng.choices((1, 2, 3, 5), k=3)]

@@ -174,6 +174,7 @@ def is_right(changes: list[Change]) -> bool:
 THOUSANDS = [pytest.param(range(first, first + 1_000), marks=pytest.mark.long) for first in range(0, 10_000, 1_000)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeds", [range(40), *THOUSANDS], ids=str)
 def test_random_runs_are_linearizable(seeds: range) -> None:
     seen: Counter[object] = Counter()

@@ -82,6 +82,7 @@ def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int)
             assert settings.nodes < 3 or sentences_of(answer["fix"]["run"])[-1].startswith("Same "), promise
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [25, pytest.param(1_000, marks=pytest.mark.long)])
 def test_each_caveat_on_the_card_has_a_run_that_shows_it(count: int) -> None:
     sloppy = {"n": 3, "sloppy": True, "versions": "vector", "tombstone_gc": "timeout"}
@@ -114,6 +115,7 @@ def test_each_caveat_on_the_card_has_a_run_that_shows_it(count: int) -> None:
     assert CAVEATS.keys() - shown == {"racing_conditions"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(3, 100))
 def test_the_search_breaks_no_check_mark(seed: int) -> None:
     settings = random_cluster(seed)
@@ -122,6 +124,7 @@ def test_the_search_breaks_no_check_mark(seed: int) -> None:
             assert find(Claim(name, settings).space, runs_max=300).counterexample is None, promise
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tries", [5, pytest.param(300, marks=pytest.mark.long)])
 def test_random_runs_keep_a_guarantee_without_a_waived_need(tries: int) -> None:
     waived = [
@@ -171,6 +174,7 @@ VARIANTS = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "variant", [{}, *(pytest.param(variant, marks=pytest.mark.long) for variant in VARIANTS)], ids=str
 )
@@ -233,6 +237,7 @@ def test_the_search_takes_over_if_no_known_violation_works() -> None:
     assert sentences_of(answer["fix"]["run"])[-1].startswith("Same faults")
 
 
+@pytest.mark.slow
 def test_the_plan_of_a_found_run_breaks_the_promise_again() -> None:
     found = find(Claim("monotonic_reads", cluster()).space).counterexample
     assert breach("monotonic_reads", PlannedRun(found.scenario, found.seed, plan_of(found.scenario, found.seed)))

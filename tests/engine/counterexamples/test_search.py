@@ -40,6 +40,7 @@ def sampled(names: dict[str, object]) -> list[object]:
     return [pytest.param(name, marks=() if name.endswith(QUICK) else pytest.mark.long) for name in names]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sampled(UNSAFE))
 def test_unsafe_settings_have_a_counterexample_whose_log_replays(name: str) -> None:
     # A wiped node has to get from a new leader to an old one, which takes up to five faults.
@@ -60,6 +61,7 @@ def test_unsafe_settings_have_a_counterexample_whose_log_replays(name: str) -> N
     assert found.verdict in verdicts
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("depth", [1, pytest.param(2, marks=pytest.mark.long)])
 @pytest.mark.parametrize(
     "rule",
@@ -118,6 +120,7 @@ SHORTCUTS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sampled(SHORTCUTS))
 @pytest.mark.parametrize("guarantee", ["linearizability", pytest.param("no_lost_writes", marks=pytest.mark.long)])
 def test_skipping_known_states_loses_no_outcome(name: str, guarantee: str) -> None:

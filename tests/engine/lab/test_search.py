@@ -107,6 +107,7 @@ def test_there_is_progress_until_the_end() -> None:
     assert percents == sorted(percents) and len(set(percents)) >= 5
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "old", "new"), MUTATIONS[::3])
 def test_a_shrunk_run_only_has_messages_that_were_sent_and_faults_that_are_allowed(
     name: str, old: str, new: str

@@ -82,6 +82,7 @@ def test_a_crash_runs_no_cleanup() -> None:
     assert not outputs
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "read",
     [
@@ -189,6 +190,7 @@ ORDINARY = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ORDINARY)
 def test_ordinary_python_passes(name: str) -> None:
     small = 'Check("small", ["A write x apple", "B read x"], faults=["timeout"], steps=2000)'

@@ -25,6 +25,7 @@ def test_with_overlapping_quorums_every_point_is_1() -> None:
     assert {*staleness("WAN", n=5, r=3, w=3, trials=TRIALS, at_ms=None).consistent_at.values()} == {1.0}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("profile", ["LNKD-SSD", "WAN"])
 def test_every_cell_agrees_with_a_separate_measurement(profile: str) -> None:
     found = list(cells(profile, n=3, trials=TRIALS))

@@ -34,6 +34,7 @@ def check_against_the_paper(profile: str, cell: str, found: Staleness | QuorumSt
         assert found.t_visibility_ms == 0, cell
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("profile", "cell", "trials"),
     [(*CELLS[0], 100_000), *(pytest.param(*cell, 200_000, marks=pytest.mark.slow) for cell in CELLS[8::8])],

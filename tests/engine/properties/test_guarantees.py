@@ -29,6 +29,7 @@ from tests.support.observed_run import has_levels
 from tests.support.random_runs import Run
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("runs", [5, pytest.param(1_000, marks=pytest.mark.long)])
 @pytest.mark.parametrize("rule", RULES, ids=lambda rule: f"{rule.guarantee}-{rule.strategies[-1]}")
 def test_a_guarantee_holds_when_all_needs_are_met(rule: Rule, runs: int) -> None:

@@ -200,6 +200,7 @@ def renamed(change: Change) -> Change:
     return structs.replace(change, fields=structs.replace(state, client="DCBA"["ABCD".index(state.client)], **new))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("runs", [60, pytest.param(3_000, marks=pytest.mark.long)])
 def test_refused_writes_and_names_change_no_verdict(runs: int) -> None:
     for seed in range(runs):
