@@ -47,6 +47,17 @@ def story(text: str) -> list[Operation]:
     return [_operation(name, step) for name, step in _steps(text)]
 
 
+def shifted(history: list[Operation]) -> Iterator[list[Operation]]:
+    """Yield the history with each of its responses at the time 0, which must not be mistaken for no response."""
+    for origin_us in {op.end_us for op in history if op.end_us is not None}:
+        yield [_earlier(operation, origin_us) for operation in history]
+
+
+def _earlier(operation: Operation, by_us: int) -> Operation:
+    end_us = None if operation.end_us is None else operation.end_us - by_us
+    return structs.replace(operation, start_us=operation.start_us - by_us, end_us=end_us)
+
+
 def violated(code: str, witness: str, **facts: Fact) -> Verdict:
     """Return a violation on the key x. ``witness`` has the IDs of its operations, such as "3 1"."""
     return Verdict("violated", code, {"key": "x", **facts}, tuple(witness.split()))

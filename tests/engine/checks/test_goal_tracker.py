@@ -502,3 +502,16 @@ def test_each_derived_field_only_asks_for_the_entities_that_it_needs() -> None:
     assert Derived({"saw"}).kinds == {"operation"}
     assert Derived({"copies"}).kinds == {"operation", "record"}
     assert Derived({"behind_ms"}).kinds == {"operation", "cluster"}
+
+
+def test_a_measure_can_select_by_a_derived_field() -> None:
+    live = watching(measure(kind="operation", where={"stale": 1}))
+    live.watch(changes_of("w(a)@1 0-0, r() 1-2, r(a)@1 3-4"))
+    assert number(final(live, "m")) == 1
+
+
+def test_one_record_can_meet_a_goal_about_records_and_one_about_copies() -> None:
+    live = watching(goal(id="record", kind="record"), goal(id="copy", kind="operation", where={"copies": 1}))
+    record = RecordState("n1", "x", "a", Version(1, "A"), "1")
+    live.watch([*changes_of("w(a) 0-?"), Change(5, "record", "n1/x", record)])
+    assert [done(live.goal(name)) for name in ("record", "copy")] == [(5, "n1/x"), (5, "1")]

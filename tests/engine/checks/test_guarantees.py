@@ -178,3 +178,10 @@ def test_the_sizes_that_fixes_try() -> None:
 def test_a_fix_has_the_quorum_sizes_of_its_new_levels() -> None:
     settings = settings_of(**CASSANDRA, write_level="ONE", read_level="ONE")
     assert fixes("read_your_writes", settings)[0] == Fix({"read_level": "QUORUM", "write_level": "QUORUM"}, ())
+
+
+def test_the_rows_for_sets_and_for_compare_and_set_have_their_caveats() -> None:
+    sloppy = settings_of(nodes=5, n=3, sloppy=True, tombstone_gc="timeout", datatype="set")
+    assert card_rows(sloppy)["changes_count_once"].caveats == ("expired_hints",)
+    purging = settings_of(**TWO_DATACENTERS, tombstone_gc="timeout", read_level="LOCAL_SERIAL")
+    assert winner(purging).caveats == caveats("one_winner", purging) != ()

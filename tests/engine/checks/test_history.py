@@ -119,10 +119,12 @@ def test_a_write_can_be_read_before_it_is_acknowledged() -> None:
 def test_responses_are_in_order_of_time() -> None:
     monitor = Monitor()
     monitor.observe(Operation("2", "A", "read", "x", None, 5, 9))
-    with pytest.raises(HistoryError, match="time_runs_forward"):
+    with pytest.raises(HistoryError) as refused:
         monitor.observe(Operation("1", "B", "read", "x", None, 0, 8))
-    with pytest.raises(HistoryError, match="no_response"):
+    assert refused.value.args == ("time_runs_forward", "end_us", {"value": 8, "min": 9})
+    with pytest.raises(HistoryError) as refused:
         monitor.observe(Operation("3", "B", "read", "x", None, 0, None))
+    assert refused.value.args == ("no_response", "end_us", {})
 
 
 @pytest.mark.parametrize(
@@ -407,3 +409,14 @@ def test_a_field_that_only_some_operations_lack_gets_a_note() -> None:
     with_version = READ_1 + ', "version": 0'
     assert notes(with_version, READ_1, READ_1) == [Note("no_version", {"count": 2, "first": "ops[1]"})]
     assert notes(with_version, WRITE_1, READ_1 + ', "end": null') == []
+
+
+def test_a_number_may_have_20_digits() -> None:
+    assert from_json(line(f'"op": "w", "value": {10**20 - 1}')).operations[0].value == 10**20 - 1
+
+
+def test_an_unknown_kind_is_refused_with_the_known_ones() -> None:
+    with pytest.raises(HistoryError) as refused:
+        story("erase() 0-1")
+    assert refused.value.field == "kind"
+    assert str(refused.value.facts["known"]).startswith("read, write, ")

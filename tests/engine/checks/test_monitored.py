@@ -66,3 +66,10 @@ def test_more_patterns_make_shorter_slices() -> None:
         return len(list(MonitoredCluster(simulation).advance(100_000)))
 
     assert slices(0, 0) == slices(PATTERNS_PER_SLICE, 0) < slices(20, 20) == slices(40, 0)
+
+
+def test_changes_add_up_until_they_are_drained() -> None:
+    cluster = cluster_of()
+    cluster.present()
+    cluster.simulation.apply(Read("A", "x"))
+    assert {change.id for change in cluster.drain() if change.kind == "operation"} == {"op1", "op2", "op3"}

@@ -29,6 +29,11 @@ EVENTS = {
         "w(a) 1-2 ttl 50, skip(99) 2-2",
         "invoke 1, ok 1, invoke 1:ttl",
     ),
+    "that holds for each key": (
+        "w(a) 1-2 ttl 50, w(a) 1-2 on y ttl 50, skip(99) 2-2",
+        "invoke 1, invoke 2, ok 1, ok 2, invoke 1:ttl, invoke 2:ttl",
+    ),
+    "an OK comes just before the expiry": ("w(a) 0-0 ttl 1", "invoke 1, ok 1"),
     "without an OK, there's nothing to explain": ("w(a) 1-? ttl 50, skip(99) 2-2", "invoke 1"),
 }
 
@@ -49,7 +54,12 @@ def test_the_events_of_a_run(name: str) -> None:
 
 @pytest.mark.parametrize(
     ("skips", "due_us"),
-    [("skip(10) 5-5", 41), ("skip(10) 5-5, skip(20) 6-6", 21), ("skip(99) 5-5", 5), ("skip(10) 60-60", 51)],
+    [
+        ("skip(10) 5-5", 41),
+        ("skip(10) 5-5, skip(20) 6-6, skip(1) 7-7", 20),
+        ("skip(99) 5-5", 5),
+        ("skip(10) 60-60", 51),
+    ],
 )
 def test_skipped_time_brings_an_expiry_closer_but_not_into_the_past(skips: str, due_us: int) -> None:
     _, expiry, _ = from_changes(changes_of(f"w(a) 1-2 ttl 50, {skips}, r() 70-71"))

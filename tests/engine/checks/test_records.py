@@ -159,7 +159,7 @@ def test_a_write_is_durable_in_its_own_record_whatever_its_value_has_become() ->
 
 
 def test_the_write_that_was_acknowledged_first_is_named() -> None:
-    history = story("w(a) 0-9, w(b) 1-2 by B")
+    history = story("w(a) 0-1, w(b) 0-0 by B")
     assert durable(history, []) == violated("lost_from_disk", "2", operation="2", writer="B", value="b")
     assert durable(history, [on_disk("w(c)@1")]) == unknown("no_versions", "2", operation="2", client="B")
 

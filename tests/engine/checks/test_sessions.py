@@ -7,7 +7,7 @@ from engine.checks.sessions import LiveSessions
 from engine.model.changes import SessionState
 from engine.model.operations import TOMBSTONE
 from tests.support.check_codes import REASONS
-from tests.support.short_histories import changes_of, story, unknown, violated
+from tests.support.short_histories import changes_of, shifted, story, unknown, violated
 from webapp.i18n.catalog import sentence
 
 HELD = Verdict("ok", "session")
@@ -136,6 +136,7 @@ READ_YOUR_WRITES = {
     "an older write expires": ("w(b)@1 0-1 by B, w(a)@2 2-3, expiry(1) 4-?, r() 5-6", "4 2"),
     "even one with the same value": ("w(a)@3 0-1, expiry(1) 2-?, w(a)@6 3-4, r()@3 5-5", "4 3"),
     "or with a higher version": ("w(a)@5 0-1, expiry(1) 1-?, w(a)@1 2-2, r() 3-4", "4 3"),
+    "the first of two excused reads is blamed": ("w(a)@1 0-1, d() 2-? by B, r() 3-4, r() 5-6, r(a)@1 7-8", "3 1"),
     "an expired write is back": ("w(a)@2 0-1, expiry(1) 2-?, r()@2 3-4, r(a)@2 5-6", "3 1"),
     "two higher versions outweigh the times": ("w(b)@3 0-1 by B, w(a)@2 2-3, r(b)@4B 4-5", ""),
     "an excused read doesn't excuse the next": ("w(a)@2 0-1, d() 2-? by B, r() 4-5, r(b)@1 6-7", "4 1"),
@@ -147,6 +148,12 @@ READ_YOUR_WRITES = {
     "a violation counts more than a doubt": ("r(b) 0-0, w(a)@1 0-1, r() 2-3", "3 2"),
 }
 MONOTONIC_READS = {
+    "a higher write ended before the earlier value was written": (
+        "w(a)@5 0-1, w(b)@2 2-3, r(b)@2 4-5, r(a)@1 6-7",
+        "4 3",
+    ),
+    "without that value's write, it may have come later": ("w(a)@5 0-1, r(b)@2 4-5, r(a)@1 6-7", ""),
+    "a key can have been empty before any delete": ("w(a)@5 0-1, d()@2 2-3, r()@2 4-5, r(a)@1 6-7", ""),
     "the session continues from a newer write of a value": (
         "r(b)@2 0-1, w(a)@5 2-3 by B, r(a)@1 4-5, r(c)@4 6-7",
         "4 3",
@@ -164,7 +171,7 @@ MONOTONIC_READS = {
         "5 4",
     ),
     "a value without an acknowledged version expires": ("w(a) 0-? by B, r(a)@1 1-2, expiry(1) 3-?, r() 4-5", ""),
-    "nor does it come back": ("w(a) 0-?, r(a)@5 1-2, expiry(1) 3-?, r()@5 4-4, r(a)@5 5-6", "5 4 2"),
+    "the expired value doesn't come back": ("w(a) 0-?, r(a)@5 1-2, expiry(1) 3-?, r()@5 4-4, r(a)@5 5-6", "5 4 2"),
     "the latest other value shows that the session moved on": ("r() 0-1, r(b)@1 1-1, r(b)@1 2-2, r() 3-4", "4 3 1"),
     "the read before an overlapping one counts": ("r(b)@2 0-1, r(c)@3 2-5, r(a)@1 4-6", "3 1"),
     "a write after an excused read is newer": ("r(a)@5 0-1, d()@6 2-? by B, r() 3-4, w(b) 5-? by B, r(b)@1 6-7", ""),
@@ -351,3 +358,9 @@ def test_only_the_latest_writes_of_a_value_can_explain_a_read() -> None:
 def test_among_many_writes_of_a_value_the_session_continues_from_the_new_one() -> None:
     history = in_turn(*["w(a)@1 {} by B"] * 23, "r(b)@2 {}", "w(a)@5 {} by B", "r(a)@1 {}", "r(c)@4 {}")
     assert sessions(history)["monotonic_reads"].witness == ("27", "26")
+
+
+def test_the_time_zero_is_like_any_other() -> None:
+    for text, _ in (*READ_YOUR_WRITES.values(), *MONOTONIC_READS.values()):
+        verdicts = sessions(story(text))
+        assert all(sessions(history) == verdicts for history in shifted(story(text))), text

@@ -100,7 +100,7 @@ def last_stale_read(text: str, **settings: str) -> str:
 
 
 STORIES = {
-    "an acknowledged write is missed": ("w(a)@1 0-1 by B, r() 2-3", "2 missed 1: B knew a at 1"),
+    "an acknowledged write is missed": ("w(a)@1 0-0 by B, r() 1-3", "2 missed 1: B knew a at 0"),
     "two writes end as the read begins": ("w(a)@1 0-2, w(b)@2 0-2, r() 2-3", ""),
     "an earlier write still counts then": ("w(a)@1 0-1, w(b)@2 1-2, r() 2-3", "3 missed 1: A knew a at 1"),
     "another read has returned it": (
@@ -124,6 +124,7 @@ STORIES = {
     "an old tombstone is returned": ("d()@1 0-1, w(a)@2 2-3, r()@1 4-5", "3 missed 2: A knew a at 3"),
     "a value expires": ("w(a)@1 0-1 ttl 3, r()@1 4-5 from 1", ""),
     "it expires too early": ("w(a)@1 0-1 ttl 9, r()@1 4-5 from 1", "2 expired 1: A knew a at 1"),
+    "the write that expired is refused": ("w(a)@1 0-1, w(b) 2-9 ttl 1 refused, r() 4-5", "3 missed 1: A knew a at 1"),
     "skipped time lets it expire": ("w(a)@1 0-1 ttl 99, skip(99) 1-1, r()@1 4-5 from 1", ""),
     "it comes back after its expiry": (
         "w(a)@1 0-1 ttl 4, r(a)@1 2-3, r()@1 4-5 by B from 1, r(a)@1 6-7",

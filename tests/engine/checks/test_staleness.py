@@ -3,7 +3,7 @@
 import pytest
 
 from engine.checks.staleness import Acknowledged, read_staleness
-from tests.support.short_histories import story
+from tests.support.short_histories import shifted, story
 
 
 @pytest.mark.parametrize("by_version", [True, False])
@@ -64,7 +64,7 @@ MISSED_WRITES = {
     ),
     "an expiry has the version of its write": ("w(a)@1 0-1, w(b)@2 2-3, expiry(1) 4-?, r() 5-6", [1]),
     "a tombstone is identified by its version": ("d()@1 0-1, w(a)@2 2-3, r()@1 4-5, d()@3 6-7", [1]),
-    "a value whose write is missing has its own version": ("w(a)@1 0-1, r(b)@2 2-3", [0]),
+    "a value whose write is missing has its own version": ("r() 0-0, w(a)@1 0-1, r(b)@2 2-3", [0, 0]),
 }
 
 
@@ -73,6 +73,7 @@ def test_how_many_writes_a_read_has_missed(name: str) -> None:
     text, counts = MISSED_WRITES[name]
     assert [read.versions for read in read_staleness(story(text))] == counts
     assert [read.versions for read in read_staleness(reversed(story(text)))] == counts
+    assert all(read_staleness(history) == read_staleness(story(text)) for history in shifted(story(text)))
 
 
 def test_versions_can_be_ignored() -> None:

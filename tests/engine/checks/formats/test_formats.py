@@ -4,7 +4,8 @@ import pytest
 
 from engine.checks import History, HistoryError
 from engine.checks.formats import parse_value, read_histories
-from tests.support.history_files import WRITE_1, edn, error_in, picture
+from engine.checks.history import Note
+from tests.support.history_files import WRITE_1, edn, error_in, picture, read
 
 OURS = '{"id": 1, "ops": [{"client": 0, "op": "w", "value": 1, "start": 0, "end": 1}]}'
 EVENT = '{"process": 0, "type": "invoke", "f": "write", "value": 1}'
@@ -20,6 +21,7 @@ ON_TWO_LINES = OURS.replace(", ", ",\n", 1)
         (f"[\n{ON_TWO_LINES},\n\n{ON_TWO_LINES}, {OURS}]", [2, 5, 6], 1),
         (f"\ufeff{OURS}\r\n{OURS}\r{OURS}", [1, 2, 3], 1),
         (EVENT, [1], "it"),
+        (f" [{EVENT}]", [1], "it"),
         (EVENT.replace("1", '"ops"'), [1], "it"),
         (LOG, [1], "it"),
         (edn(*WRITE_1), [1], "it"),
@@ -98,3 +100,8 @@ def test_a_typed_value(text: str, value: object) -> None:
 def test_one_history_in_an_array_makes_it_our_format() -> None:
     results = read_histories([f"[{OURS}, {EVENT}]".encode()], "it")
     assert [type(result) for _, result in results] == [History, HistoryError]
+
+
+def test_a_message_in_a_json_log_can_have_several_lines() -> None:
+    history = read(LOG.replace("write 1", r"write 1\nhello"))
+    assert history.notes[0] == Note("skipped_lines", {"count": 1, "line": 1, "value": "hello"})

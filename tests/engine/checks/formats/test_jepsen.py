@@ -303,6 +303,7 @@ def test_a_nemesis_can_be_a_client_too() -> None:
         (edn("0 invoke read nil :key []"), "1: not_number_or_text :key"),
         (edn("0 invoke read [nil nil]"), "1: not_number_or_text :key"),
         (edn("0 invoke cas [nil 1 2]"), "1: not_number_or_text :key"),
+        (edn("0 invoke delete nil :expires :soon"), "1: not_a_value :expires value=:soon"),
         (edn("0 invoke write nil"), "1: write_of_nothing :value"),
         (edn("0 invoke delete 1"), "1: takes_no_value :value kind=delete"),
         (edn("0 invoke write [1 2 3]"), "1: not_a_value :value value=[1 2 3]"),

@@ -78,3 +78,8 @@ def test_only_a_number_that_was_read_can_lose_digits_unnoticed(line: str, may_be
 @pytest.mark.parametrize("event", ["0 :ok :write", "0 :ok :write 1 2"])
 def test_an_error_quotes_the_event_without_its_prefix(event: str) -> None:
     assert error_in(LOGGER + event) == f"1: damaged_event value={event}"
+
+
+def test_an_error_quotes_an_event_with_another_prefix_or_a_value_that_is_none() -> None:
+    assert error_in(f"{LOGGER}0 :invoke :write 1\n0 :ok :write 1") == "2: other_prefix value=0 :ok :write 1"
+    assert error_in("0 :invoke :write ;") == "1: damaged_event value=;"

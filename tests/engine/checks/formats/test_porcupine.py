@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from engine.checks import Operation
+from engine.checks import HistoryError, Operation
 from tests.support.history_files import error_in, picture, read
 
 FIRST = "Partitions[0].History[0]"
@@ -64,3 +64,16 @@ ERRORS = {
 @pytest.mark.parametrize("error", ERRORS)
 def test_a_damaged_picture_is_refused(error: str) -> None:
     assert error_in(ERRORS[error]) == f"1: {error}"
+
+
+@pytest.mark.parametrize(
+    ("description", "known"),
+    [
+        ("get('k') -> ('a', '3', 'Oops')", "OK, ErrNoKey"),
+        ("pop('k')", "get('k') -> 'v', put('k', 'v'), append('k', 'v')"),
+    ],
+)
+def test_an_error_says_what_would_be_understood(description: str, known: str) -> None:
+    with pytest.raises(HistoryError) as refused:
+        read(picture(description))
+    assert refused.value.facts["known"] == known

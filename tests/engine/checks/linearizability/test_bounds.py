@@ -6,7 +6,7 @@ from engine.checks import Verdict, from_changes
 from engine.checks.linearizability.bounds import ITEMS_CHECKED, within_bounds
 from engine.checks.linearizability.monitor import LiveVerdict
 from engine.checks.linearizability.zones import LINEARIZABLE
-from tests.support.short_histories import changes_of, story, unknown, violated
+from tests.support.short_histories import changes_of, shifted, story, unknown, violated
 
 OPEN = unknown("within_bounds")
 UNREADABLE = unknown("not_merged")
@@ -88,6 +88,7 @@ def test_the_verdict_during_a_run_and_afterward(name: str) -> None:
     live.watch(changes)
     assert live.verdict == verdict
     assert within_bounds(from_changes(changes)) == verdict
+    assert all(within_bounds(history) == verdict for history in shifted(from_changes(changes)))
 
 
 def test_a_key_has_only_one_type() -> None:

@@ -14,6 +14,8 @@ STORIES = {
     "a compare-and-set finds what it expects": ("w(a) 0-1, cas({}>c) 2-3", "a", "b"),
     "it can expect nothing": ("w(a) 0-1, d() 2-3, cas({}>c) 4-5", "", "a"),
     "it writes its value": ("cas(>a) 0-1, r({}) 2-3", "a", ""),
+    "text begins empty": ("append(a) 2-3, r({}) 0-1", "", "a"),
+    "and doesn't stay so": ("append(a) 0-1, r({}) 2-3", "a", ""),
     "appends keep their order": ("append(a) 0-1, append(b) 2-3, r({}) 4-5", "ab", "ba"),
     "concurrent appends have any order": ("append(a) 0-1, append(b) 0-3, r({}) 4-5", "ba", "b"),
     "an append without an answer happens at most once": ("w(a) 0-1, append(b) 2-?, r({}) 4-5", "ab", "abb"),

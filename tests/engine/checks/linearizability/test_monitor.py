@@ -8,7 +8,7 @@ from engine.checks.linearizability.monitor import LiveVerdict, Monitor, lineariz
 from engine.model.changes import Change, VerdictState
 from engine.model.commands import Configure, Crash, Read, Restart, Workload, Write
 from engine.model.scenario import Scenario
-from tests.support.short_histories import changes_of, story, violated
+from tests.support.short_histories import changes_of, story, unknown, violated
 
 
 def run(settings: Configure) -> list[Change]:
@@ -155,3 +155,7 @@ def test_an_invocation_can_change_the_verdict() -> None:
 def test_an_equal_verdict_is_not_reported_again() -> None:
     changes = changes_of("increment(1) 0-?, increment(1) 0-9 refused, r(0) 1-2")
     assert verdicts(LiveVerdict().watch(changes))[1:] == [(2, "unknown", "within_bounds")]
+
+
+def test_a_key_that_is_ok_does_not_hide_a_doubt() -> None:
+    assert linearizable(story("r() 0-1 on y, r(a|b) 2-3")) == unknown("siblings", "2", reader="A", count=2)

@@ -11,7 +11,7 @@ from engine.checks.linearizability.zones import LINEARIZABLE
 from tests.support.brute_force import explained, is_linearization, prefix
 from tests.support.check_codes import REASONS
 from tests.support.random_histories import SERVICES, histories
-from tests.support.short_histories import story, unknown, violated
+from tests.support.short_histories import shifted, story, unknown, violated
 from webapp.i18n.catalog import sentence
 
 
@@ -190,6 +190,7 @@ VERDICTS = {
 def test_a_verdict_has_its_facts_and_its_witness(name: str) -> None:
     text, verdict = VERDICTS[name]
     assert search(story(text)) == verdict
+    assert all(search(history) == verdict for history in shifted(story(text)))
 
 
 ORDERS = {
@@ -251,3 +252,18 @@ def test_a_witness_is_only_shortened_while_the_budget_lasts() -> None:
     history = story("w(a) 0-1, w(b) 2-3, w(c) 4-5, r() 6-7")
     assert search(history).witness == ("4", "3")
     assert search(history, budget=100).witness == ("4", "3", "2", "1")
+
+
+def test_empty_text_is_called_nothing() -> None:
+    history = [*story("append(a) 0-1 by B"), Operation("2", "A", "read", "x", "", 2, 3)]
+    assert search(history) == violated("missing_append_initial", "2 1", reader="A", writer="B", newer="a")
+
+
+def test_operations_that_cannot_matter_cost_nothing() -> None:
+    text, steps, _ = COSTS["equal writes"]
+    assert search(story(f"{text}, r(a) 0-?, w(unread) 0-?"), steps) == LINEARIZABLE
+
+
+def test_only_a_write_can_have_the_value_with_another_type() -> None:
+    history = [*story("r(7) 0-9"), Operation("2", "B", "read", "x", 7, 0, 3)]
+    assert search(history).code == "value_from_nowhere"

@@ -10,7 +10,7 @@ from engine.checks.linearizability.monitor import Monitor, linearizable_by_key
 from engine.checks.linearizability.zones import Zones
 from tests.support.brute_force import explained
 from tests.support.data import DATA
-from tests.support.short_histories import story, violated
+from tests.support.short_histories import shifted, story, violated
 from webapp.i18n.catalog import sentence
 
 LEGAL = {
@@ -202,6 +202,7 @@ BY_READ = "new_old_inversion_by_read"
 
 # Each story, with its code and its witness.
 BOUNDARIES = {
+    "a write begins just too late": ("r(a) 0-1, w(a) 2-3", "value_from_nowhere 1"),
     "a zone grows from a single moment": ("w(a) 0-1, r(a) 1-1, r(a) 2-2, r(a) 3-3, r(a) 4-5", OK),
     "a backward zone follows a forward one": ("w(a) 0-2, r() 1-2, r(a) 2-3", OK),
     "it touches its end": ("w(a) 0-1, w(b) 0-2, r(a) 2-2, r(b) 2-2", OK),
@@ -266,6 +267,7 @@ def test_zones_at_their_boundaries(name: str) -> None:
     verdict = linearizable_by_key(story(text), budget=0)["x"]
     assert " ".join((verdict.code, *verdict.witness)) == expected
     assert explained(story(text)) == (expected == OK)
+    assert all(linearizable(history) == verdict for history in shifted(story(text)))
 
 
 def zones_after(history: list[Operation]) -> Zones:
@@ -341,3 +343,21 @@ def test_a_number_is_only_confused_with_text_that_was_written_in_time() -> None:
     read = Operation("2", "B", "read", "x", 7, 0, 3)
     assert linearizable([*story("w(7) 3-5"), read]) == violated("other_type", "2 1", reader="B", value=7, other='"7"')
     assert linearizable([*story("w(7) 4-5"), read]) == violated("value_from_nowhere", "2", reader="B", value=7)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "d() 2-2, w(a) 3-3, r() 4-4",
+        "w(a) 2-2, d() 3-?, r() 4-4, r(a) 5-5",
+        "w(a) 2-2, w(b) 4-4, d() 5-?, r() 3-5, r(b) 6-7",
+    ],
+)
+def test_a_violation_with_deletes_is_not_proven_if_any_value_was_written_twice(text: str) -> None:
+    assert zones_after(story(text)).is_proven()
+    assert not zones_after(story(f"w(z) 0-0 from 1, w(z) 1-1 from 2, {text}")).is_proven()
+
+
+def test_a_read_that_leaves_no_room_for_a_delete_is_named() -> None:
+    history = story("w(a) 0-0, r() 1-3, w(b) 2-2, d() 3-5, r(b) 4-6 by B")
+    assert linearizable(history) == violated("unexplained_read", "5 2 3 1", client="B", value="b")
