@@ -61,8 +61,7 @@ def test_no_variable_is_called_one() -> None:
     binding = re.compile(
         r"for one in \S+[:(\])]|lambda one\b|(?:const|let) one (?:=|of)|\bone\) =>|^ *one = |\bone\.[a-z]", re.M
     )
-    paths = [path for path in (*PYTHON, *SCRIPTS) if not path.is_relative_to(CONTENT / "exercises")]
-    assert [f"{path}: {hit}" for path in paths for hit in binding.findall(path.read_text())] == []
+    assert [f"{path}: {hit}" for path in (*PYTHON, *SCRIPTS) for hit in binding.findall(path.read_text())] == []
 
 
 def test_a_class_name_has_one_meaning() -> None:

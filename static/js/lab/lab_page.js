@@ -139,8 +139,8 @@ function listEarlierVersions() {
   const versions = new Set(passed === null ? earlier : [passed, ...earlier]);
   const items = [...versions].map((code) => {
     const label = t(code === passed ? "exercise.restore_passed" : "exercise.restore");
-    return html`<li><pre tabindex="0" dir="ltr">${code}</pre><buttonId class="button" type="button" data-close
-      @click=${() => bench.replace(code)}>${label}</buttonId></li>`;
+    return html`<li><pre tabindex="0" dir="ltr">${code}</pre><button class="button" type="button" data-close
+      @click=${() => bench.replace(code)}>${label}</button></li>`;
   });
   show(items.length ? items : html`<li>${t("exercise.no_earlier")}</li>`, byId("versions"));
 }

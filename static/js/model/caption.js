@@ -3,7 +3,7 @@
  * disagree with the stage.
  *
  * A caption is about an operation, a gossip round, news of a tombstone, or a note (a line of the engine's log). Its texts
- * are in static/words/en/caption.json. A text has a code, and facts fill its placeholders. In a list of sentences,
+ * are in words/en/caption.json. A text has a code, and facts fill its placeholders. In a list of sentences,
  * anything falsy is left out, so `condition && t(code)` is an optional sentence.
  *
  * @import { Facts } from "../lib/words.js"

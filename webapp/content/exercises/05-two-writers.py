@@ -11,9 +11,13 @@ from quorumscope.lab import Check, Hint, LongRuns
 
 def versions_tie(run):
     """Two writes overlap, and two clients have sent the same version."""
-    writes = [one for one in run.operations if one.method == "write" and one.end]
-    puts = {(one.source, one.message.version) for one in run.deliveries if hasattr(one.message, "version")}
-    overlap = any(one.start < other.start < one.end for one in writes for other in writes)
+    writes = [operation for operation in run.operations if operation.method == "write" and operation.end]
+    puts = {
+        (delivery.source, delivery.message.version)
+        for delivery in run.deliveries
+        if hasattr(delivery.message, "version")
+    }
+    overlap = any(write.start < other.start < write.end for write in writes for other in writes)
     return overlap and len({version for _, version in puts}) < len(puts)
 
 

@@ -28,18 +28,21 @@ CHECKS = [
 
 
 def with_ballots(run):
-    return [one for one in run.deliveries if hasattr(one.message, "ballot")]
+    return [delivery for delivery in run.deliveries if hasattr(delivery.message, "ballot")]
 
 
 def ballots_tie(run):
     """Two proposers, or two values, have used the same ballot."""
-    uses = [(one.message.ballot, one.source, getattr(one.message, "value", None)) for one in with_ballots(run)]
+    uses = [
+        (delivery.message.ballot, delivery.source, getattr(delivery.message, "value", None))
+        for delivery in with_ballots(run)
+    ]
     return any(a[0] == b[0] and (a[1] != b[1] or (a[2] and b[2] and a[2] != b[2])) for a in uses for b in uses)
 
 
 def agreed_to_lower(run, earlier_type):
     """A node has agreed to a ballot, although it had agreed to a higher one in this type of message."""
-    agreed = [one for one in with_ballots(run) if one.reply]
+    agreed = [delivery for delivery in with_ballots(run) if delivery.reply]
     return any(
         earlier.target == later.target and earlier.message.ballot > later.message.ballot
         for place, earlier in enumerate(agreed)
@@ -50,20 +53,22 @@ def agreed_to_lower(run, earlier_type):
 
 def accepts_without_promises(run):
     """An Accept was sent, although no majority had promised its ballot."""
-    promises = [one for one in with_ballots(run) if one.reply and not hasattr(one.message, "value")]
+    promises = [delivery for delivery in with_ballots(run) if delivery.reply and not hasattr(delivery.message, "value")]
     return any(
-        2 * len({other.target for other in promises if other.message.ballot == one.message.ballot}) <= len(run.nodes)
-        for one in with_ballots(run)
-        if hasattr(one.message, "value")
+        2 * len({other.target for other in promises if other.message.ballot == accept.message.ballot}) <= len(run.nodes)
+        for accept in with_ballots(run)
+        if hasattr(accept.message, "value")
     )
 
 
 def decides_without_majority(run):
     """A value was decided, although no majority had accepted it."""
     accepted = {
-        (one.message.value, one.target) for one in run.deliveries if one.reply and hasattr(one.message, "value")
+        (delivery.message.value, delivery.target)
+        for delivery in run.deliveries
+        if delivery.reply and hasattr(delivery.message, "value")
     }
-    decided = [one.result for one in run.operations if one.result]
+    decided = [operation.result for operation in run.operations if operation.result]
     return any(2 * sum(value == result for value, _ in accepted) <= len(run.nodes) for result in decided)
 
 

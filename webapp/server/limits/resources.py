@@ -144,7 +144,6 @@ class StorageLimits:
             self._count(sender.address, size(values))
 
     def _check_disk(self, cursor: Any, table: str) -> None:
-        # Comparisons with NaN are false.
         """Raise DiskFull if there's no space for any row, or Refused("disk_low") if there's none for new things."""
         free_bytes = self.free_bytes()
         if math.isnan(free_bytes) or free_bytes >= self._reserve_bytes:

@@ -143,8 +143,10 @@ class FairQueue:
         return None
 
     def _refuse_one(self) -> None:
-        # Of several that are equally long, the newest.
-        """Refuse the latest job in the largest group of the address with the most waiting jobs."""
+        """Refuse the latest job in the largest group of the address with the most waiting jobs.
+
+        Of several groups or addresses with equally many, take the newest.
+        """
 
         def job_count(groups: OrderedDict[str, deque[Turn]]) -> int:
             return sum(map(len, groups.values()))
