@@ -10,6 +10,7 @@ from engine.lab.runtime.goals import (
     ClientHistory,
     ClientOperation,
     LabProblem,
+    Undecided,
     judge,
     judge_disks,
     problem_of,
@@ -216,6 +217,13 @@ def test_an_unknown_write_can_take_effect_late_but_then_it_stays() -> None:
     )
 
 
+def test_a_write_in_progress_is_not_to_blame_if_a_read_goes_back() -> None:
+    clients = after()
+    clients.begin("A write x apple")
+    clients.do("B read x", "apple")
+    assert clients.do("C read x", None).operation == 3
+
+
 def test_a_write_that_ends_as_unknown_proves_nothing() -> None:
     clients = after()
     clients.begin("A write x apple")
@@ -277,6 +285,14 @@ def test_the_proof_is_from_the_witness_even_if_another_operation_ended_later() -
     clients = after("A write x apple", "A write x pear")
     clients.do("C read x", "pear")
     assert clients.do("B read x", "apple").proof == 2
+
+
+def test_a_history_that_is_too_large_to_search_has_no_verdict(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("engine.checks.linearizability.search.BYTES_MAX", 0)
+    # Only a value that is written twice needs a search.
+    clients = after("A write x quince", "B write x quince", "A write x pear")
+    with pytest.raises(Undecided):
+        clients.do("C read x", "quince")
 
 
 # Agreement
