@@ -1,4 +1,8 @@
-"""A learner's protocol as one of the engine's, so that it has the usual network, faults, and commands."""
+"""A learner's protocol as one of the engine's, so that it has the usual network, faults, and commands.
+
+A process is a node or a client that runs the learner's code. Its host is the simulation's node or client with the same
+name. A call is one request to some nodes, with their replies.
+"""
 
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
@@ -46,14 +50,14 @@ class Adapter:
 
     Args:
         on_step: Is called after each event that a process has handled.
-        timeout_us: When a call with ``timeout=True`` gives up. With None, it only does when it gets that event.
+        timeout_us: When a call with ``timeout=True`` gives up. With None, the caller has to cause each timeout.
 
     Attributes:
         sent: All requests and replies so far.
     """
 
-    def __init__(self, run: ProcessGroup, on_step: Callable[[ProcessStep], None], timeout_us: Us | None) -> None:
-        self.run = run
+    def __init__(self, group: ProcessGroup, on_step: Callable[[ProcessStep], None], timeout_us: Us | None) -> None:
+        self.group = group
         self.on_step = on_step
         self.timeout_us = timeout_us
         self.sent: list[Event] = []
@@ -88,17 +92,17 @@ class ProcessRole(Role):
     def __init__(self, host: Node[Any] | Client, adapter: Adapter) -> None:
         super().__init__(host)
         self.adapter = adapter
-        self.process = adapter.run.process(host.id)
+        self.process = adapter.group.process(host.id)
         adapter.roles[host.id] = self
 
     def handle(self, event: Event) -> None:
         """Let the process handle an event, send its messages as packets, and set timers for its new calls."""
         adapter = self.adapter
         # After a mistake, the process is in the middle of a step.
-        if adapter.run.problem:
+        if adapter.group.problem:
             return
         calls_before = self.process.call_count
-        step = adapter.run.step(event)
+        step = adapter.group.step(event)
 
         for output in step.outputs:
             if output.kind != "return":
@@ -134,7 +138,7 @@ class NodeProcess(ProcessRole):
 
     def stop(self) -> None:
         self.has_crashed = True
-        step = self.adapter.run.step(self.local_event("crash"))
+        step = self.adapter.group.step(self.local_event("crash"))
         self.adapter.on_step(step)
 
     def start(self) -> None:
@@ -147,11 +151,11 @@ class NodeProcess(ProcessRole):
 
 
 class ClientProcess(ProcessRole, ClientRole):
-    """In a check of agreement, a write is a proposal."""
+    """Turns the simulation's reads and writes into operations. If the goal is agreement, a write is a proposal."""
 
     @property
     def pending(self) -> Collection[str]:
-        operations = self.adapter.run.history.pending
+        operations = self.adapter.group.history.pending
         return [str(operation.number) for operation in operations if operation.client == self.host.id]
 
     def check(self, command: OperationCommand) -> None:
@@ -161,11 +165,11 @@ class ClientProcess(ProcessRole, ClientRole):
 
     def begin(self, operation: str, command: OperationCommand) -> None:
         """Start the learner's method for a command."""
-        run = self.adapter.run
+        group = self.adapter.group
         if command.value:
-            write_or_propose = run.rubric.methods[0]
+            write_or_propose = group.rubric.methods[0]
             payload = Payload((write_or_propose, command.key, command.value))
         else:
             payload = Payload(("read", command.key))
-        number = len(run.history.operations)
+        number = len(group.history.operations)
         self.handle(Event("invoke", self.host.id, self.host.id, number, payload))

@@ -1,4 +1,7 @@
-"""Find runs that differ from a failing one in a single action, and pass. They show what the failure depends on."""
+"""Find runs that differ from a failing one in a single action, and pass. They show what the failure depends on.
+
+A moment is one action of a run, with its row in the chart. A run settles when it gets time to end, without more faults.
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -12,7 +15,11 @@ from engine.model.sentence import Sentence
 
 
 class Alternative(Struct, frozen=True):
-    """A run that passes: without a fault, or with a late request on time. ``index`` is that action's in the failure."""
+    """A run that passes because it leaves out a fault, or delivers a late request on time.
+
+    Attributes:
+        index: Where that fault or request is among the actions of the failing run.
+    """
 
     name: Sentence
     index: int
@@ -43,7 +50,7 @@ def alternatives(failure: ScheduledRun, moments: Sequence[Moment]) -> Iterator[A
 
 
 def _passing_run(failure: ScheduledRun, actions: list[Action]) -> ScheduledRun | None:
-    """Play other actions. Return that run if it has no problem, and every operation ends that did in the failure."""
+    """Play actions in a fresh run. Return it if it has no problem, and ends all operations that the failure ended."""
     try:
         run = failure.fresh().play(actions)
         finish(run)

@@ -21,7 +21,7 @@ from engine.lab.search.run import ScheduledRun
 from engine.model.changes import Fact
 from engine.model.sentence import Sentence
 
-# The page takes no more than these.
+# The page's limits: rows in a chart, and replies, details, and lines of code in a row.
 ROWS_MAX = 60
 REPLIES_MAX = 8
 DETAILS_MAX = 40
@@ -34,7 +34,7 @@ _NO_LABEL = Label("", "")
 
 
 class RowReply(Struct, frozen=True):
-    """Without a ``label``, it's an acknowledgment."""
+    """A node's reply. It ``decides`` if the failure depends on it. Without a ``label``, it's an acknowledgment."""
 
     node: str
     label: Label | None
@@ -42,12 +42,14 @@ class RowReply(Struct, frozen=True):
 
 
 class End(Struct, frozen=True):
+    """How an operation has ended."""
+
     text: Sentence
     word: Literal["ok", "wrong", "unknown"]
 
 
 class StateCell(Struct, frozen=True):
-    """What a node has in a place, from this row on. ``label`` has its value and what has changed, and ``text`` all."""
+    """A node's memory or disk, from this row on. ``text`` lists its contents, and ``label`` sums them up."""
 
     node: str
     place: Literal["memory", "disk"]

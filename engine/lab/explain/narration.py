@@ -1,4 +1,8 @@
-"""What a step of a learner's protocol says and shows."""
+"""Describe the steps of a learner's protocol in sentences, and its data in short labels.
+
+In a step, one node or client handles an event, such as a message. A written value is one that a client has written or
+proposed, such as ``apple``.
+"""
 
 from collections.abc import Collection, Iterator
 from itertools import groupby
@@ -20,14 +24,14 @@ SENDS_MAX = 10
 
 
 class Label(Struct, frozen=True):
-    """Some data in few letters: the written ``value`` in it if there is exactly one, and the ``rest`` of it."""
+    """A summary of some data: the written ``value`` in it if there is exactly one, and the ``rest`` of it."""
 
     value: str
     rest: str
 
 
 def label_of(data: object, written: Collection[str], keys: Collection[str]) -> Label:
-    """Return the label of some data, given the run's ``written`` values. If it has just one key, leave that out."""
+    """Return the label of some data, given the run's ``written`` values. If the run has only one key, omit it."""
     values = values_in(data, written)
     value = values[0] if len(values) == 1 else ""
 

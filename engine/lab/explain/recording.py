@@ -2,6 +2,9 @@
 
 In a live run, the learner gives commands, and the simulated network decides when messages arrive. A failure is
 reenacted instead: each of its steps takes one millisecond, and every message is held until its step comes.
+
+In a step, one process (a node or a client) handles an event. A keyframe shows all processes after a step. A call is one
+request to some nodes, with their replies.
 """
 
 from collections.abc import Iterable, Sequence
@@ -103,7 +106,7 @@ class ActorView(Struct):
 
 
 class Keyframe(Struct, frozen=True):
-    """Something happens to ``actor``, whose code gets to ``line``, or to none with 0. ``actors`` are from afterward."""
+    """All ``actors`` after a step of ``actor``. ``line`` is where its code has last sent or returned data, or 0."""
 
     at_us: Us
     actor: str
@@ -201,18 +204,18 @@ def _continues_quorum(previous: ProcessStep, step: ProcessStep) -> bool:
 
 
 def _sent_index(message: MessageState) -> int:
-    """Return where a simulated message's event is in ``Adapter.sent``. The adapter puts that in its ``operation``."""
+    """Return a simulated message's index in ``Adapter.sent``, which it carries in the field ``operation``."""
     return int(str(message.operation))
 
 
 class _Recorder:
     """Runs some processes in a simulation, and adds a keyframe after each of their steps."""
 
-    def __init__(self, run: ProcessGroup, clients: Sequence[str], keys: set[str], timeout_us: Us | None) -> None:
-        self.run = run
+    def __init__(self, group: ProcessGroup, clients: Sequence[str], keys: set[str], timeout_us: Us | None) -> None:
+        self.group = group
         # Operations may give up: a learner can cause any fault, and a failure has been judged already.
-        run.had_fault = True
-        self.adapter = Adapter(run, self._on_step, timeout_us)
+        group.had_fault = True
+        self.adapter = Adapter(group, self._on_step, timeout_us)
         self._clients = tuple(clients)
         self._keys = keys
 
@@ -220,13 +223,13 @@ class _Recorder:
         self._changes: list[Change] = []
         # The latest state of each message, by its ID in the simulation.
         self._messages: dict[str, MessageState] = {}
-        self._views = {name: ActorView(name) for name in (*run.nodes, *clients)}
+        self._views = {name: ActorView(name) for name in (*group.nodes, *clients)}
         self._latest_call_of: dict[str, int] = {}
 
     def start(self, latency: str) -> None:
         """Create the simulation, and add the first keyframe."""
         settings = commands.Configure(strategy=STRATEGY, latency=latency)
-        node_count = len(self.run.nodes)
+        node_count = len(self.group.nodes)
         scenario = Scenario(name="", title="", claim="", nodes=node_count, clients=self._clients, settings=settings)
         self._simulation = Simulation(scenario, seed=1)
         self._add_keyframe(sentences=[])
@@ -238,9 +241,9 @@ class _Recorder:
         self._collect_changes()
         return Recording(
             kind=kind,
-            nodes=self.run.nodes,
+            nodes=self.group.nodes,
             clients=self._clients,
-            has_timer=self.run.program.has_timer,
+            has_timer=self.group.program.has_timer,
             operations=tuple(operations),
             changes=[change for change in self._changes if change.kind != "message" or change.id in self._messages],
             messages=[self._contents(message_id) for message_id in self._messages],
@@ -256,7 +259,7 @@ class _Recorder:
 
     @property
     def is_over(self) -> bool:
-        return self.run.problem is not None or self.is_too_long
+        return self.group.problem is not None or self.is_too_long
 
     def play(self, until_us: Us | None) -> None:
         """Run the simulation's events up to a time, or with None all of them. Stop as soon as the run is over."""
@@ -360,7 +363,7 @@ class _Recorder:
             event = self._event_of(message_id)
             if event.kind == "request":
                 has_value = self._message_label(event).value
-                is_awaited = event.call in self.run.processes[event.source].calls
+                is_awaited = event.call in self.group.processes[event.source].calls
                 if has_value or (is_stuck and is_awaited):
                     continue
             del self._messages[message_id]
@@ -401,7 +404,7 @@ class _Recorder:
         return Label("", f"✓ {request.payload.type.__name__}")
 
     def _label(self, data: object) -> Label:
-        return label_of(data, self.run.written, self._keys)
+        return label_of(data, self.group.written, self._keys)
 
     # Keyframes
 
@@ -418,7 +421,7 @@ class _Recorder:
     def _show_input(self, view: ActorView, event: Event) -> None:
         """Show a client's new operation, or a reply to its latest call. Of each node, only the last reply stays."""
         if event.kind == "invoke":
-            operation = self.run.history.operations[event.call]
+            operation = self.group.history.operations[event.call]
             view.operation = operation.method
             view.value = Label(operation.value, "") if operation.value else None
             view.is_pending = True
@@ -446,11 +449,11 @@ class _Recorder:
         for name, view in self._views.items():
             self._show_waiting(view)
             if is_first:
-                view.printed = tuple(self.run.printed_at_start[name])
+                view.printed = tuple(self.group.printed_at_start[name])
             else:
                 view.printed = printed if name == actor else ()
             may_have_changed = name == actor or not actor
-            if name in self.run.nodes and may_have_changed:
+            if name in self.group.nodes and may_have_changed:
                 self._show_disk(view)
 
         copies = tuple(copy(view) for view in self._views.values())
@@ -458,7 +461,7 @@ class _Recorder:
 
     def _show_waiting(self, view: ActorView) -> None:
         """Show the latest call that the code of a process is waiting for, if there is one."""
-        awaited_calls = [call for call in self.run.processes[view.id].calls.values() if call.task]
+        awaited_calls = [call for call in self.group.processes[view.id].calls.values() if call.task]
         if awaited_calls:
             view.waits_at = awaited_calls[-1].line
             view.need = awaited_calls[-1].need or 0
@@ -467,7 +470,7 @@ class _Recorder:
             view.need = 0
 
     def _show_disk(self, view: ActorView) -> None:
-        disk = self.run.processes[view.id].disk
+        disk = self.group.processes[view.id].disk
         view.disk = short(shown(disk))
         first_entries = list(disk.items())[:DISK_ENTRIES_MAX]
         view.entries = tuple(DiskEntry(self._entry_name(key), self._label(data)) for key, data in first_entries)

@@ -1,4 +1,7 @@
-"""What the lines of a learner's source do. A trace only has their numbers."""
+"""What the lines of a learner's source do. A trace only has their numbers.
+
+A moment is one step of a node or a client, with the trace of the lines that have run in it.
+"""
 
 import ast
 from typing import Literal, NamedTuple
@@ -37,7 +40,7 @@ class SourceIndex:
         return (line, name) in self._attribute_writes
 
     def if_results(self, moment: Moment) -> list[IfResult]:
-        """Return each ``if`` that has run in a moment, with its result. Return none if the trace was cut off."""
+        """Return each ``if`` that has run in a moment, with its result. A trace that was cut off gives none."""
         if len(moment.lines) >= LINES_MAX:
             return []
         lines = [line.number for line in moment.lines]

@@ -1,4 +1,8 @@
-"""Replay a run line by line, and note what each line of the learner's code does to its process."""
+"""Replay a run line by line, and note what each line of the learner's code does to its process.
+
+A process is a node or a client. An action is one choice of the scheduler, such as delivering a message. A run settles
+when it gets time to end, without more faults.
+"""
 
 import sys
 from collections.abc import Iterator, Sequence
@@ -27,7 +31,9 @@ class Place(NamedTuple):
     key: str = ""
 
     def __str__(self) -> str:
-        return f"self.{self.attribute}" + (f"[{self.key}]" if self.key else "")
+        if self.key:
+            return f"self.{self.attribute}[{self.key}]"
+        return f"self.{self.attribute}"
 
     @property
     def is_on_disk(self) -> bool:
@@ -35,7 +41,7 @@ class Place(NamedTuple):
 
 
 class PlaceChange(NamedTuple):
-    """A line, or none with 0, has changed the text of a place. An empty text means that it doesn't exist."""
+    """A change to a place. A text is empty if the place doesn't exist, and ``line`` is 0 if it's unknown."""
 
     line: int
     place: Place
@@ -56,7 +62,7 @@ class Moment(Struct):
     Attributes:
         row: Its row in the chart, from 1 on, or 0 if the chart leaves it out.
         sent_at: The index of the moment that has made its message's call. Without a message, it's its own index.
-        before: The text of each place of its process. ``after`` is the same for afterward.
+        before: The text of each place of its process before the action. ``after`` has them afterward.
         lines: Those that have run, in their order.
     """
 

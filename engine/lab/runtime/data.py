@@ -42,7 +42,7 @@ class Opaque(BaseException):
 
 
 def packed(value: Any) -> bytes:
-    """Return some data, or a message's fields, in marshal's format. That's empty unless it only has built-in types."""
+    """Serialize some data, or a message's fields. Return empty bytes if it has a type that marshal can't handle."""
     try:
         # Version 2 always gives the same bytes for the same data.
         return marshal.dumps(vars(value) if isinstance(value, Message) else value, 2)

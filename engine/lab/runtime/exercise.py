@@ -287,7 +287,7 @@ class Rubric:
 
     @property
     def on_call(self) -> Callable[[str, Any], None] | None:
-        """The exercise's rule for requests. It raises Mistake, in the learner's line that breaks it."""
+        """The exercise's function that checks each request, if it has one, wrapped so that errors become Mistakes."""
 
         def guarded(method: str, message: object) -> None:
             try:

@@ -55,14 +55,18 @@ class _Logger:
 
 
 def _dataclass(cls: type | None = None, **options: Any) -> Any:
-    """Stand in for ``@dataclass``, with or without options. It leaves a message alone, which is one already."""
+    """Stand in for ``@dataclass``, with or without options. It skips a Message, which already is a dataclass."""
     if cls is None:
         return partial(_dataclass, **options)
     return cls if issubclass(cls, api.Message) else dataclasses.dataclass(cls, **options)
 
 
 class Modules:
-    """The modules of one file.
+    """The modules that one file can import.
+
+    Args:
+        show: Gets each line that the file logs.
+        names: The contents of ``quorumscope.lab``.
 
     Attributes:
         imported: The names of those that it has imported.

@@ -21,7 +21,8 @@ from engine.lab.runtime.program import FILENAME, Program
 # The attributes that the lab gives to each object of the learner's classes.
 WIRING = ("_process", "name", "nodes", "peers", "majority")
 NOTHING = Payload(None)
-# What a write returns, or a handler without a result. From another handler, None can be a refusal, or an empty read.
+# The result of a write that is OK, or of a handler that never returns a value. It's recognized by its identity, because
+# any other None can mean a refusal or an empty read.
 ACKNOWLEDGMENT = Payload(None)
 
 Outcome: TypeAlias = Literal["ok", "fail", "unknown", "pending"]
@@ -52,7 +53,7 @@ class Call:
     """A request that waits for the replies of ``need`` different nodes. With None, it takes them one by one.
 
     Attributes:
-        replies: Those that the code hasn't taken yet, each after the name of its node.
+        replies: Those that the code hasn't taken yet, as pairs of a node's name and its payload.
         task: The task that is waiting for them, if one is.
         is_open: Whether more replies are wanted.
     """
@@ -85,8 +86,13 @@ class Call:
 class Task:
     """A coroutine that handles a ``cause``, or that the code has started with asyncio. It acts like asyncio's Task.
 
-    A coroutine can't be copied or compared. Its ``past`` determines it: everything that it could see. It may still hold
-    any object that it has ``seen`` in an attribute, and others can change that while it waits.
+    A coroutine can't be copied or compared, so the search compares ``past`` and ``seen`` instead.
+
+    Attributes:
+        cause: The request, the ``invoke``, or the timer that it handles. It's None if asyncio has started it.
+        past: All inputs and memory that it could read so far. These determine its local variables.
+        seen: By ID, the mutable objects that were in the actor's attributes while it ran. It may still refer to them,
+            and other code can change them while it waits.
     """
 
     def __init__(self, coroutine: Coroutine[Any, Any, Any], cause: Event | None, number: int, line: int) -> None:

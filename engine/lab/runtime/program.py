@@ -69,7 +69,7 @@ def _refuse(name: str, *_: object, **__: object) -> None:
 
 def _public(names: Mapping[str, Any]) -> dict[str, Any]:
     """Leave out the names that begin and end with an underscore: those of Python, and the hooks."""
-    return {name: value for name, value in names.items() if not name[0] == name[-1] == "_"}
+    return {name: value for name, value in names.items() if not (name.startswith("_") and name.endswith("_"))}
 
 
 class Program:
@@ -108,6 +108,7 @@ class Program:
         self._initial_snapshots = self.run(self._snapshot_shared_data)
 
     def _initial_globals(self) -> dict[str, Any]:
+        """Return the globals that the learner's code starts with: the hooks, and the lab's version of the builtins."""
         refused = {name: partial(_refuse, name) for name in _BUILTINS_REFUSED}
         replaced = {"print": self._print, "__import__": self.modules.load}
         return {

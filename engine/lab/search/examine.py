@@ -1,4 +1,8 @@
-"""Search for a run that breaks a learner's protocol: a few random runs, then every order, or else more random runs."""
+"""Search for a run that breaks a learner's protocol: a few random runs, then every order, or else more random runs.
+
+Budgets are in steps of the learner's code, which ``program.work`` counts. A run is undecided if ending or judging it
+would take too long.
+"""
 
 from contextlib import suppress
 from itertools import count
@@ -19,14 +23,16 @@ from engine.lab.search.settling import settle
 from engine.lab.search.shrink import Shrinker
 from engine.lab.search.workloads import random_check
 
-# A check needs this many runs for a verdict. It can take the second number of steps for them, even on a small budget.
+# A check needs this many runs for a verdict.
 RUNS_MIN = 20
+# Those runs may take this many steps, even if the check's budget is smaller.
 STEPS_FOR_RUNS_MIN = 100_000
-# It also needs this many runs that end for each one that doesn't.
+# A verdict also needs this many runs that end for each one that doesn't.
 ENDED_PER_UNDECIDED = 10
-# A small check's budget is divided by these for its random runs: by the second if many orders were already tried.
-RANDOM_SHARE = 2
-RANDOM_SHARE_AFTER_SEARCH = 16
+# The random runs of a Check get its budget divided by this.
+RANDOM_DIVISOR = 2
+# They get less if the search of every order has already tried many orders.
+RANDOM_DIVISOR_AFTER_SEARCH = 16
 # Each run has its own seed. No check has this many runs, so two seeds of a check share none.
 RUN_SEEDS_PER_SEED = 1_000_000
 
@@ -63,11 +69,11 @@ def examine(program: Program, rubric: Rubric, check: Check | LongRuns, seed: int
     state_count = 0
     random_steps = check.steps
     if not failure and isinstance(check, Check):
-        random_steps = check.steps // RANDOM_SHARE
+        random_steps = check.steps // RANDOM_DIVISOR
         if can_try_every_order(program, rubric):
             with suppress(OutOfSteps, Opaque, Undecided):
                 state_count, failure = try_every_order(program, rubric, check)
-                random_steps = check.steps // RANDOM_SHARE_AFTER_SEARCH
+                random_steps = check.steps // RANDOM_DIVISOR_AFTER_SEARCH
 
     is_proven = state_count > 0
     if not failure and not is_proven and sampler.ended >= RUNS_MIN:

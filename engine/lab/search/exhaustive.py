@@ -2,6 +2,11 @@
 
 A move leads from one state to the next: one process handles an event, or all replies of a quorum. The search looks
 moves up in tables (``states.py``) instead of running the code, so a failure has to be replayed in a real run.
+
+There are three passes. The *sequential* one runs one operation at a time. The *prompt* one lets operations overlap, but
+delivers replies as soon as possible. The last one tries every move.
+
+A call is one request to some nodes, with their replies. A request is *late* if no one waits for its reply anymore.
 """
 
 from collections import deque
@@ -21,7 +26,7 @@ from engine.lab.search.states import HISTORY, Move, State, StateSpace
 # Estimates of how many steps the rest of the search takes, for each state of its first and its second pass.
 GROWTH_AFTER_SEQUENTIAL = 6
 GROWTH_AFTER_PROMPT = 20
-# Above the number of any operation.
+# In a run, each operation, restart, and crash has a number: its root. This is above that of any operation.
 FIRST_FAULT_ROOT = 1000
 
 _MoveFilter: TypeAlias = Callable[[StateSpace, State, list[Move], Move], list[Move]]
@@ -68,7 +73,9 @@ def try_every_order(program: Program, rubric: Rubric, check: Check) -> tuple[int
 def _search_pass(
     table: ProcessTable, goal: Goal, check: Check, kept_requests: set[Event], move_filter: _MoveFilter | None
 ) -> tuple[int, list[Move] | None]:
-    """Return the number of states, and the moves of a failure. The number is 0 if orders are missing without a filter.
+    """Return the number of states, and the moves of a failure if there is one.
+
+    A pass without a filter is meant to try every order. If it couldn't, its number of states is 0.
 
     A state space drops late requests that seem to change nothing. If that turns out to be wrong for some, this adds
     them to ``kept_requests``, and starts over.
@@ -108,7 +115,7 @@ def _prompt_moves(_space: StateSpace, state: State, moves: list[Move], previous:
 
 
 def _without_symmetric_moves(state: State, moves: list[Move]) -> list[Move]:
-    """Of the nodes that a request could change for the first time, only let the first one change: they're alike."""
+    """Nodes in their initial state are alike. If requests could change several of them, only let the first change."""
     unchanged_nodes = []
     for move in moves:
         is_update = move.events[0].kind == "request" and not move.read_only_call

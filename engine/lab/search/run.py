@@ -19,7 +19,7 @@ class Action(NamedTuple):
     A message is named after its cause, not its position, so that its name still fits once other actions are removed.
 
     Attributes:
-        root: Numbers the operation, the timer, or the fault with which it all began.
+        root: The number of the operation, the timer, or the fault that has led to this action.
         call: Numbers the calls that have this root. It's 0 if the action isn't about a call.
         message: The type of that call's request.
         copy: Tells the replies to duplicates apart.
@@ -40,7 +40,7 @@ class Action(NamedTuple):
         return self.root, self.call
 
     def is_like(self, other: "Action") -> bool:
-        """Return whether two messages only differ in their calls."""
+        """Return whether two actions have the same kind, source, target, and type of message."""
         has_same_route = self.source == other.source and self.target == other.target
         return has_same_route and self.kind == other.kind and self.message == other.message
 
@@ -56,7 +56,8 @@ class ScheduledRun(ProcessGroup):
         in_flight: The messages that haven't arrived, and the timeouts that can happen, from the oldest on.
         arrived: The actions that have reached their processes. Taking a message again makes it a duplicate.
         actions: Those taken so far. Each has its event in ``events``, and its fault in ``faults``, by its index.
-        settles_at: If the run was left to settle, and then judged by its end: the index of the first action of that.
+        settles_at: The index of the action from which the run was left to end, without more faults or operations.
+            It's None unless the run was judged by that end.
     """
 
     def __init__(self, program: Program, rubric: Rubric, check: Check, seed: int = 0) -> None:
@@ -68,7 +69,7 @@ class ScheduledRun(ProcessGroup):
         self.faults: dict[int, Fault] = {}
         self.settles_at: int | None = None
         self._call_counts_by_root: dict[int, int] = {}
-        # An event names a call by its caller and a number. This has the same call's root, call, and message in actions.
+        # From a call's name in events, (caller, number), to its name in actions, (root, call, message).
         self._call_names: dict[tuple[str, int], tuple[int, int, str]] = {}
         self._sent_at: dict[tuple[int, int], int] = {}
 

@@ -1,4 +1,4 @@
-"""Random runs.
+"""Choose the actions of a run at random: operations, deliveries, timers, and faults.
 
 Most bugs need few events in a special order, and a uniform choice among all messages rarely finds it. So this delivers
 a call to just enough nodes, and leaves the rest in flight, or stalls it halfway. Only then does it choose what's next.
@@ -6,6 +6,9 @@ Each run draws its own rates, as in swarm testing (Groce et al. 2012).
 
 A new message is either *urgent* or *held*. Urgent ones arrive next, the newest first. A held one waits until it's
 chosen. A message is *awaited* while its caller still waits for the replies to that call.
+
+A *call* is one request to some nodes, with their replies. An action's *root* is the number of the operation, the timer,
+or the fault that has led to it.
 """
 
 from collections import defaultdict

@@ -30,7 +30,7 @@ ROWS_GOOD_ENOUGH = 6
 SHORT_PATIENCE = 150
 SHORT_FINISH_STEPS = 12
 
-# These were tuned by hand. One random number chooses the kind of variation: the first of these that it's below.
+# A random number from 0 to 1 chooses the kind of variation: the first limit above it wins. These were tuned by hand.
 SWAP_TO_THE_END_BELOW = 0.15
 SWAP_BELOW = 0.35
 FEWER_NODES_BELOW = 0.8
@@ -212,7 +212,7 @@ class Shrinker:
     # Varying
 
     def _vary(self, chance: Chance) -> None:
-        """Deleting gets stuck. So change the run in one way, and if it still fails, delete again."""
+        """Try a random variation, from which more may be deleted. Keep it if it fails and ends up no larger."""
         run = self._random_variation(chance)
         if not self._ends_with_same_problem(run) or run.schedule == self.best.schedule:
             return

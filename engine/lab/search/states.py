@@ -1,5 +1,7 @@
 """The states of a cluster that runs a learner's protocol, and the moves between them.
 
+A process is a node or a client. A call is one request to some nodes, with their replies.
+
 What a process can do with its inbox is computed only once, so a move of the cluster is a few look-ups. For the same
 reason, events and ended calls are replaced by IDs: small numbers, which are quick to hash.
 
