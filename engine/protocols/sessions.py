@@ -6,6 +6,9 @@ does that for all keys together, and this does it for each key. A ``sticky`` cli
 replica. That replica can still lack the client's write, and the next one can be behind it, so this guarantees nothing.
 
 If a version is lost, after a failover or a purge, a session's reads fail until the key has a higher one.
+
+A sticky client's *home* is the replica that it reads a key from. A read's ``at_least`` has the newest records that its
+session knows.
 """
 
 from collections.abc import Sequence

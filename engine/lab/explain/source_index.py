@@ -1,6 +1,6 @@
 """What the lines of a learner's source do. A trace only has their numbers.
 
-A moment is one step of a node or a client, with the trace of the lines that have run in it.
+A moment is one step of a node or a client, with the trace of the lines that it has run.
 """
 
 import ast

@@ -104,7 +104,10 @@ class Cassandra(Coordinated):
         )
 
     def recovery_us(self, settings: Settings) -> Us:
-        """It takes a round of gossip and an echo (Gossiper.markAlive). Here, that's one of handoff, at most 100 ms."""
+        """Return how long it takes to notice that a node is back: one interval of hinted handoff, at most 100 ms.
+
+        In Cassandra, it takes a round of gossip and an echo (Gossiper.markAlive).
+        """
         return min(settings.handoff_every_us, 100 * MS)
 
     def coordinators(self, node: Replica) -> tuple[Role, ...]:

@@ -1,4 +1,8 @@
-"""A coordinator as in Cassandra's StorageProxy: it knows who is down, keeps hints, and reads from as few as it can."""
+"""A coordinator as in Cassandra's StorageProxy: it knows who is down, keeps hints, and reads from as few as it can.
+
+A write may *ask* for the latest version, and then *puts*. A read *gets*, and may *write back* what it found. Each of
+these phases has a *tally*, which counts its answers. While replicas change, there's an old and a new *placement*.
+"""
 
 from msgspec import structs
 

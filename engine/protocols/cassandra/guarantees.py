@@ -2,6 +2,9 @@
 
 A level counts replicas in some places, so "w + r > n" becomes a question of where the coordinators are. Monotonic reads
 are what Cassandra's documentation calls monotonic quorum reads (Read repair, and CASSANDRA-2494).
+
+A *rule* lists the *needs* of a guarantee, which are conditions on the settings. A *waiver* says when a cluster can do
+without some of them. The *card* shows the result on the page, with a code for its reason.
 """
 
 from collections.abc import Callable

@@ -19,7 +19,8 @@ class LeaderClient(SessionRPC):
         return super().first_node(request)
 
     def is_bound(self, request: Request) -> bool:
-        return False  # Any leader would find the write in its log.
+        """Return False: a retry may go to another node, because any leader would find the write in its log."""
+        return False
 
     def may_ask_anyone(self, request: Request) -> bool:
         return request.type.reads and (request.settings.follower_reads or request.asks_one)

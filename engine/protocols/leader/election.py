@@ -3,6 +3,8 @@
 A candidate needs a majority. Nodes have one vote per term, and they don't vote for a candidate whose log lacks entries
 of their own. So each term has at most one leader. But an old leader that is cut off continues until it learns about the
 new term.
+
+A *ballot* is a term with its leader or candidate. A *placement* has the members. While they change, there are two.
 """
 
 from engine.cluster import Role, Timer, handles

@@ -1,4 +1,8 @@
-"""Which settings give which guarantee with a single leader."""
+"""Which settings give which guarantee with a single leader.
+
+A *rule* lists the *needs* of a guarantee, which are conditions on the settings. A *waiver* says when a cluster can do
+without some of them. The *card* shows the result on the page, with a code for its reason.
+"""
 
 from typing import Any
 

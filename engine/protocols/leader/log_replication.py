@@ -8,6 +8,9 @@ With ``confirmed_reads``, a read is Raft's ReadIndex (Ongaro, "Consensus: Bridgi
 etcd: the leader answers once a majority has replied to a new heartbeat, and has its log up to the read.
 
 A node that has lost its disk only follows until a leader has sent it the log again: it neither leads nor votes.
+
+A *ballot* is a term with its leader. A node's *disk* is a number, which begins at 1 and grows with each lost disk.
+A *placement* has the members, and an *epoch* numbers it. While the members change, there's an old and a new one.
 """
 
 from collections.abc import Mapping
@@ -210,7 +213,7 @@ class Leadership(Role):
         return len(self.host.placements) > 1 and self.role == "leader"
 
     def _collect_confirmations(self) -> None:
-        """Start over, because the leader or the change of members is new."""
+        """Begin a new count of the followers that confirm a change of members. During one, plan to ask them again."""
         self.confirmations = Confirmations(self.host.id, self.host.placements[-1].epoch)
         self.out.cancel(ConfirmationDue)
         if self._is_reconfiguring:
@@ -245,9 +248,9 @@ class Leadership(Role):
         elif request.writes:
             self._write(client, request)
         else:
-            self._confirm(client, request)
+            self._begin_confirmed_read(client, request)
 
-    def _confirm(self, client: str, request: ClientRequest) -> None:
+    def _begin_confirmed_read(self, client: str, request: ClientRequest) -> None:
         """Begin a read that returns what the log has now, once it's sure that this log is the newest and will stay."""
         host = self.host
         log = self._log
@@ -318,6 +321,7 @@ class Leadership(Role):
         self.out.note(code, node=node, operation=record.write, key=key, value=record.value, counter=counter, **facts)
 
     def _settle(self, operation: LeaderOperation) -> None:
+        """Answer the client if an operation has just reached its quorum. Otherwise, only show its progress."""
         if operation.pending and operation.tally.verdict == "reached":
             self._conclude(operation, "quorum_reached")
             self._last_ok = (operation,)
@@ -401,6 +405,7 @@ class Leadership(Role):
 
     @handles(CatchUp)
     def on_catch_up(self, source: str, request: CatchUp) -> None:
+        """Adopt a newer ballot. If this node still leads, send the follower the entries after those that it has."""
         if request.ballot > self.host.storage.ballot:
             self.adopt(request.ballot)
         if self.role == "leader" and self._is_on_known_disk(source, request.disk):
@@ -416,7 +421,8 @@ class Leadership(Role):
             return
         storage = self.host.storage
         self.out.note("recovers" if storage.is_recovering else "catches_up", node=self.host.id, entries=len(self._log))
-        for node in [self.leader] if self.leader else self.others:
+        targets = [self.leader] if self.leader else self.others
+        for node in targets:
             self.out.send(node, CatchUp(ballot=storage.ballot, length=len(self._log), disk=storage.disk))
 
     @handles(Append)

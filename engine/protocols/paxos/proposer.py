@@ -103,8 +103,8 @@ class Transaction(TalliedOperation, eq=False):
 
     def state_at(self, node: str) -> CoordinationState:
         level = self.commit_level if self.step == "commit" else self.serial_level
-        rounds = {"steps": self.steps, "ballots": self.ballots}
-        return structs.replace(super().state_at(node), level=level, counted=counted(self.tally), **rounds)
+        state = super().state_at(node)
+        return structs.replace(state, level=level, counted=counted(self.tally), steps=self.steps, ballots=self.ballots)
 
 
 class TransactionTimeout(Timer, frozen=True, gc=False):
@@ -145,7 +145,10 @@ class Proposer(OperationRole):
         return LevelTally(quorums, live if is_commit else None)
 
     def _is_unavailable(self, transaction: Transaction) -> bool:
-        """Also check the commit's level first, as Paxos v2 does. With v1, a chosen write could end as Unavailable."""
+        """Return True, and add a note, if too few replicas are up for the serial level or for the commit's level.
+
+        Paxos v2 also checks both before it begins. With v1, a chosen write could end as Unavailable.
+        """
         for level in (transaction.serial_level, transaction.options.level):
             if level and is_unavailable(self, transaction, level, self._tally(transaction, level).quorums):
                 return True

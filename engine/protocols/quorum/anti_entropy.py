@@ -3,6 +3,8 @@
 An exchange starts with the versions of all shared keys. With Merkle trees, it starts with hashes instead, level by
 level, until it's clear which keys differ. The peer sends the records that are missing here (pull), and asks for those
 that it lacks itself (push). A node doesn't know which peers are down. If a peer's host refuses, it asks another.
+
+A *bucket* is a leaf of the Merkle tree. With version vectors, a record's own version is called its *dot*.
 """
 
 from typing import Any

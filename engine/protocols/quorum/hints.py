@@ -103,7 +103,8 @@ class Hints(MergingRole):
 
     def _remove(self, target: str, key: str) -> Siblings:
         self.out.gone("hint", f"{self.host.id}/{target}/{key}")
-        del self.host.storage.hinted_us[target, key], self.host.storage.undelivered_us[target, key]
+        del self.host.storage.hinted_us[target, key]
+        del self.host.storage.undelivered_us[target, key]
         return self.host.storage.hints.pop((target, key))
 
     def _redirect(self) -> None:

@@ -32,7 +32,7 @@ from engine.model.plans import NEW, OLD, READ, STORED, Gap, Intercept, Overlappi
 from engine.model.units import DAY, MS, SECOND, Us
 from engine.protocols.quorum.messages import GetRequest, GossipDelta, GossipPush, Handoff, PutRequest, RepairRequest
 
-# To outrank a later write, B goes first, because it wins if two counters are equal.
+# The earlier of two writes. It's from B, who wins if two counters are equal, so it can outrank the later one.
 FIRST = Write("B", "x", "apple")
 # A clock that is this far ahead gives its write a later timestamp than the next write gets.
 CLOCK_AHEAD_US = 50 * MS

@@ -3,6 +3,9 @@
 New replicas get all writes from the beginning, but answer reads only once they have the data. Until then, reads ask the
 old replicas (Cassandra calls the new ones *pending*). Afterward, a node that is no longer a replica of a key offers its
 record to the nodes that are, and deletes it when they have it. Refused and lost messages are sent again.
+
+A *placement* says which nodes store each key, and an *epoch* numbers it. Its ``repaired`` is the number of copies that
+no read can miss.
 """
 
 from collections.abc import Collection

@@ -6,6 +6,9 @@ extended to several writers. Each phase is a round with its own tally.
 
 A compare-and-set always asks first, and only puts if it finds what it expects. Nothing keeps another write from coming
 in between: quorums can't implement it (Herlihy, "Wait-Free Synchronization", 1991).
+
+A *tally* counts a round's answers. A *placement* says which nodes store each key, and an *epoch* numbers it. While the
+replicas change, there's an old and a new one. A *note* is a line of the narration on the page.
 """
 
 from typing import Generic, TypeVar
@@ -321,7 +324,8 @@ class QuorumRequest(MergingRole, Generic[Op]):
         """Wait for one more reply, from any replica, because the session has seen something newer."""
         tally = operation.tally
         replicas = operation.placements[0].replicas(operation.key)
-        needed = tally.have_of(Quorum(replicas, 0)) + 1
+        replies_so_far = tally.have_of(Quorum(replicas, needed=0))
+        needed = replies_so_far + 1
         reachable = [replica for replica in replicas if not tally.is_lost(replica)]
         if len(reachable) < needed:
             self.conclude(operation, "too_old")

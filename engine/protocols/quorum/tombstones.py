@@ -43,7 +43,7 @@ def with_tie(record: Record) -> Record:
 
 
 def position(operation: str) -> int:
-    """Return how many operations had begun when this one did, including itself."""
+    """Return the number in an operation's ID, such as 3 for "op3". Operations are numbered as they begin."""
     return int(operation.removeprefix("op"))
 
 
@@ -96,6 +96,7 @@ class Compaction(Role):
     host: Replica
 
     def start(self) -> None:
+        """Check all keys for expired values and purgeable tombstones, and set their timers again."""
         self.out.cancel(AgingDue)
         for key in list(self.host.storage.records):
             self.age(key)
