@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { LESSON_COUNT } from "../support/page/course.js";
 import { joinSentences, listed, sampleFor, sampleText, t, useWords } from "../../static/js/lib/words.js";
+import { LESSON_COUNT } from "../support/page/course.js";
 import { openPage, runAt, SERVER, until } from "../support/page/page.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */

@@ -65,7 +65,7 @@ class Playthrough:
 
     def sources(self, read: str) -> tuple[str, ...]:
         """Return the nodes whose replies gave a successful read its value. Late replies don't count."""
-        # The ID of the coordinator's part begins with that of the read, followed by @.
+        # The ID of the coordinator's part begins with the read's ID, followed by @.
         states = [change.fields for change in self._changes if change.id.partition("@")[0] == read]
         first_ok = next(
             state for state in states if isinstance(state, OperationState | CoordinationState) and state.outcome == "ok"
