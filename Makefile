@@ -51,7 +51,7 @@ export npm_config_cache ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/npm
 
 help:
 	@echo "make run          serve on 127.0.0.1:8000 (change it with PORT; ARGS=--share lets your network in)"
-	@echo "make test         run the checks and the tests, also in a real browser"
+	@echo "make test         run the checks and the quick tests, also in a real browser. For the slow ones: ARGS='-m slow'"
 	@echo "make site         build a site that needs no server into dist/site"
 	@echo
 	@echo "make install      install everything that the tests need. Then: . .venv/bin/activate; pytest"

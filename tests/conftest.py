@@ -33,11 +33,13 @@ settings.load_profile("sample")
 
 # Each worker has its own browser and servers, so a laptop with many cores would run out of memory.
 WORKERS_MAX = 8
+# The default in pyproject.toml.
+QUICK_TESTS = "not (slow or long or deploy)"
 
 
 def pytest_configure(config: pytest.Config) -> None:
     """Also run the slow tests of someone who asks for certain files or names, unless they chose markers with ``-m``."""
-    has_chosen_markers = any(str(argument).startswith("-m") for argument in config.invocation_params.args)
+    has_chosen_markers = "-m" in config.invocation_params.args or config.option.markexpr != QUICK_TESTS
     names_files = all(argument.partition("::")[0].endswith(".py") for argument in config.args)
     if (names_files or config.option.keyword) and not has_chosen_markers:
         config.option.markexpr = "not (long or deploy)"
@@ -46,7 +48,7 @@ def pytest_configure(config: pytest.Config) -> None:
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
     """Use one worker for each core, or two if the slow tests run, which spend half of their time waiting."""
     cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    workers_per_core = 1 if config.option.markexpr.startswith("not (slow") else 2
+    workers_per_core = 1 if config.option.markexpr == QUICK_TESTS else 2
     return min(workers_per_core * cores, WORKERS_MAX)
 
 
@@ -58,7 +60,7 @@ def pytest_itemcollected(item: pytest.Function) -> None:
     parameters = item.callspec.params if hasattr(item, "callspec") else {}
     if "postgres" in item.fixturenames or "postgresql" in (parameters.get("empty"), parameters.get("place")):
         item.add_marker("deploy")
-    if {"server", "abroad", "lessons", "Server"} & {*item.fixturenames, *item.function.__code__.co_names}:
+    if {"server", "abroad", "below_path", "lessons", "Server"} & {*item.fixturenames, *item.function.__code__.co_names}:
         item.add_marker("server")
     if item.get_closest_marker("browser") and not item.get_closest_marker("smoke"):
         item.add_marker("slow")

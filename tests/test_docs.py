@@ -42,6 +42,7 @@ def unknown_labels(markdown: str) -> set[str]:
     return {label for label in labels_in(markdown) if label.removesuffix("…") not in known}
 
 
+@pytest.mark.slow
 def test_every_button_that_the_docs_name_exists() -> None:
     assert len({label for page in PAGES for label in labels_in(page.read_text())}) > 60
     assert [(page.name, label) for page in PAGES for label in unknown_labels(page.read_text())] == []

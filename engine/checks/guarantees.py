@@ -172,6 +172,7 @@ def winner(settings: ClusterState) -> CardRow | None:
     rule = rules_for(settings).get("one_winner")
     if rule is None:
         return CardRow("one_winner", "no", "no_paxos", 0)
+    # Paxos refuses to run with other versions.
     if settings.versions != "clock":
         return None
     if missing(rule, settings):

@@ -174,6 +174,7 @@ def random_run(seed: int, **settings: Any) -> Run:
 RUNS = [8, pytest.param(600, marks=pytest.mark.long)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("runs", RUNS)
 def test_a_counter_converges_to_its_increments(runs: int) -> None:
     """Each acknowledged increment counts. One can only count more often if it was sent more often."""
@@ -222,6 +223,7 @@ def test_merging_is_commutative_associative_and_idempotent(datatype: str, merge:
             assert as_read(merge_all(merge_all(a, b), b)) == as_read(merge_all(a, b))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("runs", [8, pytest.param(400, marks=pytest.mark.long)])
 def test_the_live_verdict_and_the_exports_agree(runs: int) -> None:
     for seed in range(runs):

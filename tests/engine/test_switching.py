@@ -125,6 +125,7 @@ def random_command(rng: random.Random, value: str, *more: Command) -> Command:
     return rng.choice([*writes, Crash(rng.choice(NODES)), Restart(rng.choice(NODES)), cut, Heal(), Gossip(), *more])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("strategy", ["client", "coordinator"])
 def test_versions_count_up_with_any_crashes_and_cuts(strategy: str) -> None:
     for seed in range(40):

@@ -36,6 +36,7 @@ def test_operations_have_the_right_rate_and_exponential_gaps() -> None:
     assert 0.59 < mean(gap < 1000 for gap in gaps) < 0.67
 
 
+@pytest.mark.slow
 def test_clients_kinds_and_keys_are_random_and_values_are_numbered() -> None:
     done = operations(run(Workload(1000, read_share=0.25, keys=4)))
     assert {operation.client for operation in done} == {"A", "B"}

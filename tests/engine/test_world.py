@@ -3,6 +3,7 @@
 from contextlib import suppress
 from random import Random
 
+import pytest
 from msgspec import UNSET
 
 from engine import SCENARIOS, Simulation
@@ -17,6 +18,7 @@ def retained(sim: Simulation) -> dict[str, str]:
     return {change.id: change.fields.outcome for change in sim.snapshot() if isinstance(change.fields, OperationState)}
 
 
+@pytest.mark.slow
 def test_only_the_oldest_finished_operations_are_forgotten() -> None:
     sim = Simulation(SCENARIOS["five-masters"], seed=3)
     clients = ["A", "B", *(chr(ord("C") + number) for number in range(8))]
@@ -47,6 +49,7 @@ def test_only_the_oldest_finished_operations_are_forgotten() -> None:
     assert crowded > OPERATIONS_KEPT, "there was always one to forget"
 
 
+@pytest.mark.slow
 def test_the_digest_ignores_a_built_in_protocols_setting_while_it_has_its_default() -> None:
     def digest(**own: int) -> str:
         journal = Journal(own_defaults={"batch": 1})

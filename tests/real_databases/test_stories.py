@@ -56,7 +56,7 @@ def test_the_engine(database: str, story: Story) -> None:
     [
         pytest.param(QuorumRequest, "_repair", "garage", id="reads don't repair"),
         pytest.param(Hints, "store", "swift", id="hints aren't stored"),
-        pytest.param(Hints, "_plan", "swift", id="hints aren't delivered"),
+        pytest.param(Hints, "_start_timer", "swift", id="hints aren't delivered"),
         pytest.param(Hints, "_remove", "swift", id="hints aren't removed"),
     ],
 )

@@ -10,7 +10,7 @@ import click
 import pytest
 
 from tools import ROOT
-from tools.mutations.operators import Mutation, mutations_of
+from tools.mutations.operators import mutations_of
 from tools.mutations.runner import MutationRunner
 
 # The rules that decide what's true in a run, and what a student gets for it.
@@ -60,8 +60,9 @@ def main(
     The default is the protocols, the checks, the lab's goals, and the grades.
     """
     mutations = [mutation for path in _python_files(sources) for mutation in mutations_of(path)]
+    earlier_survivors = _last_survivors() if only_survivors else set()
     if only_survivors:
-        mutations = _last_survivors(mutations)
+        mutations = [mutation for mutation in mutations if mutation.describe() in earlier_survivors]
     if not mutations:
         raise click.ClickException("There's nothing to mutate.")
 
@@ -77,8 +78,11 @@ def main(
     if status != pytest.ExitCode.OK:
         raise SystemExit(status)
 
+    untried = earlier_survivors - {mutation.describe() for mutation in sample}
+    survivors = untried | {mutation.describe() for mutation in runner.survivors}
     LAST_SURVIVORS.parent.mkdir(exist_ok=True)
-    LAST_SURVIVORS.write_text(json.dumps([mutation.describe() for mutation in runner.survivors]))
+    LAST_SURVIVORS.write_text(json.dumps(sorted(survivors)))
+
     caught = len(sample) - len(runner.survivors)
     print(f"The tests caught {caught} of {len(sample)} mutations, drawn from {len(mutations):,} with the seed {seed}.")
     if runner.survivors and math.isfinite(seconds):
@@ -96,11 +100,10 @@ def _python_files(sources: tuple[Path, ...]) -> list[Path]:
     return sorted(files)
 
 
-def _last_survivors(mutations: list[Mutation]) -> list[Mutation]:
+def _last_survivors() -> set[str]:
     if not LAST_SURVIVORS.exists():
         raise click.UsageError("There's no earlier run. Leave out --survivors.")
-    descriptions = set(json.loads(LAST_SURVIVORS.read_text()))
-    return [mutation for mutation in mutations if mutation.describe() in descriptions]
+    return set(json.loads(LAST_SURVIVORS.read_text()))
 
 
 def _import(path: Path) -> None:

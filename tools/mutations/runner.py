@@ -62,16 +62,23 @@ class MutationRunner:
         session.config.cache.set(_DURATIONS, self._durations_s)
 
     def _is_caught(self, mutation: Mutation, tests: list[pytest.Item]) -> bool:
-        killer = self._first_failure(mutation, tests)
-        if killer is None:
-            return False
-        if killer not in self._killers[mutation.path]:
-            # A test that always fails would seem to catch everything.
-            [result] = self._run([killer])
-            if not result.has_passed:
-                pytest.exit(f"{killer.nodeid} also fails without a mutation.")
-            self._killers[mutation.path].add(killer)
-        return True
+        candidates = list(tests)
+        while killer := self._first_failure(mutation, candidates):
+            if self._fails_only_with(mutation, killer):
+                self._killers[mutation.path].add(killer)
+                return True
+            candidates.remove(killer)
+        return False
+
+    def _fails_only_with(self, mutation: Mutation, test: pytest.Item) -> bool:
+        """Confirm a failure. The test could also be broken, slower than it used to be, or upset by an earlier one."""
+        if test not in self._killers[mutation.path]:
+            [control] = self._run([test])
+            if not control.has_passed:
+                pytest.exit(f"{test.nodeid} also fails without a mutation.")
+            self._durations_s[test.nodeid] = max(self._durations_s[test.nodeid], control.cpu_s)
+        [mutated] = self._run([test], mutation)
+        return not mutated.has_passed
 
     def _first_failure(self, mutation: Mutation, tests: list[pytest.Item]) -> pytest.Item | None:
         ordered = sorted(tests, key=lambda test: self._cost(test, mutation.path))

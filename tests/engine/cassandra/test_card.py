@@ -167,6 +167,7 @@ def test_each_cross_has_a_counterexample_and_a_fix_that_withstands_it(seed: int)
     _shows_each_cross(random_cluster(seed))
 
 
+@pytest.mark.slow
 def test_nine_nodes_in_three_data_centers_need_no_search() -> None:
     _shows_each_cross(cluster([3, 3, 3], "LOCAL_QUORUM", "LOCAL_QUORUM"))
 

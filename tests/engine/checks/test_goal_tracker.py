@@ -156,6 +156,7 @@ def busy(name: str) -> list[Change]:
     return LiveVerdict().watch(sim.take_changes())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_batches_of_changes_make_no_difference(name: str) -> None:
     changes = busy(name)

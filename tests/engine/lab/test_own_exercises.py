@@ -72,6 +72,7 @@ def test_the_guide_has_the_example() -> None:
     assert f"\n\n{example}\n\n" in RAFT
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "missing", ["votes", "late messages", *(pytest.param(name, marks=pytest.mark.long) for name in ("figure 8", ""))]
 )

@@ -135,6 +135,7 @@ def test_a_step_with_many_messages_has_few_sentences() -> None:
     assert (len(sentences), more["facts"]["count"], returns["code"]) == (13, 40, "exercise.step.returns")
 
 
+@pytest.mark.slow
 def test_a_failure_with_too_many_messages_keeps_its_problem() -> None:
     source = solution("one-node", "self.disk[key] = value", "[self.send('n1', Get(i)) for i in range(1000)]")
     report = ask("check", "one-node", source)

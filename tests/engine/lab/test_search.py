@@ -61,6 +61,7 @@ SMALL = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SOURCES)
 @pytest.mark.parametrize(
     "check", [pytest.param(check, id=check.name, marks=pytest.mark.long if check.nodes > 2 else ()) for check in SMALL]
@@ -126,6 +127,7 @@ def test_a_shrunk_run_only_has_messages_that_were_sent_and_faults_that_are_allow
     assert {*faults} <= {*result.check.faults} and len(faults) <= result.check.faults_max
 
 
+@pytest.mark.slow
 def test_a_long_run_is_shrunk_to_what_its_failure_needs() -> None:
     workload = "lambda: ['D write y fig', 'A write x apple', *['B read x', 'D read y', 'C read x'] * 3]"
     checks = f"LongRuns(workload={workload}, nodes=[5, 5, 5, 5, 3], faults=['duplicate'])"

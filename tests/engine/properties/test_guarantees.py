@@ -77,6 +77,7 @@ def test_the_random_runs_are_nasty_enough_to_find_each_violation(rule: Rule, cha
     assert find(rule, range(TRIES), change) is not None
 
 
+@pytest.mark.slow
 def test_the_random_runs_really_use_every_command() -> None:
     unused = set(COMMANDS)
     with_leader = next(rule for rule in RULES if "leader" in rule.strategies)
@@ -151,6 +152,7 @@ WITH_LEADER = [
 WITH_LEADER.append({"strategy": "leader", "confirmed_reads": True, "failover_us": 20_000})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("settings", [*LEADERLESS, *WITH_LEADER], ids=str)
 def test_reads_and_writes_survive_exactly_this_many_crashes(settings: dict[str, object]) -> None:
     for nodes, n, w, r in ((3, 3, 2, 2), (4, 3, 1, 2)):

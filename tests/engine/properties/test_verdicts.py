@@ -57,6 +57,7 @@ def test_the_second_judge_agrees_with_porcupine() -> None:
         assert is_linearizable(calls) == history["linearizable"], history["id"]
 
 
+@pytest.mark.slow
 def test_both_judges_agree() -> None:
     assert [line for seed in range(100) for line in compare(seed)[1]] == []
 

@@ -399,6 +399,7 @@ def test_every_scenario_has_a_test() -> None:
     assert set(CLAIMS) == set(SCENARIOS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SCENARIOS)
 def test_claims_hold_with_other_seeds(name: str) -> None:
     for seed in OTHER_SEEDS:

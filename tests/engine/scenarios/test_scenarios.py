@@ -70,6 +70,7 @@ def test_transcripts_have_not_changed(name: str) -> None:
     assert transcript.splitlines() == golden.read_text().splitlines(), f"{name} tells something else now: {RENEW}"
 
 
+@pytest.mark.slow
 def test_digests_are_the_same_in_every_process() -> None:
     printed = {
         subprocess.run(

@@ -88,7 +88,7 @@ def describe(seed: int) -> dict[str, object]:
 def describe_scripts() -> Iterator[dict[str, object]]:
     for name, script in ONCE_WRONG.items():
         changes = LiveStaleReads().watch(LiveVerdict().watch(script.play(ANYTHING).changes))
-        for mode in ("plain", "selects_older"):
+        for mode in sorted(set(MODES)):
             yield {"seed": name, "mode": mode, "changes": changes, "actions": []}
 
 

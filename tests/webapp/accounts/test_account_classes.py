@@ -1,5 +1,6 @@
 """A class belongs to the account that created it."""
 
+import pytest
 from flask import Flask
 
 from tests.support.accounts import MakeSite, Person
@@ -98,6 +99,7 @@ def test_other_sites_cannot_add_a_class_to_your_account(site: Flask) -> None:
     assert mine.classes() == {}
 
 
+@pytest.mark.slow
 def test_deleting_the_account_keeps_the_classes_for_everyone_with_a_token(site: Flask) -> None:
     mine = Person(site).enter("Leaving")
     made = mine.start_class()

@@ -168,6 +168,7 @@ def test_one_address_cannot_lock_anyone_else_out() -> None:
     assert attempts(throttle, attacker) == 79, "many names don't help, either"
 
 
+@pytest.mark.slow
 def test_an_invitation_works_once_and_expires(make_site: MakeSite) -> None:
     site = make_site(sign_up="invited")
     store, now_ms = accounts(site).store, wall_ms()
@@ -206,6 +207,7 @@ def test_a_reset_link_works_once_and_ends_all_sessions(site: Flask) -> None:
     assert "link has expired" in again.problem
 
 
+@pytest.mark.slow
 def test_invitations_and_reset_links_are_not_interchangeable(make_site: MakeSite) -> None:
     site = make_site(sign_up="invited")
     store, now_ms = accounts(site).store, wall_ms()

@@ -215,6 +215,7 @@ def test_only_allowed_people_can_sign_in(oidc: MakeSite, provider: str) -> None:
     assert person.name == "teacher"
 
 
+@pytest.mark.slow
 def test_deleting_an_account_without_a_password_needs_a_confirmation(site: Flask, provider: str) -> None:
     be(provider, user="leaver")
     person = Person(site)

@@ -42,6 +42,7 @@ def test_visitors_who_do_not_sign_in_get_no_cookie(site: Flask) -> None:
         assert not visitor.get(path).headers.getlist("Set-Cookie"), path
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "base", "secure"),
     [

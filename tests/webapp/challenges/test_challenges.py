@@ -103,6 +103,7 @@ def test_each_challenge_has_its_texts() -> None:
     assert {f"challenges.requirement.{name}" for name in names} <= ENGLISH.words.keys()
 
 
+@pytest.mark.slow
 @each_break
 def test_the_search_confirms_the_par_with_moves_that_the_learner_has(challenge: BreakChallenge) -> None:
     found = find(challenge.space, len(challenge.best)).counterexample

@@ -63,6 +63,7 @@ def reads(server: Server, path: str, token: str | None) -> str:
     return str(answer.error["code"])
 
 
+@pytest.mark.slow
 def test_reading_a_room_over_http_needs_the_right_token(server: Server, rooms: dict[str, str]) -> None:
     visitor = new_class(server)
     other = visitor.join("Anna")
@@ -145,6 +146,7 @@ def test_removed_students_get_no_more_messages(server: Server, person: Make, roo
     assert reads(server, f"r/{rooms['copy']}/log.jsonl", rooms["anna"]) == "removed"
 
 
+@pytest.mark.slow
 def test_a_shared_recording_is_public(server: Server, person: Make, rooms: dict[str, str]) -> None:
     teacher = person(rooms["teacher"])
     stage = teacher.join(rooms["stage"])["room"]
@@ -315,6 +317,7 @@ def test_every_route_has_a_rule(guarded: Guarded) -> None:
     assert set(filter(reaches_a_class, found)) == {*of_classes}
 
 
+@pytest.mark.slow
 def test_every_route_refuses_everyone_who_may_not_use_it_whatever_their_cookies(guarded: Guarded) -> None:
     with guarded.unchanged():
         for route in sorted(OF_ROOMS | FOR_TEACHERS | STUDENTS_ROUTES | FOR_MEMBERS):
@@ -324,6 +327,7 @@ def test_every_route_refuses_everyone_who_may_not_use_it_whatever_their_cookies(
                 assert answer.json()["error"]["code"] == code, route
 
 
+@pytest.mark.slow
 def test_no_page_has_anything_private_whatever_the_cookies(guarded: Guarded) -> None:
     with guarded.unchanged():
         for route in sorted(PAGES):

@@ -114,6 +114,7 @@ def test_a_students_value_is_erased_from_a_chapters_sandbox_and_others_keep_thei
 
 
 # The erasure has 13 steps.
+@pytest.mark.slow
 @pytest.mark.parametrize("steps", range(13))
 def test_an_interrupted_erasure_can_be_finished(hall: Hall, steps: int) -> None:
     anna = hall.join("Zerberine")

@@ -143,6 +143,7 @@ class Trial:
 Make = Callable[..., Person]
 
 
+@pytest.mark.slow
 def test_students_can_do_what_the_table_says(server: Server, person: Make) -> None:
     own_class = new_class(server)
     own_class.go_live()

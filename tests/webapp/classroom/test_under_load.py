@@ -56,6 +56,7 @@ def test_a_class_goes_on_next_to_busy_rooms_and_endless_links(server: Server, pe
         assert call(server, "GET", f"r/{stage}/history", token=own_class.token).status == 200
 
 
+@pytest.mark.slow
 def test_a_teacher_stops_bots_at_the_address_of_the_class(server: Server, person: Callable[..., Person]) -> None:
     own_class, answers, is_over = new_class(server), Counter[str](), threading.Event()
     teacher = person(own_class.token)

@@ -38,6 +38,7 @@ def test_a_run_prints_sentences_changes_or_a_digest() -> None:
     assert digest != shell("run", "sleeping-node", "--digest", "--seed", "2").stdout
 
 
+@pytest.mark.slow
 def test_a_run_ends_with_its_operations_and_can_be_exported() -> None:
     _, table = shell("run", "just-misses").stdout.split("\n\nOperations\n")
     assert [line.split(" ms  ")[1] for line in table.splitlines()] == [

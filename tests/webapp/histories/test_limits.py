@@ -73,6 +73,7 @@ def test_too_much_memory_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
     assert (verdict.word, verdict.code, verdict.facts["megabytes"]) == ("unknown", "too_large", 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [1500, pytest.param(100_000, marks=pytest.mark.long)])
 def test_random_changes_give_a_verdict_or_a_sentence(count: int) -> None:
     rng = random.Random(count)

@@ -43,6 +43,7 @@ def test_a_subtle_bug_is_caught(bug: str) -> None:
     assert len(report.charts[0].rows) <= 12
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "hint"),
     [

@@ -162,6 +162,7 @@ def test_an_invalid_file_is_a_broken_lesson(tmp_path: Path, content: bytes, line
     assert (problem.file, problem.line) == ("22-mine.yaml", line), problem
 
 
+@pytest.mark.slow
 def test_every_built_in_experiment_is_valid() -> None:
     files = sorted(SHIPPED.glob("*.yaml"))
     assert len(files) > 10

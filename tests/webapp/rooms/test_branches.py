@@ -16,6 +16,7 @@ from webapp.rooms.replay import replay
 Make = Callable[..., Client]
 
 
+@pytest.mark.slow
 def test_a_branch_has_the_same_run_up_to_its_start(site: Site) -> None:
     room = busy_room(site)
     row, log = site.rooms.log(room)

@@ -29,6 +29,7 @@ def state(run: Run) -> object:
     return run.seq, run.now_us, run.present(), [cluster.simulation.digest() for cluster in run.clusters]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(5))
 def test_each_log_ends_as_if_it_were_replayed_alone(seed: int) -> None:
     rng, prefix = random.Random(seed), CommonPrefix()
@@ -39,6 +40,7 @@ def test_each_log_ends_as_if_it_were_replayed_alone(seed: int) -> None:
         assert state(prefix.replay(*logs[-1], never_yield)) == state(replay(*logs[-1]))
 
 
+@pytest.mark.slow
 def test_later_copies_only_replay_their_own_entries() -> None:
     rng, prefix = random.Random(1), CommonPrefix()
     _, demo = continued([], 50, rng)

@@ -219,6 +219,7 @@ def test_both_clusters_stop_at_the_same_moment_under_load(site: Site) -> None:
     assert clusters.now_us < 1_000_000, "it is shown in slow motion"
 
 
+@pytest.mark.slow
 def test_a_long_history_is_sent_in_several_frames(site: Site) -> None:
     room = begun(site)
     site.rooms.submit(room, "t", Configure(gossip_every_us=1_000))

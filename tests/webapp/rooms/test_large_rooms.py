@@ -54,6 +54,7 @@ def test_copying_a_run_yields_more_often_the_larger_it_is() -> None:
     assert yields.count(KEYS_MAX) > 2 * yields.count(1)
 
 
+@pytest.mark.slow
 def test_neither_a_command_nor_a_link_adds_too_many_keys_but_a_stored_room_keeps_them(site: Site) -> None:
     room = site.sharing.unpack(pack(ROOM, writes(KEYS_MAX)) or "", "learner")
     with pytest.raises(Refused) as command:

@@ -156,6 +156,7 @@ def test_an_owner_is_refused_if_another_process_has_continued_the_log(site: Site
     assert [entry.seq for entry in site.store.entries(room)] == [1, 2]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("arguments", "expected"),
     [

@@ -184,6 +184,7 @@ def test_a_running_room_can_be_copied(client: Make) -> None:
     assert student.ask("copy", {"room": "nosuchroom"})["error"]["code"] == "unknown_room"
 
 
+@pytest.mark.slow
 def test_a_recording_can_only_be_viewed_and_copied(client: Make) -> None:
     viewer, other = client(), client()
     viewer.open()

@@ -102,6 +102,7 @@ def test_a_moment_with_many_events_is_processed_in_slices(site: Site, dense: str
     assert [frame.number for frame in site.frames] == list(range(1, len(site.frames) + 1))
 
 
+@pytest.mark.slow
 def test_an_overloaded_room_runs_in_slow_motion_and_stays_consistent(site: Site, dense: str) -> None:
     site.rooms.submit(dense, "t", SetSpeed(1.0))
     site.rooms.submit(dense, "t", Configure(gossip_every_us=1_000))
@@ -126,6 +127,7 @@ def test_an_overloaded_room_runs_in_slow_motion_and_stays_consistent(site: Site,
     assert replays.replay(row, entries).digest() == site.rooms.digest(branch).digest
 
 
+@pytest.mark.slow
 def test_messages_in_flight_are_limited(site: Site, dense: str) -> None:
     site.rooms.submit(dense, "t", Pause())
     site.rooms.submit(dense, "t", Freeze("n2"))

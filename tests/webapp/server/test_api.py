@@ -57,6 +57,7 @@ def changes_of(lines: list[dict[str, Any]]) -> list[dict[str, Any]]:
     return [change for line in lines for change in line.get("changes", ())]
 
 
+@pytest.mark.slow
 def test_the_history_of_a_room_leads_to_its_current_state(server: Server, client: Make) -> None:
     viewer = client()
     room = played(viewer)
@@ -168,6 +169,7 @@ def test_a_node_can_be_inspected_now_and_in_the_past(server: Server, client: Mak
     assert (first["at_us"], first["keys"]) == (entries[1].at_us, 0)
 
 
+@pytest.mark.slow
 def test_staleness_from_the_model_and_from_a_room(server: Server, client: Make) -> None:
     room = played(client())
     answer = fetch(server, f"/staleness?latency=LNKD-SSD&n=4&r=2&w=1&trials=5000&room={room}")
@@ -261,6 +263,7 @@ def test_the_docs_have_the_right_codes_for_every_status() -> None:
     assert set(listed.values()) == set(ALL_REFUSALS.values())
 
 
+@pytest.mark.slow
 def test_clients_that_disconnect_free_their_process(server: Server, client: Make) -> None:
     address = urlsplit(server.address)
     for _ in range(4):

@@ -47,7 +47,8 @@ def test_it_says_so_until_they_are_built(visitor: FlaskClient, tmp_path: Path, m
 
 
 def test_pages_and_messages_name_only_docs_that_exist(visitor: FlaskClient) -> None:
-    files = [*(ROOT / "templates").rglob("*.*"), *(ROOT / "webapp").rglob("*.html"), *(ROOT / "webapp").rglob("*.py")]
+    files = [file for file in (ROOT / "webapp").rglob("*") if file.suffix in (".html", ".py", ".yaml")]
+    files += (ROOT / "templates").rglob("*.*")
     link = re.compile(r"(?:docs_url\('|\s/docs/)(\w+/[\w-]+)")
     pages = {page for file in files for page in link.findall(file.read_text())}
     assert len(pages) > 5

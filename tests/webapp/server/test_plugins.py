@@ -141,6 +141,7 @@ def test_a_file_that_cannot_be_used_gets_one_line(tmp_path: Path, code: str | No
     assert message in ran.stderr
 
 
+@pytest.mark.slow
 def test_the_command_line_narrates_with_a_protocols_words_and_without() -> None:
     def narration(strategy: str) -> str:
         options = ["--protocol", CHAIN, "--protocol", RUMOR_MILL, "--set", f"strategy={strategy}"]

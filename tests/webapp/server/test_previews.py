@@ -112,6 +112,7 @@ def test_only_pictures_that_a_page_shows_are_stored_for_offline_use() -> None:
     assert [name for name in files if name in script] == ["static/1/pictures/lessons/a.png"]
 
 
+@pytest.mark.slow
 def test_a_lesson_has_its_numbers_for_paper_without_being_run(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Lesson, "run", property(lambda _: pytest.fail("A run would block the server.")))
     for lesson in site[Library]:

@@ -150,6 +150,7 @@ def edited(whole: bytes, old: bytes, new: bytes) -> bytes:
     return gzip.compress(whole.replace(old, new))
 
 
+@pytest.mark.slow
 def test_an_incomplete_backup_is_refused_and_nothing_is_restored(whole: bytes, tmp_path: Path) -> None:
     database = Place(tmp_path / "new", None).logs().database
     lines = lines_of(whole)

@@ -203,6 +203,7 @@ def set_modes(folder: Path, folders: int, files: int) -> None:
     folder.chmod(folders)
 
 
+@pytest.mark.slow
 def test_a_read_only_folder_is_refused_at_the_start_and_not_changed(tmp_path: Path) -> None:
     data = tmp_path / "data"
     logs = SqlLogStore(open_file(data / "rooms.sqlite3"))
@@ -275,6 +276,7 @@ open_file(Path(sys.argv[1]))
 """
 
 
+@pytest.mark.slow
 def test_a_kill_while_the_tables_are_created_leaves_an_empty_database(tmp_path: Path) -> None:
     path = tmp_path / "rooms.sqlite3"
     done = subprocess.run([sys.executable, "-c", KILLED, str(path)], capture_output=True, timeout=60, check=False)

@@ -132,6 +132,7 @@ def test_a_job_stops_when_the_client_disconnects(pool: Pool) -> None:
     assert results_of(pool, ExportOperations(ROW, ENTRIES))[-1]["done"]
 
 
+@pytest.mark.slow
 def test_a_crashed_process_is_an_error_and_is_replaced(pool: Pool) -> None:
     pool.warm()
     before = pool.pids

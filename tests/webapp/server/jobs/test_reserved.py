@@ -7,6 +7,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import psutil
+import pytest
 from msgspec import structs
 
 from tests.support.assignments import ATTACK, BEST_ATTACK, Assigned
@@ -55,6 +56,7 @@ def test_a_hand_in_gets_past_slow_jobs_and_the_limits_of_its_address(tmp_path: P
         assert are_two_waiting()
 
 
+@pytest.mark.slow
 def test_a_stranger_with_their_own_class_leaves_a_place_in_the_reserved_pool() -> None:
     stranger, hall = Sender("stranger"), Sender("hall")
     with closing(Pool(children=1)) as pool, closing(pool.run(lambda: LONG, stranger, is_short=True)) as slow:

@@ -78,6 +78,7 @@ def test_a_replay_ends_if_its_visitor_leaves(server: Server) -> None:
     assert metric(server, 'requests_refused_total{code="too_long"}') == 0
 
 
+@pytest.mark.slow
 def test_large_uploads_of_one_address_leave_room_for_small_ones(server: Server) -> None:
     with ExitStack() as uploads:
         for _ in range(30):
@@ -87,6 +88,7 @@ def test_large_uploads_of_one_address_leave_room_for_small_ones(server: Server) 
     wait_until(lambda: fetch(server, "classes/mine", b" " * 1_000_000).status == 400)
 
 
+@pytest.mark.slow
 def test_a_message_that_never_ends_closes_the_connection(server: Server) -> None:
     with Raw(server) as raw, pytest.raises((OSError, websocket.WebSocketConnectionClosedException)):  # noqa: PT012
         # A mask of zeros leaves the data as it is.

@@ -118,6 +118,7 @@ def test_other_responses_can_load_nothing(server: Server) -> None:
         assert "script-src" not in allowed
 
 
+@pytest.mark.slow
 def test_every_response_has_security_headers(server: Server, known: Server) -> None:
     for path in ("", "nothing", "join/kdm4tr/qr.svg", "classes/x/results", "scenarios/five-masters/history"):
         for place, host in ((server, {}), (known, {"Host": HOST})):

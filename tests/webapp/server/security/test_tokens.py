@@ -102,6 +102,7 @@ def over_http(school: School, token: str) -> tuple[int, str]:
     return answer_of_all
 
 
+@pytest.mark.slow
 def test_a_forged_token_opens_nothing(person: Make, school: School) -> None:
     nobody, bystander = person(), person(school.tokens["student"])
     for token in forged(school):

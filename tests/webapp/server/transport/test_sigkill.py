@@ -103,6 +103,7 @@ def server(tmp_path: Path) -> Iterator[Server]:
     assert "Traceback" not in server.errors
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kills", [3, pytest.param(100, marks=pytest.mark.long)])
 def test_no_accepted_command_is_lost(server: Server, kills: int) -> None:
     rng = random.Random(SEED)
