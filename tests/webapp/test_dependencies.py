@@ -62,7 +62,6 @@ def replaced_functions(folder: Path) -> Iterator[str]:
                     yield f"{file}: {ast.unparse(target)}"
 
 
-@pytest.mark.slow
 def test_nothing_assigns_to_another_objects_function() -> None:
     assert set(replaced_functions(ROOT / "webapp")) == LIBRARY_PATCHES
 

@@ -45,7 +45,7 @@ LAST_SURVIVORS = ROOT / ".cache" / "surviving_mutations.json"
 @click.option("--count", default=150, type=click.IntRange(1), help="How many mutations to try.")
 @click.option("--seed", type=int, help="Draw the same sample as an earlier run on the same code.")
 @click.option("--tests", multiple=True, default=TESTS, help="A file or folder of tests. You can repeat this.")
-@click.option("--seconds", default=4.0, help="Count a mutation as a survivor after this much CPU time.")
+@click.option("--seconds", default=20.0, help="Count a mutation as a survivor after this much CPU time.")
 @click.option("--survivors", "only_survivors", is_flag=True, help="Only try the survivors of the last run.")
 def main(
     sources: tuple[Path, ...],

@@ -1,5 +1,6 @@
 """List the mutations of a file, and apply one to the running process."""
 
+import difflib
 import gc
 import inspect
 from collections.abc import Iterator
@@ -33,10 +34,14 @@ class Mutation:
 
     def describe(self) -> str:
         """Say what changes. This has no line number, so it stays the same while other code is edited."""
-        before = " ".join(self.module.code_for_node(self.original).split())
-        after = " ".join(self.module.code_for_node(self.replacement).split())
+        before = self._lines_of(self.original)
+        after = self._lines_of(self.replacement)
+        changes = [line for line in difflib.ndiff(before, after) if line.startswith(("-", "+"))]
         context = self.path.read_text().splitlines()[self.line - 1].strip()
-        return f"{self.function}: {context}\n    - {before}\n    + {after}"
+        return "\n    ".join([f"{self.function}: {context}", *changes])
+
+    def _lines_of(self, node: cst.CSTNode) -> list[str]:
+        return [line.strip() for line in self.module.code_for_node(node).splitlines()]
 
     def apply(self) -> None:
         """Give the loaded function its mutated code. Raise ``LookupError`` if it isn't loaded.

@@ -20,8 +20,8 @@ _DURATIONS = "mutations/durations"
 # A test is in an endless loop if it needs this many times its usual CPU time, plus some time for its fixtures.
 _HANG_FACTOR = 3
 _HANG_MARGIN_S = 5
-# A test that's named after the mutated module is about this many times as likely to fail as another one.
-_RELATED_WEIGHT = 30
+# Each clue that a test is about the mutated file, such as its folder's name, makes it worth this much more time.
+_CLUE_WEIGHT = 20
 
 
 class FinishedTest(NamedTuple):
@@ -94,12 +94,12 @@ class MutationRunner:
 
     def _cost(self, test: pytest.Item, source: Path) -> float:
         """Rank a test: quick ones come first, and so do the ones that are likely to be about ``source``."""
-        cost = self._durations_s[test.nodeid]
+        source_names = source.relative_to(test.config.rootpath).with_suffix("").parts
         test_file = test.nodeid.partition("::")[0]
-        for is_related in (source.stem in test_file, source.parent.name in test_file, test in self._killers[source]):
-            if is_related:
-                cost /= _RELATED_WEIGHT
-        return cost
+        clues = sum(name in test_file for name in source_names)
+        if test in self._killers[source]:
+            clues += 1
+        return self._durations_s[test.nodeid] / _CLUE_WEIGHT**clues
 
     def _run(self, tests: list[pytest.Item], mutation: Mutation | None = None) -> Generator[FinishedTest, None, None]:
         """Run the tests in a forked process. A test that hangs has failed, and is the last one."""

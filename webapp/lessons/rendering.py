@@ -16,9 +16,7 @@ def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Ele
     section = copy.deepcopy(lesson.prose.sections[step.id])
     for block in list(section.iter(*BLOCKS)):
         # The block's attributes stay.
-        translation = _translated(block, lesson, language)
-        block.text = translation.text
-        block[:] = list(translation)
+        _move_content(_translated(block, lesson, language), to=block)
     for mark in list(section.iter("q-client", "q-goal", "q-number", "q-run", "q-term")):
         _render_mark(mark, lesson, language)
     for figure in section.findall(".//figure[@data-figure]"):
@@ -170,10 +168,16 @@ def _render_task(item: Element) -> None:
 def _as_span(item: Element) -> Element:
     """Move the element's content into a new element."""
     inner = etree.Element("span")
-    inner.text = item.text
-    item.text = None
-    inner.extend([*item])
+    _move_content(item, to=inner)
     return inner
+
+
+def _move_content(element: Element, *, to: Element) -> None:
+    """Replace the text and the children of ``to`` with those of ``element``, which is empty afterward."""
+    leading_text = element.text
+    element.text = None
+    to.text = leading_text
+    to[:] = list(element)
 
 
 def plain_translation(block: Element, lesson: Lesson, language: Language) -> str:

@@ -173,10 +173,9 @@ class Sockets:
         eio_sid = server.manager.eio_sid_from_sid(sid, "/")
         socket = server.eio.sockets.get(eio_sid)
         post = partial(server._send_eio_packet, eio_sid)
-        connection = self._kind(sid, socket, post, language, address, self._shard())
-        if request.args.get("transport") == "websocket" and HAS_LEFT in request.environ:
-            connection.is_closed = request.environ[HAS_LEFT]
-        self.connections[sid] = connection
+        can_watch = request.args.get("transport") == "websocket" and HAS_LEFT in request.environ
+        is_closed = request.environ[HAS_LEFT] if can_watch else lambda: False
+        self.connections[sid] = self._kind(sid, socket, post, language, address, self._shard(), is_closed)
 
     def _shard(self) -> str:
         """Return the character by which a proxy has routed the connection: an ID's first one, or this worker's."""
