@@ -84,12 +84,14 @@ class LiveRegister:
 
     def begin(self, write: Operation) -> None:
         """Add a write that has begun."""
+        # Times that touch order nothing, so this write may explain a response that has just arrived.
+        # Ask first, because the zone test may take its violation back.
+        may_excuse_violation = write.start_us == self._judged_us and self.verdict.word == "violated"
         self._zones.begin(write)
         self._add(write)
         if write.compares or write.expires:
             self._needs_search = True
-        # Times that touch order nothing, so this write may explain a response that has just arrived.
-        if write.start_us == self._judged_us and self.verdict.word == "violated":
+        if may_excuse_violation:
             self._is_proven = None
             self._search_verdict = LINEARIZABLE
             self._judge(write.key)
