@@ -73,7 +73,7 @@ def test_with_typical_mistakes(learn: Callable[..., Learner], slug: str, screen:
         check_step(learner)
         if step is next(candidate for candidate in learner.steps if candidate.tasks):
             if learner.lesson.experiment.scenario.settings.failover_us:
-                # Heartbeats never let the page come to rest.
+                # With heartbeats, the page never stops moving.
                 learner.wait(0)
             settled(learner.page)
             check_accessible(learner.page)

@@ -75,7 +75,7 @@ function signOutButton() {
   return button(`${t("assignment.sign_out")}…`, ask, "link-button");
 }
 
-/** Who is working here, and which other devices say that they're the same student. @param {AssignmentSheet} sheet */
+/** Show the student's name, and the other devices that claim it. @param {AssignmentSheet} sheet */
 function identity({ name, is_unconfirmed, claimants }) {
   const requests = studentRequests(id);
   const claim = (/** @type {AssignmentSheet["claimants"][number]} */ other) => {

@@ -240,7 +240,7 @@ function versions() {
   if (!id || saved_ms.length < 2) return nothing;
   const choose = async (/** @type {{ target: HTMLSelectElement }} */ { target }) => {
     const chosen = Number(target.value);
-    // Looking at an earlier version doesn't lose what was typed.
+    // Looking at an earlier version doesn't lose the teacher's edits.
     edited ??= chapter;
     if (chosen < saved_ms.length) return startFrom(requests.ask(`chapters/${id}?version=${chosen}`));
     chapter = edited;
