@@ -159,7 +159,8 @@ def test_slow_jobs_are_stopped() -> None:
 
 @pytest.mark.slow
 def test_a_client_that_does_not_read_blocks_no_process() -> None:
-    pool = Pool(children=1, limits=JobLimits(4.0))
+    # With the usual low priority, other tests could keep a process from even starting within the limit.
+    pool = Pool(children=1, limits=JobLimits(4.0, niceness=0))
     try:
         stalled = pool.run(lambda: LONG)
         next(stalled)
