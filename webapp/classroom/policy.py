@@ -1,7 +1,7 @@
 """The site's policy: each class is a realm, and the table in ``permissions`` says who may do what in it."""
 
 from flask import url_for
-from msgspec import Struct, structs
+from msgspec import Struct
 
 from engine.model.commands import OperationCommand
 from engine.model.outcomes import Refused
@@ -13,7 +13,6 @@ from webapp.rooms.registry import Rooms
 from webapp.rooms.requests import Copy, Join, Peek, Resync, Seen, SendCommand, titled
 from webapp.rooms.sockets import Viewer
 from webapp.server.endpoints import Parts
-from webapp.server.limits.scheduling import visitor
 from webapp.server.policy import Handler
 from webapp.store.log_store import RoomRow
 
@@ -35,10 +34,6 @@ class ClassPolicy:
         self._check(access, viewer.room, event, request)
         if viewer.is_relayed:
             raise Refused("wrong_worker")
-        sender = visitor.get()
-        if sender and access.member is None:
-            # The teacher and the projector take turns with the students as a whole, and don't wait behind each of them.
-            visitor.set(structs.replace(sender, group=f"{sender.group} {access.role}"))
         return handle(viewer, request)
 
     def _check(self, access: Access, room: str | None, event: str, request: Struct) -> None:

@@ -68,6 +68,7 @@ class ClassSockets:
             self.access[viewer.sid] = access
             viewer.actor = access.actor
             viewer.realm = access.class_id
+            viewer.role = access.role
             viewer.holder = access.holder
             if relay is not None:
                 relay.receiver.enter(viewer, access)
@@ -97,6 +98,7 @@ class ClassSockets:
                 return
             viewer.actor = viewer.own_name
             viewer.realm = None
+            viewer.role = ""
             viewer.holder = ""
             if self.relay is not None:
                 self.relay.receiver.leave(viewer, access)

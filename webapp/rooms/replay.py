@@ -4,7 +4,7 @@ import base64
 import io
 import zlib
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from itertools import chain
 from typing import Any, NamedTuple
 
@@ -115,6 +115,27 @@ class _TimedLog(NamedTuple):
         return max(self.clock_us, self.entries[-1].at_us)
 
 
+class _Prefix(NamedTuple):
+    """The first entries of a log, and the run after them. The run is only ever forked."""
+
+    entries: list[Entry]
+    run: Run | None
+
+    def resume(
+        self, room: RoomRow, entries: list[Entry], yield_control: Callable[[], None], until_us: Us | None = None
+    ) -> Run:
+        """Replay the rest of a log that begins with this prefix."""
+        start = fork(self.run, yield_control) if self.run else None
+        return replay_stored(room, entries[len(self.entries) :], yield_control, until_us, start)
+
+
+_NO_PREFIX = _Prefix([], None)
+
+
+class _AlreadyReplayed(Exception):
+    """Another request has finished the prefix that this one is working on."""
+
+
 class CommonPrefix:
     """Replays logs with the same scenario and seed. If they begin alike, as copies of one room do, that part runs once.
 
@@ -124,34 +145,45 @@ class CommonPrefix:
 
     def __init__(self) -> None:
         self._previous = _TimedLog([], 0)
-        self._prefix: list[Entry] = []
-        self._prefix_run: Run | None = None
+        # Other replays may replace it whenever one yields.
+        self._prefix = _NO_PREFIX
 
     def replay(self, room: RoomRow, entries: list[Entry], yield_control: Callable[[], None]) -> Run:
         """Return the same as ``replay_stored``."""
         log = _TimedLog(entries, room.clock_us)
         previous = self._previous
         self._previous = log
+        with suppress(_AlreadyReplayed):
+            self._extend(room, log, previous, yield_control)
+        return self._prefix_of(log).resume(room, entries, yield_control)
 
-        # Other replays may replace these two while this one yields.
+    def _prefix_of(self, log: _TimedLog) -> _Prefix:
+        """Return the stored prefix if a log can continue from it, or else an empty one."""
         prefix = self._prefix
-        run = self._prefix_run
-        can_continue = run is not None and entries[: run.seq] == prefix and run.now_us <= log.next_us(run.seq)
-        if not can_continue:
-            prefix = []
-            run = None
+        run = prefix.run
+        if run is None or log.entries[: run.seq] != prefix.entries:
+            return _NO_PREFIX
+        return prefix if run.now_us <= log.next_us(run.seq) else _NO_PREFIX
 
-        common = _common_entries(entries, previous.entries)
-        if len(common) > len(prefix):
-            diverges_us = min(log.next_us(len(common)), previous.next_us(len(common)))
-            start = fork(run, yield_control) if run else None
-            run = replay_stored(room, common[len(prefix) :], yield_control, diverges_us, start)
-            prefix = common
-            self._prefix = prefix
-            self._prefix_run = run
+    def _extend(self, room: RoomRow, log: _TimedLog, previous: _TimedLog, yield_control: Callable[[], None]) -> None:
+        """Store the run up to where two logs differ, unless the prefix has that much. Raises _AlreadyReplayed."""
+        common = _common_entries(log.entries, previous.entries)
+        last_seen = self._prefix
+        prefix = self._prefix_of(log)
+        if len(prefix.entries) >= len(common):
+            return
 
-        start = fork(run, yield_control) if run else None
-        return replay_stored(room, entries[len(prefix) :], yield_control, run=start)
+        # Requests race instead of waiting for each other, because one that waited would keep its turn.
+        def yield_or_stop() -> None:
+            nonlocal last_seen
+            yield_control()
+            if self._prefix is not last_seen:
+                last_seen = self._prefix
+                if len(self._prefix_of(log).entries) >= len(common):
+                    raise _AlreadyReplayed
+
+        diverges_us = min(log.next_us(len(common)), previous.next_us(len(common)))
+        self._prefix = _Prefix(common, prefix.resume(room, common, yield_or_stop, diverges_us))
 
 
 def _common_entries(entries: list[Entry], others: list[Entry]) -> list[Entry]:

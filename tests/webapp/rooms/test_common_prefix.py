@@ -52,3 +52,29 @@ def test_later_copies_only_replay_their_own_entries() -> None:
 
         prefix.replay(*continued(demo, 1, rng), count)
     assert sum(slices) < 5 * slices[0]
+
+
+@pytest.mark.parametrize("shares_demo", [True, False])
+def test_a_replay_uses_the_prefix_that_another_has_finished_meanwhile(shares_demo: bool) -> None:
+    def log_of(values: list[str]) -> tuple[RoomRow, list[Entry]]:
+        writes = [msgspec.json.encode(Write("A", "x", value)).decode() for value in values]
+        entries = [Entry(seq, seq * 50 * MS, "t", write) for seq, write in enumerate(writes, start=1)]
+        return RoomRow("room", ENGINE_VERSION, "five-masters", 1), entries
+
+    demo = ["apple"] * 30
+    other_beginning = demo if shares_demo else ["pear"] * 30
+    prefix = CommonPrefix()
+    prefix.replay(*log_of([*demo, "first"]), never_yield)
+    slices = 0
+
+    def let_others_overtake() -> None:
+        nonlocal slices
+        slices += 1
+        if slices == 1:
+            prefix.replay(*log_of([*other_beginning, "second"]), never_yield)
+            prefix.replay(*log_of([*other_beginning, "third"]), never_yield)
+
+    overtaken = log_of([*demo, "overtaken"])
+    assert state(prefix.replay(*overtaken, let_others_overtake)) == state(replay(*overtaken))
+    # Each entry that it replays takes at least one slice.
+    assert (slices < len(demo)) == shares_demo

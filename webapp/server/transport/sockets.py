@@ -45,6 +45,7 @@ class Connection:
         shard: The character by which a proxy has routed the connection, or "" if there's no such routing.
         is_closed: Returns True if the client has closed its WebSocket. During a request, Engine.IO doesn't notice.
         realm: The realm that it has entered. Its long work takes turns with that of other realms at the same address.
+        role: Its role in that realm. Roles take turns, too, so a teacher doesn't wait behind each student.
         holder: Whose rate limit its events count for, if it has entered with an access token.
     """
 
@@ -56,6 +57,7 @@ class Connection:
     shard: str
     is_closed: Callable[[], bool] = lambda: False
     realm: str | None = None
+    role: str = ""
     holder: str = ""
 
     @property
@@ -234,7 +236,8 @@ class Sockets:
         if connection is None or event not in self.requests:
             raise Refused("unknown_event", events=", ".join(self.requests))
         parsed = parse(self.requests[event], args)
-        sender = Sender(network(connection.address), f"{connection.realm} {event}", connection.has_left)
+        group = f"{connection.realm} {connection.role} {event}"
+        sender = Sender(network(connection.address), group, connection.has_left)
         if event in self.replies:
             visitor.set(sender)
         else:
