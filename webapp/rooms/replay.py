@@ -116,7 +116,7 @@ class _TimedLog(NamedTuple):
 
 
 class _Prefix(NamedTuple):
-    """The first entries of a log, and the run after them. The run is only ever forked."""
+    """The first entries of a log, and the run after them. Only forks of that run continue."""
 
     entries: list[Entry]
     run: Run | None
@@ -145,7 +145,7 @@ class CommonPrefix:
 
     def __init__(self) -> None:
         self._previous = _TimedLog([], 0)
-        # Other replays may replace it whenever one yields.
+        # While one replay yields, another may replace this.
         self._prefix = _NO_PREFIX
 
     def replay(self, room: RoomRow, entries: list[Entry], yield_control: Callable[[], None]) -> Run:
@@ -173,7 +173,7 @@ class CommonPrefix:
         if len(prefix.entries) >= len(common):
             return
 
-        # Requests race instead of waiting for each other, because one that waited would keep its turn.
+        # There's no lock here, because a request that waited for it would block a place in the queue of long work.
         def yield_or_stop() -> None:
             nonlocal last_seen
             yield_control()

@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.server, pytest.mark.slow]
 
 STUDENTS = 20
 
-# The number of the request that everyone sends at once.
+# The number of the request that everyone sends.
 READ = 99
 
 
@@ -41,7 +41,7 @@ def test_a_teachers_command_does_not_wait_behind_those_of_all_students(tmp_path:
             assert connection.ask("join", {"room": stage})["accepted"]
             client_by_connection[connection] = client
 
-        # This way, the server finds all requests at once, with the teacher's as the last.
+        # This way, the server gets all requests together, and the teacher's comes last.
         process = psutil.Process(server.pid)
         process.suspend()
         try:

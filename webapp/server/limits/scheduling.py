@@ -151,7 +151,7 @@ class FairQueue:
         def job_count(groups: OrderedDict[str, deque[Turn]]) -> int:
             return sum(map(len, groups.values()))
 
-        # Reversed, so that a tie goes against the newest.
+        # Reversed, because max returns the first of equal items.
         groups_of_busiest = max(reversed(self._waiting.values()), key=job_count)
         largest_group = max(reversed(groups_of_busiest.values()), key=len)
         turn = largest_group[-1]

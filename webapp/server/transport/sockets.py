@@ -46,7 +46,7 @@ class Connection:
         is_closed: Returns True if the client has closed its WebSocket. During a request, Engine.IO doesn't notice.
         realm: The realm that it has entered. Its long work takes turns with that of other realms at the same address.
         role: Its role in that realm. Roles take turns, too, so a teacher doesn't wait behind each student.
-        holder: Whose rate limit its events count for, if it has entered with an access token.
+        holder: The owner of its access token, if it has one. Its events count toward that person's rate limit.
     """
 
     sid: str

@@ -1,4 +1,4 @@
-"""A write that begins at the very moment of a violation can take it back. The live check must then go on as before."""
+"""A write that begins at the very moment of a violation can take it back. The live check must then continue."""
 
 import random
 
