@@ -14,7 +14,7 @@ from typing import Any
 from msgspec import Struct
 from playwright.sync_api import CDPSession, Page, sync_playwright
 
-from tests.support.browser.pages import live
+from tests.support.browser.pages import DESKTOP, live
 from tests.support.browser.waiting import poll_without_eval
 from tests.support.server import Server
 from tools.chromium import launch
@@ -60,7 +60,7 @@ def main() -> None:
 
         @contextmanager
         def opened(address: str) -> Iterator[tuple[Page, CDPSession]]:
-            context = browser.new_context(viewport={"width": 1280, "height": 800})
+            context = browser.new_context(viewport=DESKTOP)
             page = context.new_page()
             yield page, context.new_cdp_session(page)
             context.close()

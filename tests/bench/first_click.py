@@ -77,7 +77,7 @@ class SlowNetwork:
 
 def visit(browser: Browser, network: SlowNetwork, url: str, watch: str) -> dict[str, float]:
     """Return the times of the first picture, the click, and its effect in ms, and the requests and kB loaded."""
-    with browser.new_context(viewport={"width": 390, "height": 844}) as context:
+    with browser.new_context(viewport={"width": 390, "height": 664}) as context:
         page, requests, before = context.new_page(), [], network.received
         page.on("request", lambda request: requests.append(request.url))
         page.add_init_script(watch)

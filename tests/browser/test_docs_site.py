@@ -45,7 +45,7 @@ def test_the_first_result_answers_a_question_in_the_readers_words(server: Server
         expect(page.get_by_role("option").first).to_have_accessible_name(re.compile(f"^{title}"))
 
 
-@pytest.mark.parametrize(("width", "scheme"), [(1280, "light"), (375, "dark")])
+@pytest.mark.parametrize(("width", "scheme"), [(1366, "light"), (390, "dark")])
 def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
     for path in ("", "start/python/", "guides/class/", "reference/settings/"):
@@ -55,7 +55,7 @@ def test_the_pages_fit_and_are_accessible(server: Server, open_page: Open, width
         check_accessible(page)
 
 
-@pytest.mark.parametrize(("width", "scheme"), [(1280, "light"), (375, "dark")])
+@pytest.mark.parametrize(("width", "scheme"), [(1366, "light"), (390, "dark")])
 def test_the_open_search_is_accessible(server: Server, open_page: Open, width: int, scheme: str) -> None:
     page = open_page("about:blank", {"width": width, "height": 800}, scheme, ready=bool)
     page.goto(f"{server.address}docs/", wait_until="networkidle")

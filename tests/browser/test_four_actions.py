@@ -10,13 +10,12 @@ from playwright.sync_api import Page, expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.firefox import firefox
-from tests.support.browser.pages import DESKTOP, Open, reveal
+from tests.support.browser.pages import DESKTOP, PHONE, Open, reveal
 from tests.support.jobs import wait_until
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
 
-PHONE = {"width": 390, "height": 844}
 SCREENS = pytest.mark.parametrize(
     "viewport", [pytest.param(DESKTOP, marks=pytest.mark.long), PHONE], ids=["desktop", "phone"]
 )

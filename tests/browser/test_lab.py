@@ -14,7 +14,7 @@ from playwright.sync_api import Locator, Page, expect
 from engine.lab.runtime.modules import MODULES
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.lab import exercise_file, fragment
-from tests.support.browser.pages import PHONE, Open, address_of, in_scheme, watch
+from tests.support.browser.pages import DESKTOP, PHONE, Open, address_of, in_scheme, watch
 from tests.support.jobs import wait_until
 from tests.support.server import Server
 from webapp.i18n.catalog import sentence
@@ -63,7 +63,7 @@ def shared_link(page: Page) -> str:
 def test_the_page_fits_is_accessible_and_keeps_the_code(server: Server, open_page: Open) -> None:
     page = open_page(f"{server.address}lab", ready=has_editor)
     expect(page.get_by_role("heading", level=1)).to_have_text(FIRST.title)
-    assert page.evaluate("[document.documentElement.scrollWidth, document.documentElement.scrollHeight]") == [1280, 800]
+    assert page.locator("html").evaluate("root => ({ width: root.scrollWidth, height: root.scrollHeight })") == DESKTOP
     expect(page.locator(".cm-line").get_by_text("pass", exact=True)).to_be_in_viewport()
     check_accessible(page)
     type_code(page, "mine = 1")

@@ -11,7 +11,7 @@ from playwright.sync_api import Page, expect
 from tests.support import pseudo
 from tests.support.browser import runs
 from tests.support.browser.learner import painted, ready
-from tests.support.browser.pages import DESKTOP, Open, reveal
+from tests.support.browser.pages import DESKTOP, PHONE, Open, reveal
 from tests.support.browser.pictures import TROUBLED, compare, row, select, view
 from tests.support.browser.pseudo import assert_fits
 from tests.support.server import Server
@@ -19,7 +19,6 @@ from webapp.lessons.lesson import built_in
 
 pytestmark = pytest.mark.browser
 
-PHONE = {"width": 390, "height": 844}
 
 # A run with many active faults and a message in flight.
 RUN = [*TROUBLED, (60.0, runs.Read("A", "x"))]
@@ -147,7 +146,7 @@ def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, v
 def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open, path: str) -> None:
     page = open_page(in_language(abroad.address + path), ready=lambda page: page.click("#more > summary"))
     # 961 px is the least that has the wide header.
-    for width, height in ((1280, 54), (961, 54), (390, 48), (360, 48)):
+    for width, height in ((1366, 54), (961, 54), (390, 48), (360, 48)):
         page.set_viewport_size({"width": width, "height": 800})
         expect(page.locator("header")).to_have_css("height", f"{height}px")
         expect(page.locator("#more .pop-body")).to_be_in_viewport(ratio=1)

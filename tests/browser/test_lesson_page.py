@@ -5,12 +5,10 @@ from playwright.sync_api import expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.learner import ready
-from tests.support.browser.pages import Open
+from tests.support.browser.pages import DESKTOP, PHONE, Open
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
-
-PHONE = {"width": 390, "height": 844}
 
 
 def test_a_lesson_on_a_phone(open_page: Open, server: Server) -> None:
@@ -43,7 +41,7 @@ def test_a_phone_shows_one_of_two_large_clusters_below_their_caption(open_page: 
     expect(stages.first).to_be_hidden()
     assert stages.last.bounding_box()["width"] == PHONE["width"]
     check_accessible(page)
-    page.set_viewport_size({"width": 1280, "height": 800})
+    page.set_viewport_size(DESKTOP)
     expect(stages.first).to_be_visible()
     expect(stages.last).to_be_visible()
     spare = page.evaluate("""() => {

@@ -13,13 +13,13 @@ from playwright.sync_api import Browser, BrowserContext, expect
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.gestures import Keys, Mouse
 from tests.support.browser.learner import Learner
-from tests.support.browser.pages import DESKTOP, in_scheme, settled
+from tests.support.browser.pages import DESKTOP, PHONE, in_scheme, settled
 from tests.support.server import Server
 from webapp.lessons.lesson import built_in
 
 pytestmark = pytest.mark.browser
 
-SCREENS = {"desktop": DESKTOP, "phone": {"width": 390, "height": 844}}
+SCREENS = {"desktop": DESKTOP, "phone": PHONE}
 
 
 def lessons(*sample: str) -> pytest.MarkDecorator:

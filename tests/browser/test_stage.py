@@ -40,7 +40,7 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 FLAWS = (ROOT / "tests" / "support" / "browser" / "stage_geometry.js").read_text().replace("export ", "")
-SCREENS = [(1280, 800), (820, 1180), (390, 844)]
+SCREENS = [(1366, 650), (820, 1100), (390, 664)]
 SETTINGS = {
     "client": Configure(versions="counter"),
     "coordinator": Configure(strategy="coordinator", versions="vector"),
@@ -188,7 +188,7 @@ def places(*sizes: int, racks: int = 1, clients: str = "AB") -> dict[str, Any]:
 
 def test_nine_nodes_in_three_data_centers_are_readable_on_a_phone(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=168, scenario="three-datacenters"))
-    resize(page, 390, 844)
+    resize(page, 390, 664)
     expect(page.locator("#stage .datacenter .name")).to_have_text(["Virginia", "Frankfurt", "Tokyo"])
     for name in (f"n{i + 1}" for i in range(9)):
         expect(node(page, name)).to_have_text(re.compile(rf"{name}\s+plum\s+v2\s+\w+"))
@@ -196,7 +196,7 @@ def test_nine_nodes_in_three_data_centers_are_readable_on_a_phone(server: Server
         assert switch is not None and switch["width"] >= 36 and switch["height"] >= 24
     page.locator("[data-datacenter=Tokyo]").click()
     expect(page.locator("#stage .datacenter.cut-off .name")).to_have_text(["Tokyo"])
-    check_geometry(page, {"3 + 3 + 3": places(3, 3, 3, racks=3)}, [(390, 844)])
+    check_geometry(page, {"3 + 3 + 3": places(3, 3, 3, racks=3)}, [(390, 664)])
 
 
 def test_a_phone_shows_ordinary_values_and_names_in_full(server: Server, open_page: Open) -> None:
@@ -209,7 +209,7 @@ def test_a_phone_shows_ordinary_values_and_names_in_full(server: Server, open_pa
         (301, Write("B", "x", "mandarin")),
     ]
     page = open_page(link(server, *((0, AddNode()),) * 4, *commands, until_ms=600))
-    resize(page, 390, 844)
+    resize(page, 390, 664)
     expect(page.locator("#stage .datacenter .name")).to_have_text(names)
     expect(page.locator("#stage .node .word")).to_have_text([*["mandarin"] * 4, "mango", *["mandarin"] * 4])
     too_small = """texts => texts
@@ -234,7 +234,7 @@ def test_nothing_overlaps_with_data_centers(server: Server, open_page: Open) -> 
 def test_fifty_nodes_fit(server: Server, open_page: Open) -> None:
     page = open_page(link(server, until_ms=1))
     runs = {f"{n} nodes, {c} clients": run_of(n, c) for n, c in ((16, 2), (50, 26))}
-    check_geometry(page, runs, [(1280, 800), (320, 640)])
+    check_geometry(page, runs, [(1366, 650), (320, 640)])
     assert page.evaluate("document.documentElement.scrollWidth") <= 320
 
 

@@ -174,7 +174,7 @@ class ClassPage {
         : html`<div><small>${t("door.code")}</small><code id="join-code">${code}</code></div>${copyLinkButton(code)}`;
     return html`<section class="card door">${joining}
       <div><small>${t("door.title")}: ${t(`door.about.${door}`)}</small>${doorChoice(door, (command) => this.send(command))}</div>
-      ${waiting.length ? button(t("door.waiting", {}, waiting.length), () => this.dialogs.waiting(), "attention") : nothing}
+      ${waiting.length ? button(t("door.waiting", {}, waiting.length), () => this.dialogs.waiting(), "tinted") : nothing}
     </section>`;
   }
 
@@ -207,7 +207,7 @@ class ClassPage {
       return button(t("assignment.assign"), () => this.send({ type: "assign", chapter: id, due_ms: inWeek() }));
     const isOver = due_ms < this.summary.now_ms;
     const label = `${t(isOver ? "assignment.was_due" : "assignment.due", { at: day(due_ms) })}…`;
-    return button(label, () => this.dialogs.assignment(chapter), isOver ? "" : "attention");
+    return button(label, () => this.dialogs.assignment(chapter), isOver ? "" : "tinted");
   }
 
   /** @param {ChapterSummary} chapter */

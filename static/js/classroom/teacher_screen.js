@@ -250,7 +250,7 @@ export class TeacherScreen {
       <div class="seats" ?data-many=${all > LARGE_SEATS_MAX}>${seated.map(seat)}</div>
       ${mode === "together" ? html`<p class="names">${clients.join(", ")}</p>` : nothing}
       <ul class="people" aria-live="polite">${hands.map(hand)}
-        ${waiting.length ? html`<li>${button(t("door.waiting", {}, waiting.length), toDoor, "attention")}</li>` : nothing}</ul>
+        ${waiting.length ? html`<li>${button(t("door.waiting", {}, waiting.length), toDoor, "tinted")}</li>` : nothing}</ul>
       ${isBeforeStart(view) ? html`<p class="names">${seated.map(({ name }) => name).join(", ")}</p>${loopbackWarning()}` : this.trying(view)}
     </section>`;
   }

@@ -19,7 +19,7 @@ RUN = """async ([within, rules]) => {
 
 
 # A wide window, a phone in dark mode, and the narrowest screen.
-SIZES = [(1280, "light"), (375, "dark"), (320, "light")]
+SIZES = [(1366, "light"), (390, "dark"), (320, "light")]
 
 
 def check_fits(page: Page, width: int) -> None:

@@ -7,9 +7,10 @@ from playwright.sync_api import ConsoleMessage, Locator, Page, expect
 from tests.support import ROOT
 from tests.support.browser.strain import strain
 
-DESKTOP = {"width": 1280, "height": 800}
-TABLET = {"width": 820, "height": 1180}
-PHONE = {"width": 375, "height": 812}
+# What's left of common screens below a browser's toolbars.
+DESKTOP = {"width": 1366, "height": 650}
+TABLET = {"width": 820, "height": 1100}
+PHONE = {"width": 390, "height": 664}
 
 Open = Callable[..., Page]
 
