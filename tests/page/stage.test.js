@@ -1,7 +1,8 @@
 /** The stage: where everything fits, what each mark says, and how to select it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { layOut, overlaps, scaleOf } from "../../static/js/draw/geometry.js";
+import { overlaps } from "../../static/js/draw/geometry.js";
+import { layOut, scaleOf } from "../../static/js/draw/layout.js";
 import { Palette } from "../../static/js/model/values.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 

@@ -5,7 +5,8 @@
  * The verdict is a pill with the outcome, such as OK. Wordings are alternative texts: the first one that fits is drawn.
  *
  * @import { ClientCard, Operation, Reply } from "../model/picture_types.js"
- * @import { Box, Layout, Place } from "./geometry.js"
+ * @import { Box } from "./geometry.js"
+ * @import { Layout, Place } from "./layout.js"
  * @import { Drawing, Mark } from "./stage_types.js"
  *
  * @typedef {Record<"letter" | "name" | "verb" | "skew" | "blank" | "verdict" | "reason", string> & { mark?: string, key?: string }} Words
@@ -16,7 +17,7 @@ import { capitalized, clientName, listed, sampleText, t, textOr, withPeriod } fr
 import { outcomeName } from "../model/descriptions.js";
 import { reads } from "../model/operations.js";
 import { valuesText, wordOf } from "../model/values.js";
-import { center, socketStep, socketX } from "./geometry.js";
+import { center } from "./geometry.js";
 import {
   around,
   chipWidth,
@@ -31,6 +32,7 @@ import {
   valueBox,
   widthOf,
 } from "./labels.js";
+import { socketStep, socketX } from "./layout.js";
 import { skewText } from "./nodes.js";
 import { classes } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
@@ -40,14 +42,9 @@ const SIZES = {
   wide: { padding: 16, titleY: 35, resultY: 73, title: 15, result: 27, height: 42 },
   narrow: { padding: 8, titleY: 27, resultY: 60, title: 13.5, result: 22, height: 34 },
 };
-/** The same for a coordinator's card, and a client's below it. A wide one has everything on one line. */
-const LOW_SIZES = {
-  wide: { padding: 16, titleY: 39, resultY: 39, title: 15, result: 20, height: 31 },
-  narrow: { padding: 8, titleY: 24, resultY: 50, title: 13.5, result: 17, height: 25 },
-};
 
 /** @param {Layout} layout */
-const sizesOf = ({ tier, card }) => (tier ? LOW_SIZES : SIZES)[card === "wide" ? card : "narrow"];
+const sizesOf = ({ card }) => SIZES[card === "wide" ? card : "narrow"];
 /** @type {Record<string, string>} */
 export const VERDICT_ICONS = {
   ok: ICONS.ok,
@@ -118,7 +115,7 @@ function drawClient(client, words, drawing) {
   // In a workload, sockets would only flicker.
   const socketOperation = picture.isRushing ? null : operation;
   const drawSockets = () =>
-    layout.tier ? onlySocket(socketOperation, place, layout) : sockets(socketOperation?.received, place, drawing);
+    layout.footHeight ? onlySocket(socketOperation, place, layout) : sockets(socketOperation?.received, place, drawing);
   // The sockets are outside the button, because its name has to include all of its text.
   return svg`<g class=${classes("client", { selected: isSelected, rushing: picture.isRushing })} data-client=${id}
     data-outcome=${operation?.outcome ?? "none"} role=${isPicture ? nothing : "button"}
@@ -271,9 +268,7 @@ export function head(words, values, look, place, layout, hasWhy = false) {
   const resultY = place.y + sizes.resultY;
   const whyLeft = hasWhy ? right - whySize().width - 4 : right;
 
-  // Below a coordinator, a narrow card needs its first line for the title.
-  const fitsAfterResult = !hasWhy && (!values.length || words.verdict.length < LONG_VERDICT);
-  const isAfterResult = isWide || (layout.tier !== null && fitsAfterResult);
+  const isAfterResult = isWide;
   const verdict = verdictPill(words.verdict, { ...look, isAfterResult, lineWidth: right - left }, place, layout);
   const verdictRight = isOneLine ? whyLeft : right;
   const verdictLeft = words.verdict ? verdictRight - verdict.width - 4 : verdictRight;
@@ -435,12 +430,18 @@ function socketName(nodes, width) {
 }
 
 /** Draw the socket of the one node that a client has asked. @param {Operation | null} operation @param {Place} place @param {Layout} layout */
-function onlySocket(operation, place, { socketHeight }) {
+function onlySocket(operation, place, layout) {
   const [reply] = operation?.received ?? [];
   const node = reply?.node ?? operation?.state.via;
-  const box = around({ x: center(place).x, y: place.y }, Math.min(62, place.width * 0.6), socketHeight);
+  const index = layout.places.get(node ?? "")?.index;
+  if (!node || index === undefined) return nothing;
+  const box = around(
+    { x: socketX(layout, place, index), y: place.y },
+    Math.min(50, place.width * 0.6),
+    layout.socketHeight,
+  );
   // It names the node, because the value is right below it.
-  return node ? socket(node, reply && { ...reply, kind: "ack", count: 1 }, box) : nothing;
+  return socket(node, reply && { ...reply, kind: "ack", count: 1 }, box);
 }
 
 /** @param {string} id the node's @param {Reply | undefined} reply @param {Box} box */

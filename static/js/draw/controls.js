@@ -3,7 +3,8 @@
  * its card. They're HTML above the drawing, so they work like any other button, and aren't part of an exported picture.
  *
  * @import { ClientCard, NodeCard } from "../model/picture_types.js"
- * @import { Box, Layout, Place } from "./geometry.js"
+ * @import { Box } from "./geometry.js"
+ * @import { Layout, Place } from "./layout.js"
  * @import { Action, Drawing, Handlers } from "./stage_types.js"
  */
 import { guard, html, nothing, repeat } from "lit";

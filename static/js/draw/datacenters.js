@@ -5,14 +5,17 @@
  * The stage loads this when it first meets such a cluster.
  *
  * @import { DatacenterView, Picture } from "../model/picture_types.js"
- * @import { Box, Layout, Place, Plan } from "./geometry.js"
+ * @import { Box } from "./geometry.js"
+ * @import { Layout, Place, Plan } from "./layout.js"
  * @import { Drawing, Mark } from "./stage_types.js"
  */
 import { nothing, svg } from "lit";
 import { clientName, sampleText, t } from "../lib/words.js";
 import { levelsOf } from "../model/levels.js";
-import { along, clamp, lane, layOut, roundedBottom, roundedTop, sum } from "./geometry.js";
+import { clamp, roundedBottom, roundedTop, sum } from "./geometry.js";
 import { ICONS, label, pill, rect } from "./labels.js";
+import { layOut } from "./layout.js";
+import { along, lane } from "./routes.js";
 import { classes } from "./svg.js";
 
 /** The height of the labels. A finger needs as much. */
@@ -29,9 +32,9 @@ const TABLE = { widthMin: 120, widthMax: 330, height: 146 };
 
 /**
  * @param {number} width @param {number} height @param {Picture} picture
- * @param {number} actionCount how many buttons a card has at most @param {Plan["tier"]} tier @returns {Layout}
+ * @param {number} actionCount how many buttons a card has at most @param {Plan["foot"]} foot @returns {Layout}
  */
-export function layOutDatacenters(width, height, { nodes, clients, datacenters }, actionCount, tier) {
+export function layOutDatacenters(width, height, { nodes, clients, datacenters }, actionCount, foot) {
   const spacing = spacingFor(width, nodes.length);
   const { nodeGap, margin, padding, columnGap } = spacing;
   const { columns, nodeLefts, pitch } = layOutColumns(width, { nodes, datacenters }, spacing);
@@ -45,7 +48,7 @@ export function layOutDatacenters(width, height, { nodes, clients, datacenters }
     // Longer values run upward in slim nodes.
     nodeShare: pitch < 60 && height > 480 ? 0.52 : undefined,
     card: { width: Math.max(CARD, width / 3.5, roomPerClient) - 2 * padding, gap: cardGap },
-    tier,
+    foot,
   });
 
   // That layout has centered everything. Move the nodes and cards to their columns.

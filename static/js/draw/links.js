@@ -2,17 +2,17 @@
  * Lines that don't move: the idle network, links with faults, the links of the selected node or client, and the trails
  * of an operation's messages.
  *
- * @import { Ends } from "../model/picture_types.js"
  * @import { LinkState } from "../wire.js"
- * @import { Box, Point, Route } from "./geometry.js"
+ * @import { Box, Point } from "./geometry.js"
+ * @import { Route } from "./routes.js"
  * @import { Drawing, Mark } from "./stage_types.js"
  */
 import { guard, nothing, repeat, svg } from "lit";
 import { t, withClientNames } from "../lib/words.js";
-import { coordinatorEnd } from "../model/coordinators.js";
 import { endsOf } from "../model/scene.js";
-import { arrowhead, clamp, cutAt, overlaps, pathOf, pointAt, routeOf, routeOfCoordinator } from "./geometry.js";
+import { clamp, overlaps } from "./geometry.js";
 import { around, ICONS, icon, pill } from "./labels.js";
+import { arrowhead, cutAt, pathOf, pointAt, routeOf } from "./routes.js";
 import { classes } from "./svg.js";
 import { colorOf } from "./values.js";
 
@@ -24,14 +24,14 @@ const APART = 8;
 const TAG = { size: 11, weight: 600, height: 17 };
 
 /** Draw faint lines for the whole network, if nothing else needs the room. @type {Mark} */
-export function drawIdleLinks({ picture: { nodes, clients, areas, sides, trails, datacenters, hasNoArcs }, layout }) {
-  const isQuiet = !layout.tier && !datacenters.length && !areas.length && !sides.length && !trails.length;
+export function drawIdleLinks(drawing) {
+  const { picture, layout } = drawing;
+  const { nodes, clients, coordinators, areas, sides, trails, datacenters, hasNoArcs } = picture;
+  const isQuiet = !coordinators && !datacenters.length && !areas.length && !sides.length && !trails.length;
   return guard([layout, isQuiet], () => {
     const wiresFrom = (/** @type {{ id: string }[]} */ sources) =>
       sources
-        .flatMap((source) =>
-          nodes.filter(({ id }) => id !== source.id).flatMap(({ id }) => routeOf(layout, source.id, id) ?? []),
-        )
+        .flatMap((source) => nodes.flatMap(({ id }) => routeOf(drawing, source.id, id) ?? []))
         // Two nodes need only one arc.
         .filter(({ band, from, to }) => band === "lane" || from.x < to.x)
         .map((route) => pathOf(route))
@@ -71,7 +71,7 @@ export function drawLinks(drawing) {
   /** @param {[string, LinkState | null]} link */
   const draw = ([id, state]) => {
     const [source, target] = endsOf(id);
-    const route = routeOf(layout, source, target, links.has(`${target}>${source}`) ? APART / 2 : 0);
+    const route = routeOf(drawing, source, target, links.has(`${target}>${source}`) ? APART / 2 : 0);
     if (!route) return nothing;
 
     const isSelected = selection.is("link", id);
@@ -85,7 +85,12 @@ export function drawLinks(drawing) {
       ${state ? svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>` : nothing}
       ${state ? faultTag(state, route, drawing, tagBoxes) : nothing}</g>`;
   };
-  const signature = JSON.stringify([[...links], selection.thing, picture.sides]);
+  const signature = JSON.stringify([
+    [...links],
+    selection.thing,
+    picture.sides,
+    picture.coordinators?.map(({ node }) => node),
+  ]);
   return guard([layout, signature], () => repeat(links, ([id]) => id, draw));
 }
 
@@ -101,16 +106,7 @@ function conditionOf(state) {
  * @param {Box[]} tagBoxes the labels so far. This one is added
  */
 function faultTag(state, route, { picture, layout }, tagBoxes) {
-  let part = 0.5;
-  if (route.curves.length > 1) {
-    // A path that passes the coordinators only has room next to its node.
-    const halfCurve = 0.5 / route.curves.length;
-    const endsAtNode = route.from.y > route.to.y;
-    part = endsAtNode ? 1 - halfCurve : halfCurve;
-  } else if (state.cut) {
-    part = cutAt(layout, picture.sides, route);
-  }
-
+  const part = state.cut ? cutAt(layout, picture.sides, route) : 0.5;
   const tag = pill("", faults(state), TAG);
   const { x, y } = pointAt(route, part);
   const at = { x: clamp(x, tag.width / 2, layout.width - tag.width / 2), y };
@@ -129,21 +125,6 @@ function faults({ cut, loss, duplicate, reorder }) {
   if (duplicate) labels.push(t("stage.link.duplicate", { percent: percent(duplicate) }));
   if (reorder) labels.push(t(reorder === 1 ? "stage.link.slow" : "stage.link.reorder", { percent: percent(reorder) }));
   return labels.join(", ");
-}
-
-/**
- * Return the path of a message; null: one of its ends is gone.
- * @param {Drawing} drawing @param {Ends} message @param {ReturnType<typeof coordinatorEnd>} [end]
- */
-export function routeOfMessage(
-  { picture, timeline, layout },
-  message,
-  end = coordinatorEnd(picture, timeline, message),
-) {
-  const { source, target } = message;
-  return end
-    ? routeOfCoordinator(layout, end.index, end.isSource ? target : source, end.isSource)
-    : routeOf(layout, source, target);
 }
 
 /**
@@ -166,7 +147,7 @@ export function drawTrails(drawing) {
   // With many nodes, the areas say enough.
   if (picture.areas.length && picture.nodes.length > IDLE.nodes) return nothing;
   return picture.trails.map((trail) => {
-    const route = routeOfMessage(drawing, trail);
+    const route = routeOf(drawing, trail.source, trail.target);
     if (!route) return nothing;
     const isLost = trail.lostAt !== null;
     // At 1, the path would go on to its target.

@@ -9,7 +9,9 @@
  * @import { Flight, EntityVersion } from "../model/timeline.js"
  * @import { Value } from "../model/values.js"
  * @import { MessageState } from "../wire.js"
- * @import { Box, Layout, Point, Route } from "./geometry.js"
+ * @import { Box, Point } from "./geometry.js"
+ * @import { Layout } from "./layout.js"
+ * @import { Route } from "./routes.js"
  * @import { Drawing } from "./stage_types.js"
  *
  * @typedef {object} Dot a message in flight
@@ -48,14 +50,14 @@
 import { nothing, svg } from "lit";
 import { show } from "../lib/templates.js";
 import { t, textOr } from "../lib/words.js";
-import { coordinatorEnd } from "../model/coordinators.js";
 import { contentsOf } from "../model/message_contents.js";
 import { lastProgress, progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
-import { arrowhead, center, clamp, distance, overlaps, pathOf, pointAt, pointsAlong, xy } from "./geometry.js";
+import { center, clamp, distance, overlaps, xy } from "./geometry.js";
 import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
-import { lostMark, reachOf, routeOfMessage } from "./links.js";
+import { lostMark, reachOf } from "./links.js";
+import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
 import { classes, mark, set } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
 
@@ -135,10 +137,9 @@ export class Messages {
 
   /** Return a message's route and how far it can get; null: one of its ends is gone. @param {Drawing} drawing @param {MessageState} state */
   routeFor(drawing, state) {
-    const end = drawing.layout.tier && coordinatorEnd(drawing.picture, drawing.timeline, state);
-    const link = `${state.source}>${state.target}${end ? ` ${end.index} ${end.isSource}` : ""}`;
+    const link = `${state.source}>${state.target}`;
     if (!this.routes.has(link)) {
-      const route = routeOfMessage(drawing, state, end);
+      const route = routeOf(drawing, state.source, state.target);
       this.routes.set(link, route && { route, reach: reachOf(drawing, state, route) });
     }
     return this.routes.get(link) ?? null;
@@ -388,7 +389,7 @@ export class Messages {
 
   /** Return the link whose path is nearest to a point. @param {Point} point @param {number} reach */
   linkNear(point, reach) {
-    const withPaths = [...this.dots.values()].filter(({ state, view }) => view?.path && state.source !== state.target);
+    const withPaths = [...this.dots.values()].filter(({ view }) => view?.path);
     const distanceToPath = (/** @type {Dot} */ { route }) =>
       Math.min(...pointsAlong(route, 128).map((onPath) => distance(point, onPath)));
     const dot = nearest(withPaths, distanceToPath, reach);
@@ -421,7 +422,7 @@ function labelOf(dot, view, layout) {
 }
 
 /**
- * Turn beads into words if these cover no other message or card. Earlier placements go first. A minor bead is hidden
+ * Turn beads into words if these cover no other message. Earlier placements go first. A minor bead is hidden
  * if another message's words cover it.
  * @param {Placement[]} placements @param {Layout} layout @param {boolean} isMoving
  */
@@ -429,12 +430,6 @@ function showWordsThatFit(placements, layout, isMoving) {
   const labels = placements.flatMap(({ label }) => label ?? []);
   lean(labels, layout.width);
   const { bead } = SIZES[layout.detail];
-  const overhang = layout.socketHeight / 2;
-  const cards = (layout.tier?.cards ?? []).map((card) => ({
-    ...card,
-    y: card.y - overhang,
-    height: card.height + overhang,
-  }));
 
   // The boxes of the messages whose look is decided.
   const obstacles = placements.filter(({ look }) => look === "stopped").map(({ box }) => box);
@@ -443,7 +438,7 @@ function showWordsThatFit(placements, layout, isMoving) {
     if (!label) continue;
     // Words need more room to appear than to stay, so that they don't flicker.
     const room = isMoving && view.signature.startsWith("bead") ? grown(label, 1) : label;
-    const isFree = !obstacles.some((box) => overlaps(room, box)) && !cards.some((card) => overlaps(label, card));
+    const isFree = !obstacles.some((box) => overlaps(room, box));
     if (isFree) {
       placement.look = "words";
       placement.box = label;
@@ -455,25 +450,12 @@ function showWordsThatFit(placements, layout, isMoving) {
 }
 
 /** Return everything besides the layout that decides a message's path. @param {Drawing} drawing */
-function routingOf({ cut, picture }) {
-  return [
-    ...cut,
-    picture.isRushing,
-    ...(picture.coordinators ?? []).map(({ node }) => !picture.isRushing && node),
-  ].join();
-}
+const routingOf = ({ cut, picture }) => [...cut, ...(picture.coordinators ?? []).map(({ node }) => node)].join();
 
 /** Return the heights between which a message's label has to stay. @param {Dot} dot @param {Layout} layout */
-function roomOf({ route, at }, { ceiling, top, bottom, tier, cards, socketHeight }) {
+function roomOf({ route }, { ceiling, top, bottom, cards, socketHeight }) {
   if (route.band === "arcs") return { top: ceiling, bottom: top };
-  const clientsTop = Number(cards[0]?.y);
-  if (!tier) return { top: bottom, bottom: clientsTop - socketHeight / 2 };
-
-  const tierBottom = tier.y + tier.height;
-  if (at.y <= tier.y - socketHeight) return { top: bottom, bottom: tier.y - socketHeight / 2 };
-  if (at.y >= tierBottom + socketHeight / 3) return { top: tierBottom, bottom: clientsTop - socketHeight / 2 };
-  // It's passing between the coordinators' cards.
-  return { top: bottom, bottom: clientsTop };
+  return { top: bottom, bottom: Number(cards[0]?.y) - socketHeight / 2 };
 }
 
 /**

@@ -3,7 +3,8 @@
  * path can cross it.
  *
  * @import { NodeCard, Picture } from "../model/picture_types.js"
- * @import { Box, Layout, Place } from "./geometry.js"
+ * @import { Box } from "./geometry.js"
+ * @import { Layout, Place } from "./layout.js"
  * @import { Drawing, Mark } from "./stage_types.js"
  *
  * @typedef {{ name: string, wordings: string[], path?: string }} Tag a small label; name: its CSS class; wordings: the

@@ -8,8 +8,9 @@
  */
 import { nothing, svg } from "lit";
 import { t } from "../lib/words.js";
-import { cutsOf, pointsAlong, xy } from "./geometry.js";
+import { xy } from "./geometry.js";
 import { label } from "./labels.js";
+import { cutsOf, pointsAlong } from "./routes.js";
 
 /** The length of one stroke of the line. */
 const TOOTH = 8;

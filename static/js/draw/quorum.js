@@ -3,15 +3,17 @@
  * their own, so an area never covers a node that isn't in it.
  *
  * @import { Area } from "../model/picture_types.js"
- * @import { Layout, Place } from "./geometry.js"
+ * @import { Layout, Place } from "./layout.js"
  * @import { Mark } from "./stage_types.js"
  */
 import { nothing, svg } from "lit";
 import { clientName, t } from "../lib/words.js";
 import { writes } from "../model/operations.js";
 import { valuesText } from "../model/values.js";
-import { along, lane, roundedBottom, roundedTop, socketX } from "./geometry.js";
+import { roundedBottom, roundedTop } from "./geometry.js";
 import { pill } from "./labels.js";
+import { socketX } from "./layout.js";
+import { along, lane } from "./routes.js";
 import { colorOf } from "./values.js";
 
 /** More beams than this would be a tangle, so such an area only covers its nodes. */
@@ -20,11 +22,8 @@ const BEAMS_MAX = 3;
 /** @type {Mark} */
 export function drawQuorums({ picture: { areas, coordinators }, layout }) {
   /** @param {Area} area */
-  const cardOf = ({ operation: { id, state }, isOnCard }) => {
-    if (!isOnCard) return undefined;
-    if (!coordinators) return layout.places.get(state.client);
-    return layout.tier?.cards[coordinators.findIndex((card) => card.operation?.id === id)];
-  };
+  const cardOf = ({ operation, isOnCard }) =>
+    isOnCard && !coordinators ? layout.places.get(operation.state.client) : undefined;
   const parts = areas.map((area) => drawArea(area, layout, cardOf(area), area === areas.at(-1)));
   return [parts.map(({ shape }) => shape), svg`<g class="in-arcs">${parts.map(({ name }) => name)}</g>`];
 }

@@ -5,7 +5,7 @@
  * model/picture.js, which the caption uses too.
  *
  * @import { Picture, Shown } from "../model/picture_types.js"
- * @import { Layout } from "./geometry.js"
+ * @import { Layout } from "./layout.js"
  * @import { Action, Drawing, Handlers, Mark } from "./stage_types.js"
  */
 import { createElement } from "../lib/dom.js";
@@ -14,28 +14,26 @@ import { pictureOf } from "../model/picture.js";
 import { cutLinks, endsOf } from "../model/scene.js";
 import { drawClients } from "./clients.js";
 import { drawControls } from "./controls.js";
-import { layOut, PHONE_WIDTH, routeOf, scaleOf } from "./geometry.js";
 import { forgetWidths } from "./labels.js";
-import { drawIdleLinks, drawLinks, drawTrails, linksOf, routeOfMessage } from "./links.js";
+import { layOut, PHONE_WIDTH, scaleOf } from "./layout.js";
+import { drawIdleLinks, drawLinks, drawTrails, linksOf } from "./links.js";
 import { Messages } from "./messages.js";
 import { drawNodes } from "./nodes.js";
 import { drawPartition } from "./partitions.js";
 import { drawQuorums } from "./quorum.js";
+import { routeOf } from "./routes.js";
 import { StageInput } from "./stage_input.js";
 import { mark, set } from "./svg.js";
 
-/** With less room than this for each node, it's slim. */
-const SLIM = 50;
 /** A node shows each item of a set on its own line, so it needs more of the height. */
 const SET_PLAN = { arcShare: 0.15, nodeShare: 0.5 };
 
-/** @type {(typeof import("./coordinators.js") & typeof import("./datacenters.js")) | undefined} */
+/** @type {typeof import("./datacenters.js") | undefined} */
 let furtherMarks;
 
-/** Load what draws coordinators and data centers. Until then, a stage only shows their nodes and clients. */
+/** Load what draws data centers. Until then, a stage only shows their nodes and clients. */
 export async function loadFurtherMarks() {
-  const [coordinators, datacenters] = await Promise.all([import("./coordinators.js"), import("./datacenters.js")]);
-  furtherMarks = { ...coordinators, ...datacenters };
+  furtherMarks = await import("./datacenters.js");
 }
 
 /**
@@ -47,13 +45,11 @@ const MARKS = {
   datacenters: (drawing) => furtherMarks?.drawDatacenters(drawing),
   idle: drawIdleLinks,
   quorums: drawQuorums,
-  connectors: (drawing) => furtherMarks?.drawConnectors(drawing),
   cuts: drawPartition,
   links: drawLinks,
   trails: drawTrails,
   paths: null,
   nodes: drawNodes,
-  coordinators: (drawing) => furtherMarks?.drawCoordinators(drawing),
   clients: drawClients,
   moving: null,
 };
@@ -138,21 +134,18 @@ export class Stage {
     for (const name of this.layers.keys()) if (name !== "clients") this.drawLayer(name, drawing);
     if (!this.areCardsDue) this.drawCards(drawing);
     const routes = [
-      ...[...linksOf(drawing).keys()].map((id) => routeOf(drawing.layout, ...endsOf(id))),
-      ...picture.trails.map((trail) => routeOfMessage(drawing, trail)),
+      ...[...linksOf(drawing).keys()].map((id) => routeOf(drawing, ...endsOf(id))),
+      ...picture.trails.map((trail) => routeOf(drawing, trail.source, trail.target)),
     ];
     this.hasArcs = routes.some((route) => route?.band === "arcs");
     this.messages.draw(drawing);
   }
 
-  /** Return a moment's picture, without the coordinators if they aren't loaded yet or don't fit. @param {Shown} shown */
+  /** Return a moment's picture, and load what it needs. @param {Shown} shown */
   pictureToDraw(shown) {
     const picture = shown.describe?.(pictureOf(shown)) ?? pictureOf(shown);
-    if (!furtherMarks && (picture.coordinators || picture.datacenters.length))
-      void loadFurtherMarks().then(() => this.refresh());
-    // On a phone, the slim nodes of data centers need the height of the coordinators' cards for their values.
-    const isSlim = picture.datacenters.length > 0 && (this.size.width || Infinity) < SLIM * picture.nodes.length;
-    return picture.coordinators && (!furtherMarks || isSlim) ? { ...picture, coordinators: null } : picture;
+    if (!furtherMarks && picture.datacenters.length) void loadFurtherMarks().then(() => this.refresh());
+    return picture;
   }
 
   /** Return for how many buttons the cards need room. @param {Action[][]} actionsByClient */
@@ -211,12 +204,11 @@ export class Stage {
     }
     // The labels of data centers take about a ninth of the smallest picture.
     const room = { ...this.size, height: this.size.height * (picture.cluster.datacenters.length ? 0.88 : 1) };
-    this.times = scaleOf(room, parseFloat(getComputedStyle(this.box).fontSize), buttons > 0, tierOf(picture));
+    this.times = scaleOf(room, parseFloat(getComputedStyle(this.box).fontSize), buttons > 0);
     // A hidden stage has no size.
     const width = this.size.width / this.times || 940;
     const height = this.size.height / this.times || 590;
     const layout = layOutNodesAndClients(width, height, picture, buttons);
-    if (layout.tier) Object.assign(layout.tier, furtherMarks?.placeCoordinators(layout, layout.tier, picture));
 
     this.roster = roster;
     set(this.svg, { viewBox: `0 0 ${width} ${height}`, ...this.size, "data-detail": layout.detail });
@@ -229,16 +221,15 @@ export class Stage {
 /** @param {{ id: string }[]} cards */
 const idsOf = (cards) => cards.map(({ id }) => id);
 
-/** Return what the coordinators' cards show, if there are any. @param {Picture} picture */
-function tierOf({ coordinators, hasPaxos }) {
+/** Return what the feet show, if nodes count replies. @param {Picture} picture */
+function footKindOf({ coordinators, hasPaxos }) {
   if (!coordinators) return undefined;
   return hasPaxos ? "paxos" : "plain";
 }
 
 /** Return a text with everything that a layout depends on, except the stage's size. @param {Picture} picture @param {number} buttons */
 function rosterOf(picture, buttons) {
-  const { nodes, clients, coordinators, sides, cluster, hasNoArcs } = picture;
-  const hasLeaders = coordinators?.[0]?.client === null;
+  const { nodes, clients, cluster, hasNoArcs } = picture;
   return JSON.stringify([
     idsOf(nodes),
     idsOf(clients),
@@ -246,22 +237,19 @@ function rosterOf(picture, buttons) {
     cluster.datatype === "set",
     cluster.datacenters,
     hasNoArcs,
-    tierOf(picture),
-    // A leader's card is on its side of a cut.
-    hasLeaders && coordinators.map(({ node }) => node),
-    hasLeaders && sides.map((side) => [side.nodes, side.clients]),
+    footKindOf(picture),
   ]);
 }
 
 /** @param {number} width @param {number} height @param {Picture} picture @param {number} buttons */
 function layOutNodesAndClients(width, height, picture, buttons) {
   const { nodes, clients, cluster, hasNoArcs } = picture;
-  const tier = tierOf(picture);
+  const foot = footKindOf(picture);
   if (cluster.datacenters.length && furtherMarks)
-    return furtherMarks.layOutDatacenters(width, height, picture, buttons, tier);
-  if (cluster.datatype === "set" && !tier)
+    return furtherMarks.layOutDatacenters(width, height, picture, buttons, foot);
+  if (cluster.datatype === "set" && !foot)
     return layOut(width, height, idsOf(nodes), idsOf(clients), buttons, SET_PLAN);
-  return layOut(width, height, idsOf(nodes), idsOf(clients), buttons, { tier, arcShare: hasNoArcs ? 0 : undefined });
+  return layOut(width, height, idsOf(nodes), idsOf(clients), buttons, { foot, arcShare: hasNoArcs ? 0 : undefined });
 }
 
 /**

@@ -3,7 +3,8 @@
  *
  * @import { Picture, Shown } from "../model/picture_types.js"
  * @import { Kind } from "../model/selection.js"
- * @import { Layout, Point } from "./geometry.js"
+ * @import { Point } from "./geometry.js"
+ * @import { Layout } from "./layout.js"
  *
  * @typedef {object} Extras
  * @property {Picture} picture what to show

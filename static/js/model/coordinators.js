@@ -4,7 +4,7 @@
  * @import { OperationState, Version } from "../wire.js"
  * @import { Scene } from "./scene.js"
  * @import { Timeline } from "./timeline.js"
- * @import { ClientCard, CoordinatorCard, Ends, Operation, Picture, Reply, Shown } from "./picture_types.js"
+ * @import { ClientCard, CoordinatorCard, Operation, Picture, Reply, Shown } from "./picture_types.js"
  *
  * @typedef {(id: string, state: OperationState) => Operation} OperationOf describes an operation for the picture
  * @typedef {{ ballot: Version, key: string, value: string | null }} BallotUse a ballot, and what its transaction writes
@@ -81,27 +81,6 @@ function coordinatorCard({ cluster }, { nodes, sides }, { id: client, operation 
   // A card is a part of its node, so it can't be on the other side of a cut.
   const isBeyondCut = sides.some((side) => side.clients.includes(client) && !side.nodes.includes(node.id));
   return isBeyondCut ? empty : { ...empty, node: node.id, isDown: node.state.status === "down", operation };
-}
-
-/**
- * Return the card that a message leaves or reaches in place of its node; null: it runs from node to node, or to a client.
- * @param {Picture} picture @param {Timeline} timeline @param {Ends} message
- * @returns {{ index: number, isSource: boolean } | null} index: in `picture.coordinators`
- */
-export function coordinatorEnd({ coordinators, isRushing }, timeline, { source, target, role, operation }) {
-  const state = timeline.at("operation", operation ?? "", Infinity);
-  // If both ends have a card, it's that of the node which asks.
-  for (const isSource of role === "request" ? [true, false] : [false, true]) {
-    const end = isSource ? source : target;
-    const index = (coordinators ?? []).findIndex(({ node, client }) => {
-      const isLeader = client === null;
-      if (isLeader) return node === end;
-      // In a workload, a client's coordinator changes faster than its card.
-      return client === state?.client && end === (isRushing ? state.via : node);
-    });
-    if (index >= 0) return { index, isSource };
-  }
-  return null;
 }
 
 /**
