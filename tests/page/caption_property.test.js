@@ -8,6 +8,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { appendFileSync } from "node:fs";
 import { test } from "node:test";
+import { sent } from "../../static/js/draw/spacetime/causality.js";
 import { useWords } from "../../static/js/lib/words.js";
 import { captionText } from "../../static/js/model/caption.js";
 import { sceneAt } from "../../static/js/model/scene.js";
@@ -20,6 +21,7 @@ import { useDocument } from "../support/page/runs.js";
 const document = useDocument();
 const { loadFurtherMarks, Stage } = await import("../../static/js/draw/stage.js");
 await loadFurtherMarks();
+const { drawAll } = await import("../../static/js/draw/spacetime/diagram.js");
 const { captionIn, drawCaption } = await import("../../static/js/rooms/analysis/caption.js");
 
 /** The sentence that each of a learner's actions must end with. */
@@ -47,6 +49,7 @@ function randomRuns(seeds) {
 
 /** Consistency levels have the same names in every language. */
 const LEVELS = /\b(ANY|ONE|TWO|THREE|ALL|(LOCAL|EACH)_\w+)\b/g;
+const REFUSALS_PER_RUN = 12;
 const RUNS = (process.env.CAPTION_SEEDS ?? "0 4,1000000 2").split(",").flatMap(randomRuns);
 
 /** Draw each moment of a run, and yield the stage and the caption. */
@@ -102,6 +105,38 @@ test("the stage shows each number, outcome, value, and node in the caption, and 
   console.log(`Checked ${JSON.stringify(counts)}`);
   assert.equal(problems.length, 0, JSON.stringify(problems[0], null, 1));
   assert.ok(counts.claims > counts.moments);
+});
+
+test("nothing is drawn leaving a node that was down, and its refused requests stop at a bar", () => {
+  let refusals = 0;
+  for (const { seed, changes } of RUNS) {
+    const timeline = new Timeline();
+    timeline.append(changes);
+    const wasDown = (node, at_us) => [at_us - 1, at_us].every((us) => timeline.at("node", node, us)?.status === "down");
+    const fromDown = timeline.flights.filter((flight) => wasDown(sent(flight).source, flight.from_us));
+    const stage = new Stage(document.createElement("div"), null);
+    const shownAt = (at_us) => ({ scene: sceneAt(timeline, at_us, "x"), timeline, at_us, selection: new Selection() });
+
+    for (const flight of fromDown.slice(0, REFUSALS_PER_RUN)) {
+      const { id, from_us, until_us } = flight;
+      const { source, target } = sent(flight);
+      // The second moment is for the cross of a lost message.
+      for (const at_us of [from_us, until_us].filter(Number.isFinite)) {
+        stage.move(shownAt(at_us), 1000);
+        const drawn = stage.svg.querySelector(`[data-message=${id}], [data-path=${id}], [data-lost=${id}]`);
+        assert.ok(!drawn, `${seed}: ${id} leaves ${source}`);
+        if (at_us === until_us || source === target || !timeline.at("node", source, at_us)) continue;
+        const hasBar = stage.svg.querySelector(`[data-trail="${target}>${source}"]`);
+        assert.ok(hasBar, `${seed}: nothing shows the request that ${id} refuses`);
+      }
+      refusals += 1;
+    }
+    const diagram = drawAll(shownAt(timeline.until_us), 0);
+    const lines = new Set([...diagram.querySelectorAll(".st-message")].map(({ dataset }) => dataset.flight));
+    assert.deepEqual(fromDown.filter(({ id }) => lines.has(id)), [], `${seed}: in the space-time view`);
+  }
+  console.log(`Checked ${refusals} refusals`);
+  assert.ok(refusals > 0);
 });
 
 test("in each translation, the captions have no word that isn't from its catalog", () => {

@@ -12,7 +12,7 @@ import {
   ticks,
 } from "../../static/js/draw/spacetime/layout.js";
 import { pictureOf } from "../../static/js/model/picture.js";
-import { sceneAt } from "../../static/js/model/scene.js";
+import { isRefusal, sceneAt } from "../../static/js/model/scene.js";
 import { Selection } from "../../static/js/model/selection.js";
 import { openPage, runAt, textOf, until } from "../support/page/page.js";
 import { timelineOf, useDocument } from "../support/page/runs.js";
@@ -84,7 +84,7 @@ test("idle time takes little space, and each operation has room for its text", (
 
 test("an event's past is everything from which messages lead to it", () => {
   const timeline = timelineOf("overlap");
-  const delivered = timeline.flights.filter((flight) => courseOf(flight, Infinity).ending === "delivered");
+  const delivered = timeline.flights.filter((flight) => courseOf(flight, Infinity).ending === "delivered" && !isRefusal(sent(flight)));
   // Follow one message at a time. It's slow, but simple.
   const reach = (actor, at_us, found) => {
     for (const flight of delivered) {

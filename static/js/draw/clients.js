@@ -469,7 +469,7 @@ function socket(id, reply, box) {
 
 /** @param {string} node @param {Reply | undefined} reply @returns {[wordings: string[], icon?: string]} */
 function socketText(node, reply) {
-  if (!reply) return [[node]];
+  if (!reply || reply.status === "missing") return [[node]];
   const { status, kind, value, count } = reply;
   if (status === "late") return [[t("card.late", { node }), t("card.late_short")]];
   if (status !== "counted") return [[node], ICONS.no];

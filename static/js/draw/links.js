@@ -11,7 +11,7 @@ import { guard, nothing, repeat, svg } from "lit";
 import { t, withClientNames } from "../lib/words.js";
 import { endsOf } from "../model/scene.js";
 import { clamp, overlaps } from "./geometry.js";
-import { around, ICONS, icon, pill } from "./labels.js";
+import { around, ICONS, icon, label, pill } from "./labels.js";
 import { arrowhead, cutAt, pathOf, pointAt, routeOf } from "./routes.js";
 import { classes } from "./svg.js";
 import { colorOf } from "./values.js";
@@ -20,6 +20,11 @@ import { colorOf } from "./values.js";
 const IDLE = { nodes: 7, lines: 32 };
 /** Distance between the two directions of a link. */
 const APART = 8;
+/** The bar at which a refused request stops: its distance from the node in each band, and its width. */
+const BAR = { lane: 9, arcs: 4, width: 24 };
+/** The words next to that bar. They need a node of at least this width. */
+const BAR_LABEL = { size: 12, weight: 600, anchor: /** @type {const} */ ("start") };
+const BAR_LABEL_ROOM = 130;
 /** The label of a link with faults. */
 const TAG = { size: 11, weight: 600, height: 17 };
 
@@ -135,10 +140,39 @@ export function reachOf({ cut, picture, layout }, { source, target }, route) {
   return cut.has(`${source}>${target}`) ? cutAt(layout, picture.sides, route) : 1;
 }
 
+/** Return the route of a refused request, which stops short of its node. @param {Route} route @returns {Route} */
+export function refusedRoute(route) {
+  const { curves, to, band } = route;
+  const shift = backwardAtEnd(route) * (BAR[band] + 3);
+  const back = (/** @type {Point} */ { x, y }) => ({ x, y: y + shift });
+  const [start, first, second, end] = curves[curves.length - 1];
+  return { ...route, curves: [...curves.slice(0, -1), [start, first, back(second), back(end)]], to: back(to) };
+}
+
+/** Return 1 if a route arrives from below, and -1 if it arrives from above. @param {Route} route */
+const backwardAtEnd = (route) => Math.sign(pointAt(route, 1).y - route.to.y);
+
+/** Draw the bar at the end of a refused request's route. @param {Route} route @param {Drawing["layout"]} layout */
+function refusedMark(route, { nodes: [{ width }] }) {
+  const { x } = route.to;
+  const y = route.to.y - backwardAtEnd(route) * 3;
+  const half = Math.min(BAR.width, width * 0.7) / 2;
+  const hasWords = route.band === "lane" && width >= BAR_LABEL_ROOM;
+  const words = label("", hasWords ? [t("stage.refused"), ""] : "", { x: x + half + 6, y }, { ...BAR_LABEL, width: width * 0.7 });
+  return svg`<path class="stop" d=${`M${x - half} ${y}h${2 * half}`}></path>${words}`;
+}
+
 /** Draw the mark of a lost message. @param {Point} at @param {Drawing["layout"]} layout */
 export function lostMark(at, { detail }) {
   const radius = detail === "bar" ? 5 : 9;
   return svg`<g class="lost"><circle cx=${at.x} cy=${at.y} r=${radius}></circle>${icon("icon", ICONS.no, at, radius * 1.3)}</g>`;
+}
+
+/** @param {Ends} request @param {Route} route @param {Drawing["layout"]} layout */
+function refusedTrail({ source, target }, route, layout) {
+  return svg`<g class="trail broken refused" data-trail=${`${source}>${target}`} data-color="fail">
+    <path class="wire" d=${pathOf(route)}></path><path class="arrowhead" d=${arrowhead(route, layout)}></path>
+    ${refusedMark(route, layout)}</g>`;
 }
 
 /** @type {Mark} */
@@ -149,6 +183,7 @@ export function drawTrails(drawing) {
   return picture.trails.map((trail) => {
     const route = routeOf(drawing, trail.source, trail.target);
     if (!route) return nothing;
+    if (trail.isRefused) return refusedTrail(trail, refusedRoute(route), layout);
     const isLost = trail.lostAt !== null;
     // At 1, the path would go on to its target.
     const end = isLost ? Math.min(0.999, Number(trail.lostAt), reachOf(drawing, trail, route)) : 1;

@@ -51,12 +51,12 @@ import { nothing, svg } from "lit";
 import { show } from "../lib/templates.js";
 import { t, textOr } from "../lib/words.js";
 import { contentsOf } from "../model/message_contents.js";
-import { lastProgress, progress } from "../model/scene.js";
+import { isRefusal, lastProgress, progress } from "../model/scene.js";
 import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
 import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
-import { lostMark, reachOf } from "./links.js";
+import { lostMark, reachOf, refusedRoute } from "./links.js";
 import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
 import { classes, mark, set } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
@@ -135,11 +135,14 @@ export class Messages {
     }
   }
 
-  /** Return a message's route and how far it can get; null: one of its ends is gone. @param {Drawing} drawing @param {MessageState} state */
+  /** Return a message's route and how far it can get; null: it isn't drawn. @param {Drawing} drawing @param {MessageState} state */
   routeFor(drawing, state) {
-    const link = `${state.source}>${state.target}`;
+    if (isRefusal(state)) return null;
+    const link = `${state.source}>${state.target} ${state.role}`;
     if (!this.routes.has(link)) {
-      const route = routeOf(drawing, state.source, state.target);
+      const whole = routeOf(drawing, state.source, state.target);
+      const isRefused = state.role === "request" && downNodes(drawing.picture).includes(state.target);
+      const route = whole && isRefused ? refusedRoute(whole) : whole;
       this.routes.set(link, route && { route, reach: reachOf(drawing, state, route) });
     }
     return this.routes.get(link) ?? null;
@@ -449,8 +452,14 @@ function showWordsThatFit(placements, layout, isMoving) {
   }
 }
 
+/** @param {Drawing["picture"]} picture */
+const downNodes = ({ nodes }) => nodes.filter(({ state }) => state.status === "down").map(({ id }) => id);
+
 /** Return everything besides the layout that decides a message's path. @param {Drawing} drawing */
-const routingOf = ({ cut, picture }) => [...cut, ...(picture.coordinators ?? []).map(({ node }) => node)].join();
+function routingOf({ cut, picture }) {
+  const coordinators = (picture.coordinators ?? []).map(({ node }) => node);
+  return JSON.stringify([[...cut], coordinators, downNodes(picture)]);
+}
 
 /** Return the heights between which a message's label has to stay. @param {Dot} dot @param {Layout} layout */
 function roomOf({ route }, { ceiling, top, bottom, cards, socketHeight }) {

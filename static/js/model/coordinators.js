@@ -12,7 +12,7 @@
 import { leads, protocolOf, uses } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { typeOf } from "./operations.js";
-import { compare, isCurrent } from "./scene.js";
+import { compare, isCurrent, isRefusal } from "./scene.js";
 
 /** @type {CoordinatorCard} */
 const EMPTY_CARD = { node: null, client: null, isDown: false, term: null, operation: null };
@@ -98,7 +98,7 @@ export function repliesTo(timeline, id, { via, invoked_us, responded_us }, at_us
   const lastReplyByNode = new Map(replies.map((reply) => [reply.source, reply]));
   return [...lastReplyByNode.values()].map(({ source, type, value, version }) => ({
     node: source,
-    status: type === "refusal" ? "refused" : "counted",
+    status: isRefusal({ type }) ? "refused" : "counted",
     kind: value === null ? "ack" : "value",
     value: value === null ? null : toValue(value, version),
     count: 1,

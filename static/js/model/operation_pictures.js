@@ -228,6 +228,13 @@ function replyToClient({ state, isRead }, value) {
   // Without a leader, the last node that it asked has only pointed to the one that's down.
   const refusal = state.code === "no_leader" ? state.answers.find(({ reply_kind }) => reply_kind === "refused") : null;
   const node = replier(state) ?? refusal?.node ?? String(state.via);
-  const status = state.outcome === "ok" ? "counted" : "missing";
+  const status = statusAtClient(state, node);
   return [{ node, status, kind: isRead ? "value" : "ack", value, count: state.siblings.length || 1 }];
+}
+
+/** Return what a client has heard from a node by the end. @param {OperationState} state @param {string} node @returns {Reply["status"]} */
+function statusAtClient({ outcome, answers }, node) {
+  if (outcome === "ok") return "counted";
+  if (outcome === "unknown") return "missing";
+  return answers.findLast((answer) => answer.node === node)?.reply_kind === "refused" ? "refused" : "rejected";
 }

@@ -23,7 +23,8 @@ import { nodeCards } from "./node_cards.js";
 import { describeOperation } from "./operation_pictures.js";
 import { effectOf, reads, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { chosenPair, pairs, replier } from "./quorums.js";
-import { compare, cutLinks, homeOf, isCurrent, isCutBothWays, islands, isRushing, lastProgress } from "./scene.js";
+import { compare, cutLinks, homeOf, isCurrent, isCutBothWays, islands } from "./scene.js";
+import { isRefusal, isRushing, lastProgress } from "./scene.js";
 import { newsOf } from "./tombstones.js";
 import { itemsOf, paletteOf, siblingsOf, valuesText, versionLabel, writerLabel } from "./values.js";
 
@@ -69,6 +70,7 @@ function describeMoment(shown) {
   const isMarked = operation && (selected || !isRushing(shown));
   const hasAreas = isMarked && showsQuorums(shown, selected, sides);
   const areas = hasAreas ? areasOf(shown, operation, coordinators ?? clients, operationOf) : [];
+  const trails = isMarked ? trailsOf(shown, operation, { clients, sides, areas }) : [];
   const [writeQuorum = [], readQuorum = []] = areas.map((area) => area.operation.counted);
   return {
     key,
@@ -86,7 +88,7 @@ function describeMoment(shown) {
     operation,
     areas,
     shared: readQuorum.filter((node) => writeQuorum.includes(node)),
-    trails: isMarked ? trailsOf(shown, operation, { clients, sides, areas }) : [],
+    trails: lastOfEachLink([...refusedTrails(shown), ...trails]),
     ...(focus.isGossiping ? gossipOf(shown, nodes, toValue, hasKeys) : { transfer: null, agreeing: [] }),
     sides,
     isRushing: isRushing(shown),
@@ -291,7 +293,6 @@ function writeAndRead({ timeline, scene: { at_us }, selection }, { id, state }, 
  */
 function trailsOf(shown, focused, { clients, sides, areas }) {
   const cut = cutLinks(shown.scene);
-  const linkOf = (/** @type {Trail} */ { source, target }) => `${source}>${target}`;
   const hasTwoLeaders = shown.scene.nodes.filter(({ state }) => leads(state)).length > 1;
   // Next to each other, the sides of a cut show what each client can still do.
   const operations = sides.length ? clients.flatMap(({ operation }) => operation ?? []) : [focused];
@@ -302,9 +303,24 @@ function trailsOf(shown, focused, { clients, sides, areas }) {
     const showsLosses = hasTwoLeaders || (operation === focused && outcome !== "ok");
     const lost = showsLosses ? lostTrails(shown, operation) : [];
     const delivered = outcome === "pending" ? [] : deliveredTrails(shown, operation, areas.length > 0);
-    const lastByLink = new Map([...lost, ...delivered].map((trail) => [linkOf(trail), trail]));
     // An arrow through a cut would say that messages cross it.
-    return [...lastByLink.values()].filter((trail) => trail.lostAt !== null || !cut.has(linkOf(trail)));
+    return lastOfEachLink([...lost, ...delivered]).filter((trail) => trail.lostAt !== null || !cut.has(linkOf(trail)));
+  });
+}
+
+/** @param {Trail} trail */
+const linkOf = ({ source, target }) => `${source}>${target}`;
+
+/** @param {Trail[]} trails */
+const lastOfEachLink = (trails) => [...new Map(trails.map((trail) => [linkOf(trail), trail])).values()];
+
+/** Return the trails of refused requests whose senders haven't found out yet. @param {Shown} shown @returns {Trail[]} */
+function refusedTrails(shown) {
+  if (isRushing(shown)) return [];
+  return shown.timeline.inFlight(shown.scene.at_us).flatMap(([, message]) => {
+    if (!isRefusal(message)) return [];
+    const { operation, source, target } = message;
+    return { operation, source: target, target: source, role: "request", value: null, lostAt: 1, isRefused: true };
   });
 }
 
@@ -314,8 +330,10 @@ function lostTrails({ timeline, scene: { at_us } }, { id, state, values }) {
     /** @type {MessageState | null} */
     const message = flight.versions.at(-1)?.fields;
     if (flight.until_us > at_us || message?.operation !== id || message.fate === "delivered") return [];
-    const { source, target, role } = message;
-    return { operation: id, source, target, role, value: values[0] ?? null, lostAt: lastProgress(flight) };
+    if (isRefusal(message)) return [];
+    const { source, target, role, fate } = message;
+    const ending = { lostAt: lastProgress(flight), isRefused: fate === "refused" };
+    return { operation: id, source, target, role, value: values[0] ?? null, ...ending };
   });
 }
 

@@ -118,7 +118,7 @@
  * @typedef {object} Reply
  * @property {string} node
  * @property {"counted" | "late" | "refused" | "rejected" | "missing"} status refused: the node is down; rejected: it
- *   has promised a higher ballot; missing: the operation ended badly without its answer
+ *   has said no, for example to a low ballot; missing: the operation ended badly without its answer
  * @property {"ack" | "value" | "version"} kind
  * @property {Value | null} value
  * @property {Version} [promised] that higher ballot
@@ -127,8 +127,8 @@
  * @typedef {{ kind: "write" | "read", operation: Operation, isOnCard: boolean }} Area it covers the nodes that counted;
  *   isOnCard: the card of its client or its coordinator shows these answers
  * @typedef {Pick<MessageState, "source" | "target" | "operation" | "role">} Ends what decides the path of a message
- * @typedef {Ends & { value: Value | null, lostAt: number | null }} Trail the path of a message that has ended;
- *   lostAt: how far it got, from 0 to 1; null: it arrived
+ * @typedef {Ends & { value: Value | null, lostAt: number | null, isRefused?: boolean }} Trail the path of a message that
+ *   has ended; lostAt: how far it got, from 0 to 1; null: it arrived; isRefused: its target was down
  * @typedef {{ name: string, n: number, nodes: string[], clients: string[], isCutOff: boolean }} DatacenterView n: its
  *   copies of each key; isCutOff: its nodes reach each other, but no others
  * @typedef {{ nodes: string[], clients: string[], up: number, canWrite: boolean | null }} PartitionSide a part of the network

@@ -270,6 +270,13 @@ export function progress(message, at_us, since_us) {
   return Math.max(0, Math.min(1, (when_us - message.sent_us) / (message.due_us - message.sent_us)));
 }
 
+/**
+ * Return true if a message stands for a refused connection. The engine sends it in the name of a node that's down, to
+ * time when the caller finds out. That node has sent nothing, so no picture draws such a message.
+ * @param {Pick<MessageState, "type">} message
+ */
+export const isRefusal = ({ type }) => type === "refusal";
+
 /** Return how far a message had got when it ended, from 0 to 1. @param {Flight} flight */
 export function lastProgress({ versions, until_us }) {
   const before = versions.at(-2);

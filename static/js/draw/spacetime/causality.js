@@ -22,7 +22,7 @@
  * @property {string} id the ID of the message, operation, or actor
  * @property {number} at_us
  */
-import { progress } from "../../model/scene.js";
+import { isRefusal, progress } from "../../model/scene.js";
 import { countUntil } from "../../model/timeline.js";
 
 /** How many messages to follow back. Earlier ones are left out. */
@@ -56,8 +56,11 @@ export function pastOf(timeline, actor, at_us) {
 
 /** Return true if a message was received in the past of the event. @param {Flight} flight @param {Past} past */
 export function isMessageIn(flight, past) {
-  return isDelivered(flight) && flight.until_us <= (past.get(sent(flight).target) ?? -1);
+  return isReceived(flight) && flight.until_us <= (past.get(sent(flight).target) ?? -1);
 }
+
+/** Return true if a message has told its target something about its source's past. @param {Flight} flight */
+const isReceived = (flight) => isDelivered(flight) && !isRefusal(sent(flight));
 
 /** @param {Flight} flight */
 export function isDelivered({ versions }) {
@@ -73,7 +76,7 @@ function arrivalsBy(timeline, at_us) {
   const arrivals = new Map();
   const end = countUntil(timeline.flights, at_us, (flight) => flight.from_us);
   for (const flight of timeline.flights.slice(Math.max(0, end - MESSAGES), end)) {
-    if (flight.until_us > at_us || !isDelivered(flight)) continue;
+    if (flight.until_us > at_us || !isReceived(flight)) continue;
     const { target } = sent(flight);
     const received = arrivals.get(target);
     if (received) received.push(flight);
@@ -138,7 +141,7 @@ export function eventsOn(timeline, { id: lane, kind }, from_us, to_us) {
   for (const { at_us } of timeline.versions(kind, lane)) add("state", lane, at_us);
   for (const flight of timeline.flightsBetween(from_us, to_us)) {
     const { source, target, sent_us } = sent(flight);
-    if (source === lane) add("send", flight.id, sent_us);
+    if (source === lane && !isRefusal(sent(flight))) add("send", flight.id, sent_us);
     const fate = flight.versions.at(-1)?.fields?.fate;
     if (target === lane && fate !== "lost" && flight.until_us < Infinity) add("receive", flight.id, flight.until_us);
   }

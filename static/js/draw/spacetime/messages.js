@@ -13,11 +13,12 @@
 import { nothing, svg } from "lit";
 import { clientName, t } from "../../lib/words.js";
 import { contentsOf } from "../../model/message_contents.js";
+import { isRefusal } from "../../model/scene.js";
 import { colorOf, valuesText } from "../../model/values.js";
 import { center, overlaps, xy } from "../geometry.js";
-import { around, chipWidth, grown, ICONS, icon, label, pill, valueBox } from "../labels.js";
+import { around, chipWidth, grown, ICONS, icon, label, pill, rect, valueBox } from "../labels.js";
 import { classes, mark, px } from "../svg.js";
-import { courseOf, sent } from "./causality.js";
+import { courseOf, isDelivered, sent } from "./causality.js";
 import { Marks } from "./marks.js";
 
 /** With more messages than HAIRS in the window, draw thin lines. With more than CROWD, draw bars. */
@@ -27,6 +28,8 @@ export const CROWD = 1500;
 const BIN = 12;
 /** A message from a node to itself leaves the lane this far before it returns. */
 const HUMP = 11;
+/** The bar at which a refused request stops: its distance from the lane, and its width. */
+const BAR = { distance: 4, width: 14 };
 /** The font size and the height of a label. */
 const LABEL = { size: 12, height: 20, weight: 600 };
 
@@ -72,6 +75,10 @@ export class MessageMarks {
     /** @type {Set<string>} */
     const labeledGroups = new Set();
     for (const flight of flights) {
+      if (isRefusal(sent(flight))) {
+        this.refusal(flight, viewport);
+        continue;
+      }
       const contents = contentsOf(viewport.timeline, flight.id, sent(flight), viewport.picture);
       const isLate = cameLate(flight, viewport);
       this.line(flight, contents, isLate, viewport);
@@ -86,6 +93,15 @@ export class MessageMarks {
     }
     this.marks.end();
     this.labels.end();
+  }
+
+  /** Mark when a sender learns that its request was refused, with a red tab on its lane. @param {Flight} flight @param {Viewport} viewport */
+  refusal(flight, { lanes, scale }) {
+    const source = lanes.of.get(sent(flight).source);
+    const target = lanes.of.get(sent(flight).target);
+    if (!source || !target || !isDelivered(flight)) return;
+    const at = { x: scale.x(flight.until_us), y: target.y + Math.sign(source.y - target.y) * (target.half + 2) };
+    this.marks.show(flight.id, xy(at), () => svg`<g class="st-refusal" data-flight=${flight.id}>${rect("", around(at, 9, 9), 3)}</g>`);
   }
 
   /** Draw a message's arrow. @param {Flight} flight @param {Contents} contents @param {boolean} isLate @param {Viewport} viewport */
@@ -194,10 +210,11 @@ function pathOf(flight, { lanes, scale, now_us, timeline, cuts }) {
   const { turns, ending } = courseOf(flight, now_us);
   const source = lanes.of.get(sent(flight).source);
   const target = lanes.of.get(sent(flight).target);
-  if (!source || !target) return { points: [], ending };
+  if (!source || !target || isRefusal(sent(flight))) return { points: [], ending };
   const direction = target.y > source.y ? 1 : -1;
   const from = source.y + direction * source.half;
-  const to = source === target ? from : target.y - direction * target.half;
+  const clearance = ending === "refused" ? BAR.distance : 0;
+  const to = source === target ? from : target.y - direction * (target.half + clearance);
   const points = turns.map(({ at_us, part }) => ({ x: scale.x(at_us), y: from + (to - from) * part }));
   const end = /** @type {Point} */ (points.at(-1));
   if (ending === "lost" && timeline.at("link", `${source.id}>${target.id}`, flight.until_us)?.cut) {
@@ -258,9 +275,10 @@ function endMark(points, ending, toItself) {
   const at = (back, beside) => ({ x: end.x - dx * back - dy * beside, y: end.y - dy * back + dx * beside });
   if (ending === "delivered")
     return svg`<path class="st-end" d=${`M${xy(end)}L${xy(at(9, 4))}L${xy(at(9, -4))}Z`}></path>`;
-  const stop = at(ending === "refused" ? 8 : 0, 0);
-  return svg`<g class="st-stop"><circle cx=${px(stop.x)} cy=${px(stop.y)} r="8"></circle>
-    ${icon("icon", ending === "held" ? ICONS.pause : ICONS.no, stop, 10)}</g>`;
+  if (ending === "refused")
+    return svg`<path class="st-bar" d=${`M${px(end.x - BAR.width / 2)} ${px(end.y)}h${BAR.width}`}></path>`;
+  return svg`<g class="st-stop"><circle cx=${px(end.x)} cy=${px(end.y)} r="8"></circle>
+    ${icon("icon", ending === "held" ? ICONS.pause : ICONS.no, end, 10)}</g>`;
 }
 
 /** Draw all lines as one path. @param {Flight[]} flights @param {Viewport} viewport */
@@ -291,6 +309,7 @@ function crowd(flights, viewport) {
   };
   for (const flight of flights) {
     const { source, target, sent_us } = sent(flight);
+    if (isRefusal(sent(flight))) continue;
     addTo(sentByLane.get(source), sent_us);
     if (flight.until_us < Infinity) addTo(endedByLane.get(target), flight.until_us);
   }
