@@ -133,7 +133,11 @@ test("nothing is drawn leaving a node that was down, and its refused requests st
     }
     const diagram = drawAll(shownAt(timeline.until_us), 0);
     const lines = new Set([...diagram.querySelectorAll(".st-message")].map(({ dataset }) => dataset.flight));
-    assert.deepEqual(fromDown.filter(({ id }) => lines.has(id)), [], `${seed}: in the space-time view`);
+    assert.deepEqual(
+      fromDown.filter(({ id }) => lines.has(id)),
+      [],
+      `${seed}: in the space-time view`,
+    );
   }
   console.log(`Checked ${refusals} refusals`);
   assert.ok(refusals > 0);

@@ -84,7 +84,9 @@ test("idle time takes little space, and each operation has room for its text", (
 
 test("an event's past is everything from which messages lead to it", () => {
   const timeline = timelineOf("overlap");
-  const delivered = timeline.flights.filter((flight) => courseOf(flight, Infinity).ending === "delivered" && !isRefusal(sent(flight)));
+  const delivered = timeline.flights.filter(
+    (flight) => courseOf(flight, Infinity).ending === "delivered" && !isRefusal(sent(flight)),
+  );
   // Follow one message at a time. It's slow, but simple.
   const reach = (actor, at_us, found) => {
     for (const flight of delivered) {

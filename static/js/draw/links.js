@@ -2,6 +2,7 @@
  * Lines that don't move: the idle network, links with faults, the links of the selected node or client, and the trails
  * of an operation's messages.
  *
+ * @import { Trail } from "../model/picture_types.js"
  * @import { LinkState } from "../wire.js"
  * @import { Box, Point } from "./geometry.js"
  * @import { Route } from "./routes.js"
@@ -158,7 +159,12 @@ function refusedMark(route, { nodes: [{ width }] }) {
   const y = route.to.y - backwardAtEnd(route) * 3;
   const half = Math.min(BAR.width, width * 0.7) / 2;
   const hasWords = route.band === "lane" && width >= BAR_LABEL_ROOM;
-  const words = label("", hasWords ? [t("stage.refused"), ""] : "", { x: x + half + 6, y }, { ...BAR_LABEL, width: width * 0.7 });
+  const words = label(
+    "",
+    hasWords ? [t("stage.refused"), ""] : "",
+    { x: x + half + 6, y },
+    { ...BAR_LABEL, width: width * 0.7 },
+  );
   return svg`<path class="stop" d=${`M${x - half} ${y}h${2 * half}`}></path>${words}`;
 }
 
@@ -168,7 +174,7 @@ export function lostMark(at, { detail }) {
   return svg`<g class="lost"><circle cx=${at.x} cy=${at.y} r=${radius}></circle>${icon("icon", ICONS.no, at, radius * 1.3)}</g>`;
 }
 
-/** @param {Ends} request @param {Route} route @param {Drawing["layout"]} layout */
+/** @param {Trail} trail @param {Route} route @param {Drawing["layout"]} layout */
 function refusedTrail({ source, target }, route, layout) {
   return svg`<g class="trail broken refused" data-trail=${`${source}>${target}`} data-color="fail">
     <path class="wire" d=${pathOf(route)}></path><path class="arrowhead" d=${arrowhead(route, layout)}></path>

@@ -23,8 +23,17 @@ import { nodeCards } from "./node_cards.js";
 import { describeOperation } from "./operation_pictures.js";
 import { effectOf, reads, TOMBSTONE, typeOf, writes } from "./operations.js";
 import { chosenPair, pairs, replier } from "./quorums.js";
-import { compare, cutLinks, homeOf, isCurrent, isCutBothWays, islands } from "./scene.js";
-import { isRefusal, isRushing, lastProgress } from "./scene.js";
+import {
+  compare,
+  cutLinks,
+  homeOf,
+  isCurrent,
+  isCutBothWays,
+  islands,
+  isRefusal,
+  isRushing,
+  lastProgress,
+} from "./scene.js";
 import { newsOf } from "./tombstones.js";
 import { itemsOf, paletteOf, siblingsOf, valuesText, versionLabel, writerLabel } from "./values.js";
 

@@ -101,7 +101,11 @@ export class MessageMarks {
     const target = lanes.of.get(sent(flight).target);
     if (!source || !target || !isDelivered(flight)) return;
     const at = { x: scale.x(flight.until_us), y: target.y + Math.sign(source.y - target.y) * (target.half + 2) };
-    this.marks.show(flight.id, xy(at), () => svg`<g class="st-refusal" data-flight=${flight.id}>${rect("", around(at, 9, 9), 3)}</g>`);
+    this.marks.show(
+      flight.id,
+      xy(at),
+      () => svg`<g class="st-refusal" data-flight=${flight.id}>${rect("", around(at, 9, 9), 3)}</g>`,
+    );
   }
 
   /** Draw a message's arrow. @param {Flight} flight @param {Contents} contents @param {boolean} isLate @param {Viewport} viewport */
