@@ -80,7 +80,8 @@
  * @property {boolean} [hidesQuorums] whether no text has explained their areas yet
  * @property {0 | 1 | null} [side] the only cluster of a comparison to show; null: both
  * @property {number} [prepared_us] what happened before this time has only set the scene
- * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs
+ * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs, and what follows from it
+ * @property {string} [question] what a class is voting on. It takes the headline's place
  *
  * @typedef {object} Part
  * @property {number} [everyMs] shortest time between two draws; 0: draw immediately. The default is EVERY_MS
@@ -170,6 +171,8 @@ export class App {
     this.hasOpenQuestion = false;
     /** Whether the answer to that question is how many answers an operation needs. */
     this.hidesThreshold = false;
+    /** What the class is voting on; "": nothing. */
+    this.question = "";
     /** The only cluster of a comparison that the lesson's step is about; null: both. @type {0 | 1 | null} */
     this.side = null;
     /** The values that the lesson's step asks for. @type {readonly Suggestion[]} */
@@ -439,7 +442,8 @@ export class App {
       other: other && otherScene ? { ...other, scene: otherScene } : null,
       selection,
       hidesHolds: Boolean(this.classroom?.classView?.activity),
-      hidesThreshold: this.hidesThreshold,
+      hidesThreshold: this.hidesThreshold || this.classroom?.isPausedForVote,
+      question: this.question,
       hidesQuorums: this.boot.lesson?.hides_quorums === true,
       prepared_us: this.boot.lesson?.prepared_us,
       side: other ? this.side : null,

@@ -37,6 +37,8 @@ export interface AccountClasses {
  *
  * - `step`: 0 is the introduction. Then come the `messages`, and the results.
  * - `groups`: How each group is doing, starting with group 1.
+ * - `versions`: For each group, the version that each of its nodes stores. `values` has their values, from v1 on.
+ * - `lies`: The cause in each group whose status is `stale`.
  * - `is_waiting`: Whether nodes are still deciding.
  */
 export interface ActivityView {
@@ -44,6 +46,9 @@ export interface ActivityView {
   readonly message: IncomingMessage | null;
   readonly messages: number;
   readonly groups: readonly ("fail" | "ok" | "overwritten" | "pending" | "stale" | "unknown")[];
+  readonly versions: readonly (readonly number[])[];
+  readonly values: readonly string[];
+  readonly lies: readonly Lie[];
   readonly is_waiting: boolean;
 }
 
@@ -1591,6 +1596,16 @@ export interface LevelThresholds {
   readonly level: "ALL" | "ANY" | "EACH_QUORUM" | "LOCAL_ONE" | "LOCAL_QUORUM" | "LOCAL_SERIAL" | "ONE" | "QUORUM" | "SERIAL" | "THREE" | "TWO";
   readonly is_local: boolean;
   readonly quorums: readonly Threshold[];
+}
+
+/**
+ * The `reply` of a `node` that made a read in its `group` stale, although the node had acknowledged `missed`.
+ */
+export interface Lie {
+  readonly group: number;
+  readonly node: string;
+  readonly reply: "correct" | "hide_record" | "overwrite" | "silent" | "skip_write";
+  readonly missed: string;
 }
 
 /**

@@ -120,6 +120,11 @@ def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
         expect(teacher.locator("#live-questions button").first).to_be_focused()
         teacher.keyboard.press("Enter")
         expect(projector.locator("#projector-mode")).to_have_text("Time is paused for the vote")
+        for page in hall.pages:
+            expect(page.locator("#caption .headline")).to_have_text("What does Ben read?")
+            expect(page.locator("#stage g.message")).to_have_count(5)
+            expect(page.locator("g.client[data-client=B]")).to_have_attribute("data-outcome", "pending")
+            expect(page.locator(".stage-actions button:visible")).to_have_count(0)
         choices = phone.locator("#poll .choice")
         expect(choices.first).to_be_visible()
         right = ["apple" in label for label in choices.all_inner_texts()].index(True)
@@ -207,9 +212,10 @@ def test_a_student_solves_a_challenge_and_the_class_sees_the_solution(
 ) -> None:
     hall = LectureHall(open_page, live_at(server, "challenge-slow_mail"))
     teacher, projector, phone = hall.pages
-    expect(projector.locator(".cover-count")).to_have_text("0 of 1 have solved it")
+    expect(projector.locator(".solved-count")).to_have_text("0 of 1 have solved it")
+    expect(projector.locator("#stage g.node:visible")).to_have_count(3)
     solve_slow_mail(phone)
-    expect(projector.locator(".cover-count")).to_have_text("1 of 1 have solved it")
+    expect(projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
     check_pages(subtests, "challenge", *hall.pages)
     hall.press("Show the best solution")
     expect(teacher.locator("#live-panel")).to_contain_text("This solution is by Mia")
@@ -232,10 +238,13 @@ def test_be_the_node(server: Server, open_page: Open, subtests: pytest.Subtests)
         phone.wait_for_function("(step) => quorumscope.classroom.ownView.node.step === step", arg=step)
         # The network loses some messages.
         if phone.locator(".node-message").count():
-            phone.locator(".node-replies button").first.press("Enter")
+            # Mia says OK to the last write, but doesn't store it.
+            phone.locator(".node-replies button").nth(1 if step in (3, 5) else 0).press("Enter")
+        expect(projector.locator(".group-node [data-color]:visible")).to_have_count(5)
         expect(phone.locator(".node-inbox .activity-outcome")).to_be_visible()
         hall.press("Send next message" if step < messages else "Show results")
-    expect(projector.locator(".activity-outcome")).to_contain_text(re.compile("Ben (never )?got a stale read"))
+    expect(projector.locator(".activity-outcome")).to_contain_text("n1 lied: it said OK to plum")
+    expect(projector.locator(".group-node [data-color]")).to_contain_text(["pear", "plum", "plum", "pear", "pear"])
     teacher.locator(".activity-tiles button").click()
     expect(projector.locator("#projector-results")).to_contain_text("What happened in group 1")
     for page in hall.pages:

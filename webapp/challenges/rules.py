@@ -388,3 +388,12 @@ def _demonstration(challenge: BuildChallenge, cluster: SearchSpace) -> Playthrou
     faults = [InjectedFault("crash", f"n{place + 1}", turn=0) for place in range(crashes.get("write", 0))]
     faults += [InjectedFault("crash", f"n{space.nodes - place}", turn=1) for place in range(crashes.get("read", 0))]
     return Playthrough(space, tuple(faults))
+
+
+def without_faults(challenge: BreakChallenge | BuildChallenge) -> Walkthrough:
+    """Return a challenge's cluster at work, which gives no solution away. A design has each setting's first value."""
+    if isinstance(challenge, BreakChallenge):
+        return attack(challenge.space, ()).walkthrough
+    first_values = {name: offers[0][0] for name, offers in challenge.prices.items()}
+    space = structs.replace(cluster_of({**challenge.fixed, **first_values}), operations=(_WRITE, _READ))
+    return Playthrough(space, ()).walkthrough(Sentence("challenges.holds"))

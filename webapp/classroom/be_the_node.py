@@ -56,11 +56,22 @@ class OperationResult(Struct, frozen=True):
     missed: str | None
 
 
+class Lie(Struct, frozen=True):
+    """The `reply` of a `node` that made a read in its `group` stale, although the node had acknowledged `missed`."""
+
+    group: int
+    node: str
+    reply: Reply
+    missed: str
+
+
 class ActivityView(Struct, frozen=True):
     """Be the node, for everyone.
 
     - `step`: 0 is the introduction. Then come the `messages`, and the results.
     - `groups`: How each group is doing, starting with group 1.
+    - `versions`: For each group, the version that each of its nodes stores. `values` has their values, from v1 on.
+    - `lies`: The cause in each group whose status is `stale`.
     - `is_waiting`: Whether nodes are still deciding.
     """
 
@@ -68,6 +79,9 @@ class ActivityView(Struct, frozen=True):
     message: IncomingMessage | None
     messages: int
     groups: tuple[Status, ...]
+    versions: tuple[tuple[int, ...], ...]
+    values: tuple[str, ...]
+    lies: tuple[Lie, ...]
     is_waiting: bool
 
 
@@ -109,6 +123,8 @@ MESSAGES = {
     6: IncomingMessage("read", oldest_first=True),
 }
 
+_VALUES = (_FIRST.value, *(sent.record.value for sent in MESSAGES.values() if sent.record and sent.type == "write"))
+
 _CHOICES: dict[str, tuple[Reply, ...]] = {
     "write": ("correct", "skip_write", "silent"),
     "read": ("correct", "hide_record", "silent"),
@@ -132,9 +148,11 @@ class GroupRun:
         operations: The latest state of each operation, in order.
         stale_reads: The checker's findings, by operation.
         had: Each node's record when the latest message was sent.
+        lie: The cause of the latest stale read.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, group: int) -> None:
+        self._group = group
         # With one writer, a write doesn't need to ask for the latest version first.
         settings = Configure(timeout_us=(len(NODES) + 1) * _ANSWER_US, versions="counter", latency="EVEN")
         title = sentence("activity.title")
@@ -155,11 +173,19 @@ class GroupRun:
         self._step = 0
         # By node: the ID of the message that waits in front of it.
         self._held: dict[str, str] = {}
+        # By node: the values that it has acknowledged, and the reply with which it last dropped one.
+        self._acknowledged = {node: {_FIRST.value} for node in NODES}
+        self._dropped_by: dict[str, Reply] = {}
+        self.lie: Lie | None = None
 
     @property
     def scenario(self) -> Scenario:
         """The scenario that repeats this run, with SEED."""
         return structs.replace(self._simulation.scenario, script=tuple(self._script), ends_us=self._simulation.now_us)
+
+    @property
+    def versions(self) -> tuple[int, ...]:
+        return tuple(self.record(node).version for node in NODES)
 
     def record(self, node: str) -> Versioned:
         record = self._simulation.get("record", f"{node}/{KEY}")
@@ -235,6 +261,23 @@ class GroupRun:
         self._wait(_ANSWER_US)
         if not self._held:
             self._settle()
+        self._note_lie(node, reply)
+
+    def _note_lie(self, node: str, reply: Reply | None) -> None:
+        """Keep track of what a node has promised. If a read is stale, find the node in both quorums: it has lied."""
+        message = MESSAGES[self._step]
+        if message.type == "write" and message.record and reply != "silent":
+            self._acknowledged[node].add(message.record.value)
+        if reply == "skip_write" or (reply == "overwrite" and self.had[node] != _FIRST):
+            self._dropped_by[node] = reply
+
+        read = self.latest()
+        if message.type != "read" or read.missed is None:
+            return
+        liar = next(replier for replier in read.nodes if read.missed in self._acknowledged[replier])
+        still_has_it = _VALUES.index(self.had[liar].value) >= _VALUES.index(read.missed)
+        lie = "hide_record" if still_has_it else self._dropped_by[liar]
+        self.lie = Lie(self._group, liar, lie, read.missed)
 
     def _do(self, command: Command) -> dict[str, str]:
         """Run a command now. Return the IDs of the messages that it sent, by target."""
@@ -282,7 +325,7 @@ class BeTheNode:
         self._closed: set[int] = set()
         # By group and step.
         self._answers: defaultdict[int, defaultdict[int, _Answers]] = defaultdict(lambda: defaultdict(dict))
-        self._runs: defaultdict[int, GroupRun] = defaultdict(GroupRun)
+        self._runs: dict[int, GroupRun] = {}
 
     @property
     def is_over(self) -> bool:
@@ -306,6 +349,8 @@ class BeTheNode:
 
     def run(self, group: int) -> GroupRun:
         """Return the run of a group so far. Group 0 has only the algorithm's answers."""
+        if group not in self._runs:
+            self._runs[group] = GroupRun(group)
         self._runs[group].catch_up(self.step, self._answers[group])
         return self._runs[group]
 
@@ -377,8 +422,17 @@ class BeTheNode:
 
     def view(self) -> ActivityView:
         statuses = tuple(map(self._status, self.groups))
-        is_waiting = any(map(self._waiting, self.groups))
-        return ActivityView(self.step, MESSAGES.get(self.step), len(MESSAGES), statuses, is_waiting)
+        runs = [self.run(group) for group in self.groups]
+        return ActivityView(
+            step=self.step,
+            message=MESSAGES.get(self.step),
+            messages=len(MESSAGES),
+            groups=statuses,
+            versions=tuple(run.versions for run in runs),
+            values=_VALUES,
+            lies=tuple(run.lie for run, status in zip(runs, statuses, strict=True) if run.lie and status == "stale"),
+            is_waiting=any(map(self._waiting, self.groups)),
+        )
 
     def _status(self, group: int) -> Status:
         """Return how the current message has turned out for a group. At the end, return its worst result."""

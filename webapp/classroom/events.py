@@ -182,7 +182,7 @@ class QuestionAsked(_Event, frozen=True):
 
     Attributes:
         choices: The IDs of the choices. ``right`` is the position of one.
-        operation: What to send to the class cluster after the vote, when its log has ``seq`` entries.
+        operation: What the class votes on. It starts when the class cluster's log has ``seq`` entries.
         until_us: When the class cluster will have shown the answer. Nothing may change it until then.
         possible: The results that can happen, if the answer is that it depends.
     """

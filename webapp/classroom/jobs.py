@@ -11,7 +11,7 @@ from engine.counterexamples import InjectedFault, SearchSpace
 from engine.model.commands import Command
 from engine.model.outcomes import Refused
 from webapp.challenges.catalog import BREAK, BUILD
-from webapp.challenges.rules import BreakChallenge, BuildChallenge, attack, judge_design
+from webapp.challenges.rules import BreakChallenge, BuildChallenge, attack, judge_design, without_faults
 from webapp.classroom.chapters import ChallengeItem, QuestionItem, without_best_attack
 from webapp.classroom.events import ShownSolution
 from webapp.course.question_kinds import draw
@@ -21,6 +21,7 @@ from webapp.lessons.question import ask_next
 from webapp.rooms.replay import replay_strictly, unpack
 from webapp.rooms.scenarios import scenario_of
 from webapp.rooms.searching import SEARCH_FAULTS_MAX
+from webapp.rooms.walkthrough import Walkthrough
 from webapp.server.jobs import Answer, Emit, Job
 from webapp.store.log_file import LogFileError, read_log
 
@@ -86,17 +87,29 @@ class JudgeChallenge(Job, frozen=True):
         if not self.with_run:
             return answer
 
-        row, entries = unpack(result.walkthrough.packed or "")
-        script = tuple(Scripted(entry.at_us, json.decode(entry.command, type=Command)) for entry in entries)
-        scenario = structs.replace(scenario_of(row.scenario), script=script)
-        steps = result.walkthrough.steps
-        # The last step is only the conclusion.
-        until_us = max(step.until_us for step in steps[:-1])
-        sentences = [sentence for step in steps for sentence in step.sentences]
+        sentences = [sentence for step in result.walkthrough.steps for sentence in step.sentences]
         faults = [sentence for sentence in sentences if sentence.code.startswith(_FAULT_CODES)]
         design = {} if isinstance(solution, tuple) else dict(solution)
         shown = ShownSolution(story=(*faults, result.feedback), design=design)
-        return answer | {"scenario": scenario, "seed": row.seed, "until_us": until_us, "shown": shown}
+        return answer | _run_of(result.walkthrough) | {"shown": shown}
+
+
+class PoseChallenge(Job, frozen=True):
+    """Return the ``scenario``, ``seed``, and ``until_us`` of a challenge's run before anyone has made a move."""
+
+    item: ChallengeItem
+
+    def run(self, emit: Emit) -> Answer:
+        return _run_of(without_faults(challenge_of(self.item)))
+
+
+def _run_of(walkthrough: Walkthrough) -> Answer:
+    row, entries = unpack(walkthrough.packed or "")
+    script = tuple(Scripted(entry.at_us, json.decode(entry.command, type=Command)) for entry in entries)
+    scenario = structs.replace(scenario_of(row.scenario), script=script)
+    # The last step is only the conclusion.
+    until_us = max(step.until_us for step in walkthrough.steps[:-1])
+    return {"scenario": scenario, "seed": row.seed, "until_us": until_us}
 
 
 class PoseQuestion(Job, frozen=True):

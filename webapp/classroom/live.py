@@ -25,14 +25,14 @@ from webapp.classroom.access import Access, are_branches, check
 from webapp.classroom.chapters import ChallengeItem, Item, LessonItem, QuestionItem, SandboxItem
 from webapp.classroom.commands import QUESTION_MAX, ClassCommand
 from webapp.classroom.events import Event, ModeChanged, QuestionAsked, StageChanged
-from webapp.classroom.jobs import JudgeChallenge, Solution
+from webapp.classroom.jobs import JudgeChallenge, PoseChallenge, Solution
 from webapp.classroom.state import ClassState, Live
 from webapp.course.question_kinds import draw
 from webapp.i18n.text_validation import line
 from webapp.lessons.experiment import UNSURE, BrokenLesson
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.question import NextOperation, QuestionCard, RightAnswer, ask_next
-from webapp.rooms.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock
+from webapp.rooms.commands import COMMAND_DECODER, SPEED_DEFAULT, SPEED_MAX, Pause, RunClock, SetStops
 from webapp.rooms.registry import Rooms
 from webapp.rooms.scenarios import RoomStart
 from webapp.rooms.sharing import Sharing
@@ -217,6 +217,11 @@ class Teaching:
         speed = min(SPEED_MAX, max(SPEED_DEFAULT, speed_needed))
         return self.rooms.begin(structs.replace(start, speed=speed), access.class_id)
 
+    def _open_replay(self, access: Access, replay: jobs.Answer) -> str:
+        """Create a room that repeats the run of a challenge's job."""
+        start = RoomStart(scenario=convert(replay["scenario"], Scenario), seed=replay["seed"])
+        return self._open_sped_up(access, start, replay["until_us"])
+
     def _unpack(self, access: Access, packed: str) -> str:
         """Create a paused room."""
         return self._sharing.unpack(packed, access.actor, access.class_id)
@@ -240,6 +245,7 @@ class Teaching:
             if state.chapter(command.chapter).items is not items:
                 raise Refused("not_now")
             self._record(access, live, [started, *first_events])
+        self._show_question(access, state)
 
     def _begin_item(self, access: Access, item: Item, step_id: str | None) -> list[Event]:
         """Create an item's room, if it has one, and return the events that begin the item."""
@@ -269,7 +275,8 @@ class Teaching:
                 asked = self._about_next(room, item.next_operation)
                 return [StageChanged(room), structs.replace(asked, text=item.title)]
             case ChallengeItem():
-                return [ModeChanged("solo")]
+                room = self._open_replay(access, self.run_job(PoseChallenge(item)))
+                return [StageChanged(room), ModeChanged("solo")]
         return []
 
     def _step_events(self, item: Item | None, step_id: str, live: Live) -> list[Event]:
@@ -307,8 +314,7 @@ class Teaching:
             best = min(live.solutions.values(), key=lambda solved: solved.score, default=None)
             solution = json.decode(best.proof, type=Solution) if best else None
             replay = self.run_job(JudgeChallenge(live.item, solution, with_run=True))
-            start = RoomStart(scenario=convert(replay["scenario"], Scenario), seed=replay["seed"])
-            room = self._open_sped_up(access, start, replay["until_us"])
+            room = self._open_replay(access, replay)
             new_stage = StageChanged(room, group, convert(replay["shown"], events.ShownSolution))
         else:
             raise Refused("not_now")
@@ -348,6 +354,24 @@ class Teaching:
             if mode_before != "watch" and state.live is live:
                 self._set_mode(access, state, mode_before)
             raise
+        self._show_question(access, state)
+
+    def _show_question(self, access: Access, state: ClassState) -> None:
+        """Start the operation that the class votes on, if there is one, and let its messages wait on their way."""
+        poll = state.live.poll
+        if poll is None or poll.asked.operation is None:
+            return
+        self._start_operation(access, state.stage, poll.asked)
+        # A stop without goals comes before the next event, so no message arrives.
+        self.rooms.submit(state.stage, access.actor, SetStops(((),)))
+        self._run_clock(state.stage)
+
+    def _start_operation(self, access: Access, room: str, asked: QuestionAsked) -> None:
+        """Start a question's operation, unless it has none, or the room already has it."""
+        _, entries = self.rooms.log(room)
+        commands_since_question = (COMMAND_DECODER.decode(entry.command) for entry in entries[asked.seq :])
+        if asked.operation and asked.operation not in commands_since_question:
+            self.rooms.submit(room, access.actor, asked.operation)
 
     def _about_next(self, room: str, operation: NextOperation) -> QuestionAsked:
         """Return a question about a room's next operation. Copies of its cluster run ahead to find the answer."""
@@ -374,17 +398,17 @@ class Teaching:
 
         is_about_cluster = poll.asked.until_us is not None
         starts_clock = is_about_cluster and not poll.is_answered and phase != "voting_again"
-        operation = poll.asked.operation
-        # The operation comes first, and only once. Then a crash can't leave an answer without its run.
-        if starts_clock and operation and phase != "closed":
-            _, entries = self.rooms.log(room)
-            commands_since_question = (COMMAND_DECODER.decode(entry.command) for entry in entries[poll.asked.seq :])
-            if operation not in commands_since_question:
-                self.rooms.submit(room, access.actor, operation)
+        # After a crash, the operation may be missing. It comes first, so that there's no answer without its run.
+        if starts_clock and phase != "closed":
+            self._start_operation(access, room, poll.asked)
 
         self._record(access, state.live, phase_events)
-        if starts_clock:
-            self._run_clock(room)
+        if not starts_clock:
+            return
+        # A fast teacher ends the vote before the clock has reached its stop.
+        if self.rooms.current_run(room).stops:
+            self.rooms.submit(room, access.actor, SetStops(()))
+        self._run_clock(room)
 
     def due(self, state: ClassState) -> list[Event]:
         """Return the event that shows a question's answer, once the class cluster has got there."""

@@ -8,7 +8,7 @@ from msgspec import Struct
 
 from engine.model.sentence import Sentence
 from webapp.classroom.admission import PendingJoin
-from webapp.classroom.be_the_node import NODES, ActivityView, IncomingMessage, NodeView, OperationResult, Versioned
+from webapp.classroom.be_the_node import NODES, ActivityView, IncomingMessage, Lie, NodeView, OperationResult, Versioned
 from webapp.classroom.chapters import QuestionItem
 from webapp.classroom.commands import ShareView
 from webapp.classroom.events import Door, Mode, Phase, ShownSolution
@@ -151,7 +151,7 @@ class TeacherView(Struct, frozen=True):
 
 CLASS_VIEWS: tuple[type[Struct], ...] = (
     ClassView, ItemView, PollView, VoteCounts, QuestionCard, StoryEvent, Sentence, OwnView, TeacherView, Roster,
-    RosterRow, PendingJoin, ActivityView, NodeView, IncomingMessage, OperationResult, Versioned, ShownSolution,
+    RosterRow, PendingJoin, ActivityView, NodeView, IncomingMessage, OperationResult, Versioned, Lie, ShownSolution,
 )  # fmt: skip
 
 

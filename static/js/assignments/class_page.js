@@ -204,10 +204,14 @@ class ClassPage {
     const { id, due_ms } = chapter;
     const inWeek = () => new Date(this.summary.now_ms + WEEK_MS).setHours(23, 59, 59, 999);
     if (due_ms === null)
-      return button(t("assignment.assign"), () => this.send({ type: "assign", chapter: id, due_ms: inWeek() }));
+      return button(
+        t("assignment.assign"),
+        () => this.send({ type: "assign", chapter: id, due_ms: inWeek() }),
+        "small wraps",
+      );
     const isOver = due_ms < this.summary.now_ms;
     const label = `${t(isOver ? "assignment.was_due" : "assignment.due", { at: day(due_ms) })}…`;
-    return button(label, () => this.dialogs.assignment(chapter), isOver ? "" : "tinted");
+    return button(label, () => this.dialogs.assignment(chapter), isOver ? "small wraps" : "small wraps tinted");
   }
 
   /** @param {ChapterSummary} chapter */

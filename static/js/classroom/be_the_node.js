@@ -1,17 +1,19 @@
 /**
  * Be the node: a message arrives, the student answers it, and one sentence says what that caused.
  *
- * @import { ActivityView, ClassCommand, IncomingMessage, NodeView, OperationResult, Versioned } from "../wire.js"
+ * @import { ActivityView, ClassCommand, IncomingMessage, Lie, NodeView, OperationResult } from "../wire.js"
  * @typedef {{ title: string, text: string, isBad?: boolean }} Outcome
  */
 import { html, keyed, nothing } from "lit";
-import { valueChip } from "../draw/values.js";
-import { isolated, listed, t } from "../lib/words.js";
+import { colorOf, valueChip, valueShape } from "../draw/values.js";
+import { style } from "../lib/templates.js";
+import { isolated, joinSentences, listed, t } from "../lib/words.js";
 import { writes } from "../model/operations.js";
 import { Palette } from "../model/values.js";
 
-/** With more groups, tiles only have room for a number. */
-const WIDE_TILES_MAX = 12;
+const NODES = ["n1", "n2", "n3", "n4", "n5"];
+/** With more groups, a node only has room for the shape of its value. */
+const NAMED_GROUPS_MAX = 9;
 const GROUP_SIGNS = { pending: "…", ok: "✓", fail: "✗", unknown: "?", stale: "!", overwritten: "!" };
 
 /** @param {string} code @param {Record<string, string | number>} [facts] @param {number} [count] */
@@ -21,28 +23,55 @@ const words = (code, facts, count) => t(`activity.${code}`, facts, count);
  * Describe the activity's current stage: its rules, a message, or its results.
  *  @param {ActivityView} activity  @returns {Outcome}
  */
-function overview({ step, groups, message }) {
+function overview({ step, groups, message, lies }) {
   if (step === 0) return { title: words("intro"), text: words("rules") };
   if (!message)
     return {
       title: words("results", {}, groups.filter((status) => status === "stale").length),
-      text: words("takeaway"),
+      text: joinSentences([lies.length > 0 && causeOf(lies), words("takeaway")]),
     };
   const text = message.lost.length
     ? words("about.lost", { nodes: listed(message.lost) })
     : words(`about.${message.oldest_first ? "oldest_first" : message.type}`);
   if (message.type === "read" && !groups.includes("pending"))
-    return { title: words("read_over", {}, groups.filter((status) => status === "ok").length), text };
+    return {
+      title: words("read_over", {}, groups.filter((status) => status === "ok").length),
+      text: lies.length ? causeOf(lies) : text,
+    };
   return { title: words(`title.${message.type}`, { ...message.record }), text };
+}
+
+/** Say why reads were stale. @param {readonly Lie[]} lies one for each of them */
+function causeOf([lie, ...others]) {
+  return lie && !others.length ? words(`lie.${lie.reply}`, { ...lie }) : words("lies");
 }
 
 /** @param {Outcome} what */
 const outcome = ({ title, text, isBad }) =>
   html`<p class="activity-outcome" ?data-bad=${isBad}><strong>${title}</strong> <span>${text}</span></p>`;
 
-/** @param {Versioned} record */
-const versioned = ({ value, version }) =>
-  valueChip({ text: value, version: t("value.version", { counter: version }), style: new Palette().styleOf(value) });
+/** Return the value that has a version. @param {ActivityView["values"]} values @param {number} version */
+function versioned(values, version) {
+  const text = values[version - 1] ?? "";
+  return { text, version: t("value.version", { counter: version }), style: new Palette().styleOf(text) };
+}
+
+/**
+ * Return a node's box, with the value that it stores.
+ * @param {ActivityView} activity @param {number} group @param {string} node
+ * @param {unknown} [status] shown below the value
+ */
+function nodeBox({ versions, values, lies }, group, node, status = nothing) {
+  const value = versioned(values, versions[group - 1]?.[NODES.indexOf(node)] ?? 1);
+  const hasLied = lies.some((lie) => lie.group === group && lie.node === node);
+  return html`<span class="card small group-node" ?data-lied=${hasLied}>
+    <span class="words"><b>${node}</b> ${hasLied ? html`<span class="chip fail solid">${words("liar")}</span>` : nothing}</span>
+    <span class="chip" data-color=${colorOf(value)}>
+      <span class="words">${value.text}</span> ${valueShape(value.style)}<span class="words">${value.version}</span>
+    </span>
+    ${status}
+  </span>`;
+}
 
 /** @param {number} group 0: the algorithm */
 export const replayTitle = (group) => words(group ? "replaying.group" : "replaying.algorithm", { group });
@@ -54,25 +83,44 @@ export const replayTitle = (group) => words(group ? "replaying.group" : "replayi
  */
 export function groups(activity, onReplay) {
   const { step, messages, message, groups: statuses } = activity;
-  const isFew = statuses.length <= WIDE_TILES_MAX;
-  const tiles = statuses.map((status, index) => {
-    const facts = { group: index + 1, status: words(`status.${status}`) };
-    const face = `${isFew ? words("group", facts) : facts.group} ${GROUP_SIGNS[status]}`;
+  const isMany = statuses.length > NAMED_GROUPS_MAX;
+  const tile = (/** @type {keyof typeof GROUP_SIGNS} */ status, /** @type {number} */ index) => {
+    const group = index + 1;
+    const facts = { group, status: words(`status.${status}`) };
+    const face = html`<span class="row spread one-line"><b>${isMany ? group : words("group", facts)}</b> ${step ? statusChip(status) : nothing}</span>
+      <span class="group-nodes">${NODES.map((node) => nodeBox(activity, group, node))}</span>`;
     return onReplay && step > messages
-      ? html`<button type="button" data-status=${status} title=${words("replay_tile", facts)} @click=${() => onReplay(facts.group)}>${face}</button>`
-      : html`<span role="img" data-status=${status} aria-label=${words("tile", facts)}>${face}</span>`;
-  });
-  const legend = Object.entries(GROUP_SIGNS).map(([status, sign]) => {
-    const count = statuses.filter((groupStatus) => groupStatus === status).length;
-    return count
-      ? html`<li><span data-status=${status} aria-hidden="true">${sign}</span> ${words("legend", { status: words(`status.${status}`) }, count)}</li>`
-      : nothing;
-  });
+      ? html`<button class="card small floor" type="button" title=${words("replay_tile", facts)} @click=${() => onReplay(group)}>${face}</button>`
+      : html`<div class="card small floor">${face}</div>`;
+  };
+  // Small tiles are flat, so more of them fit into a column.
+  const columns = Math.ceil(Math.sqrt(isMany ? statuses.length / 2 : statuses.length));
+  const rows = Math.ceil(statuses.length / columns);
+  const tiles = html`<div class="activity-tiles" ?data-many=${isMany} ${style("--columns", columns)} ${style("--rows", rows)}>
+      <div>${statuses.map(tile)}</div>
+    </div>
+    ${isMany ? legend(activity) : nothing}`;
   return html`<div class="cover-text activity">
     <p class="soft">${words("title")}${message ? ` · ${words("progress", { step, steps: messages })}` : ""}</p>
     ${outcome(overview(activity))}
-    ${statuses.length ? html`<div class="activity-tiles" ?data-few=${isFew}>${tiles}</div><ul class="activity-legend">${legend}</ul>` : html`<p>${words("no_groups")}</p>`}
+    ${statuses.length ? tiles : html`<p>${words("no_groups")}</p>`}
   </div>`;
+}
+
+/** What the shapes and signs of small tiles mean. @param {ActivityView} activity */
+function legend({ groups: statuses, values }) {
+  const valueChips = values.map((_, index) => html`<li>${valueChip(versioned(values, index + 1))}</li>`);
+  const counts = [...new Set(statuses)].toSorted().map((status) => {
+    const count = statuses.filter((other) => other === status).length;
+    return html`<li>${GROUP_SIGNS[status]} ${words("legend", { status: words(`status.${status}`) }, count)}</li>`;
+  });
+  return html`<ul class="row">${valueChips}${counts}</ul>`;
+}
+
+/** @param {keyof typeof GROUP_SIGNS} status */
+function statusChip(status) {
+  const tone = { pending: "sunk", ok: "ok" }[/** @type {string} */ (status)] ?? "fail";
+  return html`<span class="chip ${tone}">${GROUP_SIGNS[status]} <span class="words">${words(`status.${status}`)}</span></span>`;
 }
 
 /**
@@ -102,7 +150,7 @@ export function phone(activity, own, send) {
     ${teamOf(own)}
     <p class="node-tally"><span class="soft">${t("activity.group", { group: own.group })}</span> ${own.operation ? tally(own.operation) : nothing}</p>
     <div class="node-inbox" role="status">${isCurrent ? inbox(activity, own) : nothing}</div>
-    <p class="node-self"><span>${words("you_are", { node: own.node })}</span> ${versioned(own.record)}</p>
+    <p class="node-self"><span>${words("you_are", { node: own.node })}</span> ${valueChip(versioned(activity.values, own.record.version))}</p>
     <div class="node-replies">${keyed(step, replies)}</div>
   </div>`;
 }

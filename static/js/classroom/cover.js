@@ -19,7 +19,7 @@ export const isBeforeStart = ({ is_live, chapter, item }) => !is_live || (chapte
 /** Return true if the current item has no cluster to show. @param {ClassView} view */
 export function hasNoCluster({ item, poll, run }) {
   if (item?.kind === "question") return !item.name && poll?.card === null;
-  if (item?.kind === "challenge" || item?.kind === "be_the_node") return run === null;
+  if (item?.kind === "be_the_node") return run === null;
   return item?.kind === "exercise";
 }
 
@@ -41,12 +41,17 @@ export function cover({ classView: view, item }, showsCode, onReplay = null) {
     const picture = item?.picture ? html`<img src=${item.picture.url} alt=${item.picture.alt}>` : nothing;
     return html`<div class="cover-text"><h2>${view.poll?.text}</h2>${picture}</div>`;
   }
+  return html`<div class="cover-text"><h2>${item?.title}</h2><p>${t("live.exercise_about")}</p></div>`;
+}
+
+/** The challenge that students are playing, and how many have solved it; null: there's none. @param {Classroom} classroom */
+export function challengeBrief({ classView: view, item }) {
+  if (!view || !item?.challenge) return null;
   const solved = solvedCount(view);
-  const text = item?.challenge
-    ? html`<p>${textOf(item.challenge, "goal")}</p>
-        <p class="cover-count"><b>${solved}</b> ${t("live.solved_of", { all: Math.max(view.here, solved) })}</p>`
-    : html`<p>${view.item?.kind === "exercise" ? t("live.exercise_about") : ""}</p>`;
-  return html`<div class="cover-text"><h2>${item?.title}</h2>${text}</div>`;
+  return html`<h2>${item.title}</h2>
+    <p>${textOf(item.challenge, "goal")}</p>
+    <p class="soft">${t(`live.before_moves.${item.challenge.kind}`)}</p>
+    <p class="solved-count"><b>${solved}</b> ${t("live.solved_of", { all: Math.max(view.here, solved) })}</p>`;
 }
 
 /** How well the class has solved a challenge. @param {Classroom} classroom */

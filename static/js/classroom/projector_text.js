@@ -15,8 +15,8 @@ import { shortUrl } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { forgetToken } from "./access_tokens.js";
 import { replayTitle } from "./be_the_node.js";
-import { cover, isBeforeStart, scoreBars, solvedCount } from "./cover.js";
-import { isVoting, pollTexts, setting, votes } from "./poll.js";
+import { challengeBrief, cover, isBeforeStart, scoreBars, solvedCount } from "./cover.js";
+import { askOnStage, pollTexts, setting, votes } from "./poll.js";
 import { showOut } from "./projector.js";
 
 /** No one can scroll a projector, so a long text gets smaller letters. These are shares of the usual size. */
@@ -60,8 +60,10 @@ export class ProjectorText {
       view.code && !showsCode ? html`${shortUrl("join")} <strong>${view.code}</strong>` : nothing,
       byId("projector-code"),
     );
+    askOnStage(this.app, view.poll, this.prose());
     const results = view.poll ? this.poll(view.poll, view.here) : this.results(view);
     render(results ?? nothing, byId("projector-results"));
+    document.body.dataset.poll = view.poll?.phase ?? "";
     this.side.hidden = showsCode || !(results || classroom.lesson);
     this.draw();
     this.fit();
@@ -69,7 +71,7 @@ export class ProjectorText {
 
   /** Say what the students are doing. @param {ClassView} view */
   mode(view) {
-    if (view.poll?.card && isVoting(view.poll)) return t("projector.paused");
+    if (this.classroom.isPausedForVote) return t("projector.paused");
     if (view.mode === "watch") return "";
     const solved = solvedCount(view);
     return view.item?.kind === "lesson" && solved
@@ -81,14 +83,14 @@ export class ProjectorText {
   poll(poll, here) {
     const { question, choices } = pollTexts(poll, this.prose());
     if (poll.tally) return html`<h2>${question}</h2>${votes(choices, poll.tally)}${reason(poll)}`;
-    return html`${poll.card ? setting(poll, this.classroom) : nothing}${poll.step === null ? html`<h2>${question}</h2>` : nothing}
+    return html`${poll.card ? setting(poll, this.classroom) : nothing}
       <ol class="votes">${choices.map((label) => html`<li><span>${label}</span></li>`)}</ol>
       <p class="poll-note">${t(`projector.${poll.phase}`)} ${t("poll.answered", { votes: poll.votes, all: Math.max(here, poll.votes) })}</p>`;
   }
 
   /** @param {ClassView} view */
   results({ activity, run }) {
-    if (run === null) return null;
+    if (run === null) return challengeBrief(this.classroom);
     return activity
       ? html`<h2>${replayTitle(run)}</h2><p>${t("activity.replay")}</p>`
       : html`<h2>${t("live.best_solution")}</h2>${scoreBars(this.classroom)}`;

@@ -15,7 +15,7 @@ import { clientName, t } from "../lib/words.js";
 import { phone, replayTitle } from "./be_the_node.js";
 import { hasNoCluster, isBeforeStart, scoreBars } from "./cover.js";
 import { button } from "./forms.js";
-import { isVoting, pollTexts, setting, votes } from "./poll.js";
+import { askOnStage, isVoting, pollTexts, setting, votes } from "./poll.js";
 import { TEMPORARY } from "./requests.js";
 import { Following } from "./shared_view.js";
 
@@ -77,6 +77,7 @@ export class StudentScreen {
     // A question without a cluster is already on the cover.
     if (view.poll) show(covering ? nothing : this.poll(view.poll, own), panel);
     else show(this.status(view, own), panel);
+    askOnStage(this.app, view.poll, document.getElementById("prose"));
     this.announce(view.poll);
   }
 

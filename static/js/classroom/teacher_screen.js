@@ -19,7 +19,7 @@ import { cover, hasNoCluster, isBeforeStart, scoreBars, solvedCount } from "./co
 import { copyLinkButton, doorChoice, loopbackWarning, waitingList } from "./door.js";
 import { button, segments } from "./forms.js";
 import { Gallery } from "./gallery.js";
-import { isVoting, pollTexts, setting, votes } from "./poll.js";
+import { askOnStage, isVoting, pollTexts, setting, votes } from "./poll.js";
 import { chapterName } from "./requests.js";
 import { ViewSharing } from "./shared_view.js";
 
@@ -50,7 +50,7 @@ export class TeacherScreen {
     this.loadedFor = "";
     /** The room that was on screen at the last update. */
     this.room = "";
-    classroom.on(["class", "roster", "item"], () => this.show());
+    classroom.on(["class", "own_view", "roster", "item"], () => this.show());
     document.addEventListener("network", () => this.show());
     classroom.on(["class"], () => {
       const { chapter, item } = classroom.classView ?? {};
@@ -139,13 +139,14 @@ export class TeacherScreen {
     this.room = app.run.room;
 
     this.holdInputDuringVote();
-    this.showStage(view);
+    askOnStage(app, view.poll, document.getElementById("prose"));
+    this.showStage();
     document.body.dataset.poll = view.poll?.phase ?? "";
     setText(byId("live-notice"), this.notice(view));
     setText(byId("class-title"), view.title);
     setText(byId("live-chapter"), this.chapter ? chapterName(this.chapter) : "");
     this.showDoor(view);
-    show([this.students(view), view.poll ? this.poll(view.poll) : this.results(view)], byId("live-panel"));
+    show([this.students(view), view.poll ? this.poll(view.poll, view) : this.results(view)], byId("live-panel"));
     const notes = this.notes(view);
     byId("live-notes").hidden = !notes;
     setText(byId("live-notes-text"), notes);
@@ -161,11 +162,11 @@ export class TeacherScreen {
     app.redraw();
   }
 
-  /** Show a cover, the gallery of the students' copies, or the cluster. @param {ClassView} view */
-  showStage(view) {
+  /** Show a cover, the gallery of the students' copies, or the cluster. */
+  showStage() {
     const { classroom } = this;
     const covering = cover(classroom, this.view.showsCode, (group) => this.send({ type: "show_run", group }));
-    const hasGallery = !covering && view.mode === "solo" && !this.isVisiting;
+    const hasGallery = !covering && classroom.ownView?.mode === "solo" && !this.isVisiting;
     this.gallery.show(hasGallery ? (classroom.roster?.rows ?? []) : null);
     render(covering ?? nothing, byId("cover"));
     byId("cover").hidden = !covering;
@@ -290,8 +291,8 @@ export class TeacherScreen {
     return mode === "together" ? "together" : "solo";
   }
 
-  /** @param {PollView} poll */
-  poll(poll) {
+  /** @param {PollView} poll @param {ClassView} view */
+  poll(poll, view) {
     const { classroom } = this;
     const { question, choices } = pollTexts(poll, document.getElementById("prose"));
     const rosterTally = classroom.roster?.tally;
@@ -304,13 +305,14 @@ export class TeacherScreen {
     const isSplit = tally.right !== null && rightShare >= DISCUSS.from && rightShare <= DISCUSS.to;
     const discuss = button(t("poll.discuss"), () => this.send({ type: "advance_question", phase: "voting_again" }));
     const advice = html`<div class="advice">${isSplit ? html`<p>${t("poll.advice")}</p>` : nothing}${discuss}</div>`;
+    const isHeadline = isVoting(poll) && !hasNoCluster(view);
     const privateCode = isVoting(poll) ? "poll.private" : "poll.private_answer";
     return html`<section class="card poll" id="poll">
       <p class="private">${t(poll.phase === "answered" ? "live.on_projector" : privateCode)}</p>
-      <h2>${question}</h2>${reason(poll)}${votes(choices, tally)}
+      ${isHeadline ? nothing : html`<h2>${question}</h2>`}${reason(poll)}${votes(choices, tally)}
       ${poll.phase === "voting" && poll.votes ? advice : nothing}
       ${poll.phase === "voting_again" ? html`<p class="advice">${t("poll.discussing")}</p>` : nothing}
-      ${poll.card && (poll.card.then.length || classroom.item?.picture) ? setting(poll, classroom) : nothing}
+      ${poll.card ? setting(poll, classroom) : nothing}
     </section>`;
   }
 

@@ -52,6 +52,11 @@ export class Classroom {
     return Boolean(poll?.card) && poll?.phase !== "answered";
   }
 
+  /** Whether the class cluster waits for a vote. */
+  get isPausedForVote() {
+    return this.isAsking && this.classView?.poll?.phase !== "running";
+  }
+
   /** @param {ClassUpdate} kind @param {any} value */
   receive(kind, value) {
     if (kind === "class") this.classView = value;

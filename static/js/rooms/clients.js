@@ -82,7 +82,7 @@ export class ClientControls {
   actionsOf(client) {
     const { app } = this;
     const { view } = app;
-    if (!view || !this.mayUse(client)) return [];
+    if (!view || !this.mayUse(client) || app.held !== null) return [];
     const { cluster } = view.scene;
     /** @param {string} type @param {Partial<Action>} [details] @returns {Action} */
     const action = (type, details) => ({

@@ -139,7 +139,8 @@ export class Stages {
     // Commands go to both clusters of a comparison, but not to another branch.
     const takesCommands = () => !isOther || app.comparedBranch === null;
     const hasSwitch = (/** @type {string} */ node) =>
-      app.lessonControls()?.hasSwitch(node) ?? (app.can("break") && app.introduced?.has("nodes") !== false);
+      app.lessonControls()?.hasSwitch(node) ??
+      (app.can("break") && app.held === null && app.introduced?.has("nodes") !== false);
     const canCut = () =>
       takesCommands() &&
       Number(app.view?.scene.cluster.datacenters.length) > 1 &&

@@ -1,5 +1,6 @@
 """Be the node, in a class with a real store."""
 
+import random
 from collections import Counter
 from typing import Any
 
@@ -12,8 +13,8 @@ from engine.model.outcomes import Refused
 from tests.support.school import Hall
 from webapp.classroom import commands as c
 from webapp.classroom.access import Access
-from webapp.classroom.be_the_node import MESSAGES
-from webapp.classroom.events import Reply
+from webapp.classroom.be_the_node import MESSAGES, NODES, BeTheNode, Lie
+from webapp.classroom.events import ActivityAdvanced, Reply
 
 
 class Game:
@@ -73,6 +74,8 @@ def test_a_lie_causes_a_stale_read_that_the_algorithm_avoids(hall: Hall) -> None
     game.answer("correct", "correct", "hide_record")
     read = game.node(0).operation
     assert (read.status, read.value, read.missed) == ("stale", "apple", "pear")
+    assert (game.view.versions, game.view.values) == (((1, 1, 2, 2, 2),), ("apple", "pear", "plum"))
+    assert game.view.lies == (Lie(1, "n1", "skip_write", "pear"),)
     game.answer("correct", "correct", "overwrite", "correct")
     assert [game.node(student).record.value for student in (2, 3)] == ["apple", "pear"]
     assert game.view.groups == ("overwritten",)
@@ -82,6 +85,30 @@ def test_a_lie_causes_a_stale_read_that_the_algorithm_avoids(hall: Hall) -> None
     assert (game.view.groups, game.node(2).agreed, game.node(2).decided) == (("stale",), 1, 3)
     assert (game.show_run(1), game.show_run(0)) == (["missed"], [])
     assert hall.refused(hall.teacher, c.ShowRun(2)) == "not_now"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(2))
+def test_every_stale_read_names_a_lie_that_was_told(seed: int) -> None:
+    rng, named = random.Random(seed), set[Reply]()
+    game = BeTheNode()
+    for event in game.due([str(student) for student in range(100)]):
+        game.apply(event)
+    told = set[tuple[int, str, Reply]]()
+    for step in MESSAGES:
+        game.apply(ActivityAdvanced())
+        for member, player in rng.sample(list(game.players.items()), len(game.players)):
+            if choices := game.node_view(player, ()).choices:
+                (answer,) = game.answer(member, step, rng.choice([*choices[:2], *choices]))
+                told.add((answer.group, answer.node, answer.reply or "correct"))
+                game.apply(answer)
+        view = game.view()
+        assert len(view.lies) == view.groups.count("stale")
+        assert {(lie.group, lie.node, lie.reply) for lie in view.lies} <= told
+        records = [game.run(group).record(node) for group in game.groups for node in NODES]
+        assert all(view.values[record.version - 1] == record.value for record in records)
+        named |= {lie.reply for lie in view.lies}
+    assert {"skip_write", "hide_record"} <= named <= {"skip_write", "hide_record", "overwrite"}
 
 
 def test_the_messages_on_the_phone_are_those_of_the_run(hall: Hall) -> None:

@@ -8,7 +8,7 @@ import pytest
 
 from engine.kernel.copying import fork
 from engine.model.changes import NodeState
-from engine.model.commands import Crash
+from engine.model.commands import Crash, Drop, Hold, OperationCommand
 from engine.model.outcomes import Refused
 from engine.model.settings import CLIENTS_MAX
 from tests.support.assignments import ATTACK, BEST_ATTACK, ITEMS, LESSON, SLUG, log_proof, puzzle
@@ -55,6 +55,9 @@ def test_every_item_of_the_course_can_be_taught(hall: Hall, chapter: str) -> Non
             assert hall.site.rooms.row(hall.place(anna)).scenario == text_of(puzzle(item.name)[0].scenario)
         if isinstance(item, ChallengeItem):
             stage = hall.state.stage
+            script = [step.command for step in hall.run.scenario.script]
+            assert any(isinstance(command, OperationCommand) for command in script), item.key
+            assert not any(isinstance(command, Crash | Drop | Hold) for command in script), item.key
             hall.teach(c.ShowRun())
             assert (hall.sees(anna).run, hall.sees(anna).mode) == (0, "watch")
             assert hall.state.stage != stage and hall.run.scenario.script and hall.run.pace.running

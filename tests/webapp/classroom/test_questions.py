@@ -1,5 +1,6 @@
 """Live questions: the right answer is what the class cluster then does, and no one learns it early."""
 
+import itertools
 import random
 from collections.abc import Callable
 from contextlib import suppress
@@ -9,7 +10,7 @@ import pytest
 
 from engine import SCENARIOS
 from engine.model import commands as e
-from engine.model.changes import ClientState, NodeState, OperationState, operations_in
+from engine.model.changes import ClientState, MessageState, NodeState, OperationState, operations_in
 from engine.model.datatypes import items_of
 from engine.model.operations import TOMBSTONE
 from engine.model.outcomes import Refused
@@ -93,12 +94,14 @@ def test_the_right_answer_is_what_the_class_cluster_does(hall: Hall, seed: int) 
             hall.site.rooms.leave(hall.state.stage)
             continue
         earlier = operations(hall)
+        asked = next(name for name in reversed(earlier) if earlier[name].client == operation.client)
         hall.wait(5)
+        assert operations(hall)[asked].outcome == "pending", name
         for command in (c.AdvanceQuestion("voting_again"), RUN_IT):
             if rng.random() < 0.15:
                 hall.restart()
             hall.teach(command)
-        (asked,) = operations(hall).keys() - earlier
+        assert operations(hall).keys() <= earlier.keys()
         hall.submit(SetSpeed(0.02))
         shown = wait_for_answer(hall)
         frames = (frame for frame in hall.site.frames if frame.room == hall.state.stage)
@@ -192,6 +195,19 @@ def test_a_race_depends_live_and_in_an_assignment(hall: Hall) -> None:
     assert {label.facts["value"] for label in hall.sees(hall.viewer).poll.possible} == {"pear", "nothing"}
 
 
+@pytest.mark.parametrize("is_prepared", [False, True])
+def test_the_messages_of_a_question_wait_on_their_way(hall: Hall, is_prepared: bool) -> None:
+    hall.teach(SANDBOX)
+    item = {"kind": "question", "packed": pack(*hall.site.rooms.log(hall.state.stage)), "operation": READ.operation}
+    hall.teach(c.GoToItem(hall.save(item), 0) if is_prepared else READ)
+    watch(hall)
+    hall.wait(60)
+    messages = [change.fields for change in hall.run.first.present() if isinstance(change.fields, MessageState)]
+    assert [(message.source, message.fate) for message in messages] == [("B", "in_flight")] * 5
+    assert all(message.sent_us < hall.run.now_us < message.due_us for message in messages)
+    assert not hall.run.pace.running
+
+
 def test_the_class_sees_the_votes_and_then_the_answer(hall: Hall) -> None:
     anna, ben, cleo = hall.fill(3)
     hall.teach(SANDBOX, c.AskQuestion(e.Write("A", "x", "pear")))
@@ -259,12 +275,14 @@ def test_a_command_that_arrives_while_the_copy_runs_ahead_cancels_the_question(h
     assert hall.run.pace.running
 
 
-@pytest.mark.parametrize("step", range(3))
-def test_run_it_survives_a_crash_before_each_of_its_steps(
+@pytest.mark.parametrize("step", range(1, 6))
+def test_a_question_survives_a_crash_before_each_of_its_steps(
     hall: Hall, monkeypatch: pytest.MonkeyPatch, step: int
 ) -> None:
-    hall.teach(SANDBOX, c.AskQuestion(e.Write("A", "x", "pear")))
-    writes = iter(range(3))
+    hall.teach(SANDBOX)
+    hall.submit(Pause())
+    watch(hall)
+    writes = itertools.count()
 
     def crashing(write: Callable[..., None]) -> Callable[..., None]:
         def once_more(*arguments: object) -> None:
@@ -277,7 +295,7 @@ def test_run_it_survives_a_crash_before_each_of_its_steps(
     for store, name in ((hall.site.store, "append"), (hall.classes.store, "append_to_class")):
         monkeypatch.setattr(store, name, crashing(getattr(store, name)))
     with pytest.raises(StoreFailed):
-        hall.teach(RUN_IT)
+        hall.teach(c.AskQuestion(e.Write("A", "x", "pear")), RUN_IT)
     hall.restart()
     watch(hall)
     hall.wait(60)
@@ -291,9 +309,11 @@ def test_run_it_survives_a_crash_before_each_of_its_steps(
     assert [operation.outcome for operation in operations(hall).values()] == ["ok"]
 
 
-def test_a_question_ends_with_its_cluster_or_without_its_run(hall: Hall) -> None:
+def test_a_question_ends_with_its_cluster_and_a_canceled_one_lets_it_run(hall: Hall) -> None:
     hall.teach(SANDBOX, READ, c.AdvanceQuestion("closed"))
-    assert (operations(hall), hall.run.pace.running) == ({}, True)
+    watch(hall)
+    hall.wait(60)
+    assert [operation.outcome for operation in operations(hall).values()] == ["ok"]
     hall.teach(READ, c.SetStage(hall.site.rooms.open("ring", 1, hall.id)), RUN_IT)
     assert (operations(hall), hall.sees(hall.viewer).poll) == ({}, None)
     assert hall.refused(hall.teacher, c.AskQuestion(e.Read("Z", "x"))) == "unknown_client"
@@ -311,6 +331,9 @@ def test_no_request_gives_a_copy_or_the_future_during_a_vote(server: Server, per
     stage = teacher.join(teacher.view["stage"])["room"]
     teacher.do("write", client="A", key="x", value="in flight")
     teacher.does("ask_question", operation={"type": "read", "client": "B", "key": "x"})
+    # The clock stops once the read's messages are on their way.
+    teacher.until(lambda: any(frame["pace"]["stops_left"] for frame in teacher.frames))
+    teacher.until(lambda: not teacher.frames[-1]["pace"]["running"] and not teacher.frames[-1]["pace"]["stops_left"])
     packed, now_us = teacher.ask("share", {})["packed"], anna.join(stage)["now_us"]
     for path, query in LOOKING_BACK.items():
         address = f"{path.replace('<room>', stage)}?{query}"

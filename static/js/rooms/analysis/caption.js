@@ -8,15 +8,20 @@ import { html } from "lit";
 import { valueChip } from "../../draw/values.js";
 import { createElement } from "../../lib/dom.js";
 import { show } from "../../lib/templates.js";
-import { captionOf, captionOfBoth } from "../../model/caption.js";
+import { withPeriod } from "../../lib/words.js";
+import { captionOf, captionOfBoth, headlineText } from "../../model/caption.js";
 import { pictureOf } from "../../model/picture.js";
 import { sideNames } from "./comparison_titles.js";
 
 /**
  * Return the caption of what's on screen: one cluster, or two.
- * @param {View} view @param {CaptionOptions} [setting]
+ * @param {View} view @param {CaptionOptions} [setting] @returns {Caption}
  */
 export function captionIn(view, setting) {
+  if (view.question) {
+    const usual = captionIn({ ...view, question: "" });
+    return { headline: [view.question], detail: withPeriod(headlineText(usual)), staleRead: null };
+  }
   const first = captionOf(pictureOf(view.side ? { ...view, ...view.other } : view), setting);
   if (!view.other || typeof view.side === "number") return first;
   return captionOfBoth(first, captionOf(pictureOf({ ...view, ...view.other }), setting), sideNames(view));
