@@ -1,5 +1,5 @@
 /**
- * One page: its run, the moment on screen, the selection, and the parts that show them.
+ * A run, the moment on screen, the selection, and the parts that show them. A page can have several apps.
  *
  * Parts draw what a view contains, and act only through `actions`. They know the app, but not each other.
  *
@@ -7,7 +7,8 @@
  * @import { Connection } from "./connection.js"
  * @import { Action } from "./draw/stage_types.js"
  * @import { Classroom } from "./model/classroom.js"
- * @import { Playhead } from "./model/playhead.js"
+ * @import { Picture } from "./model/picture_types.js"
+ * @import { Playhead, Range } from "./model/playhead.js"
  * @import { Scene } from "./model/scene.js"
  * @import { Selection } from "./model/selection.js"
  * @import { Timeline } from "./model/timeline.js"
@@ -82,16 +83,19 @@
  * @property {number} [prepared_us] what happened before this time has only set the scene
  * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs, and what follows from it
  * @property {string} [question] what a class is voting on. It takes the headline's place
+ * @property {(picture: Picture) => Picture} [describe]
  *
  * @typedef {object} Part
  * @property {number} [everyMs] shortest time between two draws; 0: draw immediately. The default is EVERY_MS
  * @property {(view: View) => void} [draw] called when anything except messages in flight has changed
- * @property {(view: View) => void} [move] called in every frame, so it must be fast
+ * @property {(view: View) => void} [move] called in every frame, so it must be fast. There are no frames while nothing
+ *   moves: a part that waits for something else calls `wake` or `loop.requestIn`
  *
  * @typedef {"operate" | "break" | "arrange"} Permission operate: read and write; break: change nodes and the network;
  *   arrange: change the cluster or its clock, or create another cluster
  */
 import { isFolded, toast } from "./lib/dom.js";
+import { Loop } from "./lib/loop.js";
 import { t } from "./lib/words.js";
 import { Run } from "./model/history.js";
 import { hasChanged, sceneAt } from "./model/scene.js";
@@ -104,26 +108,12 @@ const HIDDEN_MS = 300;
  * many messages to follow one. No one could read faster changes. Messages still move in every frame.
  */
 export const SCENE_MS = { calm: 30, rushing: 250, crowded: 500 };
-/**
- * After STILL_MS without movement, check for changes only every RESTING_MS. Input and new frames still show
- * immediately.
- */
-const STILL_MS = 1000;
-const RESTING_MS = 100;
+/** Frames continue this long after the last change, so that parts that update less often can catch up. */
+const STILL_MS = 600;
 /** Commands that only move the clock. */
 const CLOCK_COMMANDS = ["run", "pause", "step", "set_speed"];
-const WAKING_EVENTS = [
-  "pointerdown",
-  "pointermove",
-  "keydown",
-  "input",
-  "change",
-  "wheel",
-  "focusin",
-  "resize",
-  "hashchange",
-  "popstate",
-];
+const INPUT_EVENTS = ["pointerdown", "pointerup", "click", "keydown", "input", "change", "scroll", "focusin"];
+const WINDOW_EVENTS = ["resize", "hashchange", "popstate"];
 
 /** Return how often to draw a part in this element. @param {Element} element */
 export function everyMsIn(element) {
@@ -138,13 +128,17 @@ export function selectedSide(view) {
 export class App {
   /**
    * @param {object} options
+   * @param {HTMLElement} options.root contains the elements of its parts
    * @param {Boot} options.boot
    * @param {Connection | null} options.connection
    * @param {Actions | null} options.actions null: a page that only shows a run
    * @param {Playhead} options.playhead
    * @param {Selection} options.selection
    */
-  constructor({ boot, connection, actions, playhead, selection }) {
+  constructor({ root, boot, connection, actions, playhead, selection }) {
+    this.root = root;
+    // For exploring in the browser's console.
+    Object.assign(root, { quorumscope: this });
     this.boot = boot;
     // Pages that only show a run have neither, and check `canAct` before they use them.
     this.connection = /** @type {Connection} */ (connection);
@@ -175,6 +169,8 @@ export class App {
     this.question = "";
     /** The only cluster of a comparison that the lesson's step is about; null: both. @type {0 | 1 | null} */
     this.side = null;
+    /** Completes the picture of a protocol that the stage doesn't know. @type {View["describe"]} */
+    this.describe = undefined;
     /** The values that the lesson's step asks for. @type {readonly Suggestion[]} */
     this.suggestions = [];
     /**
@@ -210,8 +206,7 @@ export class App {
     this.hasWaited = false;
     /** When something last changed, or might have. */
     this.changed_ms = -Infinity;
-    /** @type {ReturnType<typeof setTimeout> | null} the timer that wakes an idle picture */
-    this.resting = null;
+    this.loop = new Loop(() => this.drawFrame());
     /** What the current view was made from. `changes` counts the timeline's changes so far; -1 forces a new view. */
     this.drawn = {
       changes: -1,
@@ -246,6 +241,21 @@ export class App {
   /** @param {Permission} permission */
   can(permission) {
     return this.canAct && (this.permissions?.has(permission) ?? true);
+  }
+
+  /**
+   * Return the first element of this app with a class. Throws an error if there's none.
+   * @param {string} className
+   */
+  element(className) {
+    const element = this.root.querySelector(`.${className}`);
+    if (!(element instanceof HTMLElement)) throw new Error(`the app has no .${className}`);
+    return element;
+  }
+
+  /** The moments that the user can go to. @returns {Range} */
+  get range() {
+    return this.playhead.range ?? { from_us: this.run.starts_us, to_us: this.playhead.present() };
   }
 
   /** What the page knows about the run around the moment on screen. */
@@ -305,34 +315,29 @@ export class App {
   /** @param {Part[]} parts */
   start(parts) {
     this.parts = parts;
-    for (const event of WAKING_EVENTS) addEventListener(event, () => this.wake(), { capture: true, passive: true });
-    this.scheduleFrame();
+    const wake = () => this.wake();
+    for (const event of INPUT_EVENTS) this.root.addEventListener(event, wake, { capture: true, passive: true });
+    for (const event of WINDOW_EVENTS) addEventListener(event, wake);
+    this.wake();
   }
 
-  /** Draw the next frame immediately, because something may have changed. */
+  /** Draw frames again, because something may have changed. */
   wake() {
     this.changed_ms = this.playhead.wall_ms();
-    if (this.resting === null) return;
-    clearTimeout(this.resting);
-    this.resting = null;
-    this.scheduleFrame();
+    this.loop.request();
   }
 
-  /** Request the next frame. An idle picture waits longer, because even a frame without changes costs power. */
-  scheduleFrame() {
-    const frame = () => {
-      this.resting = null;
-      // Keep the picture running even if a part fails.
-      try {
-        this.draw();
-      } finally {
-        this.scheduleFrame();
-      }
-    };
-    if (this.isFresh || this.due.size > 0) this.changed_ms = this.playhead.wall_ms();
-    const isStill = !this.playhead.isMoving || this.reducedMotion.matches;
-    if (isStill && this.playhead.wall_ms() - this.changed_ms > STILL_MS) this.resting = setTimeout(frame, RESTING_MS);
-    else requestAnimationFrame(frame);
+  /** Draw a frame, and request another one unless everything is still. Even a frame without changes costs power. */
+  drawFrame() {
+    const { playhead } = this;
+    // Keep the picture running even if a part fails.
+    try {
+      this.draw();
+    } finally {
+      const isTimeRunning = playhead.isMoving && !(playhead.isLive && playhead.isResting);
+      if (isTimeRunning || this.isFresh || this.due.size > 0) this.changed_ms = playhead.wall_ms();
+      if (playhead.wall_ms() - this.changed_ms < STILL_MS) this.loop.request();
+    }
   }
 
   /** Add a part that was loaded later. @param {Part} part */
@@ -444,6 +449,7 @@ export class App {
       hidesHolds: Boolean(this.classroom?.classView?.activity),
       hidesThreshold: this.hidesThreshold || this.classroom?.isPausedForVote,
       question: this.question,
+      describe: this.describe,
       hidesQuorums: this.boot.lesson?.hides_quorums === true,
       prepared_us: this.boot.lesson?.prepared_us,
       side: other ? this.side : null,

@@ -69,6 +69,7 @@ export function openPage(boot, where, onRoom) {
   const { classroom } = where;
   useToken(classroom?.token ?? null);
   const app = new App({
+    root: document.body,
     boot,
     connection,
     actions: new Actions(connection, playhead),
@@ -76,6 +77,7 @@ export function openPage(boot, where, onRoom) {
     selection: new Selection(),
   });
   app.classroom = classroom ?? null;
+  classroom?.on(["class", "own_view", "teacher_view", "roster", "item", "access_ended"], () => app.wake());
   if (firstFrame) {
     playhead.receive(firstFrame);
     app.run.receive(firstFrame);

@@ -156,10 +156,9 @@ test("the past plays until it's live", () => {
   playhead.setSpeed(0.1);
   wall_ms += 50;
   assert.equal(playhead.now(), 11_000);
-  playhead.stop_us = 12_000;
+  playhead.play(0.1, { until_us: 12_000 });
   wall_ms += 50;
   assert.deepEqual([playhead.now(), playhead.isMoving], [12_000, false]);
-  playhead.stop_us = Infinity;
   playhead.play();
   wall_ms += 1000;
   assert.deepEqual([playhead.now(), playhead.isLive], [20_000, true]);

@@ -135,10 +135,10 @@ test("a player can repeat its part", async () => {
   const now = () => Number(player.one("#scrub").value);
   for (let rounds = 0; rounds < 2; rounds++) {
     await player.shows("#play", "Pause");
-    pass(3.5);
-    await until(() => now() > 4000);
+    pass(1.5);
+    await until(() => now() > 2400);
     pass(5);
-    await until(() => now() < 3000);
+    await until(() => now() < 2000);
   }
 });
 

@@ -146,14 +146,12 @@ test("an idle picture requests no frames, and resumes when something happens", a
   const first = await openPage();
   const other = page;
   const { app } = first;
-  await until(() => app.playhead.wall_ms() - app.changed_ms > 1100);
-  assert.equal(app.resting, null, "time is running, so the page must keep drawing");
   await first.press("#run");
-  await until(() => app.resting !== null);
+  await until(() => !app.playhead.isMoving && !app.loop.isRunning);
   app.playhead.seek(0);
   await until(() => app.view.at_us === 0);
   app.playhead.goLive();
-  await until(() => app.resting !== null);
+  await until(() => !app.loop.isRunning);
   await other.goto(`r/${app.joined.room}`);
   await other.command({ type: "crash", node: "n3" });
   for (const each of [first, other]) await each.shows("[data-node=n3]", "down");

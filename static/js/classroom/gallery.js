@@ -55,6 +55,7 @@ export class Gallery {
       this.tiles.set(student.id, tile);
     }
     this.drawTiles();
+    this.app.wake();
     // Observing an element again does nothing.
     for (const item of this.list.children) this.viewport.observe(item);
   }
@@ -89,6 +90,7 @@ export class Gallery {
       if (isDue && tile.requested_ms < (next?.requested_ms ?? Infinity)) next = tile;
     }
     if (next && mayRequest) void this.load(next, now_ms);
+    if (this.tiles.size > 0) this.app.loop.requestIn(PEEK_EVERY_MS);
   }
 
   /** @param {Tile} tile @param {number} now_ms */

@@ -2,7 +2,7 @@
  * The buttons that the author gives the reader. They're on the stage, or below it if it has no room for them.
  *
  * @import { App, Part, View } from "../app.js"
- * @import { Action, Handlers } from "../draw/stage_types.js"
+ * @import { Action } from "../draw/stage_types.js"
  * @import { Scene } from "../model/scene.js"
  * @import { RoomCommand } from "../wire.js"
  * @import { Player } from "./player.js"
@@ -15,7 +15,6 @@ import { clientName, t } from "../lib/words.js";
 import { changeCommands, typeOf } from "../model/operations.js";
 import { VALUES } from "../model/values.js";
 import { actionsOffered, perform } from "../rooms/inspector/thing_actions.js";
-import { togglePower } from "../rooms/views.js";
 
 /** The control that offers each of a node's actions. @type {Record<string, string>} */
 const NODE_ACTIONS = { crash: "crash", restart: "crash", cut_off: "partition", rejoin: "partition" };
@@ -33,9 +32,6 @@ export class EmbedControls {
     // A line across the stage is a command, too.
     app.actions.supervise = async (command) =>
       command.type === "partition" && !this.enabled.has("partition") ? null : player.act(command);
-    /** @type {Handlers} */
-    this.handlers = { actionsOf: (client) => this.actionsOf(client) };
-    if (this.enabled.has("crash")) this.handlers.switchOf = (node) => () => togglePower(app, node);
   }
 
   /** The first client writes, and the second one reads. @param {string} client @returns {Action[]} */

@@ -2,17 +2,17 @@
  * The player for other pages. It plays a part of a run, with the controls that its address asks for
  * (docs/guides/embedding.md).
  *
- * @import { Boot, Part } from "../app.js"
+ * @import { Boot } from "../app.js"
+ * @import { Handlers } from "../draw/stage_types.js"
+ * @import { EmbedControls } from "./controls.js"
  * @import { RunSource } from "./embedded_run.js"
  */
-import { App } from "../app.js";
 import { readBoot } from "../lib/boot.js";
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
-import { Playhead } from "../model/playhead.js";
-import { Selection } from "../model/selection.js";
+import { Playback } from "../rooms/playback.js";
 import { showRunNotes } from "../rooms/run_notes.js";
-import { Stages } from "../rooms/views.js";
+import { togglePower } from "../rooms/views.js";
 import { givenOptions, loadEmbeddedRun } from "./embedded_run.js";
 import { followColors, notifyHost, untilVisible } from "./host.js";
 import { Player } from "./player.js";
@@ -31,23 +31,26 @@ async function start() {
   main.dataset.view = view;
   byId("stages", HTMLElement).hidden = view === "spacetime";
   byId("spacetime", HTMLElement).hidden = view === "stage";
-  const app = new App({ boot, playhead: new Playhead(), selection: new Selection(), connection: null, actions: null });
-  const player = new Player(app, embedded, (moves) => loadEmbeddedRun(boot, moves));
-  /** @type {Part[]} */
-  const parts = [player];
-  let controls = null;
-  const canChangeCluster = [...player.controls].some((name) => name !== "time" && name !== "open");
-  if (canChangeCluster) {
-    const { EmbedControls } = await import("./controls.js");
-    controls = new EmbedControls(app, player);
+  /** @type {EmbedControls | undefined} */
+  let controls;
+  const names = embedded.options.controls.split(/\s+/);
+  const canChangeCluster = names.some((name) => !["", "time", "open"].includes(name));
+  const [buttons, diagram] = await Promise.all([
+    canChangeCluster ? import("./controls.js") : null,
+    view === "stage" ? null : import("../rooms/time/spacetime.js"),
+  ]);
+  /** @type {Handlers} */
+  const handlers = { actionsOf: (client) => controls?.actionsOf(client) ?? [] };
+  if (names.includes("crash")) handlers.switchOf = (node) => () => togglePower(playback.app, node);
+  const playback = new Playback(main, { handlers, speed: embedded.options.speed });
+  const { app } = playback;
+  const player = new Player(playback, embedded, (moves) => loadEmbeddedRun(boot, moves));
+  app.add(player);
+  if (buttons) {
+    controls = new buttons.EmbedControls(app, player);
+    app.add(controls);
   }
-  if (view !== "spacetime") parts.push(new Stages(app, undefined, controls?.handlers));
-  if (controls) parts.push(controls);
-  if (view !== "stage") {
-    const { SpaceTime } = await import("../rooms/time/spacetime.js");
-    parts.push(new SpaceTime(app));
-  }
-  app.start(parts);
+  if (diagram) app.add(new diagram.SpaceTime(app));
   notifyHost("ready");
 }
 

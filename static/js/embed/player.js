@@ -1,7 +1,8 @@
 /**
  * The player's time, caption, and task.
  *
- * @import { App, Part, View } from "../app.js"
+ * @import { Part, View } from "../app.js"
+ * @import { Playback } from "../rooms/playback.js"
  * @import { RoomCommand } from "../wire.js"
  * @import { EmbeddedRun, TimedCommand } from "./embedded_run.js"
  */
@@ -9,7 +10,6 @@
 import { byId, hasModifier, setText, toast } from "../lib/dom.js";
 import { urlOf } from "../lib/urls.js";
 import { clockText, t } from "../lib/words.js";
-import { afterIdleTime } from "../model/idle.js";
 import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
 import { notifyHost, onWatched } from "./host.js";
 
@@ -18,11 +18,13 @@ export class Player {
   everyMs = 0;
 
   /**
-   * @param {App} app
+   * @param {Playback} playback
    * @param {EmbeddedRun} embedded
    * @param {(moves: TimedCommand[]) => Promise<EmbeddedRun>} replay
    */
-  constructor(app, embedded, replay) {
+  constructor(playback, embedded, replay) {
+    const { app } = playback;
+    this.playback = playback;
     this.app = app;
     this.original = embedded;
     this.embedded = embedded;
@@ -70,29 +72,12 @@ export class Player {
   }
 
   /**
-   * Switch to a run, paused at a moment. To the playhead, it's a room that has stopped at its end.
+   * Switch to a run, paused at a moment.
    *  @param {EmbeddedRun} embedded  @param {number} at_us
    */
   show(embedded, at_us) {
-    const { playhead, run } = this.app;
     this.embedded = embedded;
-    run.timeline = embedded.timeline;
-    run.comparison = embedded.comparison;
-    const pace = { running: false, speed: this.options.speed, stops_left: 0 };
-    playhead.receive({
-      room: "",
-      epoch: "",
-      number: 0,
-      seq: 0,
-      is_keyframe: true,
-      now_us: this.to_us,
-      quiet_until_us: null,
-      pace,
-      changes: [],
-      comparison: null,
-    });
-    playhead.stop_us = this.to_us;
-    playhead.seek(at_us);
+    this.playback.show(embedded, { from_us: this.from_us, to_us: this.to_us }, at_us);
     Object.assign(this.scrub, { min: String(this.from_us), max: String(this.to_us) });
     this.button.disabled = this.from_us === this.to_us;
     this.open.href = urlOf(embedded.copy);
@@ -107,7 +92,7 @@ export class Player {
 
   restart() {
     this.show(this.original, this.from_us);
-    if (!this.options.paused) this.play();
+    if (!this.options.paused) this.app.playhead.play();
   }
 
   /**
@@ -132,14 +117,14 @@ export class Player {
         this.app.redraw();
         return null;
       }
-      playhead.play();
+      if (at_us < this.to_us) playhead.play();
       return { accepted: true };
     });
   }
 
   toggle() {
     if (this.app.playhead.isMoving) this.app.playhead.pauseHere();
-    else this.play();
+    else this.app.playhead.play();
   }
 
   /**
@@ -152,19 +137,10 @@ export class Player {
     if (hasModifier(event) || target.closest("input, select, button, a, [role=button], .spacetime")) return;
     const at_us = playhead.now();
     if (event.key === " ") this.toggle();
-    else if (event.key === "ArrowRight") playhead.seek(Math.min(timeline.momentAfter(at_us) ?? this.to_us, this.to_us));
-    else if (event.key === "ArrowLeft")
-      playhead.seek(Math.max(timeline.momentBefore(at_us) ?? this.from_us, this.from_us));
+    else if (event.key === "ArrowRight") playhead.seek(timeline.momentAfter(at_us) ?? this.to_us);
+    else if (event.key === "ArrowLeft") playhead.seek(timeline.momentBefore(at_us) ?? this.from_us);
     else return;
     event.preventDefault();
-  }
-
-  /** @param {number} [at_us] */
-  play(at_us = this.app.playhead.now()) {
-    this.app.playhead.seek(at_us >= this.to_us ? this.from_us : at_us);
-    this.app.playhead.play();
-    // The button must change even if nothing else in the picture does.
-    this.app.redraw();
   }
 
   /** @param {View} view */
@@ -191,8 +167,7 @@ export class Player {
     }
     const loops = this.options.loop && this.embedded === this.original;
     const hasJustEnded = at_us >= this.to_us && this.wasMoving && !playhead.isMoving;
-    if (loops && hasJustEnded) this.play(this.from_us);
-    if (playhead.isMoving) this.skipIdleTime(view);
+    if (loops && hasJustEnded) playhead.play();
     // The playhead may have reached the end since this view was made. The next frame still has to loop.
     this.wasMoving = view.isMoving || playhead.isMoving;
     const text = clockText(at_us, view.scene.cluster.skipped_us);
@@ -200,12 +175,5 @@ export class Player {
     this.clock.textContent = text;
     this.scrub.value = String(at_us);
     this.scrub.setAttribute("aria-valuetext", text);
-  }
-
-  /** @param {View} view */
-  skipIdleTime(view) {
-    const { from_us, to_us, app, options } = this;
-    const next_us = afterIdleTime(view, { from_us, now_us: app.playhead.now(), to_us, speed: options.speed });
-    if (next_us !== null) this.play(next_us);
   }
 }

@@ -48,6 +48,7 @@ export class CoachView {
     // The second click of a double click would do the next task.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.press());
     course.onChange(() => this.draw());
+    course.onChange(() => app.wake());
   }
 
   /** @returns {CoachFacts} */
@@ -62,6 +63,7 @@ export class CoachView {
   async dispatch(event, send) {
     const { state, commands } = transition(this.state, { ...event, facts: this.facts });
     this.state = state;
+    this.app.wake();
     const requests = commands.map(async (command) => {
       const answer = await this.carryOut(command, send);
       if ("id" in command) void this.dispatch({ type: "answered", id: command.id, answer });

@@ -80,6 +80,7 @@ export class Turns {
     void next.send().then((answer) => {
       last.seq = answer?.seq ?? 0;
       next.done(answer);
+      this.app.wake();
       this.move();
       this.onChange();
     });

@@ -5,10 +5,22 @@
  * slightly behind the server, so that a frame arrives before its moment is shown. It never passes the time that the
  * server has confirmed. A tab that returns from the background is immediately up to date.
  *
- * In the past, the playhead stays at its moment, or plays from there until it's live again.
+ * In the past, the playhead stays at its moment, or plays from there until it's live again. A finished run has a
+ * range instead of a server, and is never live.
  *
  * @import { Frame, Pace } from "../wire.js"
+ * @import { Pacing } from "./pacing.js"
  * @import { Timeline } from "./timeline.js"
+ *
+ * @typedef {{ from_us: number, to_us: number }} Range
+ *
+ * @typedef {object} Past a position in the past
+ * @property {number} wall_ms when the playhead was there
+ * @property {number} at_us
+ * @property {boolean} playing
+ * @property {number} speed
+ * @property {number} [until_us] where playing stops
+ * @property {Pacing | null} [pacing] replaces the speed
  */
 /** How far the picture is behind the server, in ms of wall-clock time: a tick, and some network delay. */
 const BEHIND_MS = 45;
@@ -34,13 +46,12 @@ export class Playhead {
     this.shown_us = 0;
     /** While the room is paused, the animation of its last step. */
     this.glide = { from_us: 0, wall_ms: 0, lasts_ms: 0 };
-    /**
-     * The position in the past; null: live.
-     * @type {{ wall_ms: number, at_us: number, playing: boolean, speed: number } | null}
-     */
+    /** null: live. @type {Past | null} */
     this.past = null;
-    /** Where to stop playing the past; Infinity: continue until live. */
-    this.stop_us = Infinity;
+    /** The part of a finished run that can be shown; null: it's a room. @type {Range | null} */
+    this.range = null;
+    /** How fast the past plays; null: at one speed. @type {Pacing | null} */
+    this.pacing = null;
     /** Called when the moment changes in another way than by playing. */
     this.moved = () => {};
   }
@@ -92,15 +103,35 @@ export class Playhead {
   now() {
     const present_us = this.present();
     if (!this.past) return present_us;
-    const { wall_ms, at_us, playing, speed } = this.past;
-    const now_us = playing ? at_us + (this.clock() - wall_ms) * speed * 1000 : at_us;
-    if (now_us >= this.stop_us) this.seek(this.stop_us);
-    else if (playing && now_us >= present_us) this.goLive();
-    return Math.min(now_us, present_us, this.stop_us);
+    const { at_us, playing, until_us = Infinity } = this.past;
+    if (!playing) return Math.min(at_us, present_us);
+    const end_us = Math.min(until_us, present_us);
+    const now_us = this.played(this.past, end_us);
+    if (now_us < end_us) return now_us;
+    if (until_us < present_us) this.seek(until_us);
+    else this.goLive();
+    return end_us;
+  }
+
+  /**
+   * Return the moment that playing has reached. With a pacing, this moves the position on to the last change of speed.
+   * @param {Past} past @param {number} end_us no need to look further
+   */
+  played(past, end_us) {
+    const wall_ms = this.clock();
+    while (past.at_us < end_us) {
+      const { until_us, speed } = past.pacing?.(past.at_us) ?? { until_us: Infinity, speed: past.speed };
+      const now_us = past.at_us + (wall_ms - past.wall_ms) * speed * 1000;
+      if (now_us < until_us) return now_us;
+      past.wall_ms += (until_us - past.at_us) / (speed * 1000);
+      past.at_us = until_us;
+    }
+    return end_us;
   }
 
   /** Return the live moment to draw. It never goes back, except after a keyframe or while the room is paused. */
   present() {
+    if (this.range) return this.range.to_us;
     const at_us = this.pace.running ? this.serverTime(this.clock() - BEHIND_MS) : this.gliding();
     this.shown_us = Math.max(this.shown_us, Math.min(at_us, this.limit_us));
     return this.shown_us;
@@ -132,15 +163,23 @@ export class Playhead {
     return this.past ? this.past.speed : this.pace.speed;
   }
 
-  /** Go to a moment in the past, and pause there. @param {number} at_us */
+  /** Go to a moment in the past, or the nearest one in the range, and pause there. @param {number} at_us */
   seek(at_us) {
-    this.past = { wall_ms: this.clock(), at_us, playing: false, speed: this.speed };
+    const { from_us = -Infinity, to_us = Infinity } = this.range ?? {};
+    const allowed_us = Math.max(from_us, Math.min(at_us, to_us));
+    this.past = { wall_ms: this.clock(), at_us: allowed_us, playing: false, speed: this.speed };
     this.moved();
   }
 
-  /** Play from the current moment. @param {number} [speed] */
-  play(speed = this.speed) {
-    this.past = { wall_ms: this.clock(), at_us: this.now(), playing: true, speed };
+  /**
+   * Play from the current moment. At the end of the range, start from its beginning.
+   * @param {number} [speed] @param {Pick<Past, "until_us" | "pacing">} [how]
+   */
+  play(speed = this.speed, how = {}) {
+    const { range, pacing } = this;
+    const now_us = this.now();
+    const at_us = range && now_us >= range.to_us ? range.from_us : now_us;
+    this.past = { wall_ms: this.clock(), at_us, playing: true, speed, pacing, ...how };
     this.moved();
   }
 
@@ -151,10 +190,13 @@ export class Playhead {
 
   /** Change the speed of playing the past. Live, the room sets the speed. @param {number} speed */
   setSpeed(speed) {
-    if (this.past) this.past = { ...this.past, wall_ms: this.clock(), at_us: this.now(), speed };
+    const at_us = this.now();
+    if (this.past) this.past = { ...this.past, wall_ms: this.clock(), at_us, speed };
   }
 
+  /** Follow the room again, or go to the end of a finished run. */
   goLive() {
+    if (this.range) return this.seek(this.range.to_us);
     this.past = null;
     this.moved();
   }

@@ -11,7 +11,6 @@
 import { html, nothing, svg } from "lit";
 import { center, xy } from "../draw/geometry.js";
 import { around, label, pill, plate, rect, valueBox } from "../draw/labels.js";
-import { byId } from "../lib/dom.js";
 import { protocolOf } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
 import { joinSentences, listed, sampleText, t, withPeriod } from "../lib/words.js";
@@ -35,7 +34,7 @@ export class Ring {
     this.app = app;
     /** @type {Lookup<RingWalk>} */
     this.lookup = new Lookup(app);
-    this.box = byId("ring", HTMLElement);
+    this.box = app.element("ring");
     /** How many changes the run had when the answer was last in doubt. */
     this.changes = 0;
   }

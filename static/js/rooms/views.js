@@ -9,7 +9,7 @@
 
 import { SCENE_MS } from "../app.js";
 import { Stage } from "../draw/stage.js";
-import { byId, createElement, setText } from "../lib/dom.js";
+import { createElement, setText } from "../lib/dom.js";
 import { leads, usesRing } from "../lib/protocols.js";
 import { loadStyles } from "../lib/styles.js";
 import { leaderOf } from "../model/coordinators.js";
@@ -17,7 +17,7 @@ import { isRushing } from "../model/scene.js";
 import { sideNames } from "./analysis/comparison_titles.js";
 import { isPresenting } from "./presentation.js";
 
-/** By the ID of its element. @type {Record<string, () => Promise<new (app: App) => Part>>} */
+/** By the class of its element. @type {Record<string, () => Promise<new (app: App) => Part>>} */
 const FURTHER_VIEWS = {
   spacetime: async () => (await import("./time/spacetime.js")).SpaceTime,
   ring: async () => (await import("./ring.js")).Ring,
@@ -30,13 +30,14 @@ export class Views {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    this.group = byId("views", HTMLElement);
+    this.group = app.element("views");
     this.chosen = "stage";
     /** @type {Set<string>} */
     this.loaded = new Set();
     this.group.addEventListener("change", () => this.choose(this.field(":checked").value));
     // A lesson sets the view for each step, until the learner chooses another.
-    document.addEventListener("view", (event) => this.show(/** @type {CustomEvent} */ (event).detail ?? this.chosen));
+    if (app.canAct)
+      document.addEventListener("view", (event) => this.show(/** @type {CustomEvent} */ (event).detail ?? this.chosen));
   }
 
   /** @param {string} selector */
@@ -55,18 +56,18 @@ export class Views {
   show(name) {
     const view = name in FURTHER_VIEWS ? name : "stage";
     this.field(`[value=${view}]`).checked = true;
-    byId("stages", HTMLElement).hidden = view !== "stage";
-    for (const id in FURTHER_VIEWS) byId(id, HTMLElement).hidden = view !== id;
+    this.app.element("stages").hidden = view !== "stage";
+    for (const other in FURTHER_VIEWS) this.app.element(other).hidden = view !== other;
     /** @type {HTMLElement} */ (this.group.closest(".world")).dataset.view = view;
     if (view !== "stage" && !this.loaded.has(view)) void this.load(view);
     this.app.redraw();
   }
 
-  /** @param {string} id */
-  async load(id) {
-    this.loaded.add(id);
-    const [Loaded] = await Promise.all([FURTHER_VIEWS[id]?.(), loadStyles(id)]);
-    const box = byId(id, HTMLElement);
+  /** @param {string} name */
+  async load(name) {
+    this.loaded.add(name);
+    const [Loaded] = await Promise.all([FURTHER_VIEWS[name]?.(), loadStyles(name)]);
+    const box = this.app.element(name);
     const part = Loaded && new Loaded(this.app);
     this.app.add({
       draw: (view) => box.hidden || part?.draw?.(view),
@@ -77,8 +78,10 @@ export class Views {
   /** @param {View} view */
   draw({ scene }) {
     const ring = this.field("[value=ring]");
-    /** @type {HTMLElement} */ (ring.parentElement).hidden = !usesRing(scene.cluster);
-    if (ring.checked && !usesRing(scene.cluster)) this.choose("stage");
+    // Only a room can look up where its keys are.
+    const hasRing = this.app.canAct && usesRing(scene.cluster);
+    /** @type {HTMLElement} */ (ring.parentElement).hidden = !hasRing;
+    if (ring.checked && !hasRing) this.choose("stage");
   }
 }
 
@@ -111,19 +114,18 @@ export class Stages {
   constructor(app, clients, playerHandlers = {}) {
     this.app = app;
     this.clients = clients;
-    this.row = byId("stages", HTMLElement);
+    this.row = app.element("stages");
     /** @type {Handlers} */
     this.handlers = {
       onSelect: (kind, id) => app.selection.select(kind, id),
       onNothing: () => app.selection.clear(),
-      onMenu: (kind, id, at) => document.dispatchEvent(new CustomEvent("menu", { detail: { kind, id, at } })),
       onStroke: (groups) => {
         if (app.can("break") && app.held === null) void app.actions.send({ type: "partition", groups });
       },
       onResize: () => app.redraw(),
       ...playerHandlers,
     };
-    this.first = this.stageIn(byId("stage", HTMLElement), false);
+    this.first = this.stageIn(/** @type {HTMLElement} */ (this.row.querySelector(".stage")), false);
     /** @type {Stage | null} */
     this.second = null;
     this.hasWaited = false;
@@ -154,6 +156,7 @@ export class Stages {
     };
     return new Stage(box, {
       ...this.handlers,
+      onMenu: (kind, id, at) => document.dispatchEvent(new CustomEvent("menu", { detail: { kind, id, at } })),
       promoterOf: (node) => (canPromote(node) ? () => void app.actions.send({ type: "promote", node }) : null),
       coversCards: () => isPresenting() && !app.introduced,
       onWhy: (id) => app.revisit(id, isOther || app.side === 1),
@@ -165,6 +168,7 @@ export class Stages {
 
   /** @param {View} view */
   draw(view) {
+    if (this.row.hidden && !this.clients) return;
     this.row.classList.toggle("paused", !view.isMoving);
     const { other, side } = view;
     if (this.row.dataset.only !== String(side ?? "")) this.row.dataset.only = String(side ?? "");
@@ -178,6 +182,7 @@ export class Stages {
 
   /** @param {View} view */
   move(view) {
+    if (this.row.hidden && !this.clients) return;
     const { isCrowded } = this.first.messages;
     if (isCrowded) this.app.scene_ms = SCENE_MS.crowded;
     else this.app.scene_ms = isRushing(view) ? SCENE_MS.rushing : SCENE_MS.calm;
@@ -198,7 +203,7 @@ export class Stages {
     this.titles[1].id = "stage-other-title";
     box.setAttribute("aria-labelledby", this.titles[1].id);
     box.append(this.titles[1]);
-    byId("stage", HTMLElement).append(this.titles[0]);
+    this.first.box.append(this.titles[0]);
     this.row.append(box);
     this.row.classList.add("two");
     this.second = this.stageIn(box, true);
@@ -206,7 +211,7 @@ export class Stages {
   }
 
   removeSecondStage() {
-    this.row.querySelector("#stage-other")?.remove();
+    this.second?.box.remove();
     this.titles[0].remove();
     this.row.classList.remove("two");
     this.second = null;

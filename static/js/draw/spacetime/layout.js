@@ -37,8 +37,9 @@
  * @property {Timeline} timeline
  * @property {string} key identifies the window: if it's the same, so is the window
  */
-import { movingAt } from "../../model/idle.js";
+
 import { reads } from "../../model/operations.js";
+import { movingAt } from "../../model/pacing.js";
 import { countUntil } from "../../model/timeline.js";
 
 /** The smallest and largest distance between two successive moments, in pixels. */

@@ -1,7 +1,7 @@
 /**
  * The caption above the stage.
  *
- * @import { View } from "../../app.js"
+ * @import { App, Part, View } from "../../app.js"
  * @import { Caption, CaptionOptions } from "../../model/caption.js"
  */
 import { html } from "lit";
@@ -25,6 +25,22 @@ export function captionIn(view, setting) {
   const first = captionOf(pictureOf(view.side ? { ...view, ...view.other } : view), setting);
   if (!view.other || typeof view.side === "number") return first;
   return captionOfBoth(first, captionOf(pictureOf({ ...view, ...view.other }), setting), sideNames(view));
+}
+
+/** The caption of a finished run. A room's is part of its narration. @implements {Part} */
+export class PlaybackCaption {
+  everyMs = 0;
+
+  /** @param {App} app @param {string} [start] what to say before anything has happened */
+  constructor(app, start = "") {
+    this.box = app.element("caption");
+    this.start = start;
+  }
+
+  /** @param {View} view */
+  draw(view) {
+    drawCaption(this.box, captionIn(view, { start: this.start }));
+  }
 }
 
 /** @param {HTMLElement} box @param {Pick<Caption, "headline" | "detail">} caption */

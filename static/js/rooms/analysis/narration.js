@@ -129,7 +129,9 @@ class Announcements {
 
   announce() {
     const wall_ms = this.app.playhead.wall_ms();
-    if (!this.waiting.length || wall_ms - this.announced_ms < PAUSE_MS) return;
+    if (!this.waiting.length) return;
+    const wait_ms = this.announced_ms + PAUSE_MS - wall_ms;
+    if (wait_ms > 0) return this.app.loop.requestIn(wait_ms);
     this.announced_ms = wall_ms;
     this.status.textContent = this.waiting.map(captionText).join(" ");
     this.waiting = [];

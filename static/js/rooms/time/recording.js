@@ -1,11 +1,11 @@
 /**
  * A shared recording plays from its start, without its idle time. At its end, it's an ordinary room.
  *
- * @import { App, Part, View } from "../../app.js"
+ * @import { App, Part } from "../../app.js"
  */
 import { toast } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
-import { afterIdleTime } from "../../model/idle.js";
+import { pacingOf } from "../../model/pacing.js";
 
 /** @implements {Part} */
 export class RecordingAutoplay {
@@ -16,24 +16,22 @@ export class RecordingAutoplay {
     this.phase = "loading";
   }
 
-  /** @param {View} view */
-  move(view) {
+  move() {
     const { playhead, run } = this.app;
-    if (this.phase === "loading" && !run.waiting) {
-      this.phase = "playing";
-      this.play(run.starts_us);
-      toast(t("share.replaying"));
-    }
-    if (playhead.isLive && this.phase === "playing") this.phase = "over";
-    if (this.phase !== "playing" || !playhead.isMoving) return;
-    const replay = { from_us: run.starts_us, now_us: playhead.now(), to_us: playhead.present(), speed: playhead.speed };
-    const next_us = afterIdleTime(view, replay);
-    if (next_us !== null) this.play(next_us);
+    if (this.phase === "loading" && !run.waiting) this.play();
+    if (this.phase !== "playing" || !playhead.isLive) return;
+    this.phase = "over";
+    playhead.pacing = null;
   }
 
-  /** @param {number} at_us */
-  play(at_us) {
-    this.app.playhead.seek(at_us);
-    this.app.playhead.play();
+  play() {
+    const { playhead, run } = this.app;
+    const timelines = run.comparison ? [run.timeline, run.comparison] : [run.timeline];
+    this.phase = "playing";
+    // The viewer may change the speed.
+    playhead.pacing = (at_us) => pacingOf(timelines, playhead.present(), playhead.speed)(at_us);
+    playhead.seek(run.starts_us);
+    playhead.play();
+    toast(t("share.replaying"));
   }
 }

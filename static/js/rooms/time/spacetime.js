@@ -19,7 +19,7 @@ import { Diagram, drawRuler, LABELS, RULER } from "../../draw/spacetime/diagram.
 import { TimeScale } from "../../draw/spacetime/layout.js";
 import { proofOf, violationCaption } from "../../draw/spacetime/violation.js";
 import { mark, px, set } from "../../draw/svg.js";
-import { byId, createElement, hasModifier, setText, toast } from "../../lib/dom.js";
+import { createElement, hasModifier, setText, toast } from "../../lib/dom.js";
 import { style } from "../../lib/templates.js";
 import { clientName, milliseconds, t } from "../../lib/words.js";
 import { outcomeName, outcomeOf, roleName, what } from "../../model/descriptions.js";
@@ -43,7 +43,7 @@ export class SpaceTime {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
-    this.box = byId("spacetime", HTMLElement);
+    this.box = app.element("spacetime");
     this.reading = createElement("p", "st-reading");
     this.reading.setAttribute("aria-hidden", "true");
     this.plane = createElement("div", "st-plane");
@@ -55,11 +55,7 @@ export class SpaceTime {
     this.labels = createElement("div", "st-labels");
     this.drawing = mark("svg", { class: "st-drawing", "aria-hidden": "true" });
     this.head = createElement("div", "st-head");
-    this.scroll = new SpaceTimeScroll(
-      app,
-      () => this.scale,
-      () => requestAnimationFrame(() => this.resize()),
-    );
+    this.scroll = new SpaceTimeScroll(app, () => this.scale);
     this.scroll.box.append(this.plane);
     this.cursor = new SpaceTimeCursor(app, this);
     this.plane.append(this.ruler, this.labels, this.drawing, this.head, this.cursor.layer);
@@ -131,14 +127,6 @@ export class SpaceTime {
     const witness = view?.scene.verdict?.witness.flatMap((id) => view.timeline.at("operation", id, view.at_us) ?? []);
     const starts = proofOf(witness ?? []).map(({ invoked_us }) => this.scale.x(invoked_us));
     this.scroll.keep(Math.min(...starts));
-  }
-
-  /** Lay out in the next frame, so that marks don't move while the user clicks one. */
-  resize() {
-    if (!this.view || !this.scroll.height) return;
-    this.layOut();
-    this.paint();
-    this.cursor.place();
   }
 
   /** Start with another run, or another part of the same run. @param {Timeline[]} timelines */

@@ -23,8 +23,8 @@ const ROUNDING = 2;
 const CLICKABLE = "[data-flight], [data-op], .st-label, button";
 
 export class SpaceTimeScroll {
-  /** @param {App} app @param {() => TimeScale} scale @param {() => void} onResize */
-  constructor(app, scale, onResize) {
+  /** @param {App} app @param {() => TimeScale} scale */
+  constructor(app, scale) {
     this.app = app;
     this.scale = scale;
     this.box = createElement("div", "st-scroll");
@@ -51,7 +51,6 @@ export class SpaceTimeScroll {
       // A box without a size can't have scrolled.
       this.left = this.box.scrollLeft;
       this.followedX = -1;
-      onResize();
       app.redraw();
     }).observe(this.box);
   }
@@ -68,6 +67,7 @@ export class SpaceTimeScroll {
     this.following = on;
     this.button.hidden = on;
     this.followedX = -1;
+    this.app.wake();
   }
 
   /** Return the part to draw, in pixels of the scale. It moves in steps. */
