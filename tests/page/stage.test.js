@@ -1,8 +1,6 @@
-/** The stage: where everything fits, what each mark says, and how to select it. */
+/** The stage: what each mark says, and how to select it. layout.test.js checks where everything is. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { overlaps } from "../../static/js/draw/geometry.js";
-import { layOut, scaleOf } from "../../static/js/draw/layout.js";
 import { Palette } from "../../static/js/model/values.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 
@@ -28,36 +26,6 @@ async function openStage(...run) {
   await until(() => page.one("#stage > svg").dataset.detail === "full");
   return page;
 }
-
-test("every cluster fits, on any screen", () => {
-  const sizes = [
-    [1280, 800],
-    [900, 480],
-    [760, 400],
-    [640, 360],
-    [820, 700],
-    [375, 420],
-    [320, 400],
-    [390, 274],
-  ];
-  for (const [width, height] of sizes) {
-    for (const nodes of [1, 2, 3, 5, 9, 20, 50]) {
-      for (const clients of [1, 2, 4, 9, 26]) {
-        const about = `${nodes} nodes and ${clients} clients in ${width} × ${height}`;
-        const times = scaleOf({ width, height }, 16, true);
-        const names = (count, prefix) => Array.from({ length: count }, (_, i) => prefix + i);
-        const layout = layOut(width / times, height / times, names(nodes, "n"), names(clients, "c"), 3);
-        const boxes = [...layout.places.values()];
-        for (const [i, box] of boxes.entries()) {
-          assert.ok(box.x >= 0 && box.x + box.width <= layout.width && box.y + box.height <= layout.height, about);
-          assert.ok(box.width > 0 && !boxes.slice(i + 1).some((other) => overlaps(box, other)), about);
-        }
-        const lane = layout.cards[0].y - layout.socketHeight / 2 - layout.bottom;
-        assert.ok(lane >= 32, `${about}: the lane is only ${lane} high`);
-      }
-    }
-  }
-});
 
 test("values on screen differ, and keep their style while they're there", () => {
   const palette = new Palette();

@@ -5,19 +5,19 @@
  * The verdict is a pill with the outcome, such as OK. Wordings are alternative texts: the first one that fits is drawn.
  *
  * @import { ClientCard, Operation, Reply } from "../model/picture_types.js"
- * @import { Box } from "./geometry.js"
+ * @import { Box, Point } from "./geometry.js"
  * @import { Layout, Place } from "./layout.js"
  * @import { Drawing, Mark } from "./stage_types.js"
  *
- * @typedef {Record<"letter" | "name" | "verb" | "skew" | "blank" | "verdict" | "reason", string> & { mark?: string, key?: string }} Words
- *   those on a card. blank: replaces the values; mark: the path of an icon before the name; key: follows the verb
+ * @typedef {Record<"letter" | "name" | "verb" | "skew" | "blank" | "verdict" | "reason", string> & { key?: string }} Words
+ *   those on a card. blank: replaces the values; key: follows the verb
  */
 import { guard, nothing, repeat, svg } from "lit";
 import { capitalized, clientName, listed, sampleText, t, textOr, withPeriod } from "../lib/words.js";
 import { outcomeName } from "../model/descriptions.js";
 import { reads } from "../model/operations.js";
 import { valuesText, wordOf } from "../model/values.js";
-import { center } from "./geometry.js";
+import { center, sum } from "./geometry.js";
 import {
   around,
   chipWidth,
@@ -29,22 +29,34 @@ import {
   pill,
   plate,
   rect,
+  rowOf,
+  SMALLEST,
   valueBox,
   widthOf,
 } from "./labels.js";
-import { socketStep, socketX } from "./layout.js";
+import { BUTTON, buttonsHeightOf, socketStep, socketX } from "./layout.js";
 import { skewText } from "./nodes.js";
 import { classes } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
 
-/** By the card's size: its padding, the middle of its title and of its result, their font sizes, and the result's height. */
+/**
+ * The sizes in a card: its padding and radius, the middle of its title and of its result, the font sizes of those and of
+ * the verdict, and the heights of the result and the verdict. At the least density, everything is on one line.
+ */
 const SIZES = {
-  wide: { padding: 16, titleY: 35, resultY: 73, title: 15, result: 27, height: 42 },
-  narrow: { padding: 8, titleY: 27, resultY: 60, title: 13.5, result: 22, height: 34 },
+  wide: { padding: 14, radius: 18, titleY: 31, resultY: 64, title: 15, result: 23, verdict: 19, chip: 34, pill: 33 },
+  narrow: { padding: 12, radius: 18, titleY: 31, resultY: 64, title: 15, result: 20, verdict: 15, chip: 31, pill: 24 },
+  tight: { padding: 6, radius: 14, titleY: 21, resultY: 43, title: 13, result: 15, verdict: 12.5, chip: 22, pill: 18 },
+  least: { padding: 6, radius: 11, titleY: 22, resultY: 22, title: 13, result: 13, verdict: 11, chip: 19, pill: 19 },
 };
 
 /** @param {Layout} layout */
-const sizesOf = ({ card }) => SIZES[card === "wide" ? card : "narrow"];
+function sizesOf({ density, card, cards }) {
+  if (density !== "roomy") return SIZES[density];
+  if (card === "wide") return SIZES.wide;
+  return cards[0].width >= 160 ? SIZES.narrow : { ...SIZES.narrow, padding: 6, title: 13, verdict: 12.5 };
+}
+
 /** @type {Record<string, string>} */
 export const VERDICT_ICONS = {
   ok: ICONS.ok,
@@ -53,32 +65,32 @@ export const VERDICT_ICONS = {
   stale: ICONS.clock,
   inversion: ICONS.clock,
 };
-/** The size of the button that explains a stale read. */
-const whySize = () => ({ width: Math.max(52, widthOf(t("card.why"), 650) * 14 + 8), height: 26 });
 /** With more nodes than this, a sentence counts them instead of naming them. */
 const NAMED = 4;
-/** A verdict with this many letters, such as UNKNOWN, needs more room. */
-const LONG_VERDICT = 7;
+/** The space between the things on a line. */
+const GAP = 4;
 
-/** Return where a card's buttons are. @param {Layout} layout @param {Place} place @returns {Box} */
-export function buttonsBox({ card, buttonsHeight }, { x, y, width, height }) {
-  const { padding } = SIZES[card === "wide" ? card : "narrow"];
-  const margin = card === "wide" ? { top: 10, bottom: 14 } : { top: 4, bottom: 8 };
-  const innerHeight = buttonsHeight - margin.top;
-  return {
-    x: x + padding,
-    y: y + height - margin.bottom - innerHeight,
-    width: width - 2 * padding,
-    height: innerHeight,
-  };
+/** Return where a card's buttons are. @param {Layout} layout @param {Place} place @param {number} rows @returns {Box} */
+export function buttonsBox(layout, { x, y, width, height }, rows) {
+  const { padding } = sizesOf(layout);
+  const innerHeight = rows * (BUTTON.height + BUTTON.gap) - BUTTON.gap;
+  const bottom = y + height - Math.min(12, padding);
+  return { x: x + padding, y: bottom - innerHeight, width: width - 2 * padding, height: innerHeight };
 }
 
-/** Return where a card's “Why?” button is; null: there's no room. @param {Layout} layout @param {Place} place */
+/** Return true if the verdict follows the result. Otherwise, it ends the title's line. @param {Layout} layout */
+const isVerdictLast = ({ density, card }) => density === "least" || (density === "roomy" && card === "wide");
+
+/**
+ * Return where a card's “Why?” button is, which ends the line that has no verdict; null: there's no room.
+ * @param {Layout} layout @param {Place} place
+ */
 export function whyBox(layout, { x, y, width }) {
-  if (layout.card === "tiny") return null;
-  const { padding, titleY, resultY } = sizesOf(layout);
-  const at = { x: x + width - padding - whySize().width / 2, y: y + (layout.card === "wide" ? titleY + 1 : resultY) };
-  return around(at, whySize().width, whySize().height);
+  if (layout.card === "tiny" || layout.density === "least") return null;
+  const { padding, titleY, resultY, title } = sizesOf(layout);
+  const buttonWidth = widthOf(t("card.why"), 600) * (title - 1) + 2 * padding;
+  const at = { x: x + width - padding - buttonWidth / 2, y: y + (isVerdictLast(layout) ? titleY : resultY) };
+  return around(at, buttonWidth, 24);
 }
 
 /** @type {Mark} */
@@ -89,7 +101,8 @@ export function drawClients(drawing) {
     const { id, operation, staleRead } = client;
     const words = wordsOf(client, drawing);
     const answers = picture.isRushing ? null : [operation?.received, operation?.state.via];
-    const signature = [words, operation?.values, answers, selection.is("client", id), !staleRead];
+    const hasActions = Boolean(drawing.actions.get(id)?.length);
+    const signature = [words, operation?.values, answers, selection.is("client", id), !staleRead, hasActions];
     return guard([layout, JSON.stringify(signature)], () => drawClient(client, words, drawing));
   };
   return repeat(picture.clients, ({ id }) => id, drawIfChanged);
@@ -107,9 +120,9 @@ function drawClient(client, words, drawing) {
     words.letter,
     words.name,
     withKey(words.verb, words.key),
-    words.skew,
     result,
     words.verdict,
+    words.skew,
     words.reason,
   ];
   // In a workload, sockets would only flicker.
@@ -120,8 +133,8 @@ function drawClient(client, words, drawing) {
   return svg`<g class=${classes("client", { selected: isSelected, rushing: picture.isRushing })} data-client=${id}
     data-outcome=${operation?.outcome ?? "none"} role=${isPicture ? nothing : "button"}
     tabindex=${isPicture ? nothing : 0} aria-pressed=${isPicture ? nothing : isSelected} .facts=${facts}>
-    ${plate(place, 17, 4)}
-    ${layout.card === "tiny" ? tinyCard(client, words, place) : fullCard(client, words, place, drawing)}</g>
+    ${plate(place, sizesOf(layout).radius, 4)}
+    ${layout.card === "tiny" ? tinyCard(client, words, place, layout) : fullCard(client, words, place, drawing)}</g>
     <g class="sockets" aria-hidden="true">${guard([layout, socketOperation], drawSockets)}</g>`;
 }
 
@@ -229,83 +242,86 @@ function whyOk({ state, values, counted, by }) {
  * A title, the value, the verdict, and a sentence.
  * @param {ClientCard} client @param {Words} words @param {Place} place @param {Drawing} drawing
  */
-function fullCard({ operation, earlier, staleRead }, words, place, { picture, layout, canExplain }) {
-  const isWide = layout.card === "wide";
-  const { padding } = sizesOf(layout);
-  const outcome = operation?.outcome ?? "pending";
-  const isNotApplied = operation?.state.applied === false;
-  const verdict = { outcome: isNotApplied ? "unknown" : outcome, hasIcon: !isNotApplied && !operation?.isUnavailable };
-  const top = head(words, operation?.values ?? [], verdict, place, layout, Boolean(staleRead && canExplain));
-  if (!layout.reasonHeight) return [top, nothing];
+function fullCard(client, words, place, drawing) {
+  const { picture, layout, actions } = drawing;
+  const { id, operation, earlier } = client;
+  const { padding, title: letter } = sizesOf(layout);
+  const top = head(client, words, place, drawing);
+  // A card that has no buttons, while others do, uses their room.
+  const freeHeight = actions.get(id)?.length ? 0 : buttonsHeightOf(layout.buttonRows);
+  const height = layout.reasonHeight || Math.max(0, freeHeight - padding);
+  if (!height) return [top, nothing];
 
-  const reasonBox = {
-    x: place.x + padding,
-    y: place.y + layout.headHeight + (isWide ? 2 : 0),
-    width: place.width - 2 * padding,
-    height: layout.reasonHeight,
-  };
-  const showsRounds =
-    operation?.rounds && outcome === "pending" && !operation.state.via && !earlier && !picture.isRushing;
-  const fontSize = isWide ? 14 : 12;
-  const reason = showsRounds ? drawRounds(operation, reasonBox) : paragraph(words.reason, reasonBox, fontSize);
+  const y = place.y + layout.headHeight - (layout.density === "roomy" ? 8 : 1);
+  const box = { x: place.x + padding + 1, y, width: place.width - 2 * padding - 2, height };
+  const isPending = operation?.outcome === "pending";
+  const showsRounds = isPending && operation.rounds && !operation.state.via && !earlier && !picture.isRushing;
+  const fontSize = layout.card === "wide" ? letter - 1 : 12;
+  const reason = showsRounds ? drawRounds(operation, box) : paragraph(words.reason, box, fontSize);
   return [top, svg`<g class="reason">${reason}</g>`];
 }
 
 /**
- * Draw who does what, the values, and the verdict. The verdict ends one of the two lines, and “Why?” the other. A card
- * with only one line has them all in a row.
- * @param {Omit<Words, "reason">} words @param {Operation["values"]} values
- * @param {{ outcome: string, hasIcon: boolean }} look of the verdict @param {Place} place @param {Layout} layout
- * @param {boolean} [hasWhy] whether to leave room for that button
+ * Draw who does what, the values, and the verdict. The verdict ends one of the two lines, and the clock's skew and
+ * “Why?” the other.
+ * @param {ClientCard} client @param {Words} words @param {Place} place @param {Drawing} drawing
  */
-export function head(words, values, look, place, layout, hasWhy = false) {
-  const isWide = layout.card === "wide";
+function head({ operation, staleRead }, words, place, { layout, canExplain }) {
   const sizes = sizesOf(layout);
   const isOneLine = sizes.titleY === sizes.resultY;
+  const isLast = isVerdictLast(layout);
   const left = place.x + sizes.padding;
   const right = place.x + place.width - sizes.padding;
   const titleY = place.y + sizes.titleY;
   const resultY = place.y + sizes.resultY;
-  const whyLeft = hasWhy ? right - whySize().width - 4 : right;
+  const values = operation?.values ?? [];
 
-  const isAfterResult = isWide;
-  const verdict = verdictPill(words.verdict, { ...look, isAfterResult, lineWidth: right - left }, place, layout);
-  const verdictRight = isOneLine ? whyLeft : right;
-  const verdictLeft = words.verdict ? verdictRight - verdict.width - 4 : verdictRight;
+  const verdict = verdictPill(words.verdict, operation, (right - left) * (isLast ? 0.5 : 0.7), sizes);
+  const verdictLeft = words.verdict ? right - verdict.width - GAP : right;
+  const why = staleRead && canExplain ? whyBox(layout, place) : null;
+  const skewRight = why ? why.x - GAP : right;
+  const skew = skewPill(isOneLine ? "" : words.skew, (skewRight - left) * 0.5, sizes);
+  const skewLeft = skewRight - skew.width;
 
-  let titleRight = isAfterResult && !isOneLine ? whyLeft : verdictLeft;
-  if (isOneLine && values.length) titleRight = left + (verdictLeft - left) * 0.58;
-  const heading = title(words, left, titleRight, titleY, sizes.title, isWide);
+  const titleRight = isLast && !isOneLine ? skewLeft : verdictLeft;
+  // On one line, the values matter more than the verb.
+  const titleWords = isOneLine && layout.card !== "wide" ? { ...words, verb: "" } : words;
+  const heading = title(titleWords, { x: left + 1, y: titleY }, titleRight, sizes.title, layout.density === "roomy");
 
-  const x = isOneLine ? heading.end + 4 : left;
-  const width = (isAfterResult ? verdictLeft : whyLeft) - x;
+  const x = isOneLine ? heading.end + 1 : left;
+  const width = (isLast ? verdictLeft : skewLeft) - x;
+  const lettering = /** @type {const} */ ({ size: sizes.result * 0.95, width, anchor: "start" });
   const result = words.blank
-    ? label("blank", words.blank, { x, y: resultY }, { size: sizes.result * 0.85, width, weight: 600, anchor: "start" })
-    : chips(values, { x, y: resultY - sizes.height / 2, width, height: sizes.height }, sizes.result);
-  const verdictCenter = { x: verdictRight - verdict.width / 2, y: isAfterResult ? resultY : titleY };
-  return [heading.template, result, words.verdict ? verdict.draw(verdictCenter) : nothing];
+    ? label("blank", [words.blank, ""], { x: x + 1, y: resultY }, lettering)
+    : chips(values, { x, y: resultY - sizes.chip / 2, width, height: sizes.chip }, sizes.result);
+  return [
+    heading.template,
+    result,
+    words.verdict ? verdict.draw({ x: right - verdict.width / 2, y: isLast ? resultY : titleY }) : nothing,
+    skew.draw({ x: skewRight - skew.width / 2, y: isLast ? titleY : resultY }),
+  ];
 }
 
 /**
- * Return the pill of a verdict, which may take only a share of its line.
- * @param {string} text @param {{ outcome: string, hasIcon: boolean, isAfterResult: boolean, lineWidth: number }} look
- * @param {Place} place @param {Layout} layout
+ * Return the pill of a verdict. If it doesn't fit with its icon, it loses that, and then its text instead.
+ * @param {string} text @param {Operation | null} operation @param {number} width at most @param {typeof SIZES.wide} sizes
  */
-function verdictPill(text, { outcome, hasIcon, isAfterResult, lineWidth }, place, layout) {
-  const sizes = sizesOf(layout);
-  const isOneLine = sizes.titleY === sizes.resultY;
-  const isLong = !hasIcon || text.length >= LONG_VERDICT;
-  let share = 0.42;
-  if (!isAfterResult) share = 0.66;
-  else if (isLong && !isOneLine) share = 0.5;
+function verdictPill(text, operation, width, sizes) {
+  const isNotApplied = operation?.state.applied === false;
+  const outcome = isNotApplied ? "unknown" : (operation?.outcome ?? "pending");
+  const textWidth = (widthOf(text, 700) + 0.7) * Math.max(SMALLEST, sizes.verdict * 0.8);
+  const hasPlainIcon = outcome !== "unknown" && !operation?.isUnavailable;
+  const hasIcon = textWidth > width || (hasPlainIcon && textWidth + 1.5 * sizes.verdict <= width);
+  const path = hasIcon ? VERDICT_ICONS[outcome] : undefined;
+  return pill(`verdict ${outcome}`, [text, ""], { size: sizes.verdict, height: sizes.pill, width, weight: 700, path });
+}
 
-  const onWideCard = { size: isOneLine ? 17 : 21, height: sizes.height - 2 };
-  return pill(`verdict ${outcome}`, text, {
-    ...(layout.card === "wide" ? onWideCard : { size: 13.5, height: 23 }),
-    width: lineWidth * share,
-    weight: outcome === "pending" ? 600 : 700,
-    path: hasIcon && place.width >= 130 ? VERDICT_ICONS[outcome] : undefined,
-  });
+/** Return the pill that says how far a clock is off. @param {string} skew @param {number} width at most @param {typeof SIZES.wide} sizes */
+function skewPill(skew, width, sizes) {
+  if (!skew) return { width: 0, draw: () => nothing };
+  const size = Math.max(SMALLEST, sizes.title - 2);
+  const wordings = [t("card.clock", { skew }), skew, ""];
+  return pill("clock-skew", wordings, { size, width, weight: 600, height: size + 7, path: ICONS.clock });
 }
 
 /** @param {string} verb @param {string} [key] */
@@ -313,91 +329,77 @@ const withKey = (verb, key) => (key ? t("card.of_key", { verb, key }) : verb);
 
 /** Name both rounds of an operation, and mark the current one. @param {Operation} operation @param {Box} box */
 function drawRounds({ rounds, round }, box) {
-  const isStacked = box.height > 30;
+  const isStacked = box.height >= 30;
   const size = isStacked ? 11.5 : 13.5;
   const width = box.width / (isStacked ? 1 : 2) - 2 * size;
   let { x } = box;
   return rounds?.map((name, i) => {
     const text = t(`card.round.${name}`);
     const lettering = /** @type {const} */ ({ size, width, weight: i === round ? 700 : 400, anchor: "start" });
-    const at = { x: x + size * 0.65, y: box.y + (isStacked ? 16 * i + 9 : 12) };
+    const at = { x: x + size * 0.65, y: box.y + (isStacked ? 15 * i + 8 : 10) };
     if (!isStacked) x += fitted(text, lettering).width + 3 * size;
-    return svg`<g class=${i === round ? "round current" : "round"}><circle cx=${at.x} cy=${at.y} r=${size * 0.65}></circle>
-      ${label("number", String(i + 1), at, { size: size * 0.85, weight: 700 })}
+    return svg`<g class=${i === round ? "round current" : "round"}><circle cx=${at.x} cy=${at.y} r=${size * 0.6}></circle>
+      ${label("number", String(i + 1), at, { size: SMALLEST, weight: 700 })}
       ${label("", text, { ...at, x: at.x + size }, lettering)}</g>`;
   });
 }
 
 /**
  * Draw who it is and what it does, as far as there's room, and return where that ends.
- * @param {Omit<Words, "reason">} words @param {number} left @param {number} right @param {number} y
- * @param {number} size @param {boolean} isWide
+ * @param {Words} words @param {Point} start @param {number} right @param {number} size
+ * @param {boolean} mayHaveAvatar whether the client's letter comes before its name, if there's room for both
  */
-function title({ key, letter, name, verb, skew, mark }, left, right, y, size, isWide) {
+function title({ key, letter, name, verb }, start, right, size, mayHaveAvatar) {
   // Each of these draws at x, and then moves it on.
-  let x = left;
-  const isNode = letter.length > 1;
-  const drawBadge = () => {
-    // A node's name needs a wider badge than a client's letter.
-    const width = size * (isNode ? 0.7 + 0.6 * letter.length : 1.5);
-    const text = label("", letter, { x: left + width / 2, y }, { size: size * 0.8, weight: 700 });
-    x = left + width + size * 0.45;
-    return svg`<g class="letter"><rect x=${left} y=${y - size * 0.75} width=${width} height=${size * 1.5}
-      rx=${size * (isNode ? 0.45 : 0.75)}></rect>${text}</g>`;
-  };
-  const drawIcon = (/** @type {string} */ path) => {
-    const template = icon("crown", path, { x: x + size * 0.6, y }, size * 1.45);
-    x += size * 1.55;
-    return template;
+  let { x } = start;
+  const drawAvatar = () => {
+    const at = { x: x + size * 0.7, y: start.y };
+    x += size * 1.8;
+    return svg`<g class="letter"><circle cx=${at.x} cy=${at.y} r=${size * 0.72}></circle>
+      ${label("", letter, at, { size: size * 0.8, weight: 700 })}</g>`;
   };
   /** @param {string} className @param {string[]} wordings @param {number} weight */
   const drawText = (className, wordings, weight) => {
     const lettering = /** @type {const} */ ({ size, weight, width: right - x, anchor: "start" });
-    const template = label(className, wordings, { x, y }, lettering);
+    const template = label(className, wordings, { x, y: start.y }, lettering);
     x += fitted(wordings, lettering).width + size * 0.3;
     return template;
   };
 
   const verbs = [verb, verb.split(" ")[0] ?? ""];
+  const hasAvatar = !name || (mayHaveAvatar && right - x >= size * 8);
   const template = [
-    isNode || isWide || !name ? drawBadge() : nothing,
-    mark ? drawIcon(mark) : nothing,
+    hasAvatar ? drawAvatar() : nothing,
     name ? drawText("name", [name, name.split(" ").at(-1) ?? ""], 700) : nothing,
     verb ? drawText("verb", [...verbs.map((wording) => withKey(wording, key)), ...verbs, ""], 400) : nothing,
-    skew ? drawText("clock-skew", [t("card.clock", { skew }), skew, ""], 600) : nothing,
   ];
   return { template, end: x };
 }
 
-/** Draw values side by side. If they don't fit, they all shrink. @param {Operation["values"]} values @param {Box} box @param {number} size */
+/** Draw values side by side. If they don't fit, each shows less. @param {Operation["values"]} values @param {Box} box @param {number} size */
 export function chips(values, box, size) {
-  const gap = 4;
-  const widths = values.map((value) => chipWidth(value) * size);
-  const neededWidth = widths.reduce((sum, width) => sum + width + gap, 0);
-  const scale = Math.min(1, (box.width + gap) / neededWidth);
-  let { x } = box;
-  return values.map((value, i) => {
-    const step = (widths[i] + gap) * scale;
-    x += step;
-    return valueBox(value, { ...box, x: x - step, width: Math.max(1, step - gap) }, size);
-  });
+  const neededWidth = sum(values.map((value) => chipWidth(value) * size + GAP)) - GAP;
+  const cells = rowOf({ ...box, width: Math.min(box.width, neededWidth) }, values, GAP);
+  return values.map((value, i) => valueBox(value, cells[i], size));
 }
 
 /**
  * With many clients, a card has only its letter, its value, and the icon of its verdict.
- * @param {ClientCard} client @param {Words} words @param {Place} place
+ * @param {ClientCard} client @param {Words} words @param {Place} place @param {Layout} layout
  */
-function tinyCard({ operation }, { letter, verdict }, place) {
+function tinyCard({ operation }, { letter, verdict }, place, { density, socketHeight }) {
   const { x } = center(place);
   const width = place.width * 0.88;
+  const top = place.y + socketHeight / 2;
+  // At the least density, only the outline shows the verdict.
+  const line = (place.height - socketHeight / 2 - 2) / (density === "least" ? 2 : 3);
   const outcome = operation?.outcome ?? "pending";
-  const size = Math.min(11, width * 0.75);
   const path = VERDICT_ICONS[outcome];
-  const mark = pill(`verdict ${outcome}`, [verdict, ""], { size, width, weight: 700, height: 16, path });
+  const mark = pill(`verdict ${outcome}`, [verdict, ""], { size: SMALLEST, width, weight: 700, height: 15, path });
   return [
-    label("name", letter, { x, y: place.y + 14 }, { size: 12, weight: 700, width }),
-    chips(operation?.values ?? [], around({ x, y: place.y + 38 }, width, 32), 13),
-    mark.draw({ x, y: place.y + 65 }),
+    label("name", [letter, ""], { x, y: top + line / 2 }, { size: 12, weight: 700, width }),
+    chips(operation?.values ?? [], around({ x, y: top + line * 1.5 }, width, line), 13),
+    density === "least" ? nothing : mark.draw({ x, y: top + line * 2.5 + 1 }),
   ];
 }
 
@@ -415,7 +417,7 @@ export function sockets(replies, place, { picture, layout }) {
     if (group[0] !== id) return nothing;
 
     const at = { x: socketX(layout, place, i + (group.length - 1) / 2), y: place.y };
-    const width = Math.min(step > 100 ? 76 : 62, step * share * (group.length - 0.1));
+    const width = Math.min(layout.socketHeight * 2.4, step * share * (group.length - 0.06));
     return socket(socketName(group, width), replyOf(id), around(at, width, layout.socketHeight));
   });
 }
@@ -437,7 +439,7 @@ function onlySocket(operation, place, layout) {
   if (!node || index === undefined) return nothing;
   const box = around(
     { x: socketX(layout, place, index), y: place.y },
-    Math.min(50, place.width * 0.6),
+    Math.min(layout.socketHeight * 1.9, place.width * 0.6),
     layout.socketHeight,
   );
   // It names the node, because the value is right below it.
@@ -449,22 +451,24 @@ function socket(id, reply, box) {
   const { width, height } = box;
   const { x, y } = center(box);
   const [wordings, path] = socketText(id, reply);
-  const size = Math.min(12.5, height * 0.52);
-  const hasIcon = path && width >= 11 && height > 10;
-  const canHaveText = width > 20 && height > 10;
-  const textRoom = width - (hasIcon ? size + 4 : 5);
-  const fit = fitted([...wordings, ""], { size, weight: 600, width: canHaveText ? textRoom : 0 });
+  const size = Math.max(SMALLEST, height / 2);
+  const isHighEnough = height > SMALLEST;
+  const hasIcon = path && width >= 11 && isHighEnough;
+  const textRoom = width - (hasIcon ? size * 0.85 + 3 : 3);
+  // Of a node's name, its number is enough.
+  const texts = [...wordings, ...(wordings[0] === id ? [id.replace(/^\D(\d+)$/, "$1")] : []), ""];
+  const fit = fitted(texts, { size, weight: 600, width: isHighEnough ? textRoom : 0 });
 
   // Together, the icon and the text are centered.
-  const iconX = fit.text ? x - (fit.width / 2 + 1) : x;
-  const textX = hasIcon ? x + size / 2 : x;
+  const iconX = fit.text ? x - (fit.width / 2 + 0.5) : x;
+  const textX = hasIcon ? x + size * 0.45 : x;
   const iconClass = reply?.kind === "value" && reply.status === "counted" ? "shape" : "icon";
   const symbol = hasIcon ? icon(iconClass, path, { x: iconX, y }, size * 0.85) : nothing;
   const text = label("", fit.text, { x: textX, y }, { size: fit.size, weight: 600 });
   const hasOneValue = reply && reply.kind !== "version" && reply.count <= 1;
   return svg`<g class=${classes("socket", { thin: width < 12 })} data-socket=${id}
     data-status=${reply?.status ?? "idle"} data-kind=${reply?.kind ?? nothing}
-    data-color=${colorOf(hasOneValue ? reply.value : null)}>${rect("", box, 8)}${symbol}${text}</g>`;
+    data-color=${colorOf(hasOneValue ? reply.value : null)}>${rect("", box, height * 0.33)}${symbol}${text}</g>`;
 }
 
 /** @param {string} node @param {Reply | undefined} reply @returns {[wordings: string[], icon?: string]} */
@@ -472,9 +476,11 @@ function socketText(node, reply) {
   if (!reply || reply.status === "missing") return [[node]];
   const { status, kind, value, count } = reply;
   if (status === "late") return [[t("card.late", { node }), t("card.late_short")]];
+  if (status === "missing") return [[node]];
   if (status !== "counted") return [[node], ICONS.no];
   if (count > 1) return [[t("card.values", {}, count), `${count}×`]];
   if (kind === "ack") return [[node], ICONS.ok];
   if (!value) return [[t("card.none"), "–"]];
+  if (value.style === "none") return [[sampleText(value.text), node], ICONS.ok];
   return kind === "value" ? [[value.version || sampleText(value.text)], shapeOf(value.style)] : [[value.version]];
 }

@@ -1,6 +1,7 @@
 /**
- * The buttons on the stage, on the things that they affect: a power switch on each node, and each client's actions on
- * its card. They're HTML above the drawing, so they work like any other button, and aren't part of an exported picture.
+ * The buttons on the stage, on the things that they affect: a power switch or a tool on each node, and each client's
+ * actions on its card. They're HTML above the drawing, so they work like any other button, and aren't part of an exported
+ * picture.
  *
  * @import { ClientCard, NodeCard } from "../model/picture_types.js"
  * @import { Box } from "./geometry.js"
@@ -10,12 +11,19 @@
 import { guard, html, nothing, repeat } from "lit";
 import { sampleText, t } from "../lib/words.js";
 import { buttonsBox, whyBox } from "./clients.js";
-import { ICONS } from "./labels.js";
-import { statusBox, switchBox } from "./nodes.js";
+import { center, sum } from "./geometry.js";
+import { around, ICONS, SMALLEST, shortened, widthOf } from "./labels.js";
+import { BUTTON } from "./layout.js";
+import { statusBox, switchBox, toolBox } from "./nodes.js";
+import { classes } from "./svg.js";
 import { valueShape } from "./values.js";
 
 /** The narrowest card on which three buttons fit with their full labels. */
 const FULL_LABELS = 360;
+/** The size of a target for a finger. */
+const FINGER = 40;
+/** How much wider than the others a button with a value is. It doesn't depend on the value, so no button ever moves. */
+const VALUE_SHARE = 1.45;
 
 /** Place an element. This sets a property, because the content security policy forbids style attributes. @param {Box} box */
 const placed = ({ x, y, width, height }) => `left:${x}px;top:${y}px;width:${width}px;height:${height}px`;
@@ -29,7 +37,10 @@ export function drawControls(drawing, handlers) {
   const onNodes = repeat(
     picture.nodes,
     ({ id }) => id,
-    (node) => [powerSwitch(node, layout, handlers), promoteButton(node, layout, handlers)],
+    (node) => [
+      toolButton(node, layout, handlers) ?? powerSwitch(node, layout, handlers),
+      promoteButton(node, layout, handlers),
+    ],
   );
   const onClients = repeat(
     picture.clients,
@@ -39,25 +50,53 @@ export function drawControls(drawing, handlers) {
   return html`${onNodes}${onClients}`;
 }
 
+/**
+ * Return the styles of a node's button, and of the part of it that's visible. The target is the whole node, unless a
+ * click there inspects it.
+ * @param {Box} visible @param {Place} node @param {boolean} isInspected
+ */
+function nodeButtonStyles(visible, node, isInspected) {
+  const ownTarget = around(center(visible), Math.min(node.width, Math.max(FINGER, visible.width)), FINGER);
+  ownTarget.x = Math.max(node.x, Math.min(ownTarget.x, node.x + node.width - ownTarget.width));
+  // It reaches above the node, so that it leaves the value free.
+  ownTarget.y = Math.max(0, visible.y + visible.height + 6 - FINGER);
+  const target = isInspected ? ownTarget : node;
+  return { target: placed(target), visible: placed({ ...visible, x: visible.x - target.x, y: visible.y - target.y }) };
+}
+
 /** @param {NodeCard} node @param {Layout} layout @param {Handlers} handlers */
 function powerSwitch({ id, state }, layout, handlers) {
-  const box = handlers.switchOf?.(id) && switchBox(layout, placeOf(layout, id));
-  return guard([layout, !box, state.status], () => {
+  const place = placeOf(layout, id);
+  const box = handlers.switchOf?.(id) && switchBox(layout, place);
+  const isInspected = Boolean(handlers.inspectsNodes?.());
+  return guard([layout, !box, isInspected, state.status], () => {
     if (!box) return nothing;
     const isDown = state.status === "down";
-    return html`<button class="power needs-connection" type="button" role="switch" data-switch=${id}
-      .style=${placed(box)} aria-checked=${!isDown} aria-label=${t("stage.power", { node: id })}
+    const { target, visible } = nodeButtonStyles(box, place, isInspected);
+    return html`<button class="node-button power needs-connection" type="button" role="switch" data-switch=${id}
+      .style=${target} aria-checked=${!isDown} aria-label=${t("stage.power", { node: id })}
       title=${t(isDown ? "stage.restart" : "stage.crash", { node: id })}
-      @click=${() => handlers.switchOf?.(id)?.()}><span><svg viewBox="0 0 16 16"
+      @click=${() => handlers.switchOf?.(id)?.()}><span .style=${visible}><svg viewBox="0 0 16 16"
       aria-hidden="true"><path d=${ICONS.power}></path></svg></span></button>`;
   });
+}
+
+/** Draw a node's tool; null: it has none. @param {NodeCard} node @param {Layout} layout @param {Handlers} handlers */
+function toolButton({ id }, layout, handlers) {
+  const tool = handlers.toolOf?.(id);
+  if (!tool) return null;
+  const place = placeOf(layout, id);
+  const box = toolBox(layout, place, tool.label);
+  const { target, visible } = nodeButtonStyles(box, place, Boolean(handlers.inspectsNodes?.()));
+  return html`<button class="node-button node-tool" type="button" data-tool=${id} .style=${target}
+    aria-label=${tool.description} @click=${tool.run}><span class="chip accent" .style=${visible}>${tool.label}</span></button>`;
 }
 
 /** @param {NodeCard} node @param {Layout} layout @param {Handlers} handlers */
 function promoteButton({ id }, layout, handlers) {
   const box = handlers.promoterOf?.(id) && statusBox(layout, placeOf(layout, id));
   if (!box) return nothing;
-  return html`<button class="promote needs-connection" type="button" data-promote=${id} .style=${placed(box)}
+  return html`<button class="button fitted tinted promote needs-connection" type="button" data-promote=${id} .style=${placed(box)}
     aria-label=${t("stage.promote_node", { node: id })}
     @click=${() => handlers.promoterOf?.(id)?.()}>${t("stage.promote")}</button>`;
 }
@@ -66,45 +105,62 @@ function promoteButton({ id }, layout, handlers) {
 function actionButtons({ id, name, operation }, drawing, handlers) {
   const { picture, layout } = drawing;
   const actions = drawing.actions.get(id) ?? [];
-  const coversCard = handlers.coversCards?.() && layout.card !== "tiny";
-  const hasRoom = layout.buttonsHeight > 0 || coversCard;
-  if (!actions.length || !hasRoom) return nothing;
+  const coversCard = Boolean(handlers.coversCards?.()) && layout.card !== "tiny";
+  const rowCount = coversCard ? 1 : layout.buttonRows;
+  if (!actions.length || !rowCount) return nothing;
 
   const isBusy = operation?.outcome === "pending" && !picture.isRushing;
-  const box = buttonsBox(coversCard ? { ...layout, buttonsHeight: 48 } : layout, placeOf(layout, id));
+  const box = buttonsBox(layout, placeOf(layout, id), rowCount);
+  const rows = rowCount > 1 ? [actions.slice(0, 1), actions.slice(1)] : [actions];
+  const widths = rows.flatMap((row) => widthsOf(row, box.width));
   const buttons = repeat(
     actions,
     (action) => action.name,
-    (action) => actionButton(action, drawing),
+    (action, i) => actionButton(action, widths[i], isBusy, drawing),
   );
-  return html`<div class="stage-actions needs-connection ${box.height > 60 ? "stacked" : ""}" role="group"
-    data-client=${id} ?data-waiting=${isBusy} ?data-covers=${coversCard} aria-label=${name}
-    .style=${placed(box)}>${buttons}</div>`;
+  return html`<div class="stage-actions needs-connection" role="group" data-client=${id} ?data-waiting=${isBusy}
+    ?data-covers=${coversCard} aria-label=${name} .style=${placed(box)}>${buttons}</div>`;
 }
 
-/** @param {Action} action @param {Drawing} drawing */
-function actionButton({ name, label, shortLabel, value, level, isPrimary, isDisabled, run }, { picture, layout }) {
-  const text = layout.cards[0].width >= FULL_LABELS ? label : (shortLabel ?? label);
-  const valueTag = value
-    ? html` <span class="next-value">${valueShape(picture.toValue(value, null).style)}${sampleText(value)}</span>`
-    : nothing;
-  const levelTag = level ? html` <small>${breakable(level)}</small>` : nothing;
-  return html`<button class=${isPrimary ? "button primary" : "button"} type="button" data-do=${name}
-    aria-disabled=${isDisabled ? "true" : nothing}
-    @click=${() => isDisabled || run()}>${text}${valueTag}${levelTag}</button>`;
+/** Divide a row among its buttons. @param {Action[]} row @param {number} width */
+function widthsOf(row, width) {
+  const shares = row.map(({ value, level }) => (value || level ? VALUE_SHARE : 1));
+  const unit = (width - BUTTON.gap * (row.length - 1)) / sum(shares);
+  return shares.map((share) => Math.floor(share * unit));
 }
 
 /**
- * Let a level wrap after its underscore. In a narrow button, LOCAL_ONE and LOCAL_QUORUM would be cut to the same letters.
- * @param {string} level
+ * Draw a button with what fits on its two lines. It drops the level first, then the value's shape, then its end.
+ * @param {Action} action @param {number} width @param {boolean} isBusy whether its client waits @param {Drawing} drawing
  */
-const breakable = (level) => level.split(/(?<=_)/).map((part, i) => (i ? html`<wbr>${part}` : part));
+function actionButton(action, width, isBusy, { picture, layout }) {
+  const { name, label, shortLabel, value, level, isPrimary, isDisabled, run } = action;
+  const text = layout.cards[0].width >= FULL_LABELS ? label : (shortLabel ?? label);
+  const word = value ? sampleText(value) : "";
+  const room = width - 6;
+  const longestEms = Math.max(...[...text.split(" "), word].map((part) => widthOf(part, 600)));
+  const size = [14, 13, 12].find((candidate) => candidate * longestEms <= room && width >= 5 * candidate) ?? SMALLEST;
+  const ems = room / size;
+
+  const lineEms = widthOf(`${text} ${word}`, 600);
+  const shapeEms = 1.5;
+  const showsLevel = level && widthOf(level, 500) * SMALLEST <= room && lineEms <= ems;
+  const showsShape = (lineEms <= ems ? lineEms : widthOf(word, 600)) + shapeEms <= ems;
+  const shape = value && showsShape ? valueShape(picture.toValue(value, null).style) : nothing;
+  const valueTag = value ? html` <span class="next-value">${shape}${shortened(word, ems, 600)}</span>` : nothing;
+  const levelTag = level ? html` <small class=${showsLevel ? "" : "unseen"}>${level}</small>` : nothing;
+  // Operations may overlap, so a busy client's buttons still work. But the one in progress is what matters now.
+  const className = classes("button fitted", isBusy ? { sunk: true } : { primary: isPrimary, tinted: !isPrimary });
+  return html`<button class=${className} type="button" data-do=${name} .style=${`width:${width}px;font-size:${size}px`}
+    aria-disabled=${isDisabled ? "true" : nothing}
+    @click=${() => isDisabled || run()}><span>${text}${valueTag}${levelTag}</span></button>`;
+}
 
 /** Draw the button that explains a client's stale read. @param {ClientCard} client @param {Layout} layout @param {Handlers} handlers */
 function whyButton({ id, name, staleRead }, layout, handlers) {
   const box = handlers.onWhy && staleRead && whyBox(layout, placeOf(layout, id));
   if (!box) return nothing;
-  return html`<button class="stale-tag" type="button" data-why=${staleRead} .style=${placed(box)}
+  return html`<button class="button fitted danger stale-tag" type="button" data-why=${staleRead} .style=${placed(box)}
     aria-description=${t("stage.why", { client: name })}
     @click=${() => handlers.onWhy?.(staleRead)}>${t("card.why")}</button>`;
 }

@@ -31,10 +31,9 @@ const CUT = "M10.5 1.5 5 6l6 4-5.5 4.5";
 const TABLE = { widthMin: 120, widthMax: 330, height: 146 };
 
 /**
- * @param {number} width @param {number} height @param {Picture} picture
- * @param {number} actionCount how many buttons a card has at most @param {Plan["foot"]} foot @returns {Layout}
+ * @param {number} width @param {number} height @param {Picture} picture @param {Plan} plan @returns {Layout}
  */
-export function layOutDatacenters(width, height, { nodes, clients, datacenters }, actionCount, foot) {
+export function layOutDatacenters(width, height, { nodes, clients, datacenters }, plan) {
   const spacing = spacingFor(width, nodes.length);
   const { nodeGap, margin, padding, columnGap } = spacing;
   const { columns, nodeLefts, pitch } = layOutColumns(width, { nodes, datacenters }, spacing);
@@ -42,13 +41,11 @@ export function layOutDatacenters(width, height, { nodes, clients, datacenters }
   const roomPerClient = Math.min(...withClients.map((column) => column.width / column.clients.length));
   const cardGap = 2 * padding + columnGap;
   const ids = (/** @type {{ id: string }[]} */ cards) => cards.map(({ id }) => id);
-  const layout = layOut(width, height, ids(nodes), ids(clients), actionCount, {
+  const layout = layOut(width, height, ids(nodes), ids(clients), {
+    ...plan,
     ceiling: TOP + HEAD,
     node: { width: pitch - nodeGap, gap: nodeGap },
-    // Longer values run upward in slim nodes.
-    nodeShare: pitch < 60 && height > 480 ? 0.52 : undefined,
     card: { width: Math.max(CARD, width / 3.5, roomPerClient) - 2 * padding, gap: cardGap },
-    foot,
   });
 
   // That layout has centered everything. Move the nodes and cards to their columns.

@@ -6,11 +6,10 @@
  * @import { Box, Point } from "./geometry.js"
  *
  * @typedef {object} Lettering
- * @property {number} size the font size. It shrinks if the text is too wide
+ * @property {number} size the font size. It shrinks if the text is too wide, but never below SMALLEST
  * @property {number} [width] the room; default: enough
  * @property {number} [weight]
  * @property {"start" | "middle" | "end"} [anchor]
- * @property {boolean} [isCondensed] a text that's too wide gets narrower, but keeps its height
  *
  * @typedef {{ name: string, text: string, weight: number, width: number }} Piece a shape or a text; width: in ems
  * @typedef {{ rows: Piece[][], height: number, size: number }} Arrangement a value's pieces on one line or several;
@@ -20,7 +19,6 @@
  * @property {number} width
  * @property {number} height
  * @property {number} largest font size
- * @property {boolean} isFlat whether it's too low for a shape on its own line
  * @property {boolean} isSlim whether it's in a box that's only a few letters wide
  * @property {boolean} isTurned whether the text runs upward
  */
@@ -31,12 +29,16 @@ import { px } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
 
 /** The smallest font size. Text that doesn't fit at this size is shortened or left out. */
-const LEGIBLE = 9;
-/** The font size that's easy to read on a phone. In a slim node, text is condensed or turned to keep it. */
-export const READABLE = 11;
+export const SMALLEST = 11;
+/** The least height of a value with one line of text, and the least width of one that only has its shape. */
+export const CELL = { height: 17, width: 13 };
+/** The least size of a slim box whose text runs upward, and the width from which most words fit across. */
+const SPINE = { width: 16, height: 62, widthMax: 42 };
+/** In a narrower box, few words would fit, so no value with a shape shows its word. */
+const WORD_MIN = 38;
 /** The space between the pieces of a value, and the height of a line, in ems. */
 const SPACE = 0.28;
-const LINE = 1.25;
+const LINE = 1.2;
 /** The width of an average letter in ems, if there's no canvas to measure it. */
 const LETTER = 0.56;
 /** How many widths to remember. A workload writes new values all the time. */
@@ -93,11 +95,11 @@ export function shortened(text, ems, weight) {
  */
 export function fitted(wordings, { size, width = Infinity, weight }) {
   const candidates = [wordings].flat();
-  const smallest = Math.max(LEGIBLE, size * 0.78);
+  const smallest = Math.max(SMALLEST, size * 0.78);
   const text =
-    candidates.find((wording) => widthOf(wording, weight) * smallest <= width) ??
+    candidates.find((wording) => widthOf(wording, weight) * smallest <= width + 0.01) ??
     shortened(candidates.at(-1) ?? "", width / smallest, weight);
-  const fittingSize = Math.min(size, width / widthOf(text, weight));
+  const fittingSize = Math.max(SMALLEST, Math.min(size, width / widthOf(text, weight)));
   return { text, size: fittingSize, width: text ? widthOf(text, weight) * fittingSize : 0 };
 }
 
@@ -107,12 +109,10 @@ export function fitted(wordings, { size, width = Infinity, weight }) {
  * @param {Lettering} lettering
  */
 export function label(name, wordings, { x, y }, lettering) {
-  const { text, size: fittingSize, width } = fitted(wordings, lettering);
+  const { text, size } = fitted(wordings, lettering);
   if (!text) return nothing;
-  const size = lettering.isCondensed ? lettering.size : fittingSize;
   // The browser prepares the font again for each new size, so use few sizes.
   return svg`<text class=${name} x=${px(x)} y=${px(y + size * 0.36)} font-size=${Math.floor(size * 10 + 0.001) / 10}
-    textLength=${size > fittingSize ? px(width) : nothing} lengthAdjust="spacingAndGlyphs"
     font-weight=${lettering.weight ?? 400} text-anchor=${lettering.anchor ?? "middle"}>${text}</text> `;
 }
 
@@ -132,7 +132,7 @@ export function wrap(text, ems, linesMax = Infinity) {
 /** Draw a sentence on as many lines as fit into a box. @param {string} text @param {Box} box @param {number} largest */
 export function paragraph(text, box, largest) {
   const linesMax = Math.max(1, Math.floor(box.height / (largest * LINE)));
-  const size = Math.max(largest * 0.85, Math.min(largest, (box.width * linesMax * 0.88) / widthOf(text)));
+  const size = Math.max(SMALLEST, largest * 0.85, Math.min(largest, (box.width * linesMax * 0.88) / widthOf(text)));
   const lines = wrap(text, box.width / size, linesMax);
   const lettering = /** @type {const} */ ({ size, width: box.width, anchor: "start" });
   return lines.map((line, i) => label("", line, { x: box.x, y: box.y + (i + 0.6) * largest * LINE }, lettering));
@@ -152,7 +152,7 @@ export const grown = (box, by) => around(center(box), box.width + 2 * by, box.he
 
 /** Draw the card of a node or client, with room for its focus ring. @param {Box} box @param {number} radius @param {number} room */
 export function plate(box, radius, room) {
-  const shadow = { ...box, y: box.y + 3 };
+  const shadow = { ...box, y: box.y + 2 };
   return [rect("halo", grown(box, room), radius + room), rect("shadow", shadow, radius), rect("body", box, radius)];
 }
 
@@ -169,13 +169,14 @@ export function icon(name, path, { x, y }, size) {
  */
 export function pill(name, wordings, { height, path, ...lettering }) {
   const iconWidth = path ? lettering.size * 1.1 : 0;
-  const padding = Math.min(lettering.size * 0.55, (lettering.width ?? Infinity) * 0.07);
+  const padding = Math.min(lettering.size * 0.55, (lettering.width ?? Infinity) * 0.05);
   const room = (lettering.width ?? Infinity) - 2 * padding - iconWidth;
   const text = fitted(wordings, { ...lettering, width: room });
-  const width = text.width + iconWidth + 2 * padding;
+  const width = Math.min(lettering.width ?? Infinity, text.width + iconWidth + lettering.size * 1.1);
+  const textLeft = (width - text.width + iconWidth) / 2;
   const draw = (/** @type {Point} */ at) => {
     if (!text.text && !path) return nothing;
-    const iconAt = { x: text.text ? at.x - width / 2 + padding + iconWidth * 0.4 : at.x, y: at.y };
+    const iconAt = { x: text.text ? at.x - width / 2 + textLeft - iconWidth * 0.6 : at.x, y: at.y };
     return svg`<g class=${`pill ${name}`}>${rect("", around(at, width, height), height * 0.36)}${
       path ? icon("icon", path, iconAt, lettering.size) : nothing
     }${label("", text.text, { x: at.x + iconWidth / 2, y: at.y }, { ...lettering, width: room })}</g>`;
@@ -189,8 +190,6 @@ const piece = (name, text, weight) => (text ? [{ name, text, weight, width: widt
 const SHAPE = { name: "shape", text: "", weight: 0, width: 0.85 };
 /** @param {Piece[]} row */
 const rowWidth = (row) => row.reduce((sum, { width }) => sum + width + SPACE, -SPACE);
-/** A shape that has a line to itself is larger. @param {Piece[]} row */
-const rowHeight = (row) => (row.length === 1 && row[0] === SHAPE ? 1.45 : LINE);
 
 /** Return the width of a value on one line, in ems. @param {Value} value @returns {number} */
 export function chipWidth(value) {
@@ -200,150 +199,174 @@ export function chipWidth(value) {
 }
 
 /**
- * Draw a set as its items, in a row or a column; null: they have no room. In a column, each says who wrote it.
+ * Divide a box into equal cells: one above the other, and in several columns if they'd be too low.
+ * @param {Box} box @param {number} count @returns {Box[]} fewer than `count` if they don't all fit
+ */
+function cellsOf(box, count) {
+  const gap = count > 1 ? 1.5 : 0;
+  const rowsMax = Math.max(1, Math.floor((box.height + gap) / CELL.height));
+  const columnsMax = Math.max(1, Math.floor(box.width / CELL.width));
+  const columns = Math.min(columnsMax, Math.ceil(count / rowsMax));
+  const rows = Math.min(rowsMax, Math.ceil(count / columns));
+  const width = (box.width + gap) / columns;
+  const height = (box.height + gap) / rows;
+  return Array.from({ length: Math.min(count, rows * columns) }, (_, i) => ({
+    x: box.x + (i % columns) * width,
+    y: box.y + Math.floor(i / columns) * height,
+    width: width - gap,
+    height: height - gap,
+  }));
+}
+
+/**
+ * Divide a box into cells next to each other, which share its width like their values.
+ * @param {Box} box @param {Value[]} values @param {number} gap @returns {Box[]}
+ */
+export function rowOf(box, values, gap) {
+  const widths = values.map(chipWidth);
+  const unit = (box.width - gap * (values.length - 1)) / sum(widths);
+  return widths.map((width, i) => ({
+    ...box,
+    x: box.x + sum(widths.slice(0, i)) * unit + gap * i,
+    width: Math.max(1, width * unit),
+  }));
+}
+
+/**
+ * Draw things in the cells of a box. If they don't all fit, the last cell counts the rest.
+ * @template T @param {T[]} things @param {Box} box @param {(thing: T, cell: Box) => unknown} draw
+ */
+export function inCells(things, box, draw) {
+  const cells = cellsOf(box, things.length);
+  const shownCount = cells.length < things.length ? Math.max(1, cells.length - 1) : things.length;
+  const templates = things.slice(0, shownCount).map((thing, i) => draw(thing, cells[i]));
+  const last = cells[shownCount];
+  if (!last) return templates;
+  const rest = [`+${things.length - shownCount}`, "+"];
+  return [...templates, label("more", rest, center(last), { size: SMALLEST, weight: 600, width: last.width })];
+}
+
+/**
+ * Draw a set as its items. If there's room, each says who wrote it, and so does the set.
  * @param {Value} set @param {Value[]} items @param {Box} box @param {number} largest font size @returns {unknown}
  */
 function setBox(set, items, box, largest) {
-  const inner = grown(box, -3);
-  const isRow = box.height < 40 && box.width > box.height * 2;
-  /** The items, and in a column the names of the writers above them. @type {(string | Value)[]} */
-  const cells = [];
-  if (set.version && !isRow) cells.push(set.version);
-  for (const item of items) {
-    if (item.version && !isRow) cells.push(item.version);
-    cells.push(withoutVersion(item));
-  }
-  const shares = cells.map((cell) => {
-    if (typeof cell === "string") return 0.7;
-    return isRow ? chipWidth(cell) : 1;
-  });
-  const total = sum(shares);
-  const unit = isRow ? inner.width / total : Math.min(largest * 1.6, inner.height / total);
-  const fits = isRow ? unit >= LEGIBLE : unit >= 15 && inner.width >= 44;
-  if (!fits) {
-    // The items matter more than their writers.
-    const hasWriters = cells.length > items.length;
-    return hasWriters ? setBox(withoutVersion(set), items.map(withoutVersion), box, largest) : null;
-  }
+  const inner = grown(box, box.height < 2 * CELL.height + 4 ? -1.5 : -2.5);
+  /** @param {Value} item @param {Box} cell */
+  const drawItem = (item, cell) =>
+    svg`<g class=${item.text.startsWith("-") ? "item removed" : "item"}>${valueBox(item, cell, largest * 0.9)}</g>`;
 
-  let offset = isRow ? 0 : (inner.height - unit * total) / 2;
-  const contents = cells.map((cell, i) => {
-    const length = unit * shares[i];
-    const cellBox = isRow
-      ? { ...inner, x: inner.x + offset + 1, width: length - 2 }
-      : { ...inner, y: inner.y + offset + 1, height: length - 2 };
-    offset += length;
-    if (typeof cell === "string")
-      return label("version", cell, center(cellBox), { size: Math.min(13, length * 0.85), width: cellBox.width });
-    const isRemoved = cell.text.startsWith("-");
-    return svg`<g class=${isRemoved ? "item removed" : "item"}>${valueBox(cell, cellBox, largest * 0.85)}</g>`;
-  });
-  return svg`<g class="value" data-color="none" data-value=${set.text}>${rect("", box, 11)}${contents}</g>`;
+  const hasWriter = set.version !== "" && inner.height >= CELL.height * (items.length + 1);
+  const writerHeight = hasWriter ? CELL.height - 2 : 0;
+  const writerAt = { x: center(box).x, y: inner.y + writerHeight / 2 };
+  const writer = hasWriter ? label("version", set.version, writerAt, { size: 12, width: inner.width }) : nothing;
+  const room = { ...inner, y: inner.y + writerHeight, height: inner.height - writerHeight };
+  const isRow = room.height < CELL.height * items.length && room.width >= chipWidth(set) * SMALLEST * 0.85;
+  const contents = isRow
+    ? rowOf(room, items, 2).map((cell, i) => drawItem(items[i], cell))
+    : inCells(items, room, drawItem);
+  return svg`<g class="value" data-color="none" data-value=${set.text}>${rect("", box, 10)}${writer}${contents}</g>`;
 }
 
-/** @param {Value} value */
-const withoutVersion = (value) => ({ ...value, version: "" });
-
 /**
- * Draw a value in a box: its color, and its shape, word, and version as large as they fit, on one line or several. In a
- * small box, it shortens the word, then drops it, and then the version.
+ * Draw a value in a box: its color, and its shape, word, and version as large as they fit, on one line or several.
  * @param {Value} value @param {Box} box @param {number} largest font size @param {string} [title] a line above it
- * @param {boolean} [isSlim] the box is only a few letters wide, so a longer word runs upward, as on the spine of a book
+ * @param {boolean} [isSlim] the box is only a few letters wide, so its text runs upward if it's tall, as on the spine of a book
  * @returns {unknown}
  */
 export function valueBox(value, box, largest, title = "", isSlim = false) {
-  const set = value.items?.length && !title && setBox(value, value.items, box, largest);
-  if (set) return set;
+  if (value.items?.length && !title) return setBox(value, value.items, box, largest);
 
-  const isTurned = isSlim && box.height > box.width * 1.4 && widthOf(wordOf(value), 700) * LEGIBLE > box.width - 3;
+  const isTurned = isSlim && box.height >= SPINE.height && box.width >= SPINE.width && box.width < SPINE.widthMax;
   const width = isTurned ? box.height : box.width;
   const height = isTurned ? box.width : box.height;
-  const paddingX = isSlim && !isTurned ? 3 : Math.min(largest * 0.6, width * 0.12);
-  const paddingY = Math.max(2, height * 0.1);
-  const isFlat = width > height * 2.4;
-  const space = { width: width - paddingX, height: height - paddingY, largest, isFlat, isSlim, isTurned };
+  const space = { width, height: height - 2, largest: Math.max(SMALLEST, largest), isSlim, isTurned };
   const pieces = drawPieces(value, arrange(value, title, space), center(box), space);
-  return svg`<g class="value" data-color=${colorOf(value)} data-value=${value.text}>${rect("", box, 11)}${pieces}</g>`;
+  const radius = Math.min(11, 4 + box.height * 0.14);
+  return svg`<g class="value" data-color=${colorOf(value)} data-value=${value.text}>${rect("", box, radius)}${pieces}</g>`;
 }
 
 /**
- * Return the arrangement that keeps the most of a value's word, and is still legible. If none is, keep only its shape.
+ * Return the arrangement that says the most about a value, and is still legible. It drops the title first, then the
+ * version, then the end of the word. A slim box keeps the version instead of a part of the word.
  * @param {Value} value @param {string} title @param {Space} space @returns {Arrangement}
  */
 function arrange(value, title, space) {
-  const smallest = Math.min(LEGIBLE, space.largest);
-  // A clock time can be wider than a slim node, and must not push out the word.
-  const hasVersion = widthOf(value.version, 500) * smallest <= space.width;
-  const version = hasVersion ? condensed(piece("version", value.version, 500), space) : [];
-  const heading = condensed(piece("title", title, 500), space);
   const shape = value.style === "none" ? [] : [SHAPE];
-  // An arrangement has to be this much larger to win over an earlier one.
-  const margin = space.isSlim ? 1 : 1.12;
+  const heading = piece("title", title, 500);
+  const version = piece("version", value.version, 500);
+  const word =
+    space.isSlim && space.width < WORD_MIN && value.style !== "none" ? [] : piece("word", wordOf(value), 700);
+  const lineEms = (space.width - 6) / SMALLEST;
+  const wordStart = space.isSlim ? [] : piece("word", shortened(wordOf(value), lineEms, 700), 700);
 
-  const lineEms = space.width / (LEGIBLE + 1);
-  const sharedLineEms = lineEms - rowWidth([SHAPE, ...version]) - SPACE;
-  for (const wordEms of [Infinity, lineEms, sharedLineEms, 0]) {
-    const word = condensed(piece("word", shortened(wordOf(value), wordEms, 700), 700), space);
-    const shapeAbove = [
-      [shape, [...word, ...version]],
-      [shape, word, version],
-    ];
-    const shapeInLine = [
-      [[...shape, ...word, ...version]],
-      [[...shape, ...word], version],
-      [word, [...shape, ...version]],
-    ];
-    const candidates = space.isFlat ? shapeInLine : [...shapeAbove, ...shapeInLine];
-    const arrangement = candidates
-      .map((rows) => measured([heading, ...rows], space))
-      .reduce((best, next) => (next.size > best.size * margin ? next : best));
-    if (arrangement.size >= smallest) return arrangement;
+  /** Return the ways to put a text on lines with the shape and a detail. @param {Piece[]} text @param {Piece[]} detail */
+  const withShape = (text, detail) => [
+    [[...shape, ...text, ...detail]],
+    [text, [...shape, ...detail]],
+    [[...shape, ...text], detail],
+    [shape, text, detail],
+  ];
+  const choices = [
+    withShape(word, version).map((rows) => [heading, ...rows]),
+    withShape(word, []).map((rows) => [heading, ...rows]),
+    [[heading, word]],
+    withShape(word, version),
+    // Only a version that's a number tells values apart better than their shapes.
+    /\d/.test(value.version) ? [[word, version]] : [],
+    withShape(word, []),
+    [[word]],
+    wordStart.length ? [...withShape(wordStart, version), [wordStart, version]] : [],
+    wordStart.length ? [[wordStart]] : [],
+    withShape([], version),
+  ];
+  // Without a title, the first three would give up the version too early.
+  for (const candidates of choices.slice(title ? 0 : 3)) {
+    const legible = candidates
+      .map((rows) => measured(rows, space))
+      .filter(({ rows, size }) => rows.length && size >= SMALLEST);
+    // An arrangement has to be clearly larger to win over an earlier one.
+    if (legible.length) return legible.reduce((best, next) => (next.size > best.size * 1.12 ? next : best));
   }
-  return measured([heading, shape], space);
-}
-
-/** In a slim box, make texts narrower, so that they keep a readable height. @param {Piece[]} texts @param {Space} space */
-function condensed(texts, { isSlim, width }) {
-  return texts.map((text) => {
-    const canCondense = isSlim && text.width * LEGIBLE <= width;
-    return canCondense ? { ...text, width: Math.min(text.width, width / READABLE) } : text;
-  });
+  return { ...measured([shape], space), size: Math.min(space.largest, space.width * 0.7, space.height * 0.7) };
 }
 
 /** @param {Piece[][]} lines some may be empty @param {Space} space @returns {Arrangement} */
 function measured(lines, space) {
   const rows = lines.filter((row) => row.length);
   const width = Math.max(...rows.map(rowWidth));
-  const height = sum(rows.map(rowHeight));
-  return { rows, height, size: Math.min(space.largest, space.width / width, space.height / height) };
+  const height = rows.length * LINE;
+  // The margin gives way before the text does.
+  const withMargin = space.width / (width + 0.7);
+  const withoutMargin = Math.min(SMALLEST, (space.width - 1) / width);
+  return { rows, height, size: Math.min(space.largest, Math.max(withMargin, withoutMargin), space.height / height) };
 }
 
 /** Draw a value's rows, centered on a point. @param {Value} value @param {Arrangement} arrangement @param {Point} middle @param {Space} space */
-function drawPieces(value, { rows, height, size }, middle, { width, isTurned }) {
+function drawPieces(value, { rows, height, size }, middle, { isTurned }) {
   /** @param {Piece} piece @param {Point} at */
   const drawText = ({ name, text, weight }, at) => {
-    if (size < LEGIBLE) return nothing;
-    const template = label(name, text, at, { size, weight, width: width + 0.01, isCondensed: true });
+    const template = label(name, text, at, { size, weight });
     return isTurned ? svg`<g transform=${`rotate(-90 ${xy(middle)})`}>${template}</g>` : template;
   };
   /** @param {Point} at @param {boolean} isAlone on its line */
   const drawShape = (at, isAlone) => {
     // A shape that's turned would be another value's, so only its position turns.
     const position = isTurned ? { x: middle.x + at.y - middle.y, y: middle.y + middle.x - at.x } : at;
-    return icon("shape", shapeOf(value.style), position, Math.min(width, size * (isAlone ? 1.15 : 0.8)));
+    return icon("shape", shapeOf(value.style), position, size * (isAlone ? 0.95 : 0.8));
   };
 
   const templates = [];
   let top = middle.y - (height * size) / 2;
   for (const row of rows) {
-    const y = top + (rowHeight(row) * size) / 2;
+    const y = top + (LINE * size) / 2;
     let left = middle.x - (rowWidth(row) * size) / 2;
     for (const part of row) {
       const at = { x: left + (part.width * size) / 2, y };
       templates.push(part === SHAPE ? drawShape(at, row.length === 1) : drawText(part, at));
       left += (part.width + SPACE) * size;
     }
-    top += rowHeight(row) * size;
+    top += LINE * size;
   }
   return templates;
 }

@@ -1,125 +1,145 @@
 /**
- * The layout of the stage. Pure.
+ * The layout of the stage: where the nodes and the clients' cards are. Pure.
  *
  * There are four bands. From the top: the arches between nodes, the row of nodes, the lane between nodes and clients,
- * and the clients' cards. A node that counts replies has a foot, which reaches below the row.
- *
- * A socket is where a path ends at a card. The pitch is the distance from the middle of one node to that of the next.
+ * and the clients' cards. Nothing is ever scaled down. A smaller stage has another density, which leaves things out.
  *
  * @import { DatacenterView } from "../model/picture_types.js"
  * @import { Box } from "./geometry.js"
  *
  * @typedef {Box & { id: string, index: number, isClient: boolean }} Place a node or a card; index: from the left
  * @typedef {{ width: number, gap: number }} Spacing
+ * @typedef {"roomy" | "tight" | "least"} Density
  *
- * @typedef {object} Plan what is unusual about a layout
- * @property {number} [ceiling]
+ * @typedef {object} Plan what a layout needs room for
+ * @property {number} [actionCount] how many buttons a card has at most
+ * @property {boolean} [namesLevels] whether the buttons name consistency levels, which makes them wider
+ * @property {boolean} [growsForButtons] whether the page makes the stage higher by a row of buttons while there are any
+ * @property {"plain" | "paxos"} [foot] what nodes show in their foot, if they count replies
+ * @property {"never" | "rarely" | "often"} [arches] how much nodes send to each other, apart from that
+ * @property {boolean} [hasTallNodes] whether a node may store several values
+ * @property {number} [ceiling] the height to keep free at the top
  * @property {Spacing} [node]
- * @property {number} [arcShare] how much of the height above the cards the arcs get
- * @property {number} [nodeShare] how much of the height above the cards the nodes get
  * @property {Spacing} [card] at most
- * @property {"plain" | "paxos"} [foot] what the feet show, if nodes count replies
  *
  * @typedef {object} Layout
  * @property {number} width
  * @property {number} height
+ * @property {Density} density
  * @property {Map<string, Place>} places by the name of the node or client
- * @property {Place[]} nodes
+ * @property {Place[]} nodes each with its status line, and without a foot
  * @property {Place[]} cards
  * @property {(Box & DatacenterView)[]} columns the labels of the data centers
  * @property {number} padding around their nodes and cards
- * @property {number} ceiling where the arcs begin
+ * @property {number} ceiling where the arches begin
  * @property {number} top where the nodes begin
- * @property {number} bottom where they end, with their feet
- * @property {number} footHeight how far a foot reaches below a node without one; 0: clients count their replies themselves
+ * @property {number} bottom where they end, including a foot
  * @property {number} gap between two nodes
- * @property {"full" | "compact" | "slim" | "bar"} detail how much fits into a node
- * @property {"wide" | "narrow" | "tiny"} card how much fits into a card
+ * @property {"full" | "compact" | "slim" | "bar"} detail how much fits into a node's width
+ * @property {number} statusHeight the last line of a node; 0: none
+ * @property {number} footHeight what takes the place of that line if a node counts replies; 0: none does
+ * @property {"wide" | "narrow" | "tiny"} card how much fits into a card's width
  * @property {number} headHeight a card without its sentence and buttons
  * @property {number} reasonHeight the space for a card's sentence; 0: none
- * @property {number} buttonsHeight the space for its buttons; 0: none
+ * @property {number} buttonRows on each card; 0: there are no buttons, or they don't fit
  * @property {number} socketHeight
  * @property {number[][]} [socketShares] for each card, how much room each node's socket gets. On average, it's 1
  */
 import { center, clamp, sum } from "./geometry.js";
 
-/** A narrower stage is on a phone, and has smaller margins. */
-export const PHONE_WIDTH = 560;
-/** The least that the picture needs. In a smaller box, it's scaled down. */
-const SMALLEST = { width: 300, height: 284 };
-const SMALLEST_WITH_BUTTONS = { width: 300, height: 336 };
-/** In a larger box, it's scaled up. */
-const USUAL = { width: 940, height: 590 };
+/**
+ * The sizes of each density. `node` is a node without its status, `tall` what it gets for several values, `card` a card
+ * without its sentence and buttons, and `end` the margin below it. `arches` is the least height of that band.
+ */
+const BANDS = {
+  roomy: { margin: 24, gap: 14, arches: 34, node: 96, tall: 28, status: 23, foot: 54, socket: 26, card: 94, end: 14 },
+  tight: { margin: 8, gap: 6, arches: 22, node: 64, tall: 18, status: 18, foot: 38, socket: 20, card: 58, end: 6 },
+  least: { margin: 8, gap: 6, arches: 4, node: 44, tall: 16, status: 0, foot: 16, socket: 18, card: 36, end: 5 },
+};
+/** A roomy foot of Paxos also lists the phases. */
+const PAXOS_BANDS = { node: 88, foot: 74 };
+/** A slim node's foot has only one line. */
+const SLIM_BANDS = { roomy: { foot: 23 }, tight: { node: 52, status: 16, foot: 16 }, least: {} };
+
+/** The least size of a roomy stage, and the least height of a tight one. */
+const ROOMY = { width: 440, height: 390 };
+const TIGHT_HEIGHT = 220;
+/** A button's height, the gap between buttons, and what their first row adds to a card. */
+export const BUTTON = { height: 40, gap: 4, band: 48 };
+/** The width that a button should have, and the least that it needs. */
+const BUTTON_WIDTH = { usual: 52, least: 44 };
+/** The height of a card's sentence. On a narrow card, it has two lines. */
+const REASON = { wide: 22, narrow: 30, tiny: 0 };
+/** How much of the height for paths the arches get. If nodes count replies, most messages run there. */
+const ARCH_SHARES = { never: 0, rarely: 0.24, often: 0.44, counting: 0.62 };
+/** Paths need this height. Only the rest goes to sentences and larger nodes. */
+const PATHS = { usual: 124, counting: 150 };
+/** The lane keeps this height above the sockets, even if nothing is left for the arches. */
+const LANE_MIN = 14;
+
+/** In a larger box, the picture is scaled up. */
+const USUAL = { width: 940, height: 540 };
 /** If the page's text is larger than LARGE_LETTER, the picture grows with it, but keeps at least this much room. */
-const ROOMY = { width: 760, height: 400 };
+const MAGNIFIED = { width: 760, height: 420 };
 const LARGE_LETTER = 18;
-/** A card without its sentence and buttons. */
-const CARD_HEAD = { wide: 96, narrow: 80, tiny: 72 };
-/** The heights of a card's other parts. A narrow card has two lines for its sentence. */
-const REASON = { wide: 22, narrow: 32, tiny: 0 };
-const BUTTONS = { wide: 50, narrow: 46, tiny: 0, stacked: 96 };
-const SOCKET = { wide: 28, narrow: 22, tiny: 10 };
-/** How far a foot reaches below the row of nodes. */
-const FOOT = { plain: 30, paxos: 50 };
-/** What the nodes and both bands of paths need. A card drops its sentence rather than leave them less. */
-const ABOVE_CARDS = 220;
 
 /**
- * Return how many pixels one unit of the drawing has.
+ * Return how many pixels one unit of the drawing has. That's 1, or more on a large screen.
  * @param {{ width: number, height: number }} size @param {number} letter the font size of the page
- * @param {boolean} hasButtons whether the cards have any
  */
-export function scaleOf({ width, height }, letter, hasButtons) {
-  const scaleToFit = (/** @type {typeof USUAL} */ size) => Math.min(width / size.width, height / size.height);
-  const forLargeText = Math.min(letter / LARGE_LETTER, scaleToFit(ROOMY));
-  const preferred = Math.max(1, scaleToFit(USUAL), forLargeText);
-  const largest = scaleToFit(hasButtons ? SMALLEST_WITH_BUTTONS : SMALLEST);
-  // A hidden stage has no size.
-  return Math.min(preferred, largest) || 1;
+export function magnificationOf({ width, height }, letter) {
+  const toFill = (/** @type {typeof USUAL} */ size) => Math.min(width / size.width, height / size.height);
+  const forLargeText = Math.min(letter / LARGE_LETTER, toFill(MAGNIFIED));
+  return Math.max(1, toFill(USUAL), forLargeText || 1);
 }
 
 /**
- * Lay out the stage. The cards get the height that they need, and the other bands share the rest.
+ * Lay out the stage, which has to be at least 300 by 130. The nodes stay in place when buttons come and go.
  * @param {number} width
  * @param {number} height
  * @param {string[]} nodeIds from left to right
  * @param {string[]} clientIds
- * @param {number} actionCount how many buttons a card has at most
  * @param {Plan} [plan]
  * @returns {Layout}
  */
-export function layOut(width, height, nodeIds, clientIds, actionCount, plan = {}) {
-  const { ceiling = 0, foot } = plan;
-  const isPhone = width < PHONE_WIDTH;
-  const margin = isPhone ? 8 : 24;
-  const innerWidth = width - 2 * margin;
+export function layOut(width, height, nodeIds, clientIds, plan = {}) {
+  const { ceiling = 0, actionCount = 0 } = plan;
+  const isLow = height < TIGHT_HEIGHT;
+  const fullHeight = plan.growsForButtons && !actionCount && !isLow ? height + BUTTON.band : height;
+  const density = isLow ? "least" : densityFor(width, fullHeight - ceiling);
 
-  const cardCount = Math.max(1, clientIds.length);
-  const cardGap = Math.min(plan.card?.gap ?? (isPhone ? 12 : 36), innerWidth / cardCount / 8);
-  const cardWidth = Math.min(480, plan.card?.width ?? Infinity, (innerWidth - cardGap * (cardCount - 1)) / cardCount);
-  const card = cardSizeFor(cardWidth);
-  const bottomMargin = Math.min(margin, 16, height / 40);
-  const footHeight = foot ? FOOT[foot] : 0;
-  const headHeight = CARD_HEAD[card];
-  const buttonsHeight = buttonsHeightFor(actionCount, cardWidth, height);
-  const spareHeight = height - ceiling - bottomMargin - headHeight - buttonsHeight - ABOVE_CARDS - footHeight;
-  const reasonHeight = spareHeight >= REASON[card] ? REASON[card] : 0;
-  const cardPadding = card === "wide" ? 14 : 8;
-  const cardHeight = clientIds.length ? headHeight + reasonHeight + buttonsHeight + cardPadding : 0;
-  const cardTop = height - bottomMargin - cardHeight;
-  const cardShape = { y: cardTop, width: cardWidth, height: cardHeight, isClient: true };
-  const cards = centeredRow(clientIds, cardShape, cardWidth + cardGap, width);
+  const node = nodeSpacing(width, nodeIds.length, density, plan);
+  const detail = nodeDetailFor(node.width, nodeIds);
+  const bands = bandsFor(density, detail, plan);
+  const card = cardSpacing(width, clientIds.length, density, plan);
+  const cardSize = cardSizeFor(card.width, density);
 
-  const heightAbove = cardTop - footHeight - ceiling;
-  const shares = defaultShares(foot, clientIds.length > 0);
-  const top = ceiling + Math.round(clamp(heightAbove * (plan.arcShare ?? shares.arcs), 46, 130));
-  const nodeHeight = Math.round(clamp(heightAbove * (plan.nodeShare ?? shares.nodes), 68, 200));
-  const pitch = Math.min(300, innerWidth / nodeIds.length);
-  const nodeWidth = plan.node?.width ?? nodeWidthFor(pitch);
-  const nodes = centeredRow(nodeIds, { y: top, width: nodeWidth, height: nodeHeight, isClient: false }, pitch, width);
+  const statusHeight = detail === "bar" ? 0 : bands.status;
+  const footHeight = plan.foot ? bands.foot : 0;
+  const belowNode = Math.max(statusHeight, footHeight);
+  const mayHaveButtons = clientIds.length > 0 && cardSize !== "tiny" && fullHeight >= TIGHT_HEIGHT + BUTTON.band;
+  const heightWithoutButtons = mayHaveButtons ? fullHeight - BUTTON.band : height;
+  const cardsHeight = clientIds.length ? bands.card : 0;
+  const spareHeight = heightWithoutButtons - ceiling - bands.node - belowNode - cardsHeight - bands.end;
+
+  const laneMin = clientIds.length ? LANE_MIN + bands.socket / 2 : 0;
+  const extras = shareOut(spareHeight, { ...bands, laneMin }, card.width, cardSize, plan);
+  const buttonRows = mayHaveButtons ? extras.buttonRows : 0;
+  const pathsHeight = spareHeight - extras.height;
+  const archShare = clientIds.length ? ARCH_SHARES[plan.foot ? "counting" : (plan.arches ?? "rarely")] : 0.8;
+  const archesHeight = Math.min(Math.max(bands.arches, pathsHeight * archShare), pathsHeight - laneMin);
+  const top = ceiling + Math.round(Math.max(1, archesHeight));
+
+  const nodeHeight = bands.node + extras.node + statusHeight;
+  const nodeShape = { y: top, width: node.width, height: nodeHeight, isClient: false };
+  const nodes = centeredRow(nodeIds, nodeShape, node.width + node.gap, width);
+  const cardHeight = bands.card + extras.reason + buttonsHeightOf(buttonRows);
+  const cardShape = { y: height - bands.end - cardHeight, width: card.width, height: cardHeight, isClient: true };
+  const cards = centeredRow(clientIds, cardShape, card.width + card.gap, width);
   return {
     width,
     height,
+    density,
     places: new Map([...nodes, ...cards].map((place) => [place.id, place])),
     nodes,
     cards,
@@ -127,28 +147,89 @@ export function layOut(width, height, nodeIds, clientIds, actionCount, plan = {}
     padding: 0,
     ceiling,
     top,
-    bottom: top + nodeHeight + footHeight,
+    bottom: top + bands.node + extras.node + belowNode,
+    gap: node.gap,
+    detail,
+    statusHeight,
     footHeight,
-    gap: plan.node?.gap ?? pitch - nodeWidth,
-    detail: nodeDetailFor(nodeWidth, nodeIds),
-    card,
-    headHeight,
-    reasonHeight,
-    buttonsHeight,
-    socketHeight: SOCKET[card],
+    card: cardSize,
+    headHeight: bands.card,
+    reasonHeight: extras.reason,
+    buttonRows,
+    socketHeight: cardSize === "tiny" ? 10 : bands.socket,
   };
 }
 
-/** @param {number} cardWidth @returns {Layout["card"]} */
-function cardSizeFor(cardWidth) {
-  if (cardWidth >= 290) return "wide";
-  return cardWidth >= 100 ? "narrow" : "tiny";
+/** Return the place of a node's foot, which covers its status line. @param {Layout} layout @param {Place} node @returns {Box} */
+export function footBox({ statusHeight, footHeight }, { x, y, width, height }) {
+  return { x, y: y + height - statusHeight, width, height: footHeight };
 }
 
-/** Return the width of a node, which leaves a gap to the next one. @param {number} pitch */
-function nodeWidthFor(pitch) {
-  const gapShare = pitch < 100 ? 0.12 : 0.18;
-  return Math.min(210, pitch - clamp(pitch * gapShare, 1.5, 36));
+/** Return how much height rows of buttons add to a card. @param {number} rows */
+export const buttonsHeightOf = (rows) => (rows ? BUTTON.band + (rows - 1) * (BUTTON.height + BUTTON.gap) : 0);
+
+/** Return the density of a stage that isn't low. @param {number} width @param {number} height @returns {Density} */
+const densityFor = (width, height) => (width >= ROOMY.width && height >= ROOMY.height ? "roomy" : "tight");
+
+/** @param {Density} density @param {Layout["detail"]} detail @param {Plan} plan */
+function bandsFor(density, detail, { foot }) {
+  const isSlim = detail === "slim" || detail === "bar";
+  if (foot && isSlim) return { ...BANDS[density], ...SLIM_BANDS[density] };
+  return foot === "paxos" && density === "roomy" ? { ...BANDS.roomy, ...PAXOS_BANDS } : BANDS[density];
+}
+
+/**
+ * Give the height that the paths can spare to what's most important: several values in a node, a second row of buttons,
+ * the cards' sentences, and then larger nodes. Return what each gets, and their sum as `height`.
+ * @param {number} spareHeight @param {typeof BANDS.roomy & { laneMin: number }} bands @param {number} cardWidth
+ * @param {Layout["card"]} cardSize @param {Plan} plan
+ */
+function shareOut(spareHeight, bands, cardWidth, cardSize, { actionCount = 0, namesLevels, foot, hasTallNodes }) {
+  let rest = spareHeight;
+  /** Take a height if that leaves enough. @param {number} wanted @param {number} kept */
+  const take = (wanted, kept) => {
+    if (rest - wanted < kept) return 0;
+    rest -= wanted;
+    return wanted;
+  };
+  const pathsHeight = foot ? PATHS.counting : PATHS.usual;
+  const tall = hasTallNodes ? take(bands.tall, foot ? PATHS.usual : bands.arches + 2 * bands.laneMin) : 0;
+
+  const isCrowded = cardWidth < BUTTON_WIDTH.usual * (namesLevels ? 2 * actionCount : actionCount);
+  const isStacked = actionCount > 1 && isCrowded && take(BUTTON.height + BUTTON.gap, pathsHeight * 0.7) > 0;
+  const buttonsPerRow = isStacked ? actionCount - 1 : actionCount;
+  const buttonsFit = actionCount > 0 && cardWidth >= BUTTON_WIDTH.least * buttonsPerRow;
+  const buttonRows = buttonsFit ? 1 + Number(isStacked) : 0;
+
+  const reason = take(REASON[cardSize], pathsHeight);
+  const growth = take(Math.round(clamp((rest - pathsHeight) * 0.3, 0, 72)), 0);
+  return { node: tall + growth, reason, buttonRows, height: spareHeight - rest };
+}
+
+/** @param {number} stageWidth @param {number} count @param {Density} density @param {Plan} plan @returns {Spacing} */
+function nodeSpacing(stageWidth, count, density, plan) {
+  if (plan.node) return plan.node;
+  const { margin, gap: usualGap } = BANDS[density];
+  const innerWidth = stageWidth - 2 * Math.min(margin, stageWidth / 40);
+  const leastGap = clamp((innerWidth / count) * 0.08, 1, usualGap);
+  const pitch = Math.min(320, (innerWidth + leastGap) / count);
+  const width = Math.min(pitch - leastGap, count > 3 ? 156 : 250);
+  return { width, gap: pitch - width };
+}
+
+/** @param {number} stageWidth @param {number} count @param {Density} density @param {Plan} plan @returns {Spacing} */
+function cardSpacing(stageWidth, count, density, plan) {
+  const margin = Math.min(BANDS[density].margin, stageWidth / 40);
+  const innerWidth = stageWidth - 2 * margin;
+  const cardCount = Math.max(1, count);
+  const gap = Math.min(plan.card?.gap ?? margin, innerWidth / cardCount / 8);
+  return { width: Math.min(plan.card?.width ?? 520, 520, (innerWidth - gap * (cardCount - 1)) / cardCount), gap };
+}
+
+/** @param {number} cardWidth @param {Density} density @returns {Layout["card"]} */
+function cardSizeFor(cardWidth, density) {
+  if (cardWidth >= (density === "roomy" ? 270 : 300)) return "wide";
+  return cardWidth >= 92 ? "narrow" : "tiny";
 }
 
 /** @param {number} nodeWidth @param {string[]} nodeIds @returns {Layout["detail"]} */
@@ -156,25 +237,8 @@ function nodeDetailFor(nodeWidth, nodeIds) {
   if (nodeWidth >= 96) return "full";
   // A compact node has its name next to its switch.
   const hasLongNames = nodeIds.some((id) => id.length > 2);
-  if (nodeWidth >= (hasLongNames ? 70 : 58)) return "compact";
-  return nodeWidth >= 26 ? "slim" : "bar";
-}
-
-/**
- * Return the height of a card's buttons. On a narrow card, three or more get two rows if the stage is high enough.
- * @param {number} count @param {number} cardWidth @param {number} stageHeight
- */
-function buttonsHeightFor(count, cardWidth, stageHeight) {
-  if (!count) return 0;
-  const card = cardSizeFor(cardWidth);
-  const isStacked = card === "narrow" && count > 2 && stageHeight >= 520;
-  return isStacked ? BUTTONS.stacked : BUTTONS[card];
-}
-
-/** Return how much of the height above the cards the arches and the nodes get. @param {Plan["foot"]} foot @param {boolean} hasClients */
-function defaultShares(foot, hasClients) {
-  if (!hasClients) return { arcs: 0.5, nodes: 0.46 };
-  return { arcs: foot ? 0.36 : 0.24, nodes: 0.37 };
+  if (nodeWidth >= (hasLongNames ? 64 : 55)) return "compact";
+  return nodeWidth >= 29 ? "slim" : "bar";
 }
 
 /**
@@ -190,7 +254,7 @@ function centeredRow(ids, shape, pitch, stageWidth) {
 /** Return the distance from one of a card's sockets to the next. @param {Layout} layout @param {Place} card */
 export function socketStep({ nodes, card: size }, { width }) {
   const stepMax = nodes.length > 3 ? 92 : 124;
-  const padding = size === "wide" ? 32 : 8;
+  const padding = size === "wide" ? 24 : 8;
   return Math.min(stepMax, (width - padding) / nodes.length);
 }
 

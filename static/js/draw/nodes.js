@@ -16,54 +16,75 @@ import { milliseconds, t } from "../lib/words.js";
 import { roleName } from "../model/descriptions.js";
 import { reads } from "../model/operations.js";
 import { colorOf, valuesText } from "../model/values.js";
-import { center, sum } from "./geometry.js";
-import { chipWidth, ICONS, icon, label, pill, plate, READABLE, rect, valueBox } from "./labels.js";
+import { center, clamp } from "./geometry.js";
+import {
+  CELL,
+  chipWidth,
+  ICONS,
+  icon,
+  inCells,
+  label,
+  pill,
+  plate,
+  rect,
+  SMALLEST,
+  valueBox,
+  widthOf,
+} from "./labels.js";
 import { classes } from "./svg.js";
 
-/** By detail: the heights of a node's header and footer, its padding, and the size of its small text. */
+/**
+ * By density: the height of a node's header, the padding around its disk, its radius, the font sizes of its name, its
+ * tags, and at least of its value, and the size of its switch.
+ */
 const SIZES = {
-  full: { header: 36, footer: 28, padding: 6, letter: 13 },
-  compact: { header: 32, footer: 24, padding: 4, letter: 11.5 },
-  slim: { header: 18, footer: 18, padding: 1.5, letter: READABLE },
-  bar: { header: 14, footer: 0, padding: 0, letter: 9 },
+  roomy: { header: 34, padding: 5, radius: 16, name: 15, letter: 13, value: 16, track: { width: 38, height: 22 } },
+  tight: { header: 24, padding: 3, radius: 12, name: 12.5, letter: 11, value: 14, track: { width: 32, height: 18 } },
+  least: { header: 22, padding: 3, radius: 12, name: 12.5, letter: 11, value: 12, track: { width: 32, height: 18 } },
 };
-/** A low node has a smaller header and footer. */
-const LOW = 110;
-/** The height of a slim node's switch, which is below its name. */
-const SWITCH = 24;
-const TAG = 18;
-/** The width of a number with two digits. Narrower nodes have no name. */
-const NAMED = 12;
-/** The least width in which a hint names its target. */
-const HINT = 48;
-/** The least height of a value. Tags that would leave it less are left out. */
-const VALUE = 24;
-/** The least height of each value, if a node shows several. */
-const SLOT = 17;
+/** A slim node's switch is only a knob, so that it still fits next to the name. */
+const SLIM = { ...SIZES.tight, header: 21, padding: 2, radius: 9, name: 11.5, track: { width: 14, height: 14 } };
+const BAR = { ...SLIM, header: 16, padding: 0, name: SMALLEST };
+/** The least height of a value on two lines. Tags that would leave it less are left out. */
+const VALUE = 30;
+/** The statuses that say nothing surprising. If there's only one line, a tag about a fault or a deadline gets it. */
+const PLAIN_STATUSES = ["newest", "empty", "role"];
+const URGENT_TAGS = ["time-left", "slow", "clock-skew"];
 
 /** @param {Layout} layout */
-function sizesOf({ detail, top, bottom }) {
-  const sizes = SIZES[detail];
-  return bottom - top < LOW
-    ? { ...sizes, header: Math.min(sizes.header, 26), footer: Math.min(sizes.footer, 19) }
-    : sizes;
+function sizesOf({ density, detail, nodes }) {
+  if (detail === "bar") return BAR;
+  if (detail === "slim") return SLIM;
+  const sizes = density === "roomy" && nodes[0].width < 76 ? SIZES.tight : SIZES[density];
+  // The longest usual word, "tombstone", needs every pixel of a narrow disk.
+  return nodes[0].width < 68 ? { ...sizes, padding: 2 } : sizes;
 }
 
-/** Return where a node's power switch is; null: there's no room. @param {Layout} layout @param {Place} place */
+/** Return where a node's power switch is drawn; null: there's no room. @param {Layout} layout @param {Place} place */
 export function switchBox(layout, { x, y, width }) {
-  const { header } = sizesOf(layout);
   if (layout.detail === "bar") return null;
-  if (layout.detail === "slim") return { x, y: y + header, width, height: SWITCH };
-  const switchWidth = layout.detail === "full" ? 54 : 38;
-  return { x: x + width - switchWidth, y, width: switchWidth, height: header };
+  const { header, padding, track } = sizesOf(layout);
+  return { ...track, x: x + width - padding - track.width, y: y + (header - track.height) / 2 };
+}
+
+/**
+ * Return where a node's tool is drawn: in the place of its switch, or at the bottom if the name leaves no room there.
+ * @param {Layout} layout @param {Place} place @param {string} text @returns {Box}
+ */
+export function toolBox(layout, place, text) {
+  const { header, padding, letter, name, track } = sizesOf(layout);
+  const size = { width: widthOf(text, 700) * letter + 2 * padding, height: Math.max(16, track.height) };
+  const left = place.x + place.width - padding - size.width;
+  const nameEnd = place.x + 2 * padding + widthOf(place.id, 700) * name;
+  if (left >= nameEnd) return { ...size, x: left, y: place.y + (header - size.height) / 2 };
+  return { ...size, x: center(place).x - size.width / 2, y: place.y + place.height - size.height / 4 };
 }
 
 /** Return where a node's status is; null: a button would have no room there. @param {Layout} layout @param {Place} place */
-export function statusBox(layout, { x, y, width, height }) {
-  const { footer } = sizesOf(layout);
-  const inner = Math.min(width - 4, 84);
-  const box = { x: x + (width - inner) / 2, y: y + height - footer + 2, width: inner, height: 24 };
-  return inner >= 54 ? box : null;
+export function statusBox({ statusHeight }, { x, y, width, height }) {
+  const inner = Math.min(width - 2, 84);
+  const box = { x: x + (width - inner) / 2, y: y + height - statusHeight - 1, width: inner, height: 24 };
+  return inner >= 54 && statusHeight ? box : null;
 }
 
 /** @type {Mark} */
@@ -76,23 +97,24 @@ export function drawNodes(drawing) {
 }
 
 /** @param {NodeCard} node @param {Drawing} drawing */
-function drawNode(node, { picture, layout, selection, isPicture, hasSwitches, canPromote }) {
+function drawNode(node, { picture, layout, selection, isPicture, canPromote }) {
   const status = statusOf(node, picture);
   const tags = tagsOf(node, picture, status);
   const hasButton = canPromote(node.id);
   const hasCard = !picture.isRushing && picture.coordinators?.some((card) => card.node === node.id);
   const isSelected = selection.is("node", node.id);
 
-  return guard([layout, JSON.stringify([node, tags, status, isSelected, hasSwitches, hasButton, hasCard])], () => {
+  return guard([layout, JSON.stringify([node, tags, status, isSelected, hasButton, hasCard])], () => {
     const place = /** @type {Place} */ (layout.places.get(node.id));
+    const { radius } = sizesOf(layout);
     const isStatusCovered = hasButton && statusBox(layout, place);
     return svg`<g class=${classes(`node ${status.name}`, { "has-card": hasCard, selected: isSelected })}
       data-node=${node.id} data-status=${node.state.status} data-standing=${node.standing} data-version=${node.counter}
       role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : 0}
       aria-pressed=${isPicture ? nothing : isSelected}
       .facts=${spokenFacts(node, [...tags, status])} aria-description=${description(node)}>
-      ${plate(place, 15, Math.min(4, layout.gap / 2))}${rect("stripes", place, 15)}
-      ${contents(node, place, layout, tags, isStatusCovered ? null : status, hasSwitches)}</g>`;
+      ${plate(place, radius, Math.min(4, layout.gap / 2))}${rect("stripes", place, radius)}
+      ${contents(node, place, layout, tags, isStatusCovered ? null : status)}</g>`;
   });
 }
 
@@ -109,69 +131,74 @@ const hasWideNodes = ({ detail }) => detail === "full" || detail === "compact";
 
 /**
  * Draw a node from top to bottom: its name, its ballots, its disk, the tags that fit, and its status.
- * @param {NodeCard} node @param {Place} place @param {Layout} layout @param {Tag[]} tags @param {Tag | null} status
- * @param {boolean} hasSwitch
+ * @param {NodeCard} node @param {Place} place @param {Layout} layout @param {Tag[]} tags
+ * @param {Tag | null} status null: something covers its line
  */
-function contents(node, place, layout, tags, status, hasSwitch) {
-  const { header, footer, padding, letter } = sizesOf(layout);
-  const isSlim = layout.detail === "slim";
-  const paxos = hasWideNodes(layout) && node.paxos;
+function contents(node, place, layout, tags, status) {
+  const { header, padding, letter } = sizesOf(layout);
+  const { statusHeight } = layout;
   const width = place.width - 2 * padding;
-  const top = place.y + header + (hasSwitch && isSlim ? SWITCH : 0);
+  const top = place.y + header;
+  const bottom = place.y + place.height - statusHeight - padding;
 
-  // The value matters more than the status, which a node's outline and switch show too.
-  const bodyMin = paxos ? VALUE + 36 : VALUE;
-  const hasFooter = footer > 0 && place.y + place.height - top - footer >= bodyMin;
-  const bottom = place.y + place.height - (hasFooter ? footer : 0);
-
-  const ballotLine = Math.min(24, (bottom - top - VALUE) / 2);
+  const ballotLine = Math.min(24, (bottom - top - CELL.height) / 2);
   const ballotBox = { x: place.x + 2 * padding, y: top, width: width - 2 * padding, height: 2 * ballotLine };
-  const hasBallots = paxos && ballotLine >= 13;
+  const paxos = hasWideNodes(layout) && ballotLine >= 13 && node.paxos;
 
-  const diskTop = hasBallots ? top + ballotBox.height : top;
-  const tagsMax = Math.max(0, Math.floor((bottom - diskTop - VALUE) / TAG));
-  const visibleTags = tags.filter(({ path }) => hasFooter || path).slice(0, tagsMax);
-  const disk = { x: place.x + padding, y: diskTop, width, height: bottom - diskTop - visibleTags.length * TAG };
+  const diskTop = paxos ? top + ballotBox.height : top;
+  const tagHeight = letter + 5;
+  const valueCount = Math.max(1, node.values.length + node.hints.length);
+  const tagsMax = Math.max(0, Math.floor((bottom - diskTop - VALUE * valueCount) / tagHeight));
+  const visibleTags = layout.detail === "bar" ? [] : tags.slice(0, tagsMax);
+  const disk = { x: place.x + padding, y: diskTop, width, height: bottom - diskTop - visibleTags.length * tagHeight };
+  const lastLine = statusHeight && status && lastLineOf(status, tags.slice(visibleTags.length));
   return [
-    drawName(node.id, place, layout, hasSwitch),
-    leads(node.state) ? drawCrown(place, layout, hasSwitch) : nothing,
-    hasBallots ? drawBallots(paxos, ballotBox, letter) : nothing,
-    drawDisk(node, disk, isSlim),
-    visibleTags.map((tag, i) => drawTag(tag, disk.y + disk.height + (i + 0.5) * TAG + 3, place, layout)),
-    hasFooter && status ? drawTag(status, bottom + footer / 2, place, layout) : nothing,
+    drawName(node.id, place, layout),
+    leads(node.state) ? drawCrown(place, layout) : nothing,
+    paxos ? drawBallots(paxos, ballotBox, letter) : nothing,
+    drawDisk(node, disk, layout),
+    visibleTags.map((tag, i) => drawTag(tag, disk.y + disk.height + (i + 0.5) * tagHeight + 2, place, layout)),
+    lastLine ? drawTag(lastLine, bottom + (padding + statusHeight) / 2 - 0.5, place, layout) : nothing,
   ];
 }
 
-/** @param {string} id @param {Place} place @param {Layout} layout @param {boolean} hasSwitch */
-function drawName(id, place, layout, hasSwitch) {
-  if (place.width < NAMED) return nothing;
-  const { header, padding, letter } = sizesOf(layout);
-  const y = place.y + header / 2 + (hasWideNodes(layout) ? 1 : 0);
-  const lettering = { size: letter + 2, weight: 700, width: place.width - 2 * padding };
-  if (hasSwitch && hasWideNodes(layout)) {
-    const leftOfSwitch = { x: place.x + padding * 2 - 1, y };
-    return label("name", id, leftOfSwitch, { ...lettering, width: lettering.width - 30, anchor: "start" });
-  }
-  const number = id.replace(/^\D+/, "");
-  return label("name", layout.detail === "bar" ? number : id, { x: center(place).x, y }, lettering);
+/** Return what a node's last line says. @param {Tag} status @param {Tag[]} hiddenTags those that have no line */
+function lastLineOf(status, hiddenTags) {
+  const urgent = hiddenTags.find(({ name }) => URGENT_TAGS.includes(name));
+  return urgent && PLAIN_STATUSES.includes(status.name) ? urgent : status;
 }
 
-/** Draw a leader's crown next to its name if there's room, or else on top. @param {Place} place @param {Layout} layout @param {boolean} hasSwitch */
-function drawCrown(place, layout, hasSwitch) {
-  const { x } = center(place);
-  const nextToName = { x: hasSwitch ? place.x + 46 : x + 28, y: place.y + sizesOf(layout).header / 2 };
-  const onTop = { x, y: place.y - 7 };
-  return icon("crown", ICONS.crown, place.width >= 120 ? nextToName : onTop, layout.detail === "bar" ? 10 : 22);
+/** Draw a node's name, or only its number if the name would reach the switch. @param {string} id @param {Place} place @param {Layout} layout */
+function drawName(id, place, layout) {
+  const { header, padding, name: size } = sizesOf(layout);
+  const y = place.y + header / 2;
+  const number = id.replace(/^\D+/, "");
+  const right = switchBox(layout, place)?.x;
+  if (right === undefined)
+    return label("name", [number, ""], { x: center(place).x, y }, { size, weight: 700, width: place.width });
+  const x = place.x + (layout.detail === "slim" ? 3 : Math.max(6, 2 * padding));
+  return label("name", [id, number, ""], { x, y }, { size, weight: 700, width: right - x + 0.5, anchor: "start" });
+}
+
+/** Draw a leader's crown next to its name if there's room, or else on top. @param {Place} place @param {Layout} layout */
+function drawCrown(place, layout) {
+  const { header, padding, name } = sizesOf(layout);
+  const size = layout.detail === "bar" ? 10 : name * 1.45;
+  const nameEnd = place.x + 2 * padding + widthOf(place.id, 700) * name;
+  const nextToName = { x: nameEnd + 2 + size / 2, y: place.y + header / 2 };
+  const onTop = { x: center(place).x, y: place.y - size * 0.3 };
+  return icon("crown", ICONS.crown, layout.detail === "full" ? nextToName : onTop, size);
 }
 
 /** @param {Tag} tag @param {number} y @param {Place} place @param {Layout} layout */
 function drawTag({ name, wordings, path }, y, place, layout) {
   const { letter } = sizesOf(layout);
-  const isCondensed = layout.detail === "slim";
-  const lettering = { size: letter, width: place.width - 2, weight: 600, height: letter + 5, path, isCondensed };
-  // A role that doesn't fit is shortened. Any other text is left out.
-  const choices = name === "role" ? wordings : [...wordings, ""];
-  return pill(name, choices, lettering).draw({ x: center(place).x, y });
+  const weight = PLAIN_STATUSES.includes(name) ? 400 : 600;
+  const lettering = { size: letter, width: place.width - 1, weight, height: letter + 4 };
+  const fitsWithIcon = widthOf(wordings[0], weight) * SMALLEST + 2 * letter < place.width;
+  // A text that doesn't fit is left out, because a part of it would say something else.
+  const tag = pill(name, [...wordings, ""], { ...lettering, path: fitsWithIcon ? path : undefined });
+  return tag.draw({ x: center(place).x, y });
 }
 
 /**
@@ -201,34 +228,18 @@ function drawBallots(paxos, { x, y, width, height }, size) {
   });
 }
 
-/**
- * Draw a node's values and hints, one above the other. If they don't all fit, the last slot counts the rest.
- * @param {NodeCard} node @param {Box} disk @param {boolean} isSlim
- */
-function drawDisk({ values, hints }, disk, isSlim) {
-  const fontSize = Math.min(26, Math.max(17, disk.width * 0.17), disk.height / 2);
+/** Draw a node's values and hints. @param {NodeCard} node @param {Box} disk @param {Layout} layout */
+function drawDisk({ values, hints }, disk, layout) {
+  const fontSize = clamp(Math.min(disk.width * 0.155, disk.height * 0.4), sizesOf(layout).value, 26);
   const entries = [...values.map((value) => ({ value, title: "" })), ...hintEntries(hints, disk.width)];
   if (!entries.length) {
-    const word = label("", [t("value.none"), "–"], center(disk), { size: fontSize * 0.8, width: disk.width - 4 });
-    return svg`<g class="value" data-color="none">${rect("", disk, 11)}${word}</g>`;
+    const word = label("", [t("value.none"), "–", ""], center(disk), { size: fontSize * 0.85, width: disk.width - 4 });
+    return svg`<g class="value" data-color="none">${rect("", disk, Math.min(11, 4 + disk.height * 0.14))}${word}</g>`;
   }
-
-  const slotsMax = Math.max(1, Math.floor(disk.height / SLOT));
-  const visible = entries.length > slotsMax ? entries.slice(0, Math.max(1, slotsMax - 1)) : entries;
-  const hiddenCount = entries.length - visible.length;
-  // A set needs a line for each item.
-  const plainWeight = 0.6;
-  const weights = visible.map(({ value }) => value.items?.length || plainWeight);
-  if (hiddenCount) weights.push(plainWeight);
-  const slots = slotsOf(disk, weights);
-
-  const boxes = visible.map(({ value, title }, i) => {
-    // In a box of one line, a title would push out the value.
-    const box = valueBox(value, slots[i], Math.max(fontSize, 12), slots[i].height > VALUE ? title : "", isSlim);
+  return inCells(entries, disk, ({ value, title }, cell) => {
+    const box = valueBox(value, cell, fontSize, title, !hasWideNodes(layout));
     return svg`<g class=${title ? "held-hint" : ""}>${box}</g>`;
   });
-  if (!hiddenCount) return [boxes];
-  return [boxes, label("more", `+${hiddenCount}`, center(slots[visible.length]), { size: 11, width: disk.width })];
 }
 
 /**
@@ -240,17 +251,10 @@ function hintEntries(hints, width) {
   return [...new Set(texts)].map((text) => {
     const group = hints.filter((_, i) => texts[i] === text);
     const { value, target } = group[0];
-    const namesTarget = group.length === 1 && width >= HINT;
-    return { value, title: namesTarget ? t("node.hint_for", { target }) : t("node.hint_count", {}, group.length) };
+    const withTarget = t("node.hint_for", { target });
+    const namesTarget = group.length === 1 && widthOf(withTarget, 500) * SMALLEST <= width - 2;
+    return { value, title: namesTarget ? withTarget : t("node.hint_count", {}, group.length) };
   });
-}
-
-/** Divide a disk's height. Each slot gets SLOT, and they share the rest by weight. @param {Box} disk @param {number[]} weights */
-function slotsOf(disk, weights) {
-  const spareHeight = disk.height - SLOT * weights.length;
-  const topOf = (/** @type {number} */ i) => SLOT * i + (spareHeight * sum(weights.slice(0, i))) / sum(weights);
-  const gap = weights.length > 1 ? 2 : 0;
-  return weights.map((_, i) => ({ ...disk, y: disk.y + topOf(i), height: topOf(i + 1) - topOf(i) - gap }));
 }
 
 /** @param {string} name @param {string[]} wordings @returns {Tag} */

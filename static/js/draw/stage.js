@@ -5,17 +5,18 @@
  * model/picture.js, which the caption uses too.
  *
  * @import { Picture, Shown } from "../model/picture_types.js"
- * @import { Layout } from "./layout.js"
+ * @import { Layout, Plan } from "./layout.js"
  * @import { Action, Drawing, Handlers, Mark } from "./stage_types.js"
  */
 import { createElement } from "../lib/dom.js";
+import { hasSiblings } from "../lib/protocols.js";
 import { show } from "../lib/templates.js";
 import { pictureOf } from "../model/picture.js";
 import { cutLinks, endsOf } from "../model/scene.js";
 import { drawClients } from "./clients.js";
 import { drawControls } from "./controls.js";
 import { forgetWidths } from "./labels.js";
-import { layOut, PHONE_WIDTH, scaleOf } from "./layout.js";
+import { layOut, magnificationOf } from "./layout.js";
 import { drawIdleLinks, drawLinks, drawTrails, linksOf } from "./links.js";
 import { Messages } from "./messages.js";
 import { drawNodes } from "./nodes.js";
@@ -25,8 +26,10 @@ import { routeOf } from "./routes.js";
 import { StageInput } from "./stage_input.js";
 import { mark, set } from "./svg.js";
 
-/** A node shows each item of a set on its own line, so it needs more of the height. */
-const SET_PLAN = { arcShare: 0.15, nodeShare: 0.5 };
+/** A thumbnail has no text. It's a stage of at least this size, scaled down. */
+const THUMBNAIL = { width: 300, height: 224 };
+/** A hidden stage has no size, so it's laid out for this one. */
+const HIDDEN = { width: 940, height: 540 };
 
 /** @type {typeof import("./datacenters.js") | undefined} */
 let furtherMarks;
@@ -71,7 +74,7 @@ export class Stage {
     this.times = 1;
     /** The latest drawing. @type {Drawing | null} */
     this.drawing = null;
-    /** The nodes, clients, and buttons that the layout was made for; "": make a new one. */
+    /** The nodes, clients, and plan that the layout was made for; "": make a new one. */
     this.roster = "";
     /** Whether a line that doesn't move runs above the nodes. */
     this.hasArcs = false;
@@ -114,14 +117,13 @@ export class Stage {
     const { handlers } = this;
     const picture = this.pictureToDraw(shown);
     const actions = new Map(picture.clients.map(({ id }) => [id, handlers.actionsOf?.(id) ?? []]));
-    const buttons = handlers.coversCards?.() ? 0 : this.buttonSlots([...actions.values()]);
+    const actionsInCards = handlers.coversCards?.() ? [] : [...actions.values()];
     const drawing = {
       ...shown,
       picture,
-      layout: this.layOut(picture, buttons),
+      layout: this.layOut(picture, planFor(picture, actionsInCards)),
       cut: cutLinks(shown.scene),
       actions,
-      hasSwitches: handlers.switchOf !== undefined,
       canPromote: (/** @type {string} */ node) => Boolean(handlers.promoterOf?.(node)),
       cutterOf: handlers.cutterOf ?? (() => null),
       canExplain: handlers.onWhy !== undefined,
@@ -148,14 +150,9 @@ export class Stage {
     return picture;
   }
 
-  /** Return for how many buttons the cards need room. @param {Action[][]} actionsByClient */
-  buttonSlots(actionsByClient) {
-    const slots = actionsByClient.map((actions) => {
-      // On a phone, two buttons that name their levels need the room of three.
-      const needsExtra = this.size.width < PHONE_WIDTH && actions.some(({ level }) => level);
-      return needsExtra ? actions.length + 1 : actions.length;
-    });
-    return Math.max(0, ...slots);
+  /** Whether the clients' actions are on their cards. If they don't fit there, the page has to show them. */
+  get showsActions() {
+    return this.controls.querySelector(".stage-actions") !== null;
   }
 
   /** @param {string} name @param {Drawing} drawing */
@@ -191,28 +188,35 @@ export class Stage {
   }
 
   /**
-   * Return the layout. It's the same object until the size, the cards, or their buttons change.
-   * @param {Picture} picture @param {number} buttons @returns {Layout}
+   * Return the layout. It's the same object until the size, the cards, or the plan change.
+   * @param {Picture} picture @param {Plan} plan @returns {Layout}
    */
-  layOut(picture, buttons) {
-    const roster = rosterOf(picture, buttons);
+  layOut(picture, plan) {
+    const [nodeIds, clientIds] = [idsOf(picture.nodes), idsOf(picture.clients)];
+    const roster = JSON.stringify([nodeIds, clientIds, picture.cluster.datacenters, plan]);
     if (this.drawing && roster === this.roster) return this.drawing.layout;
 
     if (!this.size.width) {
       const { width, height } = this.box.getBoundingClientRect();
       this.size = { width, height };
     }
-    // The labels of data centers take about a ninth of the smallest picture.
-    const room = { ...this.size, height: this.size.height * (picture.cluster.datacenters.length ? 0.88 : 1) };
-    this.times = scaleOf(room, parseFloat(getComputedStyle(this.box).fontSize), buttons > 0);
-    // A hidden stage has no size.
-    const width = this.size.width / this.times || 940;
-    const height = this.size.height / this.times || 590;
-    const layout = layOutNodesAndClients(width, height, picture, buttons);
+    const size = this.size.width && this.size.height ? this.size : HIDDEN;
+    this.times = this.isSmall
+      ? Math.min(size.width / THUMBNAIL.width, size.height / THUMBNAIL.height)
+      : magnificationOf(size, parseFloat(getComputedStyle(this.box).fontSize));
+    const width = size.width / this.times;
+    const height = size.height / this.times;
+    // In an upright window, a step without buttons gives their height to its text.
+    const fullPlan = { ...plan, growsForButtons: matchMedia("(orientation: portrait)").matches };
+    const layout =
+      picture.datacenters.length && furtherMarks
+        ? furtherMarks.layOutDatacenters(width, height, picture, fullPlan)
+        : layOut(width, height, nodeIds, clientIds, fullPlan);
 
     this.roster = roster;
-    set(this.svg, { viewBox: `0 0 ${width} ${height}`, ...this.size, "data-detail": layout.detail });
-    set(this.controls, { "data-detail": layout.detail, "data-card": layout.card });
+    const looks = { "data-density": layout.density, "data-detail": layout.detail };
+    set(this.svg, { viewBox: `0 0 ${width} ${height}`, ...this.size, ...looks });
+    set(this.controls, looks);
     this.controls.style.scale = String(this.times);
     return layout;
   }
@@ -227,29 +231,17 @@ function footKindOf({ coordinators, hasPaxos }) {
   return hasPaxos ? "paxos" : "plain";
 }
 
-/** Return a text with everything that a layout depends on, except the stage's size. @param {Picture} picture @param {number} buttons */
-function rosterOf(picture, buttons) {
-  const { nodes, clients, cluster, hasNoArcs } = picture;
-  return JSON.stringify([
-    idsOf(nodes),
-    idsOf(clients),
-    buttons,
-    cluster.datatype === "set",
-    cluster.datacenters,
-    hasNoArcs,
-    footKindOf(picture),
-  ]);
-}
-
-/** @param {number} width @param {number} height @param {Picture} picture @param {number} buttons */
-function layOutNodesAndClients(width, height, picture, buttons) {
-  const { nodes, clients, cluster, hasNoArcs } = picture;
-  const foot = footKindOf(picture);
-  if (cluster.datacenters.length && furtherMarks)
-    return furtherMarks.layOutDatacenters(width, height, picture, buttons, foot);
-  if (cluster.datatype === "set" && !foot)
-    return layOut(width, height, idsOf(nodes), idsOf(clients), buttons, SET_PLAN);
-  return layOut(width, height, idsOf(nodes), idsOf(clients), buttons, { foot, arcShare: hasNoArcs ? 0 : undefined });
+/** Return what a picture needs room for. @param {Picture} picture @param {Action[][]} actionsByClient @returns {Plan} */
+function planFor(picture, actionsByClient) {
+  const { cluster, hasNoArcs } = picture;
+  const arches = cluster.gossip_every_us || cluster.sloppy ? "often" : "rarely";
+  return {
+    actionCount: Math.max(0, ...actionsByClient.map((actions) => actions.length)),
+    namesLevels: actionsByClient.flat().some(({ level }) => level),
+    foot: footKindOf(picture),
+    arches: hasNoArcs ? "never" : arches,
+    hasTallNodes: cluster.datatype === "set" || hasSiblings(cluster) || cluster.sloppy,
+  };
 }
 
 /**

@@ -11,7 +11,6 @@
  * @property {Layout} layout where
  * @property {Set<string>} cut the IDs of the links that are cut
  * @property {Map<string, Action[]>} actions the buttons of each client
- * @property {boolean} hasSwitches
  * @property {(node: string) => boolean} canPromote whether a button takes the place of its status
  * @property {(datacenter: string) => (() => void) | null} cutterOf
  * @property {boolean} canExplain whether a stale read has a “Why?” button
@@ -31,6 +30,11 @@
  * @property {boolean} [isDisabled]
  * @property {() => void} run
  *
+ * @typedef {object} Tool a button in the place of a node's switch
+ * @property {string} label one short word
+ * @property {string} description its name for screen readers. It includes the label and the node
+ * @property {() => void} run
+ *
  * @typedef {object} Handlers what happens on input
  * @property {(kind: Kind, id: string) => void} [onSelect] a thing was clicked, or selected with the keyboard
  * @property {() => void} [onNothing] a click outside of everything
@@ -40,6 +44,8 @@
  *   on its sides; missing: there are no lines
  * @property {(client: string) => Action[]} [actionsOf] returns the buttons on a client's card
  * @property {(node: string) => (() => void) | null} [switchOf] returns what a node's power switch does; null: it has none
+ * @property {(node: string) => Tool | null} [toolOf] returns what a node has instead of that switch
+ * @property {() => boolean} [inspectsNodes] whether a click on a node selects it. Otherwise, it presses its switch or tool
  * @property {(node: string) => (() => void) | null} [promoterOf] returns what its button “Promote” does; null: it has none
  * @property {(datacenter: string) => (() => void) | null} [cutterOf] returns what a click on a data center's label does
  * @property {() => boolean} [coversCards] whether the buttons lie on top of the cards, which then need no room for them

@@ -158,6 +158,7 @@ export class Stages {
       ...this.handlers,
       onMenu: (kind, id, at) => document.dispatchEvent(new CustomEvent("menu", { detail: { kind, id, at } })),
       promoterOf: (node) => (canPromote(node) ? () => void app.actions.send({ type: "promote", node }) : null),
+      inspectsNodes: () => !app.lessonControls(),
       coversCards: () => isPresenting() && !app.introduced,
       onWhy: (id) => app.revisit(id, isOther || app.side === 1),
       actionsOf: (client) => (takesCommands() ? (app.lessonControls() ?? clients).actionsOf(client) : []),

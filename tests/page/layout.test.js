@@ -1,0 +1,82 @@
+/** The layout of the stage: everything fits at its full size, in any box. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { overlaps } from "../../static/js/draw/geometry.js";
+import { BUTTON, footBox, layOut, magnificationOf } from "../../static/js/draw/layout.js";
+
+const WIDTHS = [304, 360, 390, 439, 440, 504, 683, 820, 910, 1400];
+const HEIGHTS = [130, 160, 219, 220, 246, 267, 268, 294, 342, 389, 390, 452, 540, 800];
+const PLANS = [
+  {},
+  { arches: "never" },
+  { arches: "often", hasTallNodes: true },
+  { foot: "plain" },
+  { foot: "plain", hasTallNodes: true, namesLevels: true },
+  { foot: "paxos" },
+];
+
+const names = (count, prefix) => Array.from({ length: count }, (_, i) => prefix + (i + 1));
+const bottomOf = ({ y, height }) => y + height;
+
+/** Call a function for every combination of a size, a cluster, and a plan. */
+function forEveryCase(check) {
+  const sizes = WIDTHS.flatMap((width) => HEIGHTS.map((height) => [width, height]));
+  const clusters = [1, 3, 5, 9, 50].flatMap((nodes) => [0, 1, 2, 3, 26].map((clients) => [nodes, clients]));
+  for (const [width, height] of sizes)
+    for (const [nodes, clients] of clusters)
+      for (const plan of PLANS) {
+        const about = `${nodes} nodes, ${clients} clients, ${width} × ${height}, ${JSON.stringify(plan)}`;
+        const [nodeIds, clientIds] = [names(nodes, "n"), names(clients, "c")];
+        check((more, lower = 0) => layOut(width, height - lower, nodeIds, clientIds, { ...plan, ...more }), about);
+      }
+}
+
+test("nothing leaves the box or overlaps, and paths have room", () => {
+  forEveryCase((layOutWith, about) => {
+    for (const more of [{}, { growsForButtons: true }, { actionCount: 3 }]) {
+      const layout = layOutWith(more);
+      for (const row of [layout.nodes, layout.cards]) {
+        const fits = (box, i) =>
+          box.x >= 0 && box.x + box.width <= layout.width && box.width > 4 && !(i && overlaps(box, row[i - 1]));
+        assert.ok(row.every(fits), about);
+      }
+      const [node] = layout.nodes;
+      const [card] = layout.cards;
+      assert.ok(node.y > 0 && node.height >= 44, about);
+      assert.equal(Math.max(bottomOf(node), bottomOf(footBox(layout, node))), layout.bottom, about);
+      assert.ok((card ? bottomOf(card) : layout.bottom) <= layout.height, about);
+      if (card) assert.ok(card.y - layout.socketHeight / 2 - layout.bottom >= 13, about);
+      if (layout.buttonRows) assert.ok(card.height >= layout.headHeight + layout.buttonRows * BUTTON.height, about);
+    }
+  });
+});
+
+test("the nodes stay in place when buttons come and go", () => {
+  const placeOf = ({ nodes: [{ x, y, width, height }] }) => `${x} ${y} ${width} ${height}`;
+  forEveryCase((layOutWith, about) => {
+    const withButtons = layOutWith({ actionCount: 1, growsForButtons: true });
+    assert.equal(placeOf(layOutWith({})), placeOf(withButtons), about);
+    if (withButtons.buttonRows)
+      assert.equal(placeOf(layOutWith({ growsForButtons: true }, BUTTON.band)), placeOf(withButtons), about);
+  });
+});
+
+test("a smaller box leaves things out", () => {
+  const summary = (width, height, nodes = 5) => {
+    const layout = layOut(width, height, names(nodes, "n"), ["A", "B"], { actionCount: 2 });
+    const parts = { status: layout.statusHeight, buttons: layout.buttonRows, sentence: layout.reasonHeight };
+    return [layout.density, layout.detail, ...Object.keys(parts).filter((part) => parts[part])].join(" ");
+  };
+  assert.equal(summary(910, 452), "roomy full status buttons sentence");
+  assert.equal(summary(360, 294), "tight compact status buttons");
+  assert.equal(summary(320, 294), "tight compact status buttons");
+  assert.equal(summary(360, 294, 9), "tight slim status buttons");
+  assert.equal(summary(360, 160), "least compact");
+});
+
+test("the picture is only ever scaled up", () => {
+  for (const width of WIDTHS)
+    for (const height of HEIGHTS)
+      for (const letter of [12, 16, 30]) assert.ok(magnificationOf({ width, height }, letter) >= 1);
+  assert.ok(magnificationOf({ width: 1460, height: 770 }, 16) > 1.3);
+});
