@@ -178,6 +178,11 @@ export class App {
      * @type {() => LessonControls | null}
      */
     this.lessonControls = () => null;
+    /**
+     * A lesson's say in the room's clock. While it `isHeld`, the time control only moves through the past.
+     * @type {{ isHeld: boolean, onClockCommand: (type: string) => void } | null}
+     */
+    this.lessonClock = null;
     /** @type {Classroom | null} */
     this.classroom = null;
     /** The only client that the user may control; null: any. @type {string | null} */

@@ -165,7 +165,7 @@ export class Connection {
 
   /**
    * Start a room at the beginning of a lesson's step. If the connection is down, do it after reconnecting.
-   * @param {{ slug: string, step: string, show: boolean }} lesson
+   * @param {import("./wire.js").OpenLessonRequest} lesson
    */
   async begin(lesson) {
     const answer = await this.join("lesson", lesson);

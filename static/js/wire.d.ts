@@ -1509,7 +1509,7 @@ export interface JoinRequest {
 }
 
 /**
- * The answer to `open`, `join`, `resync`, `fork`, `copy`, `unpack`, and `lesson`.
+ * The answer to `open`, `join`, `resync`, `fork`, `rewind`, `copy`, `unpack`, and `lesson`.
  *
  * A run from another engine version has `notes`.
  */
@@ -1891,12 +1891,13 @@ export interface NoteState {
  * Event `lesson`: create a room for a step of a lesson, and join it.
  *
  * All earlier steps have already happened, and the clock is running. With `show`, the step's tasks are then done
- * automatically.
+ * automatically. With `replaces`, the current room may be deleted, as by `rewind`.
  */
 export interface OpenLessonRequest {
   readonly slug: string;
   readonly step: string;
   readonly show?: boolean;
+  readonly replaces?: boolean;
 }
 
 /**
@@ -2489,6 +2490,21 @@ export interface RestoreMember {
  * Event `resync`: get the room's full state again, because you missed a frame.
  */
 export interface ResyncRequest {
+}
+
+/**
+ * Event `rewind`: join a copy of the current room as it was earlier.
+ *
+ * The copy replaces the room if this connection created that with `lesson` or `rewind`, and no one else needs it.
+ *
+ * - `at_us`: Where the copy starts. A time in the future counts as now.
+ * - `running`: Whether the copy's clock runs.
+ * - `seq`: The most log entries to keep, because several can have the same time.
+ */
+export interface RewindRequest {
+  readonly at_us: number;
+  readonly running: boolean;
+  readonly seq?: number | null;
 }
 
 /**

@@ -133,19 +133,6 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   await until(() => seen(page, "n1").includes("down"));
 });
 
-test("changing the past starts a branch of the lesson", async () => {
-  const page = await openPage(LESSON);
-  next(page);
-  await act(page, { type: "write", client: "A", key: "x", value: "apple" });
-  const { room } = saved(page);
-  page.key("Home");
-  // The page shows the way back to live, even if the lesson hasn't introduced time travel.
-  await page.shows("#where", "In the past");
-  await page.press("#stage .stage-actions[data-client=B] [data-do=read]");
-  await until(() => page.app.joined.room !== room);
-  assert.equal(page.window.location.href.split(/[?#]/)[0], `${SERVER}${LESSON}`);
-});
-
 test("a double click counts once", async () => {
   const page = await openPage(LESSON);
   /** @type {object[]} */

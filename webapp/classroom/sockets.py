@@ -91,6 +91,9 @@ class ClassSockets:
     def _on_move(self, viewer: Viewer, room: str, is_new: bool) -> None:
         if access := self.access.get(viewer.sid):
             self._classes.teaching.moved(access, viewer.room, room, is_new=is_new)
+            # The class's log refers to its earlier clusters, such as the one that the students' copies come from.
+            if access.role == "teacher":
+                viewer.replaceable = None
 
     def _leave(self, viewer: Viewer) -> None:
         with self._rooms.lock:

@@ -1,5 +1,6 @@
 """Pages for learners: the lessons and the glossary."""
 
+from functools import partial
 from typing import Any
 from unicodedata import normalize
 
@@ -39,8 +40,8 @@ def _set_up(site: Site) -> None:
     site.unlinked_pages += [f"embed/lessons/{lesson.slug}" for lesson in lessons]
 
     def open_lesson(viewer: Viewer, request: OpenLesson) -> Joined:
-        site.limits.count_created(viewer.address)
-        return site[RoomSockets].begin(viewer, lessons.opening(request.slug, request.step, request.show))
+        start = partial(lessons.opening, request.slug, request.step, request.show)
+        return site[RoomSockets].begin(viewer, start, replaces=request.replaces)
 
     site.sockets.on(OpenLesson, open_lesson)
 

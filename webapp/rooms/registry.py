@@ -158,6 +158,20 @@ class Rooms:
                 self.store.discard(room_id)
             raise
 
+    def is_private(self, room_id: str) -> bool:
+        """Return True if a room has exactly one viewer, and no branches. Raises Refused("unknown_room")."""
+        with self.lock:
+            room = self.owned.get(room_id)
+            return room is not None and room.viewers == 1 and len(self.branch_tree(room_id)) == 1
+
+    def discard(self, room_id: str) -> None:
+        """Delete a room that no one needs anymore. If the store fails, the room expires like any other."""
+        with self._loading[room_id], self.lock, suppress(StoreFailed):
+            self.owned.unload([room_id])
+            self.store.discard(room_id)
+        # Someone may have joined at the last moment.
+        self.on_lost([room_id])
+
     # Read rooms
 
     def row(self, room_id: str) -> RoomRow:

@@ -4,6 +4,7 @@ The browser's types (static/js/wire.d.ts) are generated from these types.
 """
 
 from abc import ABC, abstractmethod
+from collections.abc import Callable
 from functools import partial
 from typing import Annotated, Generic, TypeAlias, TypeVar
 
@@ -80,6 +81,21 @@ class Fork(SocketRequest, frozen=True):
     name: Name | None = None
 
 
+class Rewind(SocketRequest, frozen=True):
+    """Event `rewind`: join a copy of the current room as it was earlier.
+
+    The copy replaces the room if this connection created that with `lesson` or `rewind`, and no one else needs it.
+
+    - `at_us`: Where the copy starts. A time in the future counts as now.
+    - `running`: Whether the copy's clock runs.
+    - `seq`: The most log entries to keep, because several can have the same time.
+    """
+
+    at_us: Moment
+    running: bool
+    seq: Annotated[int, Meta(ge=0, le=2**31)] | None = None
+
+
 class ListBranches(SocketRequest, frozen=True):
     """Event `branches`: list all branches of the current room's tree."""
 
@@ -127,6 +143,7 @@ ROOM_REQUESTS: dict[str, type[SocketRequest]] = {
     "resync": Resync,
     "seen": Seen,
     "fork": Fork,
+    "rewind": Rewind,
     "branches": ListBranches,
     "rename": Rename,
     "peek": Peek,
@@ -150,7 +167,7 @@ class Peeked(Struct, frozen=True):
 
 RoomAnswer: TypeAlias = Joined | Accepted | Branches | Peeked | Shared | Digest
 
-# Requests that create a room or a recording.
+# Requests that always add a room or a recording.
 CREATING = (Open, Copy, Unpack, Fork, Share)
 
 
@@ -162,6 +179,7 @@ class Requester:
         actor: Their name in the logs of rooms.
         realm: The realm that their new rooms belong to.
         room: The room that they watch.
+        replaceable: The latest room that they've created for one attempt at something. Their next one may replace it.
     """
 
     language: Language
@@ -169,6 +187,7 @@ class Requester:
     actor = "learner"
     realm: str | None = None
     room: str | None = None
+    replaceable: str | None = None
 
 
 V = TypeVar("V", bound=Requester)
@@ -201,9 +220,31 @@ class RoomRequests(ABC, Generic[V]):
             self.rooms.leave(previous_room)
         return titled(joined, viewer.language)
 
-    def begin(self, viewer: V, start: RoomStart) -> Joined:
-        """Create a room that begins in the middle of a scenario, and move the viewer there. Raises Refused."""
-        return self.watch(viewer, self.rooms.begin(start, viewer.realm, viewer.shard), is_new=True)
+    def count_created(self, viewer: V) -> None:
+        """Count another room toward the viewer's limit, if there is one. Raises Refused."""
+
+    def begin(self, viewer: V, start: Callable[[], RoomStart], *, replaces: bool) -> Joined:
+        """Create a room that begins in the middle of a scenario, and move the viewer there. Raises Refused.
+
+        ``start`` is only called within the viewer's limit. With ``replaces``, their current room may be deleted.
+        """
+
+        def create() -> str:
+            return self.rooms.begin(start(), viewer.realm, viewer.shard)
+
+        return self._move_to_new_room(viewer, create, replaces=replaces)
+
+    def _move_to_new_room(self, viewer: V, create: Callable[[], str], *, replaces: bool) -> Joined:
+        """Move a viewer to a replaceable room. If it replaces their current one, it doesn't count toward a limit."""
+        replaced = viewer.replaceable if replaces else None
+        if replaced is None or replaced != viewer.room or not self.rooms.is_private(replaced):
+            replaced = None
+            self.count_created(viewer)
+        room = viewer.replaceable = create()
+        joined = self.watch(viewer, room, is_new=True)
+        if replaced is not None:
+            self.rooms.discard(replaced)
+        return joined
 
     def announce(self, room: str) -> Branches:
         """Send a room's branch tree to everyone who is in one of its rooms."""
@@ -246,6 +287,9 @@ class RoomRequests(ABC, Generic[V]):
                 joined = self.watch(viewer, branch, is_new=True)
                 self.announce(room)
                 return joined
+            case Rewind(at_us, running, seq):
+                create = partial(self._sharing.rewind, room, viewer.actor, at_us, seq, running=running)
+                return self._move_to_new_room(viewer, create, replaces=True)
             case ListBranches():
                 return self._sharing.branches(room)
             case Rename(other, name):

@@ -123,6 +123,17 @@ class Sharing:
             entries = [structs.replace(entry, actor=NOBODY) for entry in entries]
         return self._create_paused(structs.replace(row, realm=realm), entries, run, actor, shard)
 
+    def rewind(self, room_id: str, actor: str, at_us: Us, seq: int | None, *, running: bool) -> str:
+        """Copy a room as it was at a time, with at most ``seq`` log entries. Return the copy's ID. Raises Refused.
+
+        Unlike a branch, the copy has nothing from later on, and doesn't count toward the limit of a branch tree.
+        """
+        row, entries, run = self._replay(room_id, at_us, seq)
+        row, entries = adopted(row, entries, run)
+        if run.pace.running != running:
+            entries = [*entries, run.apply(actor, RunClock() if running else Pause())]
+        return self._create(row, entries, run, room_id)
+
     def checkpoint(self, room_id: str, at_us: Us, seq: int | None, realm: str) -> Checkpoint:
         """Return the state of a room at a time and log entry, as a start for a realm's rooms. Raises Refused."""
         row, entries, run = self._replay(room_id, at_us, seq)

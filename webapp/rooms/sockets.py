@@ -259,7 +259,7 @@ class RoomSockets(requests.RoomRequests[Viewer]):
             if row.realm is not None and not row.is_recording:
                 self._policy.check_watch(viewer, row)
         if isinstance(request, requests.CREATING):
-            self._site.limits.count_created(viewer.address)
+            self.count_created(viewer)
         if isinstance(request, requests.Join):
             viewer.check_shard(request.room)
             if self.rooms.is_loaded(request.room) or not self.rooms.row(request.room).is_recording:
@@ -273,6 +273,9 @@ class RoomSockets(requests.RoomRequests[Viewer]):
         if isinstance(request, requests.SendCommand):
             self._accepted.inc()
         return answer
+
+    def count_created(self, viewer: Viewer) -> None:
+        self._site.limits.count_created(viewer.address)
 
     def _wait_for_keyframe(self, room: str) -> None:
         """Load a room, and wait until the server has time to send its keyframe. Raises Refused."""

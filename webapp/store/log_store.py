@@ -150,7 +150,7 @@ class LogStore(OwnerStore, Protocol):
         """Store more of the log of a new room, which no one uses yet."""
 
     def discard(self, room_id: str) -> None:
-        """Delete a new room whose log couldn't be completed."""
+        """Delete a room with its log."""
 
     def room(self, room_id: str) -> RoomRow | None: ...
 

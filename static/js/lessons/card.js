@@ -149,15 +149,11 @@ export class Card {
   /** Return the small print below the step, or "". */
   noteText() {
     const { course } = this;
-    const { place, step, steps, isDone } = course;
+    const { place, step, isDone } = course;
     if (step.kind === "predict") {
       if (!isDone) return t("lesson.choose");
       return t(course.isLocked(place) ? "lesson.chosen" : "lesson.may_change");
     }
-
-    const laterTasks = steps.slice(place + 1).flatMap(({ tasks }) => tasks);
-    const isClusterAhead = place < course.reached && laterTasks.some((task) => course.met.has(task));
-    if (isClusterAhead && !step.select) return t("lesson.looking_back");
 
     // In an assignment, the class knows that. Someone else may have used this browser.
     const wasSolved = course.known.finished && !isAssigned();

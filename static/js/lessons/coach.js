@@ -1,7 +1,10 @@
 /**
  * The rules that keep a learner's cluster and the lesson's text together: when time continues after the room has
- * stopped it, and when a step needs a new room, so that its text is still true. Pure: coach_view.js reports the events
- * and carries out the commands.
+ * stopped it, when a step needs a new room, so that its text is still true, and how far a move is taken back. Pure:
+ * coach_view.js reports the events and carries out the commands.
+ *
+ * To take moves back, the page continues in a copy of the room whose log ends before them. So they leave no trace, not
+ * even in a hand-in.
  *
  * Each request has a new ID, and its answer only reaches the part of the state that holds this ID. A new step or room
  * replaces those parts, so a late answer has no effect.
@@ -10,32 +13,45 @@
  *
  * `_Player` in webapp/lessons/lesson.py checks lessons by the same rules.
  *
+ * @import { RewindRequest } from "../wire.js"
  * @import { CoachFacts, SentCommand } from "./facts.js"
  * @import { LessonCommand } from "./moves.js"
+ * @import { LoggedAction } from "./puzzle.js"
  *
  * @typedef {"unchecked" | "acting" | "holding" | "showing"} Activity unchecked: the room may not fit the step;
  *   holding: time waits for the rest of a move with several operations; showing: the puzzle's solution is playing
  * @typedef {{ name: Activity }
  *   | { name: "beginning", id: number, before: Activity, show: boolean, isNeeded: boolean }
- *   | { name: "counting", id: number, before: Activity }} Phase the last two wait for a new room, and for a room's log
+ *   | { name: "rewinding", id: number, before: Activity, kept: number, isPaused: boolean }
+ *   | { name: "counting", id: number, before: Activity }} Phase the last three wait for a new room, for a copy that has
+ *   the first `kept` of the learner's commands, and for a room's log
  *
  * @typedef {object} CoachState
  * @property {Phase} phase
  * @property {{ id: number, what: string } | null} paced this step's last request to stop or continue time
- * @property {SentCommand[]} sent the learner's commands in this step and room
+ * @property {string} room
+ * @property {string} step
+ * @property {number} began_us when that step began in that room. No move goes further back
+ * @property {SentCommand[]} sent the learner's commands since then
+ * @property {boolean} isPaused whether the learner has paused time. Their next move or step continues it
  * @property {boolean} hasStrayed whether the room has had a command that the lesson didn't ask for
  * @property {boolean} wasReset whether the step began with a new room because of that
  * @property {string} counted the room for which `sent` has all of a puzzle's actions
  * @property {number} lastId
  *
  * @typedef {{ type: "changed" }
- *   | { type: "entered", isForward: boolean, isFromPuzzle: boolean }
+ *   | { type: "entered", isForward: boolean, isFromPuzzle: boolean, isAhead: boolean }
  *   | { type: "restarted", show: boolean }
- *   | { type: "acted", command: LessonCommand, isExpected: boolean }
- *   | { type: "answered", id: number, answer: any }} CoachEvent an answer is null if it was lost
+ *   | { type: "acted", command: LessonCommand, isExpected: boolean, continuesMove: boolean }
+ *   | { type: "undone" }
+ *   | { type: "returned", at_us: number }
+ *   | { type: "paused" | "played" }
+ *   | { type: "answered", id: number, answer: any }} CoachEvent isAhead: the run has something that comes after the
+ *   step's start; returned: the learner is about to move in the past; an answer is null if it was lost
  * @typedef {{ type: "begin", id: number, show: boolean, isNeeded: boolean }
+ *   | { type: "rewind", id: number, to: RewindRequest }
  *   | { type: "run" | "pause" | "count" | "send", id: number }
- *   | { type: "forget_room" | "announce_start" | "announce_script" }
+ *   | { type: "forget_room" | "announce_start" | "announce_script" | "announce_undo" }
  *   | { type: "close_card", node: string }} CoachCommand those with an ID get an answer
  * @typedef {{ state: CoachState, commands: CoachCommand[] }} Transition
  */
@@ -45,7 +61,11 @@ import { isOperation } from "../model/operations.js";
 export const START = {
   phase: { name: "unchecked" },
   paced: null,
+  room: "",
+  step: "",
+  began_us: 0,
   sent: [],
+  isPaused: false,
   hasStrayed: false,
   wasReset: false,
   counted: "",
@@ -55,6 +75,19 @@ export const START = {
 /** Return what the learner is doing, apart from waiting for the server. @param {CoachState} state */
 export const activityOf = ({ phase }) => ("before" in phase ? phase.before : phase.name);
 
+/** Whether the page waits for another room. @param {CoachState} state */
+export const isChangingRoom = ({ phase }) => phase.name === "beginning" || phase.name === "rewinding";
+
+/** Whether the learner's moves can be taken back. A solution stays. @param {CoachState} state @param {CoachFacts} facts */
+export const mayRewind = (state, { leads, step, task }) =>
+  leads &&
+  state.phase.name !== "beginning" &&
+  activityOf(state) !== "showing" &&
+  (step.kind !== "puzzle" || task !== undefined);
+
+/** Return the commands that the learner had sent by a moment. @param {CoachState} state @param {number} at_us */
+export const sentBy = ({ sent }, at_us) => sent.filter((entry) => (entry.at_us ?? Infinity) <= at_us);
+
 /**
  * Return the next state, and what to do in order.
  *  @param {CoachState} state  @param {CoachEvent & { facts: CoachFacts }} event
@@ -63,19 +96,41 @@ export function transition(state, event) {
   // The functions below fill in this copy. They replace its fields, and never change what's in them.
   /** @type {Transition} */
   const next = { state: { ...state }, commands: [] };
+  if (event.type !== "entered") follow(next, event.facts);
   if (event.type === "changed") watch(next, event.facts);
   else if (event.type === "entered") enter(next, event.facts, event);
   else if (event.type === "restarted") begin(next, event.show, "isNeeded" in state.phase && state.phase.isNeeded);
   else if (event.type === "acted") act(next, event.facts, event);
-  else receive(next, event.facts, event);
+  else if (event.type === "undone") undo(next, event.facts);
+  else if (event.type === "returned") returnTo(next, event.facts, event.at_us);
+  else if (event.type === "answered") receive(next, event.facts, event);
+  else if (event.type === "paused") next.state.isPaused = true;
+  else play(next, event.facts);
   return next;
+}
+
+/**
+ * Forget the moves of another step or room. A class changes both without asking the coach.
+ * @param {Transition} next @param {CoachFacts} facts
+ */
+function follow({ state }, { room, step, now_us }) {
+  if (!room || isChangingRoom(state) || (room === state.room && step.id === state.step)) return;
+  if (state.room && room !== state.room) {
+    state.hasStrayed = false;
+    state.isPaused = false;
+    if (state.phase.name === "holding") state.phase = { name: "acting" };
+  }
+  state.room = room;
+  state.step = step.id;
+  state.began_us = now_us;
+  state.sent = state.sent.filter(({ id }) => id !== null);
 }
 
 /** Check the room, and continue its time. @param {Transition} next @param {CoachFacts} facts */
 function watch(next, facts) {
   const { state, commands } = next;
   const { step, room, leads } = facts;
-  if (state.phase.name === "beginning") return;
+  if (isChangingRoom(state)) return;
   if (state.phase.name === "unchecked" && leads && facts.isLessonRoom) {
     state.phase = { name: "acting" };
     // A saved room may be from before the lesson was edited, or from a tab at an earlier step.
@@ -99,27 +154,40 @@ function watch(next, facts) {
 function resume(next, facts) {
   const { state } = next;
   const hasMoved = facts.step.stopped && state.sent.some(({ id }) => id === null);
-  if (!(facts.step.awaits || hasMoved) || facts.isAtStop || activityOf(state) === "holding") return;
+  if (!(facts.step.awaits || hasMoved) || facts.isAtStop) return;
+  if (state.isPaused || activityOf(state) === "holding") return;
   // A needless request could arrive after the next stop, and end it.
   if (facts.isRunning) state.paced = { id: ++state.lastId, what: nameOf(facts, "run") };
   else pace(next, facts, "run");
 }
 
+/** End the learner's pause. Time continues, unless the lesson holds it. @param {Transition} next @param {CoachFacts} facts */
+function play(next, facts) {
+  const { state } = next;
+  if (!state.isPaused) return;
+  state.isPaused = false;
+  state.paced = null;
+  if (!facts.isHeld) pace(next, facts, "run");
+}
+
 /**
- * Open a step. It needs a new room if a puzzle is involved, or if the learner moves on with a run that has left the
- * story.
+ * Open a step. It needs a new room if a puzzle is involved, if the learner moves on with a run that has left the story,
+ * or if they go back to before something that the run already has.
  * @param {Transition} next @param {CoachFacts} facts @param {CoachEvent & { type: "entered" }} event
  */
-function enter(next, facts, { isForward, isFromPuzzle }) {
+function enter(next, facts, { isForward, isFromPuzzle, isAhead }) {
   const { state } = next;
+  const mustRewind = !isForward && (isAhead || state.hasStrayed || state.sent.length > 0);
   dropSent(next);
-  const isBeginning = state.phase.name === "beginning";
+  const isBeginning = isChangingRoom(state);
   const involvesPuzzle = isFromPuzzle || facts.step.kind === "puzzle";
   const hasLeftStory = isForward && (facts.isSkipped || state.hasStrayed);
   state.phase = { name: isBeginning || activityOf(state) === "unchecked" ? "unchecked" : "acting" };
   state.paced = null;
   state.counted = "";
-  if (facts.leads && (hasLeftStory || involvesPuzzle || isBeginning)) begin(next);
+  follow(next, facts);
+  if (facts.leads && (hasLeftStory || mustRewind || involvesPuzzle || isBeginning)) begin(next);
+  else play(next, facts);
   state.wasReset = facts.leads && hasLeftStory && state.hasStrayed && !involvesPuzzle;
 }
 
@@ -127,7 +195,7 @@ function enter(next, facts, { isForward, isFromPuzzle }) {
  * Record the learner's command, and send it.
  *  @param {Transition} next  @param {CoachFacts} facts  @param {CoachEvent & { type: "acted" }} event
  */
-function act(next, facts, { command, isExpected }) {
+function act(next, facts, { command, isExpected, continuesMove }) {
   const { state } = next;
   const { task, movesLeft } = facts;
   const activityBefore = activityOf(state);
@@ -139,9 +207,50 @@ function act(next, facts, { command, isExpected }) {
     state.phase = { name: currentMove.length > 1 ? "holding" : "acting" };
   }
   if (activityOf(state) === "holding") pace(next, facts, "pause");
-  state.sent = [...state.sent, { id: ++state.lastId, command, task, isAsked }];
+  const wasHolding = activityBefore === "holding";
+  const startsMove = !continuesMove && !(wasHolding && isAsked);
+  state.sent = [...state.sent, { id: ++state.lastId, command, task, isAsked, startsMove, wasHolding }];
   next.commands.push({ type: "send", id: state.lastId });
-  if (activityBefore === "holding" && activityOf(state) !== "holding") pace(next, facts, "run");
+
+  const wasWaiting = wasHolding || state.isPaused;
+  if (state.isPaused) state.paced = null;
+  state.isPaused = false;
+  if (wasWaiting && activityOf(state) !== "holding") pace(next, facts, "run");
+}
+
+/** Take back the last move. Its commands must have been answered. @param {Transition} next @param {CoachFacts} facts */
+function undo(next, facts) {
+  const { state } = next;
+  // The first command of a move may have been refused.
+  const kept = Math.max(
+    0,
+    state.sent.findLastIndex(({ startsMove }) => startsMove),
+  );
+  const { seq, at_us, wasHolding } = state.sent[kept] ?? {};
+  if (seq === undefined || at_us === undefined || "id" in state.phase || !mayRewind(state, facts)) return;
+  const wasHeld = wasHolding || (facts.step.stopped && kept === 0);
+  rewind(next, { at_us, seq: seq - 1, running: !wasHeld && !state.isPaused }, kept, state.isPaused);
+}
+
+/**
+ * Drop what came after a moment, and wait there for the learner's move.
+ * @param {Transition} next @param {CoachFacts} facts @param {number} at_us
+ */
+function returnTo(next, facts, at_us) {
+  const { state } = next;
+  if ("id" in state.phase || !mayRewind(state, facts)) return;
+  rewind(next, { at_us, running: false }, sentBy(state, at_us).length, true);
+}
+
+/**
+ * Request a copy of the room as it was earlier.
+ * @param {Transition} next @param {RewindRequest} to
+ * @param {number} kept how many of the learner's commands it has
+ * @param {boolean} isPaused whether the learner's next move continues time there
+ */
+function rewind({ state, commands }, to, kept, isPaused) {
+  state.phase = { name: "rewinding", id: ++state.lastId, before: activityOf(state), kept, isPaused };
+  commands.push({ type: "rewind", id: state.lastId, to });
 }
 
 /**
@@ -154,6 +263,8 @@ function receive(next, facts, { id, answer }) {
   const entry = state.sent.find((sent) => sent.id === id);
   if (phase.name === "beginning" && phase.id === id) {
     receiveRoom(next, facts, phase, answer);
+  } else if (phase.name === "rewinding" && phase.id === id) {
+    receiveCopy(next, phase, answer);
   } else if (phase.name === "counting" && phase.id === id) {
     state.phase = { name: phase.before };
     receiveUsedActions(next, facts, answer);
@@ -179,21 +290,46 @@ function receiveRoom(next, facts, phase, answer) {
   state.phase = { name: answer && phase.show ? "showing" : "acting" };
   state.counted = answer?.room ?? "";
   state.hasStrayed = false;
+  state.isPaused = false;
   dropSent(next);
+  follow(next, facts);
   // After a reload, the page would offer the commands that the script is about to send.
   if (phase.show) commands.push({ type: "forget_room" });
   if (answer) commands.push({ type: phase.show ? "announce_script" : "announce_start" });
 }
 
 /**
+ * Continue in the copy, with the moves that it has. Stay in the old room after a refusal.
+ * @param {Transition} next @param {Phase & { name: "rewinding" }} phase @param {any} answer
+ */
+function receiveCopy(next, { before, kept, isPaused }, answer) {
+  const { state, commands } = next;
+  state.phase = { name: before };
+  if (!answer || answer.error) return;
+  const firstDropped = state.sent[kept];
+  if (firstDropped) state.phase = { name: firstDropped.wasHolding ? "holding" : "acting" };
+  state.room = answer.room;
+  state.counted = answer.room;
+  state.sent = state.sent.slice(0, kept);
+  state.isPaused = isPaused;
+  state.paced = null;
+  state.hasStrayed = false;
+  if (state.sent.some(({ isAsked }) => !isAsked)) stray(next);
+  if (firstDropped) commands.push({ type: "announce_undo" });
+}
+
+/**
  * Continue a puzzle with the actions from its room's log. If that didn't load, start the puzzle again.
- * @param {Transition} next @param {CoachFacts} facts @param {{ command: LessonCommand }[] | null} actions
+ * @param {Transition} next @param {CoachFacts} facts @param {LoggedAction[] | null} actions
  */
 function receiveUsedActions(next, facts, actions) {
   if (facts.step.kind !== "puzzle") return;
-  if (actions)
-    next.state.sent = actions.map(({ command }) => ({ id: null, command, task: facts.task, isAsked: false }));
-  else if (facts.leads) begin(next);
+  const { state } = next;
+  if (actions) {
+    const asSent = { id: null, task: facts.task, isAsked: false, startsMove: true, wasHolding: false };
+    state.sent = actions.map(({ command, seq, at_us }) => ({ ...asSent, command, seq, at_us }));
+    state.began_us = Math.min(state.began_us, actions[0]?.at_us ?? Infinity);
+  } else if (facts.leads) begin(next);
 }
 
 /**
@@ -206,7 +342,8 @@ function receiveCommandAnswer(next, facts, entry, answer) {
     state.sent = state.sent.filter((sent) => sent !== entry);
     return;
   }
-  state.sent = state.sent.map((sent) => (sent === entry ? { ...sent, id: null } : sent));
+  const accepted = { ...entry, id: null, seq: answer.seq, at_us: answer.at_us };
+  state.sent = state.sent.map((sent) => (sent === entry ? accepted : sent));
   if (!entry.isAsked) stray(next);
   resume(next, facts);
   if (entry.command.node) commands.push({ type: "close_card", node: entry.command.node });
@@ -250,7 +387,7 @@ function dropSent(next) {
 }
 
 /**
- * After a reload, the page wouldn't know about the detour. So then it starts the step again.
+ * In the next visit, the page wouldn't know about the detour. So then it starts the step again.
  *  @param {Transition} next
  */
 function stray({ state, commands }) {

@@ -3,7 +3,7 @@
  * the current task's control, and answers mistakes.
  *
  * @import { App, Part } from "../app.js"
- * @import { CoachCommand, CoachEvent } from "./coach.js"
+ * @import { CoachCommand, CoachEvent, CoachState } from "./coach.js"
  * @import { Course } from "./course.js"
  * @import { CoachFacts } from "./facts.js"
  * @import { LessonCommand } from "./moves.js"
@@ -12,8 +12,9 @@
 import { byId, setText, toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
-import { activityOf, START, transition } from "./coach.js";
-import { factsOf } from "./facts.js";
+import { loadAttempt, storeAttempt } from "./attempt.js";
+import { activityOf, isChangingRoom, mayRewind, START, sentBy, transition } from "./coach.js";
+import { factsOf, isMet } from "./facts.js";
 import { changesOf, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
 import { controlsOf, StepControls } from "./step_controls.js";
@@ -25,17 +26,22 @@ const ALREADY = new Set(["already_running", "already_paused"]);
 /** @implements {Part} */
 export class CoachView {
   everyMs = 0;
-  state = START;
   /** What the button does, in words. */
   label = "";
   /** What the last event "changed" was about. @type {unknown[]} */
   seen = [];
+  /** Resolves once the server has answered the learner's moves and undos so far. @type {Promise<unknown>} */
+  answered = Promise.resolve();
+  /** Whether the past was playing in the last frame. */
+  wasReplaying = false;
 
   /** @param {App} app @param {Course} course @param {() => boolean} leads whether this page controls its room */
   constructor(app, course, leads) {
     this.app = app;
     this.course = course;
     this.leads = leads;
+    /** @type {CoachState} */
+    this.state = { ...START, ...loadAttempt(course.slug, course.step.id) };
     this.button = byId("lesson-do", HTMLButtonElement);
     this.detour = byId("lesson-detour", HTMLElement);
     this.status = byId("lesson-status", HTMLElement);
@@ -44,7 +50,8 @@ export class CoachView {
     this.controls = new StepControls(app, course);
     this.turns = new Turns(app, () => this.draw());
     app.lessonControls = () => (leads() ? this.controls : null);
-    app.actions.supervise = (command, send) => this.enqueue(changesOf(command, app.run.timeline), send);
+    app.actions.supervise = (command, send) => this.enqueue(command, send);
+    app.lessonClock = this;
     // The second click of a double click would do the next task.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.press());
     course.onChange(() => this.draw());
@@ -56,6 +63,52 @@ export class CoachView {
     return factsOf(this, this.state.sent);
   }
 
+  /** The moment at which a move would be made; Infinity: the present. One before this step counts as its start. */
+  get moment_us() {
+    const { playhead, run } = this.app;
+    if (playhead.isLive || !mayRewind(this.state, this.facts)) return Infinity;
+    const result_us = run.timeline.at("goal", this.course.step.awaits ?? "", Infinity)?.done_us ?? 0;
+    return Math.max(Math.floor(playhead.now()), this.state.began_us, result_us);
+  }
+
+  /** The facts for a move at the moment on screen. */
+  get factsOnScreen() {
+    const { moment_us } = this;
+    return factsOf(this, sentBy(this.state, moment_us), moment_us);
+  }
+
+  /** Whether the learner has a move in this step that `undo` would take back. */
+  get canUndo() {
+    return mayRewind(this.state, this.facts) && this.state.sent.length + this.turns.queued.length > 0;
+  }
+
+  /** Whether the last moves didn't lead to the goal, so that `undo` is the way on. */
+  get hasMissed() {
+    const { facts, state } = this;
+    if (!this.canUndo || !facts.task) return false;
+    if (facts.nearMiss) return true;
+    if (facts.step.kind !== "puzzle") return state.hasStrayed;
+    return state.sent.length >= facts.step.actions && !this.isPuzzleBusy(facts);
+  }
+
+  /** Take back the learner's last move in this step. Resolves once the page is in the room without it. */
+  async undo() {
+    if (this.turns.dropLast()) return;
+    this.answered = this.answered.then(() => this.dispatch({ type: "undone" }));
+    await this.answered;
+  }
+
+  /** Whether the lesson has stopped time, and the learner can't continue it. */
+  get isHeld() {
+    return this.leads() && this.facts.isHeld;
+  }
+
+  /** The learner has used the time control. @param {string} type the command that it has sent to the room's clock */
+  onClockCommand(type) {
+    if (type === "pause" || type === "step") void this.dispatch({ type: "paused" });
+    if (type === "run") void this.dispatch({ type: "played" });
+  }
+
   /**
    * Report an event, and return the answer to its "send", if any.
    *  @param {CoachEvent} event  @param {SendToRoom} [send]
@@ -64,6 +117,8 @@ export class CoachView {
     const { state, commands } = transition(this.state, { ...event, facts: this.facts });
     this.state = state;
     this.app.wake();
+    const hasAttempt = (state.sent.length > 0 || state.isPaused) && mayRewind(state, this.facts);
+    storeAttempt(this.course.slug, hasAttempt ? state : null);
     const requests = commands.map(async (command) => {
       const answer = await this.carryOut(command, send);
       if ("id" in command) void this.dispatch({ type: "answered", id: command.id, answer });
@@ -81,16 +136,26 @@ export class CoachView {
     if (type === "send") return send?.();
     if (type === "run" || type === "pause") return app.connection.call("command", { command: { type } }, ALREADY);
     if (type === "count") return this.puzzle.usedIn(app.run.room);
+    if (type === "rewind") {
+      this.turns.clear();
+      const answer = await app.connection.join("rewind", command.to);
+      app.leave();
+      return answer;
+    }
     if (type === "begin") {
       app.leave();
       this.turns.clear();
-      const answer = await app.connection.begin({ slug: course.slug, step: course.step.id, show: command.show });
+      // The log of a solution may not have been handed in yet.
+      const replaces = app.run.room !== this.puzzle.solution.room;
+      const { show } = command;
+      const answer = await app.connection.begin({ slug: course.slug, step: course.step.id, show, replaces });
       const wait_s = command.isNeeded && answer?.error?.retry_s;
       if (wait_s) await new Promise((done) => setTimeout(done, wait_s * 1000));
       return answer;
     }
     if (type === "forget_room") course.forgetRoom();
     if (type === "announce_start") this.status.textContent = t("lesson.begun");
+    if (type === "announce_undo") this.status.textContent = t("lesson.undone");
     if (type === "announce_script") this.status.textContent = t("lesson.shown");
     // On a phone, a node's card would cover the next task.
     if (type === "close_card" && app.selection.is("node", command.node) && !app.introduced?.has("inspector"))
@@ -99,22 +164,39 @@ export class CoachView {
 
   /** The learner has opened a step. @param {number} from the step that they came from */
   enter(from) {
-    const isFromPuzzle = this.course.steps[from]?.kind === "puzzle";
-    const isForward = this.course.place > from;
+    const { steps, place } = this.course;
+    const { run, playhead } = this.app;
+    const isFromPuzzle = steps[from]?.kind === "puzzle";
+    const passed = steps.slice(place, from + 1);
+    const hasMetTask = passed.some(({ tasks }) => tasks.some((task) => isMet(run.timeline, task)));
+    const hasRunToResult = passed.slice(1).some(({ awaits }) => awaits);
     this.turns.clear();
-    void this.dispatch({ type: "entered", isForward, isFromPuzzle });
+    playhead.goLive();
+    void this.dispatch({
+      type: "entered",
+      isForward: place > from,
+      isFromPuzzle,
+      isAhead: hasMetTask || hasRunToResult,
+    });
   }
 
-  /** SendToRoom a move whose turn it is, and report "changed" if the run, the step, or the room has changed. */
+  /** Send a move whose turn it is, and report "changed" if the run, the step, or the room has changed. */
   move() {
     const { app, course, turns } = this;
     const { timeline, comparison, room } = app.run;
-    const { running, stops_left } = app.playhead.pace;
-    turns.move();
+    const { playhead } = app;
+    const { running, stops_left } = playhead.pace;
+    if (!this.state.isPaused) turns.move();
+    // A replay doesn't end where the learner had paused.
+    const hasCaughtUp = this.wasReplaying && playhead.isLive;
+    this.wasReplaying = !playhead.isLive && playhead.isMoving;
+    if (hasCaughtUp) void this.dispatch({ type: "played" });
+
+    const pastChanges = playhead.isLive ? null : timeline.changesBy(playhead.now());
     const ofRun = [timeline, timeline.size, comparison?.size, running, stops_left, turns.isOver];
-    const inputs = [...ofRun, course.place, app.classroom?.classView?.mode, app.joined];
+    const inputs = [...ofRun, pastChanges, course.place, app.classroom?.classView?.mode, app.joined];
     const isSame = inputs.every((input, i) => input === this.seen[i]);
-    if (isSame || this.state.phase.name === "beginning" || room !== app.joined?.room) return;
+    if (isSame || isChangingRoom(this.state) || room !== app.joined?.room) return;
     this.seen = inputs;
     const isHeld = activityOf(this.state) === "holding" || course.step.stopped || this.facts.isAtStop;
     course.holdsTime = !running && (course.holdsTime || isHeld);
@@ -122,16 +204,31 @@ export class CoachView {
   }
 
   /**
-   * Let a command wait until the one before it has finished, so that the result doesn't depend on fast clicks.
-   * @param {LessonCommand} command @param {SendToRoom} send
+   * Let a command wait until the one before it has finished, so that the result doesn't depend on fast clicks. In the
+   * past, drop the later moves first.
+   * @param {LessonCommand} sent @param {SendToRoom} send
    */
-  enqueue(command, send) {
+  async enqueue(sent, send) {
+    const { app, course } = this;
+    const { place } = course;
+    if (this.state.phase.name === "rewinding") await this.answered;
+    const at_us = this.moment_us;
+    const command = changesOf(sent, app.run.timeline, at_us);
     if (!this.leads() || this.refusal(command)) return this.supervise(command, send);
+    if (at_us < Infinity) {
+      this.answered = this.answered.then(() => this.dispatch({ type: "returned", at_us }));
+      await this.answered;
+    }
+    if (place !== course.place) return null;
     return this.turns.take([command], () => this.supervise(command, send));
   }
 
-  /** SendToRoom a command unless it would spoil the step. @param {LessonCommand} command @param {SendToRoom} send */
-  async supervise(command, send) {
+  /**
+   * Send a command unless it would spoil the step.
+   * @param {LessonCommand} command @param {SendToRoom} send
+   * @param {boolean} [continuesMove] whether it's one move with the command before it
+   */
+  async supervise(command, send, continuesMove = false) {
     const refusal = this.refusal(command);
     if (refusal) {
       toast(refusal);
@@ -139,21 +236,23 @@ export class CoachView {
     }
     // Students who share a cluster have no button and can't start over.
     if (!this.leads()) return send();
-    // In a branch, a puzzle's actions would be undone, but still count.
-    if (this.course.step.kind === "puzzle") this.app.playhead.goLive();
-    const isExpected =
-      this.app.playhead.isLive && this.facts.movesLeft.flat().some((expected) => matches(command, expected));
-    return this.dispatch({ type: "acted", command, isExpected }, send);
+    // The learner may have looked at the past while the move was waiting. A lesson has no branches.
+    this.app.playhead.goLive();
+    const isExpected = this.facts.movesLeft.flat().some((expected) => matches(command, expected));
+    const answer = this.dispatch({ type: "acted", command, isExpected, continuesMove }, send);
+    this.answered = Promise.all([this.answered, answer]).then(() => {});
+    return answer;
   }
 
-  /** Return why the learner can't use a command now, or "". @param {LessonCommand} command */
+  /** Return why the learner can't use a command at the moment on screen, or "". @param {LessonCommand} command */
   refusal(command) {
     const { step, isWaiting } = this.course;
-    const { phase, sent } = this.state;
-    if (step.kind === "puzzle" && phase.name === "counting") return t("puzzle.busy");
-    if (step.kind === "puzzle") return this.puzzle.refusal(command, sent.length + this.turns.queued.length);
+    const { state, moment_us } = this;
+    const queued = moment_us < Infinity ? 0 : this.turns.queued.length;
+    if (step.kind === "puzzle" && state.phase.name === "counting") return t("puzzle.busy");
+    if (step.kind === "puzzle") return this.puzzle.refusal(command, sentBy(state, moment_us).length + queued);
     if (isWaiting && this.leads()) return t("lesson.watch_first");
-    const isStop = step.kind === "predict" ? step.stopped : step.stops && !this.facts.task;
+    const isStop = step.kind === "predict" ? step.stopped : step.stops && !this.factsOnScreen.task;
     return isStop && !this.app.playhead.pace.running ? t("lesson.stopped") : "";
   }
 
@@ -161,7 +260,7 @@ export class CoachView {
   offer(facts) {
     const { step, task, movesLeft, isBusy, hasWorkload, nearMiss } = facts;
     const activity = activityOf(this.state);
-    if (activity === "showing" || this.state.phase.name === "beginning") return "wait";
+    if (activity === "showing" || isChangingRoom(this.state)) return "wait";
     if (!task || this.turns.queued.length > 0) return "wait";
     if (step.kind === "puzzle") return (isBusy || hasWorkload) && !nearMiss ? "wait" : "again";
 
@@ -187,7 +286,8 @@ export class CoachView {
   press() {
     const { app } = this;
     const offer = this.offer(this.facts);
-    const send = (/** @type {LessonCommand} */ command) => this.supervise(command, () => app.actions.deliver(command));
+    const send = (/** @type {LessonCommand} */ command, /** @type {number} */ i) =>
+      this.supervise(command, () => app.actions.deliver(command), i > 0);
     app.playhead.goLive();
     if (offer === "again") void this.dispatch({ type: "restarted", show: false });
     else if (offer !== "wait" && this.button.getAttribute("aria-disabled") !== "true") {
@@ -199,7 +299,9 @@ export class CoachView {
   /** Return the answer to a mistake that the lesson has no text for. @param {CoachFacts} facts */
   remark({ step: { moves, kind, tasks }, task, isBusy, movesLeft }) {
     const last = this.state.sent.at(-1);
+    const { playhead, selection } = this.app;
     if (this.state.wasReset && !last) return t("lesson.reset");
+    if (selection.thing?.isOffered && !playhead.isLive) return t("lesson.rewound");
     if (!task || !last || !this.state.hasStrayed || kind === "puzzle") return "";
     const fitsTask = (/** @type {string} */ taskId) =>
       moves[taskId]?.flat().some((expected) => matches(last.command, expected));
@@ -213,7 +315,8 @@ export class CoachView {
     const { facts, state } = this;
     const { step, nearMiss } = facts;
     const awaitsServer = "id" in state.phase;
-    const mayAct = facts.leads && !awaitsServer;
+    // The controls stay in place during an undo. A move then waits for it.
+    const mayAct = facts.leads && (!awaitsServer || state.phase.name === "rewinding");
     if (step.kind === "puzzle") this.showPuzzle(facts, mayAct);
     else this.puzzle.ending.show(false, false);
     this.showOffer(facts, mayAct);
@@ -225,14 +328,17 @@ export class CoachView {
   }
 
   /** @param {CoachFacts} facts @param {boolean} mayAct */
-  showPuzzle({ step, hasWorkload, nearMiss, isActive }, mayAct) {
+  showPuzzle(facts, mayAct) {
     const { course, state, turns, puzzle } = this;
     const isShowing = activityOf(state) === "showing";
-    const usedActions = isShowing ? step.solution : state.sent.map(({ command }) => command);
-    if (state.phase.name !== "beginning") puzzle.credit(isShowing);
-    // Until the last action is in the room's log, an assignment would be handed in without it.
-    const isBusy = !turns.isSettled || (hasWorkload ? !nearMiss : isActive);
-    puzzle.show(course.isWatching ? [] : usedActions, turns.queued, mayAct, isBusy);
+    const usedActions = isShowing ? facts.step.solution : sentBy(state, this.moment_us).map(({ command }) => command);
+    if (!isChangingRoom(state)) puzzle.credit(isShowing);
+    puzzle.show(course.isWatching ? [] : usedActions, turns.queued, mayAct, this.isPuzzleBusy(facts));
+  }
+
+  /** Whether the actions so far may still solve the puzzle. @param {CoachFacts} facts */
+  isPuzzleBusy({ hasWorkload, nearMiss, isActive }) {
+    return !this.turns.isSettled || (hasWorkload ? !nearMiss : isActive);
   }
 
   /**
@@ -241,7 +347,7 @@ export class CoachView {
    */
   showOffer(facts, mayAct) {
     const { button } = this;
-    const { step, task, movesLeft, leads } = facts;
+    const { step, leads } = facts;
     const offer = this.offer(facts);
     const isOpen = leads && !this.course.isDone && step.tasks.length > 0;
     const isOffered = isOpen && (step.kind !== "puzzle" || this.state.sent.length >= step.actions);
@@ -249,7 +355,10 @@ export class CoachView {
       byId(step.kind === "puzzle" ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
     const move = isOffered && Array.isArray(offer) ? offer : [];
     const hasControls = move.length > 0 && move.every((command) => controlsOf(command).length > 0);
-    const targets = move.filter((command, i) => i === 0 || !isOperation(command.type));
+    // In the past, the controls are those for that moment, because that's where a move would be made.
+    const { task, movesLeft } = this.factsOnScreen;
+    const nextMove = this.moment_us < Infinity ? (movesLeft[0] ?? []) : move;
+    const targets = nextMove.filter((command, i) => i === 0 || !isOperation(command.type));
     this.controls.show({ task, movesLeft, targets, leads, mayAct });
 
     this.label = this.offerText(offer, facts);

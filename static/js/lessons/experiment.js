@@ -52,8 +52,8 @@ export class Controls {
     const { steps, place, reached, step } = this.course;
     const limit = this.limit();
     const hasOpenPuzzle = step.kind === "puzzle" && !this.course.isDone;
-    app.hasOpenQuestion = hasOpenPuzzle || steps.slice(reached).some(({ kind }) => kind === "predict");
-    app.hidesThreshold = steps[reached]?.hides_threshold === true;
+    app.hasOpenQuestion = hasOpenPuzzle || steps.slice(place).some(({ kind }) => kind === "predict");
+    app.hidesThreshold = step.hides_threshold;
     const signature = `${place} ${reached} ${hasOpenPuzzle} ${limit ? [...limit].join() : ""}`;
     if (signature === this.last_shown) return;
     this.last_shown = signature;

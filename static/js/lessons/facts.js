@@ -6,8 +6,17 @@
  * @import { Course } from "./course.js"
  * @import { LessonCommand } from "./moves.js"
  * @import { Turns } from "./turns.js"
- * @typedef {{ id: number | null, command: LessonCommand, task?: string, isAsked: boolean }} SentCommand no ID: it's accepted
  * @typedef {ReturnType<typeof factsOf>} CoachFacts
+ *
+ * @typedef {object} SentCommand
+ * @property {number | null} id null: it's accepted. Then it has `seq` and `at_us`, its place in the room's log
+ * @property {LessonCommand} command
+ * @property {string} [task] the task that was open
+ * @property {boolean} isAsked whether that task asks for it
+ * @property {boolean} startsMove false: it's one move with the command before it
+ * @property {boolean} wasHolding whether time was waiting for the rest of a move
+ * @property {number} [seq]
+ * @property {number} [at_us]
  */
 import { isInEffect, matches } from "./moves.js";
 
@@ -15,17 +24,18 @@ import { isInEffect, matches } from "./moves.js";
 const goalsOf = ({ awaits, tasks }) => (awaits ? [awaits, ...tasks] : tasks);
 
 /** @param {Timeline} timeline @param {string | null} [goal] */
-export const isMet = (timeline, goal) => !!goal && timeline.at("goal", goal, Infinity)?.done_us != null;
+export const isMet = (timeline, goal, at_us = Infinity) => !!goal && timeline.at("goal", goal, at_us)?.done_us != null;
 
 /**
  * Return a task's moves without the commands that were sent or are already in effect. Each sent command counts once.
  * @param {LessonCommand[][]} moves @param {LessonCommand[]} sentCommands @param {Timeline} timeline
+ * @param {number} at_us
  */
-function remainingMoves(moves, sentCommands, timeline) {
+function remainingMoves(moves, sentCommands, timeline, at_us) {
   const unmatched = [...sentCommands];
   const isLeft = (/** @type {LessonCommand} */ expected) => {
     const index = unmatched.findIndex((command) => matches(expected, command));
-    if (index < 0) return !isInEffect(expected, timeline);
+    if (index < 0) return !isInEffect(expected, timeline, at_us);
     unmatched.splice(index, 1);
     return false;
   };
@@ -46,10 +56,14 @@ function latestNearMiss(step, timeline) {
   return mistakes.sort((a, b) => b.at_us - a.at_us)[0]?.id;
 }
 
-/** @param {{ app: App, course: Course, turns: Turns, leads: () => boolean }} page @param {SentCommand[]} sent */
-export function factsOf({ app, course, turns, leads }, sent) {
+/**
+ * @param {{ app: App, course: Course, turns: Turns, leads: () => boolean }} page
+ * @param {SentCommand[]} sent
+ * @param {number} [at_us] the moment that `task` and `movesLeft` are about. All other facts are about the present
+ */
+export function factsOf({ app, course, turns, leads }, sent, at_us = Infinity) {
   const { step, steps } = course;
-  const { room, timeline } = app.run;
+  const { room, timeline, now_us } = app.run;
   const isOpen = (/** @type {string | null} */ goal) => !isMet(timeline, goal);
   // These steps have the same cluster. A puzzle has its own.
   const story = steps.filter(({ kind }) => (kind === "puzzle") === (step.kind === "puzzle"));
@@ -60,10 +74,10 @@ export function factsOf({ app, course, turns, leads }, sent) {
     .slice(0, story.indexOf(step))
     .flatMap((earlier) => [...goalsOf(earlier), ...earlier.proofs]);
 
-  const task = step.tasks.find(isOpen);
+  const task = step.tasks.find((goal) => !isMet(timeline, goal, at_us));
   const sentForTask = sent.filter((entry) => entry.task === task).map(({ command }) => command);
   const lastCommand = sentForTask.at(-1);
-  const movesLeft = remainingMoves(step.moves[task ?? ""] ?? [], sentForTask, timeline);
+  const movesLeft = remainingMoves(step.moves[task ?? ""] ?? [], sentForTask, timeline, at_us);
 
   const hasWorkload = timeline.at("workload", "workload", Infinity) !== null;
   const isActive = hasWorkload || timeline.inFlight(timeline.momentBefore(Infinity) ?? 0).length > 0;
@@ -71,8 +85,11 @@ export function factsOf({ app, course, turns, leads }, sent) {
   const isPending =
     operation?.outcome === "pending" && operation.client === lastCommand?.client && movesLeft.length === 0;
   const { running, stops_left } = app.playhead.pace;
+  const stopsAhead = story.filter(({ stops, tasks }) => stops && tasks.some(isOpen)).length;
+  const awaitsFirstMove = step.stopped && sent.length === 0 && step.tasks.every(isOpen);
   return {
     room,
+    now_us,
     step,
     task,
     movesLeft,
@@ -85,14 +102,16 @@ export function factsOf({ app, course, turns, leads }, sent) {
     isInClass: app.classroom !== null,
     isLessonRoom: app.joined?.scenario === `lesson-${course.slug}`,
     lacksGoals: goals.some((goal) => !timeline.at("goal", goal, Infinity)),
-    lacksStops: stops_left < story.filter(({ stops, tasks }) => stops && tasks.some(isOpen)).length,
+    lacksStops: stops_left < stopsAhead,
     awaitsResult: step.awaits !== null && isOpen(step.awaits),
     /** Whether what the learner did for the task is still in progress. */
     isBusy: lastCommand !== undefined && (isPending || isActive),
     /** Whether the run lacks something from an earlier step. */
     isSkipped: earlierGoals.some(isOpen),
-    /** Whether the run is at the end of a step that stops time. The learner may be rereading another one. */
+    /** Whether the run is at the end of a step that stops time. The learner may be at a later one. */
     isAtStop,
+    /** Whether the room has made its stop, and only a move or a later step may continue time. */
+    isHeld: !running && stops_left <= stopsAhead && (isAtStop || awaitsFirstMove),
     nearMiss: task ? latestNearMiss(step, timeline) : undefined,
   };
 }

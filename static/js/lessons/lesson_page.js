@@ -5,6 +5,7 @@ import { readBoot } from "../lib/boot.js";
 import { byId } from "../lib/dom.js";
 import { openPage } from "../page.js";
 import { parts } from "../parts.js";
+import { loadAttempt } from "./attempt.js";
 import { Card } from "./card.js";
 import { Course } from "./course.js";
 import { PUZZLE_HASH } from "./ending.js";
@@ -18,11 +19,13 @@ const boot = readBoot();
 await openAssignment();
 
 const course = new Course(boot.lesson, Progress.load());
+const lastVisit = course.known;
 // A friend's link leads straight to the puzzle.
 if (location.hash === PUZZLE_HASH) course.goTo(course.steps.length - 1);
 else course.goTo(course.placeOf(location.hash.slice(1)) ?? course.place);
-// A puzzle always starts from the beginning, because the page doesn't store how many actions were used.
-const room = course.step.kind === "puzzle" ? null : course.known.room;
+// Only the tab's attempt says how many of a puzzle's actions were used.
+const continuesStory = course.step.kind !== "puzzle" && course.step.id === lastVisit.step;
+const room = loadAttempt(course.slug, course.step.id)?.room ?? (continuesStory ? lastVisit.room : null);
 const waits = Boolean(boot.first_frame) && !room && course.place === 0;
 const where = { ...boot, room, waits, study: { slug: course.slug, step: course.step.id } };
 

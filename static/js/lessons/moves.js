@@ -85,13 +85,13 @@ export function matches(command, expected) {
  * Whether the cluster is already as the command would leave it.
  *  @param {LessonCommand} command  @param {Timeline} timeline
  */
-export function isInEffect({ type, ...fields }, timeline) {
-  const cluster = timeline.at("cluster", "cluster", Infinity) ?? {};
+export function isInEffect({ type, ...fields }, timeline, at_us = Infinity) {
+  const cluster = timeline.at("cluster", "cluster", at_us) ?? {};
   if (type === "configure")
     return Object.entries(fields).every(([name, value]) => Reflect.get(cluster, name) === value);
   if (type === "workload")
-    return (timeline.at("workload", "workload", Infinity)?.rate ?? 0) === Reflect.get(fields, "rate");
-  return type in STATUS && timeline.at("node", Reflect.get(fields, "node"), Infinity)?.status === STATUS[type];
+    return (timeline.at("workload", "workload", at_us)?.rate ?? 0) === Reflect.get(fields, "rate");
+  return type in STATUS && timeline.at("node", Reflect.get(fields, "node"), at_us)?.status === STATUS[type];
 }
 
 /**
@@ -100,10 +100,10 @@ export function isInEffect({ type, ...fields }, timeline) {
  * @param {Timeline} timeline
  * @returns {LessonCommand}
  */
-export function changesOf(command, timeline) {
+export function changesOf(command, timeline, at_us = Infinity) {
   if (command.type !== "configure") return command;
   const changes = Object.entries(command).filter(
-    ([name, value]) => !isInEffect({ type: "configure", [name]: value }, timeline),
+    ([name, value]) => !isInEffect({ type: "configure", [name]: value }, timeline, at_us),
   );
   return changes.length > 0 ? { type: "configure", ...Object.fromEntries(changes) } : command;
 }

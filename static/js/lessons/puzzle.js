@@ -4,6 +4,7 @@
  * @import { App } from "../app.js"
  * @import { Course } from "./course.js"
  * @import { LessonCommand } from "./moves.js"
+ * @typedef {{ command: LessonCommand, actor: string, seq: number, at_us: number }} LoggedAction
  */
 
 import { html, nothing } from "lit";
@@ -48,7 +49,7 @@ export class Puzzle {
   /**
    * Return the actions that were used in a room, from its log; null: it can't be loaded.
    * @param {string} room
-   * @returns {Promise<{ command: LessonCommand, actor: string, at_us: number }[] | null>}
+   * @returns {Promise<LoggedAction[] | null>}
    */
   async usedIn(room) {
     const allowed = this.course.step.allowed.flat();
@@ -56,11 +57,11 @@ export class Puzzle {
     if (log === null) return null;
     const [_header, ...lines] = log.trim().split("\n");
     return lines.flatMap((line) => {
-      const { command, actor, at_us } = JSON.parse(line);
+      const { command, actor, seq, at_us } = JSON.parse(line);
       // The sliders send n, w, and r together, so the log has more settings than the action.
       const action =
         allowed.find((option) => matches(option, command)) ?? allowed.find((option) => matches(command, option));
-      return action ? [{ command: action, actor, at_us }] : [];
+      return action ? [{ command: action, actor, seq, at_us }] : [];
     });
   }
 
@@ -162,7 +163,8 @@ export class Puzzle {
     const [shared = ""] = commands.length > 1 && starts.size === 1 ? starts : [];
     const option = (/** @type {LessonCommand} */ command) => {
       const label = labelOf([command]);
-      const isUseless = !hasQueue && isInEffect(command, app.run.timeline);
+      const isUseless =
+        !hasQueue && isInEffect(command, app.run.timeline, app.playhead.isLive ? Infinity : app.playhead.now());
       const send = (/** @type {MouseEvent} */ { detail }) => detail < 2 && !isUseless && app.actions.send(command);
       return html`<button class="button" type="button" aria-label=${label} aria-disabled=${isUseless}
         @click=${send}>${label.slice(shared.length)}</button>`;

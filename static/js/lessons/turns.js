@@ -86,6 +86,14 @@ export class Turns {
     });
   }
 
+  /** Drop the last move that's waiting, and return false if there is none. */
+  dropLast() {
+    const last = this.waiting.pop();
+    last?.done(null);
+    this.onChange();
+    return last !== undefined;
+  }
+
   /** Drop the moves that are waiting, because they were meant for another step or room. */
   clear() {
     for (const { done } of this.waiting.splice(0)) done(null);

@@ -17,9 +17,9 @@ export function readStored(name, session = false) {
 }
 
 /** Return stored JSON; null: it's missing or damaged. @param {string} name @returns {any} */
-function readJson(name) {
+export function readJson(name, session = false) {
   try {
-    return JSON.parse(readStored(name) ?? "null");
+    return JSON.parse(readStored(name, session) ?? "null");
   } catch {
     return null;
   }

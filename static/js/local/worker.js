@@ -117,6 +117,10 @@ async function withRooms(room, work) {
         store.put(record);
         known.set(record.id, record.json);
       }
+      for (const id of JSON.parse(host.discarded())) {
+        store.delete(id);
+        known.delete(id);
+      }
     });
   } catch (error) {
     if (error instanceof python.ffi.PythonError) throw error;

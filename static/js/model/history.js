@@ -90,6 +90,8 @@ export class Run {
     this.room = "";
     /** How many of the room's commands the frames so far include. */
     this.seq = 0;
+    /** The time of the latest frame. */
+    this.now_us = 0;
     this.timeline = new Timeline();
     /** @type {Timeline | null} */
     this.comparison = null;
@@ -136,6 +138,7 @@ export class Run {
   /** Add a frame. A keyframe starts the run over, and loads the history before it. @param {Frame} frame */
   receive(frame) {
     this.seq = frame.seq;
+    this.now_us = frame.now_us;
     if (!frame.is_keyframe) {
       this.follow(frame);
       if (this.waiting) this.since.push(frame);

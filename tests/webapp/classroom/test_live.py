@@ -211,6 +211,23 @@ def test_two_tabs_are_one_student_and_only_teachers_get_names(server: Server, pe
     teacher.until(lambda: (teacher.view["members"], teacher.view["here"]) == (1, 0))
 
 
+def test_rewinding_replaces_a_students_copy_but_keeps_the_earlier_class_clusters(server: Server, person: Make) -> None:
+    own_class = new_class(server)
+    own_class.go_live()
+    teacher, student = person(own_class.token), person(own_class.join("Anna"))
+    teacher.join(teacher.view["stage"])
+    stages = [teacher.enter("rewind", at_us=0, running=False)["room"] for _ in range(2)]
+    student.until(lambda: student.own["room"] == stages[1])
+    assert teacher.ask("peek", {"room": stages[0]})["accepted"]
+
+    teacher.mode("solo")
+    student.until(lambda: student.own["mode"] == "solo")
+    student.takes_place()
+    copies = [student.enter("rewind", at_us=0, running=False)["room"] for _ in range(2)]
+    teacher.until(lambda: [row["copy"] for row in teacher.rows] == [copies[1]])
+    assert code_of(teacher.ask("peek", {"room": copies[0]})) == "unknown_room"
+
+
 def test_branches_move_the_class_or_a_copy(server: Server, person: Make) -> None:
     own_class = new_class(server)
     own_class.go_live()

@@ -74,7 +74,8 @@ class BrowserHost(RoomRequests[_Viewer]):
                 raise Refused("unknown_event", events=", ".join(_REQUESTS))
             parsed = parse(_REQUESTS[event], (msgspec.json.decode(request),))
             if isinstance(parsed, OpenLesson):
-                return _json(self.begin(viewer, self.content.opening(parsed.slug, parsed.step, parsed.show)))
+                start = partial(self.content.opening, parsed.slug, parsed.step, parsed.show)
+                return _json(self.begin(viewer, start, replaces=parsed.replaces))
             return _json(self.answer(viewer, parsed))
         except Refused as refused:
             return _json(rejected(refused, viewer.language))
@@ -149,6 +150,12 @@ class BrowserHost(RoomRequests[_Viewer]):
         rooms = [self._store.saved[room] for room in self._store.changed]
         self._store.changed.clear()
         return _json([{"id": saved.row.id, "tree": saved.row.tree_id, "json": _json(saved)} for saved in rooms])
+
+    def discarded(self) -> str:
+        """Return the IDs of the rooms that were deleted since the last call."""
+        rooms = _json(self._store.discarded)
+        self._store.discarded.clear()
+        return rooms
 
     def restore(self, json: str) -> None:
         """Take a ``SavedRoom``. If another tab has added to its log, its viewers get the new state."""

@@ -18,13 +18,17 @@ class SavedRoom(Struct):
 
 
 class MemoryLogStore:
-    """The rooms that this worker has used. It owns them all. ``changed`` has the IDs of those that need saving."""
+    """The rooms that this worker has used. It owns them all.
+
+    ``changed`` has the IDs of those that need saving, and ``discarded`` of those to delete from the database.
+    """
 
     owner = "browser"
 
     def __init__(self) -> None:
         self.saved: dict[str, SavedRoom] = {}
         self.changed: set[str] = set()
+        self.discarded: set[str] = set()
 
     def _change(self, room_id: str, **row: object) -> SavedRoom:
         saved = self.saved[room_id]
@@ -42,6 +46,7 @@ class MemoryLogStore:
     def discard(self, room_id: str) -> None:
         del self.saved[room_id]
         self.changed.discard(room_id)
+        self.discarded.add(room_id)
 
     def append(self, room_id: str, entry: Entry) -> None:
         if entry.seq != len(self.saved[room_id].entries) + 1:

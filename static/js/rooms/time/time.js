@@ -221,9 +221,16 @@ export class Travel {
   /** Run or pause. */
   toggle() {
     const { playhead } = this.app;
-    if (playhead.isLive && this.app.can("arrange")) this.send({ type: playhead.pace.running ? "pause" : "run" });
+    if (playhead.isLive && this.app.lessonClock?.isHeld) this.replay();
+    else if (playhead.isLive && this.app.can("arrange")) this.send({ type: playhead.pace.running ? "pause" : "run" });
     else if (playhead.isMoving) playhead.pauseHere();
     else if (!playhead.isLive) playhead.play();
+  }
+
+  /** Play the past from its start. */
+  replay() {
+    this.first();
+    this.app.playhead.play();
   }
 
   /** Go to the next change. Live, the room takes a step. */
@@ -287,7 +294,10 @@ export class Travel {
   /** @param {RoomCommand} command */
   async send(command) {
     // Otherwise the command would be sent after reconnecting, when it may no longer be wanted.
-    if (document.documentElement.dataset.connection === "up" && this.app.can("arrange") && this.app.held === null)
-      await this.app.connection.command(command);
+    const { app } = this;
+    if (document.documentElement.dataset.connection !== "up" || !app.can("arrange") || app.held !== null) return;
+    if (command.type === "step" && app.lessonClock?.isHeld) return;
+    app.lessonClock?.onClockCommand(command.type);
+    await app.connection.command(command);
   }
 }

@@ -147,6 +147,13 @@ def test_large_bodies_are_refused_unread(network: Callable[[], Network]) -> None
     assert line.ask("digest", {})["seq"] == 0
 
 
+def test_a_room_that_replaces_another_is_no_new_room(network: Callable[[], Network]) -> None:
+    line = network().line()
+    for _ in range(3):
+        assert line.ask("lesson", {"slug": "one-leader", "step": "order", "replaces": True})["accepted"]
+        assert line.ask("rewind", {"at_us": 0, "running": True})["accepted"]
+
+
 def test_too_many_new_rooms_are_refused_and_you_stay_in_your_room(
     network: Callable[[], Network],
 ) -> None:
@@ -167,6 +174,7 @@ def test_too_many_new_rooms_are_refused_and_you_stay_in_your_room(
     for event, payload in (
         ("copy", {"room": made[0]}),
         ("fork", {"at_us": 0}),
+        ("rewind", {"at_us": 0, "running": True}),
         ("lesson", {"slug": "one-leader", "step": "one-write"}),
     ):
         refusal = lines[0].ask(event, payload)["error"]

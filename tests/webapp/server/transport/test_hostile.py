@@ -104,6 +104,10 @@ def _arguments(event: str) -> Iterator[str]:
             yield from (f',{{"command":{command}}}' for command in _commands())
         case "resync" | "branches" | "digest":
             yield ',{"room":"x"}'
+        case "rewind":
+            yield ',{"at_us":0}'
+            yield from (f',{{"at_us":{value},"running":true}}' for value in (*NO_NUMBERS, "null"))
+            yield from (f',{{"at_us":0,"running":true,"seq":{value}}}' for value in NO_NUMBERS)
         case "fork":
             yield from (f',{{"at_us":{value}}}' for value in (*NO_NUMBERS, "null"))
             yield from (f',{{"at_us":0,"command":{command}}}' for command in _commands())
@@ -195,6 +199,7 @@ WANT_A_ROOM: dict[str, dict[str, Any]] = {
     "command": {"command": {"type": "pause"}},
     "resync": {},
     "fork": {"at_us": 0},
+    "rewind": {"at_us": 0, "running": True},
     "branches": {},
     "rename": {"room": "x", "name": "x"},
     "share": {},

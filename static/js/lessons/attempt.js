@@ -1,0 +1,36 @@
+/**
+ * The learner's moves in the current step. The tab stores them, so that they can still be undone after a reload.
+ *
+ * @import { CoachState } from "./coach.js"
+ * @typedef {Pick<CoachState, "phase" | "room" | "step" | "began_us" | "sent" | "isPaused" | "hasStrayed">} Attempt
+ */
+import { readJson, writeStored } from "../lib/storage.js";
+
+const KEY = "quorumscope.attempt";
+
+/**
+ * Return the tab's attempt at a step; null: it has none.
+ * @param {string} slug @param {string} step @returns {Attempt | null}
+ */
+export function loadAttempt(slug, step) {
+  const stored = readJson(KEY, true);
+  return stored?.slug === slug && stored.attempt?.step === step ? stored.attempt : null;
+}
+
+/** @param {string} slug @param {CoachState | null} state null: there's nothing to return to */
+export function storeAttempt(slug, state) {
+  writeStored(KEY, state && JSON.stringify({ slug, attempt: attemptOf(state) }), true);
+}
+
+/** Leave out the requests in progress, because a new page gets no answers to them. @param {CoachState} state @returns {Attempt} */
+function attemptOf({ phase, room, step, began_us, sent, isPaused, hasStrayed }) {
+  return {
+    phase: { name: phase.name === "holding" ? "holding" : "unchecked" },
+    room,
+    step,
+    began_us,
+    sent: sent.filter(({ id }) => id === null),
+    isPaused,
+    hasStrayed,
+  };
+}
