@@ -20,6 +20,7 @@ import { ClientControls, WorkloadControls } from "./rooms/clients.js";
 import { Inspector } from "./rooms/inspector/inspector.js";
 import { startKeys } from "./rooms/inspector/keys.js";
 import { Presentation } from "./rooms/presentation.js";
+import { NodeCount } from "./rooms/settings/node_count.js";
 import { SettingsControls } from "./rooms/settings/settings.js";
 import { StrategySwitch } from "./rooms/settings/strategy.js";
 import { BranchesButton } from "./rooms/time/branches.js";
@@ -94,6 +95,7 @@ export function parts(app) {
     narration.lines,
     clients,
     new SettingsControls(app),
+    new NodeCount(app),
     ...(document.getElementById("strategy") ? [new StrategySwitch(app)] : []),
     new WorkloadControls(app),
     new ActiveFaults(app),

@@ -110,6 +110,7 @@ def test_the_story_with_a_pointer(server: Server, open_page: Open, viewport: dic
     page = open_page(f"{server.address}scenario/five-nodes?seed={SEED_SOON}", viewport)
     play_with_pointer(page.evaluate, page.mouse.click)
     expect(page.locator("#inspector-title")).to_be_in_viewport(ratio=1)
+    expect(page.locator("#inspector-body .button").first).to_be_in_viewport(ratio=1)
 
 
 @pytest.mark.parametrize("viewport", [DESKTOP, PHONE], ids=["desktop", "phone"])

@@ -10,9 +10,9 @@ test("the page only offers what a protocol has", async () => {
   await chain.expand("#how");
   await chain.expand("#more-settings");
   await chain.shows("#means-strategy", "Writes pass from the head");
-  await chain.shows("#how-many-nodes", "nodes can’t join or leave");
+  await chain.shows("#nodes-note", "nodes can’t join or leave");
   await chain.press("details.setting-group > summary");
-  await chain.gone("#set-n, #set-w, #set-r, #how-w, #how-r, #gossip, #add-node");
+  await chain.gone("#set-n, #set-w, #set-r, #how-w, #how-r, #gossip, #add-node, #remove-node");
   assert.deepEqual(
     chain.all("#settings-list :is(input, select)").map(({ id, type }) => id || type),
     ["setting-strategy", "setting-resend_us", "range", "setting-timeout_us", "setting-retries", "setting-latency"],

@@ -8,16 +8,41 @@ import { openPage, runAt, SERVER, showsRoom, until } from "../support/page/page.
 test("the sandbox offers nine starting points, and none runs a script", async () => {
   const page = await openPage();
   await page.gone("#about");
-  await page.expand("#more-rows");
   await page.press("#scenario");
   assert.equal(page.all("[data-scenario]").length, 9);
   assert.ok(page.app.boot.scenarios.every(({ is_start, ends_us }) => !(is_start && ends_us)));
   await page.press("[data-scenario=ring]");
-  await page.reads("#scenario", "A ring Starting point");
+  await page.reads("#scenario", "A ring Starting points");
   await page.shows("#about", "only three store each key");
 
   await page.press("#scenario");
   assert.equal(page.one("[data-scenario=ring]").getAttribute("aria-current"), "true");
+});
+
+test("the starting point with a ring opens as a ring, and the next one as a cluster", async () => {
+  const page = await openPage("scenario/ring");
+  await page.shows("#ring", "store the key x");
+  await page.press("#scenario");
+  await page.press("[data-scenario=cassandra]");
+  await page.gone("#ring");
+  await page.shows("#strategy-means", "Cassandra");
+  assert.equal(page.one("#strategy :checked").value, "coordinator");
+});
+
+test("two buttons change the number of nodes, and n only follows if it has to", async () => {
+  const page = await openPage();
+  await page.reads("#nodes-note", "Each one stores every key.");
+  await page.press("#add-node");
+  await page.reads("#how-many-nodes", "6 nodes");
+  await page.reads("#nodes-note", "Each key is on n = 5 of them.");
+
+  // The second press comes before the picture shows the first.
+  page.one("#remove-node").click();
+  page.one("#remove-node").click();
+  await page.reads("#how-many-nodes", "4 nodes");
+  await page.reads("#show-n", "4");
+  await page.reads("#show-w", "3");
+  await page.gone(".toast");
 });
 
 test("everyone with a room's address sees the same, and other sandboxes are independent", async () => {

@@ -137,7 +137,7 @@ test("the sandbox is translated in every state (long)", async () => {
 
 test("a scenario and its verdict are translated", async () => {
   const page = await openPage(inTestLanguage(await runAt(26, [], { scenario: "new-old-inversion" })));
-  await page.shows("#about-title", "⟦");
+  await page.shows("#scenario-name", "⟦");
   await page.press("#verdict");
   await until(() => page.all("#verdict-why").length);
   assertTranslated(page.document, "verdict");

@@ -157,8 +157,13 @@ def sandbox_boot(**boot: Any) -> dict[str, Any]:
 
 
 def _setup(scenario: Scenario) -> dict[str, Any]:
-    """Return whether the sandbox offers a scenario, and the settings that its texts rely on."""
-    return {"is_start": scenario in STARTS, "strategy": first_settings(scenario).strategy, "n": scenario.settings.n}
+    """Return whether the sandbox offers a scenario, the settings that its texts rely on, and its view if it has one."""
+    return {
+        "is_start": scenario in STARTS,
+        "strategy": first_settings(scenario).strategy,
+        "n": scenario.settings.n,
+        "view": "ring" if scenario.name == "ring" else None,
+    }
 
 
 def scenario_summary(scenario: Scenario) -> dict[str, Any]:

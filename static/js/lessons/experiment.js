@@ -75,7 +75,7 @@ export class Controls {
     byId("inspector", HTMLElement).toggleAttribute("data-brief", !introduced.has("inspector"));
     const needed = controlsOf([step]);
     // Expand what the learner needs in this step.
-    if (needed.has("settings") || needed.has("nodes-count")) this.settings.open = true;
+    if (needed.has("settings")) this.settings.open = true;
     if (needed.has("workload")) byId("measure", HTMLDetailsElement).open = true;
     if (step.workload) presetWorkload(step.workload);
     // Otherwise, a paused room would have no time controls until the next frame.

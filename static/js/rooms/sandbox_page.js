@@ -48,6 +48,7 @@ teach?.addEventListener("click", async () => {
   teaching ??= import("../classroom/sandbox_dialog.js").then(({ SandboxDialog }) => new SandboxDialog(app));
   await (await teaching).open();
 });
+document.getElementById("teach-from-menu")?.addEventListener("click", () => teach?.click());
 document.addEventListener("keydown", (event) => {
   if (event.key === "q" && !hasModifier(event) && !isBusy(event.target)) teach?.click();
 });

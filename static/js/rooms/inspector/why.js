@@ -77,11 +77,16 @@ export class Why {
       this.app.selection.change({ ...thing, pairedWith: target.value });
     const option = (/** @type {Pair} */ pair) => {
       const [name, state] = otherOperation(pair, id);
-      return html`<option value=${name} .selected=${live(pair === chosen)}>${what(state)} (${name}): ${relationName(pair)}</option>`;
+      return html`<option value=${name} .selected=${live(pair === chosen)}>${what(state)} (${name})</option>`;
+    };
+    // In an option's own text, the relation would be cut off.
+    const group = (/** @type {string} */ relation) => {
+      const members = candidates.filter((pair) => relationName(pair) === relation);
+      return html`<optgroup label=${relation}>${repeat(members, (pair) => otherOperation(pair, id)[0], option)}</optgroup>`;
     };
     const [, partner] = otherOperation(chosen, id);
     return html`<label class="why-choice"><span>${t(reads(partner.type) ? "why.with_read" : "why.with_write")}</span>
-      <select @change=${choose}>${repeat(candidates, (pair) => otherOperation(pair, id)[0], option)}</select></label>`;
+      <select @change=${choose}>${[...new Set(candidates.map(relationName))].map(group)}</select></label>`;
   }
 }
 

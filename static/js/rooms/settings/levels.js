@@ -39,12 +39,6 @@ export class LevelControls {
       ${cluster.datacenters.map((_, i) => this.copies(cluster, i))}`,
       byId("levels", HTMLElement),
     );
-    const home = byId("add-node-to", HTMLSelectElement);
-    home.hidden = !cluster.datacenters.length;
-    options(
-      home,
-      cluster.datacenters.map(({ name }) => [name, sampleText(name)]),
-    );
   }
 
   /** The slider for the copies in one data center. @param {ClusterState} cluster @param {number} index */

@@ -7,8 +7,8 @@
  * @import { Setting } from "./setting_fields.js"
  */
 import { html, nothing } from "lit";
-import { byId, setText, toast } from "../../lib/dom.js";
-import { merges, ownerOf, protocolOf, settingOf, uses } from "../../lib/protocols.js";
+import { byId, toast } from "../../lib/dom.js";
+import { merges, ownerOf, settingOf, uses } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
 import { capitalized, t, textOr } from "../../lib/words.js";
 import { RequestedSettings } from "./requested.js";
@@ -26,23 +26,11 @@ export class MoreSettings {
     this.box = byId("more-settings", HTMLDetailsElement);
     this.requested = new RequestedSettings(app);
     this.box.addEventListener("toggle", () => app.redraw());
-    byId("add-node", HTMLButtonElement).addEventListener("click", () => {
-      const datacenter = byId("add-node-to", HTMLSelectElement).value;
-      void app.actions.send({ type: "add_node", ...(datacenter && { datacenter }) });
-    });
   }
 
   /** @param {View} view */
   draw(view) {
     if (!this.box.open) return;
-    const { cluster } = view.scene;
-    const { can_change_members } = protocolOf(cluster);
-    const nodes = t("settings.nodes", {}, cluster.nodes);
-    setText(
-      byId("how-many-nodes", HTMLElement),
-      can_change_members ? nodes : `${nodes}. ${t("settings.fixed_members")}`,
-    );
-    byId("add-node", HTMLElement).hidden = !can_change_members;
     const shown = this.requested.shownIn(view);
     const before = view.timeline.versions("cluster", "cluster")[0]?.fields ?? undefined;
     const settings = this.app.boot.settings.filter(({ group }) => group !== QUORUM_GROUP);

@@ -4,6 +4,7 @@
  * @import { App, Part, View } from "../../app.js"
  */
 import { byId, setText } from "../../lib/dom.js";
+import { protocolOf } from "../../lib/protocols.js";
 import { t, textOr } from "../../lib/words.js";
 import { RequestedSettings } from "./requested.js";
 
@@ -29,10 +30,18 @@ export class StrategySwitch {
   /** @param {View} view */
   draw(view) {
     const { strategy } = this.requested.shownIn(view);
-    for (const field of this.fields) field.checked = field.value === strategy;
+    const option = optionFor(strategy);
+    for (const field of this.fields) field.checked = field.value === option;
     setText(
       byId("strategy-means", HTMLElement),
       textOr(`strategy.${strategy}.means`, t("strategy.other", { strategy })),
     );
   }
+}
+
+/** Return who sends a write in any protocol, including those that the switch doesn't offer. @param {string} strategy */
+function optionFor(strategy) {
+  const { has_leader, has_coordinator } = protocolOf({ strategy });
+  if (has_leader) return "leader";
+  return has_coordinator ? "coordinator" : "client";
 }

@@ -1,0 +1,63 @@
+/**
+ * The number of nodes, and how it differs from the number of copies.
+ *
+ * @import { App, Part, View } from "../../app.js"
+ */
+import { byId, options, setText } from "../../lib/dom.js";
+import { leads, protocolOf, quorumsOf, usesRing } from "../../lib/protocols.js";
+import { sampleText, t } from "../../lib/words.js";
+
+/** @implements {Part} */
+export class NodeCount {
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    this.datacenter = byId("add-node-to", HTMLSelectElement);
+    this.addButton = byId("add-node", HTMLButtonElement);
+    this.removeButton = byId("remove-node", HTMLButtonElement);
+    /** The nodes that were asked to leave, until the picture shows it. @type {Set<string>} */
+    this.removed = new Set();
+    this.addButton.addEventListener("click", () => this.add());
+    this.removeButton.addEventListener("click", () => app.view && void this.remove(app.view.scene));
+  }
+
+  add() {
+    const datacenter = this.datacenter.value;
+    void this.app.actions.send({ type: "add_node", ...(datacenter && { datacenter }) });
+  }
+
+  /** Remove the newest node. If the others are too few for n, w, or r, lower those first. @param {View["scene"]} scene */
+  async remove({ cluster, nodes }) {
+    const { actions } = this.app;
+    const staying = nodes.filter(({ id, state }) => state.status !== "leaving" && !this.removed.has(id));
+    const members = cluster.datacenters.find(({ name }) => name === this.datacenter.value)?.racks.flat();
+    const newest = staying.findLast(({ id, state }) => !leads(state) && (members?.includes(id) ?? true));
+    const count = staying.length - 1;
+    if (!newest || count < 1) return;
+
+    this.removed.add(newest.id);
+    // Data centers have their own numbers of copies.
+    const tooLarge = members ? [] : quorumsOf(cluster).filter((name) => cluster[name] > count);
+    if (tooLarge.length) void actions.configure(Object.fromEntries(tooLarge.map((name) => [name, count])));
+    const answer = await actions.send({ type: "remove_node", node: newest.id });
+    if (!answer || "error" in answer) this.removed.delete(newest.id);
+  }
+
+  /** @param {View} view */
+  draw({ scene: { cluster, nodes } }) {
+    for (const id of this.removed) if (!nodes.some((node) => node.id === id)) this.removed.delete(id);
+
+    const { can_change_members } = protocolOf(cluster);
+    const copies = usesRing(cluster) ? t("nodes.some_store", { n: cluster.n }) : t("nodes.all_store");
+    setText(byId("how-many-nodes", HTMLElement), t("settings.nodes", {}, cluster.nodes));
+    setText(byId("nodes-note", HTMLElement), can_change_members ? copies : t("settings.fixed_members"));
+    this.addButton.hidden = !can_change_members;
+    this.removeButton.hidden = !can_change_members;
+    this.removeButton.ariaDisabled = String(cluster.nodes === 1);
+    this.datacenter.hidden = cluster.datacenters.length < 2;
+    options(
+      this.datacenter,
+      cluster.datacenters.map(({ name }) => [name, sampleText(name)]),
+    );
+  }
+}
