@@ -10,11 +10,12 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 from msgspec import Struct
 from playwright.sync_api import CDPSession, Page, sync_playwright
 
-from tests.support.browser.pages import DESKTOP, live
+from tests.support.browser.pages import COUNT_FRAMES, DESKTOP, live
 from tests.support.browser.waiting import poll_without_eval
 from tests.support.server import Server
 from tools.chromium import launch
@@ -22,16 +23,13 @@ from tools.chromium import launch
 SLOWED = 4
 NODES = 9
 
-# The main thread's work for a frame: our scripts, and the style and layout that they cause.
-SCRIPT_AND_LAYOUT = {
-    "FireAnimationFrame",
-    "FunctionCall",
-    "TimerFire",
-    "EventDispatch",
-    "RunMicrotasks",
-    "UpdateLayoutTree",
-    "Layout",
+# The main thread's work for a frame, by the names of its trace events.
+WORK = {
+    *("FireAnimationFrame", "FunctionCall", "TimerFire", "EventDispatch", "RunMicrotasks"),
+    *("UpdateLayoutTree", "Layout"),
+    *("PrePaint", "Paint", "Layerize", "Commit"),
 }
+IDLE_PAGES = ("sandbox", "lessons/five-masters")
 
 
 class Sizes(Struct):
@@ -65,6 +63,9 @@ def main() -> None:
             yield page, context.new_cdp_session(page)
             context.close()
 
+        for path in IDLE_PAGES:
+            with opened(server.address + path) as (page, cdp):
+                idle(page, cdp, server.address + path, sizes.wait_ms)
         with opened(server.sandbox) as (page, cdp):
             open_room(page, server.sandbox)
             click_to_dot(page, sizes.clicks)
@@ -76,6 +77,25 @@ def main() -> None:
             with opened(server.sandbox) as (page, cdp):
                 memory(page, cdp, server.sandbox, max(2, round(args.minutes)), sizes.sample_ms)
         browser.close()
+
+
+def idle(page: Page, cdp: CDPSession, address: str, wait_ms: int) -> None:
+    """Count the frames that an untouched page asks for, and measure how busy its main thread is."""
+
+    def busy_s() -> float:
+        metrics = cdp.send("Performance.getMetrics")["metrics"]
+        return next(metric["value"] for metric in metrics if metric["name"] == "ThreadTime")
+
+    page.add_init_script(COUNT_FRAMES)
+    page.goto(address)
+    page.wait_for_selector("g.node")
+    page.wait_for_timeout(4 * wait_ms)
+    cdp.send("Performance.enable")
+    frames_before, busy_before_s = page.evaluate("frameCount"), busy_s()
+    page.wait_for_timeout(5 * wait_ms)
+    share = (busy_s() - busy_before_s) / (5 * wait_ms / 1000)
+    count = page.evaluate("frameCount") - frames_before
+    print(f"idle {urlsplit(address).path}: {count} frames in {5 * wait_ms / 1000:g} s (aim 0), {share:.1%} of a core")
 
 
 def click_to_dot(page: Page, clicks: int) -> None:
@@ -110,7 +130,7 @@ def click_to_dot(page: Page, clicks: int) -> None:
 
 
 def frames(page: Page, cdp: CDPSession, address: str, sizes: Sizes) -> None:
-    """Measure script and layout per frame, with many messages in flight."""
+    """Measure script, layout, and paint per frame, with many messages in flight."""
     open_room(page, address)
     for _ in range(NODES - 5):
         command(page, type="add_node")
@@ -139,7 +159,7 @@ def frames(page: Page, cdp: CDPSession, address: str, sizes: Sizes) -> None:
     print(
         f"{NODES} nodes, {min(seen)}-{max(seen)} messages in flight, CPU slowed {SLOWED}x:"
         f" {len(costs) / (8 * sizes.wait_ms / 1000):.0f} frames a second,"
-        f" script + layout p50 {p50:.1f} ms, p95 {p95:.1f} (aim 8), p99 {p99:.1f}"
+        f" script + layout + paint p50 {p50:.1f} ms, p95 {p95:.1f} (aim 8), p99 {p99:.1f}"
     )
 
 
@@ -253,12 +273,12 @@ def trace(cdp: CDPSession, act: Callable[[], object]) -> list[dict[str, Any]]:
 
 
 def per_frame(events: list[dict[str, Any]]) -> list[float]:
-    """Return the ms of script, style, and layout between one animation frame and the next."""
+    """Return the ms of script, style, layout, and paint between one animation frame and the next."""
     costs: list[float] = []
     covered_until = 0
     cost = 0.0
     for event in events:
-        if event["name"] not in SCRIPT_AND_LAYOUT:
+        if event["name"] not in WORK:
             continue
         if event["name"] == "FireAnimationFrame":
             costs.append(cost)

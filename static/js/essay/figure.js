@@ -12,6 +12,7 @@ import { html, nothing } from "lit";
 import { Stage } from "../draw/stage.js";
 import { valueChip, valueShape } from "../draw/values.js";
 import { createElement } from "../lib/dom.js";
+import { Loop } from "../lib/loop.js";
 import { show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { listed, sampleText, t } from "../lib/words.js";
@@ -48,8 +49,13 @@ export class Figure {
     this.stage = null;
     /** What the stage shows. @type {import("../model/picture_types.js").Shown | null} */
     this.shown = null;
-    /** Draws the next frame of this clip. @type {FrameRequestCallback | null} */
-    this.animation = null;
+    /** When the clip's first frame was drawn, in ms of wall-clock time. @type {number | null} */
+    this.began_ms = null;
+    this.loop = new Loop((now_ms) => {
+      if (!this.moment) return;
+      this.began_ms ??= now_ms;
+      this.playFrame(now_ms - this.began_ms);
+    });
     this.caption = Object.assign(createElement("p", "caption"), { ariaLive: "polite" });
     this.box = createElement("div", "stage");
     this.summary = createElement("p", "unseen");
@@ -114,18 +120,16 @@ export class Figure {
     this.moves.push(move);
     this.offeredBefore = Object.keys(next);
     this.load(clip);
-    /** @type {number | undefined} */
-    let began_ms;
-    const frame = (/** @type {number | undefined} */ now_ms) => {
-      if (this.animation !== frame) return;
-      began_ms ??= now_ms;
-      this.moment = this.stage?.reducedMotion.matches ? null : momentOf(clip, (now_ms ?? 0) - (began_ms ?? 0));
-      if (!this.moment) return this.finish();
-      this.draw();
-      requestAnimationFrame(frame);
-    };
-    this.animation = frame;
-    frame(undefined);
+    this.began_ms = null;
+    this.playFrame(0);
+  }
+
+  /** @param {number} played_ms how far the clip has got */
+  playFrame(played_ms) {
+    this.moment = this.stage?.reducedMotion.matches ? null : momentOf(this.clip, played_ms);
+    if (!this.moment) return this.finish();
+    this.draw();
+    this.loop.request();
   }
 
   /** @param {Clip} clip */
@@ -139,7 +143,6 @@ export class Figure {
 
   /** Go to the end of the clip, and sum it up for screen readers. */
   finish() {
-    this.animation = null;
     this.moment = null;
     const picture = pictureOf(this.shownAt(endOf(this.clip).until_us));
     const isHidden = this.recording.hides_versions && !this.moves.length;

@@ -7,35 +7,34 @@
  * A live run is a list of moves, which are the learner's commands. A new one replaces those after the moment on screen,
  * and Python runs them all again.
  *
- * @import { Action } from "../draw/stage_types.js"
- * @import { Shown } from "../model/picture_types.js"
+ * @import { Part, View } from "../app.js"
+ * @import { Action, Handlers } from "../draw/stage_types.js"
  * @import { Moment, LabRecording, LabReport, LabSentence } from "./answers.js"
  * @import { LineMark } from "./editor.js"
  *
  * @typedef {{ at_us: number, command: Record<string, unknown> }} LiveMove
  */
 import { html, nothing } from "lit";
-import { Stage } from "../draw/stage.js";
 import { createElement } from "../lib/dom.js";
 import { show, style } from "../lib/templates.js";
 import { t } from "../lib/words.js";
-import { actorsOf, sceneAt } from "../model/scene.js";
-import { Selection } from "../model/selection.js";
-import { Timeline } from "../model/timeline.js";
+import { actorsOf } from "../model/scene.js";
 import { VALUES } from "../model/values.js";
+import { Playback } from "../rooms/playback.js";
 import { sentence, withCode, withData } from "./answers.js";
 import { describerOf, timelineOf } from "./picture.js";
 
-/** How long a millisecond of the run takes on screen. That's about the time of one message. */
-const HOP_MS = { live: 900, failure: 1500 };
+/** In virtual seconds per second. A message takes about a millisecond. */
+const SPEED = { live: 1 / 900, failure: 1 / 1500 };
 /** A step ends this long after its event, with its messages in flight. As in engine/lab/explain/recording.py. */
 const REST_US = 650;
 /** The caption describes up to this many moments that happen at the same time. */
 const TOGETHER_MAX = 10;
-/** A live run is this much faster while no message moves, because there's nothing to watch. */
-const IDLE_SPEEDUP = 5;
 
+/** @implements {Part} */
 export class RunPlayer {
+  everyMs = 0;
+
   /**
    * @param {HTMLElement} card
    * @param {{ onMarks: (marks: LineMark[]) => void, run: (moves: LiveMove[]) => Promise<LabReport | null> }} page
@@ -46,22 +45,25 @@ export class RunPlayer {
     this.box = createElement("div", "stage");
     this.notes = createElement("div", "player-notes");
     this.bar = createElement("div", "player-bar");
-    card.append(this.caption, this.box, this.bar);
-    this.selection = new Selection();
-    this.stage = new Stage(this.box, {
-      onSelect: (kind, id) => this.selection.select(kind, id),
-      onNothing: () => this.selection.clear(),
+    const stages = createElement("div", "stages");
+    stages.append(this.box);
+    card.append(this.caption, stages, this.bar);
+    /** @type {Handlers} */
+    const handlers = {
       onStroke: (groups) => this.act({ type: "partition", groups }),
-      onResize: () => this.draw(),
       actionsOf: (client) => this.actionsOf(client),
       switchOf: (node) =>
         this.isLive ? () => this.act({ type: this.isDown(node) ? "restart" : "crash", node }) : null,
-    });
+    };
+    this.playback = new Playback(card, { handlers });
+    this.app = this.playback.app;
+    this.app.hidesThreshold = true;
+    this.app.add(this);
     this.box.append(this.notes);
-    this.selection.onChange(() => this.playUntil(this.at_us));
+    this.selection = this.app.selection;
+    this.selection.onChange(() => this.playback.stop());
     /** @type {LabRecording | null} */
     this.recording = null;
-    this.timeline = new Timeline();
     this.isLive = false;
     /** The moves that have led to the recording. @type {LiveMove[]} */
     this.moves = [];
@@ -69,13 +71,10 @@ export class RunPlayer {
     this.pendingMoves = [];
     /** Where each moment's step ends. @type {number[]} */
     this.stepEnds = [];
-    this.at_us = 0;
-    /** Time moves until here. */
-    this.stop_us = 0;
-    /** Counts the animations. Only the latest one keeps running. */
-    this.animation = 0;
-    /** @type {Shown | null} */
-    this.shown = null;
+    /** The index of the moment that was drawn last. */
+    this.drawnStep = -1;
+    /** The element of the player that had the focus in the last frame. @type {Element | null} */
+    this.focused = null;
     /** The marks that the page has, as JSON. */
     this.marksJson = "";
   }
@@ -86,24 +85,25 @@ export class RunPlayer {
     this.moves = [];
     this.pendingMoves = [];
     this.marksJson = "";
-    this.selection.thing = null;
-    this.load(recording);
-    this.seek(this.end_us);
+    this.load(recording, Infinity);
   }
 
   /** Forget the recording, and stop its animation. */
   clear() {
     this.recording = null;
-    this.animation++;
+    this.playback.stop();
   }
 
-  /** Take over a recording, and work out where its steps end. @param {LabRecording} recording */
-  load(recording) {
+  /**
+   * Take over a recording, work out where its steps end, and pause at a time.
+   * @param {LabRecording} recording @param {number} paused_us
+   */
+  load(recording, paused_us) {
     const { moments, problem, kind } = recording;
     this.recording = recording;
-    this.timeline = timelineOf(recording);
+    const timeline = timelineOf(recording);
     // After a problem, a live run has stopped, and its messages with it.
-    const end_us = kind === "live" && problem ? 0 : this.timeline.until_us;
+    const end_us = kind === "live" && problem ? 0 : timeline.until_us;
     this.stepEnds = moments.map(({ at_us }, i) => {
       const next = moments[i + 1];
       if (!next) return Math.max(at_us, end_us);
@@ -113,9 +113,19 @@ export class RunPlayer {
       return Math.max(at_us, Math.min(at_us + REST_US, latest_us));
     });
     this.box.classList.toggle("is-live", kind === "live");
+    this.playback.speed = kind === "live" ? SPEED.live : SPEED.failure;
+    this.playback.show({ timeline }, { from_us: 0, to_us: this.end_us }, paused_us);
+    this.app.describe = (picture) => {
+      const moment = moments[this.step];
+      return moment ? describerOf(recording, timeline, moment)(picture) : picture;
+    };
   }
 
   // Time
+
+  get at_us() {
+    return this.app.playhead.now();
+  }
 
   get end_us() {
     return this.stepEnds.at(-1) ?? 0;
@@ -123,13 +133,14 @@ export class RunPlayer {
 
   /** The index of the latest moment. */
   get step() {
-    return this.recording?.moments.findLastIndex(({ at_us }) => at_us <= this.at_us) ?? -1;
+    const now_us = this.at_us;
+    return this.recording?.moments.findLastIndex(({ at_us }) => at_us <= now_us) ?? -1;
   }
 
   /** Jump to a time, and pause there. @param {number} at_us */
   seek(at_us) {
-    this.at_us = at_us;
-    this.playUntil(at_us);
+    this.app.playhead.seek(at_us);
+    this.app.redraw();
   }
 
   /** Go to the end of the previous step. Moments with the same time are one step. */
@@ -140,50 +151,17 @@ export class RunPlayer {
 
   /** Skip the rest of what's playing, and play the next step. */
   forward() {
-    const next_us = this.stepEnds.find((at_us) => at_us > this.stop_us) ?? this.end_us;
-    if (this.stage.reducedMotion.matches) return this.seek(next_us);
-    this.at_us = this.stop_us;
-    this.playUntil(next_us);
+    const { isMoving, past } = this.app.playhead;
+    const from_us = isMoving ? (past?.until_us ?? this.end_us) : this.at_us;
+    this.playback.play({ from_us, until_us: this.stepEnds.find((at_us) => at_us > from_us) });
+    this.app.redraw();
   }
 
   /** Pause, or play to the end. At the end, start over. */
   toggle() {
-    const isMoving = this.at_us < this.stop_us;
-    if (this.at_us === this.end_us) this.at_us = 0;
-    this.playUntil(isMoving ? this.at_us : this.end_us);
-  }
-
-  /** Play from the time on screen to another one. If they're the same, that pauses. @param {number} stop_us */
-  playUntil(stop_us) {
-    this.stop_us = stop_us;
-    this.animation += 1;
-    const { animation } = this;
-    this.draw();
-
-    /** @param {number} [previous_ms] the time of the last frame */
-    const requestFrame = (previous_ms) => {
-      if (this.at_us >= stop_us) return;
-      requestAnimationFrame((now_ms) => {
-        if (animation !== this.animation) return;
-        this.advance(now_ms - (previous_ms ?? now_ms));
-        requestFrame(now_ms);
-      });
-    };
-    requestFrame();
-  }
-
-  /** Move time on by one frame, and draw what has changed. @param {number} frame_ms in wall-clock time */
-  advance(frame_ms) {
-    const { timeline, at_us: before_us, step: stepBefore } = this;
-    const isFailure = this.recording?.kind !== "live";
-    const isIdle = !isFailure && timeline.inFlight(before_us).every(([, { fate }]) => fate === "held");
-    let elapsed_us = (1000 * frame_ms) / (isFailure ? HOP_MS.failure : HOP_MS.live);
-    if (isIdle) elapsed_us *= IDLE_SPEEDUP;
-    this.at_us = Math.min(this.stop_us, before_us + elapsed_us);
-
-    const hasNews = this.step !== stepBefore || timeline.changesBy(this.at_us) !== timeline.changesBy(before_us);
-    if (hasNews || !this.shown || this.at_us === this.stop_us) this.draw();
-    else this.stage.move({ ...this.shown, at_us: this.at_us }, REST_US);
+    const { playhead } = this.app;
+    if (playhead.isMoving) playhead.pauseHere();
+    else playhead.play();
   }
 
   // Moves
@@ -196,7 +174,7 @@ export class RunPlayer {
 
     const recordingBefore = this.recording;
     const at_us = Math.floor(this.at_us) + 1;
-    this.playUntil(this.at_us);
+    this.playback.stop();
     const newMoves = [...this.pendingMoves, { at_us, command }];
     const earlierMoves = this.moves.filter((move) => newMoves.every((newMove) => move.at_us < newMove.at_us));
     const moves = [...earlierMoves, ...newMoves];
@@ -210,15 +188,15 @@ export class RunPlayer {
 
     this.moves = moves;
     // A held message stays selected, so that its button can release it.
-    if (command.type !== "hold") this.selection.thing = null;
-    this.load(report.recording);
-    this.at_us = Math.min(at_us, this.end_us);
-    this.playUntil(this.end_us);
+    const selected = command.type === "hold" ? this.selection.thing : null;
+    this.load(report.recording, at_us);
+    this.selection.change(selected);
+    this.playback.play();
   }
 
   /** @param {string} node */
   isDown(node) {
-    return this.timeline.at("node", node, this.at_us)?.status === "down";
+    return this.app.timeline.at("node", node, this.at_us)?.status === "down";
   }
 
   /** Return the buttons on a client's card. Each write gets the next value. @param {string} client @returns {Action[]} */
@@ -238,24 +216,26 @@ export class RunPlayer {
 
   // Drawing
 
-  draw() {
-    const { recording, timeline, at_us, selection, step } = this;
+  /** @param {View} view */
+  draw({ scene }) {
+    const { recording, step } = this;
     const moment = recording?.moments[step];
-    const scene = sceneAt(timeline, at_us, "x");
-    if (!recording || !moment || !scene) return;
-    const describe = describerOf(recording, timeline, moment);
-    this.shown = { scene, timeline, at_us, isMoving: at_us < this.stop_us, selection, hidesThreshold: true, describe };
+    this.drawnStep = step;
+    if (!recording || !moment) return;
     const simultaneous = recording.moments.filter((other) => other.at_us === moment.at_us).slice(-TOGETHER_MAX);
-    const focused = this.box.parentElement?.querySelector(":focus");
     show(this.captionOf(recording, simultaneous), this.caption);
     show(this.barOf(recording, scene.links.length > 0), this.bar);
-    this.stage.draw(this.shown);
-    this.stage.move(this.shown, REST_US);
     show([this.printedOf(recording), this.detailsOf(recording, moment, actorsOf(scene))], this.notes);
     this.mark(this.marksOf(recording, moment));
+  }
+
+  move() {
+    // A step of the code may change nothing in the timeline.
+    if (this.step !== this.drawnStep) this.app.redraw();
     // Messages and some buttons disappear, and the keyboard shouldn't have to start over.
-    if (focused && document.activeElement === document.body)
+    if (this.focused?.isConnected === false && document.activeElement === document.body)
       this.bar.querySelector("button")?.focus({ preventScroll: true });
+    this.focused = this.app.root.querySelector(":focus");
   }
 
   /**
@@ -280,7 +260,7 @@ export class RunPlayer {
     const { at_us, step, stepEnds, isLive } = this;
     const isAtEnd = at_us >= this.end_us;
     let toggleName = "play";
-    if (at_us < this.stop_us) toggleName = "pause";
+    if (this.app.playhead.isMoving) toggleName = "pause";
     else if (isAtEnd) toggleName = "replay";
 
     const last = moments.length - 1;
@@ -300,7 +280,7 @@ export class RunPlayer {
 
   /** Show above each node and card what its code printed when it last ran. @param {LabRecording} recording */
   printedOf({ moments }) {
-    const { drawing, times: scale } = this.stage;
+    const { drawing, times: scale } = this.playback.stages.first;
     const places = [...(drawing?.layout.places.values() ?? [])];
     const past = moments.slice(0, this.step + 1);
     return places.map(({ id, x, y, width, isClient }) => {
@@ -329,7 +309,7 @@ export class RunPlayer {
     }
 
     const contents = messages.find((message) => message.id === id);
-    const state = this.timeline.at("message", id, this.at_us);
+    const state = this.app.timeline.at("message", id, this.at_us);
     const isInFlight = state?.fate === "in_flight" || state?.fate === "held";
     if (!contents || !isInFlight) return nothing;
     const types = [state.fate === "held" ? "release" : "hold", "drop", "duplicate"];
@@ -360,7 +340,7 @@ export class RunPlayer {
 
     const message = messages.find(({ id }) => this.selection.is("message", id));
     if (message) {
-      const sender = this.timeline.at("message", message.id, this.at_us)?.source ?? "";
+      const sender = this.app.timeline.at("message", message.id, this.at_us)?.source ?? "";
       add({ line: message.line, actor: sender, kind: "now", note: t("exercise.theater.sent_here") });
     }
 

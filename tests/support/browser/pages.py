@@ -24,6 +24,11 @@ _FEWER_FRAMES = f"""if (!window.drawsLessOften && !location.pathname.includes("/
   ({_DRAW_LESS_OFTEN})(window, 50, requestAnimationFrame.bind(window));
 window.drawsLessOften = true;"""
 
+# As an init script, this counts the page's requests for an animation frame in `frameCount`.
+COUNT_FRAMES = """window.frameCount = 0;
+const requestFrame = window.requestAnimationFrame;
+window.requestAnimationFrame = (draw) => (frameCount++, requestFrame(draw));"""
+
 
 def watch(page: Page) -> None:
     """Fail the test if the page has an error, lacks a text, or violates its security policy.
