@@ -119,11 +119,11 @@ def test_a_write_fails_with_a_leader_and_is_ok_without(server: Server, open_page
     page.evaluate("quorumscope.connection.command({type: 'set_speed', speed: 0.03})")
     write, ada = ".stage-actions[data-client=A] [data-do=write]", "#stage g.client[data-client=A]"
     for selector, shown, text in (
-        ("#strategy label:has([value=leader])", "#stage .coordinator", "Leader"),
+        ("#strategy label:has([value=leader])", "#stage .foot", "leader"),
         (write, f"{ada}[data-outcome=ok]", "apple"),
-        ("[data-switch=n1]", "#stage .coordinator.down", "Leader"),
+        ("[data-switch=n1]", "#stage .down .foot", "leader"),
         (write, f"{ada}[data-outcome=fail]:has(+ .sockets [data-socket=n1])", "plum"),
-        ("#strategy label:has([value=client])", "#stage:not(:has(.coordinator)) [data-node=n2]", "apple"),
+        ("#strategy label:has([value=client])", "#stage:not(:has(.foot)) [data-node=n2]", "apple"),
         (write, f"{ada}[data-outcome=ok]", "plum v2"),
     ):
         expect(page.locator(selector)).to_be_in_viewport(ratio=1)

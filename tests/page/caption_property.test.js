@@ -19,8 +19,8 @@ import { useDocument } from "../support/page/runs.js";
 
 // Scripts that draw need a document, and their libraries, before they load.
 const document = useDocument();
-const { loadFurtherMarks, Stage } = await import("../../static/js/draw/stage.js");
-await loadFurtherMarks();
+const { loadDatacenterMarks, Stage } = await import("../../static/js/draw/stage.js");
+await loadDatacenterMarks();
 const { drawAll } = await import("../../static/js/draw/spacetime/diagram.js");
 const { captionIn, drawCaption } = await import("../../static/js/rooms/analysis/caption.js");
 

@@ -35,8 +35,7 @@ test("a card says that an earlier compare-and-set wasn't applied", async () => {
       [11, { type: "read", client: "A", key: "x" }],
     ]),
   );
-  // The coordinators' cards load later, and then leave no room for a client's sentence. Its name still has it.
-  await page.shows("g.coordinator[data-for=A]", /n\d/);
+  await page.shows("g.client[data-client=A]", /Ada/);
   assert.match(page.one("g.client[data-client=A]").getAttribute("aria-label"), /Earlier: apple, not applied/);
   await page.shows("#caption .detail", /Ada’s earlier compare-and-set wasn’t applied/);
 });

@@ -476,7 +476,6 @@ function socketText(node, reply) {
   if (!reply || reply.status === "missing") return [[node]];
   const { status, kind, value, count } = reply;
   if (status === "late") return [[t("card.late", { node }), t("card.late_short")]];
-  if (status === "missing") return [[node]];
   if (status !== "counted") return [[node], ICONS.no];
   if (count > 1) return [[t("card.values", {}, count), `${count}×`]];
   if (kind === "ack") return [[node], ICONS.ok];

@@ -1,128 +1,29 @@
 /**
- * Data centers on the stage. Each is a column with its label at the top, above the arcs, where no path runs. Its nodes
- * are still in the one row, and its clients' cards are as close below them as there's room.
+ * Data centers on the stage: their grounds, their labels, and their racks. The stage loads this when it first meets such
+ * a cluster. datacenter_layout.js has already made room for them.
  *
- * The stage loads this when it first meets such a cluster.
- *
- * @import { DatacenterView, Picture } from "../model/picture_types.js"
+ * @import { DatacenterView, NodeCard, Picture } from "../model/picture_types.js"
  * @import { Box } from "./geometry.js"
- * @import { Layout, Place, Plan } from "./layout.js"
+ * @import { Layout } from "./layout.js"
  * @import { Drawing, Mark } from "./stage_types.js"
  */
 import { nothing, svg } from "lit";
 import { clientName, sampleText, t } from "../lib/words.js";
 import { levelsOf } from "../model/levels.js";
-import { clamp, roundedBottom, roundedTop, sum } from "./geometry.js";
-import { ICONS, label, pill, rect } from "./labels.js";
-import { layOut } from "./layout.js";
+import { LABEL, RACK_LABEL } from "./datacenter_layout.js";
+import { center, roundedBottom, roundedTop } from "./geometry.js";
+import { around, fitted, ICONS, label, pill, rect } from "./labels.js";
 import { along, lane } from "./routes.js";
 import { classes } from "./svg.js";
 
-/** The height of the labels. A finger needs as much. */
-const HEAD = 44;
-const TOP = 6;
-/** A card gets this wide if there's room, even if its data center is narrower. */
-const CARD = 310;
-/** The sockets of the nodes in a card's own data center are this much wider, so that they have room for words. */
-const NEARBY = 3.5;
-/** The icon of the button that cuts off a data center. */
-const CUT = "M10.5 1.5 5 6l6 4-5.5 4.5";
-/** The size of the table of consistency levels. */
-const TABLE = { widthMin: 120, widthMax: 330, height: 146 };
-
-/**
- * @param {number} width @param {number} height @param {Picture} picture @param {Plan} plan @returns {Layout}
- */
-export function layOutDatacenters(width, height, { nodes, clients, datacenters }, plan) {
-  const spacing = spacingFor(width, nodes.length);
-  const { nodeGap, margin, padding, columnGap } = spacing;
-  const { columns, nodeLefts, pitch } = layOutColumns(width, { nodes, datacenters }, spacing);
-  const withClients = columns.filter((column) => column.clients.length);
-  const roomPerClient = Math.min(...withClients.map((column) => column.width / column.clients.length));
-  const cardGap = 2 * padding + columnGap;
-  const ids = (/** @type {{ id: string }[]} */ cards) => cards.map(({ id }) => id);
-  const layout = layOut(width, height, ids(nodes), ids(clients), {
-    ...plan,
-    ceiling: TOP + HEAD,
-    node: { width: pitch - nodeGap, gap: nodeGap },
-    card: { width: Math.max(CARD, width / 3.5, roomPerClient) - 2 * padding, gap: cardGap },
-  });
-
-  // That layout has centered everything. Move the nodes and cards to their columns.
-  for (const node of layout.nodes) node.x = Number(nodeLefts.get(node.id));
-  for (const column of withClients) {
-    for (const [i, id] of column.clients.entries()) {
-      const card = /** @type {Place} */ (layout.places.get(id));
-      card.x = column.x + (column.width * (i + 0.5)) / column.clients.length - card.width / 2;
-    }
-  }
-  spread(layout.cards, margin + padding, width - margin - padding, cardGap);
-
-  const socketShares = layout.cards.map(({ id }) => {
-    const home = columns.find((column) => column.clients.includes(id));
-    const weights = nodes.map((node) => (home?.nodes.includes(node.id) ? NEARBY : 1));
-    const mean = sum(weights) / weights.length;
-    return weights.map((weight) => weight / mean);
-  });
-  return { ...layout, columns, padding, socketShares };
-}
-
-/** Return the gaps. On a phone, they shrink, so that every pixel goes to the nodes. @param {number} width @param {number} nodeCount */
-function spacingFor(width, nodeCount) {
-  const unit = clamp((width / nodeCount - 24) / 8, 0.5, 8);
-  return { nodeGap: unit, rackGap: unit > 4 ? unit : 0, columnGap: unit * 2, padding: unit, margin: unit * 1.2 };
-}
-
-/**
- * Return the box of each data center's label, where each node begins, and the pitch: a node's width and its gap.
- * @param {number} width @param {Pick<Picture, "nodes" | "datacenters">} picture @param {ReturnType<typeof spacingFor>} spacing
- */
-function layOutColumns(width, { nodes, datacenters }, { nodeGap, rackGap, columnGap, padding, margin }) {
-  const afterRackGap = nodes.filter(({ state }, i) => {
-    const previous = nodes[i - 1]?.state;
-    return previous?.datacenter === state.datacenter && previous?.rack !== state.rack;
-  });
-  // A data center whose nodes have all left keeps the room of one.
-  const slots = sum(datacenters.map((datacenter) => Math.max(1, datacenter.nodes.length)));
-  const allGaps = datacenters.length * (2 * padding + columnGap - nodeGap) - columnGap + afterRackGap.length * rackGap;
-  const pitch = Math.min(200, (width - 2 * margin - allGaps) / slots);
-
-  let x = (width - allGaps - slots * pitch) / 2;
-  /** @type {Map<string, number>} */
-  const nodeLefts = new Map();
-  const columns = datacenters.map((datacenter) => {
-    const left = x;
-    for (const id of datacenter.nodes) {
-      if (afterRackGap.some((node) => node.id === id)) x += rackGap;
-      nodeLefts.set(id, x + padding);
-      x += pitch;
-    }
-    const emptySlot = datacenter.nodes.length ? 0 : pitch;
-    x += emptySlot + 2 * padding - nodeGap + columnGap;
-    return { ...datacenter, x: left, y: TOP, width: x - columnGap - left, height: HEAD };
-  });
-  return { columns, nodeLefts, pitch };
-}
-
-/**
- * Move cards sideways until they're between two edges, and don't overlap.
- * @param {Place[]} cards @param {number} left @param {number} right @param {number} gap
- */
-function spread(cards, left, right, gap) {
-  const width = cards[0]?.width ?? 0;
-  const step = Math.min(width + gap, (right - left - width) / Math.max(1, cards.length - 1));
-  for (const [i, card] of cards.entries()) {
-    const previousX = cards[i - 1]?.x ?? left - step;
-    const cardsAfter = cards.length - 1 - i;
-    card.x = clamp(card.x, previousX + step, right - width - cardsAfter * step);
-  }
-}
+/** The table of consistency levels: its width, its least height, and that of its title. */
+const TABLE = { widthMin: 150, widthMax: 330, heightMin: 130, title: 32 };
 
 /** @type {Mark} */
 export function drawDatacenters(drawing) {
   const { picture, layout } = drawing;
   const datacenters = layout.columns.map((column, i) => drawDatacenter(picture.datacenters[i], column, drawing));
-  return [datacenters, drawLevels(drawing)];
+  return [datacenters, drawRacks(drawing), drawLevels(drawing)];
 }
 
 /**
@@ -131,7 +32,9 @@ export function drawDatacenters(drawing) {
  */
 function drawDatacenter(datacenter, column, { picture, layout, cutterOf }) {
   const { name, nodes, clients, isCutOff } = datacenter;
-  const toggleCut = cutterOf(name);
+  const toggleCut = picture.datacenters.length > 1 ? cutterOf(name) : null;
+  const inset = Math.min(layout.padding, 3);
+  const button = around(center(column), column.width - 2 * inset, Math.max(24, column.height - 6));
   const description = t(isCutOff ? "datacenter.heals" : "datacenter.cuts", { name: sampleText(name) });
   const onKey = (/** @type {KeyboardEvent} */ event) => {
     if (event.key !== "Enter" && event.key !== " ") return;
@@ -144,67 +47,94 @@ function drawDatacenter(datacenter, column, { picture, layout, cutterOf }) {
     data-members=${[...nodes, ...clients].join(" ")} role=${toggleCut ? "button" : nothing}
     tabindex=${toggleCut ? 0 : nothing} aria-description=${toggleCut ? description : nothing}
     @click=${() => toggleCut?.()} @keydown=${onKey}>
-    ${rect("halo", column, 12)}
-    ${drawLabel(datacenter, column, picture, Boolean(toggleCut))}</g>`;
+    ${rect("halo", button, 10)}
+    ${drawLabel(datacenter, button, picture, Boolean(toggleCut))}</g>`;
 }
 
-/** @param {DatacenterView} datacenter @param {Box} column @param {Picture} picture @param {boolean} canCut */
-function drawLabel(datacenter, { x, y, width }, picture, canCut) {
-  const isWide = width > 190;
-  const inset = Math.min(12, width * 0.05);
-  const hasButton = canCut && width > 80;
-  const action = t(datacenter.isCutOff ? "datacenter.heal" : "datacenter.cut");
-  const button = pill("cutter", isWide ? action : "", {
-    size: 13,
-    weight: 600,
-    width: 100,
-    height: isWide ? 28 : 20,
-    path: CUT,
-  });
-  const buttonAt = { x: x + width - inset - button.width / 2, y: y + (isWide ? HEAD / 2 : 34) };
-
-  const fullWidth = width - 2 * inset;
-  const statusWidth = hasButton ? fullWidth - (button.width + 2) : fullWidth;
-  // A narrow label leaves its whole first line to the name.
-  const nameWidth = isWide ? statusWidth : fullWidth;
+/** Draw a name and a status, on one line or two. @param {DatacenterView} datacenter @param {Box} box @param {Picture} picture @param {boolean} canCut */
+function drawLabel(datacenter, box, picture, canCut) {
+  const { x, y } = center(box);
+  const width = box.width - 4;
   const name = sampleText(datacenter.name);
-  const status = statusOf(datacenter, picture, isWide);
-  const left = x + inset;
-  return svg`${label("name", name, { x: left, y: y + 15 }, { anchor: "start", width: nameWidth, size: 15, weight: 700 })}
-    ${label("copies", status, { x: left, y: y + 33 }, { anchor: "start", width: statusWidth, size: 12.5 })}
-    ${hasButton ? button.draw(buttonAt) : nothing}`;
+  const status = [...statusOf(datacenter, picture, canCut), ""];
+  const nameLettering = { size: box.width > 190 ? 15 : 12.5, weight: 700, width };
+  const size = box.width > 190 ? 13 : 11;
+  if (box.height > LABEL.oneLine)
+    return [
+      label("name", name, { x, y: y - 8 }, nameLettering),
+      label("copies", status, { x, y: y + 9 }, { size, width }),
+    ];
+
+  const nameWidth = fitted(name, nameLettering).width;
+  const statusLettering = { size, width: width - nameWidth - size };
+  const statusWidth = fitted(status, statusLettering).width;
+  const gap = statusWidth ? size * 0.6 : 0;
+  return [
+    label("name", name, { x: x - (statusWidth + gap) / 2, y }, nameLettering),
+    label("copies", status, { x: x + (nameWidth + gap) / 2, y }, statusLettering),
+  ];
 }
 
 /**
- * Return wordings for a data center's copies, and its distance from the first one. The longest comes first.
- * @param {DatacenterView} datacenter @param {Picture} picture @param {boolean} isWide
+ * Return wordings for a data center's copies, its distance from the first one, and what a click does. The longest comes
+ * first.
+ * @param {DatacenterView} datacenter @param {Picture} picture @param {boolean} canCut
  */
-function statusOf(datacenter, { cluster, datacenters }, isWide) {
+function statusOf(datacenter, { cluster, datacenters }, canCut) {
   const copies = t("datacenter.copies", {}, datacenter.n);
-  if (datacenter.isCutOff) return [t(isWide ? "datacenter.copies_cut_off" : "datacenter.cut_off", { copies })];
-  if (datacenter === datacenters[0] || !cluster.far_us) return [copies];
   const facts = { copies, ms: cluster.far_us / 1000 };
-  return [t("datacenter.copies_far", facts), t("datacenter.far", facts), copies];
+  let wordings = [t("datacenter.copies_far", facts), t("datacenter.far", facts), copies];
+  if (datacenter.isCutOff) wordings = [t("datacenter.copies_cut_off", facts), t("datacenter.cut_off")];
+  else if (datacenter === datacenters[0] || !cluster.far_us) wordings = [copies];
+  if (!canCut) return wordings;
+
+  const action = t(datacenter.isCutOff ? "datacenter.heal" : "datacenter.cut");
+  const before = datacenter.isCutOff ? [copies] : [...wordings, copies];
+  return [...before.map((wording) => `${wording} · ${action}`), action];
+}
+
+/** Draw a box behind the nodes of each rack. A cut can divide a rack, and then each part has one. @param {Drawing} drawing */
+function drawRacks({ picture, layout }) {
+  const [column] = layout.columns;
+  const top = layout.ceiling - RACK_LABEL;
+  if (!column || top < column.y + column.height) return nothing;
+
+  const isSameRack = (/** @type {NodeCard} */ a, /** @type {NodeCard | undefined} */ b) =>
+    a.rack === b?.rack && a.state.datacenter === b.state.datacenter;
+  return picture.nodes.map((node, i) => {
+    if (!node.rack || isSameRack(node, picture.nodes[i - 1])) return nothing;
+    const lastIndex = picture.nodes.findIndex((other, k) => k >= i && !isSameRack(other, picture.nodes[k + 1]));
+    const last = layout.nodes[lastIndex];
+    const margin = layout.gap * 0.6;
+    const x = layout.nodes[i].x - margin;
+    const box = { x, y: top, width: last.x + last.width + margin - x, height: layout.bottom + margin - top };
+    const wordings = [t("datacenter.rack", { rack: node.rack }), t("datacenter.rack_short", { rack: node.rack }), ""];
+    const at = { x: center(box).x, y: top + RACK_LABEL / 2 + 1 };
+    return svg`<g class="rack">${rect("", box, 12)}${label("", wordings, at, { size: 12, weight: 600, width: box.width - 2 })}</g>`;
+  });
 }
 
 /** Say at which levels the first client can write, if there's room between two clients' cards. @param {Drawing} drawing */
 function drawLevels({ picture, layout, cut }) {
   const [first, second] = layout.cards;
-  if (!first || !second || picture.hidesThreshold) return nothing;
-  const room = second.x - first.x - first.width - 2 * layout.padding - 36;
+  if (!first || !second || first.height < TABLE.heightMin || picture.hidesThreshold) return nothing;
+  const room = second.x - first.x - first.width - 2 * layout.padding - 24;
   if (room < TABLE.widthMin) return nothing;
   const levels = levelsOf(picture, first.id, cut.size > 0);
   if (!levels.length) return nothing;
 
   const width = Math.min(TABLE.widthMax, room);
   const x = (first.x + first.width + second.x - width) / 2;
-  const y = first.y + first.height - TABLE.height;
+  const { y, height } = first;
+  const rowHeight = (height - TABLE.title - 4) / levels.length;
   const client = clientName(first.id);
   const titles = [t("levels.title", { client }), t("levels.title_short", { client })];
   const lettering = /** @type {const} */ ({ size: 13, weight: 700, width: width - 24, anchor: "start" });
-  const rows = levels.map((level, i) => drawLevel(level, { x, y: y + 46 + 27 * i, width }, picture, first.id));
+  const rows = levels.map((level, i) =>
+    drawLevel(level, { x, y: y + TABLE.title + rowHeight * (i + 0.5), width }, picture, first.id),
+  );
   return svg`<g class="level-table" role="group"
-    aria-label=${titles[0]}>${rect("", { x, y, width, height: TABLE.height }, 14)}
+    aria-label=${titles[0]}>${rect("", { x, y, width, height }, 14)}
     ${label("", titles, { x: x + 12, y: y + 18 }, lettering)}${rows}</g>`;
 }
 
@@ -215,10 +145,10 @@ function drawLevels({ picture, layout, cut }) {
  */
 function drawLevel({ level, isEnough, needed, of }, { x, y, width }, { cluster, datacenters }, client) {
   const place = datacenters.find(({ clients }) => clients.includes(client))?.name ?? "";
-  const highlight = rect("chosen", { x: x + 4, y: y - 13, width: width - 8, height: 26 }, 8);
+  const highlight = rect("chosen", { x: x + 4, y: y - 12, width: width - 8, height: 24 }, 8);
   const verdict = pill(isEnough ? "ok" : "fail", "", { size: 11, height: 18, path: isEnough ? ICONS.ok : ICONS.no });
   const name = label("", level, { x: x + 39, y }, { size: 11.5, weight: 600, width: width - 44, anchor: "start" });
-  const needs = [t(`levels.needs.${level}`, { needed, of, place }), t("card.count", { have: needed, needed: of })];
+  const needs = [t(`levels.needs.${level}`, { needed, of, place }), t("card.count", { have: needed, needed: of }), ""];
   const lettering = /** @type {const} */ ({ size: 12, width: width - 150, anchor: "end" });
   return svg`<g class="level" data-level=${level} role="img"
     aria-label=${t(isEnough ? "levels.works" : "levels.fails", { level })}>
@@ -237,7 +167,13 @@ function outline(layout, { x, y, width }, clients) {
   const lastCard = places.get(clients.at(-1) ?? "");
   const left = firstCard ? firstCard.x - padding : x;
   const right = lastCard ? lastCard.x + lastCard.width + padding : x + width;
-  const bottom = (firstCard ? firstCard.y + firstCard.height : layout.bottom) + Math.max(padding, 5);
+  // Without clients, it still has the full height, unless another one's card is in the way.
+  const isBlocked = !firstCard && layout.cards.some((card) => card.x < right && left < card.x + card.width);
+  const [anyCard] = layout.cards;
+  const bottom = Math.min(
+    layout.height - 1,
+    (anyCard && !isBlocked ? anyCard.y + anyCard.height : layout.bottom) + Math.max(padding, 5),
+  );
   const radius = Math.min(14, width / 3, (right - left) / 3);
 
   const downToCards = firstCard ? along(lane(layout, x + width, right)) : "";

@@ -13,7 +13,7 @@ import { pictureOf } from "../model/picture.js";
 import { sceneAt } from "../model/scene.js";
 import { shortened, wrap } from "./labels.js";
 import { violationCaption } from "./spacetime/violation.js";
-import { loadFurtherMarks, Stage } from "./stage.js";
+import { loadDatacenterMarks, Stage } from "./stage.js";
 import { mark, set } from "./svg.js";
 
 /** CSS properties that elements inherit. */
@@ -55,7 +55,7 @@ const FONT = await fetch(document.querySelector("link[as=font]")?.getAttribute("
   .catch(() => "");
 
 // An export draws each picture only once.
-await loadFurtherMarks();
+await loadDatacenterMarks();
 
 /** @typedef {{ text: string, width: number, height: number }} SvgImage */
 

@@ -71,11 +71,15 @@ const LEEWAY = 12;
 const LOST_MAX = 40;
 /** By the detail of the nodes: the font size, the height with words, and the size of a bead. */
 const SIZES = {
-  full: { letter: 15, height: 26, bead: 16 },
-  compact: { letter: 12, height: 21, bead: 15 },
-  slim: { letter: 11, height: 19, bead: 13 },
+  full: { letter: 13.5, height: 23, bead: 17 },
+  compact: { letter: 11.5, height: 19, bead: 16 },
+  slim: { letter: 11, height: 19, bead: 15 },
   bar: { letter: 11, height: 19, bead: 8 },
 };
+/** The least size of a message's target for the pointer. */
+const TARGET = 24;
+/** A band that's this high has room for a value on two lines, which are that high. */
+const STACKED = { band: 70, height: 31 };
 /** How often labels give way to each other in a frame. */
 const LEAN_ROUNDS = 24;
 const ORIGIN = { x: 0, y: 0 };
@@ -303,7 +307,7 @@ export class Messages {
 
     const { element, box } = view;
     const isHeld = fate === "held";
-    const halo = rect("halo", grown(around(ORIGIN, box.width, box.height), 4), 14);
+    const halo = rect("halo", around(ORIGIN, Math.max(TARGET, box.width + 8), Math.max(TARGET, box.height + 8)), 14);
     const pause = isHeld ? pauseMark(box.width / 2 + 4) : nothing;
     show(svg`${halo}<g data-color=${dot.color}>${bodyOf(dot, look, layout)}</g>${pause}`, element);
     set(element, {
@@ -410,6 +414,8 @@ function bodyOf(dot, look, layout) {
   if (look === "stopped") return lostMark(ORIGIN, layout);
 
   const { bead } = SIZES[layout.detail];
+  if (!dot.value && dot.verdict)
+    return svg`<circle class="bead hollow" r=${bead / 2}></circle>${icon("icon", ICONS[dot.verdict], ORIGIN, bead * 0.6)}`;
   if (!dot.value) return svg`<circle class="bead plain" r=${bead / 3}></circle>`;
   return svg`<circle class="bead" r=${bead / 2}></circle>${icon("shape", shapeOf(dot.value.style), ORIGIN, bead * 0.6)}`;
 }
@@ -449,6 +455,21 @@ function showWordsThatFit(placements, layout, isMoving) {
       placement.look = "hidden";
     }
     obstacles.push(placement.box);
+  }
+  uncoverBeads(placements, bead);
+}
+
+/** Turn words back into a bead if they lie under another one, which can't give way. @param {Placement[]} placements @param {number} size a bead's */
+function uncoverBeads(placements, size) {
+  const beads = placements.filter(({ look }) => look === "bead").map(({ box }) => box);
+  // This loop also visits the beads that it adds.
+  for (const bead of beads) {
+    for (const placement of placements) {
+      if (placement.look !== "words" || !overlaps(grown(placement.box, -2), bead)) continue;
+      placement.look = "bead";
+      placement.box = around(placement.dot.at, size, size);
+      beads.push(placement.box);
+    }
   }
 }
 
@@ -565,17 +586,21 @@ function dotOf(id, state, way, { picture, timeline }) {
 }
 
 /** Return a message with its words, and their size. @param {Dot} dot @param {Layout} layout */
-function wordsOf({ value, text, verdict }, { detail }) {
-  const { letter, height } = SIZES[detail];
+function wordsOf(dot, layout) {
+  const { value, text, verdict } = dot;
+  const { letter, height } = SIZES[layout.detail];
   if (value) {
-    // Between narrow nodes, a value fits better on two lines.
-    const isStacked = detail !== "full" && value.version !== "";
+    // Between narrow nodes, a version needs its own line. A low band has no room for that.
+    const { top, bottom } = roomOf(dot, layout);
+    const isNarrow = layout.detail !== "full";
+    const isStacked = isNarrow && value.version !== "" && bottom - top >= STACKED.band;
+    const shown = isNarrow && !isStacked ? { ...value, version: "" } : value;
     // The shape, which takes 1.1 ems, then goes on the version's line.
     const ems = isStacked
       ? Math.max(chipWidth({ ...value, version: "" }) - 1.1, chipWidth({ ...value, text: "" }))
-      : chipWidth(value);
-    const box = around(ORIGIN, Math.min(ems, 11) * letter, isStacked ? 31 : height);
-    return { ...box, draw: () => valueBox(value, box, letter) };
+      : chipWidth(shown);
+    const box = around(ORIGIN, Math.min(ems, 11) * letter, isStacked ? STACKED.height : height);
+    return { ...box, draw: () => valueBox(shown, box, letter) };
   }
   const words = pill("", text, { size: letter, weight: 600, height, path: verdict && ICONS[verdict] });
   return { width: words.width, height, draw: () => words.draw(ORIGIN) };

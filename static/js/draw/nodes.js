@@ -15,22 +15,12 @@ import { highestName, leads } from "../lib/protocols.js";
 import { milliseconds, t } from "../lib/words.js";
 import { roleName } from "../model/descriptions.js";
 import { reads } from "../model/operations.js";
-import { colorOf, valuesText } from "../model/values.js";
+import { valuesText } from "../model/values.js";
+import { divideForBallots, drawBallots } from "./ballots.js";
+import { columnsOf, drawFoot, footFacts } from "./foot.js";
 import { center, clamp } from "./geometry.js";
-import {
-  CELL,
-  chipWidth,
-  ICONS,
-  icon,
-  inCells,
-  label,
-  pill,
-  plate,
-  rect,
-  SMALLEST,
-  valueBox,
-  widthOf,
-} from "./labels.js";
+import { ICONS, icon, inCells, label, pill, plate, rect, SMALLEST, valueBox, widthOf } from "./labels.js";
+import { footBox } from "./layout.js";
 import { classes } from "./svg.js";
 
 /**
@@ -97,26 +87,36 @@ export function drawNodes(drawing) {
 }
 
 /** @param {NodeCard} node @param {Drawing} drawing */
-function drawNode(node, { picture, layout, selection, isPicture, canPromote }) {
+function drawNode(node, drawing) {
+  const { picture, layout, selection, isPicture } = drawing;
   const status = statusOf(node, picture);
   const tags = tagsOf(node, picture, status);
-  const hasButton = canPromote(node.id);
-  const hasCard = !picture.isRushing && picture.coordinators?.some((card) => card.node === node.id);
+  const hasButton = drawing.canPromote(node.id);
+  const hasSwitch = drawing.hasSwitch(node.id);
+  const coordinator = coordinatorOf(node.id, picture);
+  const columns = coordinator && columnsOf(coordinator, picture);
+  // A foot covers the status line, so a status that matters becomes a tag.
+  if (columns && node.state.status === "up" && !PLAIN_STATUSES.includes(status.name)) tags.unshift(status);
   const isSelected = selection.is("node", node.id);
 
-  return guard([layout, JSON.stringify([node, tags, status, isSelected, hasButton, hasCard])], () => {
+  return guard([layout, JSON.stringify([node, tags, status, isSelected, hasButton, hasSwitch, columns])], () => {
     const place = /** @type {Place} */ (layout.places.get(node.id));
     const { radius } = sizesOf(layout);
-    const isStatusCovered = hasButton && statusBox(layout, place);
-    return svg`<g class=${classes(`node ${status.name}`, { "has-card": hasCard, selected: isSelected })}
+    const isStatusCovered = columns || (hasButton && statusBox(layout, place));
+    const box = columns ? { ...place, height: layout.bottom - place.y } : place;
+    return svg`<g class=${classes(`node ${status.name}`, { counting: columns, selected: isSelected })}
       data-node=${node.id} data-status=${node.state.status} data-standing=${node.standing} data-version=${node.counter}
       role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : 0}
       aria-pressed=${isPicture ? nothing : isSelected}
-      .facts=${spokenFacts(node, [...tags, status])} aria-description=${description(node)}>
-      ${plate(place, radius, Math.min(4, layout.gap / 2))}${rect("stripes", place, radius)}
-      ${contents(node, place, layout, tags, isStatusCovered ? null : status)}</g>`;
+      .facts=${[...spokenFacts(node, [...tags, status]), ...footFacts(columns ?? [])]} aria-description=${description(node)}>
+      ${plate(box, radius, Math.min(4, layout.gap / 2))}${rect("stripes", box, radius)}
+      ${contents(node, place, layout, tags, isStatusCovered ? null : status, hasSwitch)}
+      ${columns ? drawFoot(columns, footBox(layout, place), radius) : nothing}</g>`;
   });
 }
+
+/** @param {string} id a node's @param {Picture} picture */
+const coordinatorOf = (id, { coordinators }) => coordinators?.find(({ node }) => node === id);
 
 /** Return a node's texts in full, for screen readers. @param {NodeCard} node @param {Tag[]} tags */
 function spokenFacts(node, tags) {
@@ -132,30 +132,31 @@ const hasWideNodes = ({ detail }) => detail === "full" || detail === "compact";
 /**
  * Draw a node from top to bottom: its name, its ballots, its disk, the tags that fit, and its status.
  * @param {NodeCard} node @param {Place} place @param {Layout} layout @param {Tag[]} tags
- * @param {Tag | null} status null: something covers its line
+ * @param {Tag | null} status null: something covers its line @param {boolean} hasSwitch
  */
-function contents(node, place, layout, tags, status) {
+function contents(node, place, layout, tags, status, hasSwitch) {
   const { header, padding, letter } = sizesOf(layout);
   const { statusHeight } = layout;
   const width = place.width - 2 * padding;
   const top = place.y + header;
   const bottom = place.y + place.height - statusHeight - padding;
 
-  const ballotLine = Math.min(24, (bottom - top - CELL.height) / 2);
-  const ballotBox = { x: place.x + 2 * padding, y: top, width: width - 2 * padding, height: 2 * ballotLine };
-  const paxos = hasWideNodes(layout) && ballotLine >= 13 && node.paxos;
+  const body = { x: place.x + padding, y: top, width, height: bottom - top };
+  const hasBallots = node.paxos && hasWideNodes(layout);
+  const { ballots, disk: room } = hasBallots
+    ? divideForBallots(body, besideName(node.id, place, layout, hasSwitch))
+    : { ballots: null, disk: body };
 
-  const diskTop = paxos ? top + ballotBox.height : top;
   const tagHeight = letter + 5;
   const valueCount = Math.max(1, node.values.length + node.hints.length);
-  const tagsMax = Math.max(0, Math.floor((bottom - diskTop - VALUE * valueCount) / tagHeight));
+  const tagsMax = Math.max(0, Math.floor((room.height - VALUE * valueCount) / tagHeight));
   const visibleTags = layout.detail === "bar" ? [] : tags.slice(0, tagsMax);
-  const disk = { x: place.x + padding, y: diskTop, width, height: bottom - diskTop - visibleTags.length * tagHeight };
+  const disk = { ...room, height: room.height - visibleTags.length * tagHeight };
   const lastLine = statusHeight && status && lastLineOf(status, tags.slice(visibleTags.length));
   return [
     drawName(node.id, place, layout),
-    leads(node.state) ? drawCrown(place, layout) : nothing,
-    paxos ? drawBallots(paxos, ballotBox, letter) : nothing,
+    node.isLeader ? drawCrown(place, layout) : nothing,
+    node.paxos && ballots ? drawBallots(node.paxos, ballots, letter) : nothing,
     drawDisk(node, disk, layout),
     visibleTags.map((tag, i) => drawTag(tag, disk.y + disk.height + (i + 0.5) * tagHeight + 2, place, layout)),
     lastLine ? drawTag(lastLine, bottom + (padding + statusHeight) / 2 - 0.5, place, layout) : nothing,
@@ -180,14 +181,23 @@ function drawName(id, place, layout) {
   return label("name", [id, number, ""], { x, y }, { size, weight: 700, width: right - x + 0.5, anchor: "start" });
 }
 
+/** Return what's free between a node's name and its switch. @param {string} id @param {Place} place @param {Layout} layout @param {boolean} hasSwitch */
+function besideName(id, place, layout, hasSwitch) {
+  const { header, padding, name, track } = sizesOf(layout);
+  const x = place.x + 3 * padding + widthOf(id, 700) * name;
+  const right = place.x + place.width - padding - (hasSwitch ? track.width + padding : 0);
+  return { x, y: place.y + padding, width: right - x, height: header - padding - 2 };
+}
+
 /** Draw a leader's crown next to its name if there's room, or else on top. @param {Place} place @param {Layout} layout */
 function drawCrown(place, layout) {
-  const { header, padding, name } = sizesOf(layout);
+  const { header, name } = sizesOf(layout);
   const size = layout.detail === "bar" ? 10 : name * 1.45;
-  const nameEnd = place.x + 2 * padding + widthOf(place.id, 700) * name;
-  const nextToName = { x: nameEnd + 2 + size / 2, y: place.y + header / 2 };
+  // It stays in its place when a lesson adds the switches.
+  const room = besideName(place.id, place, layout, true);
+  const nextToName = { x: room.x + size / 2 - 2, y: place.y + header / 2 };
   const onTop = { x: center(place).x, y: place.y - size * 0.3 };
-  return icon("crown", ICONS.crown, layout.detail === "full" ? nextToName : onTop, size);
+  return icon("crown", ICONS.crown, room.width >= size - 4 ? nextToName : onTop, size);
 }
 
 /** @param {Tag} tag @param {number} y @param {Place} place @param {Layout} layout */
@@ -199,33 +209,6 @@ function drawTag({ name, wordings, path }, y, place, layout) {
   // A text that doesn't fit is left out, because a part of it would say something else.
   const tag = pill(name, [...wordings, ""], { ...lettering, path: fitsWithIcon ? path : undefined });
   return tag.draw({ x: center(place).x, y });
-}
-
-/**
- * Draw what a node has promised and accepted, on a line each.
- * @param {NonNullable<NodeCard["paxos"]>} paxos @param {Box} box @param {number} size of the letters
- */
-function drawBallots(paxos, { x, y, width, height }, size) {
-  const pillHeight = height / 2 - 4;
-  const lines = [
-    { name: "promised", ballot: paxos.promised, value: null, middle: y + height / 4 - 1 },
-    { name: "accepted", ballot: paxos.accepted, value: paxos.value, middle: y + (height * 3) / 4 - 1 },
-  ];
-  return lines.map(({ name, ballot, value, middle }) => {
-    const lettering = { size, height: pillHeight, width: width * 0.45 };
-    const ballotPill = ballot
-      ? pill("ballot", ballot.text, { ...lettering, weight: 700 })
-      : pill("", [t("node.no_ballot"), "–"], lettering);
-    const showsValue = value && width >= 125;
-    const valueWidth = showsValue ? Math.min(chipWidth(value) * size, width - ballotPill.width - 56) : 0;
-    const titleWidth = width - ballotPill.width - valueWidth - 4;
-    const titles = [t(`node.${name}`), t(`node.${name}_short`)];
-    const proposalBox = { x: x + titleWidth + 2, y: middle - pillHeight / 2, width: valueWidth, height: pillHeight };
-    return svg`<g class=${name} data-color=${colorOf(ballot)}>
-      ${label("", titles, { x, y: middle }, { size, width: titleWidth, anchor: "start" })}
-      ${showsValue ? svg`<g class="proposal">${valueBox(value, proposalBox, size)}</g>` : nothing}
-      ${ballotPill.draw({ x: x + width - ballotPill.width / 2, y: middle })}</g>`;
-  });
 }
 
 /** Draw a node's values and hints. @param {NodeCard} node @param {Box} disk @param {Layout} layout */
@@ -263,18 +246,16 @@ const newTag = (name, ...wordings) => ({ name, wordings });
 /** Return the most important thing about a node now. @param {NodeCard} node @param {Picture} picture @returns {Tag} */
 function statusOf(node, picture) {
   const { id, state, standing, values, status } = node;
-  const { shared, isRushing, coordinators } = picture;
-  if (state.status === "down" && leads(state)) return newTag("down", t("node.leader_down"), t("node.down"));
+  const { shared, coordinators } = picture;
   if (state.status !== "up") return newTag(state.status, t(`node.${state.status}`));
   if (status) return newTag(standing, status);
   if (shared.includes(id)) return newTag("both", t("node.both"), t("node.both_short"));
   if (standing === "purged") return newTag("empty", t("node.purged"), t("node.purged_short"));
-  if (leads(state)) return newTag("role leader", t("role.leader"));
-
-  const card = isRushing ? undefined : coordinators?.find((coordinator) => coordinator.node === id);
-  const coordinating = newTag("coordinating", t("node.coordinator"), t("node.coordinator_short"));
   // Its own copy of a write may still be in flight, so it's too early to call it behind.
-  if (card?.operation?.decision === "pending" && !reads(card.operation.state.type)) return coordinating;
+  const isWriting = coordinatorOf(id, picture)?.operations.some(
+    ({ decision, state: { type } }) => decision === "pending" && !reads(type),
+  );
+  if (node.isLeader || isWriting) return newTag("role", node.isLeader ? t("role.leader") : t("node.coordinator"));
   if (standing === "behind") return behindTag(node, picture);
 
   const role = roleName({ role: state.role, term: null });
@@ -284,7 +265,6 @@ function statusOf(node, picture) {
   if (role && standing !== "differs") return newTag("role", role);
   if (values.length > 1) return newTag("split", t("node.sibling_count", {}, values.length), t("node.siblings"));
   if (standing === "was_deleted") return newTag("differs", t("node.was_deleted"), t("node.was_deleted_short"));
-  if (card && standing !== "differs") return coordinating;
   if (standing !== "newest") return newTag(standing, t(`node.${standing}`));
   const name = highestName(picture.cluster);
   return newTag(standing, t(`node.${name}`), t(`node.${name}_short`));
@@ -301,7 +281,7 @@ function behindTag({ id, lag }, { operation, isRushing }) {
  * Return what else is special about a node, the most important first.
  * @param {NodeCard} node @param {Picture} picture @param {Tag} status @returns {Tag[]}
  */
-function tagsOf({ timeLeft, state, isHome, otherKeys, rack, hints }, { key, hasKeys }, status) {
+function tagsOf({ timeLeft, state, isHome, otherKeys }, { key, hasKeys }, status) {
   // The crown says who leads, and so who follows.
   const isRoleShown = status.name.startsWith("role") || leads(state) || state.role === "follower";
   const tags = [];
@@ -309,8 +289,6 @@ function tagsOf({ timeLeft, state, isHome, otherKeys, rack, hints }, { key, hasK
   if (timeLeft.length) tags.push(newTag("time-left", ...timeLeft));
   if (state.slow !== 1) tags.push(newTag("slow", t("node.slow", { factor: state.slow })));
   if (state.skew_us) tags.push({ ...newTag("clock-skew", skewText(state.skew_us)), path: ICONS.clock });
-  if (rack && !hints.length)
-    tags.push(newTag("rack", t("datacenter.rack", { rack }), t("datacenter.rack_short", { rack })));
   if (isHome) tags.push(newTag("replica", t("node.home"), t("node.home_short")));
   if (hasKeys) tags.push(newTag("keys", t("node.keys", { key }, otherKeys), t("node.key", { key })));
   return tags;

@@ -38,9 +38,14 @@ export function drawPartition({ picture: { sides, areas, coordinators }, layout 
     const towardCut = i === 0 ? "end" : "start";
     const anchor = sides.length > 2 ? "middle" : towardCut;
     const x = { start: left, middle: (left + right) / 2, end: right }[anchor];
-    // A leader may have its crown on top.
-    const y = layout.top - (verdict.endsWith("leader") ? 27 : 20);
-    return label("side-label", wordings, { x, y }, { size: 14, weight: 600, width: right - left, anchor });
+    const room = layout.top - layout.ceiling;
+    const y = layout.top - Math.min(20, room / 2);
+    return label(
+      "side-label",
+      wordings,
+      { x, y },
+      { size: room >= 30 ? 14 : 12, weight: 600, width: right - left, anchor },
+    );
   });
   return svg`${lines}<g class="in-arcs">${labels}</g>`;
 }
@@ -50,8 +55,8 @@ export function drawPartition({ picture: { sides, areas, coordinators }, layout 
  * @param {PartitionSide} side @param {Picture["coordinators"]} coordinators
  */
 function verdictOf({ nodes, canWrite }, coordinators) {
-  const leaders = coordinators?.filter(({ client, term }) => !client && term) ?? [];
-  const leader = leaders.findLast(({ node }) => nodes.includes(String(node)));
+  const leaders = coordinators?.filter(({ term }) => term) ?? [];
+  const leader = leaders.findLast(({ node }) => nodes.includes(node));
   if (leader && leaders.length > 1) {
     const highestTerm = Math.max(...leaders.map(({ term }) => Number(term)));
     return leader.term === highestTerm ? "new_leader" : "old_leader";

@@ -1,14 +1,18 @@
 /**
- * Quorums as areas: a beam from a card's sockets to the nodes whose answers counted. Neighbors share one. Others get
- * their own, so an area never covers a node that isn't in it.
+ * Quorums as areas around the nodes whose answers counted. Neighbors share one. Others get their own, so an area never
+ * covers a node that isn't in it.
+ *
+ * If a client has counted the answers, a beam joins the area to its sockets, and the name is above the nodes. Behind a
+ * coordinator, the arches need that room. Then the area is a tray, with its name below the nodes that have no foot.
  *
  * @import { Area } from "../model/picture_types.js"
  * @import { Layout, Place } from "./layout.js"
- * @import { Mark } from "./stage_types.js"
+ * @import { Drawing, Mark } from "./stage_types.js"
+ *
+ * @typedef {{ left: number, right: number }} Span
  */
 import { nothing, svg } from "lit";
 import { clientName, t } from "../lib/words.js";
-import { writes } from "../model/operations.js";
 import { valuesText } from "../model/values.js";
 import { roundedBottom, roundedTop } from "./geometry.js";
 import { pill } from "./labels.js";
@@ -18,88 +22,135 @@ import { colorOf } from "./values.js";
 
 /** More beams than this would be a tangle, so such an area only covers its nodes. */
 const BEAMS_MAX = 3;
+/** The height of the line with the names. */
+const NAME_LINE = { least: 13, most: 26 };
+/** How far an area reaches beyond its nodes at most. A write's is larger, so that both outlines stay visible. */
+const MARGIN = { write: 9, read: 5 };
 
 /** @type {Mark} */
-export function drawQuorums({ picture: { areas, coordinators }, layout }) {
-  /** @param {Area} area */
-  const cardOf = ({ operation, isOnCard }) =>
-    isOnCard && !coordinators ? layout.places.get(operation.state.client) : undefined;
-  const parts = areas.map((area) => drawArea(area, layout, cardOf(area), area === areas.at(-1)));
-  return [parts.map(({ shape }) => shape), svg`<g class="in-arcs">${parts.map(({ name }) => name)}</g>`];
+export function drawQuorums(drawing) {
+  const { areas, coordinators } = drawing.picture;
+  const shapes = areas.map(
+    (area) => svg`<g class="area" data-kind=${area.kind} data-nodes=${area.operation.counted.join(" ")}
+      data-color=${colorOfArea(area)}><path d=${outlineOf(area, drawing)}></path></g>`,
+  );
+  const names = areas.map(
+    (area) => svg`<g data-kind=${area.kind} data-color=${colorOfArea(area)}>${drawNames(area, drawing)}</g>`,
+  );
+  return [shapes, svg`<g class=${coordinators ? "" : "in-arcs"}>${names}</g>`];
 }
 
-/** Split nodes into runs of neighbors. @param {Place[]} places */
-function runsOf(places) {
+/** @param {Area} area */
+const colorOfArea = ({ kind, operation }) => (kind === "write" ? colorOf(operation.values[0]) : nothing);
+
+/** @param {Area} area @param {Layout} layout */
+const marginOf = ({ kind }, { gap }) => Math.min(MARGIN[kind], gap * (kind === "write" ? 0.48 : 0.25));
+
+/** Return the height of the line with the names. @param {Drawing} drawing */
+function nameLineOf({ picture, layout }) {
+  const room = picture.coordinators
+    ? layout.bottom - layout.top - layout.nodes[0].height
+    : layout.top - layout.ceiling - 5;
+  return Math.min(NAME_LINE.most, room);
+}
+
+/** Split nodes into runs of neighbors. @param {string[]} ids @param {Layout} layout */
+function runsOf(ids, layout) {
   /** @type {Place[][]} */
   const runs = [];
-  for (const place of places.toSorted((a, b) => a.index - b.index)) {
+  for (const place of layout.nodes.filter(({ id }) => ids.includes(id))) {
     if (runs.at(-1)?.at(-1)?.index === place.index - 1) runs.at(-1)?.push(place);
     else runs.push([place]);
   }
-  return runs;
-}
-
-/**
- * Return the templates of an area's shape and of its name.
- * @param {Area} area @param {Layout} layout @param {Place | undefined} card the one that shows these answers
- * @param {boolean} isLatest whether no other area is drawn over it
- */
-function drawArea(area, layout, card, isLatest) {
-  const { counted, values, state } = area.operation;
-  const isWrite = writes(state.type);
-  // The write's area is larger, so both outlines and labels stay visible where they overlap.
-  const margin = isWrite ? Math.min(14, layout.gap * 0.48) : Math.min(8, layout.gap * 0.25);
-  const lineHeight = Math.min(30, (layout.top - layout.ceiling - 4) / 2);
-  const top = layout.top - lineHeight * (isWrite ? 2 : 1) - 2;
-  const runs = runsOf(counted.flatMap((node) => layout.places.get(node) ?? [])).map((run) => {
+  return runs.map((run) => {
     const first = run[0];
     const last = run[run.length - 1];
-    const right = Math.min(layout.width - 1, last.x + last.width + margin);
-    return { left: Math.max(1, first.x - margin), right, first: first.index, last: last.index };
+    return { left: first.x, right: last.x + last.width, first: first.index, last: last.index };
   });
+}
 
+/** Return the SVG path of an area. @param {Area} area @param {Drawing} drawing */
+function outlineOf(area, drawing) {
+  const { picture, layout } = drawing;
+  const { counted, state } = area.operation;
+  const runs = runsOf(counted, layout);
+  const margin = marginOf(area, layout);
+  const marginY = area.kind === "write" ? Math.max(margin, 5) : Math.max(margin, 2.5);
+  const top = picture.coordinators ? layout.top - marginY : layout.top - nameLineOf(drawing) - marginY / 3;
+  const radius = Math.min(14, (layout.nodes[0]?.width ?? 0) / 4);
   // Scattered beams would cross the other area's, which would look like an overlap.
-  const hasBeams = card && runs.length <= (isLatest ? BEAMS_MAX : 1);
-  const radius = Math.min(14, (layout.nodes[0]?.width ?? 0) / 3);
-  const outlines = runs.map(({ left, right, first, last }) => {
+  const beamsMax = area === picture.areas.at(-1) ? BEAMS_MAX : 1;
+  const card = area.isOnCard && runs.length <= beamsMax ? layout.places.get(state.client) : undefined;
+
+  const outlines = runs.map((run) => {
+    const left = Math.max(1, run.left - margin);
+    const right = Math.min(layout.width - 1, run.right + margin);
     const cap = roundedTop(left, right, top, radius);
-    if (!hasBeams) return `${cap}${roundedBottom(left, layout.bottom + margin, radius)}z`;
-    const socketsLeft = socketX(layout, card, first - 0.5);
-    const socketsRight = socketX(layout, card, last + 0.5);
+    if (!card) return `${cap}${roundedBottom(left, layout.bottom + marginY, radius)}z`;
+    const socketsLeft = socketX(layout, card, run.first - 0.5);
+    const socketsRight = socketX(layout, card, run.last + 0.5);
     const down = along(lane(layout, right, socketsRight));
     const up = along(lane(layout, left, socketsLeft), true);
     return `${cap}${down}V${card.y}H${socketsLeft}${up}z`;
   });
+  return outlines.join("");
+}
 
-  const color = isWrite ? colorOf(values[0]) : nothing;
-  return {
-    shape: svg`<g class="area" data-kind=${area.kind} data-nodes=${counted.join(" ")} data-color=${color}><path
-      d=${outlines.join("")}></path></g>`,
-    name: svg`<g data-kind=${area.kind} data-color=${color}>${drawLabels(area, runs, top, lineHeight, layout)}</g>`,
-  };
+/** Return where an area has room for its name. @param {Area} area @param {Drawing} drawing @returns {Span[]} */
+function spansOf({ operation: { counted } }, { picture: { coordinators, trails }, layout }) {
+  // Below a node, there may be its foot, or the path to a client.
+  const toClients = trails.filter(({ source, target }) =>
+    [source, target].some((id) => layout.places.get(id)?.isClient),
+  );
+  const taken = coordinators
+    ? [...coordinators.map(({ node }) => node), ...toClients.flatMap(({ source, target }) => [source, target])]
+    : [];
+  const runs = runsOf(
+    counted.filter((id) => !taken.includes(id)),
+    layout,
+  );
+  // Many runs share one name.
+  const isShared = !coordinators && runs.length > BEAMS_MAX;
+  return isShared ? [{ left: runs[0].left, right: runs[runs.length - 1].right }] : runs;
 }
 
 /**
- * Name each run of an area at its outer end. Only the widest gets the long name.
- * @param {Area} area @param {{ left: number, right: number }[]} runs @param {number} top @param {number} lineHeight
- * @param {Layout} layout
+ * Return the part of a span that's left if it shares what it overlaps with another area's.
+ * @param {Span} span @param {Span[]} others @param {boolean} winsTies whether it gets the left half of an equal span
  */
-function drawLabels({ kind, operation: { counted, values, state, by } }, runs, top, lineHeight, layout) {
-  const name = !writes(state.type) && counted.length === 1 ? "read_one" : kind;
+function withoutOverlap(span, others, winsTies) {
+  let { left, right } = span;
+  for (const other of others.filter((candidate) => candidate.left < span.right && span.left < candidate.right)) {
+    const middle = (Math.max(span.left, other.left) + Math.min(span.right, other.right)) / 2;
+    const offset = span.left + span.right - other.left - other.right;
+    if (offset < 0 || (offset === 0 && winsTies)) right = Math.min(right, middle);
+    else left = Math.max(left, middle);
+  }
+  return { left, right };
+}
+
+/** Name each run of an area. Only the widest gets the long name. @param {Area} area @param {Drawing} drawing */
+function drawNames(area, drawing) {
+  const { picture, layout } = drawing;
+  const { kind, operation } = area;
+  const { counted, values, state, by } = operation;
+  const name = kind === "read" && counted.length === 1 ? "read_one" : kind;
   const longName = t(`area.${name}.long`, { value: valuesText(values), client: by ?? clientName(state.client) });
   const shortNames = [t(`area.${name}.name`), t(`area.${kind}.short`), ""];
-  const lettering = { size: Math.min(14, lineHeight * 0.62), weight: 650, height: lineHeight * 0.76 };
+  const line = nameLineOf(drawing);
+  if (line < NAME_LINE.least) return nothing;
+  const size = line >= 24 ? 13 : 11;
+  const y = picture.coordinators ? layout.bottom - line / 2 + 1.5 : layout.top - line / 2;
 
-  // Many runs share one label.
-  const spans = runs.length > BEAMS_MAX ? [{ left: runs[0].left, right: runs[runs.length - 1].right }] : runs;
+  const others = picture.areas.flatMap((other) => (other === area ? [] : spansOf(other, drawing)));
+  const spans = spansOf(area, drawing).map((span) => withoutOverlap(span, others, kind === "write"));
   const widths = spans.map(({ left, right }) => right - left);
   const widest = widths.indexOf(Math.max(...widths));
   return spans.map(({ left, right }, i) => {
-    const padding = Math.min(6, widths[i] * 0.04);
     const wordings = i === widest ? [longName, ...shortNames] : shortNames;
-    const { width, draw } = pill("area-label", wordings, { ...lettering, width: widths[i] - 2 * padding });
-    const isInRightHalf = left + right > layout.width + 1;
-    const x = isInRightHalf ? right - padding - width / 2 : left + padding + width / 2;
-    return draw({ x, y: top + lineHeight / 2 + 1 });
+    const { width, draw } = pill("area-label", wordings, { size, weight: 650, height: size + 3, width: widths[i] });
+    // A name is at the end that's farther from the other area, where no outline crosses it.
+    const rivalMiddle = others.length ? (others[0].left + others[others.length - 1].right) / 2 : Infinity;
+    return draw({ x: (left + right) / 2 > rivalMiddle ? right - width / 2 : left + width / 2, y });
   });
 }

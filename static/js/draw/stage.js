@@ -15,6 +15,7 @@ import { pictureOf } from "../model/picture.js";
 import { cutLinks, endsOf } from "../model/scene.js";
 import { drawClients } from "./clients.js";
 import { drawControls } from "./controls.js";
+import { layOutDatacenters } from "./datacenter_layout.js";
 import { forgetWidths } from "./labels.js";
 import { layOut, magnificationOf } from "./layout.js";
 import { drawIdleLinks, drawLinks, drawTrails, linksOf } from "./links.js";
@@ -32,11 +33,11 @@ const THUMBNAIL = { width: 300, height: 224 };
 const HIDDEN = { width: 940, height: 540 };
 
 /** @type {typeof import("./datacenters.js") | undefined} */
-let furtherMarks;
+let datacenterMarks;
 
 /** Load what draws data centers. Until then, a stage only shows their nodes and clients. */
-export async function loadFurtherMarks() {
-  furtherMarks = await import("./datacenters.js");
+export async function loadDatacenterMarks() {
+  datacenterMarks = await import("./datacenters.js");
 }
 
 /**
@@ -45,7 +46,7 @@ export async function loadFurtherMarks() {
  * @type {Record<string, Mark | null>}
  */
 const MARKS = {
-  datacenters: (drawing) => furtherMarks?.drawDatacenters(drawing),
+  datacenters: (drawing) => datacenterMarks?.drawDatacenters(drawing),
   idle: drawIdleLinks,
   quorums: drawQuorums,
   cuts: drawPartition,
@@ -125,6 +126,7 @@ export class Stage {
       cut: cutLinks(shown.scene),
       actions,
       canPromote: (/** @type {string} */ node) => Boolean(handlers.promoterOf?.(node)),
+      hasSwitch: (/** @type {string} */ node) => Boolean(handlers.switchOf?.(node) ?? handlers.toolOf?.(node)),
       cutterOf: handlers.cutterOf ?? (() => null),
       canExplain: handlers.onWhy !== undefined,
       isSmall: this.isSmall,
@@ -146,7 +148,7 @@ export class Stage {
   /** Return a moment's picture, and load what it needs. @param {Shown} shown */
   pictureToDraw(shown) {
     const picture = shown.describe?.(pictureOf(shown)) ?? pictureOf(shown);
-    if (!furtherMarks && picture.datacenters.length) void loadFurtherMarks().then(() => this.refresh());
+    if (!datacenterMarks && picture.datacenters.length) void loadDatacenterMarks().then(() => this.refresh());
     return picture;
   }
 
@@ -208,10 +210,9 @@ export class Stage {
     const height = size.height / this.times;
     // In an upright window, a step without buttons gives their height to its text.
     const fullPlan = { ...plan, growsForButtons: matchMedia("(orientation: portrait)").matches };
-    const layout =
-      picture.datacenters.length && furtherMarks
-        ? furtherMarks.layOutDatacenters(width, height, picture, fullPlan)
-        : layOut(width, height, nodeIds, clientIds, fullPlan);
+    const layout = picture.datacenters.length
+      ? layOutDatacenters(width, height, picture, fullPlan)
+      : layOut(width, height, nodeIds, clientIds, fullPlan);
 
     this.roster = roster;
     const looks = { "data-density": layout.density, "data-detail": layout.detail };

@@ -19,7 +19,7 @@ const LONG_PRESS_MS = 500;
 const STILL = 8;
 /** How far a click may be from a mark, by mouse and by finger. */
 const REACH = { mouse: 5, finger: 12 };
-const THINGS = "[data-message], [data-node], [data-coordinator], [data-client], [data-link]";
+const THINGS = "[data-message], [data-node], [data-client], [data-link]";
 
 export class StageInput {
   /** @param {Surface} stage @param {Handlers} handlers */
@@ -223,7 +223,7 @@ export class StageInput {
  */
 function thingOf(target) {
   const element = target instanceof Element ? /** @type {SVGElement | null} */ (target.closest(THINGS)) : null;
-  const { message, coordinator, node = coordinator, client, link } = element?.dataset ?? {};
+  const { message, node, client, link } = element?.dataset ?? {};
   if (message) return { kind: "message", id: message };
   if (node) return { kind: "node", id: node };
   if (client) return { kind: "client", id: client };

@@ -12,6 +12,7 @@
  * @property {Set<string>} cut the IDs of the links that are cut
  * @property {Map<string, Action[]>} actions the buttons of each client
  * @property {(node: string) => boolean} canPromote whether a button takes the place of its status
+ * @property {(node: string) => boolean} hasSwitch whether it has a power switch, or a tool in its place
  * @property {(datacenter: string) => (() => void) | null} cutterOf
  * @property {boolean} canExplain whether a stale read has a “Why?” button
  * @property {boolean} isSmall a thumbnail

@@ -4,7 +4,7 @@
  *
  * A move names what the reader does: a button, a node's switch, or the values of the sliders.
  *
- * @import { NodeCard, Operation, Picture, Reply } from "../model/picture_types.js"
+ * @import { ClientCard, NodeCard, Operation, Picture, Reply } from "../model/picture_types.js"
  * @import { Value } from "../model/values.js"
  * @import { Button, Clip, ClipFacts, ClipRecording } from "./clips.js"
  */
@@ -172,12 +172,12 @@ export class Figure {
   /** Leave out what the text hasn't come to yet. @param {Picture} picture @returns {Picture} */
   describe(picture) {
     const { clients: visibleIds, hides_late, hides_versions } = this.recording;
-    let clients = picture.clients.filter(({ id }) => visibleIds.includes(id));
-    let coordinators = picture.coordinators?.filter(({ client }) => !client || visibleIds.includes(client));
-    if (hides_late) {
-      clients = clients.map(withoutLateReplies);
-      coordinators = coordinators?.map(withoutLateReplies);
-    }
+    const visible = picture.clients.filter(({ id }) => visibleIds.includes(id));
+    const clients = hides_late ? visible.map(withoutLateReplies) : visible;
+    const isVisible = (/** @type {Operation} */ { state }) => visibleIds.includes(state.client);
+    const coordinators = picture.coordinators
+      ?.map((coordinator) => ({ ...coordinator, operations: coordinator.operations.filter(isVisible) }))
+      .filter(({ isLeader, operations }) => isLeader || operations.length);
     const nodes = hides_versions && !this.moves.length ? picture.nodes.map(withoutVersions) : picture.nodes;
     return { ...picture, nodes, clients, coordinators: coordinators ?? null, hasNoArcs: !this.root.dataset.arcs };
   }
@@ -264,13 +264,12 @@ function summaryOf({ nodes, clients }) {
   return sentences.join(" ");
 }
 
-/** @template {{ operation: Operation | null }} T @param {T} card @returns {T} */
+/** @param {ClientCard} card @returns {ClientCard} */
 function withoutLateReplies(card) {
   if (!card.operation) return card;
   const isInTime = (/** @type {Reply} */ { status }) => status !== "late";
-  const replies = card.operation.replies.filter(isInTime);
   const received = card.operation.received.filter(isInTime);
-  return { ...card, operation: { ...card.operation, replies, received } };
+  return { ...card, operation: { ...card.operation, received } };
 }
 
 /** Hide whether a node is behind, and even its value while it's down. @param {NodeCard} node @returns {NodeCard} */

@@ -274,15 +274,15 @@ function factsOf({ state: { client, type, via }, by, values: [firstValue], have,
   };
 }
 
-/** Return the leaders' cards. Unlike a coordinator's, they aren't for one client. @param {Picture} picture */
-const leaderCards = ({ coordinators }) => coordinators?.filter(({ client }) => !client) ?? [];
+/** @param {Picture} picture */
+const leadersIn = ({ coordinators }) => coordinators?.filter(({ isLeader }) => isLeader) ?? [];
 
 /**
  * Return the caption of two leaders that have each said OK to another value; null: this operation isn't one of the two.
  * @param {Picture} picture @param {Operation} operation
  */
 function splitBrainCaption(picture, operation) {
-  const operations = leaderCards(picture).flatMap((card) => card.operation ?? []);
+  const operations = leadersIn(picture).flatMap((leader) => leader.operations.at(-1) ?? []);
   if (operations.length !== 2 || !operations.some(({ id }) => id === operation.id)) return null;
 
   const areOkWrites = operations.every(
@@ -298,11 +298,11 @@ function splitBrainCaption(picture, operation) {
  * @param {Picture} picture @param {Operation} operation
  */
 function aboutRivals(picture, { values, by }) {
-  const leaders = leaderCards(picture).filter((card) => !card.isDown);
+  const leaders = leadersIn(picture).filter(({ isDown }) => !isDown);
   const [newest, second] = leaders.toSorted((a, b) => Number(b.term) - Number(a.term));
   if (by && second && Number(newest.term) > Number(second.term)) {
-    const oldLeaders = leaders.filter((card) => card !== newest).map(({ node }) => String(node));
-    return aboutNodes("caption.two_leaders", oldLeaders, { node: String(newest.node) });
+    const oldLeaders = leaders.filter((leader) => leader !== newest).map(({ node }) => node);
+    return aboutNodes("caption.two_leaders", oldLeaders, { node: newest.node });
   }
 
   const { tie } = picture;
@@ -340,11 +340,15 @@ function scopeOf({ level, place }) {
 /** Return the name of an operation's current round. @param {Operation} operation */
 const phaseOf = ({ state, rounds, round }) => rounds?.[round] ?? (reads(state.type) ? "read" : "store");
 
-/** Return true if a coordinator that is up has an operation on its card. @param {Picture} picture @param {Operation} operation */
-const isHandled = ({ coordinators }, { id, by }) =>
-  Boolean(coordinators?.some((card) => card.node === by && card.operation?.id === id && !card.isDown));
+/** Return the operations in the feet of the nodes that are up. @param {Picture["coordinators"]} coordinators */
+const countedOperations = (coordinators) =>
+  (coordinators ?? []).flatMap(({ isDown, operations }) => (isDown ? [] : operations));
 
-/** Return true if a card counts an operation's answers. @param {Picture} picture @param {Operation} operation */
+/** Return true if a coordinator that is up shows an operation in its foot. @param {Picture} picture @param {Operation} operation */
+const isHandled = ({ coordinators }, { id, by }) =>
+  countedOperations(coordinators).some((operation) => operation.id === id && by !== null);
+
+/** Return true if a card or a foot counts an operation's answers. @param {Picture} picture @param {Operation} operation */
 const showsCount = (picture, operation) =>
   operation.needed !== null && (!operation.by || isHandled(picture, operation));
 
@@ -459,15 +463,15 @@ function describePaxosRound(picture, operation) {
   };
 }
 
-/** Return the coordinators' cards that have an operation on a key. @param {Picture} picture @param {string} key */
-const cardsWithKey = ({ coordinators }, key) => coordinators?.filter((card) => card.operation?.state.key === key) ?? [];
+/** Return the other operations on the same key that coordinators handle. @param {Picture} picture @param {Operation} operation */
+const rivalsOf = ({ coordinators }, { id, state }) =>
+  countedOperations(coordinators).filter((other) => other.id !== id && other.state.key === state.key);
 
 /** Say which nodes have rejected another transaction on the same key; "": none. @param {Picture} picture @param {Operation} operation */
 function aboutLosingRival(picture, operation) {
-  const rivals = cardsWithKey(picture, operation.state.key)
-    .filter((card) => card.operation !== operation && !card.isDown)
-    .map((card) => card.operation);
-  const loser = rivals.find((rival) => rival?.decision === "pending" && rival.steps?.at(-1) === "back_off");
+  const loser = rivalsOf(picture, operation).find(
+    ({ decision, steps }) => decision === "pending" && steps?.at(-1) === "back_off",
+  );
   if (!loser) return "";
   const facts = ballotFacts(picture, loser);
   return facts.count ? withPeriod(t("caption.paxos.rejected", facts, facts.count)) : "";
@@ -476,11 +480,10 @@ function aboutLosingRival(picture, operation) {
 /** Say which other node has the ballot that beat a transaction; "": none. @param {Picture} picture @param {Operation} operation */
 function aboutWinningRival(picture, operation) {
   const ballot = ballotFacts(picture, operation).rival;
-  const cards = cardsWithKey(picture, operation.state.key);
-  const winner = cards.find((card) => card.operation && ballotFacts(picture, card.operation).ballot === ballot);
+  const winner = rivalsOf(picture, operation).find((rival) => ballotFacts(picture, rival).ballot === ballot);
   // One node can coordinate both transactions.
-  if (!winner || winner.node === operation.by) return "";
-  return t("caption.paxos.rival", { ballot, node: String(winner.node) });
+  if (!winner || winner.by === operation.by) return "";
+  return t("caption.paxos.rival", { ballot, node: String(winner.by) });
 }
 
 /**
@@ -566,14 +569,14 @@ function describeFailure(picture, operation, suggests) {
   const { nodes, cluster } = picture;
   const { state, steps } = operation;
   const facts = factsOf(operation);
-  const [leader] = leaderCards(picture);
+  const [leader] = leadersIn(picture);
   const up = nodes.filter(isRunning).length;
 
   if (state.code === "no_leader" && leader?.isDown && up > 0) {
     const advice = suggests && !cluster.failover_us && t("caption.leader_down.try");
     return {
       code: "caption.fails.although",
-      sentences: [t("caption.leader_down", { ...facts, node: String(leader.node) }), advice],
+      sentences: [t("caption.leader_down", { ...facts, node: leader.node }), advice],
       facts: { up, all: nodes.length, count: up },
     };
   }

@@ -1,10 +1,10 @@
 /**
  * The part of the picture about nodes that handle operations for clients: coordinators, leaders, and Paxos's proposers.
  *
- * @import { OperationState, Version } from "../wire.js"
+ * @import { NodeState, OperationState, Version } from "../wire.js"
  * @import { Scene } from "./scene.js"
  * @import { Timeline } from "./timeline.js"
- * @import { ClientCard, CoordinatorCard, Operation, Picture, Reply, Shown } from "./picture_types.js"
+ * @import { Coordinator, Operation, Picture, Reply, Shown, Trail } from "./picture_types.js"
  *
  * @typedef {(id: string, state: OperationState) => Operation} OperationOf describes an operation for the picture
  * @typedef {{ ballot: Version, key: string, value: string | null }} BallotUse a ballot, and what its transaction writes
@@ -12,10 +12,10 @@
 import { leads, protocolOf, uses } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
 import { typeOf } from "./operations.js";
-import { compare, isCurrent, isRefusal } from "./scene.js";
+import { compare, cutLinks, isCurrent, isRefusal, isRushing } from "./scene.js";
 
-/** @type {CoordinatorCard} */
-const EMPTY_CARD = { node: null, client: null, isDown: false, term: null, operation: null };
+/** How many notes before an operation's end to search for the one that says why it was unavailable. */
+const NOTES_SEARCHED = 50;
 
 /** Return the leader with the highest term, even if it's down. @param {Pick<Scene, "nodes">} scene */
 export function leaderOf({ nodes }) {
@@ -23,64 +23,109 @@ export function leaderOf({ nodes }) {
 }
 
 /**
- * Return a card for each leader, or else one for the node that each client has asked.
- * @param {Scene} scene @param {Pick<Picture, "nodes" | "clients" | "sides">} picture
- * @param {OperationOf} operationOf @returns {CoordinatorCard[] | null} null: the protocol has no coordinators
+ * Return the leaders, or else the nodes that have got a client's operation.
+ * @param {Shown} shown @param {Pick<Picture, "nodes" | "clients">} picture
+ * @param {OperationOf} operationOf @returns {Coordinator[] | null} null: the protocol has no coordinators
  */
-export function coordinatorsOf(scene, picture, operationOf) {
+export function coordinatorsOf(shown, { nodes, clients }, operationOf) {
+  const { scene, timeline, selection } = shown;
   const protocol = protocolOf(scene.cluster);
   if (!protocol.has_coordinator) return null;
   // A protocol from a file may call its nodes anything.
-  const hasKnownRoles = picture.nodes.some(({ state }) => leads(state) || state.role === "follower");
-  if (protocol.has_leader && hasKnownRoles) return leaderCards(scene, picture, operationOf);
-  return picture.clients.map((client) => coordinatorCard(scene, picture, client));
-}
+  const hasLeaders = protocol.has_leader && nodes.some(({ state }) => leads(state) || state.role === "follower");
+  const showsTerms = hasLeaders && nodes.some(({ state }) => Number(state.term) > 1);
+  // In a workload, counts and coordinators change so fast that they would only flicker.
+  const candidates = isRushing(shown) ? [] : clients.flatMap(({ operation }) => operation ?? []);
 
-/**
- * Return a card for each leader that's up, and for the newest one even if it's down. Without any, return an empty card.
- * @param {Scene} scene @param {Pick<Picture, "nodes" | "clients">} picture @param {OperationOf} operationOf
- * @returns {CoordinatorCard[]}
- */
-function leaderCards(scene, { nodes, clients }, operationOf) {
-  const newest = leaderOf(scene);
-  const leaders = nodes.filter(({ id, state }) => leads(state) && (state.status !== "down" || id === newest?.id));
-  if (!leaders.length) return [EMPTY_CARD];
-
-  const showsTerms = nodes.some(({ state }) => Number(state.term) > 1);
-  return leaders.map(({ id, state }) => {
-    const isDown = state.status === "down";
-    const operation = isDown ? null : operationOfLeader(scene, id, clients, operationOf);
-    return { node: id, client: null, isDown, term: showsTerms ? state.term : null, operation };
+  return nodes.flatMap(({ id, state, isLeader }) => {
+    const handled = hasLeaders
+      ? [...candidates, ...lastWriteVia(shown, id, candidates, operationOf)].filter(({ by }) => by === id)
+      : candidates.filter((operation) => handlerOf(timeline, operation, scene.at_us) === id);
+    const current = handled.filter((operation) => isCurrent(operation.id, scene.cluster));
+    if (hasLeaders ? !isLeader : !current.length) return [];
+    return {
+      node: id,
+      isLeader: hasLeaders,
+      isDown: state.status === "down",
+      term: showsTerms ? state.term : null,
+      operations: concurrentWithLatest(current, selection),
+    };
   });
 }
 
-/**
- * Return the operation for a leader's card: the latest one that it has handled, or null.
- * @param {Scene} scene @param {string} leader @param {ClientCard[]} clients @param {OperationOf} operationOf
- */
-function operationOfLeader({ cluster, operations }, leader, clients, operationOf) {
-  const candidates = clients.flatMap(({ operation }) => operation ?? []);
-  // The card keeps a write, even if that client has read since.
-  const lastWrite = operations.find(([, { via, type }]) => via === leader && typeOf(type).writes);
-  if (lastWrite) candidates.push(operationOf(...lastWrite));
-
-  const handled = candidates.filter(({ id, by }) => by === leader && isCurrent(id, cluster));
-  return handled.sort((a, b) => b.state.invoked_us - a.state.invoked_us)[0] ?? null;
+/** Return true if a node leads. One that's down only does until another one has taken over. @param {Scene} scene @param {NodeState} node */
+export function isLeading({ nodes }, node) {
+  const isReplaced = nodes.some(
+    ({ state }) => (leads(state) || state.leader) && Number(state.term) > Number(node.term),
+  );
+  return leads(node) && !(node.status === "down" && isReplaced);
 }
 
 /**
- * Return the card of the node that a client has asked, or an empty one.
- * @param {Scene} scene @param {Pick<Picture, "nodes" | "sides">} picture @param {ClientCard} client
- * @returns {CoordinatorCard}
+ * Return a leader's last write if its client has read since, so that the leader still shows it; []: there's none.
+ * @param {Shown} shown @param {string} leader @param {Operation[]} onCards @param {OperationOf} operationOf
  */
-function coordinatorCard({ cluster }, { nodes, sides }, { id: client, operation }) {
-  const empty = { ...EMPTY_CARD, client };
-  if (!operation || !isCurrent(operation.id, cluster)) return empty;
-  const node = nodes.find(({ id }) => id === (operation.by ?? operation.state.via));
-  if (!node) return empty;
-  // A card is a part of its node, so it can't be on the other side of a cut.
-  const isBeyondCut = sides.some((side) => side.clients.includes(client) && !side.nodes.includes(node.id));
-  return isBeyondCut ? empty : { ...empty, node: node.id, isDown: node.state.status === "down", operation };
+function lastWriteVia(shown, leader, onCards, operationOf) {
+  const write = shown.scene.operations.find(([, { via, type }]) => via === leader && typeOf(type).writes);
+  if (!write || isRushing(shown) || onCards.some(({ id }) => id === write[0])) return [];
+  return [operationOf(...write)];
+}
+
+/**
+ * Return the node that handles an operation; null: the request hasn't reached one.
+ * @param {Timeline} timeline @param {Operation} operation @param {number} at_us
+ */
+function handlerOf(timeline, { id, state, by, replies }, at_us) {
+  // A node forgets its operations when it crashes, and a protocol from a file may not report them at all.
+  const [first] = timeline.versions("coordination", `${id}@${state.via}`);
+  const hasArrived = first?.at_us <= at_us || replies.length > 0 || state.outcome === "ok";
+  return by ?? (hasArrived ? state.via : null);
+}
+
+/**
+ * Return the selected operation, or else the latest, and those that were in progress together with it.
+ * @param {Operation[]} operations @param {Shown["selection"]} selection
+ */
+function concurrentWithLatest(operations, selection) {
+  const latest =
+    operations.find(({ id }) => selection.is("operation", id)) ??
+    operations.toSorted((a, b) => a.state.invoked_us - b.state.invoked_us).at(-1);
+  return operations.filter(
+    (operation) =>
+      operation === latest || (operation.state.responded_us ?? Infinity) > Number(latest?.state.invoked_us),
+  );
+}
+
+/** Return an arrow from each client to the node that still owes it an answer. @param {Scene} scene @param {Coordinator[]} coordinators @returns {Trail[]} */
+export function waitingTrails(scene, coordinators) {
+  const cut = cutLinks(scene);
+  return coordinators.flatMap(({ node, operations }) =>
+    operations
+      .filter(({ state, decision }) => state.via === node && isUnanswered(state.outcome) && isUnanswered(decision))
+      // An arrow through a cut would say that messages cross it.
+      .filter(({ state }) => !cut.has(`${state.client}>${node}`))
+      .map(({ id, state, values }) => ({
+        operation: id,
+        source: state.client,
+        target: node,
+        role: "request",
+        value: values[0] ?? null,
+        lostAt: null,
+      })),
+  );
+}
+
+/** @param {string} outcome */
+const isUnanswered = (outcome) => outcome === "pending" || outcome === "unknown";
+
+/**
+ * Return how many replicas a coordinator knew to be up when it answered Unavailable, and how many it needed.
+ * @param {Timeline} timeline @param {string} id the operation's @param {number} ended_us @returns {Operation["shortage"]}
+ */
+export function shortageOf(timeline, id, ended_us) {
+  const notes = timeline.notesBy(ended_us, NOTES_SEARCHED).map(({ note }) => note);
+  const facts = notes.findLast(({ code, facts }) => code === "unavailable" && facts.operation === id)?.facts;
+  return facts ? { up: Number(facts.up), needed: Number(facts.needed) } : null;
 }
 
 /**
@@ -96,12 +141,13 @@ export function repliesTo(timeline, id, { via, invoked_us, responded_us }, at_us
     .filter(({ operation, target }) => operation === id && target === via)
     .filter(({ role, fate }) => role === "reply" && fate === "delivered");
   const lastReplyByNode = new Map(replies.map((reply) => [reply.source, reply]));
-  return [...lastReplyByNode.values()].map(({ source, type, value, version }) => ({
+  return [...lastReplyByNode.values()].map(({ source, type, value, version }, arrival) => ({
     node: source,
     status: isRefusal({ type }) ? "refused" : "counted",
     kind: value === null ? "ack" : "value",
     value: value === null ? null : toValue(value, version),
     count: 1,
+    arrival,
   }));
 }
 

@@ -7,7 +7,7 @@
  * @import { SceneNode } from "./scene.js"
  */
 import { hasSiblings } from "../lib/protocols.js";
-import { leaderOf } from "./coordinators.js";
+import { isLeading, leaderOf } from "./coordinators.js";
 import { homeOf, writesIn } from "./scene.js";
 import { countUntil } from "./timeline.js";
 import { hasPurged, recordHistory, timeLeft, wasDeleted } from "./tombstones.js";
@@ -46,6 +46,7 @@ export function nodeCards(shown, toValue, toBallot) {
       values: record ? storedValues(record, cluster, toValue) : [],
       counter: record?.version.counter ?? 0,
       standing: standingOf(node),
+      isLeader: isLeading(shown.scene, state),
       isHome: replica === true,
       rack: hasRacks ? Number(state.rack) + 1 : 0,
       lag: leader ? lagBehind(shown, leader, record) : 0,

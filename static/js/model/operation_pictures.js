@@ -21,7 +21,7 @@
  * @property {Picture["toValue"]} toValue gives a value its style and label
  */
 import { hasSiblings, merges, protocolOf, uses } from "../lib/protocols.js";
-import { repliesTo } from "./coordinators.js";
+import { repliesTo, shortageOf } from "./coordinators.js";
 import { outcomeOf } from "./descriptions.js";
 import { effectOf, holds, reads, TOMBSTONE, typeOf } from "./operations.js";
 import { counted, inOrder, isCounted, isLate, replier, requestOf } from "./quorums.js";
@@ -46,6 +46,7 @@ export function describeOperation({ timeline, scene: { at_us, nodes, verdict }, 
   const quorum = replies.filter(({ status }) => status === "counted").map(({ node }) => node);
   const compared = timeline.at("read_report", id, at_us)?.writes ?? [];
   const missed = missedWrite(context, compared);
+  const isUnavailable = (state.outcome === "pending" ? request : state).code === "unavailable";
   return {
     id,
     state,
@@ -56,7 +57,8 @@ export function describeOperation({ timeline, scene: { at_us, nodes, verdict }, 
     // A write that asks for versions first can also lack the replicas for the level of reads.
     level: request.code === "unavailable" ? request.level : state.level,
     place: coordinatorDatacenter(context),
-    isUnavailable: (state.outcome === "pending" ? request : state).code === "unavailable",
+    isUnavailable,
+    shortage: isUnavailable ? shortageOf(timeline, id, Math.min(at_us, request.ended_us)) : null,
     isHinted: state.level === "ANY" && !typeOf(state.type).compares && request.outcome === "ok" && !quorum.length,
     session: reads(state.type) && cluster && uses(cluster, "session") ? cluster.session : "none",
     isConfirmed: isRead && request.by !== null && cluster !== null && protocolOf(cluster).has_leader,
@@ -158,9 +160,10 @@ function repliesOf(context, writtenValue) {
   /** @type {Map<string, Reply>} */
   const replies = new Map();
   if (request.outcome === "fail" || request.outcome === "unknown") {
-    for (const node of request.asked) replies.set(node, { node, status: "missing", kind, value: null, count: 1 });
+    for (const node of request.asked)
+      replies.set(node, { node, status: "missing", kind, value: null, count: 1, arrival: Infinity });
   }
-  for (const answer of request.answers) {
+  for (const [arrival, answer] of request.answers.entries()) {
     const { node, reply_kind, value, version } = answer;
     if (answer.round !== round || replies.get(node)?.status === "counted") continue;
     const storedValue = version && reply_kind === "value" ? toValue(value ?? TOMBSTONE, version) : null;
@@ -171,6 +174,7 @@ function repliesOf(context, writtenValue) {
       value: reply_kind === "ack" ? writtenValue : storedValue,
       promised: version && reply_kind === "stale" ? version : undefined,
       count: siblingCount(context, answer),
+      arrival,
     });
   }
   return [...replies.values()].sort((a, b) => inOrder(a.node, b.node));
@@ -229,7 +233,7 @@ function replyToClient({ state, isRead }, value) {
   const refusal = state.code === "no_leader" ? state.answers.find(({ reply_kind }) => reply_kind === "refused") : null;
   const node = replier(state) ?? refusal?.node ?? String(state.via);
   const status = statusAtClient(state, node);
-  return [{ node, status, kind: isRead ? "value" : "ack", value, count: state.siblings.length || 1 }];
+  return [{ node, status, kind: isRead ? "value" : "ack", value, count: state.siblings.length || 1, arrival: 0 }];
 }
 
 /** Return what a client has heard from a node by the end. @param {OperationState} state @param {string} node @returns {Reply["status"]} */

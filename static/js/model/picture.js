@@ -16,7 +16,7 @@
  */
 import { hasLevels, leads, merges, protocolOf, uses } from "../lib/protocols.js";
 import { clientName } from "../lib/words.js";
-import { ballotsIn, coordinatorsOf, runsPaxos } from "./coordinators.js";
+import { ballotsIn, coordinatorsOf, runsPaxos, waitingTrails } from "./coordinators.js";
 import { focusAt } from "./focus.js";
 import { contentsOf } from "./message_contents.js";
 import { nodeCards } from "./node_cards.js";
@@ -71,15 +71,16 @@ function describeMoment(shown) {
   const nodes = leftToRight(nodeCards(shown, toValue, hasPaxos ? toBallot : null), sides, cluster);
   const clients = clientCards(shown, selected, operationOf);
   const sortedClients = leftToRight(clients, sides, cluster);
-  const coordinators = coordinatorsOf(scene, { nodes, clients: sortedClients, sides }, operationOf);
+  const coordinators = coordinatorsOf(shown, { nodes, clients: sortedClients }, operationOf);
 
   const focus = focusOf(shown, selected);
   const focusedClient = selected?.state.client ?? clientInFocus(shown, focus);
   const operation = clients.find(({ id }) => id === focusedClient)?.operation ?? null;
   const isMarked = operation && (selected || !isRushing(shown));
   const hasAreas = isMarked && showsQuorums(shown, selected, sides);
-  const areas = hasAreas ? areasOf(shown, operation, coordinators ?? clients, operationOf) : [];
-  const trails = isMarked ? trailsOf(shown, operation, { clients, sides, areas }) : [];
+  const areas = hasAreas ? areasOf(shown, operation, coordinators ? [] : clients, operationOf) : [];
+  const trails = isMarked ? trailsOf(shown, operation, { clients, sides }) : [];
+  trails.push(...waitingTrails(scene, coordinators ?? []));
   const [writeQuorum = [], readQuorum = []] = areas.map((area) => area.operation.counted);
   return {
     key,
@@ -262,7 +263,7 @@ function showsQuorums({ scene, selection, hidesQuorums, hidesThreshold }, select
 
 /**
  * Return the area of an operation's quorum, or those of the write and the read of its pair.
- * @param {Shown} shown @param {Operation} operation @param {{ operation: Operation | null }[]} cards those that count
+ * @param {Shown} shown @param {Operation} operation @param {ClientCard[]} cards those that count replies
  * @param {OperationOf} operationOf @returns {Area[]}
  */
 function areasOf(shown, operation, cards, operationOf) {
@@ -297,10 +298,10 @@ function writeAndRead({ timeline, scene: { at_us }, selection }, { id, state }, 
 
 /**
  * Return the paths that explain an operation: where its value went or came from, and where its messages were lost.
- * @param {Shown} shown @param {Operation} focused @param {Pick<Picture, "clients" | "sides" | "areas">} picture
+ * @param {Shown} shown @param {Operation} focused @param {Pick<Picture, "clients" | "sides">} picture
  * @returns {Trail[]}
  */
-function trailsOf(shown, focused, { clients, sides, areas }) {
+function trailsOf(shown, focused, { clients, sides }) {
   const cut = cutLinks(shown.scene);
   const hasTwoLeaders = shown.scene.nodes.filter(({ state }) => leads(state)).length > 1;
   // Next to each other, the sides of a cut show what each client can still do.
@@ -311,7 +312,7 @@ function trailsOf(shown, focused, { clients, sides, areas }) {
     // A leader's OK is only surprising if you see that the other side never got the write.
     const showsLosses = hasTwoLeaders || (operation === focused && outcome !== "ok");
     const lost = showsLosses ? lostTrails(shown, operation) : [];
-    const delivered = outcome === "pending" ? [] : deliveredTrails(shown, operation, areas.length > 0);
+    const delivered = outcome === "pending" ? [] : deliveredTrails(shown, operation);
     // An arrow through a cut would say that messages cross it.
     return lastOfEachLink([...lost, ...delivered]).filter((trail) => trail.lostAt !== null || !cut.has(linkOf(trail)));
   });
@@ -348,9 +349,9 @@ function lostTrails({ timeline, scene: { at_us } }, { id, state, values }) {
 
 /**
  * Return the trails to the replicas that stored a value, from those that returned one, and back to the client.
- * @param {Shown} shown @param {Operation} operation @param {boolean} hasAreas @returns {Trail[]}
+ * @param {Shown} shown @param {Operation} operation @returns {Trail[]}
  */
-function deliveredTrails(shown, operation, hasAreas) {
+function deliveredTrails(shown, operation) {
   const { id, state, by, replies, values } = operation;
   const sender = by ?? state.client;
   /** @param {string} source @param {string} target @param {Trail["role"]} role @param {Trail["value"]} value */
@@ -364,10 +365,7 @@ function deliveredTrails(shown, operation, hasAreas) {
   });
 
   const areReplicasUnknown = state.via && !by;
-  // The area of a write already leads from its coordinator's card to the replicas.
-  const isCoveredByArea = hasAreas && by !== null && !reads(effectOf(state).type);
-  const tracedReplies =
-    areReplicasUnknown || isCoveredByArea ? [] : replies.filter((reply) => hasTrail(shown, operation, reply));
+  const tracedReplies = areReplicasUnknown ? [] : replies.filter((reply) => hasTrail(shown, operation, reply));
   const trails = tracedReplies.map(({ node, kind, value, count }) => {
     if (kind === "ack") return trail(sender, node, "request");
     return trail(node, sender, "reply", kind === "version" || count > 1 ? null : value);

@@ -26,7 +26,7 @@
  * @property {ClusterState} cluster
  * @property {NodeCard[]} nodes from left to right
  * @property {ClientCard[]} clients from left to right
- * @property {CoordinatorCard[] | null} coordinators from left to right; null: clients talk to the replicas themselves
+ * @property {Coordinator[] | null} coordinators from left to right; null: clients talk to the replicas themselves
  * @property {boolean} hasPaxos whether nodes and coordinators show their ballots
  * @property {(ballot: Version, key?: string) => Value} toBallot returns a ballot's number, in the color of its
  *   operation's value. Each key counts its own ballots. The default is the key on screen.
@@ -58,6 +58,7 @@
  * @property {"newest" | "behind" | "differs" | "empty" | "aside" | "purged" | "was_deleted"} standing differs: another
  *   node has a value that may be newer, older, or concurrent; empty: no node has a value; aside: not a replica; purged:
  *   its tombstone is gone; was_deleted: nothing is newer, but a tombstone had replaced its value on some node
+ * @property {boolean} isLeader whether it believes that it leads. If it's down, only until another node has taken over
  * @property {boolean} isHome whether it's a replica of the key, while some other node isn't
  * @property {number} rack its number, from 1; 0: its data center has no other
  * @property {number} lag how many writes of the key it's behind the leader; 0: it isn't, or there's no leader
@@ -77,12 +78,12 @@
  * @property {string | null} staleRead the stale read that “Why?” explains
  * @property {{ verb: string, blank: string, verdict: string, reason: string }} [words] replace those about its operation
  *
- * @typedef {object} CoordinatorCard a node that handles operations for clients, and counts the replies
- * @property {string | null} node null: the place is empty
- * @property {string | null} client the one that it's for; null: it's a leader's, for all clients
+ * @typedef {object} Coordinator a node that handles operations for clients, and counts the replies
+ * @property {string} node
+ * @property {boolean} isLeader whether it does so for all clients, also while it has no operation
  * @property {boolean} isDown
  * @property {number | null} term a leader's, if there has been more than one
- * @property {Operation | null} operation
+ * @property {Operation[]} operations its latest one, and those that it handled at the same time
  *
  * @typedef {object} Operation
  * @property {string} id
@@ -94,6 +95,7 @@
  * @property {string} [level] its consistency level
  * @property {string} place the coordinator's data center; "": there are no others
  * @property {boolean} isUnavailable whether the coordinator knew that too few replicas were up, and sent nothing
+ * @property {{ up: number, needed: number } | null} shortage how many those were, and how many it needed
  * @property {boolean} isHinted whether the coordinator said OK to a write that no replica has acknowledged
  * @property {string} decision the outcome as its coordinator knows it, which its client may not yet
  * @property {ClusterState["session"]} session what its client does so that this read doesn't go back
@@ -123,9 +125,10 @@
  * @property {Value | null} value
  * @property {Version} [promised] that higher ballot
  * @property {number} count how many siblings the answer had. `value` is the last one
+ * @property {number} arrival lower for a reply that arrived earlier
  *
  * @typedef {{ kind: "write" | "read", operation: Operation, isOnCard: boolean }} Area it covers the nodes that counted;
- *   isOnCard: the card of its client or its coordinator shows these answers
+ *   isOnCard: the card of its client shows these answers
  * @typedef {Pick<MessageState, "source" | "target" | "operation" | "role">} Ends what decides the path of a message
  * @typedef {Ends & { value: Value | null, lostAt: number | null, isRefused?: boolean }} Trail the path of a message that
  *   has ended; lostAt: how far it got, from 0 to 1; null: it arrived; isRefused: its target was down

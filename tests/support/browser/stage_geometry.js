@@ -43,7 +43,7 @@ export async function flawsOf({ changes, moments }) {
       const { left, right, top, bottom } = label.box;
       if (left < edge.left || right > edge.right || top < edge.top || bottom > edge.bottom)
         yield `${nameOf(label)} leaves the stage`;
-      const card = label.element.closest("g.node, g.client, g.coordinator");
+      const card = label.element.closest("g.node, g.client");
       const body = card?.querySelector(".body").getBoundingClientRect();
       if (body && (left < body.left || right > body.right || bottom > body.bottom))
         yield `${nameOf(label)} leaves its card`;
@@ -88,16 +88,10 @@ export async function flawsOf({ changes, moments }) {
   for (const at_us of moments) {
     const shown = { scene: sceneAt(timeline, at_us, "x"), timeline, at_us, isMoving: false, selection: app.selection };
     stage.draw(shown);
-    // The page loads the drawing of coordinators when it first needs it.
-    const { strategy, datacenters } = shown.scene.cluster;
-    while (strategy !== "client" && !datacenters.length && !stage.drawing.layout.tier) {
-      await new Promise(requestAnimationFrame);
-      stage.draw(shown);
-    }
     stage.move(shown);
     for (const animation of document.getAnimations()) animation.finish();
 
-    const bodies = all(":is(.node, .client, .coordinator) > .body");
+    const bodies = all(":is(.node, .client) > .body");
     const labels = all("text, button");
     const paths = all(".wire, .idle path");
     for (const flaw of [

@@ -32,7 +32,7 @@ _PAGE = """<!doctype html><html lang="en"><meta charset="utf-8">
 _SET_UP = """async ([words, protocols]) => {
   (await import("/js/lib/words.js")).useWords(words);
   (await import("/js/lib/protocols.js")).useProtocols(protocols);
-  await Promise.all([(await import("/js/draw/stage.js")).loadFurtherMarks(), document.fonts.load("1em Inter")]);
+  await Promise.all([(await import("/js/draw/stage.js")).loadDatacenterMarks(), document.fonts.load("1em Inter")]);
 }"""
 
 _DRAW = """async (still) => {

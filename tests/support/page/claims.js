@@ -24,6 +24,25 @@ const textOf = (element) => (element?.textContent ?? "").replace(/\s+/g, " ").tr
 const all = (root, selector) => [...root.querySelectorAll(selector)];
 const same = (a, b) => a.toSorted().join() === b.toSorted().join();
 
+/** Return what a column in a node's foot shows. Many slots are drawn as one, such as "4 of 6". */
+function readCount(column) {
+  const slots = all(column, ".slot");
+  const counted = slots.flatMap(({ dataset }) => dataset.slot ?? []);
+  const summary = slots.length === 1 && !counted.length ? textOf(slots[0]) : "";
+  const [, have = counted.length, needed = slots.length] = summary.match(/^(\d+)(?: of |\/)(\d+)$/) ?? [];
+  return {
+    id: column.closest(".node").dataset.node,
+    client: column.dataset.for,
+    outcome: column.dataset.outcome,
+    title: textOf(column.querySelector(".role")),
+    phases: Object.fromEntries(all(column, ".phase").map((phase) => [textOf(phase), phase.dataset.status])),
+    summary,
+    have: Number(have),
+    verdict: `${have} of ${needed}`,
+    sockets: Object.fromEntries(counted.map((node) => [node, "counted"])),
+  };
+}
+
 /** Return what a stage shows. */
 export function readStage(svg) {
   // A value that has no room for its word still has its color and shape.
@@ -45,25 +64,20 @@ export function readStage(svg) {
     hints: all(node, ".held-hint .value").map(valueIn),
   }));
   const read = (card) => ({
-    id: card.dataset.client ?? card.dataset.coordinator,
-    client: card.dataset.for,
-    phases: Object.fromEntries(all(card, ".phase").map((phase) => [textOf(phase), phase.dataset.status])),
+    id: card.dataset.client,
     name: textOf(card.querySelector(".name")),
     verb: textOf(card.querySelector(".verb")),
     text: textOf(card),
     outcome: card.dataset.outcome,
     verdict: textOf(card.querySelector(".verdict")),
-    // Below a coordinator, a card has no room for its sentence, but still says it to screen readers.
+    // A card without room for its sentence still says it to screen readers.
     reason: textOf(card.querySelector(".reason")) || card.getAttribute("aria-label").slice(textOf(card).length + 1),
     round: textOf(card.querySelector(".round.current")),
     values: all(card, ".value[data-value]")
       .filter((box) => !box.closest(".item"))
       .map(valueIn),
     sockets: Object.fromEntries(
-      all(card.dataset.client ? card.nextElementSibling : card, ".socket").map(({ dataset }) => [
-        dataset.socket,
-        dataset.status,
-      ]),
+      all(card.nextElementSibling, ".socket").map(({ dataset }) => [dataset.socket, dataset.status]),
     ),
   });
   const areas = Object.fromEntries(all(svg, ".area").map(({ dataset }) => [dataset.kind, dataset.nodes.split(" ")]));
@@ -71,7 +85,7 @@ export function readStage(svg) {
   return {
     nodes,
     cards: all(svg, "g.client").map(read),
-    coordinators: all(svg, "g.coordinator").map(read),
+    coordinators: all(svg, ".foot .count").map(readCount),
     areas,
     sides,
     places: all(svg, ".datacenter").map((place) => ({
@@ -91,10 +105,10 @@ class Evidence {
     Object.assign(this, stage);
     const named = caption.match(/Ada|Ben|Cleo|Dev/)?.[0];
     this.card = this.cards.find(({ name }) => name === named);
-    // A client's only socket names the node that it has asked. That node's card counts the replies.
+    // A client's only socket names the node that it has asked. That node's foot counts the replies.
     const [via, ...more] = Object.keys(this.card?.sockets ?? {});
     this.via = more.length ? undefined : via;
-    this.hub = this.coordinators.find(({ id, client }) => id === this.via && (client ?? this.card.id) === this.card.id);
+    this.hub = this.coordinators.find(({ id, client }) => id === this.via && client === this.card.id);
   }
 
   node(id) {
@@ -128,11 +142,25 @@ class Evidence {
   /** Whether these are the nodes whose answers counted: in the operation's area, or on the card that counts. */
   counted(text) {
     const area = this.card.verb.includes("read") ? this.areas.read : this.areas.write;
-    // A leader can answer a read alone. Its card then keeps its last write, or is blank once it has stepped down.
-    const isUninvolved =
-      this.hub && (!this.hub.client || (!this.hub.verb && this.card.sockets[this.via] === "counted"));
-    const isAlone = this.card.verb.includes("read") && isUninvolved && this.are(text, [this.via]);
-    return isAlone || this.are(text, area ?? this.sockets("counted"));
+    // A leader can answer a read alone. Its foot then keeps its last write, or is gone once it has stepped down.
+    const isAlone =
+      this.card.verb.includes("read") &&
+      this.card.sockets[this.via] === "counted" &&
+      this.coordinators.every(({ id, title }) => id !== this.via || !title.includes("coordinator")) &&
+      this.are(text, [this.via]);
+    if (isAlone) return true;
+    if (!area && this.hub?.summary)
+      return this.are(text.match(/n\d+|itself/g)?.length.toString() ?? text, Array(this.hub.have));
+    return this.are(text, area ?? this.sockets("counted"));
+  }
+
+  /** Whether these nodes' sockets have one of the statuses. A foot only names the nodes that counted. */
+  areSilent(text, ...statuses) {
+    if (!this.hub) return this.are(text, this.sockets(...statuses));
+    return this.among(
+      text,
+      this.ids(({ id }) => !this.hub.sockets[id]),
+    );
   }
 
   /** Whether the card has this outcome, and says so. */
@@ -143,8 +171,9 @@ class Evidence {
   /** Whether the card shows these values. */
   shows(text) {
     if (same([text], this.card.values)) return true;
-    // A write gets its version from its coordinator.
-    const { values } = this.is("pending") && this.hub?.values.length && /\d$/.test(text) ? this.hub : this.card;
+    const { values } = this.card;
+    // A write gets its version from its coordinator, which the client doesn't know yet.
+    if (this.is("pending") && this.hub && values.length === 1 && isValue(values[0], text)) return true;
     if (/^\d+ siblings$/.test(text)) return values.length === parseInt(text, 10);
     return text === "nothing" ? !values.length : same(text.split(" and "), values);
   }
@@ -202,7 +231,7 @@ const needs = ({ needed = "1" }, seen) =>
 const fails = ({ have, needed }, seen) => {
   const onCard = new RegExp(`${have === "0" ? "No node" : `Only ${have}`} \\w+, and it needed ${needed}\\.`);
   const isOnCard = onCard.test(seen.card.reason) && seen.sockets("counted").length >= Number(have);
-  const isOnHub = seen.hub?.outcome === "fail" && seen.sockets("counted").length >= Number(have) && +have < +needed;
+  const isOnHub = seen.hub?.outcome === "fail" && seen.hub.have >= Number(have) && +have < +needed;
   return seen.is("fail", "FAIL") && (isOnCard || isOnHub || seen.hub?.verdict === `${have} of ${needed}`);
 };
 const reads = (outcome) => (facts, seen) => seen.is(outcome) && seen.shows(facts.value);
@@ -221,6 +250,7 @@ const has =
     seen.node(node).status === wanted;
 const isUp = ({ node }, seen) => seen.node(node).status !== "down";
 const leads = ({ node }, seen) => seen.node(node).text.includes("leader");
+const termOf = ({ text }) => Number(text.match(/term (\d+)/)[1]);
 const inTerm = ({ node, term }, seen) => term === "1" || seen.node(node).text.includes(`term ${term} `);
 const earlier =
   (outcome) =>
@@ -236,8 +266,8 @@ const isNear = (kind) => (facts, seen) => {
   return facts.level.startsWith("LOCAL_") && (seen.areas[kind] ?? []).every((id) => members.includes(id));
 };
 /** Whether two values with the same version are on the stage. */
-const isTie = ({ winner, loser }, { nodes, cards, coordinators }) => {
-  const shown = [...nodes, ...cards, ...coordinators].flatMap(({ values }) => values);
+const isTie = ({ winner, loser }, { nodes, cards }) => {
+  const shown = [...nodes, ...cards].flatMap(({ values }) => values);
   const versions = (value) =>
     shown.filter((text) => isValue(tombstone(value), text)).map((text) => text.split(" ").at(-1));
   return versions(winner).some((version) => versions(loser).includes(version));
@@ -323,17 +353,20 @@ const CLAIMS = {
     seen.is("fail", "FAIL") && seen.ids(isRunning).length === +up && (!all || seen.nodes.length === +all),
   "caption.leader_down": (facts, seen) => has("down")(facts, seen) && leads(facts, seen),
   "caption.two_leaders": ({ nodes, node }, seen) => {
-    const leaders = seen.coordinators.toSorted((a, b) => b.verb.match(/\d+/) - a.verb.match(/\d+/));
-    const [newest, ...older] = leaders.map(({ id }) => id);
+    const leaders = seen.coordinators.toSorted((a, b) => termOf(seen.node(b.id)) - termOf(seen.node(a.id)));
+    const [newest, ...older] = new Set(leaders.map(({ id }) => id));
     return (!nodes || seen.are(nodes, older)) && newest === node;
   },
   "caption.hub_behind": ({ node }, seen) => seen.via === node && seen.node(node).standing === "behind",
   "caption.why.in_flight": (facts, seen) =>
     missed(facts, seen) && seen.messages.some((name) => name.includes(facts.node) && name.endsWith(facts.newer)),
   "caption.paxos.rival": ({ ballot, node }, { coordinators }) =>
-    coordinators.some(({ id, name }) => id === node && name.endsWith(ballot)),
-  "caption.both_ok": ({ value, newer }, { coordinators }) =>
-    coordinators.map(({ values, verdict }) => `${values} ${verdict}`).join() === `${value} OK,${newer} OK`,
+    coordinators.some(({ id, title }) => id === node && title.includes(ballot)),
+  "caption.both_ok": ({ value, newer }, seen) => {
+    const lastOfEach = new Map(seen.coordinators.map(({ id, outcome }) => [id, outcome]));
+    const writes = [...lastOfEach].map(([id, outcome]) => `${seen.node(id).values} ${outcome}`);
+    return writes.join() === `${value} ok,${newer} ok`;
+  },
   "caption.lags": ({ node, count, ...facts }, seen) =>
     reads("stale")(facts, seen) && new RegExp(`\\b${count} (writes? )?behind`).test(seen.node(node).text),
   "caption.too_old": (_, seen) => seen.is("fail", "FAIL"),
@@ -342,14 +375,9 @@ const CLAIMS = {
   "caption.tie.later": isTie,
   "caption.tie.cassandra": isTie,
   "caption.paxos.rejected": ({ nodes, ballot }, seen) => {
-    const { verdict, sockets } = seen.coordinators.find(({ name }) => name.endsWith(ballot));
-    return (
-      verdict === "Rejected" &&
-      seen.are(
-        nodes,
-        Object.keys(sockets).filter((id) => sockets[id] === "rejected"),
-      )
-    );
+    const { summary } = seen.coordinators.find(({ title }) => title.includes(ballot));
+    // The names are left out if they don't fit.
+    return summary === "Rejected" || (summary.startsWith("Rejected by") && seen.are(nodes, summary.match(/n\d+/g)));
   },
   "caption.ask": (facts, seen) => pending(facts, seen) && seen.isInRound(1),
   "caption.ask.detail": (facts, seen) =>
@@ -377,9 +405,9 @@ const CLAIMS = {
   "caption.fails.ask": fails,
   "caption.fails.read": fails,
   "caption.fails.write_back": (_, seen) => seen.is("fail", "FAIL"),
-  "caption.beyond_cut": ({ nodes }, seen) => seen.cuts > 0 && seen.are(nodes, seen.sockets("missing")),
+  "caption.beyond_cut": ({ nodes }, seen) => seen.cuts > 0 && seen.areSilent(nodes, "missing"),
   "caption.cut_off": (_, seen) => seen.is("fail") && seen.cuts > 0,
-  "caption.silent": ({ nodes }, seen) => seen.are(nodes, seen.sockets("missing", "late", "refused")),
+  "caption.silent": ({ nodes }, seen) => seen.areSilent(nodes, "missing", "late", "refused"),
   "caption.unsent": ({ value }, seen) => seen.is("fail") && seen.shows(tombstone(value)),
   "caption.stays": (facts, seen) => seen.is("fail", "FAIL") && seen.stores(facts),
   "caption.reads": reads("ok"),
@@ -494,10 +522,11 @@ const CLAIMS = {
   "note.client_joins": (_, seen) => seen.card !== undefined,
 };
 for (const step of "prepare read propose commit finish catch_up repair back_off".split(" ")) {
-  CLAIMS[`caption.paxos.${step}`] = ({ hub, ballot = "" }, { hub: { id, name, phases, verdict } }) => {
+  CLAIMS[`caption.paxos.${step}`] = ({ hub, ballot = "" }, { hub: { id, title, phases, summary } }) => {
     const [current] = Object.keys(phases).filter((phase) => phases[phase] === "current");
-    const isShown = step === "back_off" ? verdict === "Rejected" : current.toLowerCase() === step.replace("_", " ");
-    return id === hub && name.endsWith(ballot) && isShown;
+    const isShown =
+      step === "back_off" ? summary.startsWith("Rejected") : current.toLowerCase() === step.replace("_", " ");
+    return id === hub && title.includes(ballot) && isShown;
   };
   CLAIMS[`caption.paxos.${step}.detail`] = pending;
 }
