@@ -57,7 +57,7 @@ test("a mistake gets an answer until the task is done, and the cards offer what 
 test("any other command gets an answer, too, and the next step starts with the story's cluster", async () => {
   const page = await openAt("slow", 1);
   await act(page, { type: "slow", node: "n3", factor: 10 });
-  await page.shows("#lesson-detour", "Slow down n3: that isn’t what the highlighted task asks for.");
+  await page.shows("#lesson-detour", "Slow down n3: that isn’t what the task asks for.");
   await act(page, write("A", "plum"));
   await page.gone(".near");
   await act(page, read("B"));

@@ -12,7 +12,7 @@ const CHANGED = { type: "changed" };
 const NEXT = { type: "entered", isForward: true };
 const CRASH = { type: "crash", node: "n1" };
 
-/** Start a coach. `tell` returns the types of an event's commands, and `ids` has the latest request of each type. */
+/** Start a coach. `tell` returns the types of an event's commands, `ids` has the latest request of each type, and `last` the last command. */
 function start() {
   const coach = {
     state: START,
@@ -23,6 +23,7 @@ function start() {
       assert.deepEqual(coach.state, before, "the old state has changed");
       coach.state = state;
       for (const { type, id } of commands) coach.ids[type] = id;
+      coach.last = commands.at(-1);
       return commands.map(({ type }) => type);
     },
     answer: (id, answer, facts) => coach.tell({ type: "answered", id, answer }, facts),
@@ -87,4 +88,95 @@ test("after a rate limit, the coach asks again only for a room that the step nee
   tell(NEXT, { isSkipped: true });
   assert.deepEqual(answer(ids.begin, limited), ["begin"]);
   assert.deepEqual(answer(ids.begin, { room: "two" }), ["announce_start"]);
+});
+
+const READ = { type: "read", client: "B", key: "x" };
+const UNDO = { type: "undone" };
+
+/** Make a move that the server accepts as this entry of the log. */
+function move(coach, seq, event = {}, facts = {}) {
+  const types = coach.tell({ type: "acted", command: CRASH, isExpected: true, ...event }, facts);
+  coach.answer(coach.ids.send, { seq, at_us: 100 * seq }, facts);
+  return types;
+}
+
+test("Undo ends the log before the first command of the last move, and forgets a detour with it", () => {
+  const coach = start();
+  move(coach, 1);
+  move(coach, 2, { isExpected: false });
+  move(coach, 3, { continuesMove: true });
+  assert(coach.state.hasStrayed);
+  assert.deepEqual(coach.tell(UNDO), ["rewind"]);
+  assert.deepEqual(coach.last.to, { seq: 1, at_us: 200, running: true });
+  assert.deepEqual(coach.answer(coach.ids.rewind, { room: "two" }, { room: "two" }), ["announce_undo"]);
+  assert.deepEqual([coach.state.sent.length, coach.state.hasStrayed], [1, false]);
+  assert.deepEqual(coach.tell(NEXT, { room: "two" }), []);
+  assert.deepEqual(coach.tell(UNDO, { room: "two" }), [], "the move belongs to the last step");
+});
+
+test("after a refused or lost Undo, the move is still there", () => {
+  for (const answer of [null, { error: { code: "busy" } }]) {
+    const coach = start();
+    move(coach, 1);
+    const { sent, phase } = coach.state;
+    coach.tell(UNDO);
+    coach.answer(coach.ids.rewind, answer);
+    assert.deepEqual([coach.state.sent, coach.state.phase], [sent, phase]);
+  }
+});
+
+test("Undo stops time again if the move had continued it", () => {
+  const stopped = start();
+  move(stopped, 1, {}, { step: STOPPED });
+  stopped.tell(UNDO, { step: STOPPED });
+  assert.equal(stopped.last.to.running, false);
+
+  const holding = start();
+  move(holding, 1, { command: READ }, { movesLeft: [[READ, READ]] });
+  move(holding, 2, { isExpected: false });
+  holding.tell(UNDO);
+  assert.equal(holding.last.to.running, false);
+  holding.answer(holding.ids.rewind, { room: "one" });
+  holding.tell(UNDO);
+  assert.equal(holding.last.to.running, true);
+});
+
+test("no move is taken back in a solved puzzle, in its solution, or in someone else's room", () => {
+  const open = { step: PUZZLE, task: "goal" };
+  for (const facts of [{ step: PUZZLE }, { ...open, leads: false }]) {
+    const coach = start();
+    move(coach, 1, {}, open);
+    assert.deepEqual([coach.tell(UNDO, facts), coach.tell({ type: "returned", at_us: 0 }, facts)], [[], []]);
+    assert.deepEqual(coach.tell(UNDO, open), ["rewind"]);
+  }
+  const coach = start();
+  coach.tell({ type: "restarted", show: true }, open);
+  coach.answer(coach.ids.begin, { room: "one" }, open);
+  assert.deepEqual(coach.tell({ type: "returned", at_us: 0 }, open), []);
+});
+
+test("the moves of a copy that a class has replaced can't be undone", () => {
+  const coach = start();
+  move(coach, 1);
+  assert.deepEqual(coach.tell(UNDO, { room: "another" }), []);
+});
+
+test("going back needs a new room only if something has happened since", () => {
+  const back = { type: "entered", isForward: false };
+  assert.deepEqual(start().tell(back), []);
+  assert.deepEqual(start().tell({ ...back, isAhead: true }), ["begin"]);
+  const coach = start();
+  move(coach, 1);
+  assert.deepEqual(coach.tell(back), ["begin"]);
+});
+
+test("the learner's pause lasts until their next move or step, but doesn't end a stop", () => {
+  const coach = start();
+  coach.tell({ type: "paused" }, { step: RESULT });
+  assert.deepEqual(coach.tell(CHANGED, { step: RESULT, stopsLeft: 0 }), []);
+  assert.deepEqual(coach.tell(NEXT), ["run"]);
+  coach.tell({ type: "paused" });
+  assert.deepEqual(move(coach, 1), ["send", "run"]);
+  coach.tell({ type: "paused" });
+  assert.deepEqual(coach.tell(NEXT, { step: STOPPED, isHeld: true }), []);
 });
