@@ -24,7 +24,8 @@ import { NodeCount } from "./rooms/settings/node_count.js";
 import { SettingsControls } from "./rooms/settings/settings.js";
 import { StrategySwitch } from "./rooms/settings/strategy.js";
 import { BranchesButton } from "./rooms/time/branches.js";
-import { TimeControls, Travel } from "./rooms/time/time.js";
+import { TimeControl, Travel } from "./rooms/time/time.js";
+import { Transport } from "./rooms/time/transport.js";
 import { Stages, Views } from "./rooms/views.js";
 
 const isOpen = (/** @type {string} */ id) => byId(id, HTMLDetailsElement).open;
@@ -86,7 +87,8 @@ export function parts(app) {
   return [
     new Stages(app, clients),
     new Views(app),
-    new TimeControls(app, travel),
+    new TimeControl(app, travel),
+    new Transport(app, travel),
     new Presentation(app),
     new BranchesButton(app),
     new Inspector(app),

@@ -6,9 +6,12 @@ import re
 from lxml import etree
 
 from webapp.i18n.catalog import ENGLISH, Language
-from webapp.lessons.experiment import UNSURE, LessonStep
+from webapp.lessons.experiment import LessonStep
 from webapp.lessons.lesson import Lesson
 from webapp.lessons.prose import BLOCKS, CONDITIONAL, Element, plain, source
+
+# A task looks like the goal of a puzzle.
+GOAL_CLASSES = "card small accent goal"
 
 
 def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Element:
@@ -29,17 +32,30 @@ def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Ele
         for paragraph in section.iterfind(f".//p[@data-{kind}]"):
             paragraph.attrib.update({"class": kind, "hidden": ""})
     for task in section.findall(".//li[@data-task]"):
-        _render_task(task)
+        _render_task(task, step)
     if choices := section.findall(".//li[@data-choice]"):
-        _render_choices(choices, step, language.words["lesson.unsure"])
+        _render_choices(choices, step)
+    _gather_story(section, step)
     return section
+
+
+def _gather_story(section: Element, step: LessonStep) -> None:
+    """Put what may scroll into one element. The title, and the tasks, goal, or choices, always stay in sight."""
+    story = etree.Element("div", {"class": "frame-story"})
+    story.extend(section.xpath("*[not(self::h2 or .//*[@data-task or @data-goal or self::input])]"))
+    # The learner first wants to know about their prediction.
+    for feedback in reversed(story.findall("p[@data-feedback]")):
+        if not feedback.get("data-feedback").startswith(f"{step.id}:"):
+            story.insert(0, feedback)
+    section.insert(1, story)
 
 
 def _set_step_attributes(section: Element, lesson: Lesson, step: LessonStep) -> None:
     """Give a section and its heading the attributes that the page's script reads."""
     # The prefix avoids clashes with other IDs on the page.
     name = f"step-{step.id}"
-    section.attrib.update({"id": name, "class": "step", "data-step": step.id, "data-kind": step.kind, "hidden": ""})
+    section.attrib.update({"id": name, "class": "step frame-text", "hidden": ""})
+    section.attrib.update({"data-step": step.id, "data-kind": step.kind})
     place = lesson.experiment.place(step.id)
     if awaited_goal := lesson.experiment.awaited(place):
         section.set("data-awaits", awaited_goal)
@@ -50,13 +66,13 @@ def _set_step_attributes(section: Element, lesson: Lesson, step: LessonStep) -> 
 
 
 def _render_puzzle(section: Element, lesson: Lesson, puzzle: LessonStep, language: Language) -> None:
-    """Mark a puzzle's goals, and repeat the lesson's takeaway above them."""
+    """Mark a puzzle's goals, and repeat the lesson's takeaway for when it's solved."""
     section.set("data-goals", " ".join(goal.id for goal in puzzle.tasks))
     explanation = next((step for step in lesson.experiment.steps if step.kind == "why"), None)
     if explanation:
-        section.insert(0, _takeaway(lesson.prose.sections[explanation.id], lesson, language))
+        section.insert(1, _takeaway(lesson.prose.sections[explanation.id], lesson, language))
     for paragraph in section.xpath("p[*[@data-goal]]"):
-        paragraph.set("class", "goal")
+        paragraph.set("class", GOAL_CLASSES)
 
 
 def _translated(block: Element, lesson: Lesson, language: Language) -> Element:
@@ -139,28 +155,29 @@ def _render_mark(mark: Element, lesson: Lesson, language: Language) -> None:
             mark.attrib.update({"type": "button", "class": "term", "data-term": name})
 
 
-def _render_choices(choices: list[Element], step: LessonStep, unsure: str) -> None:
-    """Turn list items into radio buttons. A prediction gets one more, with the text ``unsure``."""
+def _render_choices(choices: list[Element], step: LessonStep) -> None:
+    """Turn list items into radio buttons."""
     group = choices[0].getparent()
     group.attrib.update({"class": "choices", "role": "radiogroup", "aria-labelledby": f"step-{step.id}-title"})
-    if step.kind == "predict":
-        choices.append(etree.SubElement(group, "li", {"data-choice": UNSURE}))
-        choices[-1].text = unsure
     for item in choices:
         item.set("role", "presentation")
-        label = etree.Element("label", {"class": "choice"})
+        label = etree.Element("label", {"class": "card small choice"})
         value = item.attrib.pop("data-choice")
         etree.SubElement(label, "input", {"type": "radio", "name": step.id, "value": value})
         label.append(_as_span(item))
         item.append(label)
 
 
-def _render_task(item: Element) -> None:
-    """Give a task's list item a check mark, and a place for its state that only screen readers see."""
+def _render_task(item: Element, step: LessonStep) -> None:
+    """Give a task's list item its number, and a place for its state that only screen readers see."""
     text = _as_span(item)
     text.set("class", "text")
-    item.set("class", "task")
-    etree.SubElement(item, "span", {"class": "tick", "aria-hidden": "true"})
+    item.set("class", f"{GOAL_CLASSES} task")
+    item.getparent().set("class", "tasks")
+    task_ids = [task.id for task in step.tasks]
+    if len(task_ids) > 1:
+        number = etree.SubElement(item, "em", {"class": "task-number"})
+        number.text = f"{task_ids.index(item.get('data-task')) + 1}/{len(task_ids)}"
     item.append(text)
     etree.SubElement(item, "span", {"class": "unseen", "data-state": ""})
 
@@ -203,7 +220,7 @@ def render(lesson: Lesson, language: Language = ENGLISH, *, printable: bool = Fa
     sections = [_render_section(lesson, step, language) for step in lesson.experiment.steps]
     _add_english_terms(sections, language)
     if printable:
-        fields = (field for section in sections for field in section.iter("input") if field.get("value") != UNSURE)
+        fields = (field for section in sections for field in section.iter("input"))
         choices = {f"{field.get('name')}:{field.get('value')}": plain(field.getparent()) for field in fields}
         for section in sections:
             _for_paper(section, lesson, choices, language.words["lesson.if_chosen"])

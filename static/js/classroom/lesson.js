@@ -10,7 +10,6 @@ import { Course } from "../lessons/course.js";
 import { Controls, Results, StepView } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { Progress } from "../lessons/progress.js";
-import { SidePicker } from "../lessons/side_picker.js";
 import { startTerms } from "../lessons/terms.js";
 import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";
@@ -45,11 +44,6 @@ class ClassCard extends Card {
   get mayBegin() {
     const { classView, ownView } = this.app.classroom ?? {};
     return ownView?.role === "teacher" ? this.app.connection.room === classView?.stage : ownView?.mode === "solo";
-  }
-
-  /** @override The votes come before the prose. */
-  scroll() {
-    this.panel.scrollTop = 0;
   }
 }
 
@@ -97,16 +91,10 @@ export class LiveLesson {
   startParts(isStudent) {
     const { app, classroom, course } = this;
     const limit = () => (isStudent ? controlsFor(classroom.ownView) : null);
-    const controls = new Controls(app, course, limit);
+    new Controls(app, course, limit);
     this.card = new ClassCard(app, course);
     startTerms(byId("prose"));
-    const parts = [
-      new Results(app, course),
-      this.card.coach,
-      controls,
-      new ClassStepView(app, course),
-      new SidePicker(app),
-    ];
+    const parts = [new Results(app, course), this.card.coach, new ClassStepView(app, course)];
     for (const part of parts) app.add(part);
   }
 

@@ -1,5 +1,5 @@
 /**
- * The lesson's card: one step at a time, with its questions and help. The step is in the address, so the browser's back
+ * A lesson in the frame: one step at a time, with its questions and help. The step is in the address, so the browser's back
  * and forward buttons work.
  *
  * @import { App, LessonStep } from "../app.js"
@@ -8,8 +8,14 @@
 import { isAssigned } from "../lib/assignment.js";
 import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { isOperation } from "../model/operations.js";
+import { Frame, showDetailsIn } from "../rooms/frame.js";
 import { CoachView } from "./coach_view.js";
 import { largeFigures } from "./figures.js";
+import { commandsOf } from "./step_controls.js";
+
+/** Set the text next to a button's icon. @param {HTMLElement} button @param {string} text */
+const setLabel = (button, text) => setText(/** @type {Element} */ (button.querySelector("span")), text);
 
 export class Card {
   /** @param {App} app @param {Course} course */
@@ -17,14 +23,15 @@ export class Card {
     this.app = app;
     this.course = course;
     this.card = byId("lesson", HTMLElement);
-    this.panel = byId("panel", HTMLElement);
+    this.frame = new Frame(byId("main", HTMLElement));
     this.sections = /** @type {HTMLElement[]} */ ([...byId("prose", HTMLElement).querySelectorAll("[data-step]")]);
-    this.dots = /** @type {HTMLAnchorElement[]} */ ([...byId("lesson-dots", HTMLElement).querySelectorAll("a")]);
-    this.count = byId("lesson-count", HTMLElement);
+    this.unsure = byId("lesson-unsure", HTMLButtonElement);
     this.back = byId("lesson-back", HTMLButtonElement);
     this.next = byId("lesson-next", HTMLButtonElement);
     this.exitLink = byId("lesson-on", HTMLAnchorElement);
     this.note = byId("lesson-note", HTMLElement);
+    /** What any step's story may end with. */
+    this.remarks = ["lesson-detour", "lesson-note", "lesson-details"].map((id) => byId(id, HTMLElement));
     /** Figures that take the stage's place, each with its step. */
     this.largeFigures = this.sections.flatMap((section) =>
       largeFigures(section).map((figure) => /** @type {const} */ ([figure, section])),
@@ -35,19 +42,18 @@ export class Card {
     course.onChange(() => this.show());
     this.coach = new CoachView(app, course, () => this.mayBegin);
     this.help = new Help(this.coach, course, this.sections);
+    showDetailsIn(this.frame, app);
     this.back.addEventListener("click", () => this.go(course.place - 1));
+    this.unsure.addEventListener("click", () => {
+      course.choose("unsure");
+      this.go(course.place + 1);
+    });
     this.next.addEventListener("click", ({ detail }) => {
       // Ignore the second click of a double click, or it would skip a step.
       if (detail > 1 && course.place === course.reached) return;
       if (this.isWaiting && this.mayBegin) void this.coach.dispatch({ type: "restarted", show: false });
       else this.go(course.place + 1);
     });
-    for (const [place, dot] of this.dots.entries()) {
-      dot.addEventListener("click", (event) => {
-        event.preventDefault();
-        if (dot.hasAttribute("href")) this.go(place);
-      });
-    }
     // The browser moves the focus to the address's target first. Run after that.
     addEventListener("popstate", () => requestAnimationFrame(() => this.follow()));
     history.scrollRestoration = "manual";
@@ -94,17 +100,14 @@ export class Card {
   /** Show the start of the step. @param {boolean} withFocus */
   arrive(withFocus) {
     const heading = this.isWaiting ? this.waiting : this.sections[this.course.place]?.querySelector("h2");
+    this.frame.open("text");
     if (withFocus) heading?.focus({ preventScroll: true });
-    this.scroll();
+    this.story?.scrollTo(0, 0);
   }
 
-  scroll() {
-    // On a wide screen, the panel scrolls. On a narrow one, the page does.
-    this.panel.scrollTop = 0;
-    if (this.panel.scrollHeight <= this.panel.clientHeight || getComputedStyle(this.panel).overflowY === "visible")
-      this.card.scrollIntoView();
-    // The task has to be in sight together with its control.
-    this.sections[this.course.place]?.querySelector(".task:not(.met)")?.scrollIntoView({ block: "nearest" });
+  /** The part of the current step's text that scrolls. */
+  get story() {
+    return this.sections[this.course.place]?.querySelector(".frame-story");
   }
 
   show() {
@@ -116,8 +119,10 @@ export class Card {
     this.waiting.hidden = !isWaiting;
     this.card.dataset.kind = step.kind;
     for (const [figure, section] of this.largeFigures) figure.hidden = section.hidden;
-    setText(this.count, t("lesson.count", { place: place + 1, steps: steps.length }));
-    for (const [i, dot] of this.dots.entries()) this.showDot(dot, i, place, this.furthest);
+    if (!this.story?.contains(this.note)) this.story?.append(...this.remarks);
+    const titles = this.sections.map((section) => section.querySelector("h2")?.textContent ?? "");
+    this.frame.showSteps({ place, count: steps.length, reached: this.furthest, titles, go: (i) => this.go(i) });
+    this.frame.showButtons(commandsOf(step).some(({ type }) => isOperation(type)));
     this.choices.show();
     this.help.show();
     this.showNavigation();
@@ -133,27 +138,26 @@ export class Card {
     const isOpen = this.isWaiting || (step.tasks.length > 0 && !isDone);
     const isLast = place === steps.length - 1;
     this.back.hidden = place === 0;
+    setLabel(this.back, t("lesson.back"));
+    this.unsure.hidden = step.kind !== "predict" || isLast || this.isWaiting || course.isLocked(place);
     this.next.hidden = isLast;
     this.next.disabled = step.kind === "predict" && !isDone;
     this.next.classList.toggle("primary", !isOpen);
     const leadsToResult = steps[place + 1]?.awaits && !course.isLocked(place);
-    if (isOpen) setText(this.next, t("lesson.skip"));
-    else setText(this.next, t(leadsToResult ? "lesson.find_out" : "lesson.next"));
+    if (isOpen) setLabel(this.next, t("lesson.skip"));
+    else setLabel(this.next, t(leadsToResult ? "lesson.find_out" : "lesson.next"));
 
     this.exitLink.hidden = !isLast;
     // A puzzle starts over on each visit, so a learner who has solved it needs a way to continue.
     this.exitLink.classList.toggle("primary", course.known.finished);
-    setText(this.exitLink, t(course.known.finished ? "course.continue" : "lesson.skip_puzzle"));
+    setLabel(this.exitLink, t(course.known.finished ? "course.continue" : "lesson.skip"));
   }
 
   /** Return the small print below the step, or "". */
   noteText() {
     const { course } = this;
     const { place, step, isDone } = course;
-    if (step.kind === "predict") {
-      if (!isDone) return t("lesson.choose");
-      return t(course.isLocked(place) ? "lesson.chosen" : "lesson.may_change");
-    }
+    if (step.kind === "predict") return course.isLocked(place) ? t("lesson.chosen") : "";
 
     // In an assignment, the class knows that. Someone else may have used this browser.
     const wasSolved = course.known.finished && !isAssigned();
@@ -163,20 +167,6 @@ export class Card {
   /** The last step that the learner can open. */
   get furthest() {
     return this.course.reached;
-  }
-
-  /** @param {HTMLAnchorElement} dot @param {number} i @param {number} place @param {number} reached */
-  showDot(dot, i, place, reached) {
-    const title = this.sections[i]?.querySelector("h2")?.textContent ?? "";
-    dot.classList.toggle("reached", i <= reached);
-    if (i === place) dot.setAttribute("aria-current", "step");
-    else dot.removeAttribute("aria-current");
-    if (i <= reached) dot.setAttribute("href", `#${dot.dataset.dot}`);
-    else dot.removeAttribute("href");
-    dot.ariaDisabled = i <= reached ? null : "true";
-    // Don't reveal the titles of later steps.
-    dot.title = t(i <= reached ? "lesson.dot" : "lesson.dot_ahead", { place: i + 1, title });
-    setText(/** @type {Element} */ (dot.firstElementChild), dot.title);
   }
 }
 
@@ -199,8 +189,7 @@ class Help {
       // Ignore the second click of a double click.
       if (detail > 1) return;
       await coach.dispatch({ type: "restarted", show: showsSolution });
-      // Scroll last: starting over hides the feedback on a mistake, which moves the tasks.
-      sections[course.place]?.querySelector(".task")?.scrollIntoView({ block: "nearest" });
+      sections[course.place]?.querySelector(".frame-story")?.scrollTo(0, 0);
     };
     this.solution.addEventListener("click", (event) => restart(event, true));
     this.again.addEventListener("click", (event) => restart(event, false));
@@ -221,7 +210,7 @@ class Help {
       last.tabIndex = -1;
       last.focus({ preventScroll: true });
     }
-    this.hint.hidden = !hasMoreHints;
+    this.hint.hidden = !hasMoreHints || this.row.hidden || this.course.isDone;
   }
 
   showNextHint() {
@@ -269,7 +258,9 @@ class Choices {
   showFeedback(feedback, step) {
     const answers = (feedback.dataset.feedback ?? "").split(/\s+/).map((answer) => answer.split(":"));
     const [question, choice] = answers.find(([id = "", expected]) => this.course.answer(id) === expected) ?? [];
+    const isNew = feedback.hidden;
     feedback.hidden = !question;
+    if (isNew && question === step.id) feedback.scrollIntoView({ block: "nearest" });
     if (!question || question === step.id) return;
     // The feedback answers a choice that's no longer on the screen.
     const label = document.querySelector(`#prose input[name="${question}"][value="${choice}"] + span`);

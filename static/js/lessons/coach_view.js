@@ -17,7 +17,7 @@ import { activityOf, isChangingRoom, mayRewind, START, sentBy, transition } from
 import { factsOf, isMet } from "./facts.js";
 import { changesOf, isRepeatable, labelOf, matches } from "./moves.js";
 import { Puzzle } from "./puzzle.js";
-import { controlsOf, StepControls } from "./step_controls.js";
+import { commandsOf, StepControls, stageControl } from "./step_controls.js";
 import { Turns } from "./turns.js";
 
 /** Another tab or an assistant may have been faster. */
@@ -43,6 +43,8 @@ export class CoachView {
     /** @type {CoachState} */
     this.state = { ...START, ...loadAttempt(course.slug, course.step.id) };
     this.button = byId("lesson-do", HTMLButtonElement);
+    this.movePlace = /** @type {HTMLElement} */ (this.button.parentElement);
+    this.helpPlace = /** @type {HTMLElement} */ (byId("lesson-next").parentElement);
     this.detour = byId("lesson-detour", HTMLElement);
     this.status = byId("lesson-status", HTMLElement);
     this.nearMissTexts = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("#prose [data-near]")]);
@@ -350,11 +352,10 @@ export class CoachView {
     const { step, leads } = facts;
     const offer = this.offer(facts);
     const isOpen = leads && !this.course.isDone && step.tasks.length > 0;
-    const isOffered = isOpen && (step.kind !== "puzzle" || this.state.sent.length >= step.actions);
+    const isOffered = isOpen && step.kind !== "puzzle";
     if (!isOffered && document.activeElement === button)
-      byId(step.kind === "puzzle" ? "lesson-on" : "lesson-next", HTMLElement).focus({ preventScroll: true });
+      byId("lesson-next", HTMLElement).focus({ preventScroll: true });
     const move = isOffered && Array.isArray(offer) ? offer : [];
-    const hasControls = move.length > 0 && move.every((command) => controlsOf(command).length > 0);
     // In the past, the controls are those for that moment, because that's where a move would be made.
     const { task, movesLeft } = this.factsOnScreen;
     const nextMove = this.moment_us < Infinity ? (movesLeft[0] ?? []) : move;
@@ -364,9 +365,24 @@ export class CoachView {
     this.label = this.offerText(offer, facts);
     button.hidden = !isOffered;
     button.setAttribute("aria-disabled", String(offer === "wait"));
-    button.classList.toggle("primary", offer !== "wait" && !hasControls);
-    button.title = hasControls ? this.label : "";
-    setText(button, hasControls ? t("lesson.show") : this.label);
+    this.placeButton(offer);
+  }
+
+  /**
+   * If the stage has controls for all of the step's moves, the button is only help, in the row of actions. Otherwise,
+   * it's below the task, and says what it does.
+   * @param {ReturnType<CoachView["offer"]>} offer
+   */
+  placeButton(offer) {
+    const { button } = this;
+    const isHelp = commandsOf(this.course.step).every(stageControl);
+    const place = isHelp ? this.helpPlace : this.movePlace;
+    if (button.parentElement !== place) place.insertBefore(button, place.querySelector("#lesson-next"));
+    const isOnStage = Array.isArray(offer) && offer.every(stageControl);
+    button.classList.toggle("primary", offer !== "wait" && !isOnStage);
+    const isBrief = isHelp && offer !== "again";
+    button.title = isBrief ? this.label : "";
+    setText(button, isBrief ? t("lesson.show") : this.label);
   }
 
   /** @param {"wait" | "again" | LessonCommand[]} offer @param {CoachFacts} facts */

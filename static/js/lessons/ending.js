@@ -18,6 +18,9 @@ export class Ending {
     this.card = byId("lesson", HTMLElement);
     this.title = /** @type {HTMLElement} */ (this.card.querySelector("#lesson-solved h2"));
     this.texts = /** @type {HTMLElement[]} */ ([...this.card.querySelectorAll(".won, .next")]);
+    this.story = this.card.querySelector("[data-kind=puzzle] .frame-story");
+    this.story?.prepend(byId("lesson-solved", HTMLElement));
+    this.story?.append(...this.card.querySelectorAll("#lesson-ahead"));
     const share = document.getElementById("lesson-share");
     share?.addEventListener("click", () => copyLink(new URL(share.dataset.link + PUZZLE_HASH, location.href).href));
   }
@@ -34,7 +37,7 @@ export class Ending {
     setText(byId("lesson-status", HTMLElement), [this.title, ...this.texts].map((text) => text.textContent).join(" "));
     markMilestones(this.course.progress);
     document.getElementById("lesson-sandbox")?.setAttribute("href", urlOf(`r/${this.course.room}`));
-    if (isOwn) this.card.scrollIntoView();
+    if (isOwn) this.story?.scrollTo(0, 0);
     else this.texts[0]?.scrollIntoView({ block: "nearest" });
   }
 }

@@ -14,6 +14,8 @@ import { isMet } from "./facts.js";
 import { showFigures } from "./figures.js";
 
 const SETTING = "settings:";
+/** Controls that a step's text tells the learner to look at. They're among the frame's details. */
+const DETAILS = new Set(["guarantees", "lab", "log", "operations", "verdict"]);
 /** The stage on which each cluster of a comparison is. */
 const SIDES = /** @type {const} */ ({ first: 0, comparison: 1 });
 /** @type {readonly Kind[]} */
@@ -25,8 +27,6 @@ const KINDS = ["operation", "node", "client", "message", "link"];
  *
  * `data-control` names an element's control, or several controls of which any one is enough. The element is visible
  * while it has `data-in` (lesson.css). Its own code may still hide it with `hidden`.
- *
- * @implements {Part}
  */
 export class Controls {
   /**
@@ -39,7 +39,6 @@ export class Controls {
     this.course = course;
     this.limit = limit;
     this.elements = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("[data-control]")]);
-    this.time = /** @type {HTMLElement} */ (document.querySelector(".time"));
     this.settings = byId("more-settings", HTMLDetailsElement);
     setText(/** @type {HTMLElement} */ (this.settings.querySelector("h2")), t("lesson.settings"));
     this.last_shown = "";
@@ -63,8 +62,6 @@ export class Controls {
     app.introduced = introduced;
     app.suggestions = step.writes;
     app.side = step.cluster ? SIDES[step.cluster] : null;
-    const hasGossip = step.allowed.flat().some(({ type }) => type === "gossip");
-    byId("gossip", HTMLElement).toggleAttribute("data-allowed", hasGossip);
     for (const element of this.elements) {
       const isIn = (/** @type {Set<string>} */ set) =>
         (element.dataset.control ?? "").split(" ").some((name) => set.has(name));
@@ -78,21 +75,7 @@ export class Controls {
     if (needed.has("settings")) this.settings.open = true;
     if (needed.has("workload")) byId("measure", HTMLDetailsElement).open = true;
     if (step.workload) presetWorkload(step.workload);
-    // Otherwise, a paused room would have no time controls until the next frame.
-    if (app.view) this.move(app.view);
     app.redraw();
-  }
-
-  /**
-   * After pausing or going into the past, the learner needs the time controls to return, unless the lesson did it.
-   * @param {View} view
-   */
-  move({ isLive, isMoving, at_us, timeline, selection: { thing } }) {
-    const isWhereLessonLeftIt = isLive
-      ? isMoving || this.course.holdsTime
-      : thing?.isOffered && at_us === endOf(timeline, thing);
-    const isIn = this.app.introduced?.has("time") === true || !isWhereLessonLeftIt;
-    if (this.time.hasAttribute("data-in") !== isIn) this.time.toggleAttribute("data-in", isIn);
   }
 }
 
@@ -166,21 +149,23 @@ export class Results {
         met.has(task) ? t("lesson.done") : t("lesson.not_done"),
       );
     }
-    for (const goal of this.prose.querySelectorAll("[data-goal]"))
+    for (const goal of this.prose.querySelectorAll("[data-goal]")) {
       goal.classList.toggle("met", met.has(goal.getAttribute("data-goal") ?? ""));
+      const card = goal.closest(".goal");
+      card?.classList.toggle("met", !card.querySelector("[data-goal]:not(.met)"));
+    }
     course.meet(met);
     if (newlyMet.length && course.step.kind !== "puzzle") this.announce(newlyMet, met);
   }
 
   /**
-   * Say which tasks were just completed, and scroll to the next one.
+   * Say which tasks were just completed, and scroll to the numbers that the next one counts.
    *  @param {string[]} newlyMet  @param {Set<string>} met
    */
   announce(newlyMet, met) {
     const { course } = this;
     const nextTask = this.tasks.get(course.step.tasks.find((task) => !met.has(task)) ?? "");
-    // On a phone, bring the next task into view, or the numbers that it counts.
-    (nextTask?.closest(".step")?.querySelector("table, figure") ?? nextTask)?.scrollIntoView({ block: "nearest" });
+    nextTask?.closest(".step")?.querySelector("table, figure")?.scrollIntoView({ block: "nearest" });
     const texts = newlyMet.map((task) =>
       t("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }),
     );
@@ -238,9 +223,10 @@ export class StepView {
     /** The room in which it was selected. */
     this.room = "";
     this.hasGoneBack = false;
-    const details = byId("lesson-details", HTMLButtonElement);
-    details.addEventListener("click", () => document.dispatchEvent(new CustomEvent("inspect")));
-    app.selection.onChange((thing) => (details.hidden = !(thing?.kind === "operation" && thing.isOffered)));
+    /** What the step is about. @type {Thing | null} */
+    this.subject = null;
+    this.details = byId("lesson-details", HTMLButtonElement);
+    this.details.addEventListener("click", () => this.inspect());
     course.onChange(() => this.show());
     this.show();
   }
@@ -256,6 +242,15 @@ export class StepView {
     this.hasGoneBack = false;
     this.pendingGoal = step.select;
     this.room = "";
+    this.subject = null;
+    this.details.hidden = !step.controls.some((control) => DETAILS.has(control));
+  }
+
+  /** Open the details, with the step's subject if it has one. The learner may have selected something else since. */
+  inspect() {
+    const { subject, app } = this;
+    if (subject && !app.selection.is(subject.kind, subject.id)) app.selection.change(subject);
+    if (subject) document.dispatchEvent(new CustomEvent("inspect"));
   }
 
   move() {
@@ -266,7 +261,9 @@ export class StepView {
     if (!thing) return;
     this.room = room;
     const { selection, playhead } = this.app;
-    if (!selection.is(thing.kind, thing.id)) selection.change({ ...thing, isOffered: true });
+    this.subject = { ...thing, isOffered: true };
+    this.details.hidden = false;
+    if (!selection.is(thing.kind, thing.id)) selection.change(this.subject);
     const ended_us = endOf(timeline, thing);
     if (ended_us === null || !hasChangedSince(timeline, ended_us)) return;
     this.hasGoneBack = true;

@@ -11,7 +11,6 @@ import { Course } from "./course.js";
 import { PUZZLE_HASH } from "./ending.js";
 import { Controls, Results, StepView } from "./experiment.js";
 import { Progress } from "./progress.js";
-import { SidePicker } from "./side_picker.js";
 import { startTerms } from "./terms.js";
 
 /** @type {import("../app.js").Boot & { lesson: import("../app.js").LessonPlan }} */
@@ -31,8 +30,8 @@ const where = { ...boot, room, waits, study: { slug: course.slug, step: course.s
 
 const app = openPage(boot, where, (_, { room }) => course.enter(room));
 course.onChange(() => (where.study.step = course.step.id));
-const controls = new Controls(app, course);
+new Controls(app, course);
 const usual = parts(app);
 const { coach } = new Card(app, course);
 startTerms(byId("prose", HTMLElement));
-app.start([...usual, new Results(app, course), coach, controls, new StepView(app, course), new SidePicker(app)]);
+app.start([...usual, new Results(app, course), coach, new StepView(app, course)]);

@@ -9,10 +9,12 @@
 
 import { html, nothing } from "lit";
 import { assignment } from "../lib/assignment.js";
+import { closePops } from "../lib/dialogs.js";
 import { createElement } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
 import { show } from "../lib/templates.js";
-import { t } from "../lib/words.js";
+import { listed, t } from "../lib/words.js";
+import { nameOf } from "../rooms/settings/setting_fields.js";
 import { Ending } from "./ending.js";
 import { isMet } from "./facts.js";
 import { isInEffect, labelOf, matches } from "./moves.js";
@@ -42,7 +44,7 @@ export class Puzzle {
     this.board = createElement("div", "puzzle");
     this.board.tabIndex = -1;
     const section = document.querySelector("#prose [data-kind=puzzle]");
-    section?.insertBefore(this.board, section.querySelector(".hint, .near, .won, .next"));
+    section?.append(this.board);
     this.ending = new Ending(course);
   }
 
@@ -109,15 +111,9 @@ export class Puzzle {
     const isSolvedByLearner = isDone && this.solution.isOwn;
     if (isSolvedByLearner) void this.handIn();
 
-    const wasEmpty = this.board.childElementCount === 0;
     // Students who watch don't know how many actions were used.
     const hasBoard = (mayAct || isDone) && !isSolvedByLearner;
     show(hasBoard ? this.boardContent(used, queued, { mayAct, isBusy, isDone }) : html``, this.board);
-    if (wasEmpty && mayAct && !isDone) {
-      // On a phone, show as much of the board as fits below the heading.
-      this.board.scrollIntoView({ block: "nearest" });
-      this.board.parentElement?.querySelector("h2")?.scrollIntoView({ block: "nearest" });
-    }
     this.ending.show(isDone, this.solution.isOwn);
   }
 
@@ -136,7 +132,7 @@ export class Puzzle {
     const slots = Array.from({ length: step.actions }, (_, i) => actions[i]).filter((command) => command || !isDone);
     const slot = (/** @type {LessonCommand | undefined} */ command, /** @type {number} */ i) =>
       command
-        ? html`<li class="slot" ?data-queued=${i >= used.length}>${shortLabel(command)}</li>`
+        ? html`<li class="chip accent slot" ?data-queued=${i >= used.length}>${shortLabel(command)}</li>`
         : html`<li class="slot" aria-hidden="true"></li>`;
 
     const canChoose = mayAct && !isDone && left > 0;
@@ -145,32 +141,45 @@ export class Puzzle {
     const isLearnersTurn = mayAct && !known.finished && this.app.classroom?.ownView?.member !== null;
     const status = isDone
       ? html`<p class="solved"><strong>${t("puzzle.shown")}</strong> ${isLearnersTurn ? t("puzzle.your_turn") : ""}</p>`
-      : html`<p class="soft" role="status">${isBusy && left === 0 ? t("puzzle.busy") : t("puzzle.left", {}, left)}</p>`;
-    const options = html`<div class="options" role="group" aria-label=${t("puzzle.options")}>${rows}</div>`;
-    // The buttons come first, so that they're in sight on a phone, and stay in place when a slot grows.
+      : html`<p class="soft actions-left" role="status">${isBusy && left === 0 ? t("puzzle.busy") : t("puzzle.left", {}, left)}</p>`;
+    const options = html`<div class="frame-controls options" role="group" aria-label=${t("puzzle.options")}>${rows}</div>`;
     return html`${rows.length ? options : nothing}${status}
       <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>`;
   }
 
   /**
-   * Labels that differ only in their last word share the rest: “Crash [n1] [n2]”.
+   * Return a button for one command, or a menu for several similar ones.
    * @param {LessonCommand[]} commands
    * @param {boolean} hasQueue whether actions are waiting, which may change what's useful
    */
   row(commands, hasQueue) {
     const { app } = this;
-    const starts = new Set(commands.map((command) => labelOf([command]).replace(/\S+$/, "")));
-    const [shared = ""] = commands.length > 1 && starts.size === 1 ? starts : [];
     const option = (/** @type {LessonCommand} */ command) => {
       const label = labelOf([command]);
       const isUseless =
         !hasQueue && isInEffect(command, app.run.timeline, app.playhead.isLive ? Infinity : app.playhead.now());
-      const send = (/** @type {MouseEvent} */ { detail }) => detail < 2 && !isUseless && app.actions.send(command);
-      return html`<button class="button" type="button" aria-label=${label} aria-disabled=${isUseless}
-        @click=${send}>${label.slice(shared.length)}</button>`;
+      const send = (/** @type {MouseEvent} */ { detail }) => {
+        if (detail > 1 || isUseless) return;
+        closePops();
+        void app.actions.send(command);
+      };
+      return html`<button class="button tinted wraps" type="button" aria-disabled=${isUseless}
+        @click=${send}>${label}</button>`;
     };
-    return shared
-      ? html`<div class="option-row"><span>${shared}</span>${commands.map(option)}</div>`
-      : commands.map(option);
+    if (commands.length === 1) return commands.map(option);
+    return html`<details class="pop"><summary class="button tinted wraps">${menuName(commands)}</summary>
+      <div class="pop-body card floating">${commands.map(option)}</div></details>`;
   }
+}
+
+/**
+ * Return a name for a choice of similar commands: their setting, or else their label without what differs.
+ * @param {LessonCommand[]} commands
+ */
+function menuName(commands) {
+  const [first, ...others] = commands;
+  const differs = (/** @type {string} */ field) => others.some((other) => other[field] !== first[field]);
+  const fields = Object.keys(first).filter(differs);
+  if (first.type === "configure") return t("puzzle.set", { name: listed(fields.map(nameOf)) });
+  return labelOf([{ ...first, ...Object.fromEntries(fields.map((field) => [field, "…"])) }]);
 }

@@ -1,7 +1,7 @@
 /**
  * The controls that a learner uses: the buttons and switches that a step puts on the stage, and which ones are next.
  *
- * @import { App } from "../app.js"
+ * @import { App, LessonStep } from "../app.js"
  * @import { Action } from "../draw/stage_types.js"
  * @import { Course } from "./course.js"
  * @import { LessonCommand } from "./moves.js"
@@ -12,18 +12,16 @@
 import { t } from "../lib/words.js";
 import { isOperation, reads } from "../model/operations.js";
 
-/** On a narrow screen, the panel's controls are out of sight while the learner reads the task. */
-const NARROW = "(max-width: 60rem)";
+/** Return all commands that a step asks for, or allows. @param {LessonStep} step @returns {LessonCommand[]} */
+export const commandsOf = ({ allowed, moves }) => [...allowed.flat(), ...Object.values(moves).flat(2)];
 
 /**
- * Return the selector of a command's control on the stage or in its bar; "": there is none.
+ * Return the selector of a command's control on the stage; "": there is none, so it needs a button below the text.
  *  @param {LessonCommand} command
  */
 export function stageControl({ type, client, node, disk, groups }) {
-  if (isOperation(type)) return `.stage-actions[data-client="${client}"] [data-do="${type}"]`;
+  if (isOperation(type)) return cardsHaveButtons() ? `.stage-actions[data-client="${client}"] [data-do="${type}"]` : "";
   if (type === "restart" || (type === "crash" && disk !== "lost")) return `[data-switch="${node}"]`;
-  if (type === "heal") return "#network";
-  if (type === "gossip" && !node) return "#gossip";
   if (type === "partition") {
     const datacenterLabel = `[data-members="${groups[0]?.join(" ")}"]`;
     if (document.querySelector(datacenterLabel)) return datacenterLabel;
@@ -31,13 +29,13 @@ export function stageControl({ type, client, node, disk, groups }) {
   return "";
 }
 
-/** Return a command's controls, if the page shows any. @param {LessonCommand} command */
+/** The smallest stage has no room for them. */
+const cardsHaveButtons = () => !document.querySelector('#stage [data-density="least"]');
+
+/** Return a command's controls on the stage. @param {LessonCommand} command */
 export function controlsOf(command) {
-  const { type, ...settings } = command;
-  const names = type === "configure" && !matchMedia(NARROW).matches ? Object.keys(settings) : [];
-  const selector = stageControl(command) || names.map((name) => `#set-${name}, #setting-${name}`).join();
-  const controls = selector ? [...document.querySelectorAll(selector)] : [];
-  return controls.filter((control) => !control.closest("[data-control]:not([data-in]), details:not([open])"));
+  const selector = stageControl(command);
+  return selector ? [...document.querySelectorAll(selector)] : [];
 }
 
 export class StepControls {

@@ -37,15 +37,14 @@ export function closePops() {
 
 /** Close a menu when the user clicks or focuses something else. */
 export function startPops() {
-  for (const pop of document.querySelectorAll("details.pop")) {
-    document.addEventListener("click", (event) => {
-      if (!pop.contains(/** @type {Node} */ (event.target))) pop.removeAttribute("open");
-    });
-    pop.addEventListener("keydown", (event) => {
-      if (/** @type {KeyboardEvent} */ (event).key !== "Escape") return;
-      event.stopPropagation();
-      pop.removeAttribute("open");
-      /** @type {HTMLElement} */ (pop.querySelector("summary")).focus();
-    });
-  }
+  document.addEventListener("click", ({ target }) => {
+    for (const pop of document.querySelectorAll("details.pop[open]"))
+      if (!pop.contains(/** @type {Node} */ (target))) pop.removeAttribute("open");
+  });
+  const closeOnEscape = (/** @type {KeyboardEvent} */ event) => {
+    if (event.key !== "Escape" || !document.activeElement?.closest("details.pop[open]")) return;
+    event.stopPropagation();
+    closePops();
+  };
+  document.addEventListener("keydown", closeOnEscape, { capture: true });
 }

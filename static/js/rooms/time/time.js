@@ -1,145 +1,84 @@
 /**
- * The time bar, and moving through time. In the past, this moves only this page's playhead. Live, it runs, pauses, or
- * steps the room's clock for everyone, without starting a branch. Users who can't control the clock can pause their own
- * picture.
+ * The time control of every page, and moving through time. In the past, this moves only this page's playhead. Live, it
+ * runs, pauses, or steps the room's clock for everyone, without starting a branch. Users who can't control the clock
+ * can pause their own picture.
  *
  * @import { App, Part, View } from "../../app.js"
  * @import { Timeline } from "../../model/timeline.js"
  * @import { RoomCommand } from "../../wire.js"
  */
-import { byId, setText } from "../../lib/dom.js";
+import { setText } from "../../lib/dom.js";
 import { clockText, milliseconds, t } from "../../lib/words.js";
+import { movesOf } from "../../model/moves.js";
 import { talliesOf } from "../../model/statistics.js";
 
-/** How often to update the scrubber's range, in ms of wall-clock time. */
+/** How often to update the slider's range, in ms of wall-clock time. */
 const EXTEND_MS = 250;
 /** How often to update the clock while time runs, in ms of wall-clock time. */
 const CLOCK_MS = 80;
-/** The strip's width in SVG units. */
-const STRIP_WIDTH = 1000;
+/** The track's width in SVG units. */
+const TRACK_WIDTH = 1000;
+/** Only the latest moves have a dot. More would only be a thicker track. */
+const DOTS_MAX = 40;
 
-/** @implements {Part} */
-export class TimeControls {
+/**
+ * Pause, and a slider with a dot for each move (templates/rooms/parts/time.html).
+ * @implements {Part}
+ */
+export class TimeControl {
   everyMs = 0;
 
-  /** @param {App} app @param {Travel} travel */
-  constructor(app, travel) {
+  /**
+   * @param {App} app
+   * @param {Travel} [travel]
+   * @param {(timeline: Timeline) => number[]} [moves] returns the times of the dots
+   */
+  constructor(app, travel = new Travel(app), moves = movesOf) {
     this.app = app;
     this.travel = travel;
-    this.where = byId("where", HTMLButtonElement);
-    this.scrub = byId("scrub", HTMLInputElement);
-    this.speed = byId("speed", HTMLInputElement);
-    this.marks = ["fail", "unknown", "violated"].map(
-      (word) => /** @type {SVGPathElement} */ (document.querySelector(`#marks .${word}`)),
-    );
+    this.moves = moves;
+    this.play = app.element("play");
+    this.clock = app.element("clock");
+    this.track = app.element("track");
+    this.scrub = /** @type {HTMLInputElement} */ (this.track.querySelector("input"));
     this.now_us = -1;
     this.skipped_us = 0;
     this.clockDrawn_ms = -Infinity;
-    /** What the scrubber and the strip show. */
+    /** What the slider and its track show. */
     this.last_drawn = { signature: "", timeline: /** @type {Timeline | null} */ (null) };
     this.extended_ms = -Infinity;
-    /** The slider that the user is moving. Nothing else changes it. @type {HTMLInputElement | null} */
-    this.draggedSlider = null;
-    this.listen();
-    this.startSpeed(app.boot.speed);
+    /** Whether the user is moving the slider. Then nothing else changes it. */
+    this.isDragged = false;
+    this.play.addEventListener("click", () => travel.toggle());
+    this.listenToSlider();
   }
 
-  listen() {
-    const { travel } = this;
-    const buttons = /** @type {const} */ ({
-      run: "toggle",
-      step: "forward",
-      back: "back",
-      "turn-back": "turnBack",
-      "turn-on": "turnForward",
-      where: "live",
-    });
-    for (const [id, move] of Object.entries(buttons))
-      byId(id, HTMLButtonElement).addEventListener("click", () => travel[move]());
-    const more = byId("time-toggle", HTMLButtonElement);
-    more.addEventListener("click", () =>
-      more.setAttribute("aria-expanded", String(more.getAttribute("aria-expanded") !== "true")),
-    );
+  listenToSlider() {
+    const { app, scrub, travel } = this;
     // The range may be EXTEND_MS old, and lack a past that has just been loaded.
     for (const start of ["focus", "pointerdown"])
-      this.scrub.addEventListener(start, () => this.app.view && this.updateRange(this.app.view));
-    this.scrub.addEventListener("pointerdown", () => (this.draggedSlider = this.scrub));
+      scrub.addEventListener(start, () => app.view && this.updateRange(app.view));
+    scrub.addEventListener("pointerdown", () => (this.isDragged = true));
     for (const end of ["pointerup", "pointercancel", "change"]) {
-      this.scrub.addEventListener(end, () => {
-        this.draggedSlider = null;
+      scrub.addEventListener(end, () => {
+        this.isDragged = false;
         this.extended_ms = -Infinity;
       });
     }
-    this.scrub.addEventListener("input", () => {
-      const at_us = Number(this.scrub.value);
+    scrub.addEventListener("input", () => {
+      const at_us = Number(scrub.value);
       // Sliders round their value. One microsecond is less than a pixel.
-      if (at_us > Number(this.scrub.max) - 1) travel.live();
+      if (at_us > Number(scrub.max) - 1) travel.live();
       else travel.seekTo(at_us);
+      this.drawElapsed();
     });
-  }
-
-  /** @param {{ min: number, max: number, default: number }} speeds */
-  startSpeed(speeds) {
-    this.speed.min = String(Math.log10(speeds.min));
-    this.speed.max = String(Math.log10(speeds.max));
-    this.speed.value = String(Math.log10(speeds.default));
-    this.speed.addEventListener("input", () => {
-      this.draggedSlider = this.speed;
-      this.showSpeed(this.chosenSpeed);
-    });
-    this.speed.addEventListener("change", async () => {
-      // Hold the slider until the server has changed the speed, or it would jump back.
-      await this.travel.setSpeed(this.chosenSpeed);
-      if (this.draggedSlider === this.speed) this.draggedSlider = null;
-    });
-    this.showSpeed(speeds.default);
-  }
-
-  /** The slider's speed, rounded to three digits. */
-  get chosenSpeed() {
-    return Number((10 ** Number(this.speed.value)).toPrecision(3));
-  }
-
-  /** @param {number} speed */
-  showSpeed(speed) {
-    const reading =
-      speed >= 1 ? t("time.real") : t("time.reading", { seconds: Number((0.001 / speed).toPrecision(2)) });
-    this.shownSpeed = speed;
-    setText(byId("reading", HTMLElement), reading);
-    this.speed.setAttribute("aria-valuetext", reading);
-  }
-
-  /** @param {View} view */
-  draw({ isLive, isMoving }) {
-    const run = byId("run", HTMLElement);
-    run.title = t(isMoving ? "time.pause" : "time.run");
-    run.toggleAttribute("data-moving", isMoving);
-    setText(/** @type {Element} */ (run.lastElementChild), run.title);
-    // Only some users may control the room's clock.
-    const isReadOnly = isLive && !this.app.can("arrange");
-    byId("step", HTMLButtonElement).disabled = isReadOnly;
-    const bar = this.where.closest(".time");
-    bar?.toggleAttribute("data-read-only", isReadOnly);
-    bar?.toggleAttribute("data-paused", isReadOnly && !isMoving);
-    const present = document.documentElement.dataset.connection === "down" ? "offline" : "live";
-    const where = isLive ? present : "past";
-    if (this.where.dataset.where === where) return;
-    this.where.dataset.where = where;
-    const text = t({ live: "time.live", offline: "time.offline", past: "time.past" }[where]);
-    setText(this.where, text);
-    this.where.setAttribute("aria-label", isLive ? text : `${text}: ${t("time.back_to_live")}`);
-    this.where.title = isLive ? "" : t("time.back_to_live");
   }
 
   /** @param {View} view */
   move(view) {
-    const { playhead } = this.app;
-    if (this.draggedSlider !== this.speed && playhead.speed !== this.shownSpeed) {
-      this.speed.value = String(Math.log10(playhead.speed));
-      this.showSpeed(playhead.speed);
-    }
-    const wall_ms = playhead.wall_ms();
-    if (wall_ms - this.extended_ms >= EXTEND_MS && !this.draggedSlider) {
+    const wall_ms = this.app.playhead.wall_ms();
+    this.drawButton();
+    if ((wall_ms - this.extended_ms >= EXTEND_MS || !view.isMoving) && !this.isDragged) {
       this.extended_ms = wall_ms;
       this.updateRange(view);
       this.announce(view);
@@ -147,7 +86,16 @@ export class TimeControls {
     this.drawClock(view, wall_ms);
   }
 
-  /** Show the view's time on the clock and the scrubber. @param {View} view @param {number} wall_ms */
+  drawButton() {
+    const { isPlaying } = this.travel;
+    const label = t(isPlaying ? "time.pause" : "time.run");
+    if (label === this.play.title) return;
+    this.play.title = label;
+    this.play.toggleAttribute("data-moving", isPlaying);
+    setText(/** @type {Element} */ (this.play.lastElementChild), label);
+  }
+
+  /** Show the view's time on the clock and the slider. @param {View} view @param {number} wall_ms */
   drawClock(view, wall_ms) {
     const { at_us, isLive, isMoving } = view;
     const { skipped_us } = view.scene.cluster;
@@ -157,57 +105,79 @@ export class TimeControls {
     this.skipped_us = skipped_us;
     this.clockDrawn_ms = wall_ms;
     this.now_us = at_us;
-    const clock = byId("clock", HTMLElement);
+    const { clock } = this;
     const text = clockText(at_us, skipped_us);
     if (text.length !== clock.textContent.length) clock.style.setProperty("--letters", String(text.length));
     setText(clock, text);
-    if (!isLive && this.draggedSlider !== this.scrub) this.scrub.value = String(at_us);
+    if (!isLive && !this.isDragged) this.moveSlider(at_us);
     if (!isMoving) this.announce(view);
   }
 
-  /** Describe the scrubber's position for screen readers, but not in every frame. @param {View} view */
+  /** Describe the slider's position for screen readers, but not in every frame. @param {View} view */
   announce({ at_us, isLive }) {
     const text = t(isLive ? "time.at_live" : "time.at_past", { ms: milliseconds(at_us) });
     if (this.scrub.getAttribute("aria-valuetext") !== text) this.scrub.setAttribute("aria-valuetext", text);
   }
 
-  /** The scrubber's range is the whole run, even if parts of it aren't loaded. @param {View} view */
+  /** The slider's range is the whole run, even if parts of it aren't loaded. @param {View} view */
   updateRange({ at_us, isLive }) {
-    const { starts_us: from_us, timeline } = this.app.run;
-    const to_us = Math.max(this.app.playhead.present(), from_us + 1);
+    const { timeline } = this.app.run;
+    const { from_us, to_us: end_us } = this.app.range;
+    const to_us = Math.max(end_us, from_us + 1);
     const signature = `${from_us} ${to_us} ${timeline.size}`;
     const isNew = this.last_drawn.timeline !== timeline || this.last_drawn.signature !== signature;
     if (isNew) {
       this.last_drawn = { timeline, signature };
       Object.assign(this.scrub, { min: String(from_us), max: String(to_us) });
-      this.drawTicks(timeline, from_us, to_us);
+      this.drawMarks(timeline, from_us, to_us);
     }
-    if (isLive || isNew) this.scrub.value = String(isLive ? to_us : at_us);
+    if (isLive || isNew) this.moveSlider(isLive ? to_us : at_us);
+  }
+
+  /** @param {number} at_us */
+  moveSlider(at_us) {
+    this.scrub.value = String(at_us);
+    this.drawElapsed();
+  }
+
+  drawElapsed() {
+    const { min, max, value } = this.scrub;
+    const share = (Number(value) - Number(min)) / (Number(max) - Number(min));
+    this.drawPaths("elapsed", [`M0 20H${Math.round(share * TRACK_WIDTH)}`]);
+  }
+
+  /** @param {string} className @param {string[]} lines */
+  drawPaths(className, lines) {
+    const d = [...new Set(lines)].join("");
+    for (const path of this.track.querySelectorAll(`.${className}`))
+      if (path.getAttribute("d") !== d) path.setAttribute("d", d);
   }
 
   /**
-   * Draw a tick for each operation that wasn't OK, each violation, and each stale read.
+   * Draw a dot for each move, and a tick for each operation that wasn't OK, each violation, and each stale read.
    * @param {Timeline} timeline
    * @param {number} from_us
    * @param {number} to_us
    */
-  drawTicks(timeline, from_us, to_us) {
-    const xOf = (/** @type {number} */ at_us) => (((at_us - from_us) / (to_us - from_us)) * STRIP_WIDTH).toFixed(1);
+  drawMarks(timeline, from_us, to_us) {
+    const xOf = (/** @type {number} */ at_us) => (((at_us - from_us) / (to_us - from_us)) * TRACK_WIDTH).toFixed(1);
     const isShown = (/** @type {{ at_us: number }} */ { at_us }) => at_us >= from_us && at_us <= to_us;
     const endings = talliesOf(timeline).endings.filter(isShown);
     const violations = timeline
       .versions("verdict", "verdict")
       .filter(({ fields }, i, all) => fields?.word === "violated" && all[i - 1]?.fields?.word !== "violated");
     violations.push(...timeline.ids("stale_read").flatMap((id) => timeline.versions("stale_read", id)));
-    const lines = [
-      endings.filter(({ outcome }) => outcome === "fail").map(({ at_us }) => `M${xOf(at_us)} 0V10`),
-      endings.filter(({ outcome }) => outcome === "unknown").map(({ at_us }) => `M${xOf(at_us)} 5V10`),
-      [...new Set(violations.filter(isShown).map(({ at_us }) => `M${xOf(at_us)} 0V10`))],
-    ];
-    for (const [i, path] of this.marks.entries()) {
-      const d = lines[i]?.join("") ?? "";
-      if (path.getAttribute("d") !== d) path.setAttribute("d", d);
-    }
+    const ticks = (/** @type {{ at_us: number }[]} */ events, top = 4) =>
+      events.map(({ at_us }) => `M${xOf(at_us)} ${top}V13`);
+    const endedWith = (/** @type {string} */ word) => endings.filter(({ outcome }) => outcome === word);
+    this.drawPaths("fail", ticks(endedWith("fail")));
+    this.drawPaths("unknown", ticks(endedWith("unknown"), 8));
+    this.drawPaths("violated", ticks(violations.filter(isShown)));
+
+    const moves = this.moves(timeline).filter((at_us) => isShown({ at_us }));
+    // A line without length is drawn as its round ends.
+    const dots = moves.slice(-DOTS_MAX).map((at_us) => `M${xOf(at_us)} 20h0`);
+    this.drawPaths("moves", dots);
   }
 }
 
@@ -216,6 +186,11 @@ export class Travel {
   /** @param {App} app */
   constructor(app) {
     this.app = app;
+  }
+
+  /** Whether time runs, so that it can be paused. */
+  get isPlaying() {
+    return this.app.playhead.isMoving;
   }
 
   /** Run or pause. */
@@ -264,9 +239,10 @@ export class Travel {
   }
 
   first() {
-    this.seekTo(this.app.run.starts_us);
+    this.seekTo(this.app.range.from_us);
   }
 
+  /** Go to the present, or to the end of a finished run. */
   live() {
     this.app.playhead.goLive();
   }

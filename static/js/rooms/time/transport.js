@@ -1,0 +1,93 @@
+/**
+ * What a room adds to the time control: single steps, the speed, and the way back to the present.
+ *
+ * @import { App, Part, View } from "../../app.js"
+ * @import { Travel } from "./time.js"
+ */
+import { byId, setText } from "../../lib/dom.js";
+import { t } from "../../lib/words.js";
+
+/** @implements {Part} */
+export class Transport {
+  everyMs = 0;
+
+  /** @param {App} app @param {Travel} travel */
+  constructor(app, travel) {
+    this.app = app;
+    this.travel = travel;
+    this.where = byId("where", HTMLButtonElement);
+    this.speed = byId("speed", HTMLInputElement);
+    /** Whether the user is moving the speed's slider. Then nothing else changes it. */
+    this.isDragged = false;
+    const buttons = /** @type {const} */ ({
+      step: "forward",
+      back: "back",
+      "turn-back": "turnBack",
+      "turn-on": "turnForward",
+      where: "live",
+    });
+    for (const [id, move] of Object.entries(buttons))
+      byId(id, HTMLButtonElement).addEventListener("click", () => travel[move]());
+    const more = document.getElementById("time-toggle");
+    more?.addEventListener("click", () =>
+      more.setAttribute("aria-expanded", String(more.getAttribute("aria-expanded") !== "true")),
+    );
+    this.startSpeed(app.boot.speed);
+  }
+
+  /** @param {{ min: number, max: number, default: number }} speeds */
+  startSpeed(speeds) {
+    this.speed.min = String(Math.log10(speeds.min));
+    this.speed.max = String(Math.log10(speeds.max));
+    this.speed.value = String(Math.log10(speeds.default));
+    this.speed.addEventListener("input", () => {
+      this.isDragged = true;
+      this.showSpeed(this.chosenSpeed);
+    });
+    this.speed.addEventListener("change", async () => {
+      // Hold the slider until the server has changed the speed, or it would jump back.
+      await this.travel.setSpeed(this.chosenSpeed);
+      this.isDragged = false;
+    });
+    this.showSpeed(speeds.default);
+  }
+
+  /** The slider's speed, rounded to three digits. */
+  get chosenSpeed() {
+    return Number((10 ** Number(this.speed.value)).toPrecision(3));
+  }
+
+  /** @param {number} speed */
+  showSpeed(speed) {
+    const reading =
+      speed >= 1 ? t("time.real") : t("time.reading", { seconds: Number((0.001 / speed).toPrecision(2)) });
+    this.shownSpeed = speed;
+    setText(byId("reading", HTMLElement), reading);
+    this.speed.setAttribute("aria-valuetext", reading);
+  }
+
+  /** @param {View} view */
+  draw({ isLive, isMoving }) {
+    // Only some users may control the room's clock.
+    const isReadOnly = isLive && !this.app.can("arrange");
+    byId("step", HTMLButtonElement).disabled = isReadOnly;
+    const bar = this.where.closest(".time");
+    bar?.toggleAttribute("data-read-only", isReadOnly);
+    bar?.toggleAttribute("data-paused", isReadOnly && !isMoving);
+    const present = document.documentElement.dataset.connection === "down" ? "offline" : "live";
+    const where = isLive ? present : "past";
+    if (this.where.dataset.where === where) return;
+    this.where.dataset.where = where;
+    const text = t({ live: "time.live", offline: "time.offline", past: "time.past" }[where]);
+    setText(this.where, text);
+    this.where.setAttribute("aria-label", isLive ? text : `${text}: ${t("time.back_to_live")}`);
+    this.where.title = isLive ? "" : t("time.back_to_live");
+  }
+
+  move() {
+    const { speed } = this.app.playhead;
+    if (this.isDragged || speed === this.shownSpeed) return;
+    this.speed.value = String(Math.log10(speed));
+    this.showSpeed(speed);
+  }
+}
