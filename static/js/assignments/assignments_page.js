@@ -59,7 +59,7 @@ function draw(sheet) {
   setText(byId("class-title"), sheet.title);
   show(
     html`${identity(sheet)}
-      ${sheet.is_taught ? html`<p class="card notice"><b>${t("assignment.live")}</b><a class="button primary" href=${live}>${t("assignment.join_live")}</a></p>` : nothing}
+      ${sheet.is_taught ? html`<p class="card small accent row notice"><b>${t("assignment.live")}</b><a class="button primary" href=${live}>${t("assignment.join_live")}</a></p>` : nothing}
       ${sorted.length ? sorted.map((assignment) => card(assignment, now_ms)) : html`<p class="lead">${t("assignment.none")}</p>`}${about(sheet)}`,
     byId("assignments"),
   );
@@ -81,12 +81,12 @@ function identity({ name, is_unconfirmed, claimants }) {
   const claim = (/** @type {AssignmentSheet["claimants"][number]} */ other) => {
     const answer = (/** @type {boolean} */ is_same) => () =>
       requests.do({ type: "answer_claim", member: other.id, is_same }).then(load);
-    return html`<div class="card notice"><p>${t("assignment.claim", { name: other.name, at: moment(other.joined_ms) })}</p>
+    return html`<div class="card small accent row notice"><p>${t("assignment.claim", { name: other.name, at: moment(other.joined_ms) })}</p>
       ${button(t("assignment.claim_yes"), answer(true))}${button(t("assignment.claim_no"), answer(false))}</div>`;
   };
   return html`<p id="working-as"><b>${t("assignment.working_as", { name })}</b>
       ${signOutButton()}</p>
-    ${is_unconfirmed ? html`<p class="card notice">${t("assignment.unconfirmed")}</p>` : nothing}${claimants.map(claim)}`;
+    ${is_unconfirmed ? html`<p class="card small accent row notice">${t("assignment.unconfirmed")}</p>` : nothing}${claimants.map(claim)}`;
 }
 
 /** @param {AssignedChapter} assignment @param {number} now_ms */

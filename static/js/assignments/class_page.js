@@ -94,7 +94,7 @@ class ClassPage {
         </div>
         ${loopbackWarning()}
         ${this.notices()}
-        <section class="card class-grid"><div class="grid-box" role="region" tabindex="0" aria-label=${t("results.title")}><table>
+        <section class="card flush class-grid"><div class="grid-box" role="region" tabindex="0" aria-label=${t("results.title")}><table>
           <thead><tr><td><a href=${urlOf(`teach/${this.requests.id}/chapter`)}>+ ${t("class.add_chapter")}</a></td>
             ${chapters.map((chapter) => this.heading(chapter))}</tr></thead>
           <tbody>
@@ -156,7 +156,7 @@ class ClassPage {
   notices() {
     const { dialogs } = this;
     const notice = (/** @type {string} */ text, /** @type {string} */ label, /** @type {() => void} */ open) =>
-      html`<p class="card notice"><span>${text}</span>${button(`${label}…`, open)}</p>`;
+      html`<p class="card small accent row notice"><span>${text}</span>${button(`${label}…`, open)}</p>`;
     const claims = this.students.filter((student) => student.claims).length;
     return [
       isLinkSaved(this.requests)

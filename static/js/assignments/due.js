@@ -62,7 +62,9 @@ function markDue(classes) {
     if (assigned.length) handedIn.set(id, !next);
     if (!next) continue;
     const code = upcoming ? "assignment.due" : "assignment.was_due";
-    milestone.querySelector("a")?.append(createElement("span", "due-date", t(code, { at: day(next.due_ms) })));
+    milestone
+      .querySelector("a")
+      ?.append(createElement("span", "chip small accent due-date", t(code, { at: day(next.due_ms) })));
   }
   return handedIn;
 }

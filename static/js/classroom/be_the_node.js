@@ -175,7 +175,7 @@ function tally({ type, status, nodes, needed }) {
 }
 
 /** @param {string} type of a message or an operation */
-const badge = (type) => html`<span class="badge">${type === "read" ? "B" : "A"}</span>`;
+const badge = (type) => html`<span class="chip square solid badge">${type === "read" ? "B" : "A"}</span>`;
 
 /** @param {ActivityView} activity @param {NodeView} own */
 function inbox(activity, own) {

@@ -121,7 +121,7 @@ function row(item, place) {
       if (to !== null) items.splice(to, 0, item);
       draw();
     };
-    return html`<button class="button quiet" type="button" title=${t(code)} aria-label="${t(code)}: ${titleOf(item)}"
+    return html`<button class="button quiet square" type="button" title=${t(code)} aria-label="${t(code)}: ${titleOf(item)}"
       ?disabled=${to !== null && !items[to]} @click=${move}>${sign}</button>`;
   };
   const toggle = () => {
@@ -212,7 +212,7 @@ function sources() {
     draw();
   };
   const entry = (/** @type {(typeof matches)[number]} */ { item, title }) =>
-    html`<li>${button(html`<small>${t(`item.${item.kind}`)}</small> ${title}`, () => add({ ...item }, false), "quiet")}</li>`;
+    html`<li>${button(html`<small>${t(`item.${item.kind}`)}</small> ${title}`, () => add({ ...item }, false), "item")}</li>`;
   return html`<aside class="card form" ?inert=${chapter.items.length >= (boot.limits.items ?? 0)}>
     <h2>${t("editor.add_own")}</h2>
     <p class="row">${button(t("editor.own.question"), () => add({ kind: "question" }, true))}

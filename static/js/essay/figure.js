@@ -208,7 +208,7 @@ export class Figure {
     show(
       html`${lists_reads ? this.readList() : nothing}
         <div class="figure-buttons">${offeredButtons.map((button) => this.button(button))}</div>
-        <button class="button quiet figure-again" type="button" ?hidden=${hidesRestart}
+        <button class="button small quiet figure-again" type="button" ?hidden=${hidesRestart}
           @click=${() => this.restart()}>${t("essay.again")}</button>`,
       this.controls,
     );
@@ -245,7 +245,7 @@ export class Figure {
       else if (move) this.play(move);
     };
     const isChoice = this.recording.is_menu && !this.recording.lists_reads;
-    return html`<button class="button ${is_primary ? "primary" : ""}" type="button" data-move=${move || nothing}
+    return html`<button class="button wraps ${is_primary ? "primary" : ""} ${button ? "" : "quiet"}" type="button" data-move=${move || nothing}
       aria-disabled=${button ? nothing : "true"} aria-pressed=${isChoice ? move === this.moves.at(-1) : nothing}
       @click=${press}>${before}${chip}${after}</button>`;
   }

@@ -81,7 +81,7 @@ function otherInitial(editor, { notes }) {
   if (!facts) return nothing;
   const use = () => void editor.load(editor.text, { initial: String(facts.value) });
   return html`<p class="soft history-initial">${t("check.note.other_initial", facts)} ${
-    editor.guessFirst ? nothing : button(t("history.use_initial", facts), use)
+    editor.guessFirst ? nothing : button(t("history.use_initial", facts), use, "small")
   }</p>`;
 }
 
@@ -89,8 +89,8 @@ function otherInitial(editor, { notes }) {
 function reason(chart, { order, code, facts }) {
   if (!order.length) return html`<p>${t(`check.${code}`, facts)}</p>`;
   const step = (/** @type {Bar} */ bar) =>
-    html`<li><small>${chart.lanes[bar.lane]}:</small> ${chipLabel(chart, bar)}</li>`;
-  return html`<ol class="history-order" aria-label=${t("history.order")}>${order.map((index) => step(chart.bars[index]))}</ol>`;
+    html`<li class="chip outlined"><small>${chart.lanes[bar.lane]}:</small> ${chipLabel(chart, bar)}</li>`;
+  return html`<ol class="row tight history-order" aria-label=${t("history.order")}>${order.map((index) => step(chart.bars[index]))}</ol>`;
 }
 
 /** Say whether the guess was right, and offer the next history that has no guess yet. @param {Editor} editor */
@@ -169,7 +169,7 @@ export function choices(editor) {
     document.getElementById("answer")?.scrollIntoView({ block: "nearest" });
   };
   const choice = (/** @type {HistoryChart} */ chart, /** @type {number} */ index) =>
-    html`<li><button type="button" aria-current=${chart.id === editor.chart.id} @click=${() => open(chart)}>
+    html`<li><button class="card small" type="button" aria-current=${chart.id === editor.chart.id} @click=${() => open(chart)}>
       ${thumbnail(chart)}<span>${chart.name || t("history.number", { number: index + 1 })}</span> ${mark(chart)}
     </button></li>`;
   const right = results.filter(({ isRight }) => isRight).length;

@@ -43,8 +43,8 @@ export function timelines(editor) {
   return html`<div class="history-chart" ?data-editable=${isEditable} ?data-wide=${chart.columns > NARROW_COLUMNS}
     ?data-tall=${!isEditable && rows > TALL_ROWS} .style=${`--columns: ${chart.columns}`}>
     <div class="chart-names" aria-hidden="true">
-      ${chart.lanes.map((client) => html`<p><b>${client}</b></p>`)}
-      ${isEditable ? html`<p><b class="new">+</b></p>` : nothing}
+      ${chart.lanes.map((client) => html`<p><b class="chip round solid">${client}</b></p>`)}
+      ${isEditable ? html`<p><b class="chip round new">+</b></p>` : nothing}
       ${copies.map((key) => html`<p class="chart-copy">${t(copyCode, { key: keyName(key) })}</p>`)}
     </div>
     <div class="chart-plot">
@@ -191,7 +191,7 @@ function arrows({ bars, columns }, verdict, rows) {
     const row = Math.ceil((earlier.lane + later.lane) / 2);
     const share = earlier.lane === later.lane ? 0.5 : (row - earlier.lane - 0.5) / (later.lane - earlier.lane);
     const column = Number(earlier.end) * (1 - share) + later.start * share;
-    return html`<b class="chart-before" .style=${at(row, column)}>${t("history.before", {
+    return html`<b class="chip fail solid chart-before" .style=${at(row, column)}>${t("history.before", {
       earlier: valueName(earlier.value),
       later: valueName(later.value),
     })}</b>`;

@@ -84,7 +84,7 @@ export class ChartView {
         ${this.#grid(chart)}
       </div>
       <div class="chart-details" role="status" tabindex="0" ?hidden=${!details.length}>
-        <b class="chart-number">${this.selected}</b><ul>${items}</ul>
+        <b class="chip square chart-number">${this.selected}</b><ul>${items}</ul>
       </div>`;
   }
 
@@ -126,8 +126,8 @@ function drawExplanation({ marks, passes, title, why }, source) {
   const reasons = why.map((reason) => html`<span>${withCode(reason)} </span>`);
   return html`<div class="chart-says" ?data-passes=${passes}>
     <h2>${withChips(title)}</h2>
-    ${reasons.length ? html`<p>${reasons}</p>` : nothing}
-    <ul class="chart-excerpt" dir="ltr">${excerpt}</ul>
+    ${reasons.length ? html`<p class="card small ${passes ? "ok" : "fail"}">${reasons}</p>` : nothing}
+    <ul class="card small chart-excerpt" dir="ltr">${excerpt}</ul>
   </div>`;
 }
 
@@ -155,7 +155,7 @@ function drawHeading(node, places, column) {
 function drawRow({ text, detail, replies, end, is_key }, number, isSelected) {
   return html`<div class="chart-row" data-row=${number} ?data-key=${is_key} ${style("grid-row", number)}>
     <button type="button" aria-pressed=${isSelected}>
-      <b class="chart-number">${number}</b> <b>${withCode(text)}</b>
+      <b class="chip square chart-number">${number}</b> <b>${withCode(text)}</b>
       <span class="chart-more">${detail ? html`<span class="chart-detail">${withCode(detail)}</span>` : nothing}
         ${replies.map(drawReply)}
         ${end ? drawResult(end) : nothing}
@@ -232,7 +232,7 @@ function drawSigns(row, number, node, column, columns) {
   const decidingLabel = row.replies.find((reply) => reply.decides && reply.node === node)?.label;
   // The pill would cover a block that starts here.
   if (decidingLabel && row.caller && !cells.length) {
-    signs.push(html`<div class="chart-asked" ${gridArea}><p><b>${row.caller}</b>
+    signs.push(html`<div class="chart-asked" ${gridArea}><p class="chip round outlined"><b class="chip round solid">${row.caller}</b>
       <span>${t("exercise.chart.gets", { value: shortText(decidingLabel) })}</span></p></div>`);
   }
   return signs;

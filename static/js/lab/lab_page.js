@@ -139,7 +139,7 @@ function listEarlierVersions() {
   const versions = new Set(passed === null ? earlier : [passed, ...earlier]);
   const items = [...versions].map((code) => {
     const label = t(code === passed ? "exercise.restore_passed" : "exercise.restore");
-    return html`<li><pre tabindex="0" dir="ltr">${code}</pre><button class="button" type="button" data-close
+    return html`<li><pre class="card small sunk" tabindex="0" dir="ltr">${code}</pre><button class="button" type="button" data-close
       @click=${() => bench.replace(code)}>${label}</button></li>`;
   });
   show(items.length ? items : html`<li>${t("exercise.no_earlier")}</li>`, byId("versions"));

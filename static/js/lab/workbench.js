@@ -395,7 +395,7 @@ export class Workbench {
     const [failing, ...passing] = this.shown?.charts ?? [];
     const buttonFor = (/** @type {Chart | "stage"} */ view) => {
       const name = view === "stage" ? t("exercise.chart.stage") : withCode(view.name);
-      return html`<button class="button" type="button" aria-pressed=${view === this.view}
+      return html`<button class="button small wraps" type="button" aria-pressed=${view === this.view}
         @click=${() => this.#showView(view)}>${name}</button>`;
     };
     return html`${failing ? buttonFor(failing) : nothing}${this.shown?.recording ? buttonFor("stage") : nothing}
@@ -418,10 +418,10 @@ export class Workbench {
       this.#linkNotice(),
       this.#ownSolutionNotice(),
       this.#undoNotice(),
-      unsaved.has(this.saved.key) ? notice("bad", t("exercise.unsaved")) : nothing,
-      advice && advice !== this.problem ? notice("info", advice) : nothing,
+      unsaved.has(this.saved.key) ? notice("fail", t("exercise.unsaved")) : nothing,
+      advice && advice !== this.problem ? notice("sunk", advice) : nothing,
       this.#problemNotice(),
-      hints.map((hint) => notice("hint", hint)),
+      hints.map((hint) => notice("accent", hint)),
     ];
   }
 
@@ -430,7 +430,7 @@ export class Workbench {
     if (!this.isShared) return nothing;
     const keep = button(t("exercise.keep"), () => this.replace(this.editor.code));
     const leave = button(t("exercise.leave"), () => this.leave());
-    return notice("info", t("exercise.from_link"), this.exercise.title ? [keep, leave] : nothing);
+    return notice("sunk", t("exercise.from_link"), this.exercise.title ? [keep, leave] : nothing);
   }
 
   /** If the untouched code is our solution of the previous exercise, offer the learner's own instead. */
@@ -442,7 +442,7 @@ export class Workbench {
     const ownSolution = new SavedCode(previous.key).passed;
     if (ownSolution === null || ownSolution === exercise.start) return nothing;
     const useOwn = button(t("exercise.use_own"), () => this.replace(ownSolution));
-    return notice("info", t("exercise.inherit"), useOwn);
+    return notice("sunk", t("exercise.inherit"), useOwn);
   }
 
   /** Offer to bring back the code that was just replaced. */
@@ -450,7 +450,7 @@ export class Workbench {
     const oldCode = this.replacedCode;
     if (oldCode === null) return nothing;
     const undo = button(t("exercise.undo"), () => this.replace(oldCode));
-    return notice("info", t("exercise.replaced"), undo);
+    return notice("sunk", t("exercise.replaced"), undo);
   }
 
   /** Show the problem. After an edit, it may be fixed, so it's no longer shown as an error. */
@@ -458,16 +458,16 @@ export class Workbench {
     const { problem, shown, editor } = this;
     if (!problem) return nothing;
     const wasEdited = shown !== null && shown.source !== editor.code;
-    return wasEdited ? notice("info", t("exercise.before_edit", { problem })) : notice("bad", problem);
+    return wasEdited ? notice("sunk", t("exercise.before_edit", { problem })) : notice("fail", problem);
   }
 }
 
-/** @param {"info" | "bad" | "hint"} kind @param {string} text @param {unknown} [buttons] */
-function notice(kind, text, buttons) {
-  return html`<div data-kind=${kind}><p>${withCode(text)}</p>${buttons}</div>`;
+/** @param {"sunk" | "fail" | "accent"} tone @param {string} text @param {unknown} [buttons] */
+function notice(tone, text, buttons) {
+  return html`<div class="card small row ${tone}"><p>${withCode(text)}</p>${buttons}</div>`;
 }
 
 /** @param {string} label @param {() => void} act */
 function button(label, act) {
-  return html`<button class="button" type="button" @click=${act}>${label}</button>`;
+  return html`<button class="button small" type="button" @click=${act}>${label}</button>`;
 }

@@ -50,7 +50,7 @@ export function startTerms(root) {
 
 /** @param {string} id the term's ID */
 function note(id) {
-  const box = createElement("div", "term-note");
+  const box = createElement("div", "card small accent term-note");
   box.id = ID;
   box.setAttribute("role", "note");
   // There's no room for the glossary in an embedded page.

@@ -115,7 +115,7 @@ const LASTS_MS = 6000;
 export function toast(text) {
   const box = byId("toasts", HTMLElement);
   if (box.lastElementChild?.textContent === text) box.lastElementChild.remove();
-  const message = createElement("p", "toast", text);
+  const message = createElement("p", "card small solid toast", text);
   box.append(message);
   setTimeout(() => message.remove(), LASTS_MS);
 }

@@ -26,7 +26,9 @@ export function show(template, root) {
 /** Draw a list of names and texts. @param {Fact[]} allFacts */
 export function facts(allFacts) {
   const row = (/** @type {Fact} */ { name, text, onClick }) => {
-    const value = onClick ? html`<button class="to" type="button" @click=${onClick}>${text}</button>` : text;
+    const value = onClick
+      ? html`<button class="button link-button to" type="button" @click=${onClick}>${text}</button>`
+      : text;
     return html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
   };
   const visibleFacts = allFacts.filter(({ text }) => text);

@@ -129,8 +129,8 @@ function problem(facts, text) {
   const reason = t(`mycluster.cql.${facts.mistake}`, facts);
   const mistake = html`<mark>${part(start, end) || "…"}</mark>`;
   return html`<p class="problem">${t("refused.bad_cql", { ...facts, reason })}
-      <button class="to" type="button" @click=${goThere}>${t("mycluster.go_there")}</button></p>
-    <pre dir="ltr">${part(start - AROUND, start)}${mistake}${part(end, end + AROUND)}</pre>`;
+      <button class="button link-button to" type="button" @click=${goThere}>${t("mycluster.go_there")}</button></p>
+    <pre class="card small sunk" dir="ltr">${part(start - AROUND, start)}${mistake}${part(end, end + AROUND)}</pre>`;
 }
 
 /** @param {AssessedCluster} assessment */

@@ -49,7 +49,7 @@ export class ActiveFaults {
     for (const button of [this.network, this.restart]) button.hidden = !app.can("break");
     setText(byId("conditions-count", HTMLElement), faults.length ? t("conditions.count", {}, faults.length) : "");
     const button = (/** @type {ActiveFault} */ { text, sort, things }) =>
-      html`<li><button type="button" class="condition ${sort}"
+      html`<li><button type="button" class="button small wraps condition ${sort}"
         @click=${() => this.selectNext(things)}>${text}</button></li>`;
     show(
       html`<ul class="conditions-list" id="conditions-list">${repeat(faults.slice(0, SHOWN), ({ name }) => name, button)}</ul>

@@ -286,21 +286,21 @@ export class ClientControls {
     const value = values.get(id) ?? "";
     const text = sampleFor(this.typed) === value ? this.typed : sampleText(value);
     return html`<form class="client-row ${changes.length > 1 ? "two-lines" : ""}" data-client=${id} @submit=${write}>
-      <span class="badge" aria-label=${t("clients.name", { client: clientName(id) })}>${id}</span>
+      <span class="chip square solid" aria-label=${t("clients.name", { client: clientName(id) })}>${id}</span>
       <input ?hidden=${!hasField} maxlength=${merges(cluster) ? 16 : 64} autocomplete="off" spellcheck="false" aria-label=${t("clients.value_of", { client: clientName(id) })}
         placeholder=${sampleText(placeholder)} .value=${live(text)} @input=${onInput}>
       ${changes.map(
-        (type) => html`<button class="button" data-do=${type}
+        (type) => html`<button class="button small" data-do=${type}
           aria-label=${t(`clients.${type}_of`, { client: clientName(id) })}>${t(`clients.${type}`)}</button>`,
       )}
-      <button class="button" type="button" data-do="read" aria-label=${t("clients.read_of", { client: clientName(id) })}
+      <button class="button small" type="button" data-do="read" aria-label=${t("clients.read_of", { client: clientName(id) })}
         @click=${() => this.sendFromPanel("read", id)}>${t("clients.read")}</button>
     </form>`;
   }
 
   /** Return the button for an operation that isn't in the client's row. @param {string} type @param {string} client */
   furtherButton(type, client) {
-    return html`<button class="button" type="button" data-do=${type}
+    return html`<button class="button small wraps" type="button" data-do=${type}
       @click=${() => this.sendFromPanel(type, client)}>${t(`move.${type}_key`, { client: clientName(client), key: this.app.key })}</button>`;
   }
 

@@ -43,7 +43,7 @@ export class Upkeep {
           ${skipped_us ? html`<span class="soft">${t("upkeep.skipped", { skipped_us })}</span>` : nothing}
         </div>
         <p class="soft">${t(`upkeep.${tombstone_gc}`, { gc_grace_us })}</p>
-        <div class="row">${this.app.can("break") ? commands.map((command) => this.button(command)) : nothing}</div>`,
+        <div class="row tight fill">${this.app.can("break") ? commands.map((command) => this.button(command)) : nothing}</div>`,
       this.card,
     );
   }
@@ -55,6 +55,6 @@ export class Upkeep {
       showStage();
     };
     const facts = command.type === "skip_time" ? { duration_us: command.duration_us } : undefined;
-    return html`<button class="button" type="button" data-do=${command.type} @click=${send}>${t(`move.${command.type}`, facts)}</button>`;
+    return html`<button class="button small" type="button" data-do=${command.type} @click=${send}>${t(`move.${command.type}`, facts)}</button>`;
   }
 }

@@ -18,7 +18,7 @@ export class CounterexampleDialog {
   /** @param {App | null} app without a room, a fix can only be watched */
   constructor(app) {
     this.app = app;
-    this.dialog = document.body.appendChild(createElement("dialog", "dialog counterexample"));
+    this.dialog = document.body.appendChild(createElement("dialog", "card floating dialog counterexample"));
     this.dialog.id = "counterexample";
     this.dialog.setAttribute("aria-labelledby", "counterexample-title");
     this.player = new WalkthroughPlayer(createElement("div"));

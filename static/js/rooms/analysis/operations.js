@@ -82,7 +82,7 @@ export class OperationCards {
     const holders = scene.records.filter((record) => holds(record, id, state)).length;
     const isStale = outcome !== state.outcome;
     const staleNotice = isStale
-      ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="why-button" type="button"
+      ? html`<p class="missed">${staleText(timeline, id, at_us)} <button class="button small danger why-button" type="button"
           @click=${explain}>${t("why.title")}</button></p>`
       : "";
     const siblingChips =
@@ -93,7 +93,7 @@ export class OperationCards {
     return html`<li class="operation ${outcome} ${isSelected ? "selected" : ""}"
       data-color=${colorOf(value === null ? null : toValue(value, null))} data-operation=${id} data-outcome=${outcome} @click=${select}>
       <div class="head"><button class="what" type="button"
-        aria-pressed=${isSelected}>${what(state)}</button><span class="outcome">${outcomeName(outcome, state)}</span></div>
+        aria-pressed=${isSelected}>${what(state)}</button><span class="chip round outlined outcome">${outcomeName(outcome, state)}</span></div>
       ${staleNotice}
       <div class="meter"><span class="answers">${answers(view, state, request, winner)}</span><span class="count">${counts}</span></div>
       <p class="through">${routeText(state)}</p>
@@ -129,7 +129,7 @@ function answers(view, { type, value }, { asked, answers, round }, winner) {
     const answer = valueReply ?? replies.findLast((reply) => reply.round === round);
     const text = answerText(node, answer, view.scene.cluster);
     const nodeValue = answer?.reply_kind === "ack" ? value : answer?.value;
-    return html`<span class="answer ${answer?.reply_kind ?? "none"} ${winner === node ? "winner" : ""}" role="img"
+    return html`<span class="chip small outlined answer ${answer?.reply_kind ?? "none"} ${winner === node ? "winner" : ""}" role="img"
       data-color=${colorOf(nodeValue ? pictureOf(view).toValue(nodeValue, null) : null)} title=${text} aria-label=${text}>${node}${answerSign(answer, view.scene.cluster)}</span>`;
   });
 }

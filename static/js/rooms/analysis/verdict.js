@@ -63,7 +63,7 @@ export class VerdictChip {
     const witnessButton = (/** @type {string} */ id) => {
       const state = timeline.at("operation", id, at_us);
       const text = state ? `${what(state)} · ${milliseconds(state.invoked_us)} ms` : id;
-      return html`<li><button class="button" type="button" data-witness=${id}
+      return html`<li><button class="button item" type="button" data-witness=${id}
         @click=${() => this.select(id)}>${text}</button></li>`;
     };
     render(

@@ -169,7 +169,7 @@ function actions(card, view, thing, settings = nothing) {
     if (!members.length) return nothing;
     const name = t(`action.group.${group}`);
     // A button that turns into its opposite (crash, restart) has the same key. So it keeps its position and the focus.
-    return html`<div class="action-row ${group}" role="group" aria-label=${name}>
+    return html`<div class="row tight action-row ${group}" role="group" aria-label=${name}>
       ${group === "speed" ? html`<span class="row-name">${name}</span>` : nothing}
       ${repeat(
         members,
@@ -183,7 +183,7 @@ function actions(card, view, thing, settings = nothing) {
   return html`<div class="actions needs-connection" @pointerover=${explain} @pointerleave=${explain} @focusin=${explain}
     @focusout=${explain}>
     ${row("main")}
-    <p class="why-not" role="status">${offered.find(({ code }) => code === input.explained)?.why}</p>
+    <p class="card small floating why-not" role="status">${offered.find(({ code }) => code === input.explained)?.why}</p>
     ${hasMore ? more(card, "actions", t("action.more"), () => html`${row("speed")}${row("network")}${row("rest")}${settings}`) : nothing}
   </div>`;
 }
@@ -298,7 +298,7 @@ function links(card, { scene, selection }, id) {
     void card.enter();
   };
   const item = (/** @type {(typeof rows)[number]} */ { other, faults }) => html`<li class=${faults ? "broken" : ""}>
-      <button class="to" type="button" data-to=${other}
+      <button class="button link-button to" type="button" data-to=${other}
         @click=${() => open(other)}><span class="who">${clientName(id)} ⇄ ${clientName(other)}</span><span class="how">${faults || t("link_state.whole")}</span></button>
     </li>`;
   const list = () => html`

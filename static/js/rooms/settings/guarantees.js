@@ -151,7 +151,8 @@ export class GuaranteesCard {
       ? `${cluster.write_level} + ${cluster.read_level}`
       : `${cluster.w} + ${replies} ${exceeds_n ? ">" : "≤"} ${cluster.n}`;
     const isGuaranteed = overlap === "always";
-    return html`<p class=${hasLevels(cluster) ? "overlap of-levels" : "overlap"} id="overlap" data-overlaps=${isGuaranteed}>
+    const variants = `${isGuaranteed ? "accent" : "fail"} ${hasLevels(cluster) ? "of-levels" : ""}`;
+    return html`<p class="card small row one-line spread overlap ${variants}" id="overlap" data-overlaps=${isGuaranteed}>
       <strong dir="ltr">${sum}</strong>
       ${t(isGuaranteed ? "guarantees.overlap" : "guarantees.no_overlap", { overlap })}</p>`;
   }
@@ -218,7 +219,7 @@ export class GuaranteesCard {
       : [what, ...causes.map((cause) => t(`guarantees.cause.${cause}`))];
     const isInTimeline = this.app?.view?.timeline.at("operation", String(operation), Infinity);
     const explain = () => this.app?.selection.select("operation", String(operation));
-    const why = html`<button class="to" type="button" aria-describedby="guarantee-${name}" @click=${explain}>${t("why.title")}</button>`;
+    const why = html`<button class="button link-button to" type="button" aria-describedby="guarantee-${name}" @click=${explain}>${t("why.title")}</button>`;
     return signedRow(
       name,
       had_other_settings ? "was_broken" : "broken",
@@ -259,7 +260,7 @@ export class GuaranteesCard {
     const label = t(isSearching ? "guarantees.cancel" : startCode);
     // Several rows have this button, so its name includes what it shows.
     const id = `guarantee-${row.guarantee}${caveat}`;
-    return html`<button class="to" id="${id}-button" type="button" aria-labelledby="${id}-button ${id}"
+    return html`<button class="button link-button to" id="${id}-button" type="button" aria-labelledby="${id}-button ${id}"
       @click=${() => (isSearching ? this.cancel() : this.showMe(row, cluster, caveat))}>${label}</button>`;
   }
 }
@@ -272,7 +273,7 @@ function haveSameEntries(a, b) {
 /** @param {string} name @param {keyof typeof SIGNS} sign @param {boolean} isBusy @param {unknown} content */
 function signedRow(name, sign, isBusy, content) {
   return html`<li data-guarantee=${name} data-holds=${sign}>
-    ${keyed(sign, html`<span class="guarantee-sign" aria-hidden="true">${SIGNS[sign]}</span>`)}
+    ${keyed(sign, html`<span class="chip square guarantee-sign" aria-hidden="true">${SIGNS[sign]}</span>`)}
     <div aria-live="polite" aria-busy=${isBusy}>${content}</div>
   </li>`;
 }

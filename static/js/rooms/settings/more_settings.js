@@ -63,7 +63,7 @@ export class MoreSettings {
     };
     const hasChanged = before !== undefined && before !== current;
     const resetButton = hasChanged
-      ? html`<button class="button quiet" type="button"
+      ? html`<button class="button link-button" type="button"
           @click=${reset}>${t("settings.was", { value: valueText(setting, before) })}</button>`
       : nothing;
     return html`<div class="more-setting" ?hidden=${!isIntroduced || !applies(setting, cluster)}>

@@ -68,7 +68,7 @@ export class Deliveries {
     const select = () => this.app.selection.select("message", id);
     return html`<li class=${isSelected ? "selected" : ""} data-delivery=${id} @pointerenter=${select}
       @focusin=${select}>
-      <button class="delivery" type="button" data-do="deliver" title=${t("deliveries.deliver")}
+      <button class="button item delivery" type="button" data-do="deliver" title=${t("deliveries.deliver")}
         @click=${() => this.request({ type: "deliver", message: id })}>
         <span class="what">${`${messageName(state.type)} ${carries(state, this.app.timeline)}`.trim()}</span>
         <span class="way">${clientName(state.source)} → ${clientName(state.target)} · ${id}</span>
