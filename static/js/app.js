@@ -34,6 +34,7 @@
  * @property {string} title
  * @property {LessonStep[]} steps
  * @property {boolean} hides_quorums
+ * @property {boolean} has_gossip whether any of its steps starts a gossip round
  * @property {number} prepared_us when its cluster is ready
  *
  * @typedef {object} LessonStep
@@ -56,6 +57,7 @@
  * @property {"stage" | "spacetime" | "ring" | null} view
  * @property {"first" | "comparison" | null} cluster the only one of two to show
  * @property {string | null} select a goal: the page selects what reached it
+ * @property {string[]} bystanders the clients that have no part in its story
  * @property {boolean} hides_threshold whether the number of answers needed would give a prediction away
  * @property {Suggestion[]} writes the writes that the step asks for, in order
  * @property {{ rate: number, read_share: number, keys: number } | null} workload the workload that the step is about
@@ -80,6 +82,8 @@
  * @property {boolean} [hidesHolds] whether an activity holds messages, only to put its answers in order
  * @property {boolean} [hidesQuorums] whether no text has explained their areas yet
  * @property {0 | 1 | null} [side] the only cluster of a comparison to show; null: both
+ * @property {readonly string[]} [bystanders] the clients to leave out, as long as they do nothing
+ * @property {boolean} [hasGossip] whether the nodes are going to gossip; missing: that's up to the user
  * @property {number} [prepared_us] what happened before this time has only set the scene
  * @property {boolean} [hidesThreshold] whether to leave out how many answers an operation needs, and what follows from it
  * @property {string} [question] what a class is voting on. It takes the headline's place
@@ -169,6 +173,8 @@ export class App {
     this.question = "";
     /** The only cluster of a comparison that the lesson's step is about; null: both. @type {0 | 1 | null} */
     this.side = null;
+    /** The clients that have no part in the story. @type {readonly string[]} */
+    this.bystanders = [];
     /** Completes the picture of a protocol that the stage doesn't know. @type {View["describe"]} */
     this.describe = undefined;
     /** The values that the lesson's step asks for. @type {readonly Suggestion[]} */
@@ -456,6 +462,8 @@ export class App {
       question: this.question,
       describe: this.describe,
       hidesQuorums: this.boot.lesson?.hides_quorums === true,
+      hasGossip: this.boot.lesson?.has_gossip,
+      bystanders: this.bystanders,
       prepared_us: this.boot.lesson?.prepared_us,
       side: other ? this.side : null,
     };

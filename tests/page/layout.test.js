@@ -5,7 +5,7 @@ import { overlaps } from "../../static/js/draw/geometry.js";
 import { BUTTON, footBox, layOut, magnificationOf } from "../../static/js/draw/layout.js";
 
 const WIDTHS = [304, 360, 390, 439, 440, 504, 683, 820, 910, 1400];
-const HEIGHTS = [130, 160, 219, 220, 246, 267, 268, 294, 342, 389, 390, 452, 540, 800];
+const HEIGHTS = [130, 160, 207, 208, 246, 255, 256, 280, 294, 342, 389, 390, 452, 540, 800];
 const PLANS = [
   {},
   { arches: "never" },
@@ -69,6 +69,7 @@ test("a smaller box leaves things out", () => {
   };
   assert.equal(summary(910, 452), "roomy full status buttons sentence");
   assert.equal(summary(360, 294), "tight compact status buttons");
+  assert.equal(summary(556, 262), "tight full status buttons");
   assert.equal(summary(320, 294), "tight compact status buttons");
   assert.equal(summary(360, 294, 9), "tight slim status buttons");
   assert.equal(summary(360, 160), "least compact");

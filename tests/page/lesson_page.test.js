@@ -56,7 +56,9 @@ test("a lesson introduces its steps and controls one by one, and continues where
   next(page);
   assert.equal(page.window.location.hash, "#write");
   assert.equal(page.document.activeElement, page.one("#step-write-title"));
-  await until(() => page.all(".stage-actions, [data-switch], #how[data-in]").length === 2 + 5 + 1);
+  await until(() => page.all(".stage-actions, [data-switch], #how[data-in]").length === 1 + 5 + 1);
+  // Ben has no part in this story.
+  assert.deepEqual(page.texts("#stage .client .name"), ["Ada"]);
   page.one("#lesson-hint").click();
   await act(page, { type: "write", client: "A", key: "x", value: "apple" });
   await page.shows("#lesson-status", "Done: On Ada’s card, press Write apple.");

@@ -6,7 +6,7 @@ from unicodedata import normalize
 
 import msgspec
 
-from engine.model.commands import Command, Workload, Write
+from engine.model.commands import Command, Gossip, Workload, Write
 from webapp.i18n.languages import current_language
 from webapp.lessons.checking import blocking_problems
 from webapp.lessons.experiment import BrokenLesson, Experiment
@@ -82,7 +82,11 @@ def lesson_boot(lesson: Lesson, *, printable: bool = False) -> dict[str, Any]:
     """Return a lesson's data for the template, and for the page's script as ``boot``. See ``render``."""
     summary = lesson_summary(lesson)
     steps = [_step(lesson.experiment, place) for place in range(len(lesson.experiment.steps))]
-    picture = {"hides_quorums": lesson.experiment.hides_quorums, "prepared_us": begins_us(lesson.experiment, 0)}
+    picture = {
+        "hides_quorums": lesson.experiment.hides_quorums,
+        "prepared_us": begins_us(lesson.experiment, 0),
+        "has_gossip": any(isinstance(command, Gossip) for command in _commands(lesson.experiment)),
+    }
     boot = {"lesson": {"slug": lesson.slug, "title": summary["title"], "steps": steps, **picture}}
     text = render(lesson, current_language(), printable=printable)
     return {"boot": boot, "lesson": summary, "prose": text}
@@ -121,7 +125,21 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
         "near": [{"id": near.id, "at_least": near.at_least, "until": near.until} for near in step.near],
         "writes": [{"client": write.client, "value": write.value} for write in writes],
         "workload": _first_workload(commands),
+        "bystanders": [] if is_puzzle else _bystanders(experiment.story),
     }
+
+
+def _commands(experiment: Experiment) -> list[Command]:
+    return [cue.command for step in experiment.steps for cue in step.script]
+
+
+def _bystanders(story: Experiment) -> list[str]:
+    """Return the clients that no step of a story uses, unless it uses none. A workload uses them all."""
+    commands = _commands(story)
+    if _first_workload(commands):
+        return []
+    used = {getattr(command, "client", None) for command in commands}
+    return [client for client in story.scenario.clients if client not in used] if any(used) else []
 
 
 def _first_workload(commands: list[Command]) -> dict[str, Any] | None:

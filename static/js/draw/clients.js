@@ -35,7 +35,7 @@ import {
   widthOf,
 } from "./labels.js";
 import { BUTTON, buttonsHeightOf, socketStep, socketX } from "./layout.js";
-import { skewText } from "./nodes.js";
+import { nodeName, skewText } from "./nodes.js";
 import { classes } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
 
@@ -274,7 +274,7 @@ function head({ operation, staleRead }, words, place, { layout, canExplain }) {
   const right = place.x + place.width - sizes.padding;
   const titleY = place.y + sizes.titleY;
   const resultY = place.y + sizes.resultY;
-  const values = operation?.values ?? [];
+  const values = (operation?.values ?? []).map((value) => (isOneLine ? { ...value, version: "" } : value));
 
   const verdict = verdictPill(words.verdict, operation, (right - left) * (isLast ? 0.5 : 0.7), sizes);
   const verdictLeft = words.verdict ? right - verdict.width - GAP : right;
@@ -418,7 +418,7 @@ export function sockets(replies, place, { picture, layout }) {
 
     const at = { x: socketX(layout, place, i + (group.length - 1) / 2), y: place.y };
     const width = Math.min(layout.socketHeight * 2.4, step * share * (group.length - 0.06));
-    return socket(socketName(group, width), replyOf(id), around(at, width, layout.socketHeight));
+    return socket(socketName(group, width), replyOf(id), around(at, width, layout.socketHeight), layout);
   });
 }
 
@@ -443,11 +443,11 @@ function onlySocket(operation, place, layout) {
     layout.socketHeight,
   );
   // It names the node, because the value is right below it.
-  return socket(node, reply && { ...reply, kind: "ack", count: 1 }, box);
+  return socket(node, reply && { ...reply, kind: "ack", count: 1 }, box, layout);
 }
 
-/** @param {string} id the node's @param {Reply | undefined} reply @param {Box} box */
-function socket(id, reply, box) {
+/** @param {string} id the node's @param {Reply | undefined} reply @param {Box} box @param {Layout} layout */
+function socket(id, reply, box, layout) {
   const { width, height } = box;
   const { x, y } = center(box);
   const [wordings, path] = socketText(id, reply);
@@ -455,14 +455,14 @@ function socket(id, reply, box) {
   const isHighEnough = height > SMALLEST;
   const hasIcon = path && width >= 11 && isHighEnough;
   const textRoom = width - (hasIcon ? size * 0.85 + 3 : 3);
-  // Of a node's name, its number is enough.
-  const texts = [...wordings, ...(wordings[0] === id ? [id.replace(/^\D(\d+)$/, "$1")] : []), ""];
-  const fit = fitted(texts, { size, weight: 600, width: isHighEnough ? textRoom : 0 });
+  const name = layout.places.has(id) ? nodeName(id, layout, textRoom + 1) : id;
+  const texts = wordings.map((wording) => (wording === id ? name : wording));
+  const fit = fitted([...texts, ""], { size, weight: 600, width: isHighEnough ? textRoom + 1 : 0 });
 
   // Together, the icon and the text are centered.
   const iconX = fit.text ? x - (fit.width / 2 + 0.5) : x;
   const textX = hasIcon ? x + size * 0.45 : x;
-  const iconClass = reply?.kind === "value" && reply.status === "counted" ? "shape" : "icon";
+  const iconClass = path === ICONS.ok || path === ICONS.no ? "icon" : "shape";
   const symbol = hasIcon ? icon(iconClass, path, { x: iconX, y }, size * 0.85) : nothing;
   const text = label("", fit.text, { x: textX, y }, { size: fit.size, weight: 600 });
   const hasOneValue = reply && reply.kind !== "version" && reply.count <= 1;
@@ -475,7 +475,7 @@ function socket(id, reply, box) {
 function socketText(node, reply) {
   if (!reply || reply.status === "missing") return [[node]];
   const { status, kind, value, count } = reply;
-  if (status === "late") return [[t("card.late", { node }), t("card.late_short")]];
+  if (status === "late") return [[t("card.late", { node }), t("card.late_short"), node]];
   if (status !== "counted") return [[node], ICONS.no];
   if (count > 1) return [[t("card.values", {}, count), `${count}×`]];
   if (kind === "ack") return [[node], ICONS.ok];

@@ -11,7 +11,7 @@
 import { guard, html, nothing, repeat } from "lit";
 import { sampleText, t } from "../lib/words.js";
 import { buttonsBox, whyBox } from "./clients.js";
-import { center, sum } from "./geometry.js";
+import { center } from "./geometry.js";
 import { around, ICONS, SMALLEST, shortened, widthOf } from "./labels.js";
 import { BUTTON } from "./layout.js";
 import { statusBox, switchBox, toolBox } from "./nodes.js";
@@ -124,9 +124,12 @@ function actionButtons({ id, name, operation }, drawing, handlers) {
 
 /** Divide a row among its buttons. @param {Action[]} row @param {number} width */
 function widthsOf(row, width) {
-  const shares = row.map(({ value, level }) => (value || level ? VALUE_SHARE : 1));
-  const unit = (width - BUTTON.gap * (row.length - 1)) / sum(shares);
-  return shares.map((share) => Math.floor(share * unit));
+  const isWide = row.map(({ value, level }) => Boolean(value || level));
+  const wideCount = isWide.filter(Boolean).length;
+  const plainCount = row.length - wideCount;
+  const room = width - BUTTON.gap * (row.length - 1);
+  const plainWidth = Math.max(FINGER, room / (plainCount + wideCount * VALUE_SHARE));
+  return isWide.map((wide) => Math.floor(wide ? (room - plainCount * plainWidth) / wideCount : plainWidth));
 }
 
 /**

@@ -19,7 +19,6 @@
  * @property {number} width
  * @property {number} height
  * @property {number} largest font size
- * @property {boolean} isSlim whether it's in a box that's only a few letters wide
  * @property {boolean} isTurned whether the text runs upward
  */
 import { nothing, svg } from "lit";
@@ -34,8 +33,8 @@ export const SMALLEST = 11;
 export const CELL = { height: 17, width: 13 };
 /** The least size of a slim box whose text runs upward, and the width from which most words fit across. */
 const SPINE = { width: 16, height: 62, widthMax: 42 };
-/** In a narrower box, few words would fit, so no value with a shape shows its word. */
-const WORD_MIN = 38;
+/** The width in which most words fit, that in which the start of one is worth showing, and the length of a short one. */
+const WORD = { room: 38, roomForStart: 48, shortEms: 2.1 };
 /** The space between the pieces of a value, and the height of a line, in ems. */
 const SPACE = 0.28;
 const LINE = 1.2;
@@ -251,7 +250,8 @@ export function inCells(things, box, draw) {
  * @param {Value} set @param {Value[]} items @param {Box} box @param {number} largest font size @returns {unknown}
  */
 function setBox(set, items, box, largest) {
-  const inner = grown(box, box.height < 2 * CELL.height + 4 ? -1.5 : -2.5);
+  // In a small box, the items need every pixel.
+  const inner = box.width < 70 || box.height < 2 * CELL.height + 6 ? box : grown(box, -2.5);
   /** @param {Value} item @param {Box} cell */
   const drawItem = (item, cell) =>
     svg`<g class=${item.text.startsWith("-") ? "item removed" : "item"}>${valueBox(item, cell, largest * 0.9)}</g>`;
@@ -280,7 +280,7 @@ export function valueBox(value, box, largest, title = "", isSlim = false) {
   const isTurned = isSlim && box.height >= SPINE.height && box.width >= SPINE.width && box.width < SPINE.widthMax;
   const width = isTurned ? box.height : box.width;
   const height = isTurned ? box.width : box.height;
-  const space = { width, height: height - 2, largest: Math.max(SMALLEST, largest), isSlim, isTurned };
+  const space = { width, height: height - 2, largest: Math.max(SMALLEST, largest), isTurned };
   const pieces = drawPieces(value, arrange(value, title, space), center(box), space);
   const radius = Math.min(11, 4 + box.height * 0.14);
   return svg`<g class="value" data-color=${colorOf(value)} data-value=${value.text}>${rect("", box, radius)}${pieces}</g>`;
@@ -288,17 +288,16 @@ export function valueBox(value, box, largest, title = "", isSlim = false) {
 
 /**
  * Return the arrangement that says the most about a value, and is still legible. It drops the title first, then the
- * version, then the end of the word. A slim box keeps the version instead of a part of the word.
+ * version, then the end of the word. A narrow box keeps the version instead of a part of the word.
  * @param {Value} value @param {string} title @param {Space} space @returns {Arrangement}
  */
 function arrange(value, title, space) {
   const shape = value.style === "none" ? [] : [SHAPE];
   const heading = piece("title", title, 500);
   const version = piece("version", value.version, 500);
-  const word =
-    space.isSlim && space.width < WORD_MIN && value.style !== "none" ? [] : piece("word", wordOf(value), 700);
+  const word = showsWord(value, space) ? piece("word", wordOf(value), 700) : [];
   const lineEms = (space.width - 6) / SMALLEST;
-  const wordStart = space.isSlim ? [] : piece("word", shortened(wordOf(value), lineEms, 700), 700);
+  const wordStart = space.width < WORD.roomForStart ? [] : piece("word", shortened(wordOf(value), lineEms, 700), 700);
 
   /** Return the ways to put a text on lines with the shape and a detail. @param {Piece[]} text @param {Piece[]} detail */
   const withShape = (text, detail) => [
@@ -330,6 +329,9 @@ function arrange(value, title, space) {
   }
   return { ...measured([shape], space), size: Math.min(space.largest, space.width * 0.7, space.height * 0.7) };
 }
+
+/** In a narrow box, one word would fit and the next wouldn't. So only numbers and other short ones are shown. @param {Value} value @param {Space} space */
+const showsWord = (value, { width }) => width >= WORD.room || widthOf(wordOf(value), 700) <= WORD.shortEms;
 
 /** @param {Piece[][]} lines some may be empty @param {Space} space @returns {Arrangement} */
 function measured(lines, space) {

@@ -63,15 +63,17 @@ const SLIM_BANDS = { roomy: { foot: 23 }, tight: { node: 52, status: 16, foot: 1
 
 /** The least size of a roomy stage, and the least height of a tight one. */
 const ROOMY = { width: 440, height: 390 };
-const TIGHT_HEIGHT = 220;
+const TIGHT_HEIGHT = 208;
+/** Below this height, not counting buttons, a tight foot has only one line, so that the arches have some room. */
+const FULL_FOOT_HEIGHT = 232;
 /** A button's height, the gap between buttons, and what their first row adds to a card. */
 export const BUTTON = { height: 40, gap: 4, band: 48 };
-/** The width that a button should have, and the least that it needs. */
-const BUTTON_WIDTH = { usual: 52, least: 44 };
+/** How much of a card's width a button should have, and the least that it needs, with its gap and the card's padding. */
+const BUTTON_WIDTH = { usual: 52, least: 48 };
 /** The height of a card's sentence. On a narrow card, it has two lines. */
 const REASON = { wide: 22, narrow: 30, tiny: 0 };
 /** How much of the height for paths the arches get. If nodes count replies, most messages run there. */
-const ARCH_SHARES = { never: 0, rarely: 0.24, often: 0.44, counting: 0.62 };
+const ARCH_SHARES = { never: 0, rarely: 0.32, often: 0.44, counting: 0.62 };
 /** Paths need this height. Only the rest goes to sentences and larger nodes. */
 const PATHS = { usual: 124, counting: 150 };
 /** The lane keeps this height above the sockets, even if nothing is left for the arches. */
@@ -110,15 +112,16 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
 
   const node = nodeSpacing(width, nodeIds.length, density, plan);
   const detail = nodeDetailFor(node.width, nodeIds);
-  const bands = bandsFor(density, detail, plan);
   const card = cardSpacing(width, clientIds.length, density, plan);
   const cardSize = cardSizeFor(card.width, density);
 
+  const mayHaveButtons = clientIds.length > 0 && cardSize !== "tiny" && fullHeight >= TIGHT_HEIGHT + BUTTON.band;
+  const heightWithoutButtons = mayHaveButtons ? fullHeight - BUTTON.band : height;
+
+  const bands = bandsFor(density, detail, heightWithoutButtons, plan);
   const statusHeight = detail === "bar" ? 0 : bands.status;
   const footHeight = plan.foot ? bands.foot : 0;
   const belowNode = Math.max(statusHeight, footHeight);
-  const mayHaveButtons = clientIds.length > 0 && cardSize !== "tiny" && fullHeight >= TIGHT_HEIGHT + BUTTON.band;
-  const heightWithoutButtons = mayHaveButtons ? fullHeight - BUTTON.band : height;
   const cardsHeight = clientIds.length ? bands.card : 0;
   const spareHeight = heightWithoutButtons - ceiling - bands.node - belowNode - cardsHeight - bands.end;
 
@@ -171,10 +174,11 @@ export const buttonsHeightOf = (rows) => (rows ? BUTTON.band + (rows - 1) * (BUT
 /** Return the density of a stage that isn't low. @param {number} width @param {number} height @returns {Density} */
 const densityFor = (width, height) => (width >= ROOMY.width && height >= ROOMY.height ? "roomy" : "tight");
 
-/** @param {Density} density @param {Layout["detail"]} detail @param {Plan} plan */
-function bandsFor(density, detail, { foot }) {
+/** @param {Density} density @param {Layout["detail"]} detail @param {number} height without buttons @param {Plan} plan */
+function bandsFor(density, detail, height, { foot }) {
   const isSlim = detail === "slim" || detail === "bar";
   if (foot && isSlim) return { ...BANDS[density], ...SLIM_BANDS[density] };
+  if (density === "tight" && height < FULL_FOOT_HEIGHT) return { ...BANDS.tight, foot: BANDS.tight.status };
   return foot === "paxos" && density === "roomy" ? { ...BANDS.roomy, ...PAXOS_BANDS } : BANDS[density];
 }
 
@@ -193,7 +197,7 @@ function shareOut(spareHeight, bands, cardWidth, cardSize, { actionCount = 0, na
     return wanted;
   };
   const pathsHeight = foot ? PATHS.counting : PATHS.usual;
-  const tall = hasTallNodes ? take(bands.tall, foot ? PATHS.usual : bands.arches + 2 * bands.laneMin) : 0;
+  const tall = hasTallNodes ? take(bands.tall, foot ? PATHS.usual : bands.arches + bands.laneMin + LANE_MIN) : 0;
 
   const isCrowded = cardWidth < BUTTON_WIDTH.usual * (namesLevels ? 2 * actionCount : actionCount);
   const isStacked = actionCount > 1 && isCrowded && take(BUTTON.height + BUTTON.gap, pathsHeight * 0.7) > 0;
@@ -229,7 +233,7 @@ function cardSpacing(stageWidth, count, density, plan) {
 /** @param {number} cardWidth @param {Density} density @returns {Layout["card"]} */
 function cardSizeFor(cardWidth, density) {
   if (cardWidth >= (density === "roomy" ? 270 : 300)) return "wide";
-  return cardWidth >= 92 ? "narrow" : "tiny";
+  return cardWidth >= 96 ? "narrow" : "tiny";
 }
 
 /** @param {number} nodeWidth @param {string[]} nodeIds @returns {Layout["detail"]} */

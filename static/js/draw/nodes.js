@@ -169,16 +169,26 @@ function lastLineOf(status, hiddenTags) {
   return urgent && PLAIN_STATUSES.includes(status.name) ? urgent : status;
 }
 
-/** Draw a node's name, or only its number if the name would reach the switch. @param {string} id @param {Place} place @param {Layout} layout */
+/** Draw a node's name. If the longest one has no room, all nodes show only their number. @param {string} id @param {Place} place @param {Layout} layout */
 function drawName(id, place, layout) {
   const { header, padding, name: size } = sizesOf(layout);
   const y = place.y + header / 2;
-  const number = id.replace(/^\D+/, "");
   const right = switchBox(layout, place)?.x;
-  if (right === undefined)
-    return label("name", [number, ""], { x: center(place).x, y }, { size, weight: 700, width: place.width });
-  const x = place.x + (layout.detail === "slim" ? 3 : Math.max(6, 2 * padding));
-  return label("name", [id, number, ""], { x, y }, { size, weight: 700, width: right - x + 0.5, anchor: "start" });
+  const left = place.x + (layout.detail === "slim" ? 3 : Math.max(6, 2 * padding));
+  const width = right === undefined ? place.width : right - left + 1;
+  const name = nodeName(id, layout, width);
+  if (right === undefined) return label("name", name, { x: center(place).x, y }, { size, weight: 700, width });
+  return label("name", name, { x: left, y }, { size, weight: 700, width, anchor: "start" });
+}
+
+/**
+ * Return a node's name, its number, or "": the longest of these that fits into a width for every node.
+ * @param {string} id @param {Layout} layout @param {number} width
+ */
+export function nodeName(id, { nodes }, width) {
+  const digits = "0".repeat(Math.max(...nodes.map((node) => node.id.length)) - 1);
+  if (widthOf(`n${digits}`, 700) * SMALLEST <= width) return id;
+  return widthOf(digits, 700) * SMALLEST <= width ? id.slice(1) : "";
 }
 
 /** Return what's free between a node's name and its switch. @param {string} id @param {Place} place @param {Layout} layout @param {boolean} hasSwitch */
@@ -220,7 +230,9 @@ function drawDisk({ values, hints }, disk, layout) {
     return svg`<g class="value" data-color="none">${rect("", disk, Math.min(11, 4 + disk.height * 0.14))}${word}</g>`;
   }
   return inCells(entries, disk, ({ value, title }, cell) => {
-    const box = valueBox(value, cell, fontSize, title, !hasWideNodes(layout));
+    // At the least density, only a node that has no room for a word shows its version.
+    const isBrief = layout.density === "least" && hasWideNodes(layout);
+    const box = valueBox(isBrief ? { ...value, version: "" } : value, cell, fontSize, title, !hasWideNodes(layout));
     return svg`<g class=${title ? "held-hint" : ""}>${box}</g>`;
   });
 }
@@ -265,6 +277,7 @@ function statusOf(node, picture) {
   if (role && standing !== "differs") return newTag("role", role);
   if (values.length > 1) return newTag("split", t("node.sibling_count", {}, values.length), t("node.siblings"));
   if (standing === "was_deleted") return newTag("differs", t("node.was_deleted"), t("node.was_deleted_short"));
+  if (standing === "aside") return newTag(standing, t("node.aside"), t("node.aside_short"));
   if (standing !== "newest") return newTag(standing, t(`node.${standing}`));
   const name = highestName(picture.cluster);
   return newTag(standing, t(`node.${name}`), t(`node.${name}_short`));

@@ -122,7 +122,7 @@ export class Stage {
     const drawing = {
       ...shown,
       picture,
-      layout: this.layOut(picture, planFor(picture, actionsInCards)),
+      layout: this.layOut(picture, planFor(picture, actionsInCards, shown)),
       cut: cutLinks(shown.scene),
       actions,
       canPromote: (/** @type {string} */ node) => Boolean(handlers.promoterOf?.(node)),
@@ -232,16 +232,25 @@ function footKindOf({ coordinators, hasPaxos }) {
   return hasPaxos ? "paxos" : "plain";
 }
 
-/** Return what a picture needs room for. @param {Picture} picture @param {Action[][]} actionsByClient @returns {Plan} */
-function planFor(picture, actionsByClient) {
-  const { cluster, hasNoArcs } = picture;
-  const arches = cluster.gossip_every_us || cluster.sloppy ? "often" : "rarely";
+/** Return how much the nodes send to each other. @param {Picture} picture @param {Shown} shown @returns {Plan["arches"]} */
+function archesOf({ cluster, hasNoArcs }, { hasGossip }) {
+  if (hasNoArcs) return "never";
+  if (hasGossip || cluster.gossip_every_us) return "often";
+  return hasGossip === undefined || cluster.sloppy ? "rarely" : "never";
+}
+
+/**
+ * Return what a picture needs room for.
+ * @param {Picture} picture @param {Action[][]} actionsByClient @param {Shown} shown @returns {Plan}
+ */
+function planFor(picture, actionsByClient, shown) {
+  const { cluster } = picture;
   return {
     actionCount: Math.max(0, ...actionsByClient.map((actions) => actions.length)),
     namesLevels: actionsByClient.flat().some(({ level }) => level),
     foot: footKindOf(picture),
-    arches: hasNoArcs ? "never" : arches,
-    hasTallNodes: cluster.datatype === "set" || hasSiblings(cluster) || cluster.sloppy,
+    arches: archesOf(picture, shown),
+    hasTallNodes: cluster.datatype === "register" ? hasSiblings(cluster) || cluster.sloppy : cluster.datatype === "set",
   };
 }
 

@@ -61,6 +61,7 @@ export class Controls {
     const ofThisStep = controlsOf([step], limit);
     app.introduced = introduced;
     app.suggestions = step.writes;
+    app.bystanders = step.bystanders;
     app.side = step.cluster ? SIDES[step.cluster] : null;
     for (const element of this.elements) {
       const isIn = (/** @type {Set<string>} */ set) =>

@@ -45,7 +45,8 @@ const cache = new WeakMap();
 
 /** Return the description of a moment. It's made only once, so this is cheap. @param {Shown} shown */
 export function pictureOf(shown) {
-  const inputs = [shown.selection.thing, isRushing(shown), shown.hidesThreshold, shown.hidesQuorums, shown.hidesHolds];
+  const { selection, hidesThreshold, hidesQuorums, hidesHolds, bystanders } = shown;
+  const inputs = [selection.thing, isRushing(shown), hidesThreshold, hidesQuorums, hidesHolds, bystanders];
   const cached = cache.get(shown.scene);
   if (cached?.inputs.every((input, i) => input === inputs[i])) return cached.picture;
   const picture = describeMoment(shown);
@@ -108,11 +109,12 @@ function describeMoment(shown) {
 }
 
 /**
- * Return a card for each client, with its selected operation, or else its latest one.
+ * Return a card for each client that has a part, with its selected operation, or else its latest one.
  * @param {Shown} shown @param {Operation | null} selected @param {OperationOf} operationOf @returns {ClientCard[]}
  */
 function clientCards(shown, selected, operationOf) {
-  return shown.scene.clients.map(({ id, state, latest, staleRead }) => {
+  const withPart = shown.scene.clients.filter(({ id, latest }) => latest || !shown.bystanders?.includes(id));
+  return withPart.map(({ id, state, latest, staleRead }) => {
     const operation = selected?.state.client === id ? selected : latest && operationOf(...latest);
     const earlier = operation && overlappingOperation(shown.scene, operation);
     return {

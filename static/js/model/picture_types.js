@@ -17,6 +17,8 @@
  * @property {boolean} [hidesThreshold] don't tell how many answers an operation needs, because a question asks that
  * @property {boolean} [hidesQuorums] only show those of an operation that the user selects, because no text has explained them yet
  * @property {boolean} [hidesHolds] don't mention held messages, because an activity holds them only to order them
+ * @property {readonly string[]} [bystanders] the clients to leave out, as long as they do nothing
+ * @property {boolean} [hasGossip] whether the nodes are going to gossip; missing: that's up to the user
  * @property {number} [prepared_us] what happened before this time has only set the scene, so it's no news
  * @property {(picture: Picture) => Picture} [describe] completes the picture of a protocol that the stage doesn't know
  *

@@ -43,6 +43,8 @@ export async function flawsOf({ changes, moments }) {
       const { left, right, top, bottom } = label.box;
       if (left < edge.left || right > edge.right || top < edge.top || bottom > edge.bottom)
         yield `${nameOf(label)} leaves the stage`;
+      const size = parseFloat(getComputedStyle(label.element).fontSize) * stage.times;
+      if (size < 10.95) yield `${nameOf(label)} has only ${size} px`;
       const card = label.element.closest("g.node, g.client");
       const body = card?.querySelector(".body").getBoundingClientRect();
       if (body && (left < body.left || right > body.right || bottom > body.bottom))
@@ -92,7 +94,7 @@ export async function flawsOf({ changes, moments }) {
     for (const animation of document.getAnimations()) animation.finish();
 
     const bodies = all(":is(.node, .client) > .body");
-    const labels = all("text, button");
+    const labels = all("text, button:not(.node-button), .node-button > span");
     const paths = all(".wire, .idle path");
     for (const flaw of [
       ...labelFlaws(labels),
