@@ -58,7 +58,7 @@ def test_the_first_tab_stop_skips_the_header(server: Server, open_page: Open, pa
     assert page.evaluate("location.hash") == fragment
 
 
-@pytest.mark.parametrize(("path", "own"), [("sandbox", "#open-compare, #share"), (LESSON, ".lesson-title")])
+@pytest.mark.parametrize(("path", "own"), [("sandbox", "#open-compare, #share"), (LESSON, ".frame-title h1")])
 def test_a_phone_shows_the_whole_header_in_one_row(server: Server, open_page: Open, path: str, own: str) -> None:
     page = open_page(server.address + path, PHONE, ready=has_stage)
     expect(page.locator(".place")).to_have_text(["Course", "Sandbox", "Lab", "Teach", "More"])
@@ -87,7 +87,7 @@ def test_at_200_percent_a_lesson_shows_its_text_next_to_the_stage(server: Server
     step = page.locator(".step:not([hidden])")
     expect(step.locator("p").first).to_be_in_viewport(ratio=1)
     page.click("#lesson-next")
-    expect(page.locator("#lesson-count")).to_contain_text("2 of")
+    expect(page.locator(".frame-count")).to_contain_text("2 of")
     expect(step.locator(".task").first).to_be_in_viewport(ratio=0.99)
     expect(page.locator("#stage")).to_be_in_viewport(ratio=0.99)
     page.click("#lesson-do")

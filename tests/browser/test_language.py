@@ -129,7 +129,7 @@ LONG_WORDS = "sloppy-quorums"
 )
 def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, viewport: dict) -> None:
     page = open_page(in_language(f"{abroad.address}lessons/{slug}"), viewport, ready=ready)
-    for left in reversed(range(page.locator("#lesson-dots li").count())):
+    for left in reversed(range(page.locator(".frame-steps li").count())):
         page.wait_for_selector(".step:visible")
         if (choices := page.locator(".step:visible input")).count():
             choices.first.check()

@@ -1,11 +1,11 @@
-"""What only a real browser shows of a lesson: where a step starts on a phone, the back button, and dragging."""
+"""What only a real browser shows of a lesson: its frame on a phone, the back button, and dragging."""
 
 import pytest
 from playwright.sync_api import expect
 
 from tests.support.browser.axe import check_accessible
 from tests.support.browser.learner import ready
-from tests.support.browser.pages import DESKTOP, PHONE, Open
+from tests.support.browser.pages import PHONE, Open
 from tests.support.server import Server
 
 pytestmark = pytest.mark.browser
@@ -19,50 +19,44 @@ def test_a_lesson_on_a_phone(open_page: Open, server: Server) -> None:
     page.click("#lesson-next")
     # A value has the same color in the text as on the stage.
     expect(page.locator(".step:visible q-value").first).to_have_css("background-color", "rgb(169, 224, 140)")
-    starts = page.locator("#lesson").bounding_box()["y"]
-    # The picture stays visible, however far you scroll.
-    assert page.locator("#stage").bounding_box()["y"] >= 0
-    # Hide the panel below the step, as on a page whose room isn't loaded yet.
-    page.evaluate(
-        "for (const other of document.querySelectorAll('#panel > :not(#lesson)')) other.style.display = 'none'"
-    )
+    top_of_nodes = page.locator("#stage .node").first.bounding_box()["y"]
     page.click("#lesson-next")
     expect(page.locator(".step:visible")).to_have_attribute("data-step", "guess")
-    assert page.locator("#lesson").bounding_box()["y"] == starts, "short and long steps start at different places"
+    expect(page.locator(".stage-actions")).to_have_count(0)
+    assert page.locator("#stage .node").first.bounding_box()["y"] == top_of_nodes, "the nodes moved"
     page.go_back()
     expect(page.locator("#step-write-title")).to_be_focused()
 
 
-@pytest.mark.long
-def test_a_phone_shows_one_of_two_large_clusters_below_their_caption(open_page: Open, server: Server) -> None:
-    page = open_page(f"{server.address}lessons/one-random-node", PHONE, "light", ready)
-    stages = page.locator("#stages > .stage")
-    page.get_by_role("button", name="Read all replicas").click()
-    expect(stages.first).to_be_hidden()
-    assert stages.last.bounding_box()["width"] == PHONE["width"]
+def test_the_step_counter_opens_everything_else(open_page: Open, server: Server) -> None:
+    page = open_page(f"{server.address}lessons/tune-w-r-n#!puzzle", PHONE, "light", ready)
+    counter, sandbox_link = page.locator(".frame-opener"), page.get_by_role("link", name="Sandbox", exact=True)
+    expect(sandbox_link).to_be_hidden()
+    counter.click()
+    expect(sandbox_link).to_be_in_viewport(ratio=1)
+    expect(page.locator(".frame-steps [aria-current=step]")).to_be_focused()
     check_accessible(page)
-    page.set_viewport_size(DESKTOP)
-    expect(stages.first).to_be_visible()
-    expect(stages.last).to_be_visible()
-    spare = page.evaluate("""() => {
-        document.querySelector("#caption .detail").append("A long sentence. ".repeat(40));
-        const box = (selector) => document.querySelector(selector).getBoundingClientRect();
-        return box(".stage-title").top - box("#caption .detail").bottom;
-    }""")
-    assert spare >= 0, "the caption covers the titles"
+    page.keyboard.press("Escape")
+    expect(counter).to_be_focused()
+    counter.click()
+    page.get_by_role("button", name="Step 1:").click()
+    expect(page.locator(".step:visible")).to_have_attribute("data-step", "claim")
 
 
 def test_a_phone_shows_the_buttons_of_a_puzzle_without_scrolling(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/tune-w-r-n#!puzzle", PHONE, "light", ready)
+    page.get_by_text("Set r…").click()
     last = page.get_by_role("button", name="Set r to 5")
     expect(last).to_be_in_viewport(ratio=1)
-    box = last.bounding_box()
-    assert box["y"] + box["height"] <= page.locator(".lesson-foot").bounding_box()["y"]
+    last.click()
+    expect(last).to_be_hidden()
+    expect(page.locator(".slots")).to_contain_text("Set r to 5")
 
 
 def test_two_majorities_cannot_be_dragged_apart(open_page: Open, server: Server) -> None:
     page = open_page(f"{server.address}lessons/read-by-majority#!puzzle", PHONE, "light", ready)
-    page.click("[data-dot=pull]")
+    page.click(".frame-opener")
+    page.get_by_role("button", name="Can you pull them apart?").click()
     figure = page.locator("[data-figure=majorities]")
     touch = page.context.new_cdp_session(page)
     for side, end_x in (("write", 0), ("read", PHONE["width"] - 1)):

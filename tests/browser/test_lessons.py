@@ -61,7 +61,7 @@ def test_as_intended(learn: Callable[..., Learner], server: Server, slug: str, s
         if step.kind != "puzzle":
             assert learner.room == room, "there is another room, though everything was done"
             learner.next_step()
-    learner.check_in_sight("#lesson-on" if page.locator("#lesson-on").is_visible() else ".next-step")
+    learner.check_in_sight("#lesson-on")
     page.goto(f"{server.address}course")
     expect(page.locator(f"[data-lesson={slug}]")).to_have_attribute("data-state", "done")
 

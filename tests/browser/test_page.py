@@ -27,7 +27,7 @@ def test_messages_are_where_the_data_says(server: Server, open_page: Open) -> No
     page = open_page(server.sandbox)
     # Start before the first message, and go slowly enough to see each one.
     page.click("#run")
-    expect(page.locator("#run")).to_have_text("Run")
+    expect(page.locator("#run")).to_have_text("Play")
     faster(page, -3.5)
     act(page, "A", "write", "apple")
     expect(page.locator("g.message")).to_have_count(5)

@@ -29,7 +29,7 @@ test("messages arrive in the order that you choose", async () => {
   rows("acknowledgment")[0].querySelector("[data-do=deliver]").click();
   await until(() => page.scene.operations[0][1].outcome === "ok");
   assert.deepEqual(page.texts(".toast"), []);
-  await page.reads("#run", "Run");
+  await page.reads("#run", "Play");
   page.one("#choose").click();
   assert.equal(page.all("#deliveries").length, 0);
 });
@@ -46,5 +46,5 @@ test("a delivery in the past starts a paused branch", async () => {
   page.one(`[data-delivery=${last}] [data-do=deliver]`).click();
   await until(() => page.app.joined?.room !== room && rows("write request").length === 4);
   assert.ok(!rows().some(({ dataset }) => dataset.delivery === last));
-  await page.reads("#run", "Run");
+  await page.reads("#run", "Play");
 });

@@ -124,7 +124,7 @@ test("single-key shortcuts can be turned off", async () => {
   page.one("#keys-dialog [data-close]").click();
   page.key("3");
   page.key(" ");
-  await page.shows("#run", "Run");
+  await page.shows("#run", "Play");
   assert.equal(page.document.getElementById("measure").open, false);
   const next = await openPage("sandbox", { profile: page });
   assert.equal(next.document.documentElement.dataset.keys, "off");

@@ -1,7 +1,7 @@
 /** A learner on a lesson's page: hints and help, coming back later, and whatever else they try. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, SERVER, until } from "../support/page/page.js";
+import { inMenu, openPage, SERVER, until } from "../support/page/page.js";
 import { pass } from "../support/page/virtual_time.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
@@ -52,7 +52,7 @@ test("a lesson introduces its steps and controls one by one, and continues where
   const page = await openPage(LESSON);
   assert.equal(page.document.title, "Five nodes, no leader · Quorumscope");
   assert.equal(page.all(".stage-actions, [data-switch], #how[data-in]").length, 0);
-  assert.equal(page.all("#lesson-dots [href]").length, 1);
+  assert.equal(page.document.querySelectorAll(".frame-steps button:not([disabled])").length, 1);
   next(page);
   assert.equal(page.window.location.hash, "#write");
   assert.equal(page.document.activeElement, page.one("#step-write-title"));
@@ -67,9 +67,11 @@ test("a lesson introduces its steps and controls one by one, and continues where
   assert.deepEqual([step(page), page.app.joined.room, page.all(".hint").length], ["write", room, 1]);
   await page.shows("[data-task=first] [data-state]", "(done)");
   next(page);
-  next(page, "unsure");
+  page.one("#lesson-unsure").click();
+  assert.deepEqual([step(page), saved(page).answers], ["count", { guess: "unsure" }]);
   page.one("#lesson-back").click();
-  assert(page.one("input[value=unsure]").checked && page.one("input[value=unsure]").disabled);
+  assert(page.all(".step input").every((choice) => choice.disabled && !choice.checked));
+  await page.gone("#lesson-unsure");
 });
 
 test("a button that changes a setting says what it will do, not what's set", async () => {
@@ -103,12 +105,12 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   next(page);
   for (const node of ["n1", "n2", "n3", "n4"]) await page.command({ type: "crash", node });
   let { room } = page.app.joined;
-  page.one("#lesson-again").click();
+  inMenu(page, "#lesson-again").click();
   await anotherRoom(page, room);
   await until(() => seen(page, "n1").includes("no value"));
   ({ room } = page.app.joined);
   // Only a puzzle has a solution to watch.
-  await page.gone("#lesson-show");
+  assert(page.document.querySelector("#lesson-show").hidden);
   await page.shows("#lesson-next", "Skip");
   next(page);
   await anotherRoom(page, room);
@@ -123,8 +125,8 @@ test("a learner can always continue, whatever they did to the cluster", async ()
 
   // Without a connection, that happens later.
   const { socket } = page.app.connection;
-  page.one("#lesson-dots [data-dot=write]").click();
-  page.one("#lesson-again").click();
+  inMenu(page, ".frame-steps li:nth-child(2) button").click();
+  inMenu(page, "#lesson-again").click();
   await anotherRoom(page, page.app.joined.room);
   await page.shows("#lesson-next", "Skip");
   ({ room } = page.app.joined);
@@ -145,19 +147,18 @@ test("a double click counts once", async () => {
     if (event === "lesson") requests.push(more[0]);
     return call(event, ...more);
   };
-  const doubleClick = (/** @type {string} */ button) => {
-    for (const detail of [1, 2])
-      page.one(button).dispatchEvent(new page.window.MouseEvent("click", { bubbles: true, detail }));
+  const doubleClick = (/** @type {any} */ button) => {
+    for (const detail of [1, 2]) button.dispatchEvent(new page.window.MouseEvent("click", { bubbles: true, detail }));
   };
-  doubleClick("#lesson-next");
+  doubleClick(page.one("#lesson-next"));
   assert.equal(step(page), "write");
-  doubleClick("#lesson-again");
+  doubleClick(inMenu(page, "#lesson-again"));
   assert.equal(requests.length, 1);
   // In a step that the learner has already reached, nothing can be skipped by mistake.
   next(page);
   page.one("#lesson-back").click();
   page.one("#lesson-back").click();
-  doubleClick("#lesson-next");
+  doubleClick(page.one("#lesson-next"));
   assert.equal(step(page), "guess");
 });
 
@@ -192,7 +193,7 @@ test("a lesson works without storage", async () => {
 test("a lesson embedded in another page links only to its full page", async () => {
   const page = await openPage(`embed/${LESSON}`);
   assert.deepEqual(
-    page.all("a[href]:not(.dot, .skip)").map((link) => [link.textContent, link.href]),
+    page.all("a[href]:not(.skip)").map((link) => [link.textContent, link.href]),
     [["Open full page", `${SERVER}lessons/five-masters`]],
   );
 });
@@ -241,7 +242,7 @@ test("a slider does a task just like its button, and goes back when the step sta
   await pass(page.app, 0);
   // After a detour, the room wouldn't be saved.
   assert.equal(JSON.parse(page.localStorage.getItem(KEY) ?? "").lessons["version-numbers"].room, page.app.joined.room);
-  page.one("#lesson-again").click();
+  inMenu(page, "#lesson-again").click();
   await page.reads("#show-r", "3");
 });
 

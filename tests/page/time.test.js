@@ -66,7 +66,7 @@ test("keys travel and play, without a command to the room", async () => {
   await page.shows("#run", "Pause");
   await until(() => page.app.playhead.now() > 0);
   page.key(" ");
-  await page.shows("#run", "Run");
+  await page.shows("#run", "Play");
   page.key("End");
   await page.shows("#where", /^Live$/);
   await page.reads("#branch-count", "1");
@@ -77,7 +77,7 @@ test("playing the past to its end goes live", async () => {
   await page.fill("#speed", "-1");
   await page.press("#run");
   await page.shows("#where", /^Live$/);
-  await page.shows("#run", "Run");
+  await page.shows("#run", "Play");
 });
 
 test("the speed says how long a millisecond takes", async () => {

@@ -67,7 +67,7 @@ test("the text of every page is translated", async () => {
 
 test("a lesson's hints, feedback, and controls are translated (long)", async () => {
   const page = await openPage(inTestLanguage("lessons/two-writers"));
-  for (let left = page.all("#lesson-dots li").length; left > 0; left--) {
+  for (let left = page.app.boot.lesson.steps.length; left > 0; left--) {
     await until(() => page.one(".step"));
     page.all(".step input[type=radio]")[0]?.click();
     page.all("#lesson-hint")[0]?.click();

@@ -11,7 +11,7 @@ const MAIN_TARGETS = ".frame-actions :is(a, button), .choice, .play, .stage-acti
 /** What the learner needs in order to go on, besides the first open task. */
 const NEEDED = [
   ".world [data-next-move]",
-  ".choice:not(:has([value=unsure]))",
+  ".choice",
   ".goal",
   ".puzzle button",
   "#lesson-next",

@@ -5,25 +5,10 @@ import re
 from pathlib import Path
 from typing import Any
 
+from msgspec.structs import replace
 from playwright.sync_api import BrowserContext, Locator, Page, expect
 
-from engine.model.commands import (
-    AddNode,
-    Configure,
-    Crash,
-    Freeze,
-    Gossip,
-    Link,
-    OperationCommand,
-    Partition,
-    Promote,
-    RemoveNode,
-    Repair,
-    Restart,
-    SkipTime,
-    Thaw,
-    Workload,
-)
+from engine.model.commands import Crash, OperationCommand, Partition, Restart
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
 from tests.support.browser.pages import address_of, watch
 from tests.support.server import Server
@@ -37,8 +22,8 @@ PASS = f"""async (ms) => {{
   await pass(quorumscope, ms);
 }}"""
 
-# The stage has no controls for these commands, so tasks have a button for them.
-OFF_STAGE = (AddNode, Configure, Freeze, Link, Promote, RemoveNode, Repair, SkipTime, Thaw, Workload)
+# The frame has these controls in every step.
+ALWAYS_THERE = ("hash-ring", "spacetime", "time")
 
 # What the learner can do next, once there is something.
 OFFER = """() => {
@@ -166,10 +151,10 @@ class Learner:
         """Check that only this step is shown, with its controls, and that the focus is at its start."""
         expect(self.page.locator(".step:visible")).to_have_attribute("data-step", self.step.id)
         count = sentence("lesson.count", {"place": self.place + 1, "steps": len(self.steps)}, self.language)
-        expect(self.page.locator("#lesson-count")).to_have_text(count)
+        expect(self.page.locator(".frame-count")).to_have_text(count)
         assert address_of(self.page).replace("/#", "#").endswith(f"/lessons/{self.lesson.slug}#{self.step.id}")
         if self.place:
-            expect(self.section.locator("h2")).to_be_focused()
+            expect(self.section.locator("> h2")).to_be_focused()
         names = {name for step in self.steps[: self.place + 1] for name in step.controls}
         names |= {"settings" for name in names if name.startswith("settings:")}
         for of, is_in, is_visible in self.page.evaluate(CONTROLS):
@@ -178,8 +163,10 @@ class Learner:
             assert is_in or not is_visible, f"{self.step.id}: {of} is to be seen"
         for name in names - {"nodes", "inspector"} if self.step.kind != "puzzle" else ():
             if setting := re.fullmatch("settings:(.+)", name):
+                self.open_details()
                 expect(self.page.locator(f"#setting-{setting[1]}")).to_be_visible()
-            else:
+                self.close_details()
+            elif name not in ALWAYS_THERE:
                 assert any(name in of for of, *_ in self.page.evaluate(CONTROLS)), f"no control is called {name}"
         if self.step.view:
             expect(self.page.locator(".world")).to_have_attribute("data-view", self.step.view)
@@ -201,7 +188,7 @@ class Learner:
         self.page.wait_for_function(IN_SIGHT, arg=selector)
 
     def check_evidence(self) -> None:
-        """Check that the page shows details of what met the step's goal. For an operation, that takes a click."""
+        """Check that the page shows details of what met the step's goal. That takes a click."""
         if self.step.select is None:
             return
         met = "goal => quorumscope.run.timeline.at('goal', goal, Infinity)?.by"
@@ -210,11 +197,23 @@ class Learner:
         title = self.page.locator("#inspector-title")
         if by.startswith("op"):
             expect(title).to_be_hidden()
-            self.device.press(self.page.locator("#lesson-details"))
+        self.device.press(self.page.locator("#lesson-details"))
         expect(title).to_have_text(heading_of(re.split("[/@]", by)[0]))
         expect(title).to_be_visible()
         if by.startswith("op"):
             expect(self.page.locator("#why p").first).to_be_visible()
+        self.close_details()
+
+    def press_in_menu(self, selector: str) -> None:
+        self.device.press(self.page.locator(".frame-opener"))
+        self.device.press(self.page.locator(f".frame-menu {selector}"))
+
+    def open_details(self) -> None:
+        self.press_in_menu("[data-opens=details]")
+
+    def close_details(self) -> None:
+        self.device.press(self.page.locator(".frame-opener"))
+        expect(self.section).to_be_visible()
 
     # Experiment
 
@@ -252,10 +251,7 @@ class Learner:
         self.check_done()
 
     def _use(self, control: str, cue: Cue) -> None:
-        if control != "#lesson-do" and isinstance(cue.command, Configure):
-            self.gestures.give(cue.command)
-            return
-        assert (control == "#lesson-do") == isinstance(cue.command, OFF_STAGE), f"{cue.command} is made with {control}"
+        assert (control == "#lesson-do") == self._is_off_stage(cue), f"{cue.command} is made with {control}"
         self.check_in_sight(control)
         self.gestures.give(cue.command, self.page.locator(control).first)
 
@@ -275,23 +271,34 @@ class Learner:
                 self.gestures.give(cue.command)
         self._run()
 
-    def _option(self, cue: Cue) -> Locator | None:
-        """Return the button for a puzzle's action, or None if it has a switch or the button in the bar."""
+    def _is_off_stage(self, cue: Cue) -> bool:
+        """Return True if the stage has no control for this command. The smallest one has no buttons on its cards."""
         if isinstance(cue.command, OperationCommand):
+            return self.page.locator("#stage [data-density=least]").count() > 0
+        # Only a data center has a control that cuts it off.
+        if isinstance(cue.command, Partition):
+            return not self.lesson.experiment.scenario.settings.datacenters
+        return not isinstance(cue.command, Crash | Restart)
+
+    def _option(self, cue: Cue) -> Locator | None:
+        """Return the button for a puzzle's action, or None if it has a switch. If it's in a menu, open that."""
+        if isinstance(cue.command, OperationCommand) and not self._is_off_stage(cue):
             buttons = self.page.locator(f"#stage .stage-actions[data-client={cue.command.client}] button")
             words, value = self.language.words, cue.command.value
             return buttons.filter(has_text=words.get(f"sample.{value}", value) if value else words["hands.read"])
-        on_stage = (Crash, Gossip, Restart, OperationCommand)
-        # Only a data center has a control that cuts it off.
-        on_stage += (Partition,) if self.lesson.experiment.scenario.settings.datacenters else ()
-        options = [command for row in self.step.options for command in row if not isinstance(command, on_stage)]
-        buttons = self.section.locator(".options button")
-        return buttons.nth(options.index(cue.command)) if cue.command in options else None
+        if not self._is_off_stage(cue):
+            return None
+        commands = [command for row in self.step.options for command in row]
+        options = [command for command in commands if self._is_off_stage(replace(cue, command=command))]
+        button = self.section.locator(".options button").nth(options.index(cue.command))
+        if not button.is_visible():
+            self.device.press(button.locator("xpath=ancestor::details/summary"))
+        return button
 
     def _is_offered(self, cue: Cue) -> bool:
         """Return True if only the task's button can give this command."""
         is_scripted = any(cue.command == scripted.command for scripted in self.step.script)
-        return is_scripted and (isinstance(cue.command, Workload) or getattr(cue.command, "via", None) is not None)
+        return is_scripted and (self._is_off_stage(cue) or getattr(cue.command, "via", None) is not None)
 
     def start_over(self) -> None:
         """Restart the step in a new room."""
@@ -305,7 +312,7 @@ class Learner:
 
     def _begin(self, button: str) -> None:
         room = self.room
-        self.device.press(self.page.locator(button))
+        self.press_in_menu(button)
         self.arrive_after(room)
 
     def arrive_after(self, room: str) -> None:

@@ -64,7 +64,7 @@ def where(page: Page) -> Locator:
 def stand(page: Page) -> None:
     """Pause the room. Wait until the page has its history and shows the current time."""
     page.click("#run")
-    expect(page.locator("#run")).to_have_text("Run")
+    expect(page.locator("#run")).to_have_text("Play")
     arrived(page)
     page.wait_for_function("!quorumscope.run.waiting")
 

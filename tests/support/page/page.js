@@ -356,3 +356,9 @@ class UncancelableDecoder extends TextDecoderStream {
     Object.assign(readable, { getReader: () => Object.assign(getReader(), { cancel: async () => {} }) });
   }
 }
+
+/** Open the menu of a page's frame, and return something in it. @param {Page} page @param {string} selector */
+export function inMenu(page, selector) {
+  if (page.one(".frame").dataset.pane !== "menu") page.one(".frame-opener").click();
+  return page.one(selector);
+}

@@ -43,7 +43,7 @@ msgid "{ms} ms"
 msgstr "{milisekundy} ms"
 
 msgctxt "time.run"
-msgid "Run"
+msgid "Play"
 msgstr ""
 
 #, fuzzy
@@ -120,7 +120,7 @@ def test_the_english_singular_is_only_for_1(tmp_path: Path) -> None:
 
 def test_unfinished_and_invalid_translations_are_reported_and_shown_in_english(polish: Translation) -> None:
     words, text = polish.language.words, polish.language.text
-    assert [words[code] for code in ("time.now", "time.run", "time.pause")] == ["{ms} ms", "Run", "Pause"]
+    assert [words[code] for code in ("time.now", "time.run", "time.pause")] == ["{ms} ms", "Play", "Pause"]
     assert dict(polish.faults).keys() == {"time.now", "lesson.one"}
     assert text("lesson.one", 'A <q-term of="quorum">majority</q-term> is enough.').startswith("Wystarczy")
     lost = 'Client <q-client>A</q-client> reads a <q-term of="quorum">majority</q-term>.'

@@ -11,6 +11,7 @@ import { setText } from "../../lib/dom.js";
 import { clockText, milliseconds, t } from "../../lib/words.js";
 import { movesOf } from "../../model/moves.js";
 import { talliesOf } from "../../model/statistics.js";
+import { TimeScale } from "../../model/time_scale.js";
 
 /** How often to update the slider's range, in ms of wall-clock time. */
 const EXTEND_MS = 250;
@@ -41,6 +42,9 @@ export class TimeControl {
     this.clock = app.element("clock");
     this.track = app.element("track");
     this.scrub = /** @type {HTMLInputElement} */ (this.track.querySelector("input"));
+    /** A frame's slider is about its moves. The sandbox's is about time, as in a workload. */
+    this.shortensWaits = this.track.closest(".frame") !== null;
+    this.scale = new TimeScale({ from_us: 0, to_us: 1 });
     this.now_us = -1;
     this.skipped_us = 0;
     this.clockDrawn_ms = -Infinity;
@@ -66,10 +70,10 @@ export class TimeControl {
       });
     }
     scrub.addEventListener("input", () => {
-      const at_us = Number(scrub.value);
+      const position = Number(scrub.value);
       // Sliders round their value. One microsecond is less than a pixel.
-      if (at_us > Number(scrub.max) - 1) travel.live();
-      else travel.seekTo(at_us);
+      if (position > Number(scrub.max) - 1) travel.live();
+      else travel.seekTo(this.scale.momentAt(position));
       this.drawElapsed();
     });
   }
@@ -128,6 +132,8 @@ export class TimeControl {
     const isNew = this.last_drawn.timeline !== timeline || this.last_drawn.signature !== signature;
     if (isNew) {
       this.last_drawn = { timeline, signature };
+      const range = { from_us, to_us };
+      this.scale = this.shortensWaits ? TimeScale.withShortWaits(range, timeline) : new TimeScale(range);
       Object.assign(this.scrub, { min: String(from_us), max: String(to_us) });
       this.drawMarks(timeline, from_us, to_us);
     }
@@ -136,7 +142,7 @@ export class TimeControl {
 
   /** @param {number} at_us */
   moveSlider(at_us) {
-    this.scrub.value = String(at_us);
+    this.scrub.value = String(this.scale.positionOf(at_us));
     this.drawElapsed();
   }
 
@@ -160,7 +166,8 @@ export class TimeControl {
    * @param {number} to_us
    */
   drawMarks(timeline, from_us, to_us) {
-    const xOf = (/** @type {number} */ at_us) => (((at_us - from_us) / (to_us - from_us)) * TRACK_WIDTH).toFixed(1);
+    const xOf = (/** @type {number} */ at_us) =>
+      (((this.scale.positionOf(at_us) - from_us) / (to_us - from_us)) * TRACK_WIDTH).toFixed(1);
     const isShown = (/** @type {{ at_us: number }} */ { at_us }) => at_us >= from_us && at_us <= to_us;
     const endings = talliesOf(timeline).endings.filter(isShown);
     const violations = timeline
