@@ -15,7 +15,7 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 # The width of the lanes' names.
-LABELS = 52
+LABELS = 44
 
 
 def painted(page: Page) -> None:

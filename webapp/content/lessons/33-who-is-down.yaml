@@ -49,6 +49,7 @@ steps:
 
   - id: count
     kind: number
+    view: spacetime
     cluster: first
     numbers:
       - {id: crowns, kind: node, where: {role: leader}, together: true, until: elected, what: count, is: 2}

@@ -59,6 +59,7 @@ steps:
 
   - id: count
     kind: number
+    view: spacetime
     select: older
     controls: [verdict]
     proofs:

@@ -34,6 +34,7 @@ steps:
 
   - id: count
     kind: number
+    view: spacetime
     proofs:
       - {id: first, kind: operation, where: {type: cas, applied: true}}
       - {id: both-applied, kind: operation, where: {type: cas, applied: true}, at_least: 2}

@@ -10,15 +10,16 @@
 import { clientName, t } from "../../lib/words.js";
 import { ballotsIn } from "../../model/coordinators.js";
 import { pictureOf } from "../../model/picture.js";
+import { isRefusal } from "../../model/scene.js";
 import { mark, px, set } from "../svg.js";
-import { isMessageIn, pastOf } from "./causality.js";
+import { isMessageIn, pastOf, sent } from "./causality.js";
 import { ConditionMarks } from "./faults.js";
 import { layLanes, TimeScale, ticks } from "./layout.js";
 import { MessageMarks } from "./messages.js";
 import { Boxes, OperationMarks } from "./operations.js";
 
 /** Space for the lanes' names, and for the axis. */
-export const LABELS = 52;
+export const LABELS = 44;
 export const RULER = 30;
 
 /** The size of a separate picture, if its lanes fit. A longer run makes it wider. */
@@ -59,7 +60,7 @@ export class Diagram {
     return this.lanes;
   }
 
-  /** @param {Shown} shown @param {Pick<Viewport, "scale" | "from" | "to" | "visibleFrom" | "now_us">} range */
+  /** @param {Shown} shown @param {Pick<Viewport, "scale" | "from" | "to" | "visibleFrom" | "visibleTo" | "now_us" | "isTight">} range */
   draw(shown, range) {
     const { lanes, timeline } = this;
     const { scale, from, to } = range;
@@ -78,8 +79,12 @@ export class Diagram {
     const viewport = { ...withoutCuts, cuts: this.conditions.cuts(withoutCuts) };
     const wordBoxes = this.conditions.draw(viewport);
     this.operations.draw(this.boxes, viewport);
-    const flights = timeline.flightsBetween(scale.time(from), to > scale.width ? Infinity : scale.time(to));
-    this.messages.draw(flights, viewport, wordBoxes);
+    const flights = timeline.flightsBetween(scale.time(from) + 1, to > scale.width ? Infinity : scale.time(to));
+    this.messages.draw(
+      flights.filter((flight) => !isRefusal(sent(flight))),
+      viewport,
+      wordBoxes,
+    );
     this.scale = scale;
     if (this.traced) this.light();
   }
@@ -157,13 +162,13 @@ export function drawAll(shown, from_us) {
   const inner = mark("svg", { x: LABELS, y: 0, width: px(width), overflow: "hidden" });
   const diagram = new Diagram(inner.appendChild(mark("g")), timeline);
   const lanes = diagram.layOut(RULER, PICTURE.height);
-  diagram.draw(shown, { scale, from: 0, to: width, visibleFrom: 0, now_us: to_us });
+  diagram.draw(shown, { scale, from: 0, to: width, visibleFrom: 0, visibleTo: width, now_us: to_us, isTight: false });
   drawRuler(inner.appendChild(mark("g")), scale, 0, width);
   const height = lanes.bottom + 8;
   set(inner, { height: px(height), viewBox: `0 0 ${px(width)} ${px(height)}` });
-  svg.append(inner, mark("text", { class: "st-tick", x: 12, y: RULER - 8 }, t("spacetime.time")));
+  svg.append(inner);
   for (const { id, y } of lanes.list)
-    svg.append(mark("text", { class: "st-name", x: 12, y: px(y), dy: "0.35em" }, clientName(id)));
+    svg.append(mark("text", { class: "st-name", x: 8, y: px(y), dy: "0.35em" }, clientName(id)));
   const size = { width: px(width + LABELS), height: px(height) };
   set(svg, { viewBox: `0 0 ${size.width} ${size.height}`, ...size });
   return svg;

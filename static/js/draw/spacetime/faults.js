@@ -22,14 +22,20 @@ import { clientName, t } from "../../lib/words.js";
 import { roleName } from "../../model/descriptions.js";
 import { endsOf, islands, isPartitioned } from "../../model/scene.js";
 import { countUntil } from "../../model/timeline.js";
-import { colorOf, valuesOf, valuesText } from "../../model/values.js";
-import { fitted, ICONS, widthOf } from "../labels.js";
+import { colorOf, valuesOf, valuesText, wordOf } from "../../model/values.js";
+import { overlaps } from "../geometry.js";
+import { ICONS, widthOf } from "../labels.js";
 import { mark, px } from "../svg.js";
 import { shapeOf } from "../values.js";
+import { eventsOn } from "./causality.js";
 
 /** The font size of the words between lanes, and the width of a tooth of a cut. */
 const SIZE = 12;
 const TOOTH = 6;
+/** How many of the latest notes are searched. */
+export const NOTES_MAX = 200;
+/** A band that's lower than this has no text. */
+const TEXT_HEIGHT = 14;
 
 export class ConditionMarks {
   /**
@@ -48,26 +54,18 @@ export class ConditionMarks {
 
   /** Draw the lanes and cuts, and return where the words between the lanes are. @param {Viewport} viewport @returns {Box[]} */
   draw(viewport) {
-    const shapes = viewport.lanes.list.flatMap((lane) => laneShapes(lane, this.stripes, viewport));
-    for (const { from, to, y, text } of viewport.cuts) {
-      const teeth = `l${TOOTH} -6l${TOOTH} 6`.repeat(Math.max(1, Math.round((to - from) / TOOTH / 2)));
-      // Most lost messages come from the nearest client, so the far side of the line is free.
-      const { list, top, bottom } = viewport.lanes;
-      const isBelow = y < (top + bottom) / 2 && Number(list[0]?.gap) >= 4 * SIZE;
-      shapes.push(
-        path("st-cut", `M${px(from)} ${px(y + 3)}${teeth}`),
-        word("cut", textStart(from, to, viewport), isBelow ? y + 21 : y - 11, text),
-      );
-    }
+    const laneMarks = viewport.lanes.list.flatMap((lane) => laneShapes(lane, this.stripes, viewport));
+    const shapes = withoutCrowdedWords(
+      [...laneMarks, ...viewport.cuts.flatMap((cut) => cutShapes(cut, viewport))],
+      viewport,
+    );
     const signature = JSON.stringify(shapes);
     if (signature !== this.lastSignature) {
       this.under.replaceChildren(...shapes.filter(([tag]) => tag !== "text").map((shape) => mark(...shape)));
       this.over.replaceChildren(...shapes.filter(([tag]) => tag === "text").map((shape) => mark(...shape)));
     }
     this.lastSignature = signature;
-    return shapes
-      .filter(([, attributes]) => String(attributes.class).startsWith("st-word"))
-      .map(([, { x, y }, text = ""]) => ({ x: +x, y: +y - SIZE, width: widthOf(text, 600) * SIZE, height: SIZE + 3 }));
+    return shapes.filter(isWord).map(boxOfWord);
   }
 
   /** Return the lines of the cuts. @param {Omit<Viewport, "cuts">} viewport */
@@ -77,6 +75,46 @@ export class ConditionMarks {
     if (this.cache.count !== count) this.cache = { count, cuts: cutsOf(timeline) };
     return this.cache.cuts.flatMap((cut) => linesOf(cut, viewport));
   }
+}
+
+/** @param {Shape} shape */
+const isWord = ([, attributes]) => String(attributes.class).startsWith("st-word");
+
+/** @param {Shape} word @returns {Box} */
+const boxOfWord = ([, { x, y }, text = ""]) => ({
+  x: +x,
+  y: +y - SIZE + 2,
+  width: widthOf(text, 600) * SIZE,
+  height: SIZE,
+});
+
+/** Leave out the words that would be cut off, or cover a lane or an earlier word. @param {Shape[]} shapes @param {Viewport} viewport */
+function withoutCrowdedWords(shapes, { lanes, from, to, visibleTo }) {
+  const taken = lanes.list.map(({ y, half }) => ({ x: from, y: y - half, width: to - from, height: 2 * half }));
+  return shapes.filter((shape) => {
+    if (!isWord(shape)) return true;
+    const box = boxOfWord(shape);
+    const isCutOff = box.x < visibleTo && box.x + box.width > visibleTo;
+    const isFree = !isCutOff && !taken.some((other) => overlaps(other, box));
+    if (isFree) taken.push(box);
+    return isFree;
+  });
+}
+
+/** Return a jagged line, and its words. @param {Viewport["cuts"][number]} cut @param {Viewport} viewport @returns {Shape[]} */
+function cutShapes({ from, to, y, text }, viewport) {
+  const { list, top, bottom } = viewport.lanes;
+  const gap = Number(list[0]?.gap);
+  const height = Math.min(TOOTH, gap - 2);
+  const teeth = `l${TOOTH} ${-height}l${TOOTH} ${height}`.repeat(Math.max(1, Math.floor((to - from) / TOOTH / 2)));
+  const line = path("st-cut", `M${px(from)} ${px(y + height / 2)}${teeth}`);
+  // Most lost messages come from the nearest client, so the far side of the line is free.
+  const isBelow = y < (top + bottom) / 2;
+  const x = textStart(from, to, viewport);
+  if (gap >= 4 * SIZE) return [line, word("cut", x, isBelow ? y + 21 : y - 11, text)];
+  // In a narrow gap, the words interrupt the line. They go to its end, because messages are lost near its start.
+  const end = Math.min(to, viewport.visibleTo) - widthOf(text, 600) * SIZE - 8;
+  return [line, word("cut on-line", Math.max(x, end), y + 4, text)];
 }
 
 /**
@@ -93,16 +131,11 @@ function laneShapes(lane, stripes, viewport) {
   );
   if (kind === "client") return shapes;
 
+  shapes.push(...lifetimes.map(({ from, to }) => band("st-empty", lane, from, to)));
   const outages = spans(({ status }) => (status === "up" ? "" : status));
-  const downtimes = outages.filter(({ label }) => label === "down");
-  shapes.push(...valueBands(lane, downtimes, viewport));
-  for (const { from, to, label } of outages) {
-    const isDown = label === "down";
-    shapes.push(band(isDown ? "st-down" : "st-frozen", lane, from, to));
-    if (isDown) shapes.push(band("st-down-stripes", lane, from, to, { fill: `url("#${stripes}")` }));
-    const name = t(`spacetime.${label}`, { node: id });
-    shapes.push(word(isDown ? "cut" : "", textStart(from, to, viewport), y - half - 5, name));
-  }
+  shapes.push(...valueBands(lane, outages, viewport));
+  shapes.push(...outages.flatMap((outage) => outageShapes(outage, lane, stripes, viewport)));
+  shapes.push(...electionTimeouts(lane, viewport));
 
   const slowTimes = spans(({ slow }) => (slow === 1 ? "" : t("node.slow", { factor: slow })));
   for (const { from, to, label } of slowTimes) {
@@ -114,19 +147,66 @@ function laneShapes(lane, stripes, viewport) {
   for (const { from, to, label } of terms) {
     const x = textStart(from, to, viewport);
     shapes.push(path("st-leader", `M${px(from)} ${px(y - half - 1)}H${px(to)}`));
-    shapes.push(symbol("crown", ICONS.crown, x + 2, y - half - 10, 17));
-    shapes.push(word("", x + 17, y - half - 6, label));
+    const size = Math.min(17, lane.gap + 3);
+    shapes.push(symbol("crown", ICONS.crown, x + 2, y - half - size / 2, size));
+    shapes.push(word("", x + size, y - half - 6, label));
   }
   return shapes;
 }
 
-/** Return a colored band for each value that a node has stored. @param {Lane} lane @param {LabeledSpan[]} downtimes @param {Viewport} viewport */
-function valueBands(lane, downtimes, viewport) {
+/**
+ * Return the band of a time in which a node was down, frozen, joining, or leaving, with its words.
+ * @param {LabeledSpan} outage @param {Lane} lane @param {string} stripes @param {Viewport} viewport @returns {Shape[]}
+ */
+function outageShapes({ from, to, label }, lane, stripes, viewport) {
+  const isDown = label === "down";
+  const shapes = [band(isDown ? "st-down" : "st-frozen", lane, from, to)];
+  if (isDown) shapes.push(band("st-down-stripes", lane, from, to, { fill: `url("#${stripes}")` }));
+
+  const left = textStart(from, to, viewport) + 5;
+  const wordings = [t(`spacetime.${label}`, { node: lane.id }), t(`spacetime.is_${label}`)];
+  return [...shapes, ...bandText(`st-outage ${label}`, wordings, lane, left, to)];
+}
+
+/**
+ * Return the first wording that fits into a band between two positions, if any.
+ * @param {string} name its CSS class @param {string[]} wordings @param {Lane} lane
+ * @param {number} left @param {number} right @returns {Shape[]}
+ */
+function bandText(name, wordings, { y, half }, left, right, attributes = {}) {
+  const size = half > 8 ? 13 : 11;
+  const text = wordings.find((wording) => widthOf(wording, 600) * size <= right - left - 4);
+  if (!text || 2 * half < TEXT_HEIGHT) return [];
+  return [["text", { class: name, x: px(left), y: px(y + size * 0.36), "font-size": size, ...attributes }, text]];
+}
+
+/**
+ * Mark the silence that made a node ask for votes: from the last message that it got, to its timeout.
+ * @param {Lane} lane @param {Viewport} viewport @returns {Shape[]}
+ */
+function electionTimeouts({ id, y, half }, viewport) {
+  const { timeline, scale } = viewport;
+  const notes = timeline.notesBy(scale.time(viewport.to), NOTES_MAX);
+  const campaigns = notes.filter(({ note }) => note.code === "campaigns" && note.facts.node === id);
+  return campaigns.flatMap(({ at_us }) => {
+    const events = eventsOn(timeline, { id, kind: "node" }, scale.time(viewport.from), at_us - 1);
+    const from = scale.x(events.at(-1)?.at_us ?? 0);
+    const to = scale.x(at_us);
+    if (to <= viewport.from) return [];
+    const text = t("spacetime.timeout");
+    return [
+      path("st-timeout", `M${px(from)} ${px(y + half)}v4H${px(to)}v-4`),
+      word("", to - widthOf(text, 600) * SIZE - 6, y + half + 15, text),
+    ];
+  });
+}
+
+/** Return a colored band for each value that a node has stored. @param {Lane} lane @param {LabeledSpan[]} outages @param {Viewport} viewport */
+function valueBands(lane, outages, viewport) {
   const { timeline, picture } = viewport;
   const valuesIn = (/** @type {RecordState} */ record) => valuesOf(record, picture.toValue);
   const records = timeline.versions("record", `${lane.id}/${picture.key}`);
   const spans = spansOf(records, (record) => valuesText(valuesIn(record)), viewport);
-  const size = lane.half > 8 ? 13 : 11;
 
   return spans.flatMap(({ from, to, label, state }) => {
     const [value, sibling] = valuesIn(state);
@@ -135,17 +215,17 @@ function valueBands(lane, downtimes, viewport) {
 
     // The name goes where the node is up.
     let left = textStart(from, to, viewport);
-    for (const downtime of downtimes) {
-      if (downtime.from <= left + 24 && left < downtime.to) left = downtime.to;
+    for (const outage of outages) {
+      if (outage.from <= left + 24 && left < outage.to) left = outage.to;
     }
-    const nextDowntime = downtimes.find((downtime) => downtime.from > left);
-    const room = Math.min(to, nextDowntime?.from ?? to) - left;
+    const nextOutage = outages.find((outage) => outage.from > left);
+    const right = Math.min(to, nextOutage?.from ?? to);
 
-    if (room > 18) shapes.push(symbol("st-shape", shapeOf(value?.style ?? "none"), left + 5, lane.y, 10, color));
-    const { text } = fitted([label, value?.version ?? "", ""], { size, weight: 600, width: (room - 24) * 0.78 });
-    const at = { x: px(left + 19), y: px(lane.y + size * 0.36), "font-size": size };
-    if (text) shapes.push(["text", { class: "st-stored", ...at, ...color }, text]);
-    return shapes;
+    const shape = shapeOf(value?.style ?? "none");
+    if (right - left > 18)
+      shapes.push(symbol("st-shape", shape, left + 5, lane.y, Math.min(10, 2 * lane.half - 1), color));
+    const wordings = [label, value && !sibling ? wordOf(value) : "", value?.version ?? ""].filter(Boolean);
+    return [...shapes, ...bandText("st-stored", wordings, lane, left + 19, right, color)];
   });
 }
 
@@ -202,7 +282,9 @@ function linesOf(cut, viewport) {
   const from = Math.max(viewport.from, scale.x(cut.from_us));
   const to = Math.min(viewport.to, scale.x(Math.min(cut.to_us, now_us)));
   if (from > to) return [];
-  return [...labelsByGap(cut, lanes)].map(([laneBelow, texts]) => {
+  // The line of a single link also crosses other messages. It's only worth that while the cut is news, and there's room.
+  const showsLinks = !viewport.isTight && cut.from_us > scale.time(0);
+  return [...labelsByGap(showsLinks ? cut : { ...cut, links: [] }, lanes)].map(([laneBelow, texts]) => {
     const { y = 0, half = 0, gap = 0 } = lanes.list[laneBelow] ?? {};
     return { from, to, y: y - half - gap / 2, text: texts.slice(0, 3).join(", ") + (texts.length > 3 ? ", …" : "") };
   });

@@ -5,7 +5,7 @@
  * @import { Picture } from "../../model/picture_types.js"
  * @import { Thing } from "../../model/selection.js"
  * @import { Timeline } from "../../model/timeline.js"
- * @import { VerdictState } from "../../wire.js"
+ * @import { OperationState, VerdictState } from "../../wire.js"
  *
  * @typedef {object} Lane
  * @property {string} id
@@ -26,11 +26,13 @@
  * @typedef {object} Viewport what to draw, and where
  * @property {TimeScale} scale
  * @property {Lanes} lanes
+ * @property {boolean} isTight whether there's only room for the messages that carry or acknowledge something
  * @property {number} from the left edge, in pixels of the scale
  * @property {number} to the right edge
  * @property {number} visibleFrom where the visible part starts. The text of earlier events starts there, too
+ * @property {number} visibleTo where it ends
  * @property {number} now_us where events without an end stop
- * @property {Pick<Picture, "key" | "hasKeys" | "toValue" | "toBallot">} picture
+ * @property {Pick<Picture, "key" | "hasKeys" | "toValue" | "toBallot" | "clients">} picture
  * @property {Thing | null} selected
  * @property {VerdictState | null} violation
  * @property {{ from: number, to: number, y: number, text: string }[]} cuts the lines that show cuts in the network
@@ -41,6 +43,7 @@
 import { reads } from "../../model/operations.js";
 import { movingAt } from "../../model/pacing.js";
 import { countUntil } from "../../model/timeline.js";
+import { clamp } from "../geometry.js";
 
 /** The smallest and largest distance between two successive moments, in pixels. */
 export const GAP_MIN = 6;
@@ -49,8 +52,14 @@ export const GAP_MAX = 120;
 export const GAP_IDLE = 28;
 /** The smallest width of a finished operation, which leaves room for its text. A read that's OK needs no verdict. */
 export const OPERATION_MIN = { read: 140, other: 196 };
-/** How much of these distances is left on a phone, where two operations have to fit next to each other. */
-const NARROW = { gap: 0.4, operation: 0.9 };
+/** On a phone, two operations have to fit next to each other. So they get this share of that width. */
+const TIGHT_OPERATION = 0.72;
+/** How far the distances between moments may be stretched or squeezed, so that a run fits its box. */
+const STRETCH = { roomy: { max: 4, min: 0.6 }, tight: { max: 2, min: 0.25 } };
+/** Each try to fit a run has this share of the stretch before. */
+const STRETCH_STEP = 0.9;
+/** A run with more changes than this fits no box, so don't try. */
+const FITTING_CHANGES_MAX = 1500;
 /** The room before the first moment. */
 const MARGIN = 8;
 /** A gap of SHORT_US is `GROWTH` * ln 2 wide. Longer gaps grow with the logarithm. */
@@ -67,15 +76,48 @@ function naturalWidth(gap_us) {
  * mark.
  */
 export class TimeScale {
-  /** @param {number} first_us the moment where the scale starts @param {boolean} isNarrow whether the screen is a phone's */
-  constructor(first_us, isNarrow = false) {
-    this.share = isNarrow ? NARROW : { gap: 1, operation: 1 };
+  /**
+   * @param {number} first_us the moment where the scale starts
+   * @param {number} stretch the factor of the distances between moments
+   * @param {boolean} isTight whether operations get less room for their text
+   */
+  constructor(first_us, stretch = 1, isTight = false) {
+    this.stretch = stretch;
+    this.operationShare = isTight ? TIGHT_OPERATION : 1;
     /** In time order, without duplicates. @type {number[]} */
     this.moments = [first_us];
     /** The position of each moment, in pixels. @type {number[]} */
     this.places = [MARGIN];
+    // Waiting is never stretched.
+    this.idleMax = GAP_IDLE * Math.min(1, stretch);
     /** The largest distance from the last moment to the next one. */
-    this.gapMax = GAP_IDLE;
+    this.gapMax = this.idleMax;
+    /** When the last message that's in flight at the last moment is due. */
+    this.due_us = first_us;
+  }
+
+  /**
+   * Return the widest scale on which runs fit into a width. If there's none, return the narrowest.
+   * @param {Timeline[]} timelines @param {number} first_us @param {number} width in pixels @param {boolean} isTight
+   */
+  static fitted(timelines, first_us, width, isTight) {
+    const { max, min } = isTight ? STRETCH.tight : STRETCH.roomy;
+    const mayFit = timelines.every(({ size }) => size <= FITTING_CHANGES_MAX);
+    for (let stretch = mayFit ? max : min; ; stretch *= STRETCH_STEP) {
+      const scale = new TimeScale(first_us, Math.max(min, stretch), isTight);
+      scale.extend(timelines);
+      if (stretch <= min || scale.end <= width) return scale;
+    }
+  }
+
+  /** Whether no scale is narrower. @param {boolean} isTight */
+  isNarrowest(isTight) {
+    return this.stretch <= (isTight ? STRETCH.tight : STRETCH.roomy).min;
+  }
+
+  /** The room that the run needs, including the wait and the messages in flight after its last moment. */
+  get end() {
+    return Math.max(this.width + this.idleMax, this.x(this.due_us)) + MARGIN;
   }
 
   get last_us() {
@@ -97,21 +139,33 @@ export class TimeScale {
     if (timelines.length > 1) newMoments.sort((a, b) => a - b);
 
     const operations = timelines.flatMap((timeline) => timeline.all("operation", Infinity)).map(([, state]) => state);
-    // Of several operations that end together, the shortest counts.
-    operations.sort((a, b) => a.invoked_us - b.invoked_us);
-    const operationByEnd = new Map(operations.map((operation) => [operation.responded_us, operation]));
+    const finished = operations.filter(({ invoked_us, responded_us }) => invoked_us >= this.moments[0] && Number(responded_us) > Math.max(invoked_us, last_us));
+    // The earliest one is last, so that it can be popped.
+    finished.sort((a, b) => b.invoked_us - a.invoked_us);
+    /** @type {OperationState[]} */
+    let inProgress = [];
     for (const moment of newMoments) {
       if (moment <= this.last_us) continue;
-      let x = Math.max(this.x(moment), this.width + GAP_MIN);
-      const operation = operationByEnd.get(moment);
-      if (operation && operation.invoked_us < moment) {
-        const widthMin = reads(operation.type) && operation.outcome === "ok" ? OPERATION_MIN.read : OPERATION_MIN.other;
-        x = Math.max(x, this.x(operation.invoked_us) + widthMin * this.share.operation);
-      }
+      inProgress = inProgress.filter(({ responded_us }) => Number(responded_us) >= moment);
+      while (finished.length && finished[finished.length - 1].invoked_us < moment) inProgress.push(...finished.splice(-1));
+      const forTexts = inProgress.map((operation) => this.roomForText(operation, moment));
+      const x = Math.max(this.x(moment), this.width + GAP_MIN * Math.min(1, this.stretch), ...forTexts);
       this.places.push(x);
       this.moments.push(moment);
-      this.gapMax = timelines.some((timeline) => movingAt(timeline, moment).length) ? GAP_MAX : GAP_IDLE;
+      const moving = timelines.flatMap((timeline) => movingAt(timeline, moment));
+      this.gapMax = moving.length ? GAP_MAX * this.stretch : this.idleMax;
+      this.due_us = moving.reduce((latest_us, { due_us }) => Math.max(latest_us, due_us), moment);
     }
+  }
+
+  /**
+   * Return the least position of a moment within a finished operation. The room for its text is spread over its time.
+   * @param {OperationState} operation @param {number} at_us
+   */
+  roomForText({ type, outcome, invoked_us, responded_us }, at_us) {
+    const width = reads(type) && outcome === "ok" ? OPERATION_MIN.read : OPERATION_MIN.other;
+    const elapsed = (at_us - invoked_us) / (Number(responded_us) - invoked_us);
+    return this.x(invoked_us) + elapsed * width * this.operationShare;
   }
 
   /** Return the position of a moment in pixels, also for future ones. @param {number} at_us */
@@ -120,7 +174,7 @@ export class TimeScale {
     if (after === 0) return 0;
     const [from_us, from] = this.at(after - 1);
     if (after === this.moments.length)
-      return from + this.share.gap * Math.min(this.gapMax, naturalWidth(at_us - from_us));
+      return from + Math.min(this.gapMax, this.stretch * naturalWidth(at_us - from_us));
     const [to_us, to] = this.at(after);
     return from + ((to - from) * (at_us - from_us)) / (to_us - from_us);
   }
@@ -144,7 +198,8 @@ export class TimeScale {
       const [from_us, left] = this.at(i - 1);
       if (left > to) break;
       const [to_us, right] = this.at(i);
-      if (this.share.gap * naturalWidth(to_us - from_us) > right - left + GAP_MIN) centers.push((left + right) / 2);
+      if (Math.min(1, this.stretch) * naturalWidth(to_us - from_us) > right - left + GAP_MIN)
+        centers.push((left + right) / 2);
     }
     return centers;
   }
@@ -193,10 +248,17 @@ function roundest(from_us, to_us) {
   return null;
 }
 
-/** The space between two lanes. From `roomy` on, bands and boxes have their full height. */
-const LANE_GAP = { min: 10, roomy: 26, max: 96 };
-/** The heights of a client's box and a node's band, and the margin outside the clients, where a violation is named. */
-const SIZES = { full: { client: 34, node: 20, margin: 42 }, low: { client: 24, node: 14, margin: 28 } };
+/**
+ * From large to small: the heights of a client's box and a node's band, the least space between two lanes, the margin
+ * outside the clients, and the margin where a violation is named.
+ */
+const SIZES = [
+  { client: 34, node: 20, gap: 26, margin: 10, named: 42 },
+  { client: 26, node: 16, gap: 5, margin: 4, named: 28 },
+  { client: 20, node: 8, gap: 5, margin: 2, named: 28 },
+];
+/** The most space between two lanes. */
+const LANE_GAP_MAX = 96;
 /** The space between two rows of boxes. */
 export const ROW_GAP = 4;
 
@@ -212,29 +274,39 @@ export function layLanes(timeline, rowsOf, top, height) {
   const above = clients.slice(0, Math.ceil(clients.length / 2));
   const ids = [...above, ...byPlace(timeline, "node"), ...clients.slice(above.length)];
   const kindOf = (/** @type {string} */ id) => (clients.includes(id) ? "client" : "node");
-  /** @param {string} id @param {typeof SIZES.full} sizes */
+  const outwardOf = (/** @type {string} */ id) => (above.includes(id) ? -1 : 1);
+  const namedSides = offendersIn(timeline).map(outwardOf);
+  /** @typedef {(typeof SIZES)[number]} Sizes */
+  /** @param {1 | -1} side @param {Sizes} sizes */
+  const marginOf = (side, sizes) => (namedSides.includes(side) ? sizes.named : sizes.margin);
+  /** @param {string} id @param {Sizes} sizes */
   const heightOf = (id, sizes) => (rowsOf.get(id) ?? 1) * (sizes[kindOf(id)] + ROW_GAP) - ROW_GAP;
-  const heightWithoutGaps = (/** @type {typeof SIZES.full} */ sizes) =>
-    ids.reduce((sum, id) => sum + heightOf(id, sizes), 2 * sizes.margin);
-  const gapCount = Math.max(1, ids.length - 1);
-  const sizes = height - heightWithoutGaps(SIZES.full) >= gapCount * LANE_GAP.roomy ? SIZES.full : SIZES.low;
-  const gap = Math.max(
-    LANE_GAP.min,
-    Math.min(LANE_GAP.max, Math.floor((height - heightWithoutGaps(sizes)) / gapCount)),
-  );
-  let y = top + sizes.margin;
+  /** @param {Sizes} sizes */
+  const gapWith = (sizes) => {
+    const used = ids.reduce((sum, id) => sum + heightOf(id, sizes), marginOf(-1, sizes) + marginOf(1, sizes));
+    return Math.floor((height - used) / Math.max(1, ids.length - 1));
+  };
+  const sizes = SIZES.find((candidate) => gapWith(candidate) >= candidate.gap) ?? SIZES[SIZES.length - 1];
+  const gap = clamp(gapWith(sizes), sizes.gap, LANE_GAP_MAX);
+  let y = top + marginOf(-1, sizes);
   const list = ids.map((id) => {
     const kind = kindOf(id);
     const laneHeight = heightOf(id, sizes);
     const half = sizes[kind] / 2;
-    const outward = above.includes(id) ? -1 : 1;
+    const outward = outwardOf(id);
     // A client's first row is the one nearest to the nodes.
     const middle = outward < 0 ? y + laneHeight - half : y + half;
     y += laneHeight + gap;
     return /** @type {Lane} */ ({ id, kind, y: middle, half, gap, rows: rowsOf.get(id) ?? 1, outward });
   });
-  const key = list.map((lane) => `${lane.id} ${lane.y} ${lane.rows}`).join();
-  return { list, of: new Map(list.map((lane) => [lane.id, lane])), top, bottom: y - gap + sizes.margin, key };
+  const key = list.map((lane) => `${lane.id} ${lane.y} ${lane.half} ${lane.rows}`).join();
+  return { list, of: new Map(list.map((lane) => [lane.id, lane])), top, bottom: y - gap + marginOf(1, sizes), key };
+}
+
+/** Return the clients whose operations have committed a violation at some time. @param {Timeline} timeline */
+function offendersIn(timeline) {
+  const violations = timeline.versions("verdict", "verdict").filter(({ fields }) => fields?.word === "violated");
+  return violations.flatMap(({ fields }) => timeline.at("operation", fields.witness[0], Infinity)?.client ?? []);
 }
 
 /** @param {Timeline} timeline @param {"client" | "node"} kind @returns {string[]} */

@@ -13,10 +13,9 @@
 import { nothing, svg } from "lit";
 import { clientName, t } from "../../lib/words.js";
 import { contentsOf } from "../../model/message_contents.js";
-import { isRefusal } from "../../model/scene.js";
 import { colorOf, valuesText } from "../../model/values.js";
 import { center, overlaps, xy } from "../geometry.js";
-import { around, chipWidth, grown, ICONS, icon, label, pill, rect, valueBox } from "../labels.js";
+import { around, chipWidth, grown, ICONS, icon, label, pill, valueBox, widthOf } from "../labels.js";
 import { classes, mark, px } from "../svg.js";
 import { courseOf, isDelivered, sent } from "./causality.js";
 import { Marks } from "./marks.js";
@@ -30,6 +29,8 @@ const BIN = 12;
 const HUMP = 11;
 /** The bar at which a refused request stops: its distance from the lane, and its width. */
 const BAR = { distance: 4, width: 14 };
+/** The radius of the mark of a lost or held message. */
+const CROSS = 8;
 /** The font size and the height of a label. */
 const LABEL = { size: 12, height: 20, weight: 600 };
 
@@ -54,7 +55,7 @@ export class MessageMarks {
     const stillPlaced = this.lanesKey === viewport.lanes.key ? arrows.filter(({ id }) => this.placed.has(id)) : [];
     this.placed = new Map(stillPlaced.map(({ id }) => [id, this.placed.get(id) ?? null]));
     this.lanesKey = viewport.lanes.key;
-    this.drawArrows(arrows, viewport, obstacles);
+    this.drawArrows(arrows, viewport, [...obstacles, ...this.countLost(arrows, viewport, obstacles)]);
 
     const signature = isCrowded ? `${flights.length} ${flights.at(-1)?.id} ${viewport.key}` : "";
     if (signature === this.crowdSignature) return;
@@ -75,15 +76,14 @@ export class MessageMarks {
     /** @type {Set<string>} */
     const labeledGroups = new Set();
     for (const flight of flights) {
-      if (isRefusal(sent(flight))) {
-        this.refusal(flight, viewport);
-        continue;
-      }
       const contents = contentsOf(viewport.timeline, flight.id, sent(flight), viewport.picture);
       const isLate = cameLate(flight, viewport);
+      if (viewport.isTight && isMinor(flight, isLate, viewport)) continue;
       this.line(flight, contents, isLate, viewport);
-      // Until a message has arrived, its line still moves.
-      if (flight.until_us === Infinity) continue;
+      // A color says enough about a value, and its band or its operation has the word.
+      if (viewport.isTight && (contents.value || contents.about)) continue;
+      // Until a message has arrived, its line still moves. One that never arrives has a mark instead.
+      if (flight.until_us === Infinity || !isDelivered(flight)) continue;
 
       const words = isLate ? { ...contents, value: null, text: t("card.late_short"), verdict: undefined } : contents;
       const group = labelGroup(flight, words);
@@ -95,17 +95,31 @@ export class MessageMarks {
     this.labels.end();
   }
 
-  /** Mark when a sender learns that its request was refused, with a red tab on its lane. @param {Flight} flight @param {Viewport} viewport */
-  refusal(flight, { lanes, scale }) {
-    const source = lanes.of.get(sent(flight).source);
-    const target = lanes.of.get(sent(flight).target);
-    if (!source || !target || !isDelivered(flight)) return;
-    const at = { x: scale.x(flight.until_us), y: target.y + Math.sign(source.y - target.y) * (target.half + 2) };
-    this.marks.show(
-      flight.id,
-      xy(at),
-      () => svg`<g class="st-refusal" data-flight=${flight.id}>${rect("", around(at, 9, 9), 3)}</g>`,
-    );
+  /**
+   * Say next to each cross how many messages were lost there, and return where these words are.
+   * @param {Flight[]} flights @param {Viewport} viewport @param {Box[]} obstacles
+   */
+  countLost(flights, viewport, obstacles) {
+    const lost = flights.filter(({ versions }) => versions.at(-1)?.fields?.fate === "lost");
+    const crosses = lost.flatMap((flight) => pathOf(flight, viewport).points.slice(-1));
+    const bands = viewport.lanes.list.map(({ y, half }) => ({ x: 0, y: y - half, width: Infinity, height: 2 * half }));
+    const taken = [...obstacles, ...bands, ...crosses.map((at) => around(at, 2 * CROSS, 2 * CROSS))];
+    // The line of a cut has its own words.
+    const unexplained = crosses.filter(({ y }) => !viewport.cuts.some((cut) => cut.y === y));
+    return unexplained.flatMap((at) => {
+      const text = t("spacetime.lost_count", {}, crosses.filter((other) => xy(other) === xy(at)).length);
+      const box = {
+        x: at.x + CROSS + 3,
+        y: at.y - LABEL.size / 2,
+        width: widthOf(text, 600) * LABEL.size,
+        height: LABEL.size,
+      };
+      if (taken.some((other) => overlaps(other, box))) return [];
+      taken.push(box);
+      const lettering = /** @type {const} */ ({ size: LABEL.size, anchor: "start" });
+      this.labels.show(`lost ${xy(at)}`, text, () => label("st-word cut", text, { x: box.x, y: at.y }, lettering));
+      return box;
+    });
   }
 
   /** Draw a message's arrow. @param {Flight} flight @param {Contents} contents @param {boolean} isLate @param {Viewport} viewport */
@@ -123,8 +137,10 @@ export class MessageMarks {
       const { points, ending } = pathOf(flight, viewport);
       const toItself = state.source === state.target;
       const d = svgPath(points, toItself);
+      const hasHalo = color !== "none" && ending === "delivered";
       return svg`<g class=${classes(`st-message ${state.role} ${ending}`, { late: isLate, selected })}
-        data-flight=${flight.id} data-color=${color}><path class="hit" d=${d}></path><path class="st-line" d=${d}></path>
+        data-flight=${flight.id} data-color=${color}><path class="hit" d=${d}></path>
+        ${!hasHalo ? nothing : svg`<path class="st-halo" d=${d}></path>`}<path class="st-line" d=${d}></path>
         ${toItself ? nothing : holdMarks(points, state.target)}
         ${endMark(points, ending, toItself)}</g>`;
     });
@@ -196,7 +212,19 @@ function lastDue(flight) {
 /** @param {Flight} flight @param {Viewport["selected"]} selected */
 function isSelected(flight, selected) {
   if (selected?.kind === "message") return selected.id === flight.id;
-  return selected?.kind === "operation" && sent(flight).operation === selected.id;
+  return selected?.kind === "operation" && !selected.isOffered && sent(flight).operation === selected.id;
+}
+
+/**
+ * Return true if a tight diagram leaves a message out: a reply that came too late, or a client's request
+ * for a value, unless its fate explains a failure.
+ * @param {Flight} flight @param {boolean} isLate @param {Viewport} viewport
+ */
+function isMinor(flight, isLate, { selected, timeline }) {
+  const { type, source, operation } = sent(flight);
+  const state = timeline.at("operation", operation ?? "", Infinity);
+  const onlyAsks = type === "get_request" && state?.client === source && state.outcome === "ok";
+  return (isLate || onlyAsks) && selected?.id !== flight.id;
 }
 
 /** Return true if a reply arrived after the operation had ended for its target. @param {Flight} flight @param {Viewport} viewport */
@@ -214,7 +242,7 @@ function pathOf(flight, { lanes, scale, now_us, timeline, cuts }) {
   const { turns, ending } = courseOf(flight, now_us);
   const source = lanes.of.get(sent(flight).source);
   const target = lanes.of.get(sent(flight).target);
-  if (!source || !target || isRefusal(sent(flight))) return { points: [], ending };
+  if (!source || !target) return { points: [], ending };
   const direction = target.y > source.y ? 1 : -1;
   const from = source.y + direction * source.half;
   const clearance = ending === "refused" ? BAR.distance : 0;
@@ -223,8 +251,8 @@ function pathOf(flight, { lanes, scale, now_us, timeline, cuts }) {
   const end = /** @type {Point} */ (points.at(-1));
   if (ending === "lost" && timeline.at("link", `${source.id}>${target.id}`, flight.until_us)?.cut) {
     const crossed = cuts.filter((cut) => cut.from <= end.x && end.x <= cut.to && isBetween(cut.y, from, to));
-    // Its mark goes on the first line that it runs into.
-    end.y = crossed.sort((a, b) => (a.y - b.y) * direction)[0]?.y ?? end.y;
+    // Its mark goes on the first line that it runs into, or else next to its source.
+    end.y = crossed.sort((a, b) => (a.y - b.y) * direction)[0]?.y ?? from + (direction * source.gap) / 2;
   }
   return { points, ending };
 }
@@ -281,7 +309,7 @@ function endMark(points, ending, toItself) {
     return svg`<path class="st-end" d=${`M${xy(end)}L${xy(at(9, 4))}L${xy(at(9, -4))}Z`}></path>`;
   if (ending === "refused")
     return svg`<path class="st-bar" d=${`M${px(end.x - BAR.width / 2)} ${px(end.y)}h${BAR.width}`}></path>`;
-  return svg`<g class="st-stop"><circle cx=${px(end.x)} cy=${px(end.y)} r="8"></circle>
+  return svg`<g class="st-stop"><circle cx=${px(end.x)} cy=${px(end.y)} r=${CROSS}></circle>
     ${icon("icon", ending === "held" ? ICONS.pause : ICONS.no, end, 10)}</g>`;
 }
 
@@ -313,7 +341,6 @@ function crowd(flights, viewport) {
   };
   for (const flight of flights) {
     const { source, target, sent_us } = sent(flight);
-    if (isRefusal(sent(flight))) continue;
     addTo(sentByLane.get(source), sent_us);
     if (flight.until_us < Infinity) addTo(endedByLane.get(target), flight.until_us);
   }

@@ -22,17 +22,17 @@ import { effectOf, reads } from "../../model/operations.js";
 import { countUntil } from "../../model/timeline.js";
 import { chips, VERDICT_ICONS } from "../clients.js";
 import { center } from "../geometry.js";
-import { chipWidth, fitted, ICONS, label, pill, rect } from "../labels.js";
+import { chipWidth, ICONS, label, pill, rect, widthOf } from "../labels.js";
 import { classes, px } from "../svg.js";
-import { textStart } from "./faults.js";
+import { NOTES_MAX, textStart } from "./faults.js";
 import { ROW_GAP } from "./layout.js";
 import { Marks } from "./marks.js";
 import { proofOf, violationName } from "./violation.js";
 
 /** The most rows per client. Further boxes share the last one. */
 const ROWS_MAX = 4;
-/** How many of the latest notes are searched for retries. */
-const NOTES_MAX = 200;
+/** What a box says about an operation's wait. */
+const NOTE = /** @type {const} */ ({ size: 12, weight: 600, anchor: "end" });
 /** The name of a violation, by the height of the boxes: its font size, its height, and its distance from them. */
 const BRACKET = { full: { size: 14, height: 26, distance: 26 }, low: { size: 12, height: 19, distance: 16 } };
 
@@ -110,7 +110,7 @@ export class OperationMarks {
     const proof = proofOf(states).flatMap((state) => witness[states.indexOf(state)] ?? []);
     const retries = viewport.timeline.notesBy(to_us, NOTES_MAX).filter(({ note }) => note.code === "retries");
     for (const row of [...boxes.rows.values()].flat())
-      for (const box of boxes.between(row, from_us, to_us)) {
+      for (const box of boxes.between(row, from_us + 1, to_us)) {
         const retry = retries.find(({ note }) => note.facts.operation === box.id);
         this.box(box, proof.includes(box), retry ? scale.x(retry.at_us) : 0, viewport);
       }
@@ -138,12 +138,15 @@ export class OperationMarks {
     const words = [textOr(`spacetime.operation.${state.type}`, state.type)];
     if (picture.hasKeys || state.key !== picture.key) words.push(sampleText(state.key));
     if (isOkRead(state) && !values.length) words.push(t("card.blank.ok"));
-    const left = textStart(frame.x, frame.x + frame.width, viewport) + 7;
-    const contents = { verb: words.join(" "), values, outcome, left, retryX };
+    const left = textStart(frame.x, frame.x + frame.width, viewport) + 6;
+    const size = frame.height > 30 && !viewport.isTight ? 14 : 12;
+    const note = noteOf(id, state, retryX > 0, picture);
+    const right = Math.min(frame.x + frame.width, retryX ? retryX + 40 : Infinity);
+    const contents = { verb: words.join(" "), values, outcome, size, left, note, noteRight: right };
 
     const isSelected = selected?.kind === "operation" && selected.id === id;
     const className = classes(`st-op ${outcome}`, { selected: isSelected, witness: isProof });
-    const draw = () => svg`<g class=${className} data-op=${id}>${rect("st-box", frame, 9)}
+    const draw = () => svg`<g class=${className} data-op=${id}>${rect("st-box", frame, Math.min(9, frame.height / 3))}
       ${drawContents(state, frame, contents)}</g>`;
     this.marks.show(id, JSON.stringify([frame, className, contents]), draw);
   }
@@ -159,21 +162,24 @@ export class OperationMarks {
     const from = earlier && frameOf(earlier, viewport);
     const text = viewport.violation ? violationName(viewport.violation) : "";
     this.marks.show("violation", JSON.stringify([to, from, text]), () => {
-      const { size, height, distance } = to.height < 30 ? BRACKET.low : BRACKET.full;
+      const { size, height, distance } = to.height < 30 || viewport.isTight ? BRACKET.low : BRACKET.full;
       const name = pill("fail", text, { size, weight: 600, height, path: ICONS.no });
       const outerEdge = (/** @type {Box} */ frame) => center(frame).y + (outward * frame.height) / 2;
-      const { x } = center(to);
+      const frameEnd = to.x + to.width;
+      // The arrow is near the end, so that the name fits between the two operations.
+      const x = from ? Math.max(center(to).x, frameEnd - 18) : center(to).x;
       const y = outerEdge(frameOf({ ...offender, row: lane.rows - 1 }, viewport)) + outward * distance;
       const tipY = outerEdge(to) + outward * 3;
       const arrow = `M${px(x)} ${px(y)}V${px(tipY)}m-5 ${outward * 6}l5 ${outward * -6}l5 ${outward * 6}`;
 
       const isSameLane = earlier && laneOf(earlier, viewport) === lane;
       let start = { x, y };
-      if (from && isSameLane) start = { x: center(from).x, y: outerEdge(from) };
+      if (from && isSameLane) start = { x: Math.min(center(from).x, from.x + 18), y: outerEdge(from) };
       else if (from) start = { x: from.x + from.width, y: center(from).y };
       const line = from ? `M${px(start.x)} ${px(start.y)}V${px(y)}H${px(x)}` : "";
 
-      const nameX = Math.max((start.x + x) / 2, x - name.width / 2 - 24, name.width / 2);
+      const middle = Math.max((start.x + x) / 2, x - name.width);
+      const nameX = Math.max(Math.min(middle, frameEnd - name.width / 2), name.width / 2);
       return svg`<g class="st-violation"><path class=${isSameLane ? "" : "ended"} d=${line}></path><path d=${arrow}></path>
         ${name.draw({ x: nameX, y })}</g>`;
     });
@@ -184,41 +190,66 @@ export class OperationMarks {
 const isOkRead = (state) => state.outcome === "ok" && reads(effectOf(state).type);
 
 /**
- * Fill a box from left to right, as far as there's room: the verb, the values, a note about a retry, and the verdict.
- * @param {OperationState} state @param {Box} frame
- * @param {{ verb: string, values: Value[], outcome: string, left: number, retryX: number }} contents
+ * Return the wordings of what an operation's box says about its wait, from long to short.
+ * @param {string} id @param {OperationState} state @param {boolean} isRetried @param {Viewport["picture"]} picture
  */
-function drawContents(state, frame, { verb, values, outcome, left, retryX }) {
+function noteOf(id, state, isRetried, { clients }) {
+  if (isRetried) return [t("spacetime.retry", { client: clientName(state.client) }), t("spacetime.retry_short")];
+  if (state.outcome !== "pending") return [];
+  const { have = 0, needed = null } = clients.find(({ operation }) => operation?.id === id)?.operation ?? {};
+  // A client that asks one node doesn't know the count.
+  if (needed === null || state.via) return [t("spacetime.waiting")];
+  return [t("spacetime.waiting_for", { have, needed }), t("card.count", { have, needed })];
+}
+
+/**
+ * Fill a box from left to right: the verb, the values, a note, and the verdict. If it's too narrow, leave out the note,
+ * then the versions, and then the verb.
+ * @param {OperationState} state @param {Box} frame
+ * @param {{ verb: string, values: Value[], outcome: string, size: number, left: number, note: string[], noteRight: number }} contents
+ */
+function drawContents(state, frame, { verb, values, outcome, size, left, note, noteRight }) {
   const { y } = center(frame);
-  const isHigh = frame.height > 30;
-  const size = isHigh ? 14 : 12;
-  const height = frame.height - (isHigh ? 10 : 6);
-  const right = frame.x + frame.width - 5;
-  const name = fitted([verb, ""], { size, weight: 600, width: right - left });
-  const valuesLeft = left + name.width + 6;
-  const valuesRight = values.reduce((x, value) => x + chipWidth(value) * size, valuesLeft);
+  const height = Math.min(frame.height - 2, Math.round(size * 1.65));
 
   const isApplied = state.applied !== false;
   const path = isApplied ? VERDICT_ICONS[outcome] : undefined;
   const verdictText = outcome === "pending" ? "" : outcomeName(outcome, state);
-  const verdict = pill(isApplied ? outcome : "unknown", verdictText, { size, weight: 700, height, path });
-  // The value of a read says that it's OK. Any other verdict may take the room of the value.
-  const verdictLeftMin = isOkRead(state) ? valuesRight + 4 : valuesLeft;
-  const hasVerdict = verdictText && verdictLeftMin + verdict.width <= right;
-  const room = right - valuesLeft - (hasVerdict ? verdict.width + 4 : 0);
+  // In small letters, a check mark is enough.
+  const shownText = outcome === "ok" && isApplied && size < 14 && !isOkRead(state) ? "" : verdictText;
+  const verdict = pill(isApplied ? outcome : "unknown", shownText, { size, weight: 700, height, path });
+  const boxRight = frame.x + frame.width - 4;
+  const verbWidth = widthOf(verb, 600) * size + 5;
+  const widthOfChips = (/** @type {Value[]} */ shown) =>
+    shown.reduce((sum, value) => sum + chipWidth(value) * size + 4, 0);
+  // An OK read has its value, and a red frame if it's stale. Any other verdict may take the room of the value.
+  const roomBeforeVerdict = isOkRead(state) ? verbWidth + widthOfChips(values) : 0;
+  const hasVerdict = verdictText && left + roomBeforeVerdict + verdict.width <= boxRight;
+  const right = hasVerdict ? boxRight - verdict.width : boxRight + 4;
 
-  const noteRight = Math.min(retryX + 30, valuesLeft + room - 6);
-  const note = [t("spacetime.retry", { client: clientName(state.client) }), t("spacetime.retry_short"), ""];
-  const lettering = /** @type {const} */ ({
-    size: 12,
-    weight: 600,
-    width: noteRight - valuesRight - 12,
-    anchor: "end",
-  });
-  return svg`${label("st-text", name.text, { x: left, y }, { size: name.size, weight: 600, anchor: "start" })}
-    ${room > 16 ? chips(values, { x: valuesLeft, y: y - height / 2, width: room, height }, size) : nothing}
-    ${retryX ? label("st-word", note, { x: noteRight, y }, lettering) : nothing}
-    ${hasVerdict ? verdict.draw({ x: right - verdict.width / 2, y }) : nothing}`;
+  const plainValues = values.map((value) => ({ ...value, version: "" }));
+  const choices = [
+    { hasVerb: true, shown: values },
+    { hasVerb: true, shown: plainValues },
+    { hasVerb: false, shown: plainValues },
+    { hasVerb: true, shown: [] },
+  ];
+  const endOfChoice = (/** @type {(typeof choices)[number]} */ { hasVerb, shown }) =>
+    left + (hasVerb ? verbWidth : 0) + widthOfChips(shown);
+  const choice = choices.find((candidate) => endOfChoice(candidate) <= right) ?? { hasVerb: false, shown: [] };
+  const chipsBox = {
+    x: left + (choice.hasVerb ? verbWidth : 0),
+    y: y - height / 2,
+    width: widthOfChips(choice.shown),
+    height,
+  };
+
+  const noteEnd = Math.min(noteRight, right) - 8;
+  const fittingNote = note.find((wording) => endOfChoice(choice) + widthOf(wording, 600) * NOTE.size + 4 <= noteEnd);
+  return svg`${label("st-text", choice.hasVerb ? verb : "", { x: left, y }, { size, weight: 600, anchor: "start" })}
+    ${chips(choice.shown, chipsBox, size)}
+    ${label("st-note", fittingNote ?? "", { x: noteEnd, y }, NOTE)}
+    ${hasVerdict ? verdict.draw({ x: boxRight - verdict.width / 2, y }) : nothing}`;
 }
 
 /** @param {OperationBox} box @param {Viewport} viewport */

@@ -29,14 +29,14 @@ import { sideNames } from "../analysis/comparison_titles.js";
 import { SpaceTimeScroll } from "./spacetime_scroll.js";
 
 /** Space for the title above each of two diagrams. */
-const TITLE = 24;
+const TITLE = { roomy: 24, tight: 16 };
 /** Paint again once the playhead has moved, or the user has scrolled, this many pixels. */
 const GROWTH = 8;
 const SCROLLED = 16;
 /** Space below the last lane. */
-const BOTTOM_MARGIN = 6;
-/** Narrower windows get a tighter scale, in pixels. */
-const PHONE = 545;
+const BOTTOM_MARGIN = { plain: 2, withButton: 34 };
+/** A run that has outgrown its box gets this share of the width, so that the scale doesn't change with every event. */
+const REFITTED = 0.7;
 
 /** @implements {Part} */
 export class SpaceTime {
@@ -51,7 +51,7 @@ export class SpaceTime {
     this.rulerSvg = this.ruler.appendChild(mark("svg", { "aria-hidden": "true" }));
     this.rulerLayer = this.rulerSvg.appendChild(mark("g"));
     this.grip = createElement("div", "st-grip");
-    this.ruler.append(createElement("span", "st-corner", t("spacetime.time")), this.grip);
+    this.ruler.append(createElement("span", "st-corner"), this.grip);
     this.labels = createElement("div", "st-labels");
     this.drawing = mark("svg", { class: "st-drawing", "aria-hidden": "true" });
     this.head = createElement("div", "st-head");
@@ -60,14 +60,17 @@ export class SpaceTime {
     this.cursor = new SpaceTimeCursor(app, this);
     this.plane.append(this.ruler, this.labels, this.drawing, this.head, this.cursor.layer);
     const foot = createElement("div", "st-foot");
-    const save = createElement("button", "button quiet st-download", t("spacetime.download"));
-    save.addEventListener("click", () => void this.download().catch(() => toast(t("share.failed"))));
-    foot.append(this.reading, this.scroll.button, save);
+    this.save = createElement("button", "button quiet st-download", t("spacetime.download"));
+    this.save.addEventListener("click", () => void this.download().catch(() => toast(t("share.failed"))));
+    foot.append(this.reading, this.scroll.button, this.save);
     const frame = createElement("div", "st-frame");
     frame.append(this.scroll.box, foot);
     this.caption = createElement("p", "caption st-caption");
     this.box.append(this.caption, frame);
     this.scale = new TimeScale(0);
+    /** The width of the box when the scale was chosen. */
+    this.fittedWidth = 0;
+    this.isTight = false;
     /** @type {Diagram[]} */
     this.diagrams = [];
     /** @type {View | null} */
@@ -92,20 +95,49 @@ export class SpaceTime {
   /** @param {View} view */
   draw(view) {
     this.view = view;
-    const caption = view.other || this.app.introduced ? null : violationCaption(view);
+    const [first, second] = sidesOf(view);
+    const caption = second ? null : violationCaption(first);
     this.caption.hidden = !caption;
     if (caption) drawCaption(this.caption, caption);
-    const timelines = view.other ? [view.timeline, view.other.timeline] : [view.timeline];
+    this.fit(view);
+    this.layOut();
+    this.scrollToOffered(view);
+    this.keepInView(caption ? first : null);
+    this.paint();
+    this.cursor.place();
+  }
+
+  /** Choose a new scale for another run or box, and for a run that has outgrown its box. @param {View} view */
+  fit(view) {
+    const timelines = sidesOf(view).map(({ timeline }) => timeline);
     const hasSameTimelines =
       timelines.length === this.diagrams.length &&
       timelines.every((timeline, i) => this.diagrams[i]?.timeline === timeline);
-    if (!hasSameTimelines) this.begin(timelines);
+    const { width, isTight } = this.scroll;
+    const hasSameBox = width === this.fittedWidth && isTight === this.isTight;
+    this.fittedWidth = width;
+    this.isTight = isTight;
+    this.box.classList.toggle("tight", isTight);
+    this.save.hidden = isTight || this.box.closest(".frame") !== null;
+
+    if (!hasSameTimelines || !hasSameBox) return this.begin(view, timelines, width);
     this.scale.extend(timelines);
-    this.layOut();
-    this.scrollToOffered(view);
-    this.keepInView(caption ? view : null);
-    this.paint();
-    this.cursor.place();
+    if (!this.isWhole && !this.scale.isNarrowest(isTight)) this.begin(view, timelines, width * REFITTED);
+  }
+
+  /** Whether the whole run fits into the box. */
+  get isWhole() {
+    return this.scale.end <= this.scroll.width;
+  }
+
+  /** The height of the axis. */
+  get rulerHeight() {
+    return this.isTight ? 0 : RULER;
+  }
+
+  get titleHeight() {
+    if (this.diagrams.length < 2) return 0;
+    return this.isTight ? TITLE.tight : TITLE.roomy;
   }
 
   /** Scroll to an operation that a lesson selects, once. @param {View} view */
@@ -114,7 +146,7 @@ export class SpaceTime {
     this.lastSelection = thing;
     if (!thing?.isOffered || thing.kind !== "operation") return;
     const operation = timeline.at("operation", thing.id, Infinity);
-    if (!operation) return;
+    if (!operation || this.isWhole) return;
     this.scroll.setFollowing(false);
     this.scroll.show(this.scale.x(operation.invoked_us), this.scale.x(operation.responded_us ?? operation.invoked_us));
   }
@@ -126,15 +158,20 @@ export class SpaceTime {
   keepInView(view) {
     const witness = view?.scene.verdict?.witness.flatMap((id) => view.timeline.at("operation", id, view.at_us) ?? []);
     const starts = proofOf(witness ?? []).map(({ invoked_us }) => this.scale.x(invoked_us));
-    this.scroll.keep(Math.min(...starts));
+    this.scroll.keep(this.isWhole ? 0 : Math.min(...starts));
   }
 
-  /** Start with another run, or another part of the same run. @param {Timeline[]} timelines */
-  begin(timelines) {
+  /**
+   * Start again with a new scale. It leaves out what has only set the scene.
+   * @param {View} view @param {Timeline[]} timelines @param {number} width for the whole run, if it can fit
+   */
+  begin({ prepared_us = 0 }, timelines, width) {
+    const first_us = Math.max(prepared_us - 1, Math.min(...timelines.map(({ from_us }) => from_us)));
     this.scroll.keepMoment(() => {
-      this.scale = new TimeScale(Math.min(...timelines.map(({ from_us }) => from_us)), innerWidth < PHONE);
-      this.scale.extend(timelines);
+      this.scale = TimeScale.fitted(timelines, first_us, width, this.isTight);
     });
+    if (this.isWhole) this.scroll.setFollowing(true);
+    this.last_drawn.ruler = "";
     this.drawing.replaceChildren();
     this.diagrams = timelines.map((timeline) => new Diagram(this.drawing.appendChild(mark("g")), timeline));
     this.hovered = null;
@@ -142,15 +179,15 @@ export class SpaceTime {
   }
 
   layOut() {
-    const { view, scale, diagrams } = this;
+    const { view, scale, diagrams, scroll, titleHeight, rulerHeight } = this;
     if (!view) return;
-    const titleHeight = diagrams.length > 1 ? TITLE : 0;
-    const diagramHeight = (this.scroll.height - RULER - BOTTOM_MARGIN) / diagrams.length - titleHeight;
+    const margin = this.save.hidden ? BOTTOM_MARGIN.plain : BOTTOM_MARGIN.withButton;
+    const diagramHeight = (scroll.height - rulerHeight - margin) / diagrams.length - titleHeight;
     let top = 0;
     for (const diagram of diagrams) top = diagram.layOut(top + titleHeight, diagramHeight).bottom;
-    this.height = Math.ceil(top + BOTTOM_MARGIN);
-    this.plane.style.width = `${Math.ceil(LABELS + scale.width + 2 * this.scroll.width)}px`;
-    this.plane.style.height = `${RULER + this.height}px`;
+    this.height = Math.ceil(top + margin);
+    this.plane.style.width = this.isWhole ? "" : `${Math.ceil(LABELS + scale.width + scroll.width)}px`;
+    this.plane.style.height = `${rulerHeight + this.height}px`;
     this.labels.style.height = `${top}px`;
     this.drawLabels(view);
   }
@@ -166,7 +203,9 @@ export class SpaceTime {
       html`<span class="st-label ${kind} ${view.selection.is(kind, id) ? "selected" : ""}" data-kind=${kind}
         data-id=${id} ${at(y)}>${clientName(id)}</span>`;
     const sides = this.diagrams.map(({ lanes }, side) => [
-      view.other ? html`<span class="st-title" ${at(lanes.top - TITLE)}>${titles[side]}</span>` : nothing,
+      this.titleHeight
+        ? html`<span class="st-title" ${at(lanes.top - this.titleHeight)}>${titles[side]}</span>`
+        : nothing,
       lanes.list.map(label),
     ]);
     render(sides, this.labels);
@@ -192,8 +231,16 @@ export class SpaceTime {
     const now_us = Math.max(scale.last_us, this.app.playhead.present());
     const visibleFrom = scroll.left;
     Object.assign(this.placed, { now: scale.x(now_us), visibleFrom });
-    for (const [side, diagram] of this.diagrams.entries())
-      diagram.draw(side ? { ...view, ...view.other } : view, { scale, from, to, visibleFrom, now_us });
+    const range = {
+      scale,
+      from,
+      to,
+      visibleFrom,
+      visibleTo: visibleFrom + scroll.width,
+      now_us,
+      isTight: this.isTight,
+    };
+    for (const [side, shown] of sidesOf(view).entries()) this.diagrams[side].draw(shown, range);
   }
 
   async download() {
@@ -264,6 +311,12 @@ export class SpaceTime {
     const at = { x: event.clientX, y: event.clientY };
     document.dispatchEvent(new CustomEvent("menu", { detail: { ...thing, at } }));
   }
+}
+
+/** Return the view of each cluster on screen: the only one, both of a comparison, or one of these. @param {View} view */
+function sidesOf(view) {
+  const sides = view.other ? [view, { ...view, ...view.other }] : [view];
+  return sides.filter((_, side) => !view.other || (view.side ?? side) === side);
 }
 
 /** @param {Element} element @returns {Thing | null} */
@@ -370,7 +423,7 @@ class SpaceTimeCursor {
     const lane = event ? diagram.lanes.of.get(event.lane) : diagram?.lanes.list[0];
     if (!lane || !this.button) return;
     const x = scale.x(event?.at_us ?? this.app.playhead.now());
-    this.button.style.translate = `${Math.round(LABELS + x)}px ${Math.round(RULER + lane.y)}px`;
+    this.button.style.translate = `${Math.round(LABELS + x)}px ${Math.round(this.spaceTime.rulerHeight + lane.y)}px`;
   }
 
   /** Select the event's thing, and go to its moment. */

@@ -19,6 +19,8 @@ const TAP_DISTANCE = 8;
 const MARGIN = 8;
 /** Smaller scroll distances are rounding errors, in pixels. */
 const ROUNDING = 2;
+/** A box that's narrower or lower than this, in pixels, has no axis, and fewer messages. */
+const ROOMY = { width: 545, height: 330 };
 /** A press on one of these is a click, and doesn't move the playhead. */
 const CLICKABLE = "[data-flight], [data-op], .st-label, button";
 
@@ -44,10 +46,12 @@ export class SpaceTimeScroll {
     this.leftMax = Infinity;
     this.width = 0;
     this.height = 0;
+    this.isTight = false;
     this.box.addEventListener("scroll", () => this.scrolled());
     new ResizeObserver(([entry]) => {
       this.width = Math.max(0, (entry?.contentRect.width ?? 0) - LABELS);
       this.height = entry?.contentRect.height ?? 0;
+      this.isTight = this.box.offsetWidth < ROOMY.width || this.box.offsetHeight < ROOMY.height;
       // A box without a size can't have scrolled.
       this.left = this.box.scrollLeft;
       this.followedX = -1;
@@ -122,7 +126,7 @@ export class SpaceTimeScroll {
   keepMoment(change) {
     const at_us = this.scale().time(this.left);
     change();
-    if (!this.following) this.goTo(this.scale().x(at_us));
+    this.goTo(this.following ? 0 : this.scale().x(at_us));
     this.followedX = -1;
   }
 
