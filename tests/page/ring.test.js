@@ -4,7 +4,7 @@ import { openPage, runAt, until } from "../support/page/page.js";
 
 /** @import { Page } from "../support/page/page.js" */
 
-const SENTENCE = "#ring .caption";
+const SENTENCE = ".ring-caption";
 const EIGHT = { scenario: "three-of-eight" };
 
 /** @param {string} path */

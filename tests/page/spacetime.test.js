@@ -163,7 +163,7 @@ test("operations, messages, and a partition are drawn", () => {
 test("faults, leaders, and a violation are marked", () => {
   const down = drawn("read-repair", 12_000);
   assert.ok(down.svg.querySelector(".st-down-stripes"));
-  assert.ok(down.texts(".st-word").some((text) => /^n\d is down$/.test(text)));
+  assert.ok(down.texts(".st-outage").some((text) => /^n\d is down$/.test(text)));
   const frozen = drawn("frozen-node");
   assert.ok(frozen.svg.querySelector(".st-frozen"));
   assert.equal(frozen.texts(".st-word")[0], "leader, term 1");

@@ -4,28 +4,39 @@
  * latest change of the cluster; []: the key hasn't moved.
  *
  * @import { App, Part, View } from "../app.js"
- * @import { Point } from "../draw/geometry.js"
+ * @import { Box, Point } from "../draw/geometry.js"
  * @import { Picture } from "../model/picture_types.js"
  * @import { KeyPlacement, RingWalk } from "../wire.js"
+ *
+ * @typedef {{ radius: number, card: typeof CARDS.roomy }} Sizes in pixels
  */
 import { html, nothing, svg } from "lit";
-import { center, xy } from "../draw/geometry.js";
-import { around, label, pill, plate, rect, valueBox } from "../draw/labels.js";
-import { protocolOf } from "../lib/protocols.js";
+import { center, clamp, overlaps, xy } from "../draw/geometry.js";
+import { around, grown, label, pill, plate, rect, valueBox, widthOf } from "../draw/labels.js";
+import { createElement } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { joinSentences, listed, sampleText, t, withPeriod } from "../lib/words.js";
 import { pictureOf } from "../model/picture.js";
 import { inOrder } from "../model/quorums.js";
 import { colorOf } from "../model/values.js";
+import { addCaption, drawCaption } from "./analysis/caption.js";
 import { Lookup } from "./lookup.js";
 
-const RADIUS = 160;
-const CARD = { width: 98, height: 62 };
+/** A node's card, the height of its first line, its font size, and its distance from the ring. */
+const CARDS = {
+  roomy: { width: 96, height: 54, header: 22, letter: 14, distance: 14 },
+  tight: { width: 74, height: 39, header: 17, letter: 12, distance: 8 },
+};
+/** The smallest box for roomy cards. */
+const ROOMY = { width: 440, height: 340 };
+const RADIUS = { min: 50, max: 190 };
 /** How many nodes fit on the ring: evenly spaced, and at their true places. */
 const SPACED_MAX = 9;
 const TO_SCALE_MAX = 8;
-/** The names of keys that are closer than this would overlap. */
-const CLOSE_DEGREES = 14;
+/** Where the name of a key may be, best first: how far it's turned from the key, and moved inward by its own height. */
+const NAME_OFFSETS = [0, 1.2, 2.4].flatMap((inward) => [0, -12, 12].map((degrees) => ({ degrees, inward })));
+/** How often overlapping cards move a degree apart, at most. */
+const SPREAD_ROUNDS = 90;
 
 /** @implements {Part} */
 export class Ring {
@@ -35,6 +46,14 @@ export class Ring {
     /** @type {Lookup<RingWalk>} */
     this.lookup = new Lookup(app);
     this.box = app.element("ring");
+    this.caption = addCaption(this.box, "ring-caption");
+    this.drawing = this.box.appendChild(createElement("div", "stage"));
+    this.keys = this.box.appendChild(createElement("div", "ring-keys"));
+    this.size = { width: 0, height: 0 };
+    new ResizeObserver(([entry]) => {
+      this.size = entry.contentRect;
+      app.redraw();
+    }).observe(this.drawing);
     /** How many changes the run had when the answer was last in doubt. */
     this.changes = 0;
   }
@@ -52,23 +71,22 @@ export class Ring {
     const dependsOn = [cluster, timeline.changedAt("cluster", "cluster", at_us), nodeIds, keyCount, this.changes];
     this.lookup.follow(`ring?key=${encodeURIComponent(key)}`, at_us, dependsOn);
     this.box.setAttribute("aria-busy", String(this.lookup.isWaiting));
-    if (!walk || problem) return show(html`<p class="caption">${problem}</p>`, this.box);
+    if (!walk || problem) {
+      drawCaption(this.caption, { headline: [problem], detail: "" });
+      show(nothing, this.drawing);
+      show(nothing, this.keys);
+      return;
+    }
     const picture = pictureOf(view);
     const isToScale = cluster.vnodes === 1 && cluster.nodes <= TO_SCALE_MAX;
     const choose = (/** @type {string} */ chosen) => {
       app.key = chosen;
       app.redraw();
     };
-    const canAdd = app.can("arrange") && !app.introduced && protocolOf(cluster).can_change_members;
-    show(
-      html`<p class="caption">${captionOf(walk, picture)}</p>
-        <div class="ring-body">${drawRing(walk, picture, isToScale)}
-          <div class="ring-keys">${table(walk, picture, choose)}
-            ${isToScale ? nothing : html`<p class="soft">${t("ring.spaced", { key: walk.key }, cluster.vnodes)}</p>`}
-            ${canAdd ? html`<button class="button" type="button" @click=${() => app.actions.send({ type: "add_node" })}>${t("settings.add_node")}</button>` : nothing}
-          </div></div>`,
-      this.box,
-    );
+    const remark = html`<p class="soft">${t("ring.spaced", { key: walk.key }, cluster.vnodes)}</p>`;
+    drawCaption(this.caption, captionOf(walk, picture));
+    show(drawRing(walk, picture, isToScale, this.size), this.drawing);
+    show([table(walk, picture, choose), isToScale ? nothing : remark], this.keys);
   }
 }
 
@@ -97,21 +115,30 @@ function captionOf(walk, { nodes, datacenters }) {
   sentences.push(t(is_moving && earlier.length ? "ring.moves" : ruleCode, facts, replicas.length));
   if (first) sentences.push(t("ring.next", { first, second }, fallbacks.length));
   if (down.length) sentences.push(t("ring.down", { nodes: listed(down.map(({ id }) => id)) }));
-  return html`<span class="headline">${headline}</span>
-    <span class="detail">${joinSentences(sentences)}</span>`;
+  return { headline: [headline], detail: joinSentences(sentences) };
 }
 
 /**
- * @param {RingWalk} walk  @param {Picture} picture  @param {boolean} isToScale whether everything is at its true place
+ * Draw the ring so that it fills a box. Its cards and its text keep their size.
+ * @param {RingWalk} walk @param {Picture} picture @param {boolean} isToScale whether everything is at its true place
+ * @param {{ width: number, height: number }} box
  */
-function drawRing(walk, picture, isToScale) {
+function drawRing(walk, picture, isToScale, { width, height }) {
+  const card = width >= ROOMY.width && height >= ROOMY.height ? CARDS.roomy : CARDS.tight;
+  const room = Math.min(width / 2 - card.width, height / 2 - card.height) - card.distance - 3;
+  const radius = clamp(room, RADIUS.min, RADIUS.max);
+  const sizes = { radius, card };
   const { key, position, replicas } = walk;
   const ids = Object.keys(walk.nodes).slice(0, SPACED_MAX);
   const stops = ids.map((id, i) => ({
     id,
     degrees: isToScale ? Number(walk.nodes[id]) : position + (360 * (i + 1)) / (ids.length + 1),
   }));
-  const cards = stops.map((stop) => nodeCard(stop, walk, picture));
+  const angles = stops.map(({ degrees }) => degrees);
+  const boxes = cardBoxes(angles, sizes);
+  const cards = stops.map(({ id, degrees }, i) =>
+    nodeCard(id, ringPoint(degrees, radius), boxes[i], card, walk, picture),
+  );
   const keys = [{ key, position }, ...(isToScale ? walk.others : [])];
 
   // The arc leads from the key to its last replica.
@@ -119,18 +146,54 @@ function drawRing(walk, picture, isToScale) {
   const arcDegrees = (endDegrees - position + 360) % 360;
   const largeArcFlag = arcDegrees > 180 ? 1 : 0;
   const color = colorOf(picture.nodes.find(({ standing }) => standing === "newest")?.values[0]);
-  return html`<div class="stage"><svg viewBox="-284 -248 568 496" role="img" aria-label=${t("ring.title")}><g data-color=${color}>
-    <circle class="whole" r=${RADIUS} />
-    <path class="walk" d="M${xy(ringPoint(position))}A${RADIUS} ${RADIUS} 0 ${largeArcFlag} 1 ${xy(ringPoint(endDegrees))}" />
-    <path class="turn" d="M0 -26A26 26 0 1 1 -26 0m-7 8l7 -9l8 8" />${label("note", t("ring.clockwise"), { x: 0, y: 44 }, { size: 13 })}
-    ${keyMarks(keys, key)}</g>${cards}</svg></div>`;
+  const [start, end] = [position, endDegrees].map((degrees) => xy(ringPoint(degrees, radius)));
+  const hasWord = card === CARDS.roomy && radius > 100;
+  const turn = hasWord ? "M0 -26A18 18 0 1 1 -18 -8m-6 7l6 -8l7 7" : "M0 -11A11 11 0 1 1 -11 0m-4 5l4 -6l5 5";
+  const middle = hasWord ? around({ x: 0, y: 0 }, 76, 60) : around({ x: 0, y: 0 }, 28, 28);
+  return html`<svg viewBox=${`${-width / 2} ${-height / 2} ${width} ${height}`} role="img" aria-label=${t("ring.title")}>
+    <g data-color=${color}><circle class="whole" r=${radius} />
+    <path class="walk" d="M${start}A${radius} ${radius} 0 ${largeArcFlag} 1 ${end}" />
+    <path class="turn" d=${turn} />${label("note", hasWord ? t("ring.clockwise") : "", { x: 0, y: 23 }, { size: 12 })}
+    ${keyMarks(keys, middle, sizes)}</g>${cards}</svg>`;
+}
+
+/**
+ * Return a box for the card at each angle. The cards are outside the ring, so that they hide no key. Those that would
+ * overlap move apart along it.
+ * @param {number[]} angles clockwise, in degrees @param {Sizes} sizes
+ */
+function cardBoxes(angles, { radius, card: { width, height, distance } }) {
+  /** @param {number} degrees */
+  const boxAt = (degrees) => {
+    const { x, y } = ringPoint(degrees, 1);
+    // This far out, the card's nearest edge or corner has that distance from the ring.
+    const outward = radius + distance + (Math.abs(x) * width + Math.abs(y) * height) / 2;
+    const limit = { x: radius + distance + width / 2, y: radius + distance + height / 2 };
+    return around(
+      { x: clamp(x * outward, -limit.x, limit.x), y: clamp(y * outward, -limit.y, limit.y) },
+      width,
+      height,
+    );
+  };
+  const spread = [...angles];
+  for (let round = 0; round < SPREAD_ROUNDS && spread.length > 1; round++) {
+    for (const i of spread.keys()) {
+      const next = (i + 1) % spread.length;
+      const isNextAhead = (spread[next] - spread[i] + 360) % 360 < 180;
+      if (!isNextAhead || !overlaps(grown(boxAt(spread[i]), 3), boxAt(spread[next]))) continue;
+      spread[i] -= 1;
+      spread[next] += 1;
+    }
+  }
+  return spread.map(boxAt);
 }
 
 /**
  * Draw a node's token on the ring, and its card with the value or hint that it stores.
- * @param {{ id: string, degrees: number }} stop @param {RingWalk} walk @param {Picture} picture
+ * @param {string} id @param {Point} token @param {Box} box @param {Sizes["card"]} card
+ * @param {RingWalk} walk @param {Picture} picture
  */
-function nodeCard({ id, degrees }, walk, { nodes }) {
+function nodeCard(id, token, box, { header, letter }, walk, { nodes }) {
   const node = nodes.find((candidate) => candidate.id === id);
   const hint = node?.values.length ? undefined : node?.hints[0];
   const value = node?.values[0] ?? hint?.value;
@@ -145,18 +208,16 @@ function nodeCard({ id, degrees }, walk, { nodes }) {
     status,
   ];
 
-  const token = ringPoint(degrees);
-  // The cards are outside the ring, so that they hide no key.
-  const middle = { x: ringPoint(degrees, 70).x, y: ringPoint(degrees, 52).y };
-  const box = around(middle, CARD.width, CARD.height);
-  const disk = { x: box.x + 5, y: box.y + 26, width: box.width - 10, height: box.height - 31 };
+  const disk = { x: box.x + 3, y: box.y + header, width: box.width - 6, height: box.height - header - 3 };
   const contents = value
-    ? valueBox(value, disk, 15)
-    : svg`<g class="value" data-color="none">${rect("", disk, 9)}${label("", t("value.none"), center(disk), { size: 13 })}</g>`;
-  return svg`<g class="stop ${classes.join(" ")}" data-stop=${id}><path class="turn" d="M${xy(token)}L${xy(middle)}" />
-      ${rect("token", around(token, 13, 13), 3)}${plate(box, 12, 0)}
-      ${label("name", id, { x: box.x + 9, y: box.y + 14 }, { size: 14, weight: 700, anchor: "start" })}
-      ${label("note", note, { x: box.x + box.width - 8, y: box.y + 14 }, { size: 12, width: 58, anchor: "end" })}
+    ? valueBox(value, disk, letter)
+    : svg`<g class="value" data-color="none">${rect("", disk, 7)}${label("", t("value.none"), center(disk), { size: letter - 1 })}</g>`;
+  const y = box.y + header / 2 + 1;
+  const noteWidth = box.width - 14 - widthOf(id, 700) * letter;
+  return svg`<g class="stop ${classes.join(" ")}" data-stop=${id}><path class="turn" d="M${xy(token)}L${xy(center(box))}" />
+      ${rect("token", around(token, letter - 2, letter - 2), 3)}${plate(box, 9, 0)}
+      ${label("name", id, { x: box.x + 6, y }, { size: letter, weight: 700, anchor: "start" })}
+      ${label("note", note, { x: box.x + box.width - 5, y }, { size: 12, width: noteWidth, anchor: "end" })}
       ${contents}</g>`;
 }
 
@@ -168,18 +229,27 @@ function roleText(id, { replicas, earlier }, hintTarget) {
 }
 
 /**
- * Draw a dot on the ring for each key, and its name inside. A name moves further in for each close key before it.
- * @param {{ key: string, position: number }[]} keys @param {string} chosenKey
+ * Draw a dot on the ring for each key, and its name inside, as near as there's room for it.
+ * @param {{ key: string, position: number }[]} keys the chosen one is first
+ * @param {Box} middle what's in the middle of the ring @param {Sizes} sizes
  */
-function keyMarks(keys, chosenKey) {
+function keyMarks(keys, middle, { radius, card: { letter } }) {
+  const taken = [middle];
+  const height = letter + 8;
   return keys.map(({ key, position }, i) => {
-    const neighbors = keys.slice(0, i).filter((other) => Math.abs(other.position - position) < CLOSE_DEGREES);
-    const dot = ringPoint(position);
-    const nameCenter = ringPoint(position, -36 - 32 * neighbors.length);
-    const isChosen = key === chosenKey;
-    return svg`<g class=${isChosen ? "ring-key chosen" : "ring-key"}><path d="M${xy(nameCenter)}L${xy(dot)}" />
-      <circle cx=${dot.x} cy=${dot.y} r=${isChosen ? 8 : 5} />
-      ${pill("", sampleText(key), { size: 14, weight: 600, height: 26, width: 80 }).draw(nameCenter)}</g>`;
+    const name = pill("", sampleText(key), { size: letter, weight: 600, height, width: 80 });
+    const { x, y } = ringPoint(position, 1);
+    const outermost = radius - 9 - (Math.abs(x) * name.width + Math.abs(y) * height) / 2;
+    const boxes = NAME_OFFSETS.map(({ degrees, inward }) =>
+      around(ringPoint(position + degrees, outermost - inward * height), name.width, height),
+    );
+    const box = i === 0 ? boxes[0] : boxes.find((candidate) => !taken.some((other) => overlaps(candidate, other)));
+    if (box) taken.push(grown(box, 1));
+
+    const dot = ringPoint(position, radius);
+    return svg`<g class=${i === 0 ? "ring-key chosen" : "ring-key"}>
+      <path d="M${xy(box ? center(box) : dot)}L${xy(dot)}" /><circle cx=${dot.x} cy=${dot.y} r=${i === 0 ? 7 : 4} />
+      ${box ? name.draw(center(box)) : nothing}</g>`;
   });
 }
 
@@ -215,8 +285,8 @@ function table(walk, { nodes }, choose) {
     )}</tbody></table>`;
 }
 
-/** Return a point of the ring, clockwise from its top. @param {number} degrees @returns {Point} */
-function ringPoint(degrees, outward = 0) {
+/** Return a point of a circle, clockwise from its top. @param {number} degrees @param {number} radius @returns {Point} */
+function ringPoint(degrees, radius) {
   const angle = (degrees * Math.PI) / 180;
-  return { x: (RADIUS + outward) * Math.sin(angle), y: -(RADIUS + outward) * Math.cos(angle) };
+  return { x: radius * Math.sin(angle), y: -radius * Math.cos(angle) };
 }

@@ -139,7 +139,10 @@ export class TimeScale {
     if (timelines.length > 1) newMoments.sort((a, b) => a - b);
 
     const operations = timelines.flatMap((timeline) => timeline.all("operation", Infinity)).map(([, state]) => state);
-    const finished = operations.filter(({ invoked_us, responded_us }) => invoked_us >= this.moments[0] && Number(responded_us) > Math.max(invoked_us, last_us));
+    const finished = operations.filter(
+      ({ invoked_us, responded_us }) =>
+        invoked_us >= this.moments[0] && Number(responded_us) > Math.max(invoked_us, last_us),
+    );
     // The earliest one is last, so that it can be popped.
     finished.sort((a, b) => b.invoked_us - a.invoked_us);
     /** @type {OperationState[]} */
@@ -147,7 +150,8 @@ export class TimeScale {
     for (const moment of newMoments) {
       if (moment <= this.last_us) continue;
       inProgress = inProgress.filter(({ responded_us }) => Number(responded_us) >= moment);
-      while (finished.length && finished[finished.length - 1].invoked_us < moment) inProgress.push(...finished.splice(-1));
+      while (finished.length && finished[finished.length - 1].invoked_us < moment)
+        inProgress.push(...finished.splice(-1));
       const forTexts = inProgress.map((operation) => this.roomForText(operation, moment));
       const x = Math.max(this.x(moment), this.width + GAP_MIN * Math.min(1, this.stretch), ...forTexts);
       this.places.push(x);

@@ -43,6 +43,16 @@ export class PlaybackCaption {
   }
 }
 
+/**
+ * Return a new caption for a view. It goes next to the stage's, if there is one, so that each page lays it out the same.
+ * @param {HTMLElement} view @param {string} name its CSS class
+ */
+export function addCaption(view, name) {
+  const caption = createElement("p", `caption ${name}`);
+  view.closest(".world")?.querySelector(".caption")?.after(caption);
+  return caption;
+}
+
 /** @param {HTMLElement} box @param {Pick<Caption, "headline" | "detail">} caption */
 export function drawCaption(box, { headline, detail }) {
   // Errors and notices replace the whole text of the box, so the template needs its own element.

@@ -24,7 +24,7 @@ import { style } from "../../lib/templates.js";
 import { clientName, milliseconds, t } from "../../lib/words.js";
 import { outcomeName, outcomeOf, roleName, what } from "../../model/descriptions.js";
 import { carries, messageName } from "../../model/message_descriptions.js";
-import { drawCaption } from "../analysis/caption.js";
+import { addCaption, drawCaption } from "../analysis/caption.js";
 import { sideNames } from "../analysis/comparison_titles.js";
 import { SpaceTimeScroll } from "./spacetime_scroll.js";
 
@@ -65,8 +65,8 @@ export class SpaceTime {
     foot.append(this.reading, this.scroll.button, this.save);
     const frame = createElement("div", "st-frame");
     frame.append(this.scroll.box, foot);
-    this.caption = createElement("p", "caption st-caption");
-    this.box.append(this.caption, frame);
+    this.caption = addCaption(this.box, "st-caption");
+    this.box.append(frame);
     this.scale = new TimeScale(0);
     /** The width of the box when the scale was chosen. */
     this.fittedWidth = 0;
