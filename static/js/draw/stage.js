@@ -218,6 +218,8 @@ export class Stage {
     const looks = { "data-density": layout.density, "data-detail": layout.detail };
     set(this.svg, { viewBox: `0 0 ${width} ${height}`, ...this.size, ...looks });
     set(this.controls, looks);
+    // Then the page has to show them.
+    this.box.toggleAttribute("data-hides-actions", plan.actionCount > 0 && layout.buttonRows === 0);
     this.controls.style.scale = String(this.times);
     return layout;
   }

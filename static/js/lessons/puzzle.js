@@ -10,7 +10,7 @@
 import { html, nothing } from "lit";
 import { assignment } from "../lib/assignment.js";
 import { closePops } from "../lib/dialogs.js";
-import { createElement } from "../lib/dom.js";
+import { createElement, setText } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
 import { show } from "../lib/templates.js";
 import { listed, t } from "../lib/words.js";
@@ -45,6 +45,9 @@ export class Puzzle {
     this.board.tabIndex = -1;
     const section = document.querySelector("#prose [data-kind=puzzle]");
     section?.append(this.board);
+    this.status = createElement("span", "soft actions-left");
+    this.status.setAttribute("role", "status");
+    (section?.querySelector(".goal") ?? section)?.append(this.status);
     this.ending = new Ending(course);
   }
 
@@ -113,37 +116,39 @@ export class Puzzle {
 
     // Students who watch don't know how many actions were used.
     const hasBoard = (mayAct || isDone) && !isSolvedByLearner;
-    show(hasBoard ? this.boardContent(used, queued, { mayAct, isBusy, isDone }) : html``, this.board);
+    show(hasBoard ? this.boardContent(used, queued, { mayAct, isDone }) : html``, this.board);
+    const left = Math.max(0, this.course.step.actions - used.length - queued.length);
+    setText(this.status, hasBoard ? this.statusText(left, { mayAct, isBusy, isDone }) : "");
     this.ending.show(isDone, this.solution.isOwn);
   }
 
+  /** @param {number} left how many actions @param {{ mayAct: boolean, isBusy: boolean, isDone: boolean }} state */
+  statusText(left, { mayAct, isBusy, isDone }) {
+    if (!isDone) return isBusy && left === 0 ? t("puzzle.busy") : t("puzzle.left", {}, left);
+    const isLearnersTurn = mayAct && !this.course.known.finished && this.app.classroom?.ownView?.member !== null;
+    return t(isLearnersTurn ? "puzzle.your_turn" : "puzzle.shown");
+  }
+
   /**
-   * Return buttons for the actions that have no control on the stage, the status, and a slot for each action.
+   * Return buttons for the actions that have no control on the stage, and a slot for each action.
    * @param {LessonCommand[]} used
-   *
    * @param {LessonCommand[]} queued
-   *
-   * @param {{ mayAct: boolean, isBusy: boolean, isDone: boolean }} state
+   * @param {{ mayAct: boolean, isDone: boolean }} state
    */
-  boardContent(used, queued, { mayAct, isBusy, isDone }) {
-    const { step, known } = this.course;
+  boardContent(used, queued, { mayAct, isDone }) {
+    const { step } = this.course;
     const actions = [...used, ...queued];
-    const left = Math.max(0, step.actions - actions.length);
     const slots = Array.from({ length: step.actions }, (_, i) => actions[i]).filter((command) => command || !isDone);
     const slot = (/** @type {LessonCommand | undefined} */ command, /** @type {number} */ i) =>
       command
         ? html`<li class="chip accent slot" ?data-queued=${i >= used.length}>${shortLabel(command)}</li>`
         : html`<li class="slot" aria-hidden="true"></li>`;
 
-    const canChoose = mayAct && !isDone && left > 0;
+    const canChoose = mayAct && !isDone;
     const offStage = canChoose ? step.allowed.filter((row) => !row.every(stageControl)) : [];
     const rows = offStage.map((row) => this.row(row, queued.length > 0));
-    const isLearnersTurn = mayAct && !known.finished && this.app.classroom?.ownView?.member !== null;
-    const status = isDone
-      ? html`<p class="solved"><strong>${t("puzzle.shown")}</strong> ${isLearnersTurn ? t("puzzle.your_turn") : ""}</p>`
-      : html`<p class="soft actions-left" role="status">${isBusy && left === 0 ? t("puzzle.busy") : t("puzzle.left", {}, left)}</p>`;
     const options = html`<div class="frame-controls options" role="group" aria-label=${t("puzzle.options")}>${rows}</div>`;
-    return html`${rows.length ? options : nothing}${status}
+    return html`${rows.length ? options : nothing}
       <ol class="slots" aria-label=${t("puzzle.used")}>${slots.map(slot)}</ol>`;
   }
 
@@ -181,5 +186,6 @@ function menuName(commands) {
   const differs = (/** @type {string} */ field) => others.some((other) => other[field] !== first[field]);
   const fields = Object.keys(first).filter(differs);
   if (first.type === "configure") return t("puzzle.set", { name: listed(fields.map(nameOf)) });
-  return labelOf([{ ...first, ...Object.fromEntries(fields.map((field) => [field, "…"])) }]);
+  const blanks = Object.fromEntries(fields.map((field) => [field, "…"]));
+  return labelOf([{ ...first, ...blanks }]).replace(/ …$/, "…");
 }

@@ -20,6 +20,7 @@ export const commandsOf = ({ allowed, moves }) => [...allowed.flat(), ...Object.
  *  @param {LessonCommand} command
  */
 export function stageControl({ type, client, node, disk, groups }) {
+  if (document.querySelector(".world[data-view=spacetime]")) return "";
   if (isOperation(type)) return cardsHaveButtons() ? `.stage-actions[data-client="${client}"] [data-do="${type}"]` : "";
   if (type === "restart" || (type === "crash" && disk !== "lost")) return `[data-switch="${node}"]`;
   if (type === "partition") {
@@ -29,8 +30,8 @@ export function stageControl({ type, client, node, disk, groups }) {
   return "";
 }
 
-/** The smallest stage has no room for them. */
-const cardsHaveButtons = () => !document.querySelector('#stage [data-density="least"]');
+/** A small stage has no room for them. */
+const cardsHaveButtons = () => !document.querySelector("#stage[data-hides-actions]");
 
 /** Return a command's controls on the stage. @param {LessonCommand} command */
 export function controlsOf(command) {

@@ -272,9 +272,11 @@ class Learner:
         self._run()
 
     def _is_off_stage(self, cue: Cue) -> bool:
-        """Return True if the stage has no control for this command. The smallest one has no buttons on its cards."""
+        """Return True if the stage has no control for this command. A small one has no buttons on its cards."""
+        if self.page.locator(".world[data-view=spacetime]").count():
+            return True
         if isinstance(cue.command, OperationCommand):
-            return self.page.locator("#stage [data-density=least]").count() > 0
+            return self.page.locator("#stage[data-hides-actions]").count() > 0
         # Only a data center has a control that cuts it off.
         if isinstance(cue.command, Partition):
             return not self.lesson.experiment.scenario.settings.datacenters

@@ -27,13 +27,20 @@ export class Sessions {
     this.box.hidden = false;
   }
 
+  /** A frame's stage has no height to spare, so there, the marks are below the text. */
+  placeAtStage() {
+    const controls = this.app.root.querySelector(".frame-panel > .frame-controls");
+    if (controls) controls.before(this.box);
+    else byId("stages", HTMLElement).after(this.box);
+  }
+
   /** @param {View} view */
   draw({ scene: { cluster, clients }, timeline, at_us, other }) {
     const { app, box, history } = this;
     // Outside a lesson, `introduced` only says what a student may look at.
     const isTopic = cluster.session !== "none" || (app.boot.lesson && app.introduced?.has("sessions"));
     const isAtStage = Boolean(isTopic) && clients.length <= AT_STAGE_MAX && !other;
-    if (isAtStage && box.parentElement === history) byId("stages", HTMLElement).after(box);
+    if (isAtStage && box.parentElement === history) this.placeAtStage();
     else if (!isAtStage && box.parentElement !== history) history.querySelector("summary")?.after(box);
     /** @param {string} client @param {string} guarantee */
     const mark = (client, guarantee) => {
