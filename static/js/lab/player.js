@@ -44,7 +44,7 @@ export class RunPlayer {
     this.caption = createElement("div", "player-caption");
     this.box = createElement("div", "stage");
     this.notes = createElement("div", "player-notes");
-    this.bar = createElement("div", "player-bar");
+    this.bar = createElement("div", "row player-bar");
     const stages = createElement("div", "stages");
     stages.append(this.box);
     card.append(this.caption, stages, this.bar);
@@ -250,7 +250,7 @@ export class RunPlayer {
     const showsProblem = problem && (kind !== "live" || isAtEnd);
     const isFromLink = kind === "live" && !this.isLive;
     const intro = `exercise.theater.start.${isFromLink ? "shared" : kind}`;
-    return html`${showsProblem ? html`<p class="player-problem">${withCode(withLine(problem))}</p>` : nothing}
+    return html`${showsProblem ? html`<p class="card small fail player-problem">${withCode(withLine(problem))}</p>` : nothing}
       <p class="player-step" aria-live="polite" tabindex="0"><b>${headline ? withData(headline) : t(intro)}</b>
         ${headline ? details : t(`${intro}_more`)}</p>`;
   }
@@ -289,7 +289,7 @@ export class RunPlayer {
       if (!lines.length) return nothing;
       // A client's sockets stick out above its card.
       const top = y - (isClient ? 18 : 4);
-      return html`<pre class="player-printed" data-actor=${id} tabindex="0" ${style("left", `${x * scale}px`)}
+      return html`<pre class="card small solid player-printed" data-actor=${id} tabindex="0" ${style("left", `${x * scale}px`)}
         ${style("top", `${top * scale}px`)} ${style("max-width", `${width * scale}px`)}>${lines.join("\n")}</pre>`;
     });
   }
@@ -321,7 +321,7 @@ export class RunPlayer {
   /** @param {LabSentence} description @param {unknown} buttons only a live run shows them */
   panel(description, buttons) {
     const moves = this.isLive ? buttons : nothing;
-    return html`<div class="player-details"><p role="status">${withData(description)}</p>${moves}</div>`;
+    return html`<div class="card small floating row tight player-details"><p role="status">${withData(description)}</p>${moves}</div>`;
   }
 
   /**
