@@ -47,6 +47,7 @@
  * @property {Record<string, RoomCommand[][]>} moves for each task, the moves that it asks for
  * @property {{ id: string, at_least: number, until: string | null }[]} near typical mistakes: measures that count them.
  *   Their texts are shown until a goal is met
+ * @property {number} prepared_us when its cluster is ready. A puzzle has its own
  * @property {boolean} stops whether time stops when all tasks are done
  * @property {boolean} stopped whether time is stopped when the step begins
  * @property {string | null} awaits a goal that the run must meet before the step is shown, because it tells the result
@@ -184,10 +185,7 @@ export class App {
      * @type {() => LessonControls | null}
      */
     this.lessonControls = () => null;
-    /**
-     * A lesson's say in the room's clock. While it `isHeld`, the time control only moves through the past.
-     * @type {{ isHeld: boolean, onClockCommand: (type: string) => void } | null}
-     */
+    /** null: it's not a lesson. @type {import("./lessons/clock.js").LessonClock | null} */
     this.lessonClock = null;
     /** @type {Classroom | null} */
     this.classroom = null;
@@ -266,7 +264,11 @@ export class App {
 
   /** The moments that the user can go to. @returns {Range} */
   get range() {
-    return this.playhead.range ?? { from_us: this.run.starts_us, to_us: this.playhead.present() };
+    const { playhead, run, lessonClock } = this;
+    const to_us = playhead.present();
+    // Until a puzzle has its own room, the clock may not have got that far.
+    const prepared_us = Math.min(lessonClock?.from_us ?? 0, to_us);
+    return playhead.range ?? { from_us: Math.max(run.starts_us, prepared_us), to_us };
   }
 
   /** What the page knows about the run around the moment on screen. */

@@ -20,7 +20,7 @@ from tests.support.browser.firefox import firefox
 from tests.support.browser.gestures import Mouse
 from tests.support.browser.hostile import HOSTILE_PARTS, Victim
 from tests.support.browser.incidents import DELETED_ROW, watch_a_deleted_value_return
-from tests.support.browser.learner import Learner
+from tests.support.browser.learner import Learner, undo
 from tests.support.browser.pages import DESKTOP, Open, address_of, drawn, faster, live, reveal, watch
 from tests.support.browser.sandbox import act, card, open_dialog, take
 from tests.support.browser.slow_connection import predict_slowly
@@ -38,6 +38,11 @@ pytestmark = [pytest.mark.browser, pytest.mark.deploy]
 
 FIRST_CLICK_BYTES_MAX = 6_000_000
 SNAPSHOTS = "caches.open('quorumscope.snapshot').then((cache) => cache.keys())"
+STORED_ROOMS = """() => new Promise((done) => {
+  indexedDB.open("quorumscope").onsuccess = ({ target: { result: database } }) => {
+    database.transaction("rooms").objectStore("rooms").getAllKeys().onsuccess = ({ target }) => done(target.result);
+  };
+})"""
 UNTIL_DOCS_STORED = """async (count) => {
   const cache = await caches.open((await caches.keys()).find((name) => name.includes("/")));
   for (let tries = 600; (await cache.keys()).filter(({ url }) => url.includes("/docs/")).length < count; ) {
@@ -201,6 +206,11 @@ def test_a_visit_is_small_and_everything_works_offline_once_you_ask(folder: Path
     learner.next_step()
     learner.do()
     assert learner.known["done"]
+    replaced = learner.room
+    undo(learner.page)
+    expect(learner.task("sent")).not_to_have_class(re.compile(r"\bmet\b"))
+    stored = learner.page.evaluate(STORED_ROOMS)
+    assert (replaced in stored, learner.room in stored) == (False, True)
 
 
 def test_the_docs_are_stored_once_they_are_opened_and_then_work_offline(folder: Path, open_page: Open) -> None:

@@ -1,7 +1,7 @@
 /** Lesson 5.1: typical mistakes get an answer, time stops for the prediction, and a puzzle allows only a few actions. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { openPage, until } from "../support/page/page.js";
+import { inMenu, openPage, until } from "../support/page/page.js";
 import { pass } from "../support/page/virtual_time.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
@@ -35,7 +35,7 @@ async function act(page, command, ms = 5) {
 /** Press a button that starts a new room, and wait for it. @param {Page} page @param {string} button */
 async function begin(page, button) {
   const { room } = page.app.joined;
-  page.one(button).click();
+  (page.all(button)[0] ?? inMenu(page, button)).click();
   await until(() => page.app.joined.room !== room && page.app.run.room === page.app.joined.room);
 }
 
@@ -159,15 +159,20 @@ test("while a prediction is open, the caption doesn't tell the rule that decides
 test("a puzzle allows only some actions, and can start over", async () => {
   const page = await openAt("puzzle", 8);
   await page.shows(".puzzle", "4 actions left");
-  await until(() => page.texts(".stage-actions button, .options button").join() === "Write plum,Read,n1,n2,n3");
+  await until(() => page.texts(".stage-actions button").join() === "Write plum,Read");
+  await page.press(".options summary");
+  assert.deepEqual(
+    page.texts(".options button").map((label) => label.match(/n\d/)?.[0]),
+    ["n1", "n2", "n3"],
+  );
   await page.gone("[data-switch]");
   assert.equal(await page.app.actions.crash("n1"), null);
   await page.shows("#toasts", "This puzzle doesn’t allow that.");
   for (let i = 0; i < 4; i++) assert((await act(page, read("B"))).accepted);
   await page.shows(".puzzle", "No actions left");
   assert.equal(await page.app.actions.send(read("B")), null);
-  await page.shows("#lesson-do", "Try again");
-  await begin(page, "#lesson-do");
+  await page.shows("#lesson-back.primary", "Undo");
+  await begin(page, "#lesson-again");
   await page.shows(".puzzle", "4 actions left");
   await page.gone(".won");
   // One Enter too many on “Hint” doesn't reach “Show solution”.
@@ -203,7 +208,7 @@ test("after a workload, the picture shows the read that the text is about", asyn
   await page.shows("#caption", "which is stale");
   const { playhead, selection, timeline } = page.app;
   assert.equal(playhead.now(), timeline.at("operation", selection.thing.id, Infinity).responded_us);
-  await page.gone(".time[data-in], #inspector");
+  await page.gone("#inspector");
   await page.press("#lesson-next");
   await until(() => playhead.isLive && page.all("#stage .message").length);
   // The values come from the story.
@@ -298,7 +303,7 @@ test("time stops for a prediction once the messages have left their sender (long
 
 test("jumping over a prediction's result doesn't leave time stopped", async () => {
   const page = await openAt("guess", 8);
-  await begin(page, "[data-dot=change]");
+  await begin(page, ".frame-steps li:nth-child(6) button");
   assert(page.app.playhead.pace.running);
 });
 
@@ -311,16 +316,6 @@ test("time continues after a prediction that was made without a connection (long
     await new Promise((move) => page.app.add({ move }));
   });
   await page.shows(".step h2", "Stop the printer!");
-});
-
-test("a workload stops while the learner rereads an earlier step (long)", async () => {
-  const page = await openAt("count", 2, "one-random-node");
-  await page.press("#lesson-do", "Start the workload");
-  await until(() => isMet(page, "load"));
-  await page.press("#lesson-back");
-  await page.command({ type: "set_speed", speed: 0.1 });
-  await page.command({ type: "run" });
-  await until(() => isMet(page, "reads") && !page.app.playhead.pace.running);
 });
 
 test("time stops only once both clusters have had all their reads (long)", async () => {
@@ -337,7 +332,7 @@ test("a lost puzzle doesn't ask the learner to wait for the end of a workload (l
   const page = await openAt("puzzle", 20, "one-random-node");
   await act(page, { type: "configure", w: 4 });
   await act(page, { type: "workload", rate: 1000, read_share: 0.8, value: "# sold" });
-  await page.shows("#lesson-do", "Try again");
+  await page.shows("#lesson-back.primary", "Undo");
   await page.shows(".puzzle", "No actions left");
 });
 
@@ -347,12 +342,12 @@ test("a reload doesn't return to the room of a tab at an earlier step (long)", a
   await until(() => tab.app.run.room !== page.app.run.room);
 });
 
-test("a reload doesn't return to a detour, even after reconnecting (long)", async () => {
+test("the next visit doesn't return to a detour, even after reconnecting (long)", async () => {
   const page = await openAt("slow", 1);
   await act(page, { type: "crash", node: "n3" });
   await reconnect(page);
-  await page.goto(`lessons/${SLUG}`);
-  assert.equal(page.app.run.timeline.at("node", "n3", Infinity).status, "up");
+  const tab = await openPage(`lessons/${SLUG}`, { profile: page });
+  assert.equal(tab.app.run.timeline.at("node", "n3", Infinity).status, "up");
 });
 
 test("a solution ends when the learner reloads or leaves the step (long)", async () => {

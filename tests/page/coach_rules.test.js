@@ -39,7 +39,7 @@ test("time continues for a result, also if the learner has answered before the r
   assert.deepEqual(tell(CHANGED, { step: RESULT, stopsLeft: 0 }), []);
 });
 
-test("rereading an earlier result doesn't end a later stop", () => {
+test("a step that tells a result doesn't end a later stop", () => {
   assert.deepEqual(start().tell(CHANGED, { step: RESULT, isAtStop: true }), []);
 });
 

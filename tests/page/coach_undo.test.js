@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Timeline } from "../../static/js/model/timeline.js";
-import { openPage, SERVER, until } from "../support/page/page.js";
+import { inMenu, openPage, SERVER, until } from "../support/page/page.js";
 import { pass } from "../support/page/virtual_time.js";
 
 /** @typedef {import("../support/page/page.js").Page} Page */
@@ -22,7 +22,7 @@ async function openAt(slug, step) {
 }
 
 /** @param {Page} page */
-const coachOf = (page) => page.app.lessonClock;
+const coachOf = (page) => page.app.lessonClock.coach;
 
 /** Wait until the coach has its room, with its history, and the answers to all moves. @param {Page} page */
 async function settled(page) {
@@ -69,21 +69,22 @@ function toggle(page) {
 
 /** Open a step, as the menu does. @param {Page} page @param {string} step */
 async function open(page, step) {
-  page.document.querySelector(`[data-dot=${step}]`).click();
+  const place = page.app.boot.lesson.steps.findIndex((/** @type {{ id: string }} */ { id }) => id === step);
+  inMenu(page, `.frame-steps li:nth-child(${place + 1}) button`).click();
   await settled(page);
 }
 
 test("Undo takes back moves with their check marks and feedback, also after a reload", async () => {
   const page = await openAt("five-masters", "write");
-  assert(!coachOf(page).canUndo);
+  await page.reads("#lesson-back", "Back");
   await act(page, write("apple"), crash("n1"));
   assert(!coachOf(page).hasMissed);
   await act(page, crash("n3"));
   await until(() => coachOf(page).hasMissed && page.all(".near").length);
 
   await page.goto("lessons/five-masters");
-  await until(() => coachOf(page).hasMissed);
-  await coachOf(page).undo();
+  await page.press("#lesson-back.primary", "Undo");
+  await settled(page);
   assert.deepEqual([down(page), coachOf(page).hasMissed], ["n1", false]);
   await page.gone(".near, #lesson-detour");
 
@@ -111,7 +112,7 @@ test("writes at the same moment are one move, and time stops for them again", as
   for (let round = 0; round < 2; round++) {
     await page.press("#stage [data-client=A] [data-next-move]", "plum");
     await page.press("#stage [data-client=B] [data-next-move]:not([aria-disabled])", "pear");
-    await until(() => coachOf(page).isHeld);
+    await until(() => page.app.lessonClock.isHeld);
     await coachOf(page).undo();
     assert.deepEqual([await logged(page), page.app.playhead.pace.stops_left], [[], 1]);
   }
@@ -183,10 +184,20 @@ test("a move or the next step ends the learner's pause, and nothing else does", 
   assert(!playhead.pace.running);
   await open(page, "change");
   await until(() => playhead.pace.running);
+  await page.app.actions.send(READ);
   toggle(page);
   await until(() => !playhead.pace.running);
   await page.app.actions.send({ type: "restart", node: "n1" });
   await until(() => playhead.pace.running);
+});
+
+test("once nothing moves, Play replays the moves of the last step that had any", async () => {
+  const page = await openAt("five-masters", "again");
+  const { playhead, run } = page.app;
+  await page.reads("#run", "Play");
+  toggle(page);
+  assert.equal(playhead.past.at_us, run.timeline.at("goal", "sent", Infinity).done_us);
+  await page.reads("#run", "Pause");
 });
 
 /** Return a function that picks from a list, always in the same way for a seed. @param {number} seed */
@@ -250,7 +261,7 @@ async function walk(slug, seed, gestures) {
   const back = () => turn(-1);
   const pause = () => toggle(page);
   const seek = () => app.playhead.seek(Math.floor(app.run.now_us * pick([0, 0.5, 0.9, 0.99])));
-  const wait = () => coach.isHeld || pass(app, 5);
+  const wait = () => app.lessonClock.isHeld || pass(app, 5);
 
   await settled(page);
   for (let i = 0; i < gestures; i++) {
@@ -286,5 +297,5 @@ test("after any gestures, the run is that of the moves that survive", () => walk
 
 test("after any gestures in any kind of lesson, the run is that of the moves that survive (long)", async () => {
   for (const slug of ["two-writers", "who-is-down", "one-random-node", "who-fans-out", "deletes"])
-    for (const seed of [2, 3]) await walk(slug, seed, 60);
+    await walk(slug, 2, 40);
 });

@@ -68,7 +68,7 @@ test("a lesson introduces its steps and controls one by one, and continues where
   await page.shows("[data-task=first] [data-state]", "(done)");
   next(page);
   page.one("#lesson-unsure").click();
-  assert.deepEqual([step(page), saved(page).answers], ["count", { guess: "unsure" }]);
+  assert.deepEqual([saved(page).step, saved(page).answers], ["count", { guess: "unsure" }]);
   page.one("#lesson-back").click();
   assert(page.all(".step input").every((choice) => choice.disabled && !choice.checked));
   await page.gone("#lesson-unsure");
@@ -128,7 +128,7 @@ test("a learner can always continue, whatever they did to the cluster", async ()
   inMenu(page, ".frame-steps li:nth-child(2) button").click();
   inMenu(page, "#lesson-again").click();
   await anotherRoom(page, page.app.joined.room);
-  await page.shows("#lesson-next", "Skip");
+  await page.shows("#lesson-next:not(.primary)", "Next");
   ({ room } = page.app.joined);
   socket.disconnect();
   next(page);

@@ -119,6 +119,7 @@ def _step(experiment: Experiment, place: int) -> dict[str, Any]:
         "moves": msgspec.to_builtins({task: step.moves(task) for task in tasks}),
         "stopped": experiment.is_stopped(place) and not is_puzzle,
         "hides_threshold": experiment.hides_threshold(place),
+        "prepared_us": begins_us(experiment.part_of(step.id)[0], 0),
         "awaits": experiment.awaited(place),
         "allowed": msgspec.to_builtins(step.options),
         "solution": msgspec.to_builtins(commands if is_puzzle else []),

@@ -40,10 +40,23 @@ export class Card {
     this.choices = new Choices(course, this.sections);
     this.waiting = byId("lesson-waiting", HTMLElement);
     course.onChange(() => this.show());
-    this.coach = new CoachView(app, course, () => this.mayBegin);
+    this.coach = new CoachView(
+      app,
+      course,
+      () => this.mayBegin,
+      () => this.showBack(),
+    );
     this.help = new Help(this.coach, course, this.sections);
     showDetailsIn(this.frame, app);
-    this.back.addEventListener("click", () => this.go(course.place - 1));
+    /** Whether the last click on Back took back a move. */
+    this.hasUndone = false;
+    this.back.addEventListener("click", ({ detail }) => {
+      // One fast click too many on Undo must not leave the step.
+      if (detail > 1 && this.hasUndone && !this.coach.canUndo) return;
+      this.hasUndone = this.coach.canUndo;
+      if (this.hasUndone) void this.coach.undo();
+      else this.go(course.place - 1);
+    });
     this.unsure.addEventListener("click", () => {
       course.choose("unsure");
       this.go(course.place + 1);
@@ -137,20 +150,29 @@ export class Card {
     const { place, step, steps, isDone } = course;
     const isOpen = this.isWaiting || (step.tasks.length > 0 && !isDone);
     const isLast = place === steps.length - 1;
-    this.back.hidden = place === 0;
-    setLabel(this.back, t("lesson.back"));
+    this.showBack();
     this.unsure.hidden = step.kind !== "predict" || isLast || this.isWaiting || course.isLocked(place);
     this.next.hidden = isLast;
     this.next.disabled = step.kind === "predict" && !isDone;
     this.next.classList.toggle("primary", !isOpen);
     const leadsToResult = steps[place + 1]?.awaits && !course.isLocked(place);
-    if (isOpen) setLabel(this.next, t("lesson.skip"));
+    const wasPassed = place < course.reached && !this.isWaiting;
+    if (isOpen && !wasPassed) setLabel(this.next, t("lesson.skip"));
     else setLabel(this.next, t(leadsToResult ? "lesson.find_out" : "lesson.next"));
 
     this.exitLink.hidden = !isLast;
     // A puzzle starts over on each visit, so a learner who has solved it needs a way to continue.
     this.exitLink.classList.toggle("primary", course.known.finished);
     setLabel(this.exitLink, t(course.known.finished ? "course.continue" : "lesson.skip"));
+  }
+
+  /** One button takes back the step's moves, and then leads to the step before. */
+  showBack() {
+    const { canUndo, hasMissed } = this.coach;
+    this.back.hidden = this.course.place === 0 && !canUndo;
+    this.back.toggleAttribute("data-undoes", canUndo);
+    this.back.classList.toggle("primary", hasMissed);
+    setLabel(this.back, t(canUndo ? "frame.undo" : "lesson.back"));
   }
 
   /** Return the small print below the step, or "". */

@@ -13,6 +13,7 @@ import { byId, setText, toast } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
 import { loadAttempt, storeAttempt } from "./attempt.js";
+import { LessonClock } from "./clock.js";
 import { activityOf, isChangingRoom, mayRewind, START, sentBy, transition } from "./coach.js";
 import { factsOf, isMet } from "./facts.js";
 import { changesOf, isRepeatable, labelOf, matches } from "./moves.js";
@@ -35,11 +36,16 @@ export class CoachView {
   /** Whether the past was playing in the last frame. */
   wasReplaying = false;
 
-  /** @param {App} app @param {Course} course @param {() => boolean} leads whether this page controls its room */
-  constructor(app, course, leads) {
+  /**
+   * @param {App} app @param {Course} course
+   * @param {() => boolean} leads whether this page controls its room
+   * @param {() => void} onDraw called when `canUndo` or `hasMissed` may have changed
+   */
+  constructor(app, course, leads, onDraw) {
     this.app = app;
     this.course = course;
     this.leads = leads;
+    this.onDraw = onDraw;
     /** @type {CoachState} */
     this.state = { ...START, ...loadAttempt(course.slug, course.step.id) };
     this.button = byId("lesson-do", HTMLButtonElement);
@@ -53,7 +59,7 @@ export class CoachView {
     this.turns = new Turns(app, () => this.draw());
     app.lessonControls = () => (leads() ? this.controls : null);
     app.actions.supervise = (command, send) => this.enqueue(command, send);
-    app.lessonClock = this;
+    app.lessonClock = new LessonClock(this);
     // The second click of a double click would do the next task.
     this.button.addEventListener("click", ({ detail }) => detail < 2 && this.press());
     course.onChange(() => this.draw());
@@ -98,17 +104,6 @@ export class CoachView {
     if (this.turns.dropLast()) return;
     this.answered = this.answered.then(() => this.dispatch({ type: "undone" }));
     await this.answered;
-  }
-
-  /** Whether the lesson has stopped time, and the learner can't continue it. */
-  get isHeld() {
-    return this.leads() && this.facts.isHeld;
-  }
-
-  /** The learner has used the time control. @param {string} type the command that it has sent to the room's clock */
-  onClockCommand(type) {
-    if (type === "pause" || type === "step") void this.dispatch({ type: "paused" });
-    if (type === "run") void this.dispatch({ type: "played" });
   }
 
   /**
@@ -200,8 +195,6 @@ export class CoachView {
     const isSame = inputs.every((input, i) => input === this.seen[i]);
     if (isSame || isChangingRoom(this.state) || room !== app.joined?.room) return;
     this.seen = inputs;
-    const isHeld = activityOf(this.state) === "holding" || course.step.stopped || this.facts.isAtStop;
-    course.holdsTime = !running && (course.holdsTime || isHeld);
     void this.dispatch({ type: "changed" });
   }
 
@@ -260,11 +253,10 @@ export class CoachView {
 
   /** Return what the button does: send a move, start over, or nothing. @param {CoachFacts} facts */
   offer(facts) {
-    const { step, task, movesLeft, isBusy, hasWorkload, nearMiss } = facts;
+    const { task, movesLeft, isBusy, hasWorkload } = facts;
     const activity = activityOf(this.state);
     if (activity === "showing" || isChangingRoom(this.state)) return "wait";
     if (!task || this.turns.queued.length > 0) return "wait";
-    if (step.kind === "puzzle") return (isBusy || hasWorkload) && !nearMiss ? "wait" : "again";
 
     const [move] = movesLeft;
     if (!move) return this.offerAfterLastMove(facts, task);
@@ -327,6 +319,7 @@ export class CoachView {
     if (remark !== this.detour.textContent) this.detour.hidden = true;
     setText(this.detour, remark);
     this.reveal(this.detour, remark !== "");
+    this.onDraw();
   }
 
   /** @param {CoachFacts} facts @param {boolean} mayAct */
@@ -379,7 +372,7 @@ export class CoachView {
     const place = isHelp ? this.helpPlace : this.movePlace;
     if (button.parentElement !== place) place.insertBefore(button, place.querySelector("#lesson-next"));
     const isOnStage = Array.isArray(offer) && offer.every(stageControl);
-    button.classList.toggle("primary", offer !== "wait" && !isOnStage);
+    button.classList.toggle("primary", offer !== "wait" && !isOnStage && !this.hasMissed);
     const isBrief = isHelp && offer !== "again";
     button.title = isBrief ? this.label : "";
     setText(button, isBrief ? t("lesson.show") : this.label);

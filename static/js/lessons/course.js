@@ -16,8 +16,6 @@ export class Course {
     this.listeners = [];
     /** The current room. @type {string | null} */
     this.room = null;
-    /** Whether the lesson has stopped the room's clock. */
-    this.holdsTime = false;
     this.place = 0;
     this.place = this.placeOf(this.known.step) ?? 0;
   }

@@ -83,6 +83,14 @@ def painted(page: Page) -> None:
     )
 
 
+def undo(page: Page) -> None:
+    """Take back the last move, and wait for the room without it."""
+    room = page.evaluate("quorumscope.joined.room")
+    page.click("#lesson-back[data-undoes]")
+    page.wait_for_function("room => quorumscope.joined.room !== room", arg=room)
+    painted(page)
+
+
 class Learner:
     """A learner. ``Learner(context, server, lesson, Mouse)`` opens the lesson."""
 

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from tests.support.browser.axe import check_accessible
-from tests.support.browser.learner import painted
+from tests.support.browser.learner import painted, undo
 from tests.support.browser.pages import DESKTOP, PHONE, Open, in_scheme, watch
 from tests.support.classroom import Class, Person
 
@@ -47,7 +47,9 @@ def knock(open_page: Open, known: Class, name: str, viewport: dict = PHONE) -> P
 
 
 def solve_the_puzzle(page: Page) -> None:
-    """Solve the puzzle of the lesson sleeping-node."""
+    """Solve the puzzle of the lesson sleeping-node, after taking back an action."""
+    page.click("[data-switch=n2]")
+    undo(page)
     page.click("[data-switch=n2]")
     press(page, "Write pear")
 

@@ -197,21 +197,22 @@ export class Travel {
 
   /** Whether time runs, so that it can be paused. */
   get isPlaying() {
-    return this.app.playhead.isMoving;
+    const { playhead, lessonClock } = this.app;
+    return playhead.isMoving && !(playhead.isLive && lessonClock?.isAtEnd);
   }
 
-  /** Run or pause. */
+  /** Run or pause. If a lesson has nothing more to show, play its last moves again. */
   toggle() {
-    const { playhead } = this.app;
-    if (playhead.isLive && this.app.lessonClock?.isHeld) this.replay();
+    const { playhead, lessonClock } = this.app;
+    if (playhead.isLive && lessonClock?.isAtEnd) this.playFrom(lessonClock.replay_us);
     else if (playhead.isLive && this.app.can("arrange")) this.send({ type: playhead.pace.running ? "pause" : "run" });
     else if (playhead.isMoving) playhead.pauseHere();
     else if (!playhead.isLive) playhead.play();
   }
 
-  /** Play the past from its start. */
-  replay() {
-    this.first();
+  /** @param {number} at_us */
+  playFrom(at_us) {
+    this.app.playhead.seek(at_us);
     this.app.playhead.play();
   }
 
@@ -280,7 +281,7 @@ export class Travel {
     const { app } = this;
     if (document.documentElement.dataset.connection !== "up" || !app.can("arrange") || app.held !== null) return;
     if (command.type === "step" && app.lessonClock?.isHeld) return;
-    app.lessonClock?.onClockCommand(command.type);
+    app.lessonClock?.onCommand(command.type);
     await app.connection.command(command);
   }
 }
