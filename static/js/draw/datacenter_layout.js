@@ -17,8 +17,8 @@ export const LABEL = { twoLines: 46, oneLine: 26 };
 const LOW = 250;
 /** The height of a rack's label. */
 export const RACK_LABEL = 17;
-/** The least width of a card with one button, and with several. It gets that even if its data center is narrower. */
-const CARD = { oneButton: 96, buttons: 250 };
+/** The least width of a card with one button, with several, and as a part of the stage. Its data center may be narrower. */
+const CARD = { oneButton: 96, buttons: 250, share: 0.27 };
 /** The sockets of the nodes in a card's own data center are this much wider, so that they have room for words. */
 const NEARBY = 3.5;
 
@@ -40,7 +40,7 @@ export function layOutDatacenters(width, height, { nodes, clients, datacenters }
     ...plan,
     ceiling: TOP + labelHeight + (hasRacks ? RACK_LABEL : 0),
     node: { width: pitch - nodeGap, gap: nodeGap },
-    card: { width: Math.max(cardWidthMin, roomPerClient - 2 * padding), gap: cardGap },
+    card: { width: Math.max(cardWidthMin, width * CARD.share, roomPerClient - 2 * padding), gap: cardGap },
   });
 
   // That layout has centered everything. Move the nodes and cards to their columns.

@@ -16,6 +16,8 @@ import { around, fitted, ICONS, label, pill, rect } from "./labels.js";
 import { along, lane } from "./routes.js";
 import { classes } from "./svg.js";
 
+/** Lower arches than this reach into the labels, which then give way. */
+const ARCHES_MIN = 20;
 /** The table of consistency levels: its width, its least height, and that of its title. */
 const TABLE = { widthMin: 150, widthMax: 330, heightMin: 130, title: 32 };
 
@@ -48,7 +50,7 @@ function drawDatacenter(datacenter, column, { picture, layout, cutterOf }) {
     tabindex=${toggleCut ? 0 : nothing} aria-description=${toggleCut ? description : nothing}
     @click=${() => toggleCut?.()} @keydown=${onKey}>
     ${rect("halo", button, 10)}
-    ${drawLabel(datacenter, button, picture, Boolean(toggleCut))}</g>`;
+    <g class=${layout.top - layout.ceiling < ARCHES_MIN ? "in-arcs" : nothing}>${drawLabel(datacenter, button, picture, Boolean(toggleCut))}</g></g>`;
 }
 
 /** Draw a name and a status, on one line or two. @param {DatacenterView} datacenter @param {Box} box @param {Picture} picture @param {boolean} canCut */
@@ -118,7 +120,7 @@ function drawRacks({ picture, layout }) {
 function drawLevels({ picture, layout, cut }) {
   const [first, second] = layout.cards;
   if (!first || !second || first.height < TABLE.heightMin || picture.hidesThreshold) return nothing;
-  const room = second.x - first.x - first.width - 2 * layout.padding - 24;
+  const room = second.x - first.x - first.width - 2 * layout.padding - 32;
   if (room < TABLE.widthMin) return nothing;
   const levels = levelsOf(picture, first.id, cut.size > 0);
   if (!levels.length) return nothing;
@@ -165,8 +167,9 @@ function outline(layout, { x, y, width }, clients) {
   const { padding, places } = layout;
   const firstCard = places.get(clients[0] ?? "");
   const lastCard = places.get(clients.at(-1) ?? "");
-  const left = firstCard ? firstCard.x - padding : x;
-  const right = lastCard ? lastCard.x + lastCard.width + padding : x + width;
+  // It only gets wider for cards that don't fit below its nodes.
+  const left = firstCard ? Math.min(x, firstCard.x - padding) : x;
+  const right = lastCard ? Math.max(x + width, lastCard.x + lastCard.width + padding) : x + width;
   // Without clients, it still has the full height, unless another one's card is in the way.
   const isBlocked = !firstCard && layout.cards.some((card) => card.x < right && left < card.x + card.width);
   const [anyCard] = layout.cards;

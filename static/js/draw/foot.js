@@ -92,7 +92,10 @@ function titleOf(coordinator, operation, { toBallot }) {
   const [role] = ballot ? [t("coordinator.ballot", { ballot })] : roleOf(coordinator);
   if (coordinator.operations.length > 1) {
     const client = clientName(state.client);
-    return [t("coordinator.role_for", { role, client }), t("coordinator.for", { client }), client, state.client];
+    const shorter = ballot
+      ? [t("coordinator.role_for", { role: ballot, client }), ballot]
+      : [t("coordinator.for", { client }), client, state.client];
+    return [t("coordinator.role_for", { role, client }), ...shorter];
   }
   if (!ballot) return roleOf(coordinator);
 
@@ -132,7 +135,7 @@ function endingOf({ state, decision, steps, replies, handled, isUnavailable, sho
 
   // Only a compare-and-set that has won has a value to write.
   const isApplied = state.applied ?? handled.length > 0;
-  const hasLost = typeOf(state.type).compares && decision === "ok" && !isApplied;
+  const hasLost = steps && typeOf(state.type).compares && decision === "ok" && !isApplied;
   return hasLost ? { status: "note", wordings: [t("operation.too_late"), "–"] } : null;
 }
 
@@ -204,8 +207,9 @@ function drawOneLine({ client, title, summary }, box) {
   if (!client || !summary) return label("role", [...title, ""], at, { ...lettering, weight: 500 });
 
   const count = summary.wordings.at(-1) ?? "";
-  const wordings = [...title.map((wording) => `${wording} ${count}`), count, ""];
-  return label(`summary ${summary.status}`, wordings, at, lettering);
+  const wordings = [...title.map((wording) => `${wording} · ${count}`), count, ""];
+  // The corners of the node are round.
+  return label(`summary ${summary.status}`, wordings, at, { ...lettering, width: box.width * 0.92 });
 }
 
 /** @param {Column} column @param {Box} box */

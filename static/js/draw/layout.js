@@ -52,7 +52,7 @@ import { center, clamp, sum } from "./geometry.js";
  * without its sentence and buttons, and `end` the margin below it. `arches` is the least height of that band.
  */
 const BANDS = {
-  roomy: { margin: 24, gap: 14, arches: 34, node: 96, tall: 28, status: 23, foot: 54, socket: 26, card: 94, end: 14 },
+  roomy: { margin: 24, gap: 14, arches: 44, node: 96, tall: 28, status: 23, foot: 54, socket: 26, card: 94, end: 14 },
   tight: { margin: 8, gap: 6, arches: 22, node: 64, tall: 18, status: 18, foot: 38, socket: 20, card: 58, end: 6 },
   least: { margin: 8, gap: 6, arches: 4, node: 44, tall: 16, status: 0, foot: 16, socket: 18, card: 36, end: 5 },
 };

@@ -11,7 +11,7 @@
 import { guard, nothing, repeat, svg } from "lit";
 import { t, withClientNames } from "../lib/words.js";
 import { endsOf } from "../model/scene.js";
-import { clamp, overlaps } from "./geometry.js";
+import { clamp, distance, overlaps } from "./geometry.js";
 import { around, ICONS, icon, label, pill } from "./labels.js";
 import { arrowhead, cutAt, pathOf, pointAt, routeOf } from "./routes.js";
 import { classes } from "./svg.js";
@@ -168,9 +168,12 @@ function refusedMark(route, { nodes: [{ width }] }) {
   return svg`<path class="stop" d=${`M${x - half} ${y}h${2 * half}`}></path>${words}`;
 }
 
+/** @param {Drawing["layout"]} layout */
+const lostRadius = ({ detail }) => (detail === "bar" ? 5 : 9);
+
 /** Draw the mark of a lost message. @param {Point} at @param {Drawing["layout"]} layout */
-export function lostMark(at, { detail }) {
-  const radius = detail === "bar" ? 5 : 9;
+export function lostMark(at, layout) {
+  const radius = lostRadius(layout);
   return svg`<g class="lost"><circle cx=${at.x} cy=${at.y} r=${radius}></circle>${icon("icon", ICONS.no, at, radius * 1.3)}</g>`;
 }
 
@@ -184,20 +187,29 @@ function refusedTrail({ source, target }, route, layout) {
 /** @type {Mark} */
 export function drawTrails(drawing) {
   const { picture, layout } = drawing;
-  // With many nodes, the areas say enough.
-  if (picture.areas.length && picture.nodes.length > IDLE.nodes) return nothing;
+  // With many nodes, the areas say which of them have answered.
+  const areAreasEnough = picture.areas.length > 0 && picture.nodes.length > IDLE.nodes;
+  /** @type {Point[]} */
+  const crosses = [];
+  /** Draw a cross, unless it would overlap another one. @param {Point} at */
+  const crossAt = (at) => {
+    if (crosses.some((other) => distance(at, other) < 2 * lostRadius(layout))) return nothing;
+    crosses.push(at);
+    return lostMark(at, layout);
+  };
   return picture.trails.map((trail) => {
     const route = routeOf(drawing, trail.source, trail.target);
-    if (!route) return nothing;
+    const isToCoordinator = picture.coordinators && route?.band === "lane";
+    if (!route || (areAreasEnough && !isToCoordinator)) return nothing;
     if (trail.isRefused) return refusedTrail(trail, refusedRoute(route), layout);
     const isLost = trail.lostAt !== null;
     // At 1, the path would go on to its target.
     const end = isLost ? Math.min(0.999, Number(trail.lostAt), reachOf(drawing, trail, route)) : 1;
     const tip = isLost
-      ? lostMark(pointAt(route, end), layout)
+      ? crossAt(pointAt(route, end))
       : svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>`;
     return svg`<g class=${classes("trail", { broken: isLost })} data-trail=${`${trail.source}>${trail.target}`}
-      data-color=${colorOf(trail.value)}>
+      data-color=${trail.isFailure ? "fail" : colorOf(trail.value)}>
       <path class="wire" d=${pathOf(route, end)}></path>
       ${tip}</g>`;
   });

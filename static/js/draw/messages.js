@@ -20,6 +20,7 @@
  * @property {Value | null} value what it carries
  * @property {string} text what it says instead
  * @property {string} color
+ * @property {string} shape that of the value which it carries or is about; "": none
  * @property {"ok" | "no" | undefined} verdict whether it agrees
  * @property {Route} route
  * @property {number} reach how far it can get, from 0 to 1
@@ -69,13 +70,14 @@ const DOTS_MAX = 60;
 const LEEWAY = 12;
 /** How many lost messages to mark. */
 const LOST_MAX = 40;
-/** By the detail of the nodes: the font size, the height with words, and the size of a bead. */
+/** The font size, the height with words, and the size of a bead. */
 const SIZES = {
-  full: { letter: 13.5, height: 23, bead: 17 },
-  compact: { letter: 11.5, height: 19, bead: 16 },
-  slim: { letter: 11, height: 19, bead: 15 },
-  bar: { letter: 11, height: 19, bead: 8 },
+  large: { letter: 13, height: 22, bead: 17 },
+  small: { letter: 11, height: 19, bead: 16 },
+  tiny: { letter: 11, height: 19, bead: 8 },
 };
+/** The room that each message in the arches needs for its words. With less, they would hide the arches. */
+const ARCH_ROOM = 75 * 75;
 /** The least size of a message's target for the pointer. */
 const TARGET = 24;
 /** A band that's this high has room for a value on two lines, which are that high. */
@@ -129,7 +131,7 @@ export class Messages {
   /** Give all dots new routes. They keep their elements, which the next frame fills again. @param {Drawing} drawing */
   reroute(drawing) {
     this.routes.clear();
-    set(this.crowd, { "stroke-width": SIZES[drawing.layout.detail].bead * 0.7 });
+    set(this.crowd, { "stroke-width": sizesOf(drawing.layout).bead * 0.7 });
     for (const dot of this.dots.values()) {
       this.erasePath(dot);
       const newDot = dotOf(dot.id, dot.state, this.routeFor(drawing, dot.state), drawing);
@@ -221,13 +223,15 @@ export class Messages {
   /** Draw dots one by one, with their words if these cover no other dot. @param {Dot[]} dots @param {Drawing} drawing */
   drawDots(dots, drawing) {
     const { layout, picture, selection, isSmall, isPicture } = drawing;
-    const { bead } = SIZES[layout.detail];
+    const { bead } = sizesOf(layout);
     const hasPaths = this.dots.size <= PATHS_MAX && !picture.isRushing;
     const hasWords = hasPaths && !isSmall;
     // Values get the first pick of the room for words.
     if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value));
     // Arcs run both ways, and cross. While gossip carries a value, those that carry none stay out of its way.
     const carrier = picture.transfer && dots.find(({ value, route }) => value && route.band === "arcs");
+
+    const hasRoomInArches = haveArchesRoom(dots, layout);
 
     /** @type {Placement[]} */
     const placements = dots.map((dot) => {
@@ -237,7 +241,9 @@ export class Messages {
       if (givesWay) return { dot, view, look: "hidden", box: around(dot.at, 0, 0), label: null, hasPath: false };
 
       const look = dot.reach < 1 && dot.part === dot.reach ? "stopped" : "bead";
-      const label = hasWords && look === "bead" ? labelOf(dot, view, layout) : null;
+      // A value that gossip carries and a rejection are the point of their moments.
+      const hasRoom = hasRoomInArches || dot.route.band === "lane" || dot === carrier || dot.verdict === "no";
+      const label = hasWords && hasRoom && look === "bead" ? labelOf(dot, view, layout) : null;
       return { dot, view, look, box: around(dot.at, bead, bead), label, hasPath: hasPaths };
     });
     if (hasWords) showWordsThatFit(placements, layout, this.isMoving);
@@ -391,7 +397,7 @@ export class Messages {
 
   /** Return the nearest message within reach of a point. @param {Point} point @param {number} reach */
   near(point, reach) {
-    return nearest(this.dots.values(), ({ at }) => distance(point, at), reach + SIZES.full.bead / 2)?.id;
+    return nearest(this.dots.values(), ({ at }) => distance(point, at), reach + SIZES.large.bead / 2)?.id;
   }
 
   /** Return the link whose path is nearest to a point. @param {Point} point @param {number} reach */
@@ -404,6 +410,18 @@ export class Messages {
   }
 }
 
+/** @param {Layout} layout */
+function sizesOf({ density, detail }) {
+  if (detail === "bar") return SIZES.tiny;
+  return density === "roomy" && detail === "full" ? SIZES.large : SIZES.small;
+}
+
+/** Return true if the arches have room for the words of all their messages. @param {Dot[]} dots @param {Layout} layout */
+function haveArchesRoom(dots, { width, top, ceiling }) {
+  const count = dots.filter(({ route }) => route.band === "arcs").length;
+  return count <= Math.max(2, (width * (top - ceiling)) / ARCH_ROOM);
+}
+
 /** Return true if a message may be hidden to make room for others. @param {Dot} dot */
 const isMinor = ({ value, state }) => !value && state.fate !== "held";
 
@@ -413,21 +431,23 @@ function bodyOf(dot, look, layout) {
   if (look === "words") return wordsOf(dot, layout).draw();
   if (look === "stopped") return lostMark(ORIGIN, layout);
 
-  const { bead } = SIZES[layout.detail];
-  if (!dot.value && dot.verdict)
+  const { bead } = sizesOf(layout);
+  if (dot.verdict)
     return svg`<circle class="bead hollow" r=${bead / 2}></circle>${icon("icon", ICONS[dot.verdict], ORIGIN, bead * 0.6)}`;
-  if (!dot.value) return svg`<circle class="bead plain" r=${bead / 3}></circle>`;
-  return svg`<circle class="bead" r=${bead / 2}></circle>${icon("shape", shapeOf(dot.value.style), ORIGIN, bead * 0.6)}`;
+  if (!dot.shape) return svg`<circle class="bead plain" r=${bead / 3}></circle>`;
+  return svg`<circle class="bead" r=${bead / 2}></circle>${icon("shape", dot.shape, ORIGIN, bead * 0.6)}`;
 }
 
 /** Draw the sign of a held message. @param {number} x */
 const pauseMark = (x) =>
   svg`<g class="bars"><circle cx=${x} r="7"></circle>${icon("icon", ICONS.pause, { x, y: 0 }, 9)}</g>`;
 
-/** @param {Dot} dot @param {DotView} view @param {Layout} layout @returns {DotLabel} */
+/** @param {Dot} dot @param {DotView} view @param {Layout} layout @returns {DotLabel | null} null: its band is too low */
 function labelOf(dot, view, layout) {
   view.words ??= wordsOf(dot, layout);
-  return { ...around(dot.at, view.words.width, view.words.height), home: dot.at, ...roomOf(dot, layout) };
+  const room = roomOf(dot, layout);
+  if (room.bottom - room.top < view.words.height + 2) return null;
+  return { ...around(dot.at, view.words.width, view.words.height), home: dot.at, ...room };
 }
 
 /**
@@ -438,7 +458,7 @@ function labelOf(dot, view, layout) {
 function showWordsThatFit(placements, layout, isMoving) {
   const labels = placements.flatMap(({ label }) => label ?? []);
   lean(labels, layout.width);
-  const { bead } = SIZES[layout.detail];
+  const { bead } = sizesOf(layout);
 
   // The boxes of the messages whose look is decided.
   const obstacles = placements.filter(({ look }) => look === "stopped").map(({ box }) => box);
@@ -576,6 +596,7 @@ function dotOf(id, state, way, { picture, timeline }) {
     value,
     text,
     color: verdict === "no" ? "fail" : colorOf(value ?? about),
+    shape: shapeOf((value ?? about)?.style ?? "none"),
     verdict,
     ...way,
     part: 0,
@@ -588,7 +609,7 @@ function dotOf(id, state, way, { picture, timeline }) {
 /** Return a message with its words, and their size. @param {Dot} dot @param {Layout} layout */
 function wordsOf(dot, layout) {
   const { value, text, verdict } = dot;
-  const { letter, height } = SIZES[layout.detail];
+  const { letter, height } = sizesOf(layout);
   if (value) {
     // Between narrow nodes, a version needs its own line. A low band has no room for that.
     const { top, bottom } = roomOf(dot, layout);

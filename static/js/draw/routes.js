@@ -75,7 +75,9 @@ export function lane(layout, x0, x1) {
   const stub = Math.min(STUB, (bottom - top) / 2 - 1);
   const start = { x: x0, y: top + stub };
   const end = { x: x1, y: bottom - stub };
-  const handle = (end.y - start.y) * 0.45;
+  // A shallow path needs longer handles for round corners.
+  const drop = end.y - start.y;
+  const handle = clamp(drop * 0.35 + Math.abs(x1 - x0) * 0.05, drop * 0.45, drop * 0.9);
   return {
     from: { x: x0, y: top + 1 },
     curves: [[start, { x: x0, y: start.y + handle }, { x: x1, y: end.y - handle }, end]],
@@ -89,9 +91,9 @@ export function lane(layout, x0, x1) {
  * Return an arch with a flat top. Longer ones are higher, and end farther out, so that they nest.
  * @param {Layout} layout @param {Place} a @param {Place} b @param {number} aside @returns {Route}
  */
-function arch({ ceiling, top, nodes }, a, b, aside) {
+function arch({ ceiling, top, nodes, density }, a, b, aside) {
   const room = top - ceiling;
-  const isMerged = room < NESTING_MIN || nodes.length < 3;
+  const isMerged = density === "least" || room < NESTING_MIN || nodes.length < 3;
   // From 0 for neighbors to 1 for the outermost nodes.
   const span = isMerged ? 1 : (Math.abs(b.index - a.index) - 1) / (nodes.length - 2);
   const highest = Math.min(ARCH.heightMax, room - Math.min(HEADROOM, room / 3));

@@ -375,6 +375,7 @@ function deliveredTrails(shown, operation) {
 
   const answeringNode = replier(state);
   if (answeringNode) trails.push(trail(answeringNode, state.client, "reply"));
+  if (by && operation.isUnavailable) trails.push({ ...trail(by, state.client, "reply"), isFailure: true });
   return trails;
 }
 

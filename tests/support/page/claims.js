@@ -24,6 +24,14 @@ const textOf = (element) => (element?.textContent ?? "").replace(/\s+/g, " ").tr
 const all = (root, selector) => [...root.querySelectorAll(selector)];
 const same = (a, b) => a.toSorted().join() === b.toSorted().join();
 
+/** Return a card's sentence. Without room for all of it, a card still says it to screen readers, after its other facts. */
+function reasonOn(card) {
+  const drawn = textOf(card.querySelector(".reason"));
+  if (drawn && !drawn.endsWith("…")) return drawn;
+  const spoken = card.getAttribute("aria-label").slice(textOf(card).length + 1);
+  return spoken.replace(/^.*(?=Earlier:)/, "");
+}
+
 /** Return what a column in a node's foot shows. Many slots are drawn as one, such as "4 of 6". */
 function readCount(column) {
   const slots = all(column, ".slot");
@@ -55,7 +63,8 @@ export function readStage(svg) {
     id: node.dataset.node,
     status: node.dataset.status,
     standing: node.dataset.standing,
-    text: textOf(node),
+    // Its name for screen readers also has the tags that don't fit.
+    text: `${node.getAttribute("aria-label")} `,
     values: all(node, ".value[data-value]")
       .filter((box) => !box.closest(".held-hint, .accepted, .item"))
       .map(valueIn),
@@ -70,8 +79,7 @@ export function readStage(svg) {
     text: textOf(card),
     outcome: card.dataset.outcome,
     verdict: textOf(card.querySelector(".verdict")),
-    // A card without room for its sentence still says it to screen readers.
-    reason: textOf(card.querySelector(".reason")) || card.getAttribute("aria-label").slice(textOf(card).length + 1),
+    reason: reasonOn(card),
     round: textOf(card.querySelector(".round.current")),
     values: all(card, ".value[data-value]")
       .filter((box) => !box.closest(".item"))
