@@ -168,7 +168,7 @@ def _layer(script: Path) -> int:
         {"draw"},
         {"app.js", "actions.js", "connection.js"},
         {"histories", "rooms", "search"},
-        {"challenges", "essay", "mycluster", "static_site"},
+        {"challenges", "essay", "incidents", "mycluster", "static_site"},
         {"page.js", "parts.js"},
         {"embed", "lab", "lessons"},
         {"course"},

@@ -26,17 +26,17 @@ def test_it_loads_and_plays_only_on_screen_and_follows_the_page(server: Server, 
     expect(page.locator("quorum-scope")).to_have_css("height", "540px")
 
     player = scroll_to(page, 0)
-    expect(player.locator("#play")).to_have_text("Pause")
+    expect(player.locator("#run")).to_have_text("Pause")
     # Browsers don't draw a frame that's completely off screen.
     page.evaluate("scrollBy(0, -400)")
-    expect(player.locator("#play")).to_have_text("Play")
+    expect(player.locator("#run")).to_have_text("Play")
     scroll_to(page, 0)
-    expect(player.locator("#play")).to_have_text("Pause")
+    expect(player.locator("#run")).to_have_text("Pause")
 
     expect(player.locator("html")).to_have_css("color-scheme", "light")
     page.evaluate("Object.assign(document.body.style, { background: '#002b36', color: 'wheat', accentColor: 'gold' })")
     expect(player.locator("main")).to_have_css("background-color", "rgb(0, 43, 54)")
-    expect(player.locator("#play")).to_have_css("background-color", "rgb(255, 215, 0)")
+    expect(player.locator(".elapsed")).to_have_css("stroke", "rgb(255, 215, 0)")
     expect(player.locator("html")).to_have_css("color-scheme", "dark")
 
     power = player.get_by_role("switch").first

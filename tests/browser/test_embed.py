@@ -26,7 +26,7 @@ def test_it_fits_is_accessible_and_respects_reduced_motion(
     page = open_page(server.sandbox, viewport, scheme)
     page.emulate_media(reduced_motion="reduce")
     page.goto(f"{server.address}embed/scenario/partition?speed=0.02&from=2&to=9&view={view}")
-    clock, play = page.locator("#clock"), page.locator("#play")
+    clock, play = page.locator("#clock"), page.locator("#run")
     # It waits for the user.
     expect(clock).to_have_text("2.00 ms")
     expect(play).to_have_text("Play")

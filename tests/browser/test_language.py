@@ -159,7 +159,7 @@ def test_the_player_and_the_error_page_fit(abroad: Server, open_page: Open) -> N
     page = open_page(
         in_language(f"{abroad.address}embed/scenario/overlap?view=both"),
         PHONE,
-        ready=lambda page: expect(page.locator("#play")).to_be_enabled(),
+        ready=lambda page: expect(page.locator("#run")).to_be_enabled(),
     )
     page.wait_for_selector("g.node")
     assert_fits(page)

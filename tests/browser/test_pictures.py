@@ -142,7 +142,8 @@ def refuted(page: Page) -> None:
     """The last step of the card's stale read."""
     page.evaluate("quorumscope.playhead.seek(0)")
     page.click("[data-guarantee=fresh_reads] button")
-    page.get_by_role("button", name="Step 5 of 5").click()
+    for _ in range(4):
+        page.get_by_role("button", name="Next").click()
     expect(page.locator("#counterexample .stage")).to_contain_text("Stale")
     # The page behind the dialog may have scrolled before it had its final height.
     page.locator("#guarantees").evaluate("card => card.scrollIntoView({ block: 'center' })")

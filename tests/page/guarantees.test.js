@@ -2,33 +2,36 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { does, newClass } from "../support/page/classes.js";
+import { toEndOfRun } from "../support/page/counterexample.js";
 import { openPage, runAt, until } from "../support/page/page.js";
 
 const scenario = JSON.stringify({ name: "small", title: "Small", claim: "", nodes: 3, settings: { w: 1, r: 1 } });
 const page = await openPage(await runAt(0, [], { scenario }));
 const FRESH = "[data-guarantee=fresh_reads]";
-const CAPTION = "#counterexample .caption";
+const STORY = "#counterexample .frame-story";
+const NEXT = "#counterexample .step-next";
 
 test("Show me plays a stale read, then the same faults with a fix that the room can take over", async () => {
   await page.press(`${FRESH} button`, "Show me");
-  await page.press(".walkthrough-next");
-  await page.shows(CAPTION, "Ada writes pear. The message to n2 is delayed (write request).");
-  await page.press(".walkthrough-dots :last-child");
-  await page.shows(CAPTION, "That read is stale");
+  await page.press(NEXT);
+  await page.shows(STORY, "Ada writes pear. The message to n2 is delayed (write request).");
+  await toEndOfRun(page);
+  await page.shows(STORY, "That read is stale");
   // All replies arrive in the same moment, but only the first one counts.
   const areas = () => page.all("#counterexample .area").map(({ dataset }) => `${dataset.kind} ${dataset.nodes}`);
   await until(() => areas().join() === "write n1,read n2");
   await page.shows("#counterexample g[data-client=B]", /apple.*Stale/);
-  const room = await openPage(page.one(".walkthrough-ending a").href);
+  const room = await openPage(page.one(`${STORY} a`).href);
   assert.equal(room.scene.cluster.w, 1);
   await until(() => room.app.timeline.at("stale_read", "op3", Infinity));
-  await page.press(".walkthrough-ending button", "Fix it: w = 2, r = 2");
-  await page.shows("#counterexample-title", "After the fix: w = 2, r = 2 n = 3");
-  await page.shows(CAPTION, "Ben gets pear");
-  await page.press(".walkthrough-dots :last-child");
-  await page.shows(CAPTION, "Same faults, but now the read isn’t stale.");
+  await page.press(NEXT, "Fix it: w = 2, r = 2");
+  await page.shows("#counterexample-title", "After the fix: w = 2, r = 2");
+  await page.shows("#counterexample-settings", "n = 3, w = 2, r = 2");
+  await page.shows(STORY, "Ben gets pear");
+  await toEndOfRun(page);
+  await page.shows(STORY, "Same faults, but now the read isn’t stale.");
   assert.equal(page.scene.cluster.w, 1);
-  await page.press(".walkthrough-ending button", "Use these settings");
+  await page.press(NEXT, "Use these settings");
   await page.shows(FRESH, "Reads see the newest OK write Quorums share at least 1 node. “Read one” gives this up.");
   assert.match(page.text("#overlap"), /> \d Quorums overlap$/);
 });
@@ -38,8 +41,8 @@ test("a check mark names its exception once a value has a TTL, and shows it", as
   await sandbox.shows(`${FRESH} .caveat[data-fine-print=true]`, "clocks disagree");
   await sandbox.command({ type: "write", client: "A", key: "x", value: "plum", ttl_us: 10_000_000 });
   await sandbox.press(`${FRESH} .caveat[data-fine-print=false] button`, "Show me");
-  await sandbox.press(".walkthrough-dots :last-child");
-  await sandbox.shows(CAPTION, "long before its TTL is over");
+  await toEndOfRun(sandbox);
+  await sandbox.shows(STORY, "long before its TTL is over");
   await sandbox.shows("#counterexample g[data-client=B]", "The value expired too early.");
 });
 
@@ -51,7 +54,7 @@ test("if reads ask one replica, r is 1 everywhere, and the cluster keeps its own
   assert.deepEqual([r.value, r.disabled, sandbox.one("#show-r").textContent], ["1", true, "1"]);
   await sandbox.shows("#overlap", "3 + 1 ≤ 5");
   await sandbox.press(`${FRESH} button`, "Show me");
-  await sandbox.shows("#counterexample-title", "n = 5, w = 3, r = 1");
+  await sandbox.shows("#counterexample-settings", "n = 5, w = 3, r = 1");
   w.value = "4";
   w.dispatchEvent(new sandbox.window.Event("change"));
   await until(() => sandbox.scene.cluster.w === 4);
@@ -106,10 +109,10 @@ test("local quorums are fresh only within one data center, and the fix changes t
   await room.shows("#overlap", "Quorums overlap only within one data center");
   await room.press(`${FRESH} button`, "Show me");
   await room.shows("#counterexample-title", "Reads can be stale in another data center");
-  await room.press(".walkthrough-dots :last-child");
-  await room.press(".walkthrough-ending button", "Fix it");
-  await room.press(".walkthrough-dots :last-child");
-  await room.press(".walkthrough-ending button", "Use these settings");
+  await toEndOfRun(room);
+  await room.press(NEXT, "Fix it");
+  await toEndOfRun(room);
+  await room.press(NEXT, "Use these settings");
   await room.shows(FRESH, "Reads see the newest OK write");
   assert.deepEqual([room.scene.cluster.write_level, room.scene.cluster.read_level], ["QUORUM", "QUORUM"]);
 });

@@ -1,6 +1,7 @@
 /** “Check my cluster”: from a pasted statement to a link for a colleague. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { toEndOfRun } from "../support/page/counterexample.js";
 import { openPage, until } from "../support/page/page.js";
 
 const KEYSPACE =
@@ -40,9 +41,9 @@ test("a status decides what depended on the racks, and Cassandra only gets its o
   assert.doesNotMatch(page.window.location.hash, /10\.0\.0/);
 
   await page.press("[data-guarantee=no_lost_writes] button", "Show me");
-  await page.press(".walkthrough-dots :last-child");
-  await page.shows(".walkthrough-ending", "Use lightweight transactions");
-  assert.equal(page.all(".walkthrough-ending button").length, 0);
+  await toEndOfRun(page);
+  await page.shows(".frame-story", "Use lightweight transactions");
+  assert.equal(page.text(".step-next"), "Close");
 });
 
 test("another system has fewer levels, and opens as a running sandbox (long)", async () => {
@@ -52,9 +53,9 @@ test("another system has fewer levels, and opens as a running sandbox (long)", a
   await page.shows("#summary", "Riak Writes use w = 2");
   await page.shows("#simplified", "pr and pw are 0.");
   await page.press("[data-guarantee=fresh_reads] button", "Show me");
-  await page.press(".walkthrough-dots :last-child");
-  await page.shows("#counterexample .caption", "That read is stale");
-  await page.shows(".walkthrough-ending button", "Fix it: pw = 2, pr = 2");
+  await toEndOfRun(page);
+  await page.shows(".frame-story", "That read is stale");
+  await page.shows(".step-next", "Fix it: pw = 2, pr = 2");
 
   const room = await openPage(page.one("#summary a").href);
   await room.expand("#more-rows");

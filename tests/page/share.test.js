@@ -105,18 +105,18 @@ test("the embed code follows its fields, and plays a part of the run (long)", as
 test("a player plays, pauses, and travels, and opens a copy", async () => {
   const player = await openPlayer(`embed/scenario/partition?speed=${SLOWEST}&from=2&to=9`);
   const pass = takeClock(player);
-  await player.shows("#play", "Pause");
+  await player.shows("#run", "Pause");
   pass(7);
   await player.shows("#clock", "9.00 ms");
-  await player.shows("#play", "Play");
+  await player.shows("#run", "Play");
   assert.notEqual(player.text("#caption"), "");
   await player.press("#again");
-  await player.shows("#play", "Pause");
-  await player.press("#play");
-  await player.shows("#play", "Play");
+  await player.shows("#run", "Pause");
+  await player.press("#run");
+  await player.shows("#run", "Play");
   await player.fill("#scrub", "5000");
   await player.shows("#clock", "5.00 ms");
-  assert.equal(player.one("#scrub").getAttribute("aria-valuetext"), "5.00 ms");
+  assert.match(player.one("#scrub").getAttribute("aria-valuetext"), /^5.00 ms/);
   const moments = [5];
   for (const key of ["ArrowRight", "ArrowLeft", "ArrowLeft"]) {
     player.document.activeElement.blur();
@@ -134,7 +134,7 @@ test("a player can repeat its part", async () => {
   const pass = takeClock(player);
   const now = () => Number(player.one("#scrub").value);
   for (let rounds = 0; rounds < 2; rounds++) {
-    await player.shows("#play", "Pause");
+    await player.shows("#run", "Pause");
     pass(1.5);
     await until(() => now() > 2400);
     pass(5);
@@ -149,7 +149,7 @@ test("a room can be embedded, too, and an invalid run shows an error", async () 
   const failed = await openPage("embed#nonsense", {
     isReady: (page) => page.texts("#caption").some((text) => text.startsWith("Couldn’t show this run:")),
   });
-  assert.equal(failed.one("#play").disabled, true);
+  assert.equal(failed.one("#run").disabled, true);
 });
 
 async function written() {

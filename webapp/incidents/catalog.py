@@ -29,6 +29,13 @@ class Remedy(Struct, frozen=True, forbid_unknown_fields=True):
     script: tuple[Cue, ...] = ()
 
 
+class IncidentStep(Struct, frozen=True, forbid_unknown_fields=True):
+    """A sentence about the run, and the moment at which the cluster shows what it says."""
+
+    until_ms: Ms
+    text: str
+
+
 class IncidentSource(Struct, frozen=True, forbid_unknown_fields=True):
     system: str
     source: Annotated[str, Meta(pattern="^https://")]
@@ -48,7 +55,7 @@ class Incident(IncidentSource, frozen=True, kw_only=True):
 
     title: str
     report: str
-    steps: tuple[str, ...] = ()
+    steps: tuple[IncidentStep, ...] = ()
     text: str = ""
     also: dict[str, IncidentSource] = {}
     nodes: Count = 3
@@ -96,4 +103,5 @@ def incident_runs() -> list[Scenario]:
 
 def steps_of(name: str) -> dict[str, str]:
     """Return an incident's steps by their codes in a translation."""
-    return {f"scenario.incident-{name}.step{number}": step for number, step in enumerate(INCIDENTS[name].steps, 1)}
+    steps = enumerate(INCIDENTS[name].steps, 1)
+    return {f"scenario.incident-{name}.step{number}": step.text for number, step in steps}

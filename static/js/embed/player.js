@@ -9,8 +9,9 @@
 
 import { byId, hasModifier, setText, toast } from "../lib/dom.js";
 import { urlOf } from "../lib/urls.js";
-import { clockText, t } from "../lib/words.js";
+import { t } from "../lib/words.js";
 import { captionIn, drawCaption } from "../rooms/analysis/caption.js";
+import { TimeControl, Travel } from "../rooms/time/time.js";
 import { notifyHost, onWatched } from "./host.js";
 
 /** @implements {Part} */
@@ -32,23 +33,20 @@ export class Player {
     this.options = embedded.options;
     this.controls = new Set(this.options.controls.split(/\s+/).filter(Boolean));
     this.from_us = embedded.from_us;
-    this.button = byId("play", HTMLButtonElement);
-    this.scrub = byId("scrub", HTMLInputElement);
-    this.clock = byId("clock", HTMLElement);
+    this.travel = new Travel(app);
+    this.time = new TimeControl(app, this.travel);
+    app.add(this.time);
     this.caption = byId("caption", HTMLElement);
     this.open = byId("open", HTMLAnchorElement);
     this.task = byId("task", HTMLElement);
-    this.scrub.hidden = !this.controls.has("time");
-    this.clock.hidden = !this.controls.has("time");
+    this.time.track.hidden = !this.controls.has("time");
+    app.element("now").hidden = !this.controls.has("time");
     this.open.hidden = !this.controls.has("open");
     this.task.hidden = !this.options.task;
     setText(byId("task-text", HTMLElement), this.options.task);
     const again = byId("again", HTMLButtonElement);
     again.disabled = false;
-    this.scrub.disabled = false;
     again.addEventListener("click", () => void this.enqueue(() => this.restart()));
-    this.button.addEventListener("click", () => this.toggle());
-    this.scrub.addEventListener("input", () => app.playhead.seek(Number(this.scrub.value)));
     document.addEventListener("keydown", (event) => this.key(event));
     /** Each change to the run waits for the one before it. @type {Promise<unknown>} */
     this.queue = Promise.resolve();
@@ -78,10 +76,8 @@ export class Player {
   show(embedded, at_us) {
     this.embedded = embedded;
     this.playback.show(embedded, { from_us: this.from_us, to_us: this.to_us }, at_us);
-    Object.assign(this.scrub, { min: String(this.from_us), max: String(this.to_us) });
-    this.button.disabled = this.from_us === this.to_us;
+    this.time.play.toggleAttribute("disabled", this.from_us === this.to_us);
     this.open.href = urlOf(embedded.copy);
-    this.app.redraw();
   }
 
   /** @param {() => unknown} change */
@@ -122,32 +118,24 @@ export class Player {
     });
   }
 
-  toggle() {
-    if (this.app.playhead.isMoving) this.app.playhead.pauseHere();
-    else this.app.playhead.play();
-  }
-
   /**
    * Space plays or pauses, and the arrow keys move between events, unless the focused element uses these keys.
    * @param {KeyboardEvent} event
    */
   key(event) {
-    const { playhead, timeline } = this.app;
     const target = /** @type {HTMLElement} */ (event.target);
     if (hasModifier(event) || target.closest("input, select, button, a, [role=button], .spacetime")) return;
-    const at_us = playhead.now();
-    if (event.key === " ") this.toggle();
-    else if (event.key === "ArrowRight") playhead.seek(timeline.momentAfter(at_us) ?? this.to_us);
-    else if (event.key === "ArrowLeft") playhead.seek(timeline.momentBefore(at_us) ?? this.from_us);
+    if (event.key === " ") this.travel.toggle();
+    else if (event.key === "ArrowRight") this.travel.forward();
+    else if (event.key === "ArrowLeft") this.travel.back();
     else return;
     event.preventDefault();
   }
 
   /** @param {View} view */
   draw(view) {
-    const { timeline, at_us, isMoving } = view;
+    const { timeline, at_us } = view;
     const { title } = this.embedded.ending;
-    setText(this.button, t(isMoving ? "embed.pause" : "embed.play"));
     // Only the player that the reader is using may interrupt a screen reader.
     this.caption.setAttribute("aria-live", document.hasFocus() ? "polite" : "off");
     drawCaption(this.caption, captionIn(view, { start: title }));
@@ -170,10 +158,5 @@ export class Player {
     if (loops && hasJustEnded) playhead.play();
     // The playhead may have reached the end since this view was made. The next frame still has to loop.
     this.wasMoving = view.isMoving || playhead.isMoving;
-    const text = clockText(at_us, view.scene.cluster.skipped_us);
-    if (this.clock.textContent === text) return;
-    this.clock.textContent = text;
-    this.scrub.value = String(at_us);
-    this.scrub.setAttribute("aria-valuetext", text);
   }
 }

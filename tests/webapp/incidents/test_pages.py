@@ -1,11 +1,12 @@
 """The incidents' pages, and the runs that they play."""
 
+import json
 import re
 
 import lxml.html
 import pytest
 
-from engine.model.units import SECOND
+from engine.model.units import MS
 from tests.support.embedded import EmbeddedRun
 from tests.support.http_client import fetch
 from tests.support.incidents import WITHOUT_A_PAGE
@@ -26,9 +27,11 @@ def test_a_page_has_its_steps_its_fix_and_every_source(server: Server) -> None:
     also = {}
     for name, incident in INCIDENTS.items():
         (main,) = lxml.html.fromstring(fetch(server, f"/incidents/{name}").text).iter("main")
-        assert main.xpath(".//ol/li/text()") == list(incident.steps) != []
-        assert {incident.source, f"/incidents/{name}/fix"} <= {*main.xpath(".//@href")}
-        also |= {line.text.removesuffix(" · "): line.find("a").get("href") for line in main.xpath("section/ul/li")}
+        assert main.xpath(".//ol/li/text()") == [step.text for step in incident.steps] != []
+        assert incident.source in main.xpath(".//@href")
+        assert incident.fix.text in main.get_element_by_id("fix").text_content()
+        lines = main.xpath(".//*[@id='also']/li")
+        also |= {line.text.removesuffix(" · "): line.find("a").get("href") for line in lines}
     assert also == {incident.title: incident.source for incident in WITHOUT_A_PAGE.values()}
     assert [fetch(server, path).status for path in ("/incidents/none", "/incidents/none/fix")] == [404, 404]
 
@@ -36,11 +39,18 @@ def test_a_page_has_its_steps_its_fix_and_every_source(server: Server) -> None:
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=pytest.mark.long) if place % 5 else name for place, name in enumerate(INCIDENTS)]
 )
-def test_the_player_shows_the_tested_runs_to_their_end_within_a_minute(server: Server, name: str) -> None:
-    for path, scenario in zip((name, f"{name}/fix"), RUNS[name], strict=True):
-        (element,) = lxml.html.fromstring(fetch(server, f"/incidents/{path}").text).iter("quorum-scope")
-        played, tested = EmbeddedRun({"run": element.attrib["run"]}), Run(scenario, SEED)
-        # The player refuses a step that a scenario would skip.
-        assert played.all("operation") == tested.operations
-        assert "pending" not in {operation.outcome for operation in tested.operations.values()}
-        assert played.ending.at_us / float(element.attrib["speed"]) < 60 * SECOND
+def test_a_page_has_the_tested_runs_and_its_last_step_has_the_last_outcome(server: Server, name: str) -> None:
+    boot = json.loads(lxml.html.fromstring(fetch(server, f"/incidents/{name}").text).get_element_by_id("boot").text)
+    for recording, scenario in zip((boot["broken"], boot["fixed"]), RUNS[name], strict=True):
+        opened, tested = EmbeddedRun({"run": recording["packed"]}), Run(scenario, SEED)
+        # A packed log refuses a command that a scenario would skip.
+        assert opened.all("operation") == tested.operations
+        changes = [change for change in recording["changes"] if change["kind"] == "operation"]
+        outcomes = {change["id"]: change["fields"]["outcome"] for change in changes}
+        assert outcomes == {key: operation.outcome for key, operation in tested.operations.items()}
+        assert "pending" not in outcomes.values()
+
+    ends_us = [step.until_ms * MS for step in INCIDENTS[name].steps]
+    assert boot["step_ends_us"] == sorted(set(ends_us)) == ends_us
+    operations = Run(RUNS[name][0], SEED).operations.values()
+    assert ends_us[-1] == max(operation.responded_us or 0 for operation in operations)

@@ -5,9 +5,12 @@ report: >-
   After a write timeout, the driver retried queries that weren’t safe to repeat. If the first attempt had been applied,
   a counter could go up twice.
 steps:
-  - Ada adds 1 to a counter, but n1’s answer is lost.
-  - She sends her increment again, to another node.
-  - Ben reads 2.
+  - until_ms: 5
+    text: Ada adds 1 to a counter, but n1’s answer is lost.
+  - until_ms: 12.5
+    text: She sends her increment again, to another node.
+  - until_ms: 20
+    text: Ben reads 2.
 text: "In the report, no answer is lost: the server sends the timeout."
 
 preset: cassandra

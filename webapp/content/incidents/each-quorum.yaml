@@ -5,9 +5,12 @@ report: >-
   A contributor pointed out that writes at EACH_QUORUM become impossible if a single data center is unreachable. They
   proposed QUORUM for both reads and writes, which is just as consistent.
 steps:
-  - Ada writes apple at EACH_QUORUM, and it’s OK.
-  - Tokyo goes down. Six of nine replicas are still up.
-  - Her next write is Unavailable.
+  - until_ms: 6
+    text: Ada writes apple at EACH_QUORUM, and it’s OK.
+  - until_ms: 8
+    text: Tokyo goes down. Six of nine replicas are still up.
+  - until_ms: 12
+    text: Her next write is Unavailable.
 also:
   far-coordinator:
     system: Astyanax + Cassandra

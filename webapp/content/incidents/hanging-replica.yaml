@@ -5,9 +5,12 @@ report: >-
   Speculative retries add load, so someone proposed turning them off by default. The objection was that reads would then
   time out when a single replica fails.
 steps:
-  - n2 hangs, and n1 hasn’t noticed yet.
-  - A read at QUORUM asks only two of the three replicas, and n2 is one of them.
-  - n1 waits for n2 until the timeout.
+  - until_ms: 5
+    text: n2 hangs, and n1 hasn’t noticed yet.
+  - until_ms: 9
+    text: A read at QUORUM asks only two of the three replicas, and n2 is one of them.
+  - until_ms: 16
+    text: n1 waits for n2 until the timeout.
 text: That takes seconds in a real cluster, and 8 ms here.
 
 preset: cassandra

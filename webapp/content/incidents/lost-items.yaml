@@ -5,9 +5,12 @@ report: >-
   A Jepsen test created a row with a set, and added items to it with timestamps that were off by about a second. Roughly
   a third of the acknowledged items were missing at the end.
 steps:
-  - Ada creates a set, which first clears it with a tombstone. Her clock is 10 ms ahead.
-  - Ben adds apple, which gets an earlier timestamp than the tombstone.
-  - He adds plum and reads the set. Only plum is left.
+  - until_ms: 5
+    text: Ada creates a set, which first clears it with a tombstone. Her clock is 10 ms ahead.
+  - until_ms: 10
+    text: Ben adds apple, which gets an earlier timestamp than the tombstone.
+  - until_ms: 21
+    text: He adds plum and reads the set. Only plum is left.
 also:
   same-timestamp:
     system: Nessie + Cassandra

@@ -5,9 +5,12 @@ report: >-
   In a cluster of three, a node was down while an object was written at QUORUM, and didn’t have it afterward. The advice
   was to read the object at ALL, so that read repair copies it.
 steps:
-  - Ada writes apple while n3 is down.
-  - n3 restarts, but that doesn’t bring it up to date.
-  - Ben reads at ONE, and finds nothing there.
+  - until_ms: 5
+    text: Ada writes apple while n3 is down.
+  - until_ms: 6
+    text: n3 restarts, but that doesn’t bring it up to date.
+  - until_ms: 18
+    text: Ben reads at ONE, and finds nothing there.
 text: This run only models the rule.
 also:
   hint-window:

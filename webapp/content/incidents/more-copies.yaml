@@ -5,9 +5,12 @@ report: >-
   Someone raised the replication factor of the user accounts from one to two, and tried to log in before running a
   repair. Some logins failed, and the error said that the user didn’t exist.
 steps:
-  - Only n2 stores apple.
-  - n1 becomes its second replica, but gets no data.
-  - A read there finds nothing.
+  - until_ms: 2
+    text: Only n2 stores apple.
+  - until_ms: 5
+    text: n1 becomes its second replica, but gets no data.
+  - until_ms: 18
+    text: A read there finds nothing.
 text: Apple stands for an account.
 
 nodes: 2

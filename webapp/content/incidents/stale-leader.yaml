@@ -5,9 +5,12 @@ report: >-
   A Jepsen test showed that etcd could return an old value after a newer write, for a moment while the leader changed. A
   node that believed it was the leader answered reads from its own state.
 steps:
-  - n1 is cut off, and n2 becomes the leader.
-  - Ada writes pear through n2.
-  - Then n1 gives Ben the old apple.
+  - until_ms: 7
+    text: n1 is cut off, and n2 becomes the leader.
+  - until_ms: 14
+    text: Ada writes pear through n2.
+  - until_ms: 18
+    text: Then n1 gives Ben the old apple.
 text: This run only models the rule, with three nodes and a promotion by hand.
 
 settings: {strategy: leader, w: 2, timeout_us: 5000}

@@ -5,9 +5,12 @@ report: >-
   A team ran three nodes with a replication factor of two, and stopped one of them. Writes failed, because they needed
   two live replicas.
 steps:
-  - Apple has two copies, and a majority of two is two.
-  - n2 stops, with one of the copies.
-  - Ada’s next write fails. So would a write of any other key on n2.
+  - until_ms: 4
+    text: Apple has two copies, and a majority of two is two.
+  - until_ms: 5
+    text: n2 stops, with one of the copies.
+  - until_ms: 9
+    text: Ada’s next write fails. So would a write of any other key on n2.
 text: This run only models the rule.
 also:
   two-zones:

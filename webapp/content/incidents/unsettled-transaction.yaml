@@ -5,9 +5,12 @@ report: >-
   The authors of a queue noted that a compare-and-set can time out in the middle of Paxos. The client then can’t know
   whether it was applied, and has to retry to find out.
 steps:
-  - The replicas accept Ada’s apple, but two of their replies are lost, so it times out.
-  - Her plain read finds nothing.
-  - Ben tries to set pear, and his transaction first finishes hers.
+  - until_ms: 18
+    text: The replicas accept Ada’s apple, but two of their replies are lost, so it times out.
+  - until_ms: 24
+    text: Her plain read finds nothing.
+  - until_ms: 49
+    text: Ben tries to set pear, and his transaction first finishes hers.
 
 preset: cassandra
 settings: {timeout_us: 16000, detect_after_us: 60000}

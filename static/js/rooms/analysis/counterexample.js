@@ -1,87 +1,141 @@
 /**
  * The dialog of "Show me": a run that breaks a guarantee, then the same faults with the fix. The room stays as it is.
+ * The server tells the steps (webapp/rooms/walkthrough.py).
  *
  * @import { App } from "../../app.js"
- * @import { CardRow, ClusterState, Sentence, ShownFix, Walkthrough } from "../../wire.js"
+ * @import { CardRow, Change, ClusterState, Sentence, ShownFix, Walkthrough } from "../../wire.js"
+ * @import { Step } from "../step_player.js"
+ *
+ * @typedef {object} Texts what the steps of one run say in addition to their own sentences
+ * @property {string} title
+ * @property {ClusterState} cluster
+ * @property {string} explanation of a fix or a caveat; "": there's none
+ * @property {string[]} conclusions for the last step
  */
 import { html, nothing } from "lit";
 import { startDialog } from "../../lib/dialogs.js";
-import { createElement } from "../../lib/dom.js";
+import { byId, setText } from "../../lib/dom.js";
 import { quorumsOf, readQuorumOf } from "../../lib/protocols.js";
 import { show } from "../../lib/templates.js";
-import { t, textOr } from "../../lib/words.js";
+import { urlOf } from "../../lib/urls.js";
+import { joinSentences, t, textOr } from "../../lib/words.js";
+import { lines } from "../../model/history.js";
 import { changeSettings } from "../settings/more_settings.js";
+import { StepPlayer } from "../step_player.js";
 import { titlesOf } from "./comparison_titles.js";
-import { WalkthroughPlayer } from "./walkthrough.js";
+import { sentenceText } from "./walkthrough.js";
 
 export class CounterexampleDialog {
   /** @param {App | null} app without a room, a fix can only be watched */
   constructor(app) {
     this.app = app;
-    this.dialog = document.body.appendChild(createElement("dialog", "card floating dialog counterexample"));
-    this.dialog.id = "counterexample";
-    this.dialog.setAttribute("aria-labelledby", "counterexample-title");
-    this.player = new WalkthroughPlayer(createElement("div"));
-    startDialog(this.dialog.id).addEventListener("close", () => this.dialog.open || this.player.stop());
+    document.body.append(byId("counterexample-template", HTMLTemplateElement).content.cloneNode(true));
+    this.dialog = startDialog("counterexample");
+    this.player = new StepPlayer(/** @type {HTMLElement} */ (this.dialog.firstElementChild));
+    this.dialog.addEventListener("close", () => this.dialog.open || this.player.playback.stop());
   }
 
   /**
+   * Load the runs, and open the dialog. Throws an error with a sentence for the user if they don't load.
    * @param {CardRow} row
-   *
    * @param {ClusterState} cluster
-   *
    * @param {{ broken: Walkthrough, fix: ShownFix | null, remedies: readonly Sentence[] }} counterexample
    * @param {string} caveat the one that it shows, if the guarantee holds
+   * @param {AbortSignal} signal cancels it
    */
-  open({ guarantee, reason }, cluster, { broken, fix, remedies }, caveat) {
-    this.showHead(t(`guarantees.no.${guarantee}`, { reason }), cluster, caveat && t(`guarantees.caveat.${caveat}`));
-    const advice = remedies.map(({ code }) => html`<p class="soft remedy">${t(code)}</p>`);
-    void this.player.load(broken, html`${advice}${fix ? this.fixOffer(cluster, fix) : nothing}`);
+  async open({ guarantee, reason }, cluster, { broken, fix, remedies }, caveat, signal) {
+    const texts = {
+      title: t(`guarantees.no.${guarantee}`, { reason }),
+      cluster,
+      explanation: caveat && t(`guarantees.caveat.${caveat}`),
+      conclusions: [...remedies.map(({ code }) => t(code)), ...priceOf(fix)],
+    };
+    const [brokenSteps, fixedSteps] = await Promise.all([
+      this.stepsOf(broken, texts, signal),
+      fix ? this.stepsOfFix(cluster, fix, signal) : [],
+    ]);
+    const steps = [...brokenSteps, ...fixedSteps];
+    if (fix) Object.assign(brokenSteps.at(-1) ?? {}, { nextLabel: t("guarantees.fix", fixFacts(cluster, fix)) });
+    Object.assign(steps.at(-1) ?? {}, this.ending(fix));
     this.dialog.showModal();
+    this.player.start(steps);
+    this.player.next.focus();
   }
 
-  /**
-   * Return what a fix costs, and the button that replays the run with it.
-   *  @param {ClusterState} cluster  @param {ShownFix} fix
-   */
-  fixOffer(cluster, { settings, spelled, price, run, step }) {
-    const fixed = { ...cluster, ...settings };
-    const change = { settings: spelled || (titlesOf(cluster, fixed)[1] ?? "") };
-    const use = () => {
-      this.dialog.close();
-      if (this.app) void changeSettings(this.app, settings);
+  /** Return the steps from where the fix makes a difference. @param {ClusterState} cluster @param {ShownFix} fix @param {AbortSignal} signal */
+  async stepsOfFix(cluster, fix, signal) {
+    const meanings = Object.entries(fix.settings).map(([name, value]) => textOr(`setting.${name}.${value}`, ""));
+    const texts = {
+      title: t("guarantees.again", fixFacts(cluster, fix)),
+      cluster: { ...cluster, ...fix.settings },
+      explanation: meanings.join(" ").trim(),
+      conclusions: [],
     };
-    const ending =
-      this.app?.can("arrange") && !this.app.boot.lesson
-        ? html`<button class="button primary" type="button" @click=${use}>${t("guarantees.use")}</button>`
-        : nothing;
-    const replay = () => {
-      const meanings = Object.entries(settings).map(([name, value]) => textOr(`setting.${name}.${value}`, ""));
-      this.showHead(t("guarantees.again", change), fixed, meanings.join(" ").trim());
-      void this.player.load(run, ending, step);
-    };
-    const costs = price
-      .map(({ holds, guarantee, reason }) => t(`guarantees.${holds}.${guarantee}`, { reason }))
-      .join(" · ");
-    return html`${costs ? html`<p class="soft">${t("guarantees.price", { costs })}</p>` : nothing}
-      <button class="button primary" type="button" @click=${replay}>${t("guarantees.fix", change)}</button>`;
+    const steps = await this.stepsOf(fix.run, texts, signal);
+    return steps.slice(fix.step);
   }
 
-  /** @param {string} title @param {ClusterState} cluster @param {string} [explanation] of a fix or a caveat */
-  showHead(title, cluster, explanation) {
+  /** @param {Walkthrough} walkthrough @param {Texts} texts @param {AbortSignal} signal @returns {Promise<Step[]>} */
+  async stepsOf({ packed, steps }, texts, signal) {
+    const changes = await changesOf(packed, signal);
+    const ending = html`${texts.conclusions.map((text) => html`<p class="soft remedy">${text}</p>`)}
+      <p><a target="_blank" rel="noopener" href=${urlOf(`run#${packed}`)}>${t("walkthrough.open")}</a></p>`;
+    return steps.map(({ until_us, operation, sentences }, i) => ({
+      changes,
+      from_us: steps[i - 1]?.until_us ?? 0,
+      until_us,
+      operation,
+      showText: () => this.showText(texts, sentences, i === steps.length - 1 ? ending : nothing),
+    }));
+  }
+
+  /** Return what the last step's button does: take over the fix if that's allowed, and close. @param {ShownFix | null} fix */
+  ending(fix) {
+    const { app, dialog } = this;
+    const canUse = fix && app?.can("arrange") && !app.boot.lesson;
+    const finish = () => {
+      dialog.close();
+      if (canUse && app) void changeSettings(app, fix.settings);
+    };
+    return { nextLabel: t(canUse ? "guarantees.use" : "dialog.close"), finish };
+  }
+
+  /** @param {Texts} texts @param {readonly Sentence[]} sentences @param {unknown} ending a template */
+  showText({ title, cluster, explanation }, sentences, ending) {
+    const { frame } = this.player;
     const sizes = { ...cluster, r: readQuorumOf(cluster) };
-    // The title of a fix already has the sizes that it changes.
-    const quorums = quorumsOf(cluster)
-      .map((name) => `${name} = ${sizes[name]}`)
-      .filter((size) => !title.includes(size));
+    const quorums = quorumsOf(cluster).map((name) => `${name} = ${sizes[name]}`);
+    const heading = /** @type {HTMLElement} */ (frame.part("title").querySelector("h2"));
+    heading.id = "counterexample-settings";
+    setText(heading, quorums.join(", ") || textOr(`strategy.${cluster.strategy}`, cluster.strategy));
+    setText(byId("counterexample-title"), title);
     show(
-      html`<div class="dialog-head">
-          <h2 id="counterexample-title">${title} <span class="soft">${quorums.join(", ")}</span></h2>
-          <button class="button quiet" type="button" data-close>${t("dialog.close")}</button>
-        </div>
-        ${explanation ? html`<p class="soft">${explanation}</p>` : nothing}
-        ${this.player.root}`,
-      this.dialog,
+      html`<p role="status">${joinSentences(sentences.map(sentenceText))}</p>
+        ${explanation ? html`<p class="feedback">${explanation}</p>` : nothing} ${ending}`,
+      frame.part("story"),
     );
   }
+}
+
+/** Load all changes of a run. @param {string | null} packed @param {AbortSignal} signal */
+async function changesOf(packed, signal) {
+  /** @type {Change[]} */
+  const changes = [];
+  for await (const line of lines("history", { method: "POST", body: packed, signal })) {
+    if (line.error) throw new Error(line.error.sentence);
+    if (line.done) return changes;
+    changes.push(...line.changes);
+  }
+  throw new Error(t("walkthrough.failed"));
+}
+
+/** Return the facts for a text about a fix. @param {ClusterState} cluster @param {ShownFix} fix */
+function fixFacts(cluster, { settings, spelled }) {
+  return { settings: spelled || (titlesOf(cluster, { ...cluster, ...settings })[1] ?? "") };
+}
+
+/** Return a sentence about what a fix costs, if it costs anything. @param {ShownFix | null} fix */
+function priceOf(fix) {
+  const costs = fix?.price.map(({ holds, guarantee, reason }) => t(`guarantees.${holds}.${guarantee}`, { reason }));
+  return costs?.length ? [t("guarantees.price", { costs: costs.join(" · ") })] : [];
 }

@@ -127,9 +127,9 @@ export class GuaranteesCard {
         if (last.runs) report(t("guarantees.searching", {}, last.runs));
       }
       if (!last?.done) return report(last?.error?.sentence ?? t("walkthrough.failed"), true);
+      if (last.broken)
+        await this.counterexample.open(row, cluster, { ...last, broken: last.broken }, caveat, stop.signal);
       report(last.broken ? "" : t("guarantees.not_found", {}, last.runs), true);
-      if (last.broken && !stop.signal.aborted)
-        this.counterexample.open(row, cluster, { ...last, broken: last.broken }, caveat);
     } catch (error) {
       // The server's refusals have a sentence, but network errors don't.
       report(error instanceof TypeError ? t("walkthrough.failed") : /** @type {Error} */ (error).message, true);

@@ -144,7 +144,8 @@ export class SpaceTime {
   scrollToOffered({ selection: { thing }, timeline }) {
     if (thing === this.lastSelection || !this.scroll.width) return;
     this.lastSelection = thing;
-    if (!thing?.isOffered || thing.kind !== "operation") return;
+    // A finished run only marks an operation where its playhead is, which the diagram follows anyway.
+    if (!thing?.isOffered || thing.kind !== "operation" || this.app.playhead.range) return;
     const operation = timeline.at("operation", thing.id, Infinity);
     if (!operation || this.isWhole) return;
     this.scroll.setFollowing(false);

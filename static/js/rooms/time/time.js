@@ -92,7 +92,8 @@ export class TimeControl {
 
   drawButton() {
     const { isPlaying } = this.travel;
-    const label = t(isPlaying ? "time.pause" : "time.run");
+    const startCode = this.app.playhead.range ? "time.play" : "time.run";
+    const label = t(isPlaying ? "time.pause" : startCode);
     if (label === this.play.title) return;
     this.play.title = label;
     this.play.toggleAttribute("data-moving", isPlaying);

@@ -1,0 +1,83 @@
+/**
+ * Finished runs in the frame, one step at a time. Next plays a step, and Back rewinds the cluster with the text. The
+ * slider ends where the step does. The buttons are the macro `step_actions` in templates/rooms/parts/frame.html.
+ *
+ * @import { Change } from "../wire.js"
+ *
+ * @typedef {object} Step
+ * @property {readonly Change[]} changes of its whole run
+ * @property {number} from_us
+ * @property {number} until_us
+ * @property {string | null} [operation] the stage marks its quorum at the end
+ * @property {() => void} showText
+ * @property {string} [nextLabel] what the forward button says instead of "Next"
+ * @property {() => void} [finish] what it does in the last step
+ */
+import { hasModifier, setText } from "../lib/dom.js";
+import { t } from "../lib/words.js";
+import { Timeline } from "../model/timeline.js";
+import { FramedPlayback } from "./framed_playback.js";
+
+/** A longer step plays faster. */
+const STEP_MAX_MS = 9000;
+
+export class StepPlayer {
+  /** @param {HTMLElement} root the element with the class `frame` */
+  constructor(root) {
+    this.playback = new FramedPlayback(root);
+    this.frame = this.playback.frame;
+    const { app } = this.playback;
+    /** @type {Step[]} */
+    this.steps = [];
+    this.place = 0;
+    this.back = app.element("step-back");
+    this.next = app.element("step-next");
+    this.back.addEventListener("click", () => this.go(this.place - 1));
+    this.next.addEventListener("click", () => {
+      this.steps[this.place]?.finish?.();
+      this.go(this.place + 1);
+    });
+    root.addEventListener("keydown", (event) => this.press(event));
+  }
+
+  /** Switch to other steps, and play one. @param {Step[]} steps @param {number} [place] from 0 */
+  start(steps, place = 0) {
+    this.steps = steps;
+    this.place = -1;
+    this.frame.open("text");
+    this.go(place);
+  }
+
+  /** Play a later step, or show how an earlier one ended. Do nothing if there's no such step. @param {number} place */
+  go(place) {
+    const step = this.steps[place];
+    if (!step) return;
+    const { changes, until_us, operation } = step;
+    // The space-time view would give later steps away.
+    const timeline = new Timeline();
+    timeline.append(changes.filter(({ at_us }) => at_us <= until_us));
+    const from_us = place < this.place ? until_us : step.from_us;
+    this.place = place;
+    this.playback.app.bystanders = bystandersIn(changes);
+    this.playback.show({ timeline }, { to_us: until_us }, from_us);
+    this.playback.play({ operation, within_ms: STEP_MAX_MS });
+    this.frame.showSteps({ place, count: this.steps.length, go: (chosen) => this.go(chosen) });
+    this.back.setAttribute("aria-disabled", String(place === 0));
+    setText(/** @type {Element} */ (this.next.firstElementChild), step.nextLabel ?? t("walkthrough.next"));
+    step.showText();
+  }
+
+  /** The arrow keys go through the steps, except in the cluster and its time control. @param {KeyboardEvent} event */
+  press(event) {
+    const direction = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
+    if (!direction || hasModifier(event) || /** @type {Element} */ (event.target).closest(".world")) return;
+    event.preventDefault();
+    this.go(this.place + direction);
+  }
+}
+
+/** Return the clients that have no operation in a whole run. @param {readonly Change[]} changes */
+function bystandersIn(changes) {
+  const active = changes.flatMap(({ fields }) => (fields?.kind === "operation" ? [fields.client] : []));
+  return changes.filter(({ kind, id }) => kind === "client" && !active.includes(id)).map(({ id }) => id);
+}
