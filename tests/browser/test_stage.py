@@ -40,7 +40,7 @@ from tests.support.server import Server
 pytestmark = pytest.mark.browser
 
 FLAWS = (ROOT / "tests" / "support" / "browser" / "stage_geometry.js").read_text().replace("export ", "")
-SCREENS = [(1366, 650), (820, 1100), (390, 664)]
+SCREENS = [(1366, 650), (820, 1100), (844, 390), (360, 640)]
 SETTINGS = {
     "client": Configure(versions="counter"),
     "coordinator": Configure(strategy="coordinator", versions="vector"),
@@ -275,3 +275,23 @@ def test_everything_can_be_selected_and_cut_off_with_the_mouse(server: Server, o
     expect(page.locator("#stage .cut-line")).to_have_count(1)
     # Canceling sent nothing.
     assert page.evaluate("quorumscope.run.timeline.versions('partition', 'partition').length") == 1
+
+
+def test_a_click_on_a_node_inspects_it_in_the_sandbox_and_switches_it_in_a_lesson(
+    server: Server, open_page: Open
+) -> None:
+    def click_value(page: Page) -> None:
+        resize(page, 360, 640)
+        switch, value = (page.locator(each).bounding_box() for each in ("[data-switch=n2]", "[data-node=n2] .value"))
+        assert switch is not None and value is not None and min(switch["width"], switch["height"]) >= 40
+        page.mouse.click(value["x"] + value["width"] / 2, value["y"] + value["height"] / 2)
+
+    sandbox = open_page(server.sandbox)
+    click_value(sandbox)
+    expect(node(sandbox, "n2")).to_have_attribute("aria-pressed", "true")
+    expect(node(sandbox, "n2")).to_have_attribute("data-status", "up")
+
+    lesson = open_page(f"{server.address}/lessons/five-masters")
+    lesson.locator("#lesson-next").click()
+    click_value(lesson)
+    expect(node(lesson, "n2")).to_have_attribute("data-status", "down")

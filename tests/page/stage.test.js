@@ -27,6 +27,34 @@ async function openStage(...run) {
   return page;
 }
 
+/** Give a page's stage another size, and return it. */
+function resized(page, width, height) {
+  const { first } = page.app.parts.find((part) => part.first);
+  first.size = { width, height };
+  first.refresh();
+  return first;
+}
+
+test("a smaller stage says less, and never in smaller letters", async () => {
+  const page = await openStage(900, [
+    [0, { type: "skew", actor: "A", skew_us: 500_000 }],
+    [0, WRITE],
+  ]);
+  const textsAt = (width, height) => {
+    const stage = resized(page, width, height);
+    const sizes = page.all("#stage text").map((text) => Number(text.getAttribute("font-size")));
+    assert.ok(Math.min(...sizes) * stage.times >= 11);
+    return [page.text("#stage [data-node=n1]"), page.text("#stage g[data-client=A]"), stage.showsActions];
+  };
+  const [node, card] = textsAt(910, 452);
+  assert.equal(node, "n1 apple v1 newest");
+  assert.match(card, /^A Ada wrote apple v1 OK clock \+500 ms Acknowledged by/);
+  assert.deepEqual(textsAt(390, 294), ["n1 apple v1 newest", "Ada wrote apple v1 OK +500 ms", true]);
+  assert.deepEqual(textsAt(360, 145), ["n1 apple", "Ada apple OK", false]);
+  // Screen readers still get everything.
+  assert.match(name(page.one("#stage [data-node=n1]")), /apple v1 newest/);
+});
+
 test("values on screen differ, and keep their style while they're there", () => {
   const palette = new Palette();
   const styles = (texts) => {
