@@ -44,7 +44,11 @@ test("a smaller stage says less, and never in smaller letters", async () => {
     const stage = resized(page, width, height);
     const sizes = page.all("#stage text").map((text) => Number(text.getAttribute("font-size")));
     assert.ok(Math.min(...sizes) * stage.times >= 11);
-    return [page.text("#stage [data-node=n1]"), page.text("#stage g[data-client=A]"), stage.showsActions];
+    return [
+      page.text("#stage [data-node=n1]"),
+      page.text("#stage g[data-client=A]"),
+      page.all(".stage-actions").length > 0,
+    ];
   };
   const [node, card] = textsAt(910, 452);
   assert.equal(node, "n1 apple v1 newest");

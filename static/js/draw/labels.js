@@ -251,21 +251,37 @@ export function inCells(things, box, draw) {
  */
 function setBox(set, items, box, largest) {
   // In a small box, the items need every pixel.
-  const inner = box.width < 70 || box.height < 2 * CELL.height + 6 ? box : grown(box, -2.5);
+  const inner = box.width < 70 || box.height < 2 * CELL.height ? box : grown(box, -2.5);
   /** @param {Value} item @param {Box} cell */
   const drawItem = (item, cell) =>
     svg`<g class=${item.text.startsWith("-") ? "item removed" : "item"}>${valueBox(item, cell, largest * 0.9)}</g>`;
 
-  const hasWriter = set.version !== "" && inner.height >= CELL.height * (items.length + 1);
-  const writerHeight = hasWriter ? CELL.height - 2 : 0;
-  const writerAt = { x: center(box).x, y: inner.y + writerHeight / 2 };
-  const writer = hasWriter ? label("version", set.version, writerAt, { size: 12, width: inner.width }) : nothing;
-  const room = { ...inner, y: inner.y + writerHeight, height: inner.height - writerHeight };
-  const isRow = room.height < CELL.height * items.length && room.width >= chipWidth(set) * SMALLEST * 0.85;
+  // A row or a column, whichever has the larger letters. In a row, the writer comes last, and in a column first.
+  const writerEms = set.version ? widthOf(set.version, 500) + 1 : 0;
+  const sizeInRow = Math.min(inner.width / chipWidth(set), inner.height / 1.5);
+  const sizeInColumn = Math.min(inner.width / Math.max(...items.map(chipWidth)), inner.height / items.length / 1.5);
+  const isRow =
+    items.length === 1 ? inner.height < 2 * CELL.height : sizeInRow > Math.max(sizeInColumn, SMALLEST * 0.8);
+  const hasWriter = isRow
+    ? inner.width >= (chipWidth(set) + writerEms) * SMALLEST
+    : inner.height >= CELL.height * (items.length + 1);
+  const [room, writerBox] = divideForWriter(inner, hasWriter ? writerEms : 0, isRow);
+  const writer = label("version", hasWriter ? set.version : "", center(writerBox), {
+    size: 13,
+    width: writerBox.width,
+  });
   const contents = isRow
     ? rowOf(room, items, 2).map((cell, i) => drawItem(items[i], cell))
     : inCells(items, room, drawItem);
   return svg`<g class="value" data-color="none" data-value=${set.text}>${rect("", box, 10)}${writer}${contents}</g>`;
+}
+
+/** Return the room for a set's items, and that for its writer. @param {Box} box @param {number} writerEms 0: none @param {boolean} isRow */
+function divideForWriter(box, writerEms, isRow) {
+  const width = isRow ? writerEms * SMALLEST : 0;
+  const height = isRow || !writerEms ? 0 : CELL.height - 2;
+  const items = { x: box.x, y: box.y + height, width: box.width - width, height: box.height - height };
+  return [items, isRow ? { ...box, x: box.x + items.width, width } : { ...box, height }];
 }
 
 /**

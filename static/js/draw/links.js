@@ -17,8 +17,8 @@ import { arrowhead, cutAt, pathOf, pointAt, routeOf } from "./routes.js";
 import { classes } from "./svg.js";
 import { colorOf } from "./values.js";
 
-/** With more nodes or lines than this, lines that aren't needed are only a tangle. */
-const IDLE = { nodes: 7, lines: 32 };
+/** With more nodes or lines than this, or less height, lines that aren't needed are only a tangle. */
+const IDLE = { nodes: 7, lines: 32, archesHeight: 46 };
 /** Distance between the two directions of a link. */
 const APART = 8;
 /** The bar at which a refused request stops: its distance from the node in each band, and its width. */
@@ -42,7 +42,8 @@ export function drawIdleLinks(drawing) {
         .filter(({ band, from, to }) => band === "lane" || from.x < to.x)
         .map((route) => pathOf(route))
         .join("");
-    const showsArcs = isQuiet && !hasNoArcs && nodes.length <= IDLE.nodes;
+    const showsArcs =
+      isQuiet && !hasNoArcs && layout.top - layout.ceiling >= IDLE.archesHeight && nodes.length <= IDLE.nodes;
     const showsLane = isQuiet && nodes.length * clients.length <= IDLE.lines;
     return svg`<path class="in-arcs" d=${showsArcs ? wiresFrom(nodes) : ""}></path>
       <path class="in-lane" d=${showsLane ? wiresFrom(clients) : ""}></path>`;

@@ -152,11 +152,6 @@ export class Stage {
     return picture;
   }
 
-  /** Whether the clients' actions are on their cards. If they don't fit there, the page has to show them. */
-  get showsActions() {
-    return this.controls.querySelector(".stage-actions") !== null;
-  }
-
   /** @param {string} name @param {Drawing} drawing */
   drawLayer(name, drawing) {
     const draw = MARKS[name];
@@ -198,14 +193,14 @@ export class Stage {
     const roster = JSON.stringify([nodeIds, clientIds, picture.cluster.datacenters, plan]);
     if (this.drawing && roster === this.roster) return this.drawing.layout;
 
-    if (!this.size.width) {
-      const { width, height } = this.box.getBoundingClientRect();
-      this.size = { width, height };
-    }
+    // The page often resizes the box together with a change of the buttons, and the observer only tells that later.
+    const { clientWidth, clientHeight } = this.box;
+    const style = getComputedStyle(this.box);
+    if (clientWidth) this.size = { width: clientWidth, height: clientHeight - parseFloat(style.paddingTop) };
     const size = this.size.width && this.size.height ? this.size : HIDDEN;
     this.times = this.isSmall
       ? Math.min(size.width / THUMBNAIL.width, size.height / THUMBNAIL.height)
-      : magnificationOf(size, parseFloat(getComputedStyle(this.box).fontSize));
+      : magnificationOf(size, parseFloat(style.fontSize));
     const width = size.width / this.times;
     const height = size.height / this.times;
     // In an upright window, a step without buttons gives their height to its text.
@@ -218,8 +213,8 @@ export class Stage {
     const looks = { "data-density": layout.density, "data-detail": layout.detail };
     set(this.svg, { viewBox: `0 0 ${width} ${height}`, ...this.size, ...looks });
     set(this.controls, looks);
-    // Then the page has to show them.
-    this.box.toggleAttribute("data-hides-actions", plan.actionCount > 0 && layout.buttonRows === 0);
+    // If the actions have no room on the cards, the page has to show them.
+    this.box.toggleAttribute("data-hides-actions", Boolean(plan.actionCount) && !layout.buttonRows);
     this.controls.style.scale = String(this.times);
     return layout;
   }
