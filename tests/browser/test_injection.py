@@ -140,7 +140,7 @@ def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None
     untouched(page)
     page.fill("#join-name", "Zoë O'Neil")
     page.click("#join-go")
-    expect(page.locator("#me")).to_have_text("Zoë O'Neil")
+    expect(page.locator(".frame-title > .chip")).to_have_text("Zoë O'Neil")
 
     picture = {"url": PIXEL, "alt": DATA}
     read = {"type": "read", "client": "B", "key": "x"}
@@ -175,14 +175,12 @@ def test_in_a_class(server: Server, page: Page, context: BrowserContext) -> None
     page.locator("#poll .choice").first.click()
     expect(teacher.locator("#live-count")).to_have_text("1 of 1 answered")
     week.do("go_to_item", chapter="c1", place=1)
-    for screen in screens:
-        expect(screen.locator("#cover")).to_contain_text(DATA)
-    untouched(*screens)
+    all_show(DATA)
     week.do("go_to_item", chapter="c1", place=2)
     week.do("ask_question", text=f"{TEMPLATE} {IMAGE}")
     all_show(f"{TEMPLATE} {IMAGE}")
 
-    page.click("#me")
+    page.click(".brand")
     page.get_by_label("Student ID").fill(IMAGE)
     page.keyboard.press("Enter")
     shows(page, SCRIPT, VECTOR, DATA)

@@ -8,6 +8,7 @@ from playwright.sync_api import Page, expect
 from tests.support.browser.lecture_hall import (
     LAPTOP,
     LectureHall,
+    check_frame,
     check_pages,
     dialog,
     offers,
@@ -78,6 +79,21 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
 ) -> None:
     hall = LectureHall(open_page, live_at(server, "lesson-sleeping-node"))
     teacher, projector, phone = hall.pages
+    hall.press("Next step")
+    for page in (projector, phone):
+        expect(page.locator(".task:visible").first).to_contain_text(
+            "Your teacher’s move: Crash n2", use_inner_text=True
+        )
+
+    # The class follows the teacher's Undo and Back.
+    hall.press("Crash n2")
+    down(phone, "n2")
+    press(teacher, "Undo")
+    for page in hall.pages:
+        down(page)
+    press(teacher, "Back")
+    expect(phone.locator(".frame-count")).to_contain_text("1 of")
+
     hall.press_until("Ask for a prediction")
     hall.press("Ask for a prediction")
     expect(phone.locator("#poll .choice").first).to_be_visible()
@@ -87,14 +103,17 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
         expect(place).to_contain_text("1 of 1 answered")
     for page in (projector, phone):
         expect(page.locator(".votes b")).to_have_count(0)
+    for page in hall.pages:
+        expect(page.locator("#caption .headline")).to_have_text("What does n2 have after this read?")
     check_pages(subtests, "prediction", *hall.pages)
+    check_frame(subtests, "prediction", phone)
     hall.press("Run it")
     expect(phone.locator(".poll-note")).to_have_text("You called it.")
     expect(projector.locator(".votes [data-right] b")).to_have_text("1")
 
     hall.press_until("Let students try the puzzle")
     hall.press("Let students try the puzzle")
-    expect(phone.locator("#live-panel")).to_contain_text("solve the puzzle")
+    expect(phone.locator(".frame-title h1")).to_contain_text("solve the puzzle")
     expect(teacher.locator("#live-count")).to_have_text("0 of 1 solved it")
     solve_the_puzzle(phone)
     for place in (teacher.locator("#live-count"), projector.locator("#projector-mode")):
@@ -102,7 +121,7 @@ def test_a_lesson_with_its_prediction_and_its_puzzle(
     expect(projector.locator("#projector-step .won")).to_be_hidden()
     check_pages(subtests, "puzzle", *hall.pages, scheme="dark")
     hall.press("Show the solution")
-    expect(phone.locator("#live-panel")).to_contain_text("watching your teacher")
+    expect(phone.locator(".frame-title h1")).to_contain_text("watching your teacher")
     expect(projector.locator("#projector-step .won")).to_be_visible()
     offers(teacher, "Next:")
 
@@ -135,6 +154,7 @@ def test_a_question_about_the_sandbox_has_a_second_vote_and_outlasts_the_server(
         press(teacher, "Discuss, then vote again")
         expect(phone.locator("#poll")).to_contain_text("Your first vote")
         check_pages(subtests, "second vote", *hall.pages, scheme="dark")
+        check_frame(subtests, "second vote", phone)
 
         server.kill()
         choices.nth(right).click()
@@ -156,7 +176,7 @@ def test_students_follow_the_teacher_then_try_on_their_own_and_together(
     with LectureHall(open_page, live_at(server, "sandbox-five-nodes")) as hall:
         teacher, projector, phone = hall.pages
         others = [hall.add(name) for name in ("Tom", "Ela", "Finn")]
-        status = phone.locator("#live-panel h2")
+        status = phone.locator(".frame-title h1")
         teacher.click("[data-switch=n5]")
         for page in hall.pages:
             down(page, "n5")
@@ -165,6 +185,11 @@ def test_students_follow_the_teacher_then_try_on_their_own_and_together(
         expect(status).to_have_text("You’re exploring on your own")
         phone.keyboard.press("Escape")
         press(phone, "Back to your teacher")
+        phone.locator("#scrub").press("Home")
+        down(phone)
+        down(projector, "n5")
+        press(phone, "Back to your teacher")
+        down(phone, "n5")
         press(phone, "Raise hand")
         press(teacher, "Lower hand")
         expect(phone.locator("#hand")).to_have_attribute("aria-pressed", "false")
@@ -194,6 +219,7 @@ def test_students_follow_the_teacher_then_try_on_their_own_and_together(
         expect(phone.locator("[data-switch]:visible")).to_have_count(0)
         phone.locator(".stage-actions [data-do=write]:visible").click()
         expect(projector.locator("g.node", has_text="apple")).to_have_count(3)
+        check_frame(subtests, "together", phone)
         press(phone, "All 4 clients")
         expect(phone.locator("#stage g.client")).to_have_count(4)
         teacher.set_viewport_size(PHONE)
@@ -232,16 +258,15 @@ def test_be_the_node(server: Server, open_page: Open, subtests: pytest.Subtests)
     hall.go_to("Be the node")
     hall.press("Send first message")
     expect(phone.locator(".node-message")).to_contain_text("Store")
+    expect(phone.locator(".group-node")).to_have_count(5)
     check_pages(subtests, "message", *hall.pages, scheme="dark")
     messages = teacher.evaluate("quorumscope.classroom.classView.activity.messages")
     for step in range(1, messages + 1):
         phone.wait_for_function("(step) => quorumscope.classroom.ownView.node.step === step", arg=step)
-        # The network loses some messages.
-        if phone.locator(".node-message").count():
-            # Mia says OK to the last write, but doesn't store it.
-            phone.locator(".node-replies button").nth(1 if step in (3, 5) else 0).press("Enter")
+        # Mia says OK to the last write, but doesn't store it.
+        phone.locator(".node-replies button").nth(1 if step in (3, 5) else 0).press("Enter")
         expect(projector.locator(".group-node [data-color]:visible")).to_have_count(5)
-        expect(phone.locator(".node-inbox .activity-outcome")).to_be_visible()
+        expect(phone.locator(".node-outcome")).to_be_visible()
         hall.press("Send next message" if step < messages else "Show results")
     expect(projector.locator(".activity-outcome")).to_contain_text("n1 lied: it said OK to plum")
     expect(projector.locator(".group-node [data-color]")).to_contain_text(["pear", "plum", "plum", "pear", "pear"])

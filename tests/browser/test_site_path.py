@@ -46,8 +46,8 @@ def test_a_sandbox_a_lesson_and_a_class_below_a_path(below_path: Server, open_pa
     page.goto(f"{below_path.address}join/{code}")
     page.locator("#join-name:focus").press_sequentially("Anna\n")
     expect(page).to_have_url(re.compile(f"{own}class/.*/live/one-leader"))
-    expect(page.locator("#live-panel")).to_have_text("You’re watching your teacher")
-    page.click("#me")
+    expect(page.locator(".frame-title h1")).to_have_text("You’re watching your teacher")
+    page.click(".brand")
     page.locator(".assignment-items a").last.click()
     expect(page.locator(".choice").first).to_be_visible()
     assert not errors

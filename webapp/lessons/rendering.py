@@ -25,7 +25,7 @@ def _render_section(lesson: Lesson, step: LessonStep, language: Language) -> Ele
     for figure in section.findall(".//figure[@data-figure]"):
         _render_figure(figure, lesson)
 
-    _set_step_attributes(section, lesson, step)
+    _set_step_attributes(section, step)
     if step.kind == "puzzle":
         _render_puzzle(section, lesson, step, language)
     for kind in CONDITIONAL:
@@ -50,17 +50,12 @@ def _gather_story(section: Element, step: LessonStep) -> None:
     section.insert(1, story)
 
 
-def _set_step_attributes(section: Element, lesson: Lesson, step: LessonStep) -> None:
+def _set_step_attributes(section: Element, step: LessonStep) -> None:
     """Give a section and its heading the attributes that the page's script reads."""
     # The prefix avoids clashes with other IDs on the page.
     name = f"step-{step.id}"
     section.attrib.update({"id": name, "class": "step frame-text", "hidden": ""})
     section.attrib.update({"data-step": step.id, "data-kind": step.kind})
-    place = lesson.experiment.place(step.id)
-    if awaited_goal := lesson.experiment.awaited(place):
-        section.set("data-awaits", awaited_goal)
-    if lesson.experiment.hides_threshold(place):
-        section.set("data-hides-threshold", "")
     for heading in section.iter("h2"):
         heading.attrib.update({"id": f"{name}-title", "tabindex": "-1"})
 

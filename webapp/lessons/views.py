@@ -5,6 +5,8 @@ from typing import Any
 from unicodedata import normalize
 
 import msgspec
+from flask import json
+from jinja2.utils import htmlsafe_json_dumps
 
 from engine.model.commands import Command, Gossip, Workload, Write
 from webapp.i18n.languages import current_language
@@ -58,8 +60,10 @@ def lesson(slug: str, embedded: bool = False) -> str:
 
 @feature.get("/lessons/<slug>/prose")
 def prose(slug: str) -> str:
-    """Return only a lesson's text, for pages that show parts of it. Raises Refused("unknown_lesson")."""
-    return str(lesson_boot(site()[Library].get(slug))["prose"])
+    """Return only a lesson's text and its plan, for a projector. Raises Refused("unknown_lesson")."""
+    data = lesson_boot(site()[Library].get(slug))
+    plan = htmlsafe_json_dumps(data["boot"]["lesson"], dumps=json.dumps)
+    return f'{data["prose"]}<script type="application/json" id="plan">{plan}</script>'
 
 
 @feature.get("/glossary")

@@ -2,7 +2,7 @@
  * Be the node: a message arrives, the student answers it, and one sentence says what that caused.
  *
  * @import { ActivityView, ClassCommand, IncomingMessage, Lie, NodeView, OperationResult } from "../wire.js"
- * @typedef {{ title: string, text: string, isBad?: boolean }} Outcome
+ * @typedef {{ title: string, text: string }} Outcome
  */
 import { html, keyed, nothing } from "lit";
 import { colorOf, valueChip, valueShape } from "../draw/values.js";
@@ -47,8 +47,8 @@ function causeOf([lie, ...others]) {
 }
 
 /** @param {Outcome} what */
-const outcome = ({ title, text, isBad }) =>
-  html`<p class="activity-outcome" ?data-bad=${isBad}><strong>${title}</strong> <span>${text}</span></p>`;
+const outcome = ({ title, text }) =>
+  html`<p class="activity-outcome"><strong>${title}</strong> <span>${text}</span></p>`;
 
 /** Return the value that has a version. @param {ActivityView["values"]} values @param {number} version */
 function versioned(values, version) {
@@ -124,74 +124,84 @@ function statusChip(status) {
 }
 
 /**
- * Return a student's screen: their group, the message that has arrived, and a button for each possible reply.
+ * Return a student's screen. Its picture is their group with the message that has arrived, and its text has a button
+ * for each possible reply.
  * @param {ActivityView} activity
- *
  * @param {NodeView | null} own the node that they play
- *
  * @param {(command: ClassCommand) => unknown} send
  */
-export function phone(activity, own, send) {
-  if (!own) return groups(activity, null);
-  const { step } = own;
+export function nodeScreen(activity, own, send) {
+  if (!own)
+    return {
+      picture: html`<div class="cover-text"><h2>${words("title")}</h2></div>`,
+      text: explain(overview(activity)),
+    };
+  const { step, group, node, choices } = own;
   const { message } = activity;
-  const facts = {
-    ...own.record,
-    new_value: message?.record?.value ?? "",
-    new_version: message?.record?.version ?? "",
-  };
-  const isCurrent = step === activity.step;
-  const replies = (isCurrent ? own.choices : []).map(
-    (reply) =>
-      html`<button class="button" type="button"
-        @click=${() => send({ type: "answer_message", step, reply })}>${words(`reply.${message?.type}.${reply}`, facts)}</button>`,
-  );
-  return html`<div class="node-game activity">
-    ${teamOf(own)}
-    <p class="node-tally"><span class="soft">${t("activity.group", { group: own.group })}</span> ${own.operation ? tally(own.operation) : nothing}</p>
-    <div class="node-inbox" role="status">${isCurrent ? inbox(activity, own) : nothing}</div>
-    <p class="node-self"><span>${words("you_are", { node: own.node })}</span> ${valueChip(versioned(activity.values, own.record.version))}</p>
-    <div class="node-replies">${keyed(step, replies)}</div>
+  const picture = html`<div class="node-game">
+    <h2>${words("group", { group })} · ${words("you_are", { node })}</h2>
+    <div class="group-nodes" role="group" aria-label=${words("your_group")}>${NODES.map((other) => teammate(activity, own, other))}</div>
+    ${message ? keyed(activity.step, sender(message, own.operation)) : nothing}
   </div>`;
+  // The class's update may arrive before the student's own.
+  if (step !== activity.step) return { picture, text: html`<p>${t("student.wait")}</p>` };
+  if (!choices.length) return { picture, text: explain(outcomeFor(activity, own)) };
+
+  const facts = { ...own.record, new_value: message?.record?.value ?? "", new_version: message?.record?.version ?? "" };
+  const replies = choices.map(
+    (reply) => html`<button class="card small choice" type="button"
+      @click=${() => send({ type: "answer_message", step, reply })}>${words(`reply.${message?.type}.${reply}`, facts)}</button>`,
+  );
+  return {
+    picture,
+    text: html`<h2>${words("decide")}</h2><div class="choices node-replies">${keyed(step, replies)}</div>`,
+  };
 }
 
-const SIGNS = { waiting: "", answered: "✓", silent: "✗", lost: "–" };
+/** @param {Outcome} what */
+const explain = ({ title, text }) =>
+  html`<div class="frame-story node-outcome" role="status"><h2>${title}</h2><p>${text}</p></div>`;
 
-/** @param {NodeView} own */
-function teamOf(own) {
-  const members = Object.entries(own.nodes).map(
-    ([node, state], position) => html`<li data-state=${state} ?data-own=${node === own.node}>
-    <i role="img" aria-label=${words(`state.${state}`, { node })}>${SIGNS[state] || node}</i>
-    <span>${node === own.node ? words("own_node") : (own.names[position] ?? words("algorithm"))}</span>
-  </li>`,
-  );
-  return html`<ol class="node-team" aria-label=${t("activity.your_group")}>${members}</ol>`;
+const SIGNS = { waiting: "…", answered: "✓", silent: "✗", lost: "–" };
+
+/** A node's box, with who plays it, and whether it has answered. @param {ActivityView} activity @param {NodeView} own @param {string} node */
+function teammate(activity, own, node) {
+  const state = own.nodes[node] ?? "waiting";
+  const name = node === own.node ? words("own_node") : (own.names[NODES.indexOf(node)] ?? words("algorithm"));
+  const sign = html`<span role="img" aria-label=${words(`state.${state}`, { node })}>${SIGNS[state]}</span>`;
+  const status = html`<small ?data-own=${node === own.node}>${name}</small>${activity.message ? sign : nothing}`;
+  return nodeBox(activity, own.group, node, status);
+}
+
+/** The client's card, with its message. @param {IncomingMessage} message @param {OperationResult | null} operation */
+function sender({ type, record }, operation) {
+  return html`<div class="card node-message">
+    <p class="row one-line"><span class="chip square solid">${type === "read" ? "B" : "A"}</span> ${words(`from.${type}`)}</p>
+    <strong>${record ? words("store", { ...record }) : words("ask")}</strong>
+    ${operation ? tally(operation) : nothing}
+  </div>`;
 }
 
 /** @param {OperationResult} operation */
-function tally({ type, status, nodes, needed }) {
-  const slots = Array.from({ length: needed }, (_, place) => html`<i ?data-full=${place < nodes.length}></i>`);
-  return html`${badge(type)}${slots} ${status === "fail" ? words("gave_up") : words("needs", {}, needed - nodes.length)}`;
+function tally({ status, nodes, needed }) {
+  const slots = Array.from({ length: needed }, (_, place) => {
+    const node = nodes[place];
+    return html`<span class="chip square ${node ? "accent solid" : "outlined"}">${node}</span>`;
+  });
+  return html`<p class="row tight">${slots} ${status === "fail" ? words("gave_up") : words("needs", {}, needed - nodes.length)}</p>`;
 }
 
-/** @param {string} type of a message or an operation */
-const badge = (type) => html`<span class="chip square solid badge">${type === "read" ? "B" : "A"}</span>`;
-
-/** @param {ActivityView} activity @param {NodeView} own */
-function inbox(activity, own) {
-  const { message } = activity;
-  const { agreed, decided, choices } = own;
-  if (activity.step === 0) return outcome(overview(activity));
-  if (!message)
-    return outcome({
-      title: agreed && agreed === decided ? words("perfect") : words("agreed", { agreed }, decided),
-      text: words("look_up"),
-    });
-  if (!choices.length) return outcome(consequence(message, own));
-  return html`<div class="node-message">
-    <p>${badge(message.type)} ${words(`from.${message.type}`)}</p>
-    <strong>${message.record ? words("store", { ...message.record }) : words("ask")}</strong>
-  </div>`;
+/** What to tell a student who has nothing to decide. @param {ActivityView} activity @param {NodeView} own @returns {Outcome} */
+function outcomeFor(activity, own) {
+  const { agreed, decided, group } = own;
+  if (activity.step === 0) return overview(activity);
+  if (!activity.message) {
+    const title = agreed && agreed === decided ? words("perfect") : words("agreed", { agreed }, decided);
+    return { title, text: words("look_up") };
+  }
+  const { title, text } = consequence(activity.message, own);
+  const lies = activity.lies.filter((lie) => lie.group === group);
+  return { title, text: joinSentences([text, lies.length > 0 && causeOf(lies)]) };
 }
 
 /**
@@ -209,13 +219,12 @@ function consequence(message, own) {
     return {
       title: words(`${operation.type}_fails`),
       text: words("too_few", { have: operation.nodes.length, needed: operation.needed }),
-      isBad: true,
     };
   if (operation) return writes(operation.type) ? afterWrite(operation, own) : afterRead(operation, own);
   let code = "safe";
   if (record.version < had.version) code = "overwritten";
   else if (had.version === message.record?.version) code = "unchanged";
-  return { title: words(code, { ...had }), text: words(`${code}_why`, { ...had }), isBad: code === "overwritten" };
+  return { title: words(code, { ...had }), text: words(`${code}_why`, { ...had }) };
 }
 
 /** @param {OperationResult} operation @param {NodeView} own @returns {Outcome} */
@@ -224,7 +233,6 @@ function afterWrite({ status, nodes, needed, value }, { node, reply, record }) {
     return {
       title: words("believed"),
       text: words("believed_why", { ...record, new_value: value ?? "" }),
-      isBad: true,
     };
   if (status === "pending")
     return {
@@ -250,5 +258,5 @@ function afterRead({ status, nodes, needed, value, missed }, own) {
   const title = value === null ? words("reads_nothing") : t("activity.reads", { value });
   return missed === null
     ? { title, text: words("fresh_why", { who }) }
-    : { title, text: words("stale_why", { who, missed }), isBad: true };
+    : { title, text: words("stale_why", { who, missed }) };
 }

@@ -1,5 +1,5 @@
 /**
- * What takes the stage's place while an item has no cluster to show, and the results of a challenge.
+ * What takes the stage's place while an item has no cluster to show, and the texts that several screens share.
  *
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView } from "../wire.js"
@@ -7,6 +7,7 @@
 import { html, nothing } from "lit";
 import { settingNames, settingText } from "../challenges/labels.js";
 import { parOf, textOf } from "../challenges/model.js";
+import { createElement } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { sentenceText } from "../rooms/analysis/walkthrough.js";
 import { groups } from "./be_the_node.js";
@@ -32,16 +33,20 @@ export const solvedCount = ({ scores }) => scores.reduce((sum, [, count]) => sum
  * @param {boolean} showsCode
  * @param {((group: number) => unknown) | null} [onReplay] for the groups of Be the node
  */
-export function cover({ classView: view, item }, showsCode, onReplay = null) {
+export function cover(classroom, showsCode, onReplay = null) {
+  const { classView: view, item } = classroom;
   if (!view) return null;
   if (showsCode || isBeforeStart(view)) return codeSheet(view);
   if (!hasNoCluster(view)) return null;
   if (view.activity) return groups(view.activity, onReplay);
-  if (view.item?.kind === "question") {
-    const picture = item?.picture ? html`<img src=${item.picture.url} alt=${item.picture.alt}>` : nothing;
-    return html`<div class="cover-text"><h2>${view.poll?.text}</h2>${picture}</div>`;
-  }
+  if (view.item?.kind === "question") return questionCover(classroom);
   return html`<div class="cover-text"><h2>${item?.title}</h2><p>${t("live.exercise_about")}</p></div>`;
+}
+
+/** A question that has no cluster, with its picture. @param {Classroom} classroom */
+export function questionCover({ classView, item }) {
+  const picture = item?.picture ? html`<img src=${item.picture.url} alt=${item.picture.alt}>` : nothing;
+  return html`<div class="cover-text"><h2>${classView?.poll?.text || t("poll.letters")}</h2>${picture}</div>`;
 }
 
 /** The challenge that students are playing, and how many have solved it; null: there's none. @param {Classroom} classroom */
@@ -71,4 +76,10 @@ export function scoreBars({ classView: view, item }) {
   const solution = [settings.join(", "), ...story.map(sentenceText)].filter(Boolean);
   const takeaway = view.run === null ? "" : textOf(challenge, "takeaway");
   return html`<ul class="solution">${solution.map((text) => html`<li>${text}</li>`)}</ul>${chart}<p>${takeaway}</p>`;
+}
+
+/** Say whose move each task is. That only shows while students watch. @param {ParentNode} prose */
+export function labelTasks(prose) {
+  for (const text of prose.querySelectorAll(".task > .text"))
+    text.before(createElement("em", "teachers-move", `${t("live.teachers_move")} `));
 }

@@ -13,6 +13,7 @@ import { Progress } from "../lessons/progress.js";
 import { startTerms } from "../lessons/terms.js";
 import { byId } from "../lib/dom.js";
 import { t } from "../lib/words.js";
+import { labelTasks } from "./cover.js";
 import { controlsFor } from "./student_room.js";
 
 /** The class's place in a lesson. Nothing in it counts as anyone's own progress. */
@@ -35,8 +36,30 @@ class ClassCourse extends Course {
   }
 }
 
-/** The lesson's card without its own navigation. */
+/** The lesson's card. Only the teacher can go to another step, and the class comes along. */
 class ClassCard extends Card {
+  /** @override @param {number} place */
+  async go(place) {
+    const { app, course } = this;
+    const step = course.steps[place];
+    const from = course.place;
+    if (!step || place === from || app.classroom?.ownView?.role !== "teacher") return;
+    const answer = await app.classroom.do({ type: "go_to_step", step: step.id });
+    // The update of the class may arrive before this answer.
+    if (answer?.accepted) this.enter(place, from);
+  }
+
+  /** @override */
+  get furthest() {
+    return this.course.steps.length - 1;
+  }
+
+  /** @override */
+  show() {
+    super.show();
+    if (this.course.isWatching) this.frame.showButtons(false);
+  }
+
   /** @override The class decides where the page is, and the address doesn't. */
   follow() {}
 
@@ -94,6 +117,8 @@ export class LiveLesson {
     new Controls(app, course, limit);
     this.card = new ClassCard(app, course);
     startTerms(byId("prose"));
+    if (isStudent) labelTasks(byId("prose"));
+    else byId("live-next").before(this.card.back);
     const parts = [new Results(app, course), this.card.coach, new ClassStepView(app, course)];
     for (const part of parts) app.add(part);
   }
@@ -136,15 +161,10 @@ export class LiveLesson {
 
   /** @param {number} place @returns {TeacherAction | undefined} */
   toStep(place) {
-    const { card, course, classroom } = this;
+    const { card, course } = this;
     const step = course.steps[place];
-    const from = course.place;
     if (!card || !step) return undefined;
-    const go = async () => {
-      const answer = await classroom.do({ type: "go_to_step", step: step.id });
-      // The update of the class may arrive before this answer.
-      if (answer?.accepted) card.enter(place, from);
-    };
+    const go = () => card.go(place);
     if (step.kind === "puzzle") return { label: t("live.to_puzzle"), go };
     if (step.kind === "predict") return { label: t("live.to_question"), go };
     return { label: t("live.next_step"), go };

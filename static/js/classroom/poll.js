@@ -10,6 +10,9 @@ import { settings, story, textOf } from "../course/story.js";
 import { share } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 
+/** The last choice of a lesson's prediction. */
+export const UNSURE = "unsure";
+
 /** @param {PollView} poll */
 export const isVoting = ({ phase }) => phase === "voting" || phase === "voting_again";
 
@@ -23,8 +26,10 @@ export function pollTexts({ card, step, text, choices }, prose) {
   if (step === null) return { question: text || t("poll.letters"), choices };
   const section = prose?.querySelector(`[data-step="${CSS.escape(step)}"]`);
   const label = (/** @type {string} */ id) =>
-    section?.querySelector(`input[value="${CSS.escape(id)}"]`)?.closest("label");
-  return { question: plain(section?.querySelector("h2")), choices: choices.map((id) => plain(label(id))) };
+    id === UNSURE
+      ? t("lesson.unsure")
+      : plain(section?.querySelector(`input[value="${CSS.escape(id)}"]`)?.closest("label"));
+  return { question: plain(section?.querySelector("h2")), choices: choices.map(label) };
 }
 
 /**
@@ -57,7 +62,10 @@ export function setting({ card, text }, { classView, item }) {
  */
 export function bars(labels, { counts, first_counts, right }, noteOn = () => "") {
   const total = counts.reduce((sum, count) => sum + count, 0) || 1;
-  const bar = (/** @type {string} */ label, /** @type {number} */ index) => html`<li ?data-right=${index === right}>
+  const bar = (
+    /** @type {string} */ label,
+    /** @type {number} */ index,
+  ) => html`<li class="card small" ?data-right=${index === right}>
     <span>${label} <em>${noteOn(index)}</em></span>
     <b>${first_counts ? html`<small>${first_counts[index]} → </small>` : nothing}${counts[index]}</b>
     <i ${share((100 * (counts[index] ?? 0)) / total)}></i>

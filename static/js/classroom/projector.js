@@ -47,7 +47,7 @@ async function toggleFullScreen() {
 }
 
 /** Draw at this size in pixels, then scale up. In a narrow frame, nodes and cards are narrow too. */
-const DRAWN = { width: 630, narrow: 440, height: 370 };
+const DRAWN = { width: 630, narrow: 440, height: 400 };
 const ZOOM_MAX = 4;
 
 /** The projector shows what the teacher looks at, in every mode. */

@@ -1,13 +1,13 @@
 /**
  * The words on the projector: the join code, and next to the stage the lesson's step, the question, or the results.
  *
- * @import { App, Part } from "../app.js"
+ * @import { App, LessonStep, Part } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, PollView } from "../wire.js"
  */
 import { html, nothing, render } from "lit";
 import { reason } from "../course/story.js";
-import { showNumbers } from "../lessons/experiment.js";
+import { SIDES, showNumbers } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { byId, setText } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
@@ -15,7 +15,7 @@ import { shortUrl } from "../lib/urls.js";
 import { t } from "../lib/words.js";
 import { forgetToken } from "./access_tokens.js";
 import { replayTitle } from "./be_the_node.js";
-import { challengeBrief, cover, isBeforeStart, scoreBars, solvedCount } from "./cover.js";
+import { challengeBrief, cover, isBeforeStart, labelTasks, scoreBars, solvedCount } from "./cover.js";
 import { askOnStage, pollTexts, setting, votes } from "./poll.js";
 import { showOut } from "./projector.js";
 
@@ -34,6 +34,8 @@ export class ProjectorText {
     this.fetched = new Map();
     /** The section of the prose that's on screen. @type {Element | null} */
     this.section = null;
+    /** The step that the picture is set up for. @type {LessonStep | undefined} */
+    this.lessonStep = undefined;
     new ResizeObserver(() => this.fit()).observe(this.side);
     classroom.on(["class", "item", "teacher_view"], () => this.show());
     document.addEventListener("network", () => this.show());
@@ -47,6 +49,7 @@ export class ProjectorText {
     const { classroom } = this;
     const { classView: view, item } = classroom;
     if (!view || classroom.accessError) return;
+    this.followPlan();
     const showsCode = classroom.teacherView?.view.shows_code === true || isBeforeStart(view);
     const covering = cover(classroom, showsCode);
     render(covering ?? nothing, byId("cover"));
@@ -63,10 +66,18 @@ export class ProjectorText {
     askOnStage(this.app, view.poll, this.prose());
     const results = view.poll ? this.poll(view.poll, view.here) : this.results(view);
     render(results ?? nothing, byId("projector-results"));
-    document.body.dataset.poll = view.poll?.phase ?? "";
+    Object.assign(document.body.dataset, { mode: view.mode, poll: view.poll?.phase ?? "" });
     this.side.hidden = showsCode || !(results || classroom.lesson);
     this.draw();
     this.fit();
+  }
+
+  /** Give the app the plan of the class's lesson, which comes with its prose. */
+  followPlan() {
+    const { boot } = this.app;
+    const plan = this.prose()?.getElementById("plan");
+    if (!plan) delete boot.lesson;
+    else if (boot.lesson?.slug !== this.classroom.lesson) boot.lesson = JSON.parse(plan.textContent);
   }
 
   /** Say what the students are doing. @param {ClassView} view */
@@ -84,7 +95,7 @@ export class ProjectorText {
     const { question, choices } = pollTexts(poll, this.prose());
     if (poll.tally) return html`<h2>${question}</h2>${votes(choices, poll.tally)}${reason(poll)}`;
     return html`${poll.card ? setting(poll, this.classroom) : nothing}
-      <ol class="votes">${choices.map((label) => html`<li><span>${label}</span></li>`)}</ol>
+      <ol class="votes">${choices.map((label) => html`<li class="card small"><span>${label}</span></li>`)}</ol>
       <p class="poll-note">${t(`projector.${poll.phase}`)} ${t("poll.answered", { votes: poll.votes, all: Math.max(here, poll.votes) })}</p>`;
   }
 
@@ -102,19 +113,28 @@ export class ProjectorText {
     const { timeline } = app.run;
     const { classView } = this.classroom;
     const section = this.prose()?.querySelector(`[data-step="${CSS.escape(classView?.step ?? "")}"]`) ?? null;
-    const hidesThreshold = section?.hasAttribute("data-hides-threshold") ?? false;
-    if (hidesThreshold !== app.hidesThreshold) app.redraw();
-    app.hidesThreshold = hidesThreshold;
+    const lessonStep = app.boot.lesson?.steps.find(({ id }) => id === classView?.step);
+    if (lessonStep !== this.lessonStep) this.drawAsIn(lessonStep);
 
     const hasOtherQuestion = classView?.poll?.step === null;
     // A step must not tell a result before the run does.
-    const awaitedGoal = timeline.at("goal", section?.getAttribute("data-awaits") ?? "", Infinity);
+    const awaitedGoal = timeline.at("goal", lessonStep?.awaits ?? "", Infinity);
     const awaitsResult = awaitedGoal?.done_us === null;
     this.showSection(hasOtherQuestion || awaitsResult ? null : section);
 
     showNumbers(step, app.run);
     for (const task of step.querySelectorAll("[data-task]"))
       task.classList.toggle("met", isMet(timeline, task.getAttribute("data-task") ?? ""));
+  }
+
+  /** Leave out of the picture what the teacher's page leaves out. @param {LessonStep | undefined} lessonStep */
+  drawAsIn(lessonStep) {
+    const { app } = this;
+    this.lessonStep = lessonStep;
+    app.hidesThreshold = lessonStep?.hides_threshold ?? false;
+    app.bystanders = lessonStep?.bystanders ?? [];
+    app.side = lessonStep?.cluster ? SIDES[lessonStep.cluster] : null;
+    app.redraw();
   }
 
   /**
@@ -129,10 +149,12 @@ export class ProjectorText {
     if (section === this.section && !isSolutionOutdated) return;
 
     this.section = section;
+    step.dataset.kind = section?.getAttribute("data-kind") ?? "";
     step.replaceChildren(...(section?.cloneNode(true).childNodes ?? []));
     // The controls are on the students' pages.
     for (const control of step.querySelectorAll("input, button")) control.replaceWith(control.textContent ?? "");
     step.querySelector(".won")?.toggleAttribute("hidden", !isSolved);
+    labelTasks(step);
     this.fit();
   }
 

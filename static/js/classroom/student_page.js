@@ -8,8 +8,8 @@ import { urlOf } from "../lib/urls.js";
 import { parts } from "../parts.js";
 import { Stages } from "../rooms/views.js";
 import { openClass, turnToLessons } from "./classroom.js";
+import { FewClients } from "./few_clients.js";
 import { LiveLesson } from "./lesson.js";
-import { PhoneStage } from "./phone_stage.js";
 import { AssignedRoom, Permissions } from "./student_room.js";
 import { StudentScreen } from "./student_screen.js";
 
@@ -33,7 +33,7 @@ if (opened) {
     },
   });
   app.start([
-    ...parts(app).map((part) => (part instanceof Stages ? new PhoneStage(app, part) : part)),
+    ...parts(app).map((part) => (part instanceof Stages && !boot.lesson ? new FewClients(app, part) : part)),
     new StudentScreen(app, classroom).following,
     ...(boot.lesson ? [new LiveLesson(app, classroom, boot.lesson)] : []),
   ]);

@@ -1,23 +1,33 @@
 /**
- * A student's live screen around the stage: what they can do now, the question, and what takes the stage's place.
+ * A student's live screen, in the frame: what they can do now, the question, and what takes the cluster's place.
  *
  * @import { App } from "../app.js"
  * @import { Classroom } from "../model/classroom.js"
  * @import { ClassView, OwnView, PollView, Vote } from "../wire.js"
+ *
+ * @typedef {object} Content what the class puts into the frame
+ * @property {unknown} [picture] takes the cluster's place
+ * @property {unknown} [text] missing: the lesson's step is the only text
  */
 import { html, live, nothing } from "lit";
 import { reason } from "../course/story.js";
-import { byId, createElement, onClick, setText, toast } from "../lib/dom.js";
+import { byId, createElement, setText, toast } from "../lib/dom.js";
 import { loadStyles } from "../lib/styles.js";
 import { show } from "../lib/templates.js";
 import { urlOf } from "../lib/urls.js";
 import { clientName, t } from "../lib/words.js";
-import { phone, replayTitle } from "./be_the_node.js";
-import { hasNoCluster, isBeforeStart, scoreBars } from "./cover.js";
+import { Frame, showDetailsIn } from "../rooms/frame.js";
+import { nodeScreen, replayTitle } from "./be_the_node.js";
+import { challengeBrief, hasNoCluster, isBeforeStart, questionCover, scoreBars } from "./cover.js";
 import { button } from "./forms.js";
-import { askOnStage, isVoting, pollTexts, setting, votes } from "./poll.js";
+import { askOnStage, isVoting, pollTexts, setting, UNSURE, votes } from "./poll.js";
 import { TEMPORARY } from "./requests.js";
 import { Following } from "./shared_view.js";
+
+/** @param {string} title @param {unknown} story */
+const frameText = (title, story) => html`<h2>${title}</h2><div class="frame-story">${story}</div>`;
+/** @param {string} title */
+const coverText = (title) => html`<div class="cover-text"><h2>${title}</h2></div>`;
 
 /** Delay before a vote or a solution that got no answer is sent again. */
 const RETRY_MS = 2000;
@@ -30,13 +40,18 @@ export class StudentScreen {
     this.app = app;
     this.classroom = classroom;
     this.home = urlOf(`class/${classroom.id}`);
+    this.main = byId("main");
+    /** A lesson brings its own. */
+    this.frame = app.boot.lesson ? null : new Frame(this.main);
+    if (this.frame) showDetailsIn(this.frame, app);
+    this.hand = byId("hand");
     this.following = new Following(app, classroom, () => this.show());
     /** The vote that the server hasn't confirmed yet. @type {Vote | null} */
     this.unsent = null;
     /** The question and phase that were announced last. */
     this.announced = "";
     /** The challenge's board. It keeps the student's attempts while they watch. */
-    this.game = { started: 0, root: createElement("div") };
+    this.game = { started: 0, root: createElement("main") };
     this.isNew = location.hash === "#joined";
     if (this.isNew) history.replaceState(null, "", location.pathname + location.search);
     classroom.on(["class", "own_view", "item"], () => this.show());
@@ -44,7 +59,7 @@ export class StudentScreen {
     classroom.on(["access_ended"], () =>
       classroom.accessError?.code === "merged" ? location.reload() : location.replace(this.home),
     );
-    onClick("hand", () => classroom.do({ type: "raise_hand", up: !classroom.ownView?.hand }));
+    this.hand.addEventListener("click", () => classroom.do({ type: "raise_hand", up: !classroom.ownView?.hand }));
   }
 
   /** Send a vote, and repeat it until it's answered or replaced by another. @param {Vote} vote */
@@ -67,49 +82,114 @@ export class StudentScreen {
     this.isNew = false;
     if (this.unsent?.number !== view.poll?.number || this.unsent?.choice === own.choice) this.unsent = null;
     setText(byId("class-title"), view.title);
-    setText(byId("me"), own.name);
-    byId("hand").ariaPressed = String(own.hand);
-    const covering = view.poll && !hasNoCluster(view) ? null : this.cover(view, own);
-    show(covering ?? nothing, byId("cover"));
-    byId("cover").hidden = !covering;
-    Object.assign(document.body.dataset, { stage: covering ? "covered" : "cluster", poll: view.poll?.phase ?? "" });
-    const panel = byId("live-panel");
-    // A question without a cluster is already on the cover.
-    if (view.poll) show(covering ? nothing : this.poll(view.poll, own), panel);
-    else show(this.status(view, own), panel);
+    this.hand.ariaPressed = String(own.hand);
+    Object.assign(document.body.dataset, { mode: own.mode, poll: view.poll?.phase ?? "" });
+    this.showTitle(view, own);
+    this.showContent(this.content(view, own));
+    show(this.actions(view, own), byId("live-actions"));
+    this.frame?.showButtons(own.mode !== "watch");
+    this.showChallenge(view);
     askOnStage(this.app, view.poll, document.getElementById("prose"));
     this.announce(view.poll);
   }
 
-  /** Return what takes the whole screen, or null. @param {ClassView} view @param {OwnView} own */
-  cover(view, own) {
-    const { item } = this.classroom;
-    const note = (/** @type {string} */ title, /** @type {string} */ text, /** @type {unknown} */ link = nothing) =>
-      html`<div class="cover-text"><h2>${title}</h2><p>${text}</p>${link}</div>`;
+  /** @param {ClassView} view @param {OwnView} own */
+  showTitle(view, own) {
+    const [badge, title] = /** @type {[HTMLElement, HTMLElement]} */ ([
+      ...this.main.querySelectorAll(".frame-title > *"),
+    ]);
+    const hasStatus = !isBeforeStart(view) && !hasNoCluster(view) && !(view.poll && isVoting(view.poll));
+    setText(badge, own.name);
+    title.ariaLive = "polite";
+    title.title = hasStatus ? this.status(view, own) : view.title;
+    setText(title, title.title);
+  }
+
+  /** Say what the student can do with the cluster. @param {ClassView} view @param {OwnView} own */
+  status({ step }, { mode, room, client }) {
+    if (room === null) return t("student.wait");
+    if (client !== null) return t("student.client", { client: clientName(client) });
+    const isPuzzle = this.app.boot.lesson?.steps.find(({ id }) => id === step)?.kind === "puzzle";
+    if (mode === "solo") return t(isPuzzle ? "student.puzzle" : "student.copy");
+    return t(this.following.isExploring ? "student.exploring" : "student.watch");
+  }
+
+  /** @param {Content} content */
+  showContent({ picture, text }) {
+    show(picture ?? nothing, byId("cover"));
+    byId("cover").hidden = !picture;
+    show(text ?? nothing, byId("live-panel"));
+    byId("live-panel").hidden = !text;
+    document.body.dataset.stage = picture ? "covered" : "cluster";
+  }
+
+  /** @param {ClassView} view @param {OwnView} own @returns {Content} */
+  content(view, own) {
+    const { classroom } = this;
+    const { item } = classroom;
     if (isBeforeStart(view)) {
-      const link = html`<p><a class="button" href=${this.home}>${t("student.assignments")}</a></p>`;
-      return note(
-        t("student.welcome", { name: own.name }),
-        t(view.is_live ? "student.soon" : "student.not_live"),
-        view.has_assignments ? link : nothing,
-      );
+      const text = html`<p>${t(view.is_live ? "student.soon" : "student.not_live")}</p>`;
+      return { picture: coverText(t("student.welcome", { name: own.name })), text };
     }
-    if (view.poll) return this.poll(view.poll, own);
-    if (item?.challenge && view.mode === "solo") return this.board(view.item?.started ?? 0, item.challenge);
-    if (!hasNoCluster(view)) return null;
-    if (view.activity) return phone(view.activity, own.node, (command) => this.classroom.do(command));
-    if (view.item?.kind !== "exercise") return note(t("student.look_up"), item?.title ?? "");
-    const link = html`<p><a class="button primary" target="_blank" href=${urlOf(item?.path ?? "")}>${t("student.open_lab")}</a></p>`;
-    return item && note(item.title, "", link);
+    if (view.poll)
+      return { picture: hasNoCluster(view) ? questionCover(classroom) : null, text: this.poll(view.poll, own) };
+    if (!hasNoCluster(view)) return { text: this.aboutCluster(view, own) };
+    if (view.activity) return nodeScreen(view.activity, own.node, (command) => classroom.do(command));
+    return { picture: coverText(item?.title ?? ""), text: html`<p>${t("live.exercise_about")}</p>` };
+  }
+
+  /** Return the text next to a cluster; null: it's the lesson's. @param {ClassView} view @param {OwnView} own */
+  aboutCluster({ activity, run, item }, { mode }) {
+    if (this.app.boot.lesson) return null;
+    if (activity && run !== null) return frameText(replayTitle(run), html`<p>${t("activity.replay")}</p>`);
+    if (run !== null) return frameText(t("live.best_solution"), scoreBars(this.classroom));
+    if (item?.kind === "challenge") return html`<div class="frame-story">${challengeBrief(this.classroom)}</div>`;
+    return frameText(t(`student.title.${mode}`), html`<p>${t(`student.about.${mode}`)}</p>`);
+  }
+
+  /** Return what follows Raise hand in the row of actions. @param {ClassView} view @param {OwnView} own */
+  actions(view, own) {
+    const { poll, item } = view;
+    if (isBeforeStart(view))
+      return view.has_assignments ? html`<a class="button" href=${this.home}>${t("student.assignments")}</a>` : nothing;
+    if (this.following.isExploring) return button(t("student.back"), () => this.following.back(), "primary wraps");
+    if (poll && own.mode === "watch") {
+      const note = t(`poll.note.${this.voteStatus(poll, own)}`);
+      return html`<p class="poll-note" role="status">${note}</p>${this.unsureButton(poll, own)}`;
+    }
+    if (item?.kind === "exercise" && this.classroom.item)
+      return html`<a class="button primary" target="_blank" href=${urlOf(this.classroom.item.path)}>${t("student.open_lab")}</a>`;
+    return nothing;
+  }
+
+  /** A lesson's prediction has one more choice. @param {PollView} poll @param {OwnView} own */
+  unsureButton(poll, own) {
+    const choice = poll.choices.indexOf(UNSURE);
+    if (poll.step === null || !isVoting(poll)) return nothing;
+    return html`<button class="button" type="button" aria-pressed=${choice === (this.unsent?.choice ?? own.choice)}
+      @click=${() => this.vote({ type: "vote", number: poll.number, choice })}>${t("lesson.unsure")}</button>`;
+  }
+
+  /** While students play a challenge, its own frame takes this one's place. @param {ClassView} view */
+  showChallenge(view) {
+    const challenge = view.mode === "solo" && this.classroom.item?.challenge;
+    const board = challenge ? this.board(view.item?.started ?? 0, challenge) : null;
+    if (board && !board.isConnected) this.main.after(board);
+    if (!board) this.game.root.remove();
+    this.main.hidden = board !== null;
+    const actions = board?.querySelector(".frame-actions") ?? this.main.querySelector(".frame-actions");
+    if (!actions?.contains(this.hand)) actions?.prepend(this.hand);
   }
 
   /** @param {number} started @param {any} challenge */
   board(started, challenge) {
     if (this.game.started !== started) {
-      const root = createElement("div");
+      const root = createElement("main");
+      this.game.root.remove();
       this.game = { started, root };
       Promise.all([import("../challenges/game.js"), loadStyles("challenges")])
         .then(([{ Game }]) => new Game(root, challenge).open())
+        .then(() => this.show())
         .catch(() => {
           // Try again with the next update of the class.
           this.game.started = 0;
@@ -119,44 +199,22 @@ export class StudentScreen {
     return this.game.root;
   }
 
-  /** @param {ClassView} view @param {OwnView} own */
-  status({ item, activity, run, step }, { mode, room, client }) {
-    const card = (/** @type {string} */ title, /** @type {unknown} */ more = nothing) =>
-      html`<section class="card status" data-mode=${mode}><h2 aria-live="polite">${title}</h2>${more}</section>`;
-    if (room === null) return card(t("student.wait"));
-    if (client !== null) return card(t("student.client", { client: clientName(client) }));
-    const isPuzzle = this.app.boot.lesson?.steps.find(({ id }) => id === step)?.kind === "puzzle";
-    if (mode === "solo") return card(t(isPuzzle ? "student.puzzle" : "student.copy"));
-    if (this.following.isExploring)
-      return card(
-        t("student.exploring"),
-        button(t("student.back"), () => this.following.back(), "primary"),
-      );
-    if (activity && run !== null) return card(replayTitle(run));
-    return item?.kind === "challenge"
-      ? card(t("live.best_solution"), scoreBars(this.classroom))
-      : card(t("student.watch"));
-  }
-
-  /** @param {PollView} poll @param {OwnView} own */
+  /** Return the choices, or the votes once they're in. A lesson goes on instead. @param {PollView} poll @param {OwnView} own */
   poll(poll, own) {
-    const { number, tally, phase } = poll;
+    const { number, tally, phase, step } = poll;
     const { question, choices } = pollTexts(poll, document.getElementById("prose"));
+    if (tally && step !== null) return null;
+    if (tally) return frameText(question, [votes(choices, tally, own.choice ?? own.first_choice), reason(poll)]);
+
     const chosen = this.unsent?.choice ?? own.choice;
-    const final = own.choice ?? own.first_choice;
-    const choice = (/** @type {string} */ label, /** @type {number} */ place) => html`<label class="choice">
+    const choice = (/** @type {string} */ label, /** @type {number} */ place) => html`<label class="card small choice">
       <input type="radio" name="vote" .checked=${live(place === chosen)}
         @change=${() => this.vote({ type: "vote", number, choice: place })}>
       <span>${label} ${phase === "voting_again" && place === own.first_choice ? html`<small>${t("poll.first")}</small>` : nothing}</span>
     </label>`;
-    const body = tally
-      ? html`<h2>${question}</h2>${votes(choices, tally, final)}`
-      : html`<fieldset><legend>${question}</legend><div class="choices">${choices.map(choice)}</div></fieldset>`;
-    return html`<section class="card poll" id="poll">
-      ${isVoting(poll) ? setting(poll, this.classroom) : nothing}
-      ${body}
-      <p class="poll-note" role="status">${t(`poll.note.${this.voteStatus(poll, own)}`)}</p>${reason(poll)}
-    </section>`;
+    const offered = step === null ? choices : choices.slice(0, poll.choices.indexOf(UNSURE));
+    return html`${poll.card ? html`<div class="frame-story">${setting(poll, this.classroom)}</div>` : nothing}
+      <div class="choices" id="poll" role="radiogroup" aria-label=${question} ?data-brief=${step === null}>${offered.map(choice)}</div>`;
   }
 
   /**
@@ -178,8 +236,10 @@ export class StudentScreen {
     const openVote = poll && isVoting(poll) ? `${poll.number} ${poll.phase}` : "";
     if (openVote === this.announced) return;
     this.announced = openVote;
-    // On a phone, the details of a node would cover the choices.
-    if (openVote) this.app.selection.clear();
-    if (openVote && !poll?.step) document.getElementById("poll")?.scrollIntoView({ block: "end" });
+    if (!openVote) return;
+    // The details of a node, or the menu, would cover the choices.
+    this.following.back();
+    this.app.selection.clear();
+    this.frame?.open("text");
   }
 }

@@ -17,7 +17,7 @@ const SETTING = "settings:";
 /** Controls that a step's text tells the learner to look at. They're among the frame's details. */
 const DETAILS = new Set(["guarantees", "lab", "log", "operations", "verdict"]);
 /** The stage on which each cluster of a comparison is. */
-const SIDES = /** @type {const} */ ({ first: 0, comparison: 1 });
+export const SIDES = /** @type {const} */ ({ first: 0, comparison: 1 });
 /** @type {readonly Kind[]} */
 const KINDS = ["operation", "node", "client", "message", "link"];
 

@@ -72,6 +72,8 @@ def _vote(known: Class, stack: ExitStack, choices: tuple[int, ...]) -> None:
 def _on_stage(page: Page) -> Page:
     page.wait_for_selector("g.node")
     page.wait_for_function("() => quorumscope.timeline.from_us === 0")
+    # The clock stops once the question's messages are on their way.
+    page.wait_for_function("() => !quorumscope.playhead.pace.running")
     return page
 
 
@@ -98,5 +100,4 @@ def student(known: Class, stack: ExitStack, open_at: Callable[[str], Page]) -> P
     page = _on_stage(open_at(f"class/{known.id}/live#student={known.join('Gwen')}"))
     page.locator("#poll .choice").nth(1).click()
     expect(page.locator(".poll-note")).to_contain_text("Your answer is in")
-    page.evaluate("() => { scrollTo(0, 0); document.getElementById('panel').scrollTop = 0; }")
     return page

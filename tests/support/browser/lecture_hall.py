@@ -6,11 +6,12 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from tests.support.browser.axe import check_accessible
+from tests.support.browser.layout import faults_of
 from tests.support.browser.learner import painted, undo
 from tests.support.browser.pages import DESKTOP, PHONE, Open, in_scheme, watch
 from tests.support.classroom import Class, Person
 
-LAPTOP = {"width": 1366, "height": 768}
+LAPTOP = {"width": 1366, "height": 650}
 PROJECTOR = {"width": 1280, "height": 720}
 
 # No one can scroll a projector.
@@ -70,6 +71,17 @@ def check_pages(subtests: pytest.Subtests, what: str, *pages: Page, scheme: str 
             page.wait_for_function(_FITS, timeout=5_000)
 
 
+def check_frame(subtests: pytest.Subtests, what: str, phone: Page) -> None:
+    """Check that a student's screen has no layout fault on a small phone, upright and sideways."""
+    for width, height in ((360, 640), (844, 390)):
+        with subtests.test(what, width=width):
+            phone.set_viewport_size({"width": width, "height": height})
+            painted(phone)
+            expect(phone.locator("#hand")).to_be_in_viewport(ratio=1)
+            assert faults_of(phone, "main:not([hidden])") == {}
+    phone.set_viewport_size(PHONE)
+
+
 def offers(teacher: Page, label: str) -> None:
     """Wait until the large button has this label, and works."""
     expect(teacher.locator("#live-next[aria-disabled=false]")).to_contain_text(label)
@@ -89,7 +101,7 @@ class LectureHall(ExitStack):
         watch(self.projector)
         self.projector.set_viewport_size(PROJECTOR)
         self.phone = knock(open_page, known, "Mia")
-        expect(self.phone.locator("#me")).to_have_text("Mia")
+        expect(self.phone.locator(".frame-title > .chip")).to_have_text("Mia")
         self.pages = self.teacher, self.projector, self.phone
 
     def add(self, name: str) -> Person:

@@ -67,13 +67,11 @@ export class Transport {
   }
 
   /** @param {View} view */
-  draw({ isLive, isMoving }) {
+  draw({ isLive }) {
     // Only some users may control the room's clock.
     const isReadOnly = isLive && !this.app.can("arrange");
     byId("step", HTMLButtonElement).disabled = isReadOnly;
-    const bar = this.where.closest(".time");
-    bar?.toggleAttribute("data-read-only", isReadOnly);
-    bar?.toggleAttribute("data-paused", isReadOnly && !isMoving);
+    this.speed.disabled = isReadOnly;
     const present = document.documentElement.dataset.connection === "down" ? "offline" : "live";
     const where = isLive ? present : "past";
     if (this.where.dataset.where === where) return;

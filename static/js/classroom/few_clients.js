@@ -6,14 +6,14 @@
  * @import { Scene } from "../model/scene.js"
  * @import { Stages } from "../rooms/views.js"
  */
-import { createElement, setText } from "../lib/dom.js";
+import { byId, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 
 /** Up to this many cards fit, with their buttons. */
 const CLIENTS_FIT = { narrow: 2, wide: 4 };
 
 /** @implements {Part} */
-export class PhoneStage {
+export class FewClients {
   everyMs = 0;
 
   /** @param {App} app @param {Stages} stages */
@@ -24,13 +24,11 @@ export class PhoneStage {
     this.showsAll = false;
     /** The parts of the view that have fewer clients. @type {Partial<View>} */
     this.reduced = {};
-    this.button = createElement("button", "button small more-clients");
-    this.button.hidden = true;
+    this.button = byId("all-clients");
     this.button.addEventListener("click", () => {
       this.showsAll = !this.showsAll;
       app.redraw();
     });
-    stages.row.after(this.button);
   }
 
   /** @param {View} view */
