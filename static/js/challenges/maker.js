@@ -118,7 +118,7 @@ export class ChallengeMaker {
       ${ACTIONS.map((action) => html`<option value=${action}>${stepText(operationOf(action, turn))}</option>`)}
     </select>`;
     const fault = (/** @type {string} */ kind) =>
-      html`<label class="button with-icon"><input type="checkbox" name="fault" value=${kind}
+      html`<label class="button"><input type="checkbox" name="fault" value=${kind}
         ?checked=${kind === "loss"}> ${t(`challenges.fault.${kind}`)}</label>`;
     const result = link
       ? html`${linkField(t("challenges.make.link"), link)}<p><a class="button" href=${link}>${t("challenges.play")}</a></p>`

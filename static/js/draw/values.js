@@ -38,7 +38,7 @@ export function valueShape(style) {
 /** Return a value with its shape, color, and version for a line of HTML. @param {Value} value @returns {unknown} */
 export function valueChip(value) {
   if (value.items?.length) return value.items.map((item, i) => [i ? " " : "", valueChip({ ...item, version: "" })]);
-  return html`<span class="value-chip" data-color=${colorOf(value)}>${value.style === "none" ? nothing : valueShape(value.style)}<b>${wordOf(value)}</b>${
+  return html`<span class="chip value-chip" data-color=${colorOf(value)}>${value.style === "none" ? nothing : valueShape(value.style)}<b>${wordOf(value)}</b>${
     value.version ? html` <span>${value.version}</span>` : nothing
   }</span>`;
 }

@@ -37,7 +37,9 @@ export function timelines(editor) {
   const rows = lines + copies.length;
   const copyCode = keys.length > 1 ? "history.copy_of" : "history.copy";
   const copyRow = (/** @type {string} */ key) => {
-    const remark = verdict?.violated.includes(key) ? html`<p>${t("history.no_order")}</p>` : nothing;
+    const remark = verdict?.violated.includes(key)
+      ? html`<p class="card small fail">${t("history.no_order")}</p>`
+      : nothing;
     return html`<div class="chart-copy">${remark}</div>`;
   };
   return html`<div class="history-chart" ?data-editable=${isEditable} ?data-wide=${chart.columns > NARROW_COLUMNS}

@@ -173,7 +173,7 @@ export class Puzzle {
     };
     if (commands.length === 1) return commands.map(option);
     return html`<details class="pop"><summary class="button tinted wraps">${menuName(commands)}</summary>
-      <div class="pop-body card floating">${commands.map(option)}</div></details>`;
+      <div class="card small floating pop-body">${commands.map(option)}</div></details>`;
   }
 }
 

@@ -171,7 +171,7 @@ export class ComparisonDialog {
     if (!cluster) return;
     setText(this.error, "");
     const preset = (/** @type {[string, SettingChanges]} */ [text, settings]) =>
-      html`<button class="button" type="button" data-preset=${Object.keys(settings).join()}
+      html`<button class="button wraps" type="button" data-preset=${Object.keys(settings).join()}
         @click=${() => void this.start(settings)}>${text}</button>`;
     show(presets(cluster).map(preset), byId("compare-presets", HTMLElement));
     if (!this.chosen.length) this.add();

@@ -58,7 +58,7 @@ export class Why {
     const sentences = state ? explanation(view, id, state, pair) : [];
     const paragraphs = sentences.map((sentence) => html`<p>${sentence}</p>`);
     render(
-      html`${stale ? html`<p class="missed">${stale}</p>` : nothing}
+      html`${stale ? html`<p class="card small fail missed">${stale}</p>` : nothing}
       <h3>${t("why.title")}</h3>
       <div class="why-text">${paragraphs}</div>
       ${pair && candidates.length > 1 ? this.choice(candidates, thing, pair) : nothing}`,

@@ -71,7 +71,7 @@ export class BranchTree {
           button("go", t("branches.go"), () => this.go(room)),
           button("compare", t("branches.compare"), () => void this.compare(room, title)),
         ];
-    return html`<article class="branch" data-room=${room} aria-label=${title} aria-current=${isHere ? "true" : nothing}>
+    return html`<article class="card small branch" data-room=${room} aria-label=${title} aria-current=${isHere ? "true" : nothing}>
       ${this.pictureOf(room).thumbnail.box}
       <div class="branch-words">
         <input class="branch-name" maxlength=${NAME_MAX} autocomplete="off" spellcheck="false"

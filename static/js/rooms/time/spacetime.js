@@ -44,7 +44,7 @@ export class SpaceTime {
   constructor(app) {
     this.app = app;
     this.box = app.element("spacetime");
-    this.reading = createElement("p", "st-reading");
+    this.reading = createElement("p", "card small st-reading");
     this.reading.setAttribute("aria-hidden", "true");
     this.plane = createElement("div", "st-plane");
     this.ruler = createElement("div", "st-ruler");
@@ -60,7 +60,7 @@ export class SpaceTime {
     this.cursor = new SpaceTimeCursor(app, this);
     this.plane.append(this.ruler, this.labels, this.drawing, this.head, this.cursor.layer);
     const foot = createElement("div", "st-foot");
-    this.save = createElement("button", "button quiet st-download", t("spacetime.download"));
+    this.save = createElement("button", "button small st-download", t("spacetime.download"));
     this.save.addEventListener("click", () => void this.download().catch(() => toast(t("share.failed"))));
     foot.append(this.reading, this.scroll.button, this.save);
     const frame = createElement("div", "st-frame");

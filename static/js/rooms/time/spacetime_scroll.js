@@ -31,7 +31,7 @@ export class SpaceTimeScroll {
     this.scale = scale;
     this.box = createElement("div", "st-scroll");
     this.box.setAttribute("role", "figure");
-    this.button = createElement("button", "button quiet st-follow", t("spacetime.follow"));
+    this.button = createElement("button", "button small st-follow", t("spacetime.follow"));
     this.button.type = "button";
     this.button.hidden = true;
     this.button.addEventListener("click", () => this.setFollowing(true));
