@@ -191,15 +191,17 @@ def test_nine_nodes_in_three_data_centers_are_readable_on_a_phone(server: Server
     resize(page, 390, 664)
     expect(page.locator("#stage .datacenter .name")).to_have_text(["Virginia", "Frankfurt", "Tokyo"])
     for name in (f"n{i + 1}" for i in range(9)):
-        expect(node(page, name)).to_have_text(re.compile(rf"{name}\s+plum\s+v2\s+\w+"))
+        # A node this narrow shows a value by its shape and its version.
+        expect(node(page, name)).to_have_text(re.compile(rf"{name}\s+(plum\s+)?v2\s+\w+"))
+        expect(node(page, name).locator("[data-value=plum] .shape")).to_be_visible()
         switch = page.locator(f"[data-switch={name}]").bounding_box()
-        assert switch is not None and switch["width"] >= 36 and switch["height"] >= 24
+        assert switch is not None and switch["width"] >= 36 and switch["height"] >= 40
     page.locator("[data-datacenter=Tokyo]").click()
     expect(page.locator("#stage .datacenter.cut-off .name")).to_have_text(["Tokyo"])
     check_geometry(page, {"3 + 3 + 3": places(3, 3, 3, racks=3)}, [(390, 664)])
 
 
-def test_a_phone_shows_ordinary_values_and_names_in_full(server: Server, open_page: Open) -> None:
+def test_a_phone_shows_ordinary_names_in_full_and_tells_values_apart(server: Server, open_page: Open) -> None:
     names = ["us-east-1", "eu-central-1", "ap-northeast-1"]
     commands = [
         (0, Configure(strategy="cassandra", datacenters=lay_out(dict.fromkeys(names, 3), racks=3))),
@@ -211,7 +213,10 @@ def test_a_phone_shows_ordinary_values_and_names_in_full(server: Server, open_pa
     page = open_page(link(server, *((0, AddNode()),) * 4, *commands, until_ms=600))
     resize(page, 390, 664)
     expect(page.locator("#stage .datacenter .name")).to_have_text(names)
-    expect(page.locator("#stage .node .word")).to_have_text([*["mandarin"] * 4, "mango", *["mandarin"] * 4])
+    expect(page.locator("#stage .rack")).to_have_count(9)
+    expect(page.locator("#stage .node [data-value=mandarin] .shape")).to_have_count(8)
+    shapes = page.locator("#stage .node .value .shape").evaluate_all("all => all.map((shape) => shape.getAttribute('d'))")
+    assert [shape == shapes[0] for shape in shapes] == [*[True] * 4, False, *[True] * 4]
     too_small = """texts => texts
         .filter((text) => parseFloat(getComputedStyle(text).fontSize) * (text.getScreenCTM?.().a || 1) < 10.99)
         .map((text) => text.textContent)"""

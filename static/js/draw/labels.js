@@ -37,7 +37,7 @@ const SPINE = { width: 16, height: 62, widthMax: 42 };
 const WORD = { room: 38, roomForStart: 48, shortEms: 2.1 };
 /** The space between the pieces of a value, and the height of a line, in ems. */
 const SPACE = 0.28;
-const LINE = 1.2;
+const LINE = 1.25;
 /** The width of an average letter in ems, if there's no canvas to measure it. */
 const LETTER = 0.56;
 /** How many widths to remember. A workload writes new values all the time. */

@@ -318,6 +318,7 @@ export class Messages {
     show(svg`${halo}<g data-color=${dot.color}>${bodyOf(dot, look, layout)}</g>${pause}`, element);
     set(element, {
       "data-look": look,
+      "data-band": dot.route.band,
       class: classes(`message ${role}`, { held: isHeld, selected: isSelected }),
       "data-sent-us": sent_us,
       "data-due-us": due_us,

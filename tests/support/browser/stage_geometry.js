@@ -13,6 +13,8 @@ export async function flawsOf({ changes, moments }) {
   const { first: stage } = app.parts.find((part) => part.first);
   const timeline = new Timeline();
   timeline.append(changes);
+  // Crowded arches show a value by its shape. There, only a message that carries none may be a plain bead.
+  const LABELED = ".message[data-look=words], .message[data-band=arcs][data-look=bead]:has(.shape, .icon, [data-color=none])";
   const flaws = new Set();
   const counts = { paths: 0, labels: 0, messages: 0, labeled: 0 };
   const overlap = (a, b) =>
@@ -104,7 +106,7 @@ export async function flawsOf({ changes, moments }) {
     ])
       flaws.add(`${at_us} µs: ${flaw}`);
     counts.messages += stage.box.querySelectorAll(".message:not([data-look=stopped])").length;
-    counts.labeled += stage.box.querySelectorAll(".message[data-look=words]").length;
+    counts.labeled += stage.box.querySelectorAll(LABELED).length;
     counts.paths += paths.length;
     counts.labels += labels.length;
   }
