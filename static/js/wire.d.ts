@@ -2144,7 +2144,7 @@ export interface PromoteCommand {
  * A question for the page, without its answer.
  *
  * Attributes:
- *     changes: A snapshot of the paused cluster, which is at `at_us`.
+ *     changes: The cluster at `from_us`, and what happens until it's paused at `at_us`.
  *     quorums: n, and w and r if the cluster uses them.
  *     rules: A sentence for each of the other settings that the scenario names.
  *     past: The events before the pause.
@@ -2152,6 +2152,7 @@ export interface PromoteCommand {
  *     choices: The label of each choice.
  */
 export interface QuestionCard {
+  readonly from_us: number;
   readonly at_us: number;
   readonly changes: Change[];
   readonly quorums: Record<string, number>;

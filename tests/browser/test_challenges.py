@@ -25,8 +25,8 @@ def test_a_click_on_a_message_delays_it(server: Server, open_page: Open) -> None
     page = open_page(f"{server.address}challenges/slow_mail", DESKTOP, "light", has_heading)
     page.click(".message[data-target=n2]")
     expect(page.locator(".message.held")).to_have_count(1)
-    page.get_by_role("button", name="Continue").click()
-    expect(page.locator(".challenge-result")).to_contain_text("Solved at par")
+    page.click(".play")
+    expect(page.locator(".challenge-result")).to_contain_text("Solved with 1 fault")
 
 
 @pytest.mark.parametrize(("old", "new"), [("", "course?q=challenges"), ("#play=sticky", "lessons/sessions#claim")])
@@ -39,13 +39,6 @@ def test_the_list_and_a_removed_challenge_lead_to_the_course(
 
 
 @pytest.mark.long
-def test_a_phone_shows_the_buttons_without_scrolling(server: Server, open_page: Open) -> None:
-    page = open_page(f"{server.address}challenges/undead", PHONE, "light", has_heading)
-    expect(page.get_by_role("button", name="Continue")).to_be_in_viewport(ratio=1)
-    assert page.evaluate("scrollY") == 0
-
-
-@pytest.mark.long
 @pytest.mark.parametrize(("viewport", "scheme"), [(DESKTOP, "light"), (PHONE, "dark")], ids=["desktop", "phone"])
 def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict, scheme: str) -> None:
     page = open_page(f"{server.address}challenges/slow_mail", viewport, scheme, has_heading)
@@ -54,19 +47,25 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict,
     expect(option).to_have_attribute("aria-pressed", "true")
     expect(option).to_be_focused()
     check_page(page)
-    page.get_by_role("button", name="Continue").press("Enter")
+    page.locator(".play").press("Enter")
     expect(page.locator(".challenge-result")).to_be_focused()
     check_page(page)
     page.get_by_role("button", name="Compare with the best").press("Enter")
-    expect(page.locator(".walkthrough g.node")).to_have_count(3)
+    expect(page.locator(".challenge-result")).to_contain_text("Best solution")
+    check_page(page)
+
+    page.goto(f"{server.address}challenges/amnesia")
+    page.get_by_role("button", name="Wipe n4").press("Enter")
+    expect(page.locator("[data-tool]")).to_have_count(4)
+    expect(page.get_by_role("button", name="Undo")).to_be_focused()
     check_page(page)
 
     page.goto(f"{server.address}challenges/succession")
-    page.locator("[name=nodes]:checked").press("ArrowRight")
-    expect(page.locator(".challenge-budget")).to_contain_text("5 coins")
+    page.locator("[name=nodes]").press("ArrowDown")
+    expect(page.locator(".challenge-forward")).to_contain_text("5 coins")
     check_page(page)
-    page.get_by_role("button", name="Test cluster").press("Enter")
-    expect(page.locator(".walkthrough g.node")).to_have_count(4)
+    page.get_by_role("button", name="Test").press("Enter")
+    expect(page.locator("g.node")).to_have_count(4)
     expect(page.locator(".challenge-result")).to_be_focused()
     check_page(page)
 

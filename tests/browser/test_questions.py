@@ -36,5 +36,5 @@ def test_the_keyboard_is_enough(server: Server, open_page: Open, viewport: dict,
     check_accessible(page)
     assert page.evaluate("document.documentElement.scrollWidth") <= viewport["width"]
     page.keyboard.press("Enter")
-    expect(page.locator("#place")).to_contain_text("Question 2")
-    expect(page.locator("#place")).to_be_focused()
+    expect(page.locator(".frame-count")).to_have_text("2 of 3")
+    expect(page.locator("#asks")).to_be_focused()

@@ -7,6 +7,8 @@ import { openPage, SERVER, until } from "../support/page/page.js";
 
 const RESULT = ".challenge-result";
 const OPTION = ".challenge-options button";
+const USED = ".frame-text h2";
+const UNDO = ".challenge-undo";
 
 /** Return the address of a teacher's challenge. */
 function custom(/** @type {object} */ space, /** @type {{ kind: string }[]} */ best) {
@@ -30,30 +32,45 @@ const TWO_LEADERS = custom(
 
 /** @param {string} path @param {Page} [profile] */
 async function open(path, profile) {
-  const page = await openPage(path, { profile, isReady: (opening) => opening.all("h1").length });
+  const page = await openPage(path, { profile, isReady: (opening) => opening.all(".problem, .stage .node").length });
   page.browser.settings.device.prefersReducedMotion = "reduce";
   return page;
 }
 
-/** @param {Page} page @param {string[]} targets */
-async function attempt(page, ...targets) {
-  for (const target of targets) await page.press(OPTION, target);
-  await page.press("button", "Run to the end");
+/** Click a node's switch or tool, and wait for the number of faults. @param {Page} page @param {string} node @param {number} used */
+async function pick(page, node, used) {
+  await page.press(`[data-switch=${node}], [data-tool=${node}]`);
+  await page.shows(USED, `${used} of`);
 }
+
+/** Press a client's button, and wait until the run has paused again. @param {Page} page @param {string} client */
+async function operate(page, client) {
+  const from_us = rangeOf(page).to_us;
+  await page.press(`.stage-actions[data-client=${client}] button:not([aria-disabled])`);
+  await until(() => shownAt(page) > from_us && shownAt(page) === rangeOf(page).to_us);
+}
+
+const finish = (/** @type {Page} */ page) => page.press("button", "Run to the end");
+const rangeOf = (/** @type {Page} */ page) => page.one(".frame").quorumscope.range;
+const shownAt = (/** @type {Page} */ page) => page.one(".frame").quorumscope.view.at_us;
+const dotCount = (/** @type {Page} */ page) => page.one(".marks .moves.holes").getAttribute("d").split("M").length - 1;
+const movesOf = (/** @type {Page} */ page) => page.texts(".frame-story .challenge-moves li");
 
 test("a learner fails, learns why, wins, compares, and shares", async () => {
   const page = await open(HALVES);
-  await attempt(page, "n1");
+  await pick(page, "n1", 1);
+  await finish(page);
   await page.shows(RESULT, "The cluster held Ben got pear from n2.");
   await page.press("button", "Try again");
-  for (const node of ["n1", "n3", "n2", "n3"]) await page.press(OPTION, node);
-  await page.press("button", "Continue");
-  await page.shows(".caption", "Next: Ben reads");
-  await attempt(page, "n4");
-  await page.shows(RESULT, "Solved, 1 over par");
+  await page.shows(USED, "0 of 4");
+  for (const [node, used] of Object.entries({ n1: 1, n2: 2 })) await pick(page, node, used);
+  await operate(page, "A");
+  await pick(page, "n4", 3);
+  await operate(page, "B");
+  await page.shows(RESULT, "Solved with 3 faults, but 2 faults would do");
   await page.press("button", "Compare with the best");
   await page.shows(".challenge-solutions", /Your solution 3 faults.*Crash n4 during step 2.*Best solution 2 faults/);
-  await page.shows(".walkthrough .caption", "Ada writes apple");
+  await page.shows(".caption", "Ben reads apple");
 
   const friend = await open(page.one("#challenge-link").value);
   await friend.shows(".challenge-solutions", "Shared solution 3 faults");
@@ -62,45 +79,99 @@ test("a learner fails, learns why, wins, compares, and shares", async () => {
 test("a learner's score is saved, but not that of a shared solution", async () => {
   const page = await open("challenges/slow_mail");
   await page.press(OPTION, "Ada → n2");
-  await page.press("button", "Continue");
-  await page.shows(RESULT, "Solved at par");
+  await page.press(".play");
+  await page.shows(RESULT, "Solved with 1 fault, the best possible");
   assert.equal(page.localStorage.getItem("quorumscope.challenge.slow_mail"), "1");
   assert.ok(page.one("#challenge-link").value.startsWith(`${SERVER}challenges/slow_mail#solution=`));
   const friend = await open(page.one("#challenge-link").value);
   await friend.shows(".challenge-solutions", "Shared solution 1 fault");
+  await friend.fill(".track input", "0");
+  await friend.press(".stage-actions[data-client=B] button:not([aria-disabled])");
+  await until(() => shownAt(friend) === rangeOf(friend).to_us);
   assert.equal(friend.localStorage.length, 0);
 });
 
-test("faults run out, and going back returns them", async () => {
+test("Undo takes back a miss, which then doesn't count", async () => {
+  const page = await open("challenges/amnesia");
+  await page.shows(`${UNDO}[aria-disabled=true]`, "Undo");
+  await pick(page, "n1", 1);
+  await until(() => dotCount(page) === 1);
+  await operate(page, "B");
+  await page.shows(RESULT, "The cluster held");
+  await page.press(`${UNDO}.primary`);
+  await page.gone(RESULT);
+  await until(() => dotCount(page) === 0);
+  await pick(page, "n4", 1);
+  await operate(page, "B");
+  await page.shows(RESULT, "Solved with 1 fault");
+  assert.equal(page.localStorage.getItem("quorumscope.challenge.amnesia"), "1");
+  assert.ok(page.one(".challenge-onward:not([hidden])").href.endsWith("course/quorums"));
+});
+
+test("faults run out, and Undo returns to where the last one was picked", async () => {
   const page = await open(HALVES);
-  for (const node of ["n1", "n2", "n3"]) await page.press(OPTION, node);
-  await page.press("button", "Continue");
-  await page.shows(".caption", "Next: Ben reads");
-  for (const node of ["n1", "n2"]) await page.press(OPTION, node);
+  const first_us = rangeOf(page).to_us;
+  for (const [node, used] of Object.entries({ n1: 1, n2: 2, n3: 3 })) await pick(page, node, used);
+  await operate(page, "A");
+  await pick(page, "n1", 4);
+  await page.press("[data-switch=n2]");
   await page.shows(".toast", "used all your faults");
-  await page.press("button", "Back");
-  await page.shows(".challenge-budget", "1 fault left");
-  assert.deepEqual(page.texts(`${OPTION}[aria-pressed=true]`), ["n1", "n2", "n3"]);
+  await page.press(UNDO);
+  await page.press(UNDO);
+  await page.shows(USED, "2 of 4");
+  assert.deepEqual(movesOf(page), ["Crash n1 during step 1", "Crash n2 during step 1"]);
+  assert.equal(rangeOf(page).to_us, first_us);
+});
+
+test("a move in the past drops the later ones", async () => {
+  const page = await open(HALVES);
+  await pick(page, "n1", 1);
+  await operate(page, "A");
+  await pick(page, "n3", 2);
+  await pick(page, "n4", 3);
+  await page.fill(".track input", "0");
+  await page.shows(".challenge-steps [aria-current]", "Ada writes");
+  await pick(page, "n2", 2);
+  assert.deepEqual(movesOf(page), ["Crash n1 during step 1", "Crash n2 during step 1"]);
 });
 
 test("a node's power switch picks a crash, and takes it back", async () => {
   const page = await open(HALVES);
-  for (const node of ["n1", "n3"]) await page.press(`[data-switch=${node}]`);
+  await pick(page, "n1", 1);
+  await pick(page, "n3", 2);
   await page.press("[data-switch=n3][aria-checked=false]");
-  await page.press("[data-switch=n2]");
-  await until(() => page.texts(`${OPTION}[aria-pressed=true]`).join() === "n1,n2");
-  await attempt(page);
-  await page.shows(RESULT, "Solved at par");
+  await page.shows(USED, "1 of");
+  await pick(page, "n2", 2);
+  await finish(page);
+  await page.shows(RESULT, "Solved with 2 faults");
   await page.gone("[data-switch]");
+});
+
+test("with several kinds of faults, the learner chooses the kind first", async () => {
+  const operations = [write(), read()];
+  const space = {
+    nodes: 3,
+    settings: { w: 1, r: 1, versions: "clock" },
+    operations,
+    old_value: "apple",
+    faults: ["crash", "skew"],
+  };
+  const page = await open(custom(space, [{ kind: "crash", target: "n2", turn: 0 }]));
+  await pick(page, "n2", 1);
+  await page.fill(".frame-controls select", "Set the clock 10 s ahead");
+  await page.gone("[data-switch]");
+  await page.press(OPTION, "Ada");
+  await page.shows(USED, "2 of");
+  assert.deepEqual(movesOf(page), ["Crash n2 during step 1", "Set Ada’s clock ahead"]);
 });
 
 test("if only the nodes are cut apart, the line ends before it reaches the clients", async () => {
   const page = await open(TWO_LEADERS);
-  await page.press("button", "Continue");
-  await page.shows(".caption", "Next: Ben writes plum");
+  await operate(page, "A");
   assert.equal(page.all("[data-switch]").length, 0);
-  await attempt(page, "n1");
-  await page.shows(RESULT, "Solved at par");
+  await pick(page, "n1", 1);
+  await finish(page);
+  await page.shows(RESULT, "Solved with 1 fault");
   const numbers = (/** @type {string} */ path) => (path.match(/-?[\d.]+/g) ?? []).map(Number);
   const lowest = Math.max(...numbers(page.one(".cut-line").getAttribute("d")).filter((_, i) => i % 2));
   const cards = page.all("g[data-client] > .body").map((card) => Number(card.getAttribute("y")));
@@ -111,26 +182,28 @@ test("a design shows its nodes as they're bought", async () => {
   const page = await open("challenges/succession");
   await page.shows("g[data-node=n1]", "leader");
   assert.equal(page.all("g[data-node]").length, 3);
-  await page.press("[name=nodes][value='5']");
+  await page.fill("[name=nodes]", "5");
   await until(() => page.all("g[data-node]").length === 5);
+  await page.press(UNDO);
+  await until(() => page.all("g[data-node]").length === 3);
+  assert.equal(page.one("[name=nodes]").value, "3");
 });
 
 test("a design is attacked until it holds", async () => {
   const page = await open("challenges/front_page");
-  await page.press("[name=w][value='4']");
-  await page.press("button", "Test cluster");
+  await page.fill("[name=w]", "4");
+  await page.press("button", "Test ·");
   await page.shows("[data-state=failed]", "A read never misses");
-  await page.shows(".walkthrough .caption", "Ada writes");
-  await page.press("button", "Try again");
-  await page.press("[name=r][value='2']");
-  await page.shows(".challenge-budget", "10 coins");
-  await page.press("button", "Test cluster");
-  await page.shows(RESULT, "Solved at par");
+  await page.shows(".caption", "stale");
+  await page.fill("[name=r]", "2");
+  await page.shows(USED, "10 coins");
+  await page.press("button", "Test ·");
+  await page.shows(RESULT, "Solved with 10 coins, the best possible");
 });
 
 test("a failed design names the replicas that differ", async () => {
   const page = await open("challenges/night_shift");
-  await page.press("button", "Test cluster");
+  await page.press("button", "Test ·");
   await page.shows(RESULT, /have no data: n\d\. The highest version is on n\d/);
 });
 
@@ -148,7 +221,7 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
   await page.shows("[role=status]", "There’s no solution");
   await page.press("[value=crash]");
   await page.press("button", "Create link");
-  await page.shows("[role=status]", "the par is 1");
+  await page.shows("[role=status]", "solved with 1 fault");
 
   const student = await open(page.one("#challenge-link").value);
   assert.equal(student.text("h1"), "<b>Größe</b>");
@@ -161,8 +234,9 @@ test("a teacher makes a challenge from a sandbox, and a student solves it", asyn
     );
     await forged.shows(".problem", "Couldn’t open");
   }
-  await attempt(student, "n2");
-  await student.shows(RESULT, "Solved at par Ben read apple");
+  await pick(student, "n2", 1);
+  await finish(student);
+  await student.shows(RESULT, "the best possible Ben read apple");
 });
 
 test("a link from version 1.0 opens its challenge", async () => {

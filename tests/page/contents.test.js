@@ -137,7 +137,7 @@ test("three questions finish a chapter, and a reload continues with the next", a
   let right = 0;
   for (const number of [1, 2, 3]) {
     await until(() => isAsked(page));
-    await page.reads("#place", `Question ${number} of 3`);
+    await page.reads(".frame-count", `${number} of 3`);
     assert(page.one("#go").disabled && !known(page).finished);
     page.all("#choices input")[0].click();
     page.one("#go").click();
@@ -152,8 +152,36 @@ test("three questions finish a chapter, and a reload continues with the next", a
 
   // New questions have other numbers, and the chapter stays done.
   page.one("#again").click();
-  await page.reads("#place", "Question 1 of 3");
+  await page.reads(".frame-count", "1 of 3");
   assert.deepEqual([known(page).finished, known(page).answers.seed === seed], [true, false]);
+});
+
+test("the slider has the whole run until the question, and only gets the rest with the answer", async () => {
+  const page = await openPage(QUESTIONS, { isReady: isAsked });
+  const slider = page.one(".track input");
+  await page.shows("g[data-client=A]", "FAIL");
+  const asked_us = Number(slider.max);
+  await page.fill(".track input", "0");
+  await until(() => !page.text("g[data-client=A]").includes("FAIL"));
+  assert.ok(page.one(".frame").quorumscope.timeline.until_us <= asked_us);
+  page.all("#choices input")[0].click();
+  page.one("#go").click();
+  await until(() => Number(slider.max) > asked_us);
+});
+
+test("Back shows an earlier question with its answer, which can't be changed", async () => {
+  const page = await openPage(QUESTIONS, { isReady: isAsked });
+  page.all("#choices input")[0].click();
+  page.one("#go").click();
+  await page.shows("#verdict", /./);
+  const verdict = page.text("#verdict");
+  page.one("#go").click();
+  await until(() => isAsked(page));
+  await page.press("#back");
+  await page.reads("#verdict", verdict);
+  assert.ok(!isAsked(page));
+  page.one("#go").click();
+  await page.reads(".frame-count", "2 of 3");
 });
 
 test("without an answer from the server, you can try again", async () => {

@@ -78,9 +78,16 @@ def _challenge_link(slug: str) -> dict[str, str]:
         "name": slug,
         "title": words[f"challenge.{slug}.title"],
         "detail": words[f"course.challenge.{kind}"],
-        "about": words[f"challenge.{slug}.goal"],
+        "about": challenge_summary(slug),
         "url": url_for("challenges.challenges", slug=slug),
     }
+
+
+@feature.app_template_global()
+def challenge_summary(slug: str) -> str:
+    """Return a built-in challenge's goal, after its story if it has one."""
+    words = current_language().words
+    return f"{words.get(f'challenge.{slug}.story', '')} {words[f'challenge.{slug}.goal']}".strip()
 
 
 def _incident_link(name: str) -> dict[str, str]:

@@ -178,7 +178,7 @@ class QuestionCard(Struct, frozen=True, kw_only=True):
     """A question for the page, without its answer.
 
     Attributes:
-        changes: A snapshot of the paused cluster, which is at ``at_us``.
+        changes: The cluster at ``from_us``, and what happens until it's paused at ``at_us``.
         quorums: n, and w and r if the cluster uses them.
         rules: A sentence for each of the other settings that the scenario names.
         past: The events before the pause.
@@ -186,6 +186,7 @@ class QuestionCard(Struct, frozen=True, kw_only=True):
         choices: The label of each choice.
     """
 
+    from_us: Us = 0
     at_us: Us
     changes: list[Change]
     quorums: dict[str, int]
@@ -210,14 +211,12 @@ class RightAnswer(Struct, frozen=True):
 
 
 def card_of(question: Question) -> QuestionCard:
-    """Return what the page shows before the answer: the cluster at the pause, its rules, the story, and the choices."""
+    """Return what the page shows before the answer: the run until the pause, its rules, the story, and the choices."""
     start = question.run.start
     last = question.run.last
     subject = question.subject
     scenario = start.scenario
     settings = start.scenario.settings
-    simulation = Simulation(scenario, start.seed)
-    simulation.run_until(start.clock_us)
 
     n = settings.n or scenario.nodes
     quorums = {"n": n}
@@ -232,7 +231,7 @@ def card_of(question: Question) -> QuestionCard:
     )
     return QuestionCard(
         at_us=start.clock_us,
-        changes=simulation.snapshot(),
+        changes=[change for change in question.run.changes if change.at_us <= start.clock_us],
         quorums=quorums,
         rules=rules,
         past=_events(step for step in scenario.script if step.at_us <= start.clock_us),
@@ -296,6 +295,7 @@ def ask_next(
     quorums = {name: getattr(settings, name) for name in ("w", "r") if name in protocol_of(settings).settings}
     facts = {name: value for name, value in named(operation).items() if name in ("client", "value", "amount")}
     card = QuestionCard(
+        from_us=paused_us,
         at_us=paused_us,
         changes=snapshot,
         quorums={"n": settings.n} | quorums,

@@ -2,22 +2,21 @@
  * Break it: the run pauses at each choice point, and the learner picks faults on the stage or with buttons. After each
  * pick, the engine plays the whole run again, so the picture shows what the fault really does.
  *
+ * @import { Action, Handlers } from "../draw/stage_types.js"
+ * @import { AttackResult, ChoicePoint, InjectedFault } from "../wire.js"
  * @import { Board, BoardHost, BreakChallenge } from "./model.js"
- * @import { AttackResult, InjectedFault } from "../wire.js"
  */
 import { html, nothing } from "lit";
-import { Playback } from "../draw/playback.js";
-import { createElement, toast } from "../lib/dom.js";
+import { toast } from "../lib/dom.js";
 import { protocolOf } from "../lib/protocols.js";
 import { clientName, t } from "../lib/words.js";
 import { messageName } from "../model/message_descriptions.js";
 import { reads } from "../model/operations.js";
 import { Timeline } from "../model/timeline.js";
-import { sentenceText } from "../rooms/analysis/walkthrough.js";
-import { clusterChips, pips, stepText } from "./labels.js";
-import { judge, parOf } from "./model.js";
+import { clusterChips, stepText } from "./labels.js";
+import { bestScoreOf, judge, playToResult, textOf } from "./model.js";
 
-/** How many faults the learner may use beyond par. */
+/** How many more faults than the best solution the learner may use. */
 const SPARE_FAULTS = 2;
 
 /** @implements {Board} */
@@ -26,28 +25,162 @@ export class AttackBoard {
   constructor(game, challenge) {
     this.game = game;
     this.challenge = challenge;
-    this.budget = parOf(challenge) + SPARE_FAULTS;
-    /** The faults for each choice point so far. The last one is on screen. @type {InjectedFault[][]} */
-    this.picks = [[]];
-    /** @type {AttackResult | null} */
+    this.budget = bestScoreOf(challenge) + SPARE_FAULTS;
+    /** In the order in which they were picked. @type {readonly InjectedFault[]} */
+    this.faults = [];
+    /** The whole run with these faults. @type {AttackResult | null} */
     this.result = null;
     this.timeline = new Timeline();
-    this.box = createElement("div", "stage");
-    this.playback = new Playback(this.box, {
-      onSelect: (_, id) => game.act(() => this.cycle(id)),
+    /** The index of the choice point that the learner has got to. After the last one, it's their number. */
+    this.reached = 0;
+    /** The choice point that the last frame offered. @type {ChoicePoint | undefined} */
+    this.last_drawn = undefined;
+    /** The kind of fault that the learner has chosen, if a point has several. */
+    this.chosenKind = "";
+    /** @type {Handlers} */
+    this.handlers = {
+      onSelect: (_, id) => this.togglerOf(this.optionFor(id))?.(),
       switchOf: (node) => {
-        const crash = this.options.find(({ kind, target }) => kind === "crash" && target === node);
-        return crash ? () => game.act(() => this.toggle(crash)) : null;
+        const option = this.optionFor(node);
+        return option?.kind === "crash" ? this.togglerOf(option) : null;
       },
-    });
+      toolOf: (node) => this.toolOf(node),
+      actionsOf: (client) => this.actionsOf(client),
+    };
   }
 
-  /** The choice point on screen; undefined: they're all in the past. */
+  get points() {
+    return this.result?.points ?? [];
+  }
+
+  /** Return the index of the choice point that offers a fault. @param {InjectedFault} fault */
+  placeOf(fault) {
+    return this.points.findIndex(({ options }) => options.some((option) => isSame(option, fault)));
+  }
+
+  /** Return when a choice point is, or else when the run ends. @param {number} place */
+  timeOf(place) {
+    // A check may wait long after the last change.
+    const end_us = Math.min(this.result?.ends_us ?? 0, this.timeline.until_us);
+    return this.points[place]?.at_us ?? Math.max(end_us, this.points.at(-1)?.at_us ?? 0);
+  }
+
+  moveTimes() {
+    return this.faults.map((fault) => this.timeOf(this.placeOf(fault)));
+  }
+
+  // Time
+
+  start() {
+    return this.run([], 0);
+  }
+
+  /** Have the engine run these faults, and pause at a choice point. @param {InjectedFault[]} faults @param {number} place */
+  async run(faults, place) {
+    this.load(faults, await judge(this.challenge, faults));
+    this.reach(place, this.timeOf(place));
+    this.game.resume();
+  }
+
+  /** @param {readonly InjectedFault[]} faults @param {AttackResult} result */
+  load(faults, result) {
+    this.faults = faults;
+    this.result = result;
+    this.timeline = new Timeline();
+    this.timeline.append(result.changes);
+  }
+
+  /** Let the slider end at a choice point, and show a moment. @param {number} place @param {number} at_us */
+  reach(place, at_us) {
+    this.reached = place;
+    this.game.playback.show({ timeline: this.timeline }, { to_us: this.timeOf(place) }, at_us);
+  }
+
+  /** The choice point on offer: the next one from the moment on screen; undefined: they're all in the past. */
   get point() {
-    return this.result?.points[this.picks.length - 1];
+    const now_us = this.game.playback.playhead.now();
+    return this.points.find(({ at_us }) => at_us >= now_us);
   }
 
-  /** Its faults. A choice of how long to delay a message only confuses, unless the best solution needs it. */
+  move() {
+    const { point } = this;
+    if (point === this.last_drawn) return;
+    this.last_drawn = point;
+    this.game.draw();
+  }
+
+  /** Play to a choice point. After the last one, the attempt is over. @param {number} place */
+  playTo(place) {
+    const { game, faults, result } = this;
+    const { playback } = game;
+    this.reach(Math.max(this.reached, place), playback.playhead.now());
+    if (!result) return;
+    if (place < this.points.length) playback.play({ until_us: this.timeOf(place) });
+    else playToResult(playback, result, () => game.shown || game.finish(faults, result));
+  }
+
+  playOn() {
+    this.playTo(Math.min(this.reached + 1, this.points.length));
+  }
+
+  /** Play until the first choice after an operation has begun. @param {number} turn */
+  playInto(turn) {
+    const place = this.points.findIndex((point) => nextTurnAt(point) > turn);
+    this.playTo(place < 0 ? this.points.length : place);
+  }
+
+  /** Play to the end. Pressing again skips the animation. */
+  submit() {
+    const { playhead } = this.game.playback;
+    const isOnItsWay = this.reached === this.points.length && playhead.isMoving;
+    this.playTo(this.points.length);
+    if (isOnItsWay) playhead.goLive();
+  }
+
+  /** @param {readonly InjectedFault[]} faults @param {AttackResult} result */
+  async replay(faults, result) {
+    this.load(faults, result);
+    this.faults = faults.toSorted((a, b) => this.placeOf(a) - this.placeOf(b));
+    this.reach(this.points.length, 0);
+    playToResult(this.game.playback, result);
+  }
+
+  // Moves
+
+  get canUndo() {
+    return this.faults.length > 0 || this.reached > 0;
+  }
+
+  /** Take back the last fault, and return to where it was picked. Without any, return to the first choice. */
+  undo() {
+    const last = this.faults.at(-1);
+    return this.run(this.faults.slice(0, -1), last ? this.placeOf(last) : 0);
+  }
+
+  /** @param {InjectedFault} option */
+  isPicked(option) {
+    return this.faults.some((fault) => isSame(fault, option));
+  }
+
+  /** Pick a fault, or take it back. That changes what follows, so later faults are dropped. @param {InjectedFault} option */
+  async toggle(option) {
+    const place = this.placeOf(option);
+    // An earlier input has changed the run.
+    if (place < 0) return;
+    const stays = (/** @type {InjectedFault} */ fault) =>
+      this.placeOf(fault) < place || (this.placeOf(fault) === place && !excludes(option, fault));
+    const faults = this.faults.filter(stays);
+    if (!this.isPicked(option)) faults.push(option);
+    if (faults.length > this.budget) toast(t("challenges.spent"));
+    else await this.run(faults, place);
+  }
+
+  /** @param {InjectedFault | undefined} option */
+  togglerOf(option) {
+    return option ? () => this.game.act(() => this.toggle(option)) : null;
+  }
+
+  /** The faults on offer. A choice of how long to delay a message only confuses, unless the best solution needs it. */
   get options() {
     const options = this.point?.options ?? [];
     const has = (/** @type {readonly InjectedFault[]} */ faults, /** @type {string} */ variant) =>
@@ -59,150 +192,154 @@ export class AttackBoard {
       : options;
   }
 
-  get at_us() {
-    return this.point?.at_us ?? this.result?.ends_us ?? 0;
+  /** @param {InjectedFault} fault */
+  variant({ kind, turn }) {
+    return kind === "delay" && turn === this.challenge.space.operations.length ? "delay_end" : kind;
   }
 
-  start() {
-    return this.run([[]]);
+  /** Return what a fault does, without its target. @param {InjectedFault} fault */
+  kindOf(fault) {
+    return t(`challenges.option.${this.variant(fault)}`, { step: fault.turn + 1 });
   }
 
-  /** Have the engine run these faults, and show the last choice point. @param {InjectedFault[][]} picks */
-  async run(picks) {
-    const result = await judge(this.challenge, picks.flat());
-    this.picks = picks;
-    this.result = result;
-    this.timeline = new Timeline();
-    this.timeline.append(result.changes);
-    this.playback.play(this.timeline, this.at_us, this.at_us);
+  get kinds() {
+    return [...new Set(this.options.map((option) => this.kindOf(option)))];
   }
 
-  /** @param {InjectedFault} option */
-  isPicked(option) {
-    return this.picks.flat().some((fault) => isSame(fault, option));
+  /** The kind of fault that a click on a target picks. */
+  get kind() {
+    const { kinds, chosenKind } = this;
+    return kinds.includes(chosenKind) ? chosenKind : kinds[0];
   }
 
-  /**
-   * Remove some of this point's faults, and add another.
-   * @param {(fault: InjectedFault) => boolean} isRemoved
-   * @param {InjectedFault} [added]
-   */
-  async replace(isRemoved, added) {
-    const faults = (this.picks.at(-1) ?? []).filter((fault) => !isRemoved(fault));
-    if (added) faults.push(added);
-    const picks = this.picks.with(-1, faults);
-    if (picks.flat().length > this.budget) toast(t("challenges.spent"));
-    else await this.run(picks);
+  /** The faults of that kind. */
+  get choices() {
+    const { kind } = this;
+    return this.options.filter((option) => this.kindOf(option) === kind);
   }
 
-  /** @param {InjectedFault} option */
-  async toggle(option) {
-    if (!this.options.some((offered) => isSame(offered, option))) return;
-    const added = this.isPicked(option) ? undefined : option;
-    await this.replace((fault) => excludes(option, fault), added);
+  /** @param {string} target a node, a client, or a message */
+  optionFor(target) {
+    return this.choices.find((option) => option.target === target);
   }
 
-  /**
-   * Give a node, client, or message its next fault, or none after the last. The longest delay is first.
-   * @param {string} target
-   */
-  async cycle(target) {
-    const options = this.options.filter((option) => option.target === target).reverse();
-    const next = options[options.findLastIndex((option) => this.isPicked(option)) + 1];
-    if (options.length)
-      await this.replace((fault) => fault.target === target || (next !== undefined && excludes(next, fault)), next);
+  /** @param {string} node */
+  toolOf(node) {
+    const option = this.optionFor(node);
+    if (!option || option.kind === "crash" || this.isPicked(option)) return null;
+    const run = () => {
+      this.game.focusUndo();
+      this.togglerOf(option)?.();
+    };
+    return { label: t(`challenges.tool.${option.kind}`), description: this.moveText(option, this.result), run };
   }
 
-  /** Play to the next choice point or the end. Pressing again skips the animation. @param {boolean} toEnd */
-  advance(toEnd) {
-    const { result, at_us, game } = this;
-    if (!result || game.shown) return;
-    this.picks.push([]);
-    while (toEnd && this.point) this.picks.push([]);
-    const operation = this.point ? null : result.walkthrough.steps.findLast((step) => step.operation)?.operation;
-    this.playback.play(this.timeline, at_us, this.at_us, {
-      operation,
-      onEnd: () => {
-        if (!this.point) game.finish(this.picks.flat(), result);
+  /** Return the button for a client's next operation, or else for its last one. @param {string} client @returns {Action[]} */
+  actionsOf(client) {
+    const { operations } = this.challenge.space;
+    const nextTurn = this.point ? nextTurnAt(this.point) : operations.length;
+    const turns = [...operations.keys()].filter((turn) => operations[turn].client === client);
+    const turn = turns.find((candidate) => candidate >= nextTurn) ?? turns.at(-1);
+    if (turn === undefined) return [];
+    const operation = operations[turn];
+    return [
+      {
+        name: operation.type,
+        label: t(`hands.${operation.type}`),
+        value: "value" in operation ? operation.value : undefined,
+        isDisabled: turn !== nextTurn || this.game.playback.playhead.isMoving,
+        run: () => this.game.act(() => this.playInto(turn)),
       },
-    });
+    ];
   }
 
-  async back() {
-    if (this.point && this.picks.length > 1) await this.run(this.picks.slice(0, -1));
+  // Texts
+
+  get scoreLabel() {
+    return t("challenges.used", { used: this.faults.length, budget: this.budget });
   }
 
-  rules() {
-    const { space } = this.challenge;
-    const turn = this.game.shown ? null : this.point?.turn;
+  get submitLabel() {
+    return t("challenges.finish");
+  }
+
+  goal() {
+    return textOf(this.challenge, "goal");
+  }
+
+  story() {
+    return html`${textOf(this.challenge, "story")} ${this.replyOrder()} <span role="status">${this.prompt()}</span>`;
+  }
+
+  setup() {
+    const { challenge, point, result } = this;
     const cluster = this.timeline.at("cluster", "cluster", 0);
-    // All messages take equally long, so replies come in the order of the requests. Learners shouldn't have to guess
-    // it.
+    const step = (/** @type {BreakChallenge["space"]["operations"][number]} */ operation, /** @type {number} */ turn) =>
+      html`<li aria-current=${turn === point?.turn ? "step" : nothing}>${stepText(operation)}</li>`;
+    const moves = this.moves(this.faults, result).map((move) => html`<li>${move}</li>`);
+    return html`<ol class="challenge-steps">${challenge.space.operations.map(step)}</ol>
+      ${clusterChips(cluster ?? {})}
+      ${moves.length ? html`<ul class="challenge-moves" aria-label=${t("challenges.whose.yours")}>${moves}</ul>` : nothing}`;
+  }
+
+  /** All messages take equally long, so replies come in the order of the requests. Learners shouldn't have to guess it. */
+  replyOrder() {
+    const cluster = this.timeline.at("cluster", "cluster", 0);
     const firstRead = this.result?.changes.find(
       ({ fields }) => fields?.kind === "operation" && reads(fields.type) && fields.asked.length > 1,
     )?.fields;
     const asksAll =
       firstRead?.kind === "operation" && !protocolOf(cluster).has_coordinator && cluster?.read_from === "all";
-    return html`${clusterChips(cluster ?? {})}
-      <ol class="challenge-steps">${space.operations.map(
-        (operation, i) => html`<li aria-current=${i === turn ? "step" : nothing}>${stepText(operation)}</li>`,
-      )}</ol>
-      ${asksAll ? html`<p class="soft">${t("challenges.order", { nodes: firstRead.asked.join(t("language.comma")) })}</p>` : nothing}`;
+    return asksAll ? t("challenges.order", { nodes: firstRead.asked.join(t("language.comma")) }) : "";
   }
 
-  picture() {
-    // Before the first step, there's only the write of the old value to report.
-    const hasNews = this.point?.turn || this.game.shown?.result.won === false;
-    const steps = hasNews ? this.result?.walkthrough.steps.slice(0, -1) : [];
-    const outcome = steps?.findLast(({ until_us, operation }) => operation && until_us <= this.at_us);
-    return html`<p class="caption" role="status"
-      tabindex="-1">${this.question()} <span class="soft">${outcome?.sentences.map(sentenceText).join(" ")}</span></p>${this.box}`;
+  /** Say what the stage's controls don't. */
+  prompt() {
+    const [choice] = this.choices;
+    if (!choice) return "";
+    if (this.point?.turn === this.challenge.space.operations.length) return t("challenges.ask.after");
+    if (isOfMessage(choice)) return t("challenges.ask.message");
+    return choice.kind === "crash" ? t("challenges.ask.crash") : "";
   }
 
-  question() {
-    const { point } = this;
-    if (!point) return this.game.shown?.result.won ? sentenceText(this.game.shown.result.feedback) : "";
-    const operation = this.challenge.space.operations[point.turn];
-    if (!operation) return t("challenges.ask.after");
-    return t(point.options.some(isOfMessage) ? "challenges.ask.during" : "challenges.ask.before", {
-      step: stepText(operation),
-    });
-  }
-
+  /** A choice of the kind of fault, if there are several, and a button for each target that isn't a node. */
   controls() {
-    const { game, result, budget } = this;
-    // In the order of the nodes on the stage.
+    const { kinds, kind, result } = this;
+    const choose = (/** @type {{ target: HTMLSelectElement }} */ { target }) => {
+      this.chosenKind = target.value;
+      this.game.draw();
+    };
+    const kindField = html`<select aria-label=${t("challenges.kind")} @change=${choose}>
+      ${kinds.map((label) => html`<option value=${label} .selected=${label === kind}>${label}</option>`)}
+    </select>`;
+
     const nameOf = (/** @type {InjectedFault} */ option) => factsOf(option, result).target;
-    const options = this.options.toSorted((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
-    const labelOf = (/** @type {InjectedFault} */ option) =>
-      t(`challenges.option.${this.variant(option)}`, factsOf(option, result));
-    const button = (/** @type {InjectedFault} */ option) =>
-      html`<button class="button" type="button" aria-pressed=${this.isPicked(option)}
-        @click=${() => game.act(() => this.toggle(option))}>${nameOf(option)}</button>`;
-    const group = (/** @type {string} */ label) =>
-      html`<div class="row" role="group"
-        aria-label=${label}><strong aria-hidden="true">${label}</strong>${options.filter((option) => labelOf(option) === label).map(button)}</div>`;
-    const used = this.picks.flat().length;
-    return html`<div class="challenge-options">${[...new Set(this.options.map(labelOf))].map(group)}</div>
-      <p class="row challenge-budget">${pips(budget, used, parOf(this.challenge))} <span class="soft"
-        role="status">${t("challenges.left", {}, budget - used)}</span></p>
-      <p class="row">
-        <button class="button" type="button" aria-disabled=${!this.point || this.picks.length === 1}
-          @click=${() => game.act(() => this.back())}>${t("challenges.back")}</button>
-        ${game.button("challenges.finish", () => this.advance(true), "quiet")}
-        ${game.button("challenges.continue", () => this.advance(false), "primary")}
-      </p>`;
+    const button = (/** @type {InjectedFault} */ option) => html`<button class="button" type="button"
+      data-fault=${option.target} aria-pressed=${this.isPicked(option)} title=${this.moveText(option, result)}
+      @click=${this.togglerOf(option)}><span><small>${t(`challenges.tool.${option.kind}`)}</small> ${nameOf(option)}</span></button>`;
+    const buttons = this.choices
+      .filter(({ target }) => !this.timeline.at("node", target, Infinity))
+      // In the order of the nodes on the stage.
+      .sort((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }))
+      .map(button);
+    const group = html`<div class="row tight fill challenge-options" role="group" aria-label=${kind}>${buttons}</div>`;
+    return html`${kinds.length > 1 ? kindField : nothing}${buttons.length ? group : nothing}`;
   }
 
-  /** @param {InjectedFault[]} faults @param {AttackResult} result */
+  /** @param {readonly InjectedFault[]} faults @param {AttackResult | null} result */
   moves(faults, result) {
-    return faults.map((fault) => t(`challenges.move.${this.variant(fault)}`, factsOf(fault, result)));
+    return faults.map((fault) => this.moveText(fault, result));
   }
 
-  /** @param {InjectedFault} fault */
-  variant({ kind, turn }) {
-    return kind === "delay" && turn === this.challenge.space.operations.length ? "delay_end" : kind;
+  /** @param {InjectedFault} fault @param {AttackResult | null} result */
+  moveText(fault, result) {
+    return t(`challenges.move.${this.variant(fault)}`, factsOf(fault, result));
   }
+}
+
+/** Return the first operation that hasn't begun at a choice point. @param {ChoicePoint} point */
+function nextTurnAt({ turn, options }) {
+  return options.some(isOfMessage) ? turn + 1 : turn;
 }
 
 /** @param {InjectedFault} a @param {InjectedFault} b */

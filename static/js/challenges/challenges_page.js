@@ -21,14 +21,17 @@ async function open() {
   const fragment = solution ? `#${new URLSearchParams({ solution })}` : "";
   if (play && /^\w+$/.test(play)) return location.replace(urlOf(`challenges/${play}${fragment}`));
   // Each view gets a new element, so that a late answer for the previous view changes nothing on screen.
-  const root = createElement("div");
-  byId("challenges").replaceChildren(root);
+  const root = createElement("main");
+  byId("challenges").replaceWith(root);
+  root.id = "challenges";
   try {
     const { challenge, solution, cluster } = readLink(challenges);
     if (challenge) await new Game(root, challenge).open(solution);
     else if (cluster) new ChallengeMaker(root, cluster);
     else location.replace(listLink());
   } catch {
+    root.className = "";
+    root.replaceChildren();
     show(
       html`<div class="reading">${backLink()}<h1 tabindex="-1">${t("challenges.title")}</h1>
         <p class="problem" role="alert">${t("challenges.bad_link")}</p></div>`,

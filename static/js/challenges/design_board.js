@@ -1,18 +1,18 @@
 /**
  * Build it: the learner buys settings, and then watches the search attack them.
  *
- * @import { Change } from "../wire.js"
+ * @import { Change, DesignResult } from "../wire.js"
  * @import { Board, BoardHost, BuildChallenge, Design } from "./model.js"
  */
 import { html, live } from "lit";
-import { Playback } from "../draw/playback.js";
-import { createElement } from "../lib/dom.js";
 import { protocolOf } from "../lib/protocols.js";
 import { t } from "../lib/words.js";
+import { history } from "../model/history.js";
+import { movesOf } from "../model/moves.js";
 import { Timeline } from "../model/timeline.js";
 import { valueText } from "../rooms/settings/setting_fields.js";
-import { clusterChips, pips, settingName, settingNames, settingText } from "./labels.js";
-import { judge, parOf, priceOf } from "./model.js";
+import { clusterChips, scoreText, settingName, settingNames, settingText } from "./labels.js";
+import { judge, playToResult, priceOf, textOf } from "./model.js";
 
 const SIGNS = { met: "✓", failed: "✗", open: "○" };
 const QUORUMS = ["w", "r"];
@@ -27,11 +27,11 @@ export class DesignBoard {
     this.design = Object.fromEntries(
       Object.entries(challenge.prices).map(([name, [cheapest]]) => [name, cheapest?.[0] ?? 0]),
     );
+    /** The designs before each change. @type {Design[]} */
+    this.earlier = [];
     this.isTesting = false;
-    this.box = createElement("div", "stage");
-    // The settings below it say everything that the picture shows.
-    this.box.inert = true;
-    this.playback = new Playback(this.box, null);
+    this.handlers = {};
+    this.moveTimes = movesOf;
   }
 
   /** The next attempt starts from the last one's settings. */
@@ -55,7 +55,7 @@ export class DesignBoard {
     ]);
     const timeline = new Timeline();
     timeline.append(states.map(([id, fields]) => /** @type {Change} */ ({ at_us: 0, kind: fields.kind, id, fields })));
-    this.playback.play(timeline, 0, 0);
+    this.game.playback.show({ timeline });
   }
 
   /** @param {string} name @param {unknown} value */
@@ -68,22 +68,73 @@ export class DesignBoard {
    *  @param {string} name  @param {Design[string]} value
    */
   choose(name, value) {
+    this.earlier.push(this.design);
     this.design = { ...this.design, [name]: value };
     for (const quorum of QUORUMS) if (this.isTooLarge(quorum, this.design[quorum])) this.design[quorum] = value;
     this.drawCluster();
+    this.game.resume();
   }
 
-  async test() {
+  get canUndo() {
+    return this.earlier.length > 0;
+  }
+
+  async undo() {
+    this.design = this.earlier.pop() ?? this.design;
+    this.drawCluster();
+  }
+
+  /** Nothing happens in the cluster until it's tested. */
+  playOn() {
+    return this.submit();
+  }
+
+  async submit() {
     const { game, design } = this;
-    if (game.shown) return;
     this.isTesting = true;
     game.draw();
-    const result = await judge(this.challenge, design).finally(() => (this.isTesting = false));
-    await game.replay(game.finish(design, result));
-    game.focus(".challenge-result");
+    try {
+      const result = await judge(this.challenge, design);
+      await this.replay(design, result);
+      game.finish(design, result);
+    } finally {
+      this.isTesting = false;
+    }
   }
 
-  rules() {
+  /** @param {Design} design @param {DesignResult} result */
+  async replay(design, result) {
+    const { playback } = this.game;
+    const { packed, steps } = result.walkthrough;
+    const recording = await history("history", { method: "POST", body: packed });
+    if (!recording) throw new Error(t("challenges.offline"));
+    if (design !== this.design) this.earlier.push(this.design);
+    this.design = design;
+    playback.show(recording, { to_us: steps.at(-1)?.until_us });
+    playToResult(playback, result);
+  }
+
+  get price() {
+    return scoreText(this.challenge, priceOf(this.challenge, this.design));
+  }
+
+  get scoreLabel() {
+    return t("challenges.price", { price: this.price });
+  }
+
+  get submitLabel() {
+    return this.isTesting ? t("challenges.testing") : t("challenges.test", { price: this.price });
+  }
+
+  story() {
+    return textOf(this.challenge, "goal");
+  }
+
+  setup() {
+    return html`<p>${t("challenges.choose")}</p>${clusterChips(this.challenge.fixed)}`;
+  }
+
+  goal() {
     const { met = -1 } = /** @type {{ met?: number }} */ (this.game.shown?.result ?? {});
     const row = (/** @type {BuildChallenge["requirements"][number]} */ requirement, /** @type {number} */ index) => {
       // The search checks the requirements in order, and stops at the first one that fails.
@@ -98,32 +149,25 @@ export class DesignBoard {
       return html`<li data-state=${state}><span role="img"
         aria-label=${t(`challenges.state.${state}`)}>${SIGNS[state]}</span> ${text}</li>`;
     };
-    return html`${clusterChips(this.challenge.fixed)}<ul class="challenge-requirements">${this.challenge.requirements.map(row)}</ul>`;
-  }
-
-  picture() {
-    const { prices } = this.challenge;
-    /** @param {string} name @param {Design[string]} value @param {number} price */
-    const option = (name, value, price) => html`<label class="button">
-        <input type="radio" name=${name} value=${value} .checked=${live(this.design[name] === value)}
-          ?disabled=${this.isTooLarge(name, value)} @change=${() => this.game.act(() => this.choose(name, value))}>
-        ${valueText({ name }, value || false)} <span class="soft">${t("challenges.score.build", {}, price)}</span>
-      </label>`;
-    const fieldset = (/** @type {string} */ name) => html`<fieldset class="row">
-      <legend>${settingName(name)}</legend>
-      ${prices[name]?.map(([value, price]) => option(name, value, price))}
-    </fieldset>`;
-    const settings = settingNames(prices).map(fieldset);
-    return html`<p class="caption" tabindex="-1">${t("challenges.choose")}</p>${this.box}
-      <div class="challenge-shop">${settings}</div>`;
+    return html`<ul class="challenge-requirements">${this.challenge.requirements.map(row)}</ul>`;
   }
 
   controls() {
-    const price = priceOf(this.challenge, this.design);
-    const par = parOf(this.challenge);
-    const priceText = t("challenges.price", { price: t("challenges.score.build", {}, price) });
-    return html`<p class="row challenge-budget">${pips(Math.max(price, par), price, par)} <strong role="status">${priceText}</strong></p>
-      ${this.game.button(this.isTesting ? "challenges.testing" : "challenges.test", () => this.test(), "primary")}`;
+    return settingNames(this.challenge.prices).map((name) => this.field(name));
+  }
+
+  /** A setting's values, each with its price. @param {string} name */
+  field(name) {
+    const offers = this.challenge.prices[name] ?? [];
+    const option = (/** @type {(typeof offers)[number]} */ [value, price]) =>
+      html`<option value=${value} .selected=${live(this.design[name] === value)} ?disabled=${this.isTooLarge(name, value)}
+        >${valueText({ name }, value || false)} (${scoreText(this.challenge, price)})</option>`;
+    const change = (/** @type {{ target: HTMLSelectElement }} */ { target }) => {
+      const [value] = offers[target.selectedIndex];
+      this.game.act(() => this.choose(name, value));
+    };
+    return html`<label class="challenge-setting"><small>${settingName(name)}</small>
+      <select name=${name} @change=${change}>${offers.map(option)}</select></label>`;
   }
 
   /** @param {Design} design */

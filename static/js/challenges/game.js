@@ -1,37 +1,87 @@
 /**
- * One challenge: its goal, the attempts, and how a solution compares with the best. The moves are up to its board.
+ * One challenge in the frame: its goal, the attempts, and how a solution compares with the best. The moves are up to its
+ * board.
  *
+ * @import { App } from "../app.js"
  * @import { Attempt, Board, Challenge, AttemptResult, Solution } from "./model.js"
  */
 
 import { html, nothing } from "lit";
 import { assignment, isAssigned } from "../lib/assignment.js";
-import { createElement, toast } from "../lib/dom.js";
+import { byId, setText, toast } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
-import { sentenceText, WalkthroughPlayer } from "../rooms/analysis/walkthrough.js";
+import { sentenceText } from "../rooms/analysis/walkthrough.js";
+import { FramedPlayback } from "../rooms/framed_playback.js";
+import { Travel } from "../rooms/time/time.js";
 import { AttackBoard } from "./attack_board.js";
 import { DesignBoard } from "./design_board.js";
-import { backLink, linkField, linkToCourse } from "./labels.js";
+import { backLink, linkField, linkToCourse, scoreText } from "./labels.js";
 import { challengeLink } from "./links.js";
-import { judge, parOf, saveScore, textOf } from "./model.js";
+import { bestScoreOf, judge, saveScore, textOf } from "./model.js";
+
+/** The slider ends where the learner has got to. There, Play lets the attempt go on. */
+class AttemptTravel extends Travel {
+  /** @param {App} app @param {Game} game */
+  constructor(app, game) {
+    super(app);
+    this.game = game;
+  }
+
+  /** @override */
+  toggle() {
+    const { app, game } = this;
+    const isAtEnd = app.playhead.now() >= app.range.to_us;
+    if (isAtEnd && !game.shown) game.act(() => game.board.playOn());
+    else super.toggle();
+  }
+}
 
 export class Game {
-  /** @param {HTMLElement} root @param {Challenge} challenge */
+  /**
+   * @param {HTMLElement} root becomes the frame. The page needs templates/challenges/parts/frame.html
+   * @param {Challenge} challenge
+   */
   constructor(root, challenge) {
     this.root = root;
     this.challenge = challenge;
+    root.classList.add("frame", "challenge");
+    root.replaceChildren(byId("challenge-frame", HTMLTemplateElement).content.cloneNode(true));
     /** @type {Board} */
     this.board = challenge.kind === "break" ? new AttackBoard(this, challenge) : new DesignBoard(this, challenge);
-    this.player = new WalkthroughPlayer(createElement("div"));
+    this.playback = new FramedPlayback(root, {
+      handlers: this.board.handlers,
+      moves: (timeline) => this.board.moveTimes(timeline),
+      travelOf: (app) => new AttemptTravel(app, this),
+    });
+    this.playback.app.add(this.board);
+    this.playback.frame.showButtons(Boolean(this.board.handlers.actionsOf));
     /** @type {Attempt[]} */
     this.attempts = [];
     /** The finished attempt on screen; null: the learner is playing. @type {Attempt | null} */
     this.shown = null;
     /** The solutions that are listed next to each other. @type {Attempt[]} */
     this.compared = [];
-    this.isReplaying = false;
+    this.showsHint = false;
     this.queue = Promise.resolve();
+
+    const heading = this.element(".frame-title h1");
+    heading.title = textOf(challenge, "title");
+    heading.tabIndex = -1;
+    setText(heading, heading.title);
+    this.onClick(".challenge-undo", () => this.undo());
+    this.onClick(".challenge-hint", () => this.toggleHint());
+    this.onClick(".challenge-forward", () => (this.shown ? this.retry() : this.board.submit()));
+  }
+
+  /** @param {string} selector */
+  element(selector) {
+    return /** @type {HTMLElement} */ (this.root.querySelector(selector));
+  }
+
+  /** @param {string} selector @param {() => unknown} action */
+  onClick(selector, action) {
+    this.element(selector).addEventListener("click", () => this.act(action));
   }
 
   /** Show the challenge. Throws if the server refuses it. @param {Solution} [solution] from a link */
@@ -55,34 +105,54 @@ export class Game {
       .then(() => this.draw());
   }
 
-  /** @param {string} code its label @param {() => unknown} action @param {string} [style] */
-  button(code, action, style = "") {
-    return html`<button class="button ${style}" type="button" @click=${() => this.act(action)}>${t(code)}</button>`;
+  /** Put the result away, because the learner is playing again. */
+  resume() {
+    this.shown = null;
+    this.compared = [];
+  }
+
+  async undo() {
+    if (!this.board.canUndo) return;
+    await this.board.undo();
+    this.resume();
+  }
+
+  async retry() {
+    await this.board.start();
+    this.resume();
+  }
+
+  toggleHint() {
+    this.showsHint = !this.showsHint;
+    this.element(".frame-story").scrollTop = 0;
   }
 
   /** Record the learner's attempt, and show its result. @param {Solution} solution @param {AttemptResult} result */
   finish(solution, result) {
-    this.shown = { whose: "yours", solution, result };
-    this.isReplaying = false;
-    this.attempts.push(this.shown);
-    this.compared = result.won ? [this.shown] : [];
+    /** @type {Attempt} */
+    const attempt = { whose: "yours", solution, result };
+    this.attempts.push(attempt);
     if (result.won) {
       void assignment?.handIn({ type: "solution", solution });
       saveScore(this.challenge, result.score);
     }
-    this.draw();
-    this.focus(".challenge-result");
-    return this.shown;
+    this.showResult(attempt);
   }
 
-  /** Replay an attempt step by step. @param {Attempt} attempt */
-  async replay(attempt) {
+  /** @param {Attempt} attempt */
+  showResult(attempt) {
     this.shown = attempt;
+    this.showsHint = false;
     if (!this.compared.includes(attempt)) this.compared = attempt.result.won ? [attempt] : [];
-    this.isReplaying = true;
     this.draw();
-    await this.player.load(attempt.result.walkthrough);
-    this.player.root.scrollIntoView({ block: "nearest" });
+    this.element(".frame-story").scrollTop = 0;
+    this.element(".challenge-result").focus({ preventScroll: true });
+  }
+
+  /** Play an attempt from its start. @param {Attempt} attempt */
+  async replay(attempt) {
+    await this.board.replay(attempt.solution, attempt.result);
+    this.showResult(attempt);
   }
 
   get mayShowBest() {
@@ -97,109 +167,114 @@ export class Game {
     await this.replay(best);
   }
 
-  async retry() {
-    await this.board.start();
-    this.player.stop();
-    this.shown = null;
-    this.compared = [];
-    this.isReplaying = false;
-    this.draw();
-    this.focus(".world > .caption");
-  }
-
-  /** @param {string} selector */
-  focus(selector) {
-    const element = /** @type {HTMLElement | null} */ (this.root.querySelector(selector));
-    element?.focus({ preventScroll: true });
-    // On a phone, the caption may have scrolled away. Show it too, if there's room for both.
-    this.root.querySelector(".world > .caption")?.scrollIntoView({ block: "nearest" });
-    element?.scrollIntoView({ block: "nearest" });
+  /** Move the focus to Undo, before the control that has made a move disappears. */
+  focusUndo() {
+    this.element(".challenge-undo").focus({ preventScroll: true });
   }
 
   draw() {
+    const { board, playback } = this;
+    show(this.text(), playback.frame.part("text"));
+    show(board.controls(), playback.frame.part("controls"));
+    show(this.commands(), playback.frame.part("commands"));
+    this.drawActions();
+    // The stage's controls depend on the board.
+    playback.app.redraw();
+  }
+
+  drawActions() {
+    const { board, shown } = this;
+    const hasMissed = shown?.result.won === false;
+    const undo = this.element(".challenge-undo");
+    undo.setAttribute("aria-disabled", String(!board.canUndo));
+    undo.classList.toggle("primary", hasMissed && board.canUndo);
+
+    const hint = this.element(".challenge-hint");
+    hint.hidden = !textOf(this.challenge, "hint");
+    hint.setAttribute("aria-pressed", String(this.showsHint));
+
+    const link = linkToCourse("onward");
+    const hasSolved = shown?.result.won && this.attempts.some(({ result }) => result.won);
+    const onward = this.element(".challenge-onward");
+    onward.hidden = !(link && hasSolved && !isAssigned());
+    if (link) Object.assign(onward, { href: link.href, title: link.text });
+
+    const forward = this.element(".challenge-forward");
+    const again = t(this.attempts.length ? "challenges.again" : "challenges.yourself");
+    forward.hidden = !onward.hidden;
+    forward.classList.toggle("primary", !undo.classList.contains("primary"));
+    setText(forward, shown ? again : board.submitLabel);
+  }
+
+  text() {
     const { challenge, board, shown } = this;
-    const par = t(`challenges.score.${challenge.kind}`, {}, parOf(challenge));
-    show(
-      html`<div class="challenge">
-      <div class="card challenge-brief">
-        <p class="card-head">${backLink()} <strong>${t("challenges.par_of", { score: par })}</strong></p>
-        <h1 tabindex="-1">${textOf(challenge, "title")}</h1>
-        <p class="challenge-goal">${textOf(challenge, "goal")}</p>
-        ${board.rules()}
+    const hint = this.showsHint ? html`<p class="hint">${textOf(challenge, "hint")}</p>` : nothing;
+    const best = t("challenges.best_score", { score: scoreText(challenge, bestScoreOf(challenge)) });
+    return html`<h2><span role="status">${board.scoreLabel}</span> <small class="soft">${best}</small></h2>
+      <div class="frame-story">
+        <div role="status">${hint}</div>
+        ${shown ? [this.outcome(shown), this.comparison()] : html`<p>${board.story()}</p>${this.setup()}`}
       </div>
-      <div class="challenge-board">
-        <div class="world">${this.isReplaying ? this.player.root : board.picture()}</div>
-        <div class="card challenge-controls">${shown ? this.outcome(shown) : board.controls()}</div>
-      </div>
-      <div class="challenge-notes">${this.comparison()}${this.history()}</div>
-    </div>`,
-      this.root,
-    );
+      <div class="card small accent goal ${shown?.result.won ? "met" : ""}">${board.goal()}</div>`;
+  }
+
+  /** A small window only has room for this in the menu. */
+  setup() {
+    return html`<div class="challenge-setup">${this.board.setup()}</div>`;
+  }
+
+  /** @param {string} code its label @param {() => unknown} action @param {string} [variant] */
+  button(code, action, variant = "") {
+    return html`<button class="button ${variant}" type="button" @click=${() => this.act(action)}>${t(code)}</button>`;
   }
 
   /** @param {Attempt} attempt */
   outcomeTitle({ whose, result }) {
-    if (!result.won) return t(`challenges.result.lost.${this.challenge.kind}`);
+    const { challenge } = this;
+    if (!result.won) return t(`challenges.result.lost.${challenge.kind}`);
     if (whose !== "yours") return t(`challenges.whose.${whose}`);
-    const overPar = result.score - parOf(this.challenge);
-    return t(overPar > 0 ? "challenges.result.over" : "challenges.result.par", {}, overPar);
+    const best = bestScoreOf(challenge);
+    const scores = { score: scoreText(challenge, result.score), best: scoreText(challenge, best) };
+    return t(result.score > best ? "challenges.result.solved" : "challenges.result.best", scores);
   }
 
   /** @param {Attempt} attempt */
   outcome(attempt) {
     const { won, feedback } = attempt.result;
-    const { challenge } = this;
-    const onward = linkToCourse("onward");
-    const movesOn = onward && !isAssigned() && won && this.attempts.some(({ result }) => result.won);
-    return html`<div class="challenge-result" role="status" tabindex="-1" data-won=${won}>
-        <h2><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${this.outcomeTitle(attempt)}</h2>
-        <p>${(won && textOf(challenge, "takeaway")) || sentenceText(feedback)}</p>
-      </div>
-      <p class="row">
-        ${this.button(this.attempts.length ? "challenges.again" : "challenges.yourself", () => this.retry(), movesOn ? "" : "primary")}
-        ${movesOn ? html`<a class="button primary" href=${onward.href}>${onward.text}</a>` : nothing}
-      </p>`;
+    return html`<p class="feedback challenge-result" tabindex="-1" data-won=${won}>
+      <strong><span aria-hidden="true">${won ? "✓" : "✗"}</span> ${this.outcomeTitle(attempt)}</strong>
+      ${(won && textOf(this.challenge, "takeaway")) || sentenceText(feedback)}
+    </p>`;
   }
 
   comparison() {
     const [first] = this.compared;
     if (!first) return nothing;
     const side = (/** @type {Attempt} */ attempt) => html`<div>
-      <h2>${t(`challenges.whose.${attempt.whose}`)}</h2>
-      <p class="soft">${this.scoreText(attempt)}</p>
+      <h3>${t(`challenges.whose.${attempt.whose}`)}</h3>
+      <p class="soft">${scoreText(this.challenge, attempt.result.score)}</p>
       <ul>${this.board.moves(attempt.solution, attempt.result).map((move) => html`<li>${move}</li>`)}</ul>
-      ${this.button("challenges.replay", () => this.replay(attempt))}
+      ${this.compared.length > 1 ? this.button("challenges.replay", () => this.replay(attempt)) : nothing}
     </div>`;
     const offersBest = this.mayShowBest && this.compared.at(-1)?.whose !== "best";
-    return html`<div class="card">
-      <div class="challenge-solutions">${this.compared.map(side)}</div>
+    return html`<div class="challenge-solutions">${this.compared.map(side)}</div>
       ${offersBest ? this.button("challenges.compare", () => this.showBest()) : nothing}
-      ${isAssigned() ? nothing : linkField(t("challenges.share"), challengeLink(this.challenge, first.solution))}
-    </div>`;
+      ${isAssigned() ? nothing : linkField(t("challenges.share"), challengeLink(this.challenge, first.solution))}`;
   }
 
-  history() {
+  /** The content of the frame's menu. */
+  commands() {
     const { attempts } = this;
-    const hint = textOf(this.challenge, "hint");
     const movesOf = (/** @type {Attempt} */ { solution, result }) => this.board.moves(solution, result).join(" · ");
-    const row = (/** @type {Attempt} */ attempt) => html`<li data-won=${attempt.result.won}>
-      <p><strong>${attempt.result.won ? "✓" : "✗"} ${this.scoreText(attempt)}</strong> <span class="soft">${movesOf(attempt)}</span></p>
+    const row = (/** @type {Attempt} */ attempt) => html`<li class="row one-line spread" data-won=${attempt.result.won}>
+      <p><strong>${attempt.result.won ? "✓" : "✗"} ${scoreText(this.challenge, attempt.result.score)}</strong>
+        <span class="soft">${movesOf(attempt)}</span></p>
       ${this.button("challenges.replay", () => this.replay(attempt), "quiet")}
     </li>`;
-    const list = attempts.length
-      ? html`<ol class="challenge-attempts">${attempts.map(row)}</ol>`
-      : html`<p class="soft">${t("challenges.no_attempts")}</p>`;
-    const offersBest = attempts.length > 1 && !this.compared.length && this.mayShowBest;
-    return html`<div class="card">
-      <h2>${t("challenges.attempts")}</h2>
-      ${list}
-      ${hint ? html`<details class="more"><summary>${t("challenges.hint")}</summary><p>${hint}</p></details>` : nothing}
+    const list = html`<div class="challenge-attempts"><h2>${t("challenges.attempts")}</h2><ol>${attempts.map(row)}</ol></div>`;
+    const offersBest = attempts.length > 1 && this.mayShowBest;
+    return html`${this.button("lesson.again", () => this.retry())}
       ${offersBest ? this.button("challenges.reveal", () => this.showBest()) : nothing}
-    </div>`;
-  }
-
-  /** @param {Attempt} attempt */
-  scoreText({ result }) {
-    return t(`challenges.score.${this.challenge.kind}`, {}, result.score);
+      ${backLink("button wraps")} ${this.setup()} ${attempts.length ? list : nothing}`;
   }
 }

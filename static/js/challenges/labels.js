@@ -1,7 +1,7 @@
 /**
  * Small pieces that the game and the teacher's form share.
  *
- * @import { PlannedOperation } from "./model.js"
+ * @import { Challenge, PlannedOperation } from "./model.js"
  */
 import { html } from "lit";
 import { copy } from "../lib/dom.js";
@@ -64,8 +64,8 @@ export function clusterChips(cluster) {
   const values = { ...cluster, r: readQuorumOf({ ...cluster, r: cluster.r }) };
   const chips = names
     .filter((name) => name in cluster)
-    .map((name) => html`<li>${settingText(name, values[name])}</li>`);
-  return html`<ul class="cluster-chips">${chips}</ul>`;
+    .map((name) => html`<li class="chip small">${settingText(name, values[name])}</li>`);
+  return html`<ul class="row tight cluster-chips">${chips}</ul>`;
 }
 
 /** @param {PlannedOperation & { value?: string }} operation */
@@ -74,26 +74,15 @@ export function stepText({ type, client, value = "", level }) {
   return level ? t("challenges.step_at", { step, level }) : step;
 }
 
-/**
- * A row of circles. The filled ones beyond par have another color.
- * @param {number} count
- * @param {number} filled
- * @param {number} par
- */
-export function pips(count, filled, par) {
-  const circles = Array.from({ length: count }, (_, i) => {
-    const color = i < par ? "filled" : "over";
-    return html`<i class=${i < filled ? color : ""}></i>`;
-  });
-  return html`<span class="pips" aria-hidden="true">${circles}</span>`;
-}
+/** Return a score in faults or coins. @param {Pick<Challenge, "kind">} challenge @param {number} score */
+export const scoreText = ({ kind }, score) => t(`challenges.score.${kind}`, {}, score);
 
 /** Return one of the page's links to a built-in challenge's place in the course. @param {"back" | "onward"} id */
 export const linkToCourse = (id) => /** @type {HTMLAnchorElement | null} */ (document.getElementById(id));
 
-export function backLink() {
+export function backLink(className = "") {
   const { href, text } = linkToCourse("back") ?? { href: listLink(), text: t("challenges.all") };
-  return html`<a class="challenge-back" href=${href}>${text}</a>`;
+  return html`<a class="challenge-back ${className}" href=${href}>${text}</a>`;
 }
 
 /** @param {string} label @param {string} link */

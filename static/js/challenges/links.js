@@ -13,7 +13,7 @@
  */
 import { fromBase64, toBase64 } from "../lib/base64.js";
 import { currentPath, urlOf } from "../lib/urls.js";
-import { parOf } from "./model.js";
+import { bestScoreOf } from "./model.js";
 
 /** The most faults that a teacher's challenge can need. */
 export const FAULTS_MAX = 6;
@@ -45,8 +45,8 @@ export function readLink(builtIn, fragment = location.hash.slice(1)) {
   if (!play && !custom) return {};
   const challenge = custom ? { ...decode(custom), kind: "break", slug: "" } : builtIn.find(({ slug }) => slug === play);
   if (!challenge) throw new Error(`unknown challenge: ${play}`);
-  const par = parOf(challenge);
-  if (custom && !(Number.isInteger(par) && par >= 0 && par <= FAULTS_MAX)) throw new Error("invalid solution");
+  const best = bestScoreOf(challenge);
+  if (custom && !(Number.isInteger(best) && best >= 0 && best <= FAULTS_MAX)) throw new Error("invalid solution");
   return { challenge, solution: solution && decode(solution) };
 }
 

@@ -8,7 +8,7 @@ import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { lines } from "../model/history.js";
 import { typeOf } from "../model/operations.js";
-import { backLink, clusterChips, linkField, stepText } from "./labels.js";
+import { backLink, clusterChips, linkField, scoreText, stepText } from "./labels.js";
 import { challengeLink, FAULTS_MAX } from "./links.js";
 import { judge } from "./model.js";
 
@@ -91,13 +91,14 @@ export class ChallengeMaker {
     const body = JSON.stringify({ space: challenge.space, faults_max: FAULTS_MAX });
     for await (const line of lines("search", { method: "POST", body })) {
       if (line.error) throw new Error(line.error.sentence);
-      // A solution that was found by chance may not have the fewest faults, so it can't be the par.
+      // A solution that was found by chance may not have the fewest faults, so it can't be the best.
       if (line.faults && line.faults.length > line.depth + 1) return this.draw(t("challenges.make.out_of_runs"));
       // Make sure that the solution's run isn't too long to play.
-      const par = line.faults ? (await judge(challenge, line.faults)).score : 0;
+      const best = line.faults ? (await judge(challenge, line.faults)).score : 0;
       if (revision !== this.revision || !this.root.isConnected) return;
-      const link = line.faults && par ? challengeLink({ ...challenge, best: line.faults }) : "";
-      this.draw(t(`challenges.make.${line.status ?? "searching"}`, { runs: line.runs, depth: line.depth, par }), link);
+      const link = line.faults && best ? challengeLink({ ...challenge, best: line.faults }) : "";
+      const facts = { runs: line.runs, depth: line.depth, score: scoreText(challenge, best) };
+      this.draw(t(`challenges.make.${line.status ?? "searching"}`, facts), link);
     }
   }
 

@@ -1,6 +1,9 @@
 /**
  * Challenges, their scores, and the learner's progress.
  *
+ * @import { Handlers } from "../draw/stage_types.js"
+ * @import { Timeline } from "../model/timeline.js"
+ * @import { Playback } from "../rooms/playback.js"
  * @import * as Wire from "../wire.js"
  * @import { AttackResult, InjectedFault } from "../wire.js"
  *
@@ -11,32 +14,46 @@
  *   par?: number, needs_delay?: boolean, title?: string, story?: string }} BreakChallenge
  *   a teacher's challenge has its own texts, and an empty slug
  * @typedef {Omit<Wire.BuildChallenge, "best"> & { best?: Design, par?: number }} BuildChallenge
- * @typedef {BreakChallenge | BuildChallenge} Challenge in a class, it has its `par` instead of its `best` solution
+ * @typedef {BreakChallenge | BuildChallenge} Challenge in a class, it has the best score (`par`) instead of the `best` solution
  * @typedef {readonly InjectedFault[] | Design} Solution
  * @typedef {AttackResult | Wire.DesignResult} AttemptResult
  *
  * @typedef {{ whose: "yours" | "shared" | "best", solution: Solution, result: AttemptResult }} Attempt
  *
  * @typedef {object} Board where the learner makes an attempt. It passes it to `BoardHost.finish`
+ * @property {Handlers} handlers its controls on the stage
  * @property {() => Promise<void>} start begins an attempt
- * @property {() => unknown} rules a template below the goal
- * @property {() => unknown} picture
- * @property {() => unknown} controls
+ * @property {() => unknown} playOn lets the attempt go on from the slider's end
+ * @property {() => unknown} submit ends the attempt
+ * @property {boolean} canUndo
+ * @property {() => Promise<void>} undo takes back the last move
+ * @property {(solution: any, result: any) => Promise<void>} replay takes over a solution, and plays its run
+ * @property {() => void} [move] called in every frame
+ * @property {(timeline: Timeline) => number[]} moveTimes returns the times of the slider's dots
+ * @property {string} scoreLabel
+ * @property {string} submitLabel
+ * @property {() => unknown} story returns a text or a template, like the next three
+ * @property {() => unknown} setup the cluster's settings and what will happen
+ * @property {() => unknown} goal
+ * @property {() => unknown} controls the moves that aren't on the stage
  * @property {(solution: any, result: any) => string[]} moves a solution in words
  *
  * @typedef {object} BoardHost what a board needs of its game
+ * @property {Playback} playback
  * @property {Attempt | null} shown the finished attempt on screen; null: the learner is playing
  * @property {(action: () => unknown) => void} act handles input in order, and then draws
- * @property {(code: string, action: () => unknown, style?: string) => unknown} button returns a template
- * @property {(solution: Solution, result: AttemptResult) => Attempt} finish records an attempt, and shows its result
- * @property {(attempt: Attempt) => Promise<void>} replay
- * @property {(selector: string) => void} focus
+ * @property {(solution: Solution, result: AttemptResult) => void} finish records an attempt, and shows its result
+ * @property {() => void} resume puts the result away
+ * @property {() => void} focusUndo
  * @property {() => void} draw
  */
 import { send } from "../lib/http.js";
 import { readStored, writeStored } from "../lib/storage.js";
-import { t } from "../lib/words.js";
+import { t, textOr } from "../lib/words.js";
 import { SCORE } from "./scores.js";
+
+/** The longest time for watching a run to its end. */
+const RUN_MS = 8000;
 
 /**
  * Run an attempt, and return its result. Throws an error with a sentence for the learner.
@@ -54,15 +71,25 @@ export async function judge(challenge, solution) {
 }
 
 /**
+ * Play from the moment on screen to the end, and mark the operation that decided the attempt.
+ * @param {Playback} playback @param {AttemptResult} result @param {() => unknown} [onEnd]
+ */
+export function playToResult(playback, { walkthrough }, onEnd) {
+  const operation = walkthrough.steps.findLast((step) => step.operation)?.operation;
+  playback.play({ operation, within_ms: RUN_MS, onEnd });
+}
+
+/**
  * @param {Challenge} challenge
- * @param {"title" | "goal" | "hint" | "takeaway"} part
+ * @param {"title" | "story" | "goal" | "hint" | "takeaway"} part
  * @returns {string} "": it has none
  */
 export function textOf(challenge, part) {
-  if (challenge.slug || challenge.kind === "build") return t(`challenge.${challenge.slug}.${part}`);
+  if (challenge.slug || challenge.kind === "build") return textOr(`challenge.${challenge.slug}.${part}`, "");
   const { title = "", story = "", space } = challenge;
   if (part === "title") return String(title);
-  if (part === "goal") return `${story} ${t(`challenges.goal.${space.guarantee}`)}`;
+  if (part === "story") return String(story);
+  if (part === "goal") return t(`challenges.goal.${space.guarantee}`);
   return "";
 }
 
@@ -72,7 +99,7 @@ export function priceOf({ prices }, design) {
 }
 
 /** Return the best solution's score: its number of faults, or its price. @param {Challenge} challenge */
-export function parOf(challenge) {
+export function bestScoreOf(challenge) {
   if (!challenge.best) return Number(challenge.par);
   return challenge.kind === "break" ? challenge.best.length : priceOf(challenge, challenge.best);
 }

@@ -6,7 +6,7 @@
  */
 import { html, nothing } from "lit";
 import { settingNames, settingText } from "../challenges/labels.js";
-import { parOf, textOf } from "../challenges/model.js";
+import { bestScoreOf, textOf } from "../challenges/model.js";
 import { createElement } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { sentenceText } from "../rooms/analysis/walkthrough.js";
@@ -54,7 +54,7 @@ export function challengeBrief({ classView: view, item }) {
   if (!view || !item?.challenge) return null;
   const solved = solvedCount(view);
   return html`<h2>${item.title}</h2>
-    <p>${textOf(item.challenge, "goal")}</p>
+    <p>${textOf(item.challenge, "story")} ${textOf(item.challenge, "goal")}</p>
     <p class="soft">${t(`live.before_moves.${item.challenge.kind}`)}</p>
     <p class="solved-count"><b>${solved}</b> ${t("live.solved_of", { all: Math.max(view.here, solved) })}</p>`;
 }
@@ -67,7 +67,7 @@ export function scoreBars({ classView: view, item }) {
   const counts = [...view.scores.map(([, count]) => count), Math.max(0, view.here - solvedCount(view))];
   const note = (/** @type {number} */ index) => {
     const [score] = view.scores[index] ?? [];
-    return score === parOf(challenge) ? t("live.best_possible") : "";
+    return score === bestScoreOf(challenge) ? t("live.best_possible") : "";
   };
   const chart = bars([...labels, t("live.not_solved")], { counts, right: note(0) ? 0 : null }, note);
 

@@ -6,7 +6,7 @@
  * @import { PollView, VoteCounts } from "../wire.js"
  */
 import { html, nothing } from "lit";
-import { settings, story, textOf } from "../course/story.js";
+import { story, textOf } from "../course/story.js";
 import { share } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 
@@ -51,7 +51,7 @@ export function setting({ card, text }, { classView, item }) {
   const picture = classView?.item?.kind === "question" && item?.picture;
   return html`${card && text ? html`<p>${text}</p>` : nothing}
     ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}
-    ${card ? html`<div class="poll-story">${settings(card)}${story(card)}</div>` : nothing}`;
+    ${card ? html`<div class="poll-story">${story(card)}</div>` : nothing}`;
 }
 
 /**

@@ -11,113 +11,132 @@
  * @property {(place: number, question: Question, choice: string) => Promise<Question | string>} check
  * @property {(isOver: boolean) => void} onDraw
  */
-import { html, keyed, nothing, render } from "lit";
-import { Playback } from "../draw/playback.js";
-import { byId, oneAtATime } from "../lib/dom.js";
+import { html, keyed, nothing } from "lit";
+import { byId, onClick, oneAtATime, onSubmit, setText } from "../lib/dom.js";
+import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
-import { ms, reason, settings, story, textOf } from "./story.js";
+import { FramedPlayback } from "../rooms/framed_playback.js";
+import { reason, story, textOf } from "./story.js";
 
 /** The longest time for watching a run. */
 const RUN_MS = 7000;
 
-/** Return the function that checks the answer, or goes on to the next question. @param {QuestionSource} source */
+/** Show the upcoming question. Return a function that does so again. @param {QuestionSource} source */
 export function startQuestions(source) {
-  const playback = new Playback(byId("stage"), null);
+  const root = byId("main");
+  const form = byId("question");
+  const forward = byId("go", HTMLButtonElement);
+  const playback = new FramedPlayback(root);
   /** @type {{ place: number, question?: Question, chosen?: string, problem?: string }} */
   let current = { place: -1 };
 
+  const open = oneAtATime(async (/** @type {number} */ place) => {
+    const isFirst = current.place < 0 && !root.hidden;
+    current = { place };
+    draw();
+    if (place >= 0) receive(await source.load(place));
+    if (!isFirst) document.getElementById(place >= 0 ? "asks" : "score")?.focus({ preventScroll: true });
+  });
+
+  /** Check the choice, load the question again after a failure, or go on to the next one. */
   const advance = oneAtATime(async () => {
     const { place, question, chosen } = current;
-    if (question && chosen && !question.choice) receive(await source.check(place, question, chosen));
-    else {
-      current = { place: source.upcoming() };
-      scrollTo({ top: 0 });
-      draw();
-      if (current.place >= 0) receive(await source.load(current.place));
-    }
-    draw();
-    if (current.question?.choice) byId("go").focus();
-    else if (place >= 0)
-      (document.getElementById("place") ?? document.getElementById("score"))?.focus({ preventScroll: true });
+    if (!question) await open(place);
+    else if (question.choice) await open(Math.min(place + 1, source.upcoming()));
+    else if (chosen) await check(place, question, chosen);
   });
+
+  /** @param {number} place @param {Question} question @param {string} chosen */
+  async function check(place, question, chosen) {
+    const response = await source.check(place, question, chosen);
+    // The learner may have gone back.
+    if (current.place !== place) return;
+    receive(response);
+    forward.focus();
+  }
 
   /** @param {Question | string} response */
   function receive(response) {
     if (typeof response === "string") current.problem = response;
     else current = { place: current.place, question: response };
     watch();
+    draw();
+    playback.frame.part("story").scrollTop = 0;
   }
 
-  /** Show the cluster at the question's moment. If the answer is known, play on from there. */
+  /** Show the run until the question. If the answer is known, play on from there. */
   function watch() {
     if (!current.question) return;
     const { card, answer } = current.question;
     const timeline = new Timeline();
-    if (answer) timeline.append(answer.changes);
-    else timeline.begin(card.changes, card.at_us);
-    playback.play(timeline, card.at_us, answer?.until_us ?? card.at_us, { within_ms: RUN_MS });
+    timeline.begin(answer?.changes ?? card.changes, card.from_us);
+    playback.show({ timeline }, { to_us: answer?.until_us ?? card.at_us }, card.at_us);
+    if (answer) playback.play({ within_ms: RUN_MS });
   }
 
   function draw() {
-    const { place, question, problem } = current;
-    source.onDraw(place < 0);
-    byId("cluster").hidden = place < 0;
-    const state =
-      question && t(question.answer ? "question.watched" : "question.paused", { ms: ms(question.card.at_us) });
-    render(question ? html`<h2>${state}</h2>${settings(question.card)}` : nothing, byId("settings"));
+    const { place, question, chosen } = current;
+    const isOver = place < 0;
+    source.onDraw(isOver);
+    root.hidden = isOver;
+    // A frame would hide the site's header.
+    root.classList.toggle("frame", !isOver);
+    if (isOver) return;
+
+    const upcoming = source.upcoming();
+    const reached = upcoming < 0 ? source.count - 1 : Math.max(place, upcoming);
+    playback.frame.showSteps({ place, count: source.count, reached, go: open });
+    show(keyed(place, text()), form);
+    byId("back").setAttribute("aria-disabled", String(place === 0));
+    forward.disabled = !question?.choice && !chosen;
+    const onward = upcoming < 0 ? "question.finish" : "lesson.next";
+    setText(/** @type {Element} */ (forward.firstElementChild), t(question?.choice ? onward : "question.answer"));
+  }
+
+  function text() {
+    const { question, problem } = current;
     const trouble = html`<p class="problem">${problem}</p>
       <button class="button" id="retry" type="button" @click=${advance}>${t("question.again")}</button>`;
     const placeholder = problem ? nothing : html`<p class="soft">${t("question.loading")}</p>`;
-    const card = html`<h2 id="place" tabindex="-1">${t("question.of", { number: place + 1, count: source.count })}</h2>
-      ${question ? keyed(place, form(question)) : placeholder}
-      <div role="alert">${problem ? trouble : nothing}</div>`;
-    render(place >= 0 ? card : nothing, byId("question"));
+    return html`${question ? html`<h2 id="asks" tabindex="-1">${textOf(question.card.asks)}</h2>` : nothing}
+      <div class="frame-story">
+        <div role="alert">${problem ? trouble : nothing}</div>
+        <div id="verdict" role="status">${question?.choice ? feedback(question) : nothing}</div>
+        ${question ? situation(question) : placeholder}
+      </div>
+      ${question ? choices(question) : nothing}`;
   }
 
   /** @param {Question} question */
-  function form(question) {
-    const { card, choice, answer, text, picture } = question;
-    const submit = (/** @type {SubmitEvent} */ event) => {
-      event.preventDefault();
-      void advance();
-    };
-    // Ignore the second click of a double click, or it would skip the explanation.
-    const click = (/** @type {MouseEvent} */ event) => event.detail > 1 && event.preventDefault();
+  function situation({ card, choice, text, picture }) {
+    const { note } = form.dataset;
+    return html`${note && !choice ? html`<p class="soft">${note}</p>` : nothing}
+      ${text ? html`<p>${text}</p>` : nothing}
+      ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}${story(card)}`;
+  }
+
+  /** @param {Question} question */
+  function choices({ card, choice, answer }) {
     const item = (/** @type {QuestionCard["choices"][number]} */ [value, label]) => {
       const choose = () => {
         current.chosen = value;
         draw();
       };
       const judged = answer && (value === answer.right ? "right" : value === choice && "wrong");
-      return html`<li><label class="choice" data-judged=${judged || nothing}><input type="radio" name="choice"
-        value=${value} ?checked=${value === choice} ?disabled=${choice} @change=${choose}><span>${textOf(label)}</span></label></li>`;
+      return html`<label class="card small choice" data-judged=${judged || nothing}><input type="radio" name="choice"
+        value=${value} ?checked=${value === choice} ?disabled=${choice} @change=${choose}><span>${textOf(label)}</span></label>`;
     };
-    return html`<form @submit=${submit}>
-      ${text ? html`<p>${text}</p>` : nothing}
-      ${picture ? html`<img class="question-picture" src=${picture.url} alt=${picture.alt}>` : nothing}${story(card)}
-      <fieldset><legend>${textOf(card.asks)}</legend><ul class="choices" id="choices">${card.choices.map(item)}</ul></fieldset>
-      <div id="verdict" role="status">${choice ? feedback(question) : nothing}</div>
-      <p class="row">
-        ${answer ? html`<button class="button" type="button" @click=${replay}>${t("question.replay")}</button>` : nothing}
-        <button class="button primary" id="go" ?disabled=${!choice && !current.chosen}
-          @click=${click}>${submitLabel(question)}</button></p>
-    </form>`;
+    return html`<div class="choices" id="choices" role="radiogroup" aria-labelledby="asks">${card.choices.map(item)}</div>`;
   }
 
-  /** @param {Question} question */
-  function submitLabel({ choice }) {
-    if (!choice) return t("question.answer");
-    return t(source.upcoming() >= 0 ? "question.next" : "question.finish");
-  }
-
-  function replay() {
-    byId("cluster").scrollIntoView({ block: "nearest" });
-    watch();
-  }
-
-  void advance();
-  return advance;
+  onSubmit(form, advance);
+  // Ignore the second click of a double click, or it would skip the explanation.
+  onClick("go", (event) => event.detail > 1 && event.preventDefault());
+  onClick("back", () => current.place > 0 && open(current.place - 1));
+  const openUpcoming = () => open(source.upcoming());
+  void openUpcoming();
+  return openUpcoming;
 }
 
 /** Say whether the choice was right and why, or that the answer is still hidden. @param {Question} question */
@@ -125,5 +144,5 @@ function feedback({ card, choice, answer }) {
   const [, rightLabel] = card.choices.find(([value]) => value === answer?.right) ?? [];
   const code = choice === answer?.right ? "question.right" : "question.wrong";
   const verdict = rightLabel ? t(code, { choice: textOf(rightLabel) }) : t("question.hidden");
-  return html`<p><b>${verdict}</b></p>${answer ? reason(answer) : nothing}`;
+  return html`<div class="feedback"><p><b>${verdict}</b></p>${answer ? reason(answer) : nothing}</div>`;
 }

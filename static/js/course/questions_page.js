@@ -30,7 +30,7 @@ function begin() {
 /** @template {string} Path @param {Path} path @param {number} place */
 const request = (path, place) => fetchAnswer(`${path}?kind=${kinds[place]}&seed=${answers().seed}`, {});
 
-const advance = startQuestions({
+const openUpcoming = startQuestions({
   count: kinds.length,
   upcoming() {
     // There's no seed at first, or after a reset in another tab. Imported progress may have any text in its place.
@@ -39,7 +39,13 @@ const advance = startQuestions({
   },
   async load(place) {
     const card = await request("question", place);
-    return "error" in card ? t("question.failed") : { card };
+    if ("error" in card) return t("question.failed");
+    const outcome = answers()[place + 1];
+    if (!outcome) return { card };
+    const answer = await request("question/answer", place);
+    if ("error" in answer) return t("question.failed");
+    // The progress doesn't say which wrong choice it was.
+    return { card, answer, choice: outcome === "right" ? answer.right : outcome };
   },
   async check(place, { card }, choice) {
     const answer = await request("question/answer", place);
@@ -61,5 +67,5 @@ const advance = startQuestions({
 
 onClick("again", () => {
   begin();
-  void advance();
+  void openUpcoming();
 });

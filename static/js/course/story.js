@@ -32,7 +32,7 @@ export function textOf({ code, facts }) {
 const isUsual = ({ facts }) => facts.latency === "EVEN" || facts.versions === "counter";
 
 /** @param {number} us */
-export const ms = (us) => Number((us / 1000).toFixed(1));
+const ms = (us) => Number((us / 1000).toFixed(1));
 
 /** @param {readonly StoryEvent[]} events */
 function eventList(events) {
@@ -43,21 +43,19 @@ function eventList(events) {
   return html`<ol class="question-events">${items}</ol>`;
 }
 
-/** The events so far, and the next ones. A teacher's own question needs neither. @param {QuestionCard} card */
-export function story({ rules, past, then }) {
-  if (!then.length) return nothing;
-  return html`<details class="more"><summary>${t("question.so_far")}</summary>${eventList(past)}
-      <p class="soft">${t("question.defaults")}</p></details>
-    <h3>${t("question.next_up")}</h3>${eventList(then)}
-    <p class="soft usual">${joinSentences(rules.filter(isUsual).map(textOf))}</p>`;
-}
-
-/** The settings that the answer depends on. @param {QuestionCard} card */
-export function settings({ quorums, rules }) {
+/** The quorums, the next events, the other settings, and the events so far. @param {QuestionCard} card */
+export function story({ quorums, rules, past, then }) {
   const quorum = (/** @type {[string, number]} */ [name, value]) =>
-    html`<li><b>${name} = ${value}</b> <span class="soft">${t(`question.quorum.${name}`)}</span></li>`;
-  return html`<ul class="question-quorums">${Object.entries(quorums).map(quorum)}</ul>
-    <p>${joinSentences(rules.flatMap((rule) => (isUsual(rule) ? [] : textOf(rule))))}</p>`;
+    html`<li><b>${name} = ${value}</b> <span class="soft words">${t(`question.quorum.${name}`)}</span></li>`;
+  const quorumList = html`<ul class="question-quorums">${Object.entries(quorums).map(quorum)}</ul>`;
+  // A teacher's own question has neither events nor rules.
+  if (!then.length) return quorumList;
+  const unusual = rules.filter((rule) => !isUsual(rule));
+  return html`${quorumList}<h3 class="question-next">${t("question.next_up")}</h3>${eventList(then)}
+    ${unusual.length ? html`<p>${joinSentences(unusual.map(textOf))}</p>` : nothing}
+    <p class="soft usual">${joinSentences(rules.filter(isUsual).map(textOf))}</p>
+    <details class="more"><summary>${t("question.so_far")}</summary>${eventList(past)}
+      <p class="soft">${t("question.defaults")}</p></details>`;
 }
 
 /**

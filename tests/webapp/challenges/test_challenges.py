@@ -98,6 +98,7 @@ def test_each_challenge_has_its_texts() -> None:
         for challenge in BREAK + BUILD
         for part in ("title", "goal", "hint", "takeaway")
     }
+    required |= {f"challenge.{challenge.slug}.story" for challenge in BREAK}
     assert {code for code in ENGLISH.words if code.startswith("challenge.")} == required
     names = {need.name for challenge in BUILD for need in challenge.requirements if isinstance(need, Safety)}
     assert {f"challenges.requirement.{name}" for name in names} <= ENGLISH.words.keys()

@@ -181,9 +181,10 @@ def test_a_lessons_prediction_is_a_question_too() -> None:
 
 def test_a_question_comes_without_its_answer_or_the_future(server: Server) -> None:
     (card,) = fetch(server, "/question?kind=newest_reply&seed=5").lines
-    assert set(card) == {"at_us", "changes", "quorums", "rules", "past", "then", "asks", "choices"}
+    assert set(card) == {"from_us", "at_us", "changes", "quorums", "rules", "past", "then", "asks", "choices"}
     assert max(change["at_us"] for change in card["changes"]) <= card["at_us"]
     (answer,) = fetch(server, "/question/answer?kind=newest_reply&seed=5").lines
+    assert card["changes"] == [change for change in answer["changes"] if change["at_us"] <= card["at_us"]]
     assert answer["right"] == draw("newest_reply", 5).question.right in dict(card["choices"])
 
 
