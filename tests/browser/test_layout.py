@@ -1,0 +1,279 @@
+"""Every page with a cluster fits the windows that people have, at rest and with messages in flight.
+
+tests/support/browser/layout.py has the rules. Without ``-m long``, one page of each kind is measured, in two windows.
+"""
+
+from collections.abc import Iterable, Iterator
+from contextlib import ExitStack
+from dataclasses import dataclass
+
+import pytest
+from playwright.sync_api import Browser, BrowserContext, Error, Page, expect
+
+from engine.scenarios import STARTS
+from tests.support.browser import class_scenes
+from tests.support.browser.gestures import Mouse
+from tests.support.browser.layout import SCROLLING_WINDOWS, WINDOWS, Survey, faults_of, lesson_steps, window
+from tests.support.browser.learner import PASS, Learner
+from tests.support.browser.pages import Open, live, watch
+from tests.support.browser.runs import SMALLEST_QUORUMS, link
+from tests.support.classroom import new_class
+from tests.support.server import Server
+from tools.essay.figures import figures
+from webapp.challenges.catalog import BREAK, BUILD
+from webapp.i18n.catalog import Language
+from webapp.i18n.languages import Languages
+from webapp.i18n.translations import TRANSLATIONS
+from webapp.incidents.catalog import INCIDENTS
+from webapp.lessons.lesson import built_in
+from webapp.lessons.outline import OUTLINE
+
+pytestmark = pytest.mark.browser
+
+LANGUAGES = {language.code: language for language in Languages(TRANSLATIONS)}
+
+# The language and the windows of each way to run a test.
+SAMPLE = ("en", ("1366x650", "360x640"))
+THOROUGH = {"en": (*WINDOWS, *SCROLLING_WINDOWS), "es": ("360x640",), "zh-Hans": ("360x640",)}
+
+# Jobs only get idle CPU time.
+JOB_WITHIN_MS = 90_000
+
+
+def each(names: Iterable[str], *, sample: str | None) -> pytest.MarkDecorator:
+    """Run a test for each name in each language. Only the sample isn't marked ``long``."""
+    cases = [
+        pytest.param(name, (tag, sizes), marks=pytest.mark.long, id=f"{name}-{tag}")
+        for name in names
+        for tag, sizes in THOROUGH.items()
+    ]
+    samples = [pytest.param(sample, SAMPLE, id=f"{sample}-sample")] if sample else []
+    return pytest.mark.parametrize(("name", "visitor"), samples + cases, indirect=["visitor"])
+
+
+@dataclass
+class Visitor:
+    """Opens pages in a language, and measures them."""
+
+    context: BrowserContext
+    server: Server
+    language: Language
+    survey: Survey
+
+    def open(self, path: str) -> Page:
+        page = self.context.new_page()
+        watch(page)
+        page.goto(f"{self.server.address}{self.language.folder}{path}")
+        return page
+
+    def press(self, page: Page, code: str) -> None:
+        """Press the button that has this text."""
+        page.get_by_role("button", name=self.language.words[code], exact=True).click()
+
+    def measure(self, page: Page, name: str, within: str | None = None, from_us: float = 0) -> None:
+        """Measure the moment on screen, and an earlier one with messages in flight, if there's one."""
+        page.wait_for_selector(f"{within or ''} :is(.stage .node, .spacetime svg, .ring svg) >> visible=true")
+        self.survey.measure(page, name, within)
+        self.survey.measure_in_flight(page, name, within, count=1, from_us=from_us)
+
+    def check(self, *, has_messages: bool = True) -> None:
+        assert not self.survey.faults, "\n".join(self.survey.faults)
+        assert self.survey.views_in_flight if has_messages else self.survey.views
+
+
+@pytest.fixture
+def visitor(request: pytest.FixtureRequest, browser: Browser, server: Server) -> Iterator[Visitor]:
+    tag, sizes = request.param
+    with browser.new_context(viewport=window(sizes[0]), reduced_motion="reduce") as context:
+        yield Visitor(context, server, LANGUAGES[tag], Survey(sizes))
+
+
+def go_to_end(page: Page) -> None:
+    """Skip the animation of a finished run."""
+    page.locator(".track input:enabled >> visible=true").press("End")
+
+
+LESSONS = [lesson.slug for lesson in built_in()]
+
+
+@each(LESSONS, sample="five-masters")
+def test_a_lesson_whose_tasks_are_skipped(visitor: Visitor, name: str) -> None:
+    page = visitor.open(f"lessons/{name}")
+    page.wait_for_selector(".stage .node", state="attached")
+    from_us = 0
+    for step in lesson_steps(page):
+        visitor.measure(page, step, from_us=from_us)
+        from_us = page.evaluate("quorumscope.playhead.present()")
+    visitor.check()
+
+
+@each(LESSONS, sample=None)
+def test_a_lesson_with_its_feedback_hints_and_results(visitor: Visitor, name: str) -> None:
+    learner = Learner(visitor.context, visitor.server, built_in().get(name), Mouse, visitor.language)
+    page = learner.page
+    for step in learner.steps:
+        learner.check_place()
+        for near in step.near:
+            learner.perform(near.example)
+            expect(page.locator(f"[data-near={near.id}]")).to_be_visible()
+            visitor.survey.measure(page, f"{step.id} {near.id}")
+            learner.start_over()
+        if step.kind == "predict":
+            learner.choose(learner.wrong())
+        elif step.kind == "puzzle":
+            page.click("#lesson-hint")
+            visitor.survey.measure(page, f"{step.id} hint")
+        from_us = page.evaluate("quorumscope.playhead.present()")
+        if step.tasks:
+            learner.do()
+        visitor.measure(page, step.id, from_us=from_us)
+        if step.kind != "puzzle":
+            learner.next_step()
+    visitor.check()
+
+
+@each([chapter.name for chapter in OUTLINE.chapters], sample="quorums")
+def test_questions(visitor: Visitor, name: str) -> None:
+    # Each learner gets other numbers, but a test needs the same ones each time.
+    visitor.context.add_init_script("crypto.getRandomValues = numbers => numbers.fill(1)")
+    page = visitor.open(f"course/{name}/questions")
+    for number in (1, 2, 3):
+        page.locator("#choices input:enabled").first.check()
+        visitor.survey.measure(page, f"question {number}")
+        page.click("#go")
+        expect(page.locator("#verdict b")).to_be_visible()
+        go_to_end(page)
+        visitor.measure(page, f"answer {number}")
+        page.click("#go")
+    visitor.check()
+
+
+@each([challenge.slug for challenge in BREAK], sample="beyond_repair")
+def test_a_challenge_to_break(visitor: Visitor, name: str) -> None:
+    page = visitor.open(f"challenges/{name}")
+    visitor.measure(page, "start")
+    page.locator("[data-fault], [data-tool], [data-switch]").first.click()
+    expect(page.locator(".frame-story .challenge-moves li")).to_have_count(1)
+    visitor.press(page, "challenges.hint")
+    visitor.survey.measure(page, "move")
+    visitor.press(page, "challenges.finish")
+    go_to_end(page)
+    expect(page.locator(".challenge-result")).to_be_visible()
+    visitor.measure(page, "result")
+    visitor.check()
+
+
+@each([challenge.slug for challenge in BUILD], sample="last_ticket")
+def test_a_challenge_to_build(visitor: Visitor, name: str) -> None:
+    page = visitor.open(f"challenges/{name}")
+    visitor.measure(page, "start")
+    page.click(".challenge-forward")
+    expect(page.locator(".challenge-result")).to_be_visible(timeout=JOB_WITHIN_MS)
+    go_to_end(page)
+    visitor.measure(page, "result")
+    visitor.check()
+
+
+@each([f"{name}{part}" for name in INCIDENTS for part in ("", "/fix")], sample="two-copies")
+def test_an_incident(visitor: Visitor, name: str) -> None:
+    page = visitor.open(f"incidents/{name}")
+    go_to_end(page)
+    visitor.measure(page, name)
+    visitor.check()
+
+
+@each(["fresh_reads"], sample="fresh_reads")
+def test_show_me(visitor: Visitor, name: str) -> None:
+    address = link(visitor.server, until_ms=0, scenario=SMALLEST_QUORUMS)
+    page = visitor.open(address.removeprefix(visitor.server.address))
+    live(page)
+    page.locator(f"[data-guarantee={name}] button").click()
+    page.wait_for_selector("dialog .stage .node", timeout=JOB_WITHIN_MS)
+    go_to_end(page)
+    visitor.measure(page, name)
+    visitor.check()
+
+
+@each([start.name for start in STARTS], sample="cassandra")
+def test_the_sandbox(visitor: Visitor, name: str) -> None:
+    page = visitor.open(f"scenario/{name}")
+    live(page)
+    visitor.survey.measure(page, "start")
+    for client, action in (("A", "write"), ("B", "read")):
+        from_us = page.evaluate("quorumscope.playhead.present()")
+        command = {"type": action, "client": client, "key": "x"} | ({"value": "pear"} if action == "write" else {})
+        page.evaluate("command => quorumscope.connection.command(command)", command)
+        page.evaluate(PASS, 200)
+        visitor.measure(page, action, from_us=from_us)
+    visitor.check()
+
+
+@each(figures(), sample="fanout")
+def test_a_figure_of_the_essay(visitor: Visitor, name: str) -> None:
+    page = visitor.open("")
+    selector = f"[data-figure={name}]"
+    figure = page.locator(selector)
+    figure.scroll_into_view_if_needed()
+    expect(figure.locator(".figure-link[href]")).to_be_attached()
+    visitor.survey.measure(page, "start", selector)
+    for move in figure.locator("[data-move]").all()[:1]:
+        move.click()
+    expect(figure).to_have_attribute("aria-busy", "false")
+    visitor.measure(page, "after a move", selector)
+    visitor.check()
+
+
+@each(["stage", "spacetime", "both"], sample="stage")
+def test_an_embed(visitor: Visitor, name: str) -> None:
+    page = visitor.open(f"embed/scenario/partition?view={name}")
+    go_to_end(page)
+    visitor.measure(page, name)
+    visitor.check()
+
+
+@pytest.mark.usefixtures("built_lab")
+@each(["write-to-all"], sample=None)
+def test_the_labs_player(visitor: Visitor, name: str) -> None:
+    page = visitor.open(f"lab/{name}")
+    page.click("#break")
+    page.wait_for_selector(".chart-row", timeout=JOB_WITHIN_MS)
+    page.locator("#views button").first.click()
+    visitor.measure(page, name, ":has(> .stage)")
+    visitor.check(has_messages=False)
+
+
+@each(["student", "projector"], sample="student")
+def test_a_question_in_class(visitor: Visitor, name: str) -> None:
+    with ExitStack() as stack:
+        page = getattr(class_scenes, name)(new_class(visitor.server), stack, visitor.open)
+        visitor.measure(page, name)
+    visitor.check()
+
+
+# For each rule, a script that breaks it in a lesson's first task.
+PLANTED = {
+    "tiny": "one('.stage .node text').style.fontSize = '10px'",
+    "cut": "Object.assign(one('.step:not([hidden]) h2').style, { width: '20px', overflow: 'hidden' })",
+    "overlap": "one('.stage .node text').after(one('.stage .node text').cloneNode(true))",
+    "hidden": "one('.stage .node').append(one('.stage .node .body').cloneNode())",
+    "cluster": "one('.stage .node').style.translate = '0 2000px'",
+    "control": "one('#lesson-next').style.translate = '0 2000px'",
+    "target": "Object.assign(one('#lesson-next').style, { minHeight: 0, height: '36px' })",
+    "scroll": "one('.frame').style.minHeight = '2000px'",
+}
+
+
+def test_a_fault_of_each_kind_is_found(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
+    page = open_page(f"{server.address}lessons/five-masters", ready=lambda _: None)
+    for rule, script in PLANTED.items():
+        with subtests.test(rule):
+            page.wait_for_selector(".stage .node")
+            assert rule not in faults_of(page)
+            page.evaluate(f"() => {{ const one = selector => document.querySelector(selector); {script}; }}")
+            assert rule in faults_of(page)
+        page.reload()
+
+
+def test_a_page_without_a_cluster_cant_pass(server: Server, open_page: Open) -> None:
+    with pytest.raises(Error, match="no cluster"):
+        faults_of(open_page(f"{server.address}glossary", ready=lambda _: None))
