@@ -32,6 +32,7 @@ from engine.model.commands import (
 from engine.model.datacenters import Datacenters, lay_out
 from engine.model.outcomes import Refused
 from tests.support import ROOT
+from tests.support.browser.learner import ready
 from tests.support.browser.pages import Open
 from tests.support.browser.runs import Configure, Hold, Write, link
 from tests.support.browser.sandbox import at, resize
@@ -296,7 +297,7 @@ def test_a_click_on_a_node_inspects_it_in_the_sandbox_and_switches_it_in_a_lesso
     expect(node(sandbox, "n2")).to_have_attribute("aria-pressed", "true")
     expect(node(sandbox, "n2")).to_have_attribute("data-status", "up")
 
-    lesson = open_page(f"{server.address}/lessons/five-masters")
+    lesson = open_page(f"{server.address}lessons/five-masters", ready=ready)
     lesson.locator("#lesson-next").click()
     click_value(lesson)
     expect(node(lesson, "n2")).to_have_attribute("data-status", "down")

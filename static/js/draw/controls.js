@@ -38,7 +38,7 @@ export function drawControls(drawing, handlers) {
     picture.nodes,
     ({ id }) => id,
     (node) => [
-      toolButton(node, layout, handlers) ?? powerSwitch(node, layout, handlers),
+      toolButton(node, drawing, handlers) ?? powerSwitch(node, drawing, handlers),
       promoteButton(node, layout, handlers),
     ],
   );
@@ -64,15 +64,14 @@ function nodeButtonStyles(visible, node, isInspected) {
   return { target: placed(target), visible: placed({ ...visible, x: visible.x - target.x, y: visible.y - target.y }) };
 }
 
-/** @param {NodeCard} node @param {Layout} layout @param {Handlers} handlers */
-function powerSwitch({ id, state }, layout, handlers) {
+/** @param {NodeCard} node @param {Drawing} drawing @param {Handlers} handlers */
+function powerSwitch({ id, state }, { layout, inspectsNodes }, handlers) {
   const place = placeOf(layout, id);
   const box = handlers.switchOf?.(id) && switchBox(layout, place);
-  const isInspected = Boolean(handlers.inspectsNodes?.());
-  return guard([layout, !box, isInspected, state.status], () => {
+  return guard([layout, !box, inspectsNodes, state.status], () => {
     if (!box) return nothing;
     const isDown = state.status === "down";
-    const { target, visible } = nodeButtonStyles(box, place, isInspected);
+    const { target, visible } = nodeButtonStyles(box, place, inspectsNodes);
     return html`<button class="node-button power needs-connection" type="button" role="switch" data-switch=${id}
       .style=${target} aria-checked=${!isDown} aria-label=${t("stage.power", { node: id })}
       title=${t(isDown ? "stage.restart" : "stage.crash", { node: id })}
@@ -81,13 +80,13 @@ function powerSwitch({ id, state }, layout, handlers) {
   });
 }
 
-/** Draw a node's tool; null: it has none. @param {NodeCard} node @param {Layout} layout @param {Handlers} handlers */
-function toolButton({ id }, layout, handlers) {
+/** Draw a node's tool; null: it has none. @param {NodeCard} node @param {Drawing} drawing @param {Handlers} handlers */
+function toolButton({ id }, { layout, inspectsNodes }, handlers) {
   const tool = handlers.toolOf?.(id);
   if (!tool) return null;
   const place = placeOf(layout, id);
   const box = toolBox(layout, place, tool.label);
-  const { target, visible } = nodeButtonStyles(box, place, Boolean(handlers.inspectsNodes?.()));
+  const { target, visible } = nodeButtonStyles(box, place, inspectsNodes);
   return html`<button class="node-button node-tool" type="button" data-tool=${id} .style=${target}
     aria-label=${tool.description} @click=${tool.run}><span class="chip accent" .style=${visible}>${tool.label}</span></button>`;
 }

@@ -32,12 +32,14 @@ export const SMALLEST = 11;
 /** The least height of a value with one line of text, and the least width of one that only has its shape. */
 export const CELL = { height: 17, width: 13 };
 /** The least size of a slim box whose text runs upward, and the width from which most words fit across. */
-const SPINE = { width: 16, height: 62, widthMax: 42 };
+const SPINE = { width: 16, height: 56, widthMax: 42 };
 /** The width in which most words fit, that in which the start of one is worth showing, and the length of a short one. */
 const WORD = { room: 38, roomForStart: 48, shortEms: 2.1 };
 /** The space between the pieces of a value, and the height of a line, in ems. */
 const SPACE = 0.28;
 const LINE = 1.25;
+/** How much of that height is empty, so that it may reach beyond a box. */
+const LEADING = 0.1;
 /** The width of an average letter in ems, if there's no canvas to measure it. */
 const LETTER = 0.56;
 /** How many widths to remember. A workload writes new values all the time. */
@@ -357,7 +359,7 @@ function measured(lines, space) {
   // The margin gives way before the text does.
   const withMargin = space.width / (width + 0.7);
   const withoutMargin = Math.min(SMALLEST, (space.width - 1) / width);
-  return { rows, height, size: Math.min(space.largest, Math.max(withMargin, withoutMargin), space.height / height) };
+  return { rows, height, size: Math.min(space.largest, Math.max(withMargin, withoutMargin), space.height / (height - LEADING)) };
 }
 
 /** Draw a value's rows, centered on a point. @param {Value} value @param {Arrangement} arrangement @param {Point} middle @param {Space} space */

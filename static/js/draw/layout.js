@@ -4,6 +4,8 @@
  * There are four bands. From the top: the arches between nodes, the row of nodes, the lane between nodes and clients,
  * and the clients' cards. Nothing is ever scaled down. A smaller stage has another density, which leaves things out.
  *
+ * A socket is where a path ends at a card. The pitch is the distance from the middle of one node to that of the next.
+ *
  * @import { DatacenterView } from "../model/picture_types.js"
  * @import { Box } from "./geometry.js"
  *
@@ -70,8 +72,12 @@ const FULL_FOOT_HEIGHT = 232;
 export const BUTTON = { height: 40, gap: 4, band: 48 };
 /** How much of a card's width a button should have, and the least that it needs, with its gap and the card's padding. */
 const BUTTON_WIDTH = { usual: 52, least: 48 };
+/** The most that a node gets: its width, that with up to three nodes, its pitch, and the height beyond its band's. */
+const NODE_MAX = { width: 156, widthIfFew: 250, pitch: 320, growth: 72 };
+/** A card gets no wider than usual, unless its sockets need that. */
+const CARD_WIDTH = { usual: 520, perSocket: 50 };
 /** The height of a card's sentence. On a narrow card, it has two lines. */
-const REASON = { wide: 22, narrow: 30, tiny: 0 };
+const REASON = { wide: 22, narrow: 34, tiny: 0 };
 /** How much of the height for paths the arches get. If nodes count replies, most messages run there. */
 const ARCH_SHARES = { never: 0, rarely: 0.32, often: 0.44, counting: 0.62 };
 /** Paths need this height. Only the rest goes to sentences and larger nodes. */
@@ -112,7 +118,7 @@ export function layOut(width, height, nodeIds, clientIds, plan = {}) {
 
   const node = nodeSpacing(width, nodeIds.length, density, plan);
   const detail = nodeDetailFor(node.width, nodeIds);
-  const card = cardSpacing(width, clientIds.length, density, plan);
+  const card = cardSpacing(width, clientIds.length, nodeIds.length, density, plan);
   const cardSize = cardSizeFor(card.width, density);
 
   const mayHaveButtons = clientIds.length > 0 && cardSize !== "tiny" && fullHeight >= TIGHT_HEIGHT + BUTTON.band;
@@ -206,29 +212,35 @@ function shareOut(spareHeight, bands, cardWidth, cardSize, { actionCount = 0, na
   const buttonRows = buttonsFit ? 1 + Number(isStacked) : 0;
 
   const reason = take(REASON[cardSize], pathsHeight);
-  const growth = take(Math.round(clamp((rest - pathsHeight) * 0.3, 0, 72)), 0);
+  const growth = take(Math.round(clamp((rest - pathsHeight) * 0.3, 0, NODE_MAX.growth)), 0);
   return { node: tall + growth, reason, buttonRows, height: spareHeight - rest };
 }
 
 /** @param {number} stageWidth @param {number} count @param {Density} density @param {Plan} plan @returns {Spacing} */
 function nodeSpacing(stageWidth, count, density, plan) {
   if (plan.node) return plan.node;
-  const { margin, gap: usualGap } = BANDS[density];
-  const innerWidth = stageWidth - 2 * Math.min(margin, stageWidth / 40);
-  const leastGap = clamp((innerWidth / count) * 0.08, 1, usualGap);
-  const pitch = Math.min(320, (innerWidth + leastGap) / count);
-  const width = Math.min(pitch - leastGap, count > 3 ? 156 : 250);
+  const innerWidth = stageWidth - 2 * marginOf(stageWidth, density);
+  const leastGap = clamp((innerWidth / count) * 0.08, 1, BANDS[density].gap);
+  const pitch = Math.min(NODE_MAX.pitch, (innerWidth + leastGap) / count);
+  const width = Math.min(pitch - leastGap, count > 3 ? NODE_MAX.width : NODE_MAX.widthIfFew);
   return { width, gap: pitch - width };
 }
 
-/** @param {number} stageWidth @param {number} count @param {Density} density @param {Plan} plan @returns {Spacing} */
-function cardSpacing(stageWidth, count, density, plan) {
-  const margin = Math.min(BANDS[density].margin, stageWidth / 40);
+/**
+ * @param {number} stageWidth @param {number} count @param {number} nodeCount @param {Density} density
+ * @param {Plan} plan @returns {Spacing}
+ */
+function cardSpacing(stageWidth, count, nodeCount, density, plan) {
+  const margin = marginOf(stageWidth, density);
   const innerWidth = stageWidth - 2 * margin;
   const cardCount = Math.max(1, count);
   const gap = Math.min(plan.card?.gap ?? margin, innerWidth / cardCount / 8);
-  return { width: Math.min(plan.card?.width ?? 520, 520, (innerWidth - gap * (cardCount - 1)) / cardCount), gap };
+  const widthMax = plan.card?.width ?? Math.max(CARD_WIDTH.usual, CARD_WIDTH.perSocket * nodeCount);
+  return { width: Math.min(widthMax, (innerWidth - gap * (cardCount - 1)) / cardCount), gap };
 }
+
+/** @param {number} stageWidth @param {Density} density */
+const marginOf = (stageWidth, density) => Math.min(BANDS[density].margin, stageWidth / 40);
 
 /** @param {number} cardWidth @param {Density} density @returns {Layout["card"]} */
 function cardSizeFor(cardWidth, density) {

@@ -54,7 +54,7 @@ export function drawIdleLinks(drawing) {
  * Return the links to draw, by ID: those with faults that no partition line explains, and those of the selection.
  * @param {Drawing} drawing @returns {Map<string, LinkState | null>} null: it has no faults
  */
-export function linksOf({ scene, picture: { sides }, layout, selection: { thing } }) {
+export function linksOf({ scene, picture: { sides }, layout, selection: { thing }, inspectsNodes }) {
   const sideOf = new Map(sides.flatMap(({ nodes, clients }, i) => [...nodes, ...clients].map((id) => [id, i])));
   /** @param {string} a @param {string} b */
   const isDivided = (a, b) => sideOf.has(a) && sideOf.has(b) && sideOf.get(a) !== sideOf.get(b);
@@ -63,7 +63,8 @@ export function linksOf({ scene, picture: { sides }, layout, selection: { thing 
     .filter(([, link]) => !isDivided(link.source, link.target) || link.loss || link.duplicate || link.reorder)
     .map(([id]) => id);
   if (thing?.kind === "link") ids.push(thing.id);
-  if (thing?.kind === "node" || thing?.kind === "client")
+  // They're there to be selected next, which needs an inspector.
+  if (inspectsNodes && (thing?.kind === "node" || thing?.kind === "client"))
     for (const other of layout.places.keys())
       if (other !== thing.id && !ids.includes(`${other}>${thing.id}`)) ids.push(`${thing.id}>${other}`);
   return new Map(ids.map((id) => [id, faulty.get(id) ?? null]));

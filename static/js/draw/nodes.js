@@ -37,6 +37,7 @@ const SLIM = { ...SIZES.tight, header: 21, padding: 2, radius: 9, name: 11.5, tr
 const BAR = { ...SLIM, header: 16, padding: 0, name: SMALLEST };
 /** The least height of a value on two lines. Tags that would leave it less are left out. */
 const VALUE = 30;
+const TARGET_MIN = 24;
 /** The statuses that say nothing surprising. If there's only one line, a tag about a fault or a deadline gets it. */
 const PLAIN_STATUSES = ["newest", "empty", "role"];
 const URGENT_TAGS = ["time-left", "slow", "clock-skew"];
@@ -88,7 +89,7 @@ export function drawNodes(drawing) {
 
 /** @param {NodeCard} node @param {Drawing} drawing */
 function drawNode(node, drawing) {
-  const { picture, layout, selection, isPicture } = drawing;
+  const { picture, layout, selection, isPicture, inspectsNodes } = drawing;
   const status = statusOf(node, picture);
   const tags = tagsOf(node, picture, status);
   const hasButton = drawing.canPromote(node.id);
@@ -98,21 +99,26 @@ function drawNode(node, drawing) {
   // A foot covers the status line, so a status that matters becomes a tag.
   if (columns && node.state.status === "up" && !PLAIN_STATUSES.includes(status.name)) tags.unshift(status);
   const isSelected = selection.is("node", node.id);
+  // A node that's too narrow for a finger is only a button if the page is about inspecting it.
+  const isButton = !isPicture && (inspectsNodes || layout.nodes[0].width >= TARGET_MIN);
 
-  return guard([layout, JSON.stringify([node, tags, status, isSelected, hasButton, hasSwitch, columns])], () => {
-    const place = /** @type {Place} */ (layout.places.get(node.id));
-    const { radius } = sizesOf(layout);
-    const isStatusCovered = columns || (hasButton && statusBox(layout, place));
-    const box = columns ? { ...place, height: layout.bottom - place.y } : place;
-    return svg`<g class=${classes(`node ${status.name}`, { counting: columns, selected: isSelected })}
+  return guard(
+    [layout, JSON.stringify([node, tags, status, isSelected, isButton, hasButton, hasSwitch, columns])],
+    () => {
+      const place = /** @type {Place} */ (layout.places.get(node.id));
+      const { radius } = sizesOf(layout);
+      const isStatusCovered = columns || (hasButton && statusBox(layout, place));
+      const box = columns ? { ...place, height: layout.bottom - place.y } : place;
+      return svg`<g class=${classes(`node ${status.name}`, { counting: columns, selected: isSelected })}
       data-node=${node.id} data-status=${node.state.status} data-standing=${node.standing} data-version=${node.counter}
-      role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : 0}
-      aria-pressed=${isPicture ? nothing : isSelected}
+      role=${isButton ? "button" : "img"} tabindex=${isButton ? 0 : nothing}
+      aria-pressed=${isButton ? isSelected : nothing}
       .facts=${[...spokenFacts(node, [...tags, status]), ...footFacts(columns ?? [])]} aria-description=${description(node)}>
       ${plate(box, radius, Math.min(4, layout.gap / 2))}${rect("stripes", box, radius)}
       ${contents(node, place, layout, tags, isStatusCovered ? null : status, hasSwitch)}
       ${columns ? drawFoot(columns, footBox(layout, place), radius) : nothing}</g>`;
-  });
+    },
+  );
 }
 
 /** @param {string} id a node's @param {Picture} picture */

@@ -129,6 +129,7 @@ export class Stage {
       hasSwitch: (/** @type {string} */ node) => Boolean(handlers.switchOf?.(node) ?? handlers.toolOf?.(node)),
       cutterOf: handlers.cutterOf ?? (() => null),
       canExplain: handlers.onWhy !== undefined,
+      inspectsNodes: Boolean(handlers.inspectsNodes?.()),
       isSmall: this.isSmall,
       isPicture: this.isPicture,
     };
@@ -213,6 +214,7 @@ export class Stage {
     const looks = { "data-density": layout.density, "data-detail": layout.detail };
     set(this.svg, { viewBox: `0 0 ${width} ${height}`, ...this.size, ...looks });
     set(this.controls, looks);
+    this.box.toggleAttribute("data-has-feet", layout.footHeight > 0);
     // If the actions have no room on the cards, the page has to show them.
     this.box.toggleAttribute("data-hides-actions", Boolean(plan.actionCount) && !layout.buttonRows);
     this.controls.style.scale = String(this.times);

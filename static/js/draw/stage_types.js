@@ -15,6 +15,7 @@
  * @property {(node: string) => boolean} hasSwitch whether it has a power switch, or a tool in its place
  * @property {(datacenter: string) => (() => void) | null} cutterOf
  * @property {boolean} canExplain whether a stale read has a “Why?” button
+ * @property {boolean} inspectsNodes see Handlers
  * @property {boolean} isSmall a thumbnail
  * @property {boolean} isPicture whether its marks take no input
  *

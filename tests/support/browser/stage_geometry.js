@@ -15,7 +15,8 @@ export async function flawsOf({ changes, moments }) {
   timeline.append(changes);
   // Crowded arches show a value by its shape. There, only a message that carries none may be a plain bead.
   const LABELED = ".message[data-look=words], .message[data-band=arcs][data-look=bead]:has(.shape, .icon, [data-color=none])";
-  const flaws = new Set();
+  /** Each flaw, and the last moment that has it. */
+  const flaws = new Map();
   const counts = { paths: 0, labels: 0, messages: 0, labeled: 0 };
   const overlap = (a, b) =>
     Math.min(a.right, b.right) - Math.max(a.left, b.left) > 0.5 &&
@@ -104,11 +105,11 @@ export async function flawsOf({ changes, moments }) {
       ...cardFlaws(bodies),
       ...areaFlaws(),
     ])
-      flaws.add(`${at_us} µs: ${flaw}`);
+      flaws.set(flaw, at_us);
     counts.messages += stage.box.querySelectorAll(".message:not([data-look=stopped])").length;
     counts.labeled += stage.box.querySelectorAll(LABELED).length;
     counts.paths += paths.length;
     counts.labels += labels.length;
   }
-  return { flaws: [...flaws], ...counts };
+  return { flaws: [...flaws].map(([flaw, at_us]) => `${at_us} µs: ${flaw}`), ...counts };
 }
