@@ -66,7 +66,7 @@
  * @typedef {{ client: string, value: string }} Suggestion a value that a client may write next
  *
  * @typedef {{ actionsOf: (client: string) => Action[], hasSwitch: (node: string) => boolean,
- *   hasCutters: boolean }} LessonControls
+ *   hasCutter: (nodes: string[]) => boolean }} LessonControls
  *
  * @typedef {object} Side a comparison cluster
  * @property {[here: string, other: string]} [branchNames] if it's another branch

@@ -216,7 +216,9 @@ def test_a_phone_shows_ordinary_names_in_full_and_tells_values_apart(server: Ser
     expect(page.locator("#stage .datacenter .name")).to_have_text(names)
     expect(page.locator("#stage .rack")).to_have_count(9)
     expect(page.locator("#stage .node [data-value=mandarin] .shape")).to_have_count(8)
-    shapes = page.locator("#stage .node .value .shape").evaluate_all("all => all.map((shape) => shape.getAttribute('d'))")
+    shapes = page.locator("#stage .node .value .shape").evaluate_all(
+        "all => all.map((shape) => shape.getAttribute('d'))"
+    )
     assert [shape == shapes[0] for shape in shapes] == [*[True] * 4, False, *[True] * 4]
     too_small = """texts => texts
         .filter((text) => parseFloat(getComputedStyle(text).fontSize) * (text.getScreenCTM?.().a || 1) < 10.99)

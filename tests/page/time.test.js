@@ -114,7 +114,7 @@ test("failed operations are marked above the scrubber", async () => {
   const other = await openPage(
     await runAt(500, [...down, [1, { type: "write", client: "A", key: "x", value: "apple" }]]),
   );
-  await until(() => /^M[\d.]+ 0V10$/.test(other.document.querySelector("#marks .fail").getAttribute("d")));
+  await until(() => /^M[\d.]+ 4V13$/.test(other.document.querySelector("#marks .fail").getAttribute("d")));
 });
 
 test("shortcuts are off while the user types, and can be turned off", async () => {

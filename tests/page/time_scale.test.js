@@ -16,7 +16,7 @@ test("a long wait gets no more room than a short one, and every moment can still
 });
 
 test("after a minute of reading, the moves still fill most of the slider", () => {
-  const timeline = timelineOf("five-masters");
+  const timeline = timelineOf("partition");
   const range = { from_us: 0, to_us: 60_000_000 };
   const scale = TimeScale.withShortWaits(range, timeline);
   assert(scale.positionOf(movesOf(timeline).at(-1) ?? 0) > range.to_us / 2);

@@ -34,7 +34,7 @@ export function drawDatacenters(drawing) {
  */
 function drawDatacenter(datacenter, column, { picture, layout, cutterOf }) {
   const { name, nodes, clients, isCutOff } = datacenter;
-  const toggleCut = picture.datacenters.length > 1 ? cutterOf(name) : null;
+  const toggleCut = picture.datacenters.length > 1 ? cutterOf(name, datacenter.nodes) : null;
   const inset = Math.min(layout.padding, 3);
   const button = around(center(column), column.width - 2 * inset, Math.max(24, column.height - 6));
   const description = t(isCutOff ? "datacenter.heals" : "datacenter.cuts", { name: sampleText(name) });

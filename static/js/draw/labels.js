@@ -359,7 +359,11 @@ function measured(lines, space) {
   // The margin gives way before the text does.
   const withMargin = space.width / (width + 0.7);
   const withoutMargin = Math.min(SMALLEST, (space.width - 1) / width);
-  return { rows, height, size: Math.min(space.largest, Math.max(withMargin, withoutMargin), space.height / (height - LEADING)) };
+  return {
+    rows,
+    height,
+    size: Math.min(space.largest, Math.max(withMargin, withoutMargin), space.height / (height - LEADING)),
+  };
 }
 
 /** Draw a value's rows, centered on a point. @param {Value} value @param {Arrangement} arrangement @param {Point} middle @param {Space} space */

@@ -13,7 +13,7 @@
  * @property {Map<string, Action[]>} actions the buttons of each client
  * @property {(node: string) => boolean} canPromote whether a button takes the place of its status
  * @property {(node: string) => boolean} hasSwitch whether it has a power switch, or a tool in its place
- * @property {(datacenter: string) => (() => void) | null} cutterOf
+ * @property {(datacenter: string, nodes: string[]) => (() => void) | null} cutterOf
  * @property {boolean} canExplain whether a stale read has a “Why?” button
  * @property {boolean} inspectsNodes see Handlers
  * @property {boolean} isSmall a thumbnail
@@ -49,7 +49,7 @@
  * @property {(node: string) => Tool | null} [toolOf] returns what a node has instead of that switch
  * @property {() => boolean} [inspectsNodes] whether a click on a node selects it. Otherwise, it presses its switch or tool
  * @property {(node: string) => (() => void) | null} [promoterOf] returns what its button “Promote” does; null: it has none
- * @property {(datacenter: string) => (() => void) | null} [cutterOf] returns what a click on a data center's label does
+ * @property {(datacenter: string, nodes: string[]) => (() => void) | null} [cutterOf] returns what a click on a data center's label does
  * @property {() => boolean} [coversCards] whether the buttons lie on top of the cards, which then need no room for them
  * @property {() => void} [onResize]
  * @property {(operation: string) => void} [onWhy] the user asks why a read was stale; missing: the page can't explain

@@ -105,9 +105,12 @@ export class StepControls {
     return this.offers("nodes") && (this.course.step.kind !== "puzzle" || this.commands.some(isAllowed));
   }
 
-  /** Whether a click on a data center's label cuts it off. */
-  get hasCutters() {
-    return this.offers("nodes") && this.commands.some(({ type }) => type === "partition" || type === "heal");
+  /** Whether a click on a data center's label cuts it off. @param {string[]} nodes the data center's */
+  hasCutter(nodes) {
+    const cuts = this.commands.filter(({ type }) => type === "partition" || type === "heal");
+    const isAllowed = (/** @type {LessonCommand} */ { groups }) =>
+      !groups || nodes.every((node) => groups[0].includes(node));
+    return this.offers("nodes") && cuts.some((cut) => this.course.step.kind !== "puzzle" || isAllowed(cut));
   }
 
   /** Highlight the controls of the offer's targets, and no others. @param {Offer} offer */

@@ -143,10 +143,10 @@ export class Stages {
     const hasSwitch = (/** @type {string} */ node) =>
       app.lessonControls()?.hasSwitch(node) ??
       (app.can("break") && app.held === null && app.introduced?.has("nodes") !== false);
-    const canCut = () =>
+    const canCut = (/** @type {string[]} */ nodes) =>
       takesCommands() &&
       Number(app.view?.scene.cluster.datacenters.length) > 1 &&
-      (app.lessonControls()?.hasCutters ?? (app.can("break") && app.held === null));
+      (app.lessonControls()?.hasCutter(nodes) ?? (app.can("break") && app.held === null));
     // If the leader is down, and no election will replace it, that's the obvious next move.
     const canPromote = (/** @type {string} */ node) => {
       const scene = (isOther ? app.view?.other : app.view)?.scene;
@@ -163,7 +163,7 @@ export class Stages {
       onWhy: (id) => app.revisit(id, isOther || app.side === 1),
       actionsOf: (client) => (takesCommands() ? (app.lessonControls() ?? clients).actionsOf(client) : []),
       switchOf: (node) => (takesCommands() && hasSwitch(node) ? () => togglePower(app, node) : null),
-      cutterOf: (name) => (canCut() ? () => void toggleCut(app, name) : null),
+      cutterOf: (name, nodes) => (canCut(nodes) ? () => void toggleCut(app, name) : null),
     });
   }
 

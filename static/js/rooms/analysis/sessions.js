@@ -52,10 +52,11 @@ export class Sessions {
     };
     const row = (/** @type {{ id: string }} */ { id }) =>
       html`<div data-client=${id}><dt>${clientName(id)}</dt>${GUARANTEES.map((name) => mark(id, name))}</div>`;
+    const takesPart = (/** @type {{ id: string }} */ { id }) => !app.bystanders.includes(id);
     const hasOrder = !hasSiblings(cluster) && !merges(cluster);
     render(
       html`<h3>${t("sessions.title")}</h3>
-        ${hasOrder ? html`<dl>${clients.map(row)}</dl>` : html`<p class="soft">${t("sessions.no_order")}</p>`}`,
+        ${hasOrder ? html`<dl>${clients.filter(takesPart).map(row)}</dl>` : html`<p class="soft">${t("sessions.no_order")}</p>`}`,
       box,
     );
   }
