@@ -150,7 +150,7 @@ test("Back rewinds the cluster to the question, where Play only replays the past
   const page = await openAt("five-masters", "again");
   const { playhead, run } = page.app;
   await open(page, "why");
-  await page.shows("#lesson-detour", "Rewound");
+  await page.shows("#lesson-note", "Rewound");
   const { room } = run;
   await open(page, "again");
   assert.deepEqual([run.room, playhead.isLive], [room, true], "nothing happens between these steps");

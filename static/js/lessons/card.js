@@ -44,7 +44,10 @@ export class Card {
       app,
       course,
       () => this.mayBegin,
-      () => this.showBack(),
+      () => {
+        this.showBack();
+        this.showNote();
+      },
     );
     this.help = new Help(this.coach, course, this.sections);
     showDetailsIn(this.frame, app);
@@ -139,6 +142,10 @@ export class Card {
     this.choices.show();
     this.help.show();
     this.showNavigation();
+    this.showNote();
+  }
+
+  showNote() {
     const note = this.noteText();
     setText(this.note, note);
     this.note.hidden = !note;
@@ -180,6 +187,9 @@ export class Card {
     const { course } = this;
     const { place, step, isDone } = course;
     if (step.kind === "predict") return course.isLocked(place) ? t("lesson.chosen") : "";
+
+    const { playhead, selection } = this.app;
+    if (selection.thing?.isOffered && !playhead.isLive) return t("lesson.rewound");
 
     // In an assignment, the class knows that. Someone else may have used this browser.
     const wasSolved = course.known.finished && !isAssigned();

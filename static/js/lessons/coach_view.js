@@ -39,7 +39,7 @@ export class CoachView {
   /**
    * @param {App} app @param {Course} course
    * @param {() => boolean} leads whether this page controls its room
-   * @param {() => void} onDraw called when `canUndo` or `hasMissed` may have changed
+   * @param {() => void} onDraw called when the learner's moves, or the moment on screen, may have changed
    */
   constructor(app, course, leads, onDraw) {
     this.app = app;
@@ -293,9 +293,7 @@ export class CoachView {
   /** Return the answer to a mistake that the lesson has no text for. @param {CoachFacts} facts */
   remark({ step: { moves, kind, tasks }, task, isBusy, movesLeft }) {
     const last = this.state.sent.at(-1);
-    const { playhead, selection } = this.app;
     if (this.state.wasReset && !last) return t("lesson.reset");
-    if (selection.thing?.isOffered && !playhead.isLive) return t("lesson.rewound");
     if (!task || !last || !this.state.hasStrayed || kind === "puzzle") return "";
     const fitsTask = (/** @type {string} */ taskId) =>
       moves[taskId]?.flat().some((expected) => matches(last.command, expected));
