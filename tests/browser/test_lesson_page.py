@@ -18,7 +18,7 @@ def test_a_lesson_on_a_phone(open_page: Open, server: Server) -> None:
     check_accessible(page)
     page.click("#lesson-next")
     # A value has the same color in the text as on the stage.
-    expect(page.locator(".step:visible q-value").first).to_have_css("background-color", "rgb(169, 224, 140)")
+    expect(page.locator(".step:visible .task q-value").first).to_have_css("background-color", "rgb(169, 224, 140)")
     top_of_nodes = page.locator("#stage .node").first.bounding_box()["y"]
     page.click("#lesson-next")
     expect(page.locator(".step:visible")).to_have_attribute("data-step", "guess")

@@ -182,7 +182,7 @@ test("a puzzle allows only some actions, and can start over", async () => {
   await begin(page, "#lesson-show");
   await pass(page.app, 20);
   await page.shows(".won", "Not one crash!");
-  await page.shows(".solved", "The solution Press “Start over” to solve it yourself.");
+  await page.shows(".actions-left", "To solve it yourself");
   assert.deepEqual(
     Object.values(JSON.parse(page.localStorage.getItem("quorumscope.progress")).lessons).map(
       ({ finished, watched }) => [finished, watched],
