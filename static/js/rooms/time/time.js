@@ -208,7 +208,7 @@ export class Travel {
     if (playhead.isLive && lessonClock?.isAtEnd) this.playFrom(lessonClock.replay_us);
     else if (playhead.isLive && this.app.can("arrange")) this.send({ type: playhead.pace.running ? "pause" : "run" });
     else if (playhead.isMoving) playhead.pauseHere();
-    else if (playhead.isLive) this.replay();
+    else if (playhead.isLive) this.playFrom(lessonClock?.replay_us ?? this.app.range.from_us);
     else playhead.play();
   }
 
