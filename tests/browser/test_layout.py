@@ -93,6 +93,16 @@ def go_to_end(page: Page) -> None:
     page.locator(".track input:enabled >> visible=true").press("End")
 
 
+def measure_steps(visitor: Visitor, page: Page) -> None:
+    """Measure each step of a run that's told in steps."""
+    steps = page.locator(".frame-steps button")
+    steps.first.wait_for(state="attached")
+    for place in range(steps.count()):
+        if place:
+            page.click(".step-next")
+        visitor.measure(page, f"step {place + 1}")
+
+
 LESSONS = [lesson.slug for lesson in built_in()]
 
 
@@ -176,9 +186,7 @@ def test_a_challenge_to_build(visitor: Visitor, name: str) -> None:
 
 @each([f"{name}{part}" for name in INCIDENTS for part in ("", "/fix")], sample="two-copies")
 def test_an_incident(visitor: Visitor, name: str) -> None:
-    page = visitor.open(f"incidents/{name}")
-    go_to_end(page)
-    visitor.measure(page, name)
+    measure_steps(visitor, visitor.open(f"incidents/{name}"))
     visitor.check()
 
 
@@ -189,8 +197,7 @@ def test_show_me(visitor: Visitor, name: str) -> None:
     live(page)
     page.locator(f"[data-guarantee={name}] button").click()
     page.wait_for_selector("dialog .stage .node", timeout=JOB_WITHIN_MS)
-    go_to_end(page)
-    visitor.measure(page, name)
+    measure_steps(visitor, page)
     visitor.check()
 
 
@@ -208,18 +215,42 @@ def test_the_sandbox(visitor: Visitor, name: str) -> None:
     visitor.check()
 
 
+# A figure has no slider. This stops its clock. Then `playUntil` plays until an element appears, or else to the end.
+STOP_CLOCK = """(figure) => {
+  const request = requestAnimationFrame.bind(window);
+  let now_ms = 0;
+  window.requestAnimationFrame = (draw) => request(() => draw(now_ms));
+  const pass = async (ms) => {
+    await new Promise(request);
+    now_ms += ms;
+    await new Promise(request);
+  };
+  window.playUntil = async (selector) => {
+    while (figure.ariaBusy === "true" && !(selector && figure.querySelector(selector))) await pass(250);
+    await pass(250);
+  };
+}"""
+
+
 @each(figures(), sample="fanout")
 def test_a_figure_of_the_essay(visitor: Visitor, name: str) -> None:
     page = visitor.open("")
+    page.emulate_media(reduced_motion="no-preference")
     selector = f"[data-figure={name}]"
     figure = page.locator(selector)
     figure.scroll_into_view_if_needed()
-    expect(figure.locator(".figure-link[href]")).to_be_attached()
+    figure.locator(".node").first.wait_for()
+    figure.evaluate(STOP_CLOCK)
     visitor.survey.measure(page, "start", selector)
-    for move in figure.locator("[data-move]").all()[:1]:
-        move.click()
-    expect(figure).to_have_attribute("aria-busy", "false")
-    visitor.measure(page, "after a move", selector)
+    control = figure.locator("[data-move]:not([data-move^='#']), input").first
+    for number in range(1, 4):
+        if not control.count():
+            break
+        control.press("Enter" if control.get_attribute("data-move") else "ArrowRight")
+        page.evaluate("playUntil('.message')")
+        visitor.survey.measure(page, f"during move {number}", selector)
+        page.evaluate("playUntil()")
+        visitor.survey.measure(page, f"after move {number}", selector)
     visitor.check()
 
 
@@ -228,7 +259,7 @@ def test_an_embed(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"embed/scenario/partition?view={name}")
     go_to_end(page)
     visitor.measure(page, name)
-    visitor.check()
+    visitor.check(has_messages=name != "spacetime")
 
 
 @pytest.mark.usefixtures("built_lab")
@@ -237,9 +268,9 @@ def test_the_labs_player(visitor: Visitor, name: str) -> None:
     page = visitor.open(f"lab/{name}")
     page.click("#break")
     page.wait_for_selector(".chart-row", timeout=JOB_WITHIN_MS)
-    page.locator("#views button").first.click()
-    visitor.measure(page, name, ":has(> .stage)")
-    visitor.check(has_messages=False)
+    visitor.press(page, "exercise.chart.stage")
+    visitor.measure(page, name, "#player")
+    visitor.check()
 
 
 @each(["student", "projector"], sample="student")

@@ -94,6 +94,8 @@ test("a learner's score is saved, but not that of a shared solution", async () =
 test("Undo takes back a miss, which then doesn't count", async () => {
   const page = await open("challenges/amnesia");
   await page.shows(`${UNDO}[aria-disabled=true]`, "Undo");
+  // No view can show what Ben is going to read.
+  assert.ok(page.one(".frame").quorumscope.timeline.until_us <= rangeOf(page).to_us);
   await pick(page, "n1", 1);
   await until(() => dotCount(page) === 1);
   await operate(page, "B");

@@ -30,6 +30,7 @@ export class AttackBoard {
     this.faults = [];
     /** The whole run with these faults. @type {AttackResult | null} */
     this.result = null;
+    /** The run so far. The space-time view would give the rest away. */
     this.timeline = new Timeline();
     /** The index of the choice point that the learner has got to. After the last one, it's their number. */
     this.reached = 0;
@@ -60,9 +61,7 @@ export class AttackBoard {
 
   /** Return when a choice point is, or else when the run ends. @param {number} place */
   timeOf(place) {
-    // A check may wait long after the last change.
-    const end_us = Math.min(this.result?.ends_us ?? 0, this.timeline.until_us);
-    return this.points[place]?.at_us ?? Math.max(end_us, this.points.at(-1)?.at_us ?? 0);
+    return this.points[place]?.at_us ?? this.result?.ends_us ?? 0;
   }
 
   moveTimes() {
@@ -77,23 +76,19 @@ export class AttackBoard {
 
   /** Have the engine run these faults, and pause at a choice point. @param {InjectedFault[]} faults @param {number} place */
   async run(faults, place) {
-    this.load(faults, await judge(this.challenge, faults));
+    this.result = await judge(this.challenge, faults);
+    this.faults = faults;
     this.reach(place, this.timeOf(place));
     this.game.resume();
   }
 
-  /** @param {readonly InjectedFault[]} faults @param {AttackResult} result */
-  load(faults, result) {
-    this.faults = faults;
-    this.result = result;
-    this.timeline = new Timeline();
-    this.timeline.append(result.changes);
-  }
-
   /** Let the slider end at a choice point, and show a moment. @param {number} place @param {number} at_us */
   reach(place, at_us) {
+    const to_us = this.timeOf(place);
     this.reached = place;
-    this.game.playback.show({ timeline: this.timeline }, { to_us: this.timeOf(place) }, at_us);
+    this.timeline = new Timeline();
+    this.timeline.append(this.result?.changes.filter((change) => change.at_us <= to_us) ?? []);
+    this.game.playback.show({ timeline: this.timeline }, { to_us }, at_us);
   }
 
   /** The choice point on offer: the next one from the moment on screen; undefined: they're all in the past. */
@@ -139,7 +134,7 @@ export class AttackBoard {
 
   /** @param {readonly InjectedFault[]} faults @param {AttackResult} result */
   async replay(faults, result) {
-    this.load(faults, result);
+    this.result = result;
     this.faults = faults.toSorted((a, b) => this.placeOf(a) - this.placeOf(b));
     this.reach(this.points.length, 0);
     playToResult(this.game.playback, result);

@@ -104,6 +104,7 @@ class Survey:
                 stem = re.sub(r"\W+", "-", f"{name} {size}").strip("-")
                 page.screenshot(path=self.pictures / f"{stem}.png")
             self.views += 1
+            self.views_in_flight += page.locator(f"{within or ''} .stage .message").count() > 0
         if own_size:
             page.set_viewport_size(own_size)
 
@@ -115,7 +116,6 @@ class Survey:
             before_us = _call(page, "seek", within, at_us)
             self.measure(page, f"{name}@{at_us}us", within)
             _call(page, "seek", within, before_us)
-            self.views_in_flight += len(self.sizes)
 
 
 def lesson_steps(page: Page) -> Iterator[str]:
