@@ -251,8 +251,7 @@ export class Game {
     const [first] = this.compared;
     if (!first) return nothing;
     const side = (/** @type {Attempt} */ attempt) => html`<div>
-      <h3>${t(`challenges.whose.${attempt.whose}`)}</h3>
-      <p class="soft">${scoreText(this.challenge, attempt.result.score)}</p>
+      <h3>${t(`challenges.whose.${attempt.whose}`)} <span class="soft">${scoreText(this.challenge, attempt.result.score)}</span></h3>
       <ul>${this.board.moves(attempt.solution, attempt.result).map((move) => html`<li>${move}</li>`)}</ul>
       ${this.compared.length > 1 ? this.button("challenges.replay", () => this.replay(attempt)) : nothing}
     </div>`;

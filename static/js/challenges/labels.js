@@ -8,7 +8,7 @@ import { copy } from "../lib/dom.js";
 import { protocolOf, protocols, quorumsOf, readQuorumOf, uses } from "../lib/protocols.js";
 import { forOtherDevices } from "../lib/urls.js";
 import { clientName, t } from "../lib/words.js";
-import { nameOf, valueText } from "../rooms/settings/setting_fields.js";
+import { labelOf, valueText } from "../rooms/settings/setting_fields.js";
 import { listLink } from "./links.js";
 
 const SIZES = ["nodes", "n", "w", "r"];
@@ -36,7 +36,7 @@ export function settingNames(settings) {
 
 /** @param {string} name */
 export function settingName(name) {
-  return SIZES.includes(name) ? t(`challenges.size.${name}`) : nameOf(name);
+  return SIZES.includes(name) ? t(`challenges.size.${name}`) : labelOf(name);
 }
 
 /** @param {string} name @param {unknown} value */

@@ -51,11 +51,11 @@ export function story({ quorums, rules, past, then }) {
   // A teacher's own question has neither events nor rules.
   if (!then.length) return quorumList;
   const unusual = rules.filter((rule) => !isUsual(rule));
-  return html`${quorumList}<h3 class="question-next">${t("question.next_up")}</h3>${eventList(then)}
+  return html`<div class="question-story">${quorumList}<h3 class="question-next">${t("question.next_up")}</h3>${eventList(then)}
     ${unusual.length ? html`<p>${joinSentences(unusual.map(textOf))}</p>` : nothing}
     <p class="soft usual">${joinSentences(rules.filter(isUsual).map(textOf))}</p>
     <details class="more"><summary>${t("question.so_far")}</summary>${eventList(past)}
-      <p class="soft">${t("question.defaults")}</p></details>`;
+      <p class="soft">${t("question.defaults")}</p></details></div>`;
 }
 
 /**

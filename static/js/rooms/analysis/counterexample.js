@@ -79,7 +79,7 @@ export class CounterexampleDialog {
   async stepsOf({ packed, steps }, texts, signal) {
     const changes = await changesOf(packed, signal);
     const ending = html`${texts.conclusions.map((text) => html`<p class="soft remedy">${text}</p>`)}
-      <p><a target="_blank" rel="noopener" href=${urlOf(`run#${packed}`)}>${t("walkthrough.open")}</a></p>`;
+      <p><a class="button link-button" target="_blank" rel="noopener" href=${urlOf(`run#${packed}`)}>${t("walkthrough.open")}</a></p>`;
     return steps.map(({ until_us, operation, sentences }, i) => ({
       changes,
       from_us: steps[i - 1]?.until_us ?? 0,
