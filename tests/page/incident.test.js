@@ -15,7 +15,7 @@ test("Next plays a step to its end, and Back rewinds the cluster with the text",
   await page.shows("#steps li", "n2 stops");
   await page.shows("#caption", "n2 is down");
   assert.deepEqual([playhead.now(), playhead.isMoving], [5000, false]);
-  assert.deepEqual(app.timeline.ids("operation"), ["op1"], "the next step's write is still unknown");
+  assert.deepEqual([...app.timeline.ids("operation")], ["op1"], "the next step's write is still unknown");
 
   await page.press(".step-next");
   await until(() => page.one("#scrub").max === "9000");

@@ -132,7 +132,7 @@ test("a player plays, pauses, and travels, and opens a copy", async () => {
 test("a player can repeat its part", async () => {
   const player = await openPlayer(`embed/scenario/partition?speed=${SLOWEST}&from=1&to=6&loop=1`);
   const pass = takeClock(player);
-  const now = () => Number(player.one("#scrub").value);
+  const now = () => player.one("#embed").quorumscope.view.at_us;
   for (let rounds = 0; rounds < 2; rounds++) {
     await player.shows("#run", "Pause");
     pass(1.5);

@@ -60,6 +60,7 @@ start().catch(({ message, cause }) => {
       ? t("embed.invalid", { option: cause.field, reason: message })
       : t("embed.failed", { reason: message });
   main.classList.add("failed");
+  for (const id of ["run", "scrub"]) byId(id).toggleAttribute("disabled", true);
   setText(byId("caption", HTMLElement), text);
   notifyHost("error", text);
 });
