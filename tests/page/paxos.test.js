@@ -54,6 +54,21 @@ test("with reduced motion, the comparison cluster goes on after the first one is
   await page.shows("#stage-other g.client[data-client=A]", /claimed apple OK/);
 });
 
+test("a rejected ballot is the headline, and the loser's cost counts its tries", async () => {
+  const commands = [
+    [0, { type: "configure", strategy: "cassandra", versions: "clock", latency: "EVEN" }],
+    [0, { type: "delete", client: "A", key: "x" }],
+    [10, { type: "cas", client: "A", key: "x", value: "Mia", via: "n1" }],
+    [10, { type: "cas", client: "B", key: "x", value: "Lou", via: "n2" }],
+  ];
+  const page = await openPage(await runAt(60, commands));
+  await page.shows("#caption .detail", /It took 2 tries, with \d rounds in all/);
+  await until(() => page.app.timeline.from_us === 0);
+  page.app.playhead.seek(page.app.timeline.notes.find(({ note }) => note.facts.step === "back_off").at_us);
+  await page.reads("#caption .headline", "n1’s ballot #1 is rejected");
+  assert.doesNotMatch(page.text("#stage"), /tombstone/);
+});
+
 test("a cluster with a leader has no compare-and-set", async () => {
   const page = await openPage();
   await page.expand("#how");

@@ -100,7 +100,7 @@ for (const [name, scenario, commands, before, after] of [
 
 test("after a join, the ring still shows which copies have moved", async () => {
   const page = await openRing(await runAt(30, [], { scenario: "node-joins" }));
-  await page.shows(SENTENCE, "n5 has joined, and only 2 of these 10 copies have moved");
+  await page.shows(SENTENCE, "n5 joined: 2 of these 10 copies moved");
   assert.deepEqual([stops(page, ".joined"), stops(page, ".former")], [["n5"], ["n3"]]);
   assert.equal(page.all("#ring [data-copy=comes]").length, 2);
 });

@@ -82,6 +82,27 @@ test("idle time takes little space, and each operation has room for its text", (
   }
 });
 
+test("a short run fills its box, and a long one gets the narrowest scale", () => {
+  const timeline = timelineOf("new-old-inversion");
+  for (const [width, isTight] of [
+    [900, false],
+    [1400, false],
+    [700, true],
+  ]) {
+    const { end } = TimeScale.fitted([timeline], 0, width, isTight);
+    assert.ok(0.85 * width < end && end <= width, `${end} of ${width}`);
+  }
+  assert.ok(TimeScale.fitted([timeline], 0, 200, true).isNarrowest(true));
+});
+
+test("on a phone, all lanes are in sight, with room for their names", () => {
+  for (const scenario of ["new-old-inversion", "partition", "three-of-eight"]) {
+    const { list, bottom } = layLanes(timelineOf(scenario), new Map(), 0, 246);
+    assert.ok(bottom <= 246, `${scenario}: ${bottom}`);
+    assert.ok(list.every(({ y }, i) => i === 0 || y - list[i - 1].y >= 13));
+  }
+});
+
 test("an event's past is everything from which messages lead to it", () => {
   const timeline = timelineOf("overlap");
   const delivered = timeline.flights.filter(
@@ -166,6 +187,7 @@ test("faults, leaders, and a violation are marked", () => {
   assert.ok(down.texts(".st-outage").some((text) => /^n\d is down$/.test(text)));
   const frozen = drawn("frozen-node");
   assert.ok(frozen.svg.querySelector(".st-frozen"));
+  assert.ok(frozen.texts(".st-word").includes("timeout"));
   assert.equal(frozen.texts(".st-word")[0], "leader, term 1");
 });
 
@@ -230,7 +252,7 @@ test("the arrow keys move between events, and Enter goes there", async () => {
 
 test("the operations that prove a violation are marked", async () => {
   const page = await openDiagram(await runAt(26, [], { scenario: "new-old-inversion" }));
-  await page.shows(".st-caption", /^Ben reads pear v2, and then the older apple v1 Both reads heard from a majority/);
+  await page.shows(".st-caption", /^Ben reads pear v2, then apple v1 Both reads heard from a majority/);
   const svg = drawAll(shownAt(page.app.timeline, 26_000), 0);
   const marked = [...svg.querySelectorAll(".st-op.witness")].map(({ dataset }) => dataset.op);
   assert.deepEqual(marked, ["op3", "op4"]);

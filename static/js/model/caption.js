@@ -452,15 +452,21 @@ function waitingCode(picture, operation, isLeaderCopying) {
 function describePaxosRound(picture, operation) {
   const step = operation.steps?.at(-1);
   const facts = { ...factsOf(operation), ...ballotFacts(picture, operation) };
-  const isRejected = step === "back_off" && facts.count > 0;
   // Once a value is chosen, the rival's loss is old news.
   const loser = step !== "commit" && aboutLosingRival(picture, operation);
-  const winner = step === "back_off" && aboutWinningRival(picture, operation);
-  return {
-    code: `caption.paxos.${isRejected ? "rejected" : step}`,
-    sentences: [loser || winner, t(`caption.paxos.${step}.detail`, facts)],
-    facts,
-  };
+  const detail = t(`caption.paxos.${step}.detail`, facts);
+  if (step !== "back_off") return { code: `caption.paxos.${step}`, sentences: [loser, detail], facts };
+
+  // What the loser does next can be the answer to an open question.
+  const rival = aboutWinningRival(picture, operation);
+  const sentences = [aboutRejection(picture, operation), rival, !picture.hidesThreshold && detail];
+  return { code: "caption.paxos.back_off", sentences, facts };
+}
+
+/** Say which nodes have rejected a transaction's ballot, and why; "": none. @param {Picture} picture @param {Operation} operation */
+function aboutRejection(picture, operation) {
+  const facts = ballotFacts(picture, operation);
+  return facts.count ? withPeriod(t("caption.paxos.rejected", facts, facts.count)) : "";
 }
 
 /** Return the other operations on the same key that coordinators handle. @param {Picture} picture @param {Operation} operation */
@@ -472,9 +478,7 @@ function aboutLosingRival(picture, operation) {
   const loser = rivalsOf(picture, operation).find(
     ({ decision, steps }) => decision === "pending" && steps?.at(-1) === "back_off",
   );
-  if (!loser) return "";
-  const facts = ballotFacts(picture, loser);
-  return facts.count ? withPeriod(t("caption.paxos.rejected", facts, facts.count)) : "";
+  return loser ? aboutRejection(picture, loser) : "";
 }
 
 /** Say which other node has the ballot that beat a transaction; "": none. @param {Picture} picture @param {Operation} operation */
@@ -534,7 +538,9 @@ function describeCompareAndSet(operation) {
   const { state, steps, values } = operation;
   const facts = { ...factsOf(operation), expected: state.expected ?? "" };
   const paxosRounds = steps?.filter((step) => step !== "back_off").length;
-  const cost = paxosRounds && t("caption.paxos.cost", {}, paxosRounds);
+  const tries = steps?.filter((step) => step === "prepare").length ?? 0;
+  const cost =
+    paxosRounds && t(tries > 1 ? "caption.paxos.cost_of_tries" : "caption.paxos.cost", { tries }, paxosRounds);
   if (state.applied)
     return {
       code: "caption.applied",

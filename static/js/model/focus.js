@@ -61,7 +61,9 @@ export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 }
     // Automatic rounds begin at different times on each node, so several together come from a command.
     return isByHand(line) || askTogether(line, lines[i - 1]);
   };
-  const index = lines.findLastIndex(matters);
+  const latest = lines.findLastIndex(matters);
+  const rejection = lines.findLastIndex((other) => outranks(other, lines[latest]));
+  const index = rejection < 0 ? latest : rejection;
   const line = lines[index];
   if (!line) return { line: null, notes: [], isGossiping: false };
 
@@ -74,6 +76,11 @@ export function focusAt(timeline, at_us, { hidesHolds = false, prepared_us = 0 }
   if (!isByHand(line)) return { line, notes: [line.note], isGossiping: false };
   const round = lastRound(linesSoFar);
   return { line, notes: round.map(({ note }) => note), isGossiping: isRunning(timeline, round, at_us) };
+}
+
+/** Return true if a line is a rejected ballot, which is bigger news than its rival's next round. @param {LogLine} line @param {LogLine} [other] */
+function outranks({ note, at_us }, other) {
+  return note.facts.step === "back_off" && other?.note.code === note.code && other.at_us === at_us;
 }
 
 /** Return true if a line only follows from another one of the same moment. @param {LogLine} line @param {LogLine[]} lines */

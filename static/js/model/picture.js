@@ -191,8 +191,13 @@ function styleValues({ scene, timeline }, selected) {
   palette.show(new Set(visibleValues(scene, selected).flatMap((text) => (isSet(text) ? itemsOf(text) : text))));
 
   const hasVersions = showsVersions(scene);
+  const [, latest] = scene.operations.find(([, { key }]) => key === scene.key) ?? [];
+  const isClaimed = !hasVersions && latest && typeOf(latest.type).compares;
   /** @type {Picture["toValue"]} */
   const toValue = (text, version, isSibling) => {
+    // To a compare-and-set, a deleted key is simply empty.
+    if (text === TOMBSTONE && isClaimed) return { text, version: "", style: "none" };
+
     let label = "";
     if (version && isSibling) label = writerLabel(version);
     else if (version && hasVersions) label = versionLabel(version, scene.cluster);

@@ -114,9 +114,9 @@ export function colorOf(value) {
   return typeof value.style === "string" ? value.style : String(value.style % STYLES);
 }
 
-/** Return the word for a value. @param {Pick<Value, "text">} value */
-export function wordOf({ text }) {
-  if (text === TOMBSTONE) return t("value.deleted");
+/** Return the word for a value. A tombstone without its style is called empty. @param {Pick<Value, "text"> & Partial<Value>} value */
+export function wordOf({ text, style }) {
+  if (text === TOMBSTONE) return t(style === "none" ? "value.empty" : "value.deleted");
   return text === "{}" ? t("value.empty") : sampleText(text);
 }
 

@@ -52,7 +52,7 @@ export class Ring {
     this.size = { width: 0, height: 0 };
     new ResizeObserver(([entry]) => {
       this.size = entry.contentRect;
-      app.redraw();
+      if (app.view && !this.box.hidden) this.draw(app.view);
     }).observe(this.drawing);
     /** How many changes the run had when the answer was last in doubt. */
     this.changes = 0;

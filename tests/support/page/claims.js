@@ -56,7 +56,9 @@ export function readStage(svg) {
   // A value that has no room for its word still has its color and shape.
   const valueIn = (box) => {
     const { value } = box.dataset;
-    const word = { "∅": "tombstone", "{}": "empty" }[value] ?? value.replace(/^{|,|}$/g, "");
+    const word =
+      { "∅": box.dataset.color === "none" ? "empty" : "tombstone", "{}": "empty" }[value] ??
+      value.replace(/^{|,|}$/g, "");
     return `${word} ${box.querySelector(".item") ? "" : textOf(box.querySelector(".version"))}`.trim();
   };
   const nodes = all(svg, "g.node").map((node) => ({
@@ -476,6 +478,8 @@ const CLAIMS = {
   "caption.paxos.cost": ({ count }, seen) =>
     ["ok", "stale", "inversion"].some((outcome) => seen.is(outcome)) &&
     Number(count) >= (seen.card.verdict === "OK" ? 4 : 3),
+  "caption.paxos.cost_of_tries": ({ tries, count }, seen) =>
+    ["ok", "stale", "inversion"].some((outcome) => seen.is(outcome)) && Number(count) > Number(tries),
   "caption.stale": reads("stale"),
   "caption.inversion": reads("inversion"),
   "caption.why.lacked": (facts, seen) => counted(facts, seen) && missed(facts, seen),

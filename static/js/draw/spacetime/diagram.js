@@ -22,6 +22,9 @@ import { Boxes, OperationMarks } from "./operations.js";
 export const LABELS = 44;
 export const RULER = 30;
 
+/** The room that the label of a tick needs. */
+const TICK_WIDTH = 60;
+
 /** The size of a separate picture, if its lanes fit. A longer run makes it wider. */
 const PICTURE = { width: 760, height: 540 };
 
@@ -135,14 +138,16 @@ export function drawRuler(layer, scale, from, to) {
   const base = RULER - 8;
   layer.replaceChildren(
     mark("path", { class: "st-axis", d: `M${px(from)} ${RULER - 0.5}H${px(to)}` }),
-    ...ticks(scale, from, to).flatMap(({ at_us, x }) => [
-      mark("path", { class: "st-axis", d: `M${px(x)} ${RULER - 6}v6` }),
-      mark(
-        "text",
-        { class: "st-tick", x: px(x + 3), y: base },
-        t("spacetime.tick", { ms: Number((at_us / 1000).toPrecision(9)) }),
-      ),
-    ]),
+    ...ticks(scale, from, to)
+      .filter(({ x }) => x + TICK_WIDTH <= to)
+      .flatMap(({ at_us, x }) => [
+        mark("path", { class: "st-axis", d: `M${px(x)} ${RULER - 6}v6` }),
+        mark(
+          "text",
+          { class: "st-tick", x: px(x + 3), y: base },
+          t("spacetime.tick", { ms: Number((at_us / 1000).toPrecision(9)) }),
+        ),
+      ]),
     ...scale
       .breaks(from, to)
       .map((x) => mark("path", { class: "st-break", d: `M${px(x - 5)} ${RULER + 3}l4 -8m2 8l4 -8` })),

@@ -55,7 +55,11 @@ export class SpaceTime {
     this.labels = createElement("div", "st-labels");
     this.drawing = mark("svg", { class: "st-drawing", "aria-hidden": "true" });
     this.head = createElement("div", "st-head");
-    this.scroll = new SpaceTimeScroll(app, () => this.scale);
+    this.scroll = new SpaceTimeScroll(
+      app,
+      () => this.scale,
+      () => this.view && !this.box.hidden && this.draw(this.view),
+    );
     this.scroll.box.append(this.plane);
     this.cursor = new SpaceTimeCursor(app, this);
     this.plane.append(this.ruler, this.labels, this.drawing, this.head, this.cursor.layer);
@@ -226,7 +230,7 @@ export class SpaceTime {
       this.rulerSvg.style.translate = `${from}px`;
     }
     const signature = `${from} ${to} ${scale.moments[0]} ${scale.width}`;
-    if (signature !== this.last_drawn.ruler) drawRuler(this.rulerLayer, scale, from, to);
+    if (signature !== this.last_drawn.ruler) drawRuler(this.rulerLayer, scale, from, this.isWhole ? scroll.width : to);
     this.last_drawn.ruler = signature;
     // How far the run has got.
     const now_us = Math.max(scale.last_us, this.app.playhead.present());

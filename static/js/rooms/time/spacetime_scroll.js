@@ -25,8 +25,8 @@ const ROOMY = { width: 545, height: 330 };
 const CLICKABLE = "[data-flight], [data-op], .st-label, button";
 
 export class SpaceTimeScroll {
-  /** @param {App} app @param {() => TimeScale} scale */
-  constructor(app, scale) {
+  /** @param {App} app @param {() => TimeScale} scale @param {() => void} onResize */
+  constructor(app, scale, onResize) {
     this.app = app;
     this.scale = scale;
     this.box = createElement("div", "st-scroll");
@@ -55,6 +55,8 @@ export class SpaceTimeScroll {
       // A box without a size can't have scrolled.
       this.left = this.box.scrollLeft;
       this.followedX = -1;
+      // Drawing now could add a scroll bar, which is another resize within this one.
+      requestAnimationFrame(onResize);
       app.redraw();
     }).observe(this.box);
   }
