@@ -407,13 +407,20 @@ function describeFanOut(picture, operation) {
   const includesOwnDisk = isStoring && asksAll && by !== null && !isLeaderCopying && !level;
   const awaited = nodes.filter(({ id }) => asked.includes(id) && !counted.includes(id) && !holders.includes(id));
   const downCode = isStoring && !hidesThreshold ? "caption.will_miss" : "caption.down";
+  const waiting = t(waitingCode(picture, operation, isLeaderCopying), facts, needed ?? 0);
+  const refusing = idsWhere(awaited, (node) => isDown(node) && hasRefused(picture, operation, node.id));
+  if (refusing.length && !aboutDetour(picture, operation)) {
+    const sentences = [aboutNodes(downCode, refusing), waiting];
+    return { code: "caption.refused", sentences, facts: { nodes: nodeNames(refusing) } };
+  }
+
   const remark =
     aboutDetour(picture, operation) ||
     aboutNodes(downCode, idsWhere(awaited, isDown)) ||
     (includesOwnDisk && t("caption.own_disk"));
   return {
     code: fanOutCode(picture, operation, isLeaderCopying),
-    sentences: [remark, t(waitingCode(picture, operation, isLeaderCopying), facts, needed ?? 0)],
+    sentences: [remark, waiting],
     facts: {
       targets: asksAll ? t("caption.all", {}, asked.length) : nodeNames(asked, by),
       // A leader sends no copy to itself.
@@ -421,6 +428,10 @@ function describeFanOut(picture, operation) {
     },
   };
 }
+
+/** Return true if an operation's request to a node has stopped at a bar. @param {Picture} picture @param {Operation} operation @param {string} node */
+const hasRefused = ({ trails }, { id }, node) =>
+  trails.some(({ isRefused, operation, target }) => isRefused && operation === id && target === node);
 
 /**
  * Return the code of the headline that says what an operation sends to the replicas.
