@@ -70,6 +70,7 @@ test("a write says who will miss it, and a node that restarts says what it misse
   ]);
   await says(1, "n5 is down", /4 nodes are up, enough for a write quorum/);
   await says(2, "Ada sends apple v1 to all 5 nodes", /^n5 is down and will miss it\. .* 3 nodes acknowledge it\.$/);
+  await says(3.5, "Ada can’t connect to n5", /^n5 is down and will miss it/);
   await says(9, "Ada’s write of apple v1 is OK", /^n1, n2, and n4 acknowledged it, and 3 is enough\.$/);
   await says(10, "n5 is back, but it missed apple v1", /^Ada’s write was OK without it\. Press Gossip/);
   await says(21, "n1 is back, but it lost its data", /^n1 and n5 are still behind\.$/);

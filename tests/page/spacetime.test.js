@@ -187,7 +187,6 @@ test("faults, leaders, and a violation are marked", () => {
   assert.ok(down.texts(".st-outage").some((text) => /^n\d is down$/.test(text)));
   const frozen = drawn("frozen-node");
   assert.ok(frozen.svg.querySelector(".st-frozen"));
-  assert.ok(frozen.texts(".st-word").includes("timeout"));
   assert.equal(frozen.texts(".st-word")[0], "leader, term 1");
 });
 
@@ -258,6 +257,19 @@ test("the operations that prove a violation are marked", async () => {
   assert.deepEqual(marked, ["op3", "op4"]);
   assert.ok(marked.every((id) => page.scene.verdict.witness.includes(id)));
   assert.equal(textOf(svg.querySelector(".st-violation")), "Later read, older value");
+});
+
+test("the silence before an election is marked as a timeout", async () => {
+  const leader = { type: "configure", strategy: "leader", failover_us: 12_000, latency: "EVEN" };
+  const page = await openDiagram(
+    await runAt(40, [
+      [0, leader],
+      [5, { type: "freeze", node: "n1" }],
+    ]),
+  );
+  const svg = drawAll(shownAt(page.app.timeline, 40_000), 0);
+  assert.ok(svg.querySelector(".st-timeout"));
+  assert.ok([...svg.querySelectorAll(".st-word")].map(textOf).includes("timeout"));
 });
 
 test("a held message has a level segment", async () => {
