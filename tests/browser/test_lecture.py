@@ -240,6 +240,8 @@ def test_a_student_solves_a_challenge_and_the_class_sees_the_solution(
     teacher, projector, phone = hall.pages
     expect(projector.locator(".solved-count")).to_have_text("0 of 1 have solved it")
     expect(projector.locator("#stage g.node:visible")).to_have_count(3)
+    expect(phone.locator(".challenge g.node")).to_have_count(3)
+    check_frame(subtests, "challenge", phone)
     solve_slow_mail(phone)
     expect(projector.locator(".solved-count")).to_have_text("1 of 1 have solved it")
     check_pages(subtests, "challenge", *hall.pages)

@@ -65,7 +65,7 @@ export class Gallery {
       const { id, name, copy } = student;
       const state = stateOf(student);
       return html`<li class="tile" data-tile=${id} data-state=${state}>
-        <button type="button" @click=${() => this.visit(copy ?? "")}>
+        <button class="card small" type="button" @click=${() => this.visit(copy ?? "")}>
           <div class="tile-picture">${picture?.box ?? nothing}</div>
           <b>${name}</b> <span>${state && t(`live.tile.${state}`)}</span>
         </button>

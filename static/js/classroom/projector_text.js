@@ -7,7 +7,7 @@
  */
 import { html, nothing, render } from "lit";
 import { reason } from "../course/story.js";
-import { SIDES, showNumbers } from "../lessons/experiment.js";
+import { colorValues, markGoals, SIDES, showNumbers } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { byId, setText } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
@@ -123,6 +123,8 @@ export class ProjectorText {
     this.showSection(hasOtherQuestion || awaitsResult ? null : section);
 
     showNumbers(step, app.run);
+    colorValues(step.querySelectorAll("q-value"), timeline);
+    markGoals(step, timeline);
     for (const task of step.querySelectorAll("[data-task]"))
       task.classList.toggle("met", isMet(timeline, task.getAttribute("data-task") ?? ""));
   }

@@ -237,7 +237,7 @@ export class Remote {
       this.buttons.next.focus();
       act();
     };
-    return html`<button class="button" type="button" aria-current=${isCurrent ? "step" : nothing}
+    return html`<button class="button item" type="button" aria-current=${isCurrent ? "true" : nothing}
       @click=${choose}>${title} <small>${about}</small></button>`;
   }
 
@@ -270,7 +270,7 @@ export class Remote {
         <details class="more"><summary>${t("live.other_chapters")}</summary>
           ${others.map((other) => html`<details class="more"><summary>${chapterName(other)}</summary>${this.chapterEntries(other)}</details>`)}
         </details>
-        ${this.entry(t("live.end"), "", () => screen.end())}`,
+        <div id="live-end">${this.entry(t("live.end"), "", () => screen.end())}</div>`,
       byId("live-items"),
     );
     this.showPosition();

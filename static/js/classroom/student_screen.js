@@ -177,8 +177,12 @@ export class StudentScreen {
     if (board && !board.isConnected) this.main.after(board);
     if (!board) this.game.root.remove();
     this.main.hidden = board !== null;
-    const actions = board?.querySelector(".frame-actions") ?? this.main.querySelector(".frame-actions");
-    if (!actions?.contains(this.hand)) actions?.prepend(this.hand);
+    // A challenge's row of actions is full.
+    const opener = board?.querySelector(".frame-opener");
+    const actions = this.main.querySelector(".frame-actions");
+    this.hand.classList.toggle("quiet", Boolean(opener));
+    if (opener && !board?.contains(this.hand)) opener.before(this.hand);
+    if (!opener && !actions?.contains(this.hand)) actions?.prepend(this.hand);
   }
 
   /** @param {number} started @param {any} challenge */

@@ -304,14 +304,14 @@ export class TeacherScreen {
     const rightShare = (tally.counts[tally.right ?? -1] ?? 0) / (poll.votes || 1);
     const isSplit = tally.right !== null && rightShare >= DISCUSS.from && rightShare <= DISCUSS.to;
     const discuss = button(t("poll.discuss"), () => this.send({ type: "advance_question", phase: "voting_again" }));
-    const advice = html`<div class="advice">${isSplit ? html`<p>${t("poll.advice")}</p>` : nothing}${discuss}</div>`;
+    const advice = html`<div class="card small accent advice">${isSplit ? html`<p>${t("poll.advice")}</p>` : nothing}${discuss}</div>`;
     const isHeadline = isVoting(poll) && !hasNoCluster(view);
     const privateCode = isVoting(poll) ? "poll.private" : "poll.private_answer";
     return html`<section class="card poll" id="poll">
       <p class="private">${t(poll.phase === "answered" ? "live.on_projector" : privateCode)}</p>
       ${isHeadline ? nothing : html`<h2>${question}</h2>`}${reason(poll)}${votes(choices, tally)}
       ${poll.phase === "voting" && poll.votes ? advice : nothing}
-      ${poll.phase === "voting_again" ? html`<p class="advice">${t("poll.discussing")}</p>` : nothing}
+      ${poll.phase === "voting_again" ? html`<p class="card small accent advice">${t("poll.discussing")}</p>` : nothing}
       ${poll.card ? setting(poll, classroom) : nothing}
     </section>`;
   }

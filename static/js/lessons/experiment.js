@@ -117,12 +117,9 @@ export class Results {
     this.last_drawn = [null, 0, 0];
   }
 
-  /** Give the values in the text the colors that they have on the stage. @param {View} view */
+  /** @param {View} view */
   draw({ timeline }) {
-    for (const chip of this.prose.querySelectorAll(".step:not([hidden]) q-value")) {
-      const style = paletteOf(timeline).styleOf(chip.getAttribute("data-value") ?? "");
-      chip.setAttribute("data-color", colorOf({ style }));
-    }
+    colorValues(this.prose.querySelectorAll(".step:not([hidden]) q-value"), timeline);
   }
 
   move() {
@@ -150,11 +147,7 @@ export class Results {
         met.has(task) ? t("lesson.done") : t("lesson.not_done"),
       );
     }
-    for (const goal of this.prose.querySelectorAll("[data-goal]")) {
-      goal.classList.toggle("met", met.has(goal.getAttribute("data-goal") ?? ""));
-      const card = goal.closest(".goal");
-      card?.classList.toggle("met", !card.querySelector("[data-goal]:not(.met)"));
-    }
+    markGoals(this.prose, timeline);
     course.meet(met);
     if (newlyMet.length && course.step.kind !== "puzzle") this.announce(newlyMet, met);
   }
@@ -172,6 +165,23 @@ export class Results {
     );
     if (course.isDone) texts.push(t("lesson.did_all"));
     byId("lesson-status", HTMLElement).textContent = texts.join(" ");
+  }
+}
+
+/** Give values in a text the colors that they have on the stage. @param {Iterable<Element>} chips @param {Timeline} timeline */
+export function colorValues(chips, timeline) {
+  for (const chip of chips) {
+    const style = paletteOf(timeline).styleOf(chip.getAttribute("data-value") ?? "");
+    chip.setAttribute("data-color", colorOf({ style }));
+  }
+}
+
+/** Mark the goals of a puzzle that are met, and their card once all are. @param {HTMLElement} prose @param {Timeline} timeline */
+export function markGoals(prose, timeline) {
+  for (const goal of prose.querySelectorAll("[data-goal]")) {
+    goal.classList.toggle("met", isMet(timeline, goal.getAttribute("data-goal") ?? ""));
+    const card = goal.closest(".goal");
+    card?.classList.toggle("met", !card.querySelector("[data-goal]:not(.met)"));
   }
 }
 

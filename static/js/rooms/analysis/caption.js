@@ -19,8 +19,10 @@ import { sideNames } from "./comparison_titles.js";
  */
 export function captionIn(view, setting) {
   if (view.question) {
-    const usual = captionIn({ ...view, question: "" });
-    return { headline: [view.question], detail: withPeriod(headlineText(usual)), staleRead: null };
+    const picture = pictureOf(view);
+    // What has happened before is no help, and only the last of it would fit.
+    const detail = picture.operation?.outcome === "pending" ? withPeriod(headlineText(captionOf(picture))) : "";
+    return { headline: [view.question], detail, staleRead: null };
   }
   const first = captionOf(pictureOf(view.side ? { ...view, ...view.other } : view), setting);
   if (!view.other || typeof view.side === "number") return first;
