@@ -38,7 +38,7 @@ test("explanations name the node that answered, and no quorums", async () => {
   await chain.expand("#history");
   await chain.shows("#log-lines", "n1 passes the write of x on to n2.");
   await chain.shows("[data-operation=op1]", /n5 ✓.*through n1.*10 messages · [\d.]+ ms/);
-  assert.deepEqual(chain.texts("#stage .pill.role"), ["head", "middle", "middle", "middle", "tail"]);
+  assert.deepEqual(chain.texts("#stage .node .role"), ["head", "middle", "middle", "middle", "tail"]);
 });
 
 test("a comparison offers every other protocol, and names both", async () => {
@@ -53,7 +53,7 @@ test("a comparison offers every other protocol, and names both", async () => {
 
 test("a protocol without words gets names from its code, and a bug gets a notice", async () => {
   const page = await sandbox("rumor_mill");
-  await page.shows("#stage .pill.role", "eager peer");
+  await page.shows("#stage .node .role", "eager peer");
   await operate(page, { type: "write", value: "apple", via: "n2" });
   await page.expand("#history");
   await page.shows("#log-lines", "Rumor starts: node n2, key x, after 1.5 ms.");

@@ -173,7 +173,7 @@ test("leaders, hints, and siblings are marked", async () => {
     [0, { type: "configure", strategy: "leader" }],
     [1, WRITE],
   ]);
-  assert.equal(led.all("#stage .pill.leader").length, 1);
+  assert.deepEqual(led.texts("#stage .node:has(.crown) .foot .role"), ["leader"]);
   // A term only matters once there has been another one.
   assert.doesNotMatch(led.text("#stage .nodes"), /term/);
   assert.deepEqual(led.all("#stage .node").slice(0, 2).map(description), [

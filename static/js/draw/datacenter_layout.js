@@ -13,8 +13,8 @@ import { layOut } from "./layout.js";
 const TOP = 3;
 /** The height of a label with two lines, which is enough for a button, and of one with a single line. */
 export const LABEL = { twoLines: 46, oneLine: 26 };
-/** A lower stage has labels with a single line, and none for racks. */
-const LOW = 250;
+/** The labels leave the arches this much room if they can. */
+export const ARCHES_MIN = 22;
 /** The height of a rack's label. */
 export const RACK_LABEL = 17;
 /** The least width of a card with one button, with several, and as a part of the stage. Its data center may be narrower. */
@@ -28,20 +28,27 @@ const NEARBY = 3.5;
 export function layOutDatacenters(width, height, { nodes, clients, datacenters }, plan) {
   const spacing = spacingFor(width, nodes.length);
   const { nodeGap, margin, padding, columnGap } = spacing;
-  const labelHeight = height < LOW || datacenters.length === 1 ? LABEL.oneLine : LABEL.twoLines;
-  const hasRacks = height >= LOW && nodes.some(({ rack }) => rack);
-  const { columns, nodeLefts, pitch } = layOutColumns(width, labelHeight, { nodes, datacenters }, spacing);
+  const { columns, nodeLefts, pitch } = layOutColumns(width, { nodes, datacenters }, spacing);
   const cardWidthMin = Number(plan.actionCount) > 1 ? CARD.buttons : CARD.oneButton;
   const withClients = columns.filter((column) => column.clients.length);
   const roomPerClient = Math.min(...withClients.map((column) => column.width / column.clients.length));
   const cardGap = 2 * padding + columnGap;
   const ids = (/** @type {{ id: string }[]} */ cards) => cards.map(({ id }) => id);
-  const layout = layOut(width, height, ids(nodes), ids(clients), {
-    ...plan,
-    ceiling: TOP + labelHeight + (hasRacks ? RACK_LABEL : 0),
-    node: { width: pitch - nodeGap, gap: nodeGap },
-    card: { width: Math.max(cardWidthMin, width * CARD.share, roomPerClient - 2 * padding), gap: cardGap },
-  });
+  const node = { width: pitch - nodeGap, gap: nodeGap };
+  const card = { width: Math.max(cardWidthMin, width * CARD.share, roomPerClient - 2 * padding), gap: cardGap };
+
+  // A low stage first does without the labels' second line, and then without those of the racks.
+  const rackHeight = nodes.some(({ rack }) => rack) ? RACK_LABEL : 0;
+  const headings = [
+    { label: datacenters.length > 1 ? LABEL.twoLines : LABEL.oneLine, racks: rackHeight },
+    { label: LABEL.oneLine, racks: rackHeight },
+    { label: LABEL.oneLine, racks: 0 },
+  ];
+  const candidates = headings.map(({ label, racks }) => ({
+    ...layOut(width, height, ids(nodes), ids(clients), { ...plan, ceiling: TOP + label + racks, node, card }),
+    columns: columns.map((column) => ({ ...column, height: label })),
+  }));
+  const layout = candidates.find(({ top, ceiling }) => top - ceiling >= ARCHES_MIN) ?? candidates[2];
 
   // That layout has centered everything. Move the nodes and cards to their columns.
   for (const node of layout.nodes) node.x = Number(nodeLefts.get(node.id));
@@ -59,7 +66,7 @@ export function layOutDatacenters(width, height, { nodes, clients, datacenters }
     const mean = sum(weights) / weights.length;
     return weights.map((weight) => weight / mean);
   });
-  return { ...layout, columns, padding, socketShares };
+  return { ...layout, padding, socketShares };
 }
 
 /** Return the gaps. On a phone, they shrink, so that every pixel goes to the nodes. @param {number} width @param {number} nodeCount */
@@ -69,10 +76,10 @@ function spacingFor(width, nodeCount) {
 }
 
 /**
- * Return the box of each data center's label, where each node begins, and the pitch: a node's width and its gap.
- * @param {number} width @param {number} labelHeight @param {Pick<Picture, "nodes" | "datacenters">} picture @param {ReturnType<typeof spacingFor>} spacing
+ * Return the place of each data center's label, where each node begins, and the pitch: a node's width and its gap.
+ * @param {number} width @param {Pick<Picture, "nodes" | "datacenters">} picture @param {ReturnType<typeof spacingFor>} spacing
  */
-function layOutColumns(width, labelHeight, { nodes, datacenters }, { nodeGap, rackGap, columnGap, padding, margin }) {
+function layOutColumns(width, { nodes, datacenters }, { nodeGap, rackGap, columnGap, padding, margin }) {
   const afterRackGap = nodes.filter(({ state }, i) => {
     const previous = nodes[i - 1]?.state;
     return previous?.datacenter === state.datacenter && previous?.rack !== state.rack;
@@ -94,7 +101,7 @@ function layOutColumns(width, labelHeight, { nodes, datacenters }, { nodeGap, ra
     }
     const emptySlot = datacenter.nodes.length ? 0 : pitch;
     x += emptySlot + 2 * padding - nodeGap + columnGap;
-    return { ...datacenter, x: left, y: TOP, width: x - columnGap - left, height: labelHeight };
+    return { ...datacenter, x: left, y: TOP, width: x - columnGap - left };
   });
   return { columns, nodeLefts, pitch };
 }

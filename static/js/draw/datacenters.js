@@ -3,21 +3,24 @@
  * a cluster. datacenter_layout.js has already made room for them.
  *
  * @import { DatacenterView, NodeCard, Picture } from "../model/picture_types.js"
- * @import { Box } from "./geometry.js"
+ * @import { Box, Point } from "./geometry.js"
+ * @import { Lettering } from "./labels.js"
  * @import { Layout } from "./layout.js"
  * @import { Drawing, Mark } from "./stage_types.js"
+ *
+ * @typedef {{ width: number, draw: (at: Point) => unknown }} Part a piece of a label
  */
 import { nothing, svg } from "lit";
 import { clientName, sampleText, t } from "../lib/words.js";
 import { levelsOf } from "../model/levels.js";
-import { LABEL, RACK_LABEL } from "./datacenter_layout.js";
-import { center, roundedBottom, roundedTop } from "./geometry.js";
+import { ARCHES_MIN, LABEL, RACK_LABEL } from "./datacenter_layout.js";
+import { center, roundedBottom, roundedTop, sum } from "./geometry.js";
 import { around, fitted, ICONS, label, pill, rect } from "./labels.js";
 import { along, lane } from "./routes.js";
 import { classes } from "./svg.js";
 
-/** Lower arches than this reach into the labels, which then give way. */
-const ARCHES_MIN = 20;
+/** The icon of the button that cuts off a data center. */
+const CUT = "M10.5 1.5 5 6l6 4-5.5 4.5";
 /** The table of consistency levels: its width, its least height, and that of its title. */
 const TABLE = { widthMin: 150, widthMax: 330, heightMin: 130, title: 32 };
 
@@ -35,6 +38,8 @@ export function drawDatacenters(drawing) {
 function drawDatacenter(datacenter, column, { picture, layout, cutterOf }) {
   const { name, nodes, clients, isCutOff } = datacenter;
   const toggleCut = picture.datacenters.length > 1 ? cutterOf(name, datacenter.nodes) : null;
+  // Low arches reach into the label, which then gives way.
+  const isInArches = layout.top - layout.ceiling < ARCHES_MIN;
   const inset = Math.min(layout.padding, 3);
   const button = around(center(column), column.width - 2 * inset, Math.max(24, column.height - 6));
   const description = t(isCutOff ? "datacenter.heals" : "datacenter.cuts", { name: sampleText(name) });
@@ -50,49 +55,54 @@ function drawDatacenter(datacenter, column, { picture, layout, cutterOf }) {
     tabindex=${toggleCut ? 0 : nothing} aria-description=${toggleCut ? description : nothing}
     @click=${() => toggleCut?.()} @keydown=${onKey}>
     ${rect("halo", button, 10)}
-    <g class=${layout.top - layout.ceiling < ARCHES_MIN ? "in-arcs" : nothing}>${drawLabel(datacenter, button, picture, Boolean(toggleCut))}</g></g>`;
-}
-
-/** Draw a name and a status, on one line or two. @param {DatacenterView} datacenter @param {Box} box @param {Picture} picture @param {boolean} canCut */
-function drawLabel(datacenter, box, picture, canCut) {
-  const { x, y } = center(box);
-  const width = box.width - 4;
-  const name = sampleText(datacenter.name);
-  const status = [...statusOf(datacenter, picture, canCut), ""];
-  const nameLettering = { size: box.width > 190 ? 15 : 12.5, weight: 700, width };
-  const size = box.width > 190 ? 13 : 11;
-  if (box.height > LABEL.oneLine)
-    return [
-      label("name", name, { x, y: y - 8 }, nameLettering),
-      label("copies", status, { x, y: y + 9 }, { size, width }),
-    ];
-
-  const nameWidth = fitted(name, nameLettering).width;
-  const statusLettering = { size, width: width - nameWidth - size };
-  const statusWidth = fitted(status, statusLettering).width;
-  const gap = statusWidth ? size * 0.6 : 0;
-  return [
-    label("name", name, { x: x - (statusWidth + gap) / 2, y }, nameLettering),
-    label("copies", status, { x: x + (nameWidth + gap) / 2, y }, statusLettering),
-  ];
+    <g class=${isInArches ? "in-arcs" : nothing}>${drawLabel(datacenter, button, picture, Boolean(toggleCut))}</g></g>`;
 }
 
 /**
- * Return wordings for a data center's copies, its distance from the first one, and what a click does. The longest comes
- * first.
- * @param {DatacenterView} datacenter @param {Picture} picture @param {boolean} canCut
+ * Draw a name, a status, and what a click does, on one line or two. The status is left out first.
+ * @param {DatacenterView} datacenter @param {Box} box @param {Picture} picture @param {boolean} canCut
  */
-function statusOf(datacenter, { cluster, datacenters }, canCut) {
+function drawLabel(datacenter, box, picture, canCut) {
+  const { x, y } = center(box);
+  const width = box.width - 6;
+  const isWide = box.width > 190;
+  const size = isWide ? 13 : 11;
+  const gap = size * 0.6;
+  const hasTwoLines = box.height > LABEL.oneLine;
+
+  const name = textPart("name", sampleText(datacenter.name), { size: isWide ? 15 : 12.5, weight: 700, width });
+  const room = hasTwoLines ? width : width - name.width - gap;
+  const actionText = t(datacenter.isCutOff ? "datacenter.heal" : "datacenter.cut");
+  const action = pill("cutter", [actionText, ""], { size, weight: 600, height: size + 4, width: room, path: CUT });
+  const statusRoom = canCut ? room - action.width - gap : room;
+  const status = textPart("copies", [...statusOf(datacenter, picture), ""], { size, width: statusRoom });
+  const details = canCut ? [status, action] : [status];
+  if (!hasTwoLines) return drawLine([name, ...details], { x, y }, gap);
+  return [drawLine([name], { x, y: y - 8 }, gap), drawLine(details, { x, y: y + 9 }, gap)];
+}
+
+/** @param {string} name its CSS class @param {string | string[]} wordings @param {Lettering} lettering @returns {Part} */
+function textPart(name, wordings, lettering) {
+  return { width: fitted(wordings, lettering).width, draw: (at) => label(name, wordings, at, lettering) };
+}
+
+/** Draw parts next to each other, centered on a point. @param {Part[]} parts @param {Point} middle @param {number} gap */
+function drawLine(parts, { x, y }, gap) {
+  const steps = parts.map(({ width }) => (width ? width + gap : 0));
+  const left = x - (sum(steps) - gap) / 2;
+  return parts.map(({ width, draw }, i) => draw({ x: left + sum(steps.slice(0, i)) + width / 2, y }));
+}
+
+/**
+ * Return wordings for a data center's copies, and its distance from the first one. The longest comes first.
+ * @param {DatacenterView} datacenter @param {Picture} picture
+ */
+function statusOf(datacenter, { cluster, datacenters }) {
   const copies = t("datacenter.copies", {}, datacenter.n);
   const facts = { copies, ms: cluster.far_us / 1000 };
-  let wordings = [t("datacenter.copies_far", facts), t("datacenter.far", facts), copies];
-  if (datacenter.isCutOff) wordings = [t("datacenter.copies_cut_off", facts), t("datacenter.cut_off")];
-  else if (datacenter === datacenters[0] || !cluster.far_us) wordings = [copies];
-  if (!canCut) return wordings;
-
-  const action = t(datacenter.isCutOff ? "datacenter.heal" : "datacenter.cut");
-  const before = datacenter.isCutOff ? [copies] : [...wordings, copies];
-  return [...before.map((wording) => `${wording} · ${action}`), action];
+  if (datacenter.isCutOff) return [t("datacenter.copies_cut_off", facts), t("datacenter.cut_off")];
+  if (datacenter === datacenters[0] || !cluster.far_us) return [copies];
+  return [t("datacenter.copies_far", facts), t("datacenter.far", facts), copies];
 }
 
 /** Draw a box behind the nodes of each rack. A cut can divide a rack, and then each part has one. @param {Drawing} drawing */

@@ -34,12 +34,14 @@ import { colorOf, shapeOf } from "./values.js";
 
 /** The phases of Paxos. Each has the steps that are shown in its place. */
 const PHASES = [["prepare", "catch_up"], ["read", "repair"], ["propose", "finish"], ["commit"]];
-/** The least widths: of a column, of one with several slots, and of such a slot with its gap. */
-const WIDTH_MIN = { column: 26, withSlots: 60, slot: 19 };
-/** The least heights of a foot with a title above its slots, with large text, and with a line for the phases. */
-const HEIGHT_MIN = { twoLines: 32, large: 50, threeLines: 68 };
-const SMALL = { letter: 11, slotHeight: 18, padding: 2.5, gap: 2 };
-const LARGE = { letter: 13, slotHeight: 24, padding: 5, gap: 3 };
+/** The least widths: of a column, of one with several slots, of one with large text, and of a slot with its gap. */
+const WIDTH_MIN = { column: 26, withSlots: 60, large: 96, slot: 19 };
+/** The least heights of a foot with a title above its slots, with high slots, and with a line for the phases. */
+const HEIGHT_MIN = { twoLines: 32, high: 50, threeLines: 68 };
+const SMALL = { letter: 11, padding: 2.5, gap: 2 };
+const LARGE = { letter: 13, padding: 5, gap: 3 };
+/** The height of a slot in a low foot and in a high one, and the room below it. */
+const SLOT = { low: { height: 18, margin: 3.5 }, high: { height: 23, margin: 5.5 } };
 
 // What a foot says
 
@@ -78,7 +80,9 @@ export function footFacts(columns) {
 }
 
 /** @param {Coordinator} coordinator */
-function roleOf({ isLeader, term }) {
+function roleOf({ role, isLeader, term }) {
+  // A protocol from a file has its own names, such as the head of a chain.
+  if (role && !isLeader) return [roleName({ role, term: null })];
   if (!isLeader) return [t("node.coordinator"), t("node.coordinator_short")];
   if (term) return [roleName({ role: "leader", term }), t("node.term", { term }), t("role.leader")];
   return [t("role.leader")];
@@ -214,10 +218,11 @@ function drawOneLine({ client, title, summary }, box) {
 
 /** @param {Column} column @param {Box} box */
 function drawLines({ title, phases, slots, summary }, box) {
-  const sizes = box.height >= HEIGHT_MIN.large && box.width >= 96 ? LARGE : SMALL;
-  const { letter, slotHeight, padding } = sizes;
-  const bottom = box.y + box.height - padding - 1;
-  const row = { x: box.x + padding, y: bottom - slotHeight, width: box.width - 2 * padding, height: slotHeight };
+  const isHigh = box.height >= HEIGHT_MIN.high;
+  const sizes = isHigh && box.width >= WIDTH_MIN.large ? LARGE : SMALL;
+  const { letter, padding } = sizes;
+  const { height, margin } = isHigh ? SLOT.high : SLOT.low;
+  const row = { x: box.x + padding, y: box.y + box.height - margin - height, width: box.width - 2 * padding, height };
   const areSlotsShown =
     slots.length === 1 || (box.width >= WIDTH_MIN.withSlots && row.width / slots.length >= WIDTH_MIN.slot);
   const rowSlots = slots.length && areSlotsShown ? slots : [summary ?? []].flat();

@@ -83,7 +83,7 @@ const ARCH_SHARES = { never: 0, rarely: 0.32, often: 0.44, counting: 0.62 };
 /** Paths need this height. Only the rest goes to sentences and larger nodes. */
 const PATHS = { usual: 124, counting: 150 };
 /** The lane keeps this height above the sockets, even if nothing is left for the arches. */
-const LANE_MIN = 14;
+const LANE_MIN = 16;
 
 /** In a larger box, the picture is scaled up. */
 const USUAL = { width: 940, height: 540 };

@@ -4,7 +4,7 @@
  *
  * @import { Trail } from "../model/picture_types.js"
  * @import { LinkState } from "../wire.js"
- * @import { Box, Point } from "./geometry.js"
+ * @import { Box, Curve, Point } from "./geometry.js"
  * @import { Route } from "./routes.js"
  * @import { Drawing, Mark } from "./stage_types.js"
  */
@@ -12,13 +12,15 @@ import { guard, nothing, repeat, svg } from "lit";
 import { t, withClientNames } from "../lib/words.js";
 import { endsOf } from "../model/scene.js";
 import { clamp, distance, overlaps } from "./geometry.js";
-import { around, ICONS, icon, label, pill } from "./labels.js";
+import { around, ICONS, icon, label, pill, rect } from "./labels.js";
 import { arrowhead, cutAt, pathOf, pointAt, routeOf } from "./routes.js";
 import { classes } from "./svg.js";
 import { colorOf } from "./values.js";
 
 /** With more nodes or lines than this, or less height, lines that aren't needed are only a tangle. */
 const IDLE = { nodes: 7, lines: 32, archesHeight: 46 };
+/** The least size of a target for the pointer. */
+export const TARGET = 24;
 /** Distance between the two directions of a link. */
 const APART = 8;
 /** The bar at which a refused request stops: its distance from the node in each band, and its width. */
@@ -89,6 +91,7 @@ export function drawLinks(drawing) {
       data-link=${id} role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : tabindex}
       aria-label=${t("stage.link", withClientNames({ source, target, what }))}
       aria-pressed=${isPicture ? nothing : isSelected}>
+      ${rect("target", around(pointAt(route, 0.5), TARGET, TARGET), 0)}
       <path class="hit" d=${pathOf(route)}></path><path class="wire" d=${pathOf(route)}></path>
       ${state ? svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>` : nothing}
       ${state ? faultTag(state, route, drawing, tagBoxes) : nothing}</g>`;
@@ -149,23 +152,29 @@ export function refusedRoute(route) {
   const shift = backwardAtEnd(route) * (BAR[band] + 3);
   const back = (/** @type {Point} */ { x, y }) => ({ x, y: y + shift });
   const [start, first, second, end] = curves[curves.length - 1];
-  return { ...route, curves: [...curves.slice(0, -1), [start, first, back(second), back(end)]], to: back(to) };
+  // A low arch has no room to move its corner up.
+  const hasRoom = band === "lane" || end.y + shift > start.y;
+  /** @type {Curve} */
+  const last = hasRoom ? [start, first, back(second), back(end)] : [start, first, second, end];
+  return { ...route, curves: [...curves.slice(0, -1), last], to: back(to) };
 }
 
 /** Return 1 if a route arrives from below, and -1 if it arrives from above. @param {Route} route */
 const backwardAtEnd = (route) => Math.sign(pointAt(route, 1).y - route.to.y);
 
 /** Draw the bar at the end of a refused request's route. @param {Route} route @param {Drawing["layout"]} layout */
-function refusedMark(route, { nodes: [{ width }] }) {
+function refusedMark(route, layout) {
+  const [{ width }] = layout.nodes;
   const { x } = route.to;
   const y = route.to.y - backwardAtEnd(route) * 3;
   const half = Math.min(BAR.width, width * 0.7) / 2;
-  const hasWords = route.band === "lane" && width >= BAR_LABEL_ROOM;
+  // Below coordinators, the lane is low, and other paths run across it.
+  const hasWords = route.band === "lane" && !layout.footHeight && width >= BAR_LABEL_ROOM;
   const words = label(
     "",
     hasWords ? [t("stage.refused"), ""] : "",
     { x: x + half + 6, y },
-    { ...BAR_LABEL, width: width * 0.7 },
+    { ...BAR_LABEL, width: Math.min(width * 0.7, layout.width - x - half - 8) },
   );
   return svg`<path class="stop" d=${`M${x - half} ${y}h${2 * half}`}></path>${words}`;
 }

@@ -57,7 +57,7 @@ import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
 import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
-import { lostMark, reachOf, refusedRoute } from "./links.js";
+import { lostMark, reachOf, refusedRoute, TARGET } from "./links.js";
 import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
 import { classes, mark, set } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
@@ -76,10 +76,8 @@ const SIZES = {
   small: { letter: 11, height: 19, bead: 16 },
   tiny: { letter: 11, height: 19, bead: 8 },
 };
-/** The room that each message in the arches needs for its words. With less, they would hide the arches. */
-const ARCH_ROOM = 75 * 75;
-/** The least size of a message's target for the pointer. */
-const TARGET = 24;
+/** The room that each message in a band needs for its words. With less, they would hide the paths. */
+const WORDS_ROOM = 75 * 75;
 /** A band that's this high has room for a value on two lines, which are that high. */
 const STACKED = { band: 70, height: 31 };
 /** How often labels give way to each other in a frame. */
@@ -231,7 +229,11 @@ export class Messages {
     // Arcs run both ways, and cross. While gossip carries a value, those that carry none stay out of its way.
     const carrier = picture.transfer && dots.find(({ value, route }) => value && route.band === "arcs");
 
-    const hasRoomInArches = haveArchesRoom(dots, layout);
+    // Paths in the lane fan out, which leaves room for words unless it's very low.
+    const hasRoomIn = {
+      arcs: hasRoomForWords("arcs", dots, layout),
+      lane: layout.density !== "least" || hasRoomForWords("lane", dots, layout),
+    };
 
     /** @type {Placement[]} */
     const placements = dots.map((dot) => {
@@ -242,7 +244,7 @@ export class Messages {
 
       const look = dot.reach < 1 && dot.part === dot.reach ? "stopped" : "bead";
       // A value that gossip carries and a rejection are the point of their moments.
-      const hasRoom = hasRoomInArches || dot.route.band === "lane" || dot === carrier || dot.verdict === "no";
+      const hasRoom = hasRoomIn[dot.route.band] || dot === carrier || dot.verdict === "no";
       const label = hasWords && hasRoom && look === "bead" ? labelOf(dot, view, layout) : null;
       return { dot, view, look, box: around(dot.at, bead, bead), label, hasPath: hasPaths };
     });
@@ -417,10 +419,11 @@ function sizesOf({ density, detail }) {
   return density === "roomy" && detail === "full" ? SIZES.large : SIZES.small;
 }
 
-/** Return true if the arches have room for the words of all their messages. @param {Dot[]} dots @param {Layout} layout */
-function haveArchesRoom(dots, { width, top, ceiling }) {
-  const count = dots.filter(({ route }) => route.band === "arcs").length;
-  return count <= Math.max(2, (width * (top - ceiling)) / ARCH_ROOM);
+/** Return true if a band has room for the words of all its messages. @param {Route["band"]} band @param {Dot[]} dots @param {Layout} layout */
+function hasRoomForWords(band, dots, layout) {
+  const { top, bottom } = roomOf(band, layout);
+  const count = dots.filter(({ route }) => route.band === band).length;
+  return count <= Math.max(2, (layout.width * (bottom - top)) / WORDS_ROOM);
 }
 
 /** Return true if a message may be hidden to make room for others. @param {Dot} dot */
@@ -446,7 +449,7 @@ const pauseMark = (x) =>
 /** @param {Dot} dot @param {DotView} view @param {Layout} layout @returns {DotLabel | null} null: its band is too low */
 function labelOf(dot, view, layout) {
   view.words ??= wordsOf(dot, layout);
-  const room = roomOf(dot, layout);
+  const room = roomOf(dot.route.band, layout);
   if (room.bottom - room.top < view.words.height + 2) return null;
   return { ...around(dot.at, view.words.width, view.words.height), home: dot.at, ...room };
 }
@@ -503,9 +506,9 @@ function routingOf({ cut, picture }) {
   return JSON.stringify([[...cut], coordinators, downNodes(picture)]);
 }
 
-/** Return the heights between which a message's label has to stay. @param {Dot} dot @param {Layout} layout */
-function roomOf({ route }, { ceiling, top, bottom, cards, socketHeight }) {
-  if (route.band === "arcs") return { top: ceiling, bottom: top };
+/** Return the heights between which a message's label has to stay. @param {Route["band"]} band @param {Layout} layout */
+function roomOf(band, { ceiling, top, bottom, cards, socketHeight }) {
+  if (band === "arcs") return { top: ceiling, bottom: top };
   return { top: bottom, bottom: Number(cards[0]?.y) - socketHeight / 2 };
 }
 
@@ -613,7 +616,7 @@ function wordsOf(dot, layout) {
   const { letter, height } = sizesOf(layout);
   if (value) {
     // Between narrow nodes, a version needs its own line. A low band has no room for that.
-    const { top, bottom } = roomOf(dot, layout);
+    const { top, bottom } = roomOf(dot.route.band, layout);
     const isNarrow = layout.detail !== "full";
     const isStacked = isNarrow && value.version !== "" && bottom - top >= STACKED.band;
     const shown = isNarrow && !isStacked ? { ...value, version: "" } : value;

@@ -122,21 +122,21 @@ function withoutOverlap(span, others, winsTies) {
   let { left, right } = span;
   for (const other of others.filter((candidate) => candidate.left < span.right && span.left < candidate.right)) {
     const middle = (Math.max(span.left, other.left) + Math.min(span.right, other.right)) / 2;
-    const offset = span.left + span.right - other.left - other.right;
+    const offset = span.left - other.left + (span.right - other.right);
     if (offset < 0 || (offset === 0 && winsTies)) right = Math.min(right, middle);
     else left = Math.max(left, middle);
   }
   return { left, right };
 }
 
-/** Name each run of an area. Only the widest gets the long name. @param {Area} area @param {Drawing} drawing */
+/** Name each run of an area. Only the widest gets more than a word. @param {Area} area @param {Drawing} drawing */
 function drawNames(area, drawing) {
   const { picture, layout } = drawing;
   const { kind, operation } = area;
   const { counted, values, state, by } = operation;
   const name = kind === "read" && counted.length === 1 ? "read_one" : kind;
   const longName = t(`area.${name}.long`, { value: valuesText(values), client: by ?? clientName(state.client) });
-  const shortNames = [t(`area.${name}.name`), t(`area.${kind}.short`), ""];
+  const shortNames = [t(`area.${kind}.short`), ""];
   const line = nameLineOf(drawing);
   if (line < NAME_LINE.least) return nothing;
   const size = line >= 24 ? 13 : 11;
@@ -147,7 +147,7 @@ function drawNames(area, drawing) {
   const widths = spans.map(({ left, right }) => right - left);
   const widest = widths.indexOf(Math.max(...widths));
   return spans.map(({ left, right }, i) => {
-    const wordings = i === widest ? [longName, ...shortNames] : shortNames;
+    const wordings = i === widest ? [longName, t(`area.${name}.name`), ...shortNames] : shortNames;
     const { width, draw } = pill("area-label", wordings, { size, weight: 650, height: size + 3, width: widths[i] });
     // A name is at the end that's farther from the other area, where no outline crosses it.
     const rivalMiddle = others.length ? (others[0].left + others[others.length - 1].right) / 2 : Infinity;

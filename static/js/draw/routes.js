@@ -72,9 +72,8 @@ function reversed({ from, curves, shares, to, band }) {
 export function lane(layout, x0, x1) {
   const top = layout.bottom;
   const bottom = (layout.cards[0]?.y ?? layout.height) - layout.socketHeight / 2;
-  const stub = Math.min(STUB, (bottom - top) / 2 - 1);
-  const start = { x: x0, y: top + stub };
-  const end = { x: x1, y: bottom - stub };
+  const start = { x: x0, y: top + STUB };
+  const end = { x: x1, y: Math.max(start.y + 1, bottom - STUB) };
   // A shallow path needs longer handles for round corners.
   const drop = end.y - start.y;
   const handle = clamp(drop * 0.35 + Math.abs(x1 - x0) * 0.05, drop * 0.45, drop * 0.9);

@@ -45,6 +45,7 @@ export function coordinatorsOf(shown, { nodes, clients }, operationOf) {
     if (hasLeaders ? !isLeader : !current.length) return [];
     return {
       node: id,
+      role: state.role,
       isLeader: hasLeaders,
       isDown: state.status === "down",
       term: showsTerms ? state.term : null,

@@ -82,6 +82,7 @@
  *
  * @typedef {object} Coordinator a node that handles operations for clients, and counts the replies
  * @property {string} node
+ * @property {string | null} role what its protocol calls it
  * @property {boolean} isLeader whether it does so for all clients, also while it has no operation
  * @property {boolean} isDown
  * @property {number | null} term a leader's, if there has been more than one
