@@ -32,7 +32,7 @@ export const SMALLEST = 11;
 /** The least height of a value with one line of text, and the least width of one that only has its shape. */
 export const CELL = { height: 17, width: 13 };
 /** The least size of a slim box whose text runs upward, and the width from which most words fit across. */
-const SPINE = { width: 16, height: 56, widthMax: 42 };
+const SPINE = { width: 20, height: 56, widthMax: 42 };
 /** The width in which most words fit, that in which the start of one is worth showing, and the length of a short one. */
 const WORD = { room: 38, roomForStart: 48, shortEms: 2.1 };
 /** The space between the pieces of a value, and the height of a line, in ems. */
