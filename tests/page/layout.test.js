@@ -75,6 +75,10 @@ test("a smaller box leaves things out", () => {
   assert.equal(summary(360, 160), "least compact");
 });
 
+test("three clients on a phone keep their three buttons, in two rows", () => {
+  assert.equal(layOut(360, 315, names(5, "n"), ["A", "B", "C"], { actionCount: 3 }).buttonRows, 2);
+});
+
 test("the picture is only ever scaled up", () => {
   for (const width of WIDTHS)
     for (const height of HEIGHTS)

@@ -454,10 +454,10 @@ function socket(id, reply, box, layout) {
   const size = Math.max(SMALLEST, height / 2);
   const isHighEnough = height > SMALLEST;
   const hasIcon = path && width >= 11 && isHighEnough;
-  const textRoom = width - (hasIcon ? size * 0.85 + 3 : 3);
-  const name = layout.places.has(id) ? nodeName(id, layout, textRoom + 1) : id;
+  const textRoom = width - (hasIcon ? size * 0.85 + 2 : 4);
+  const name = layout.places.has(id) ? nodeName(id, layout, textRoom) : id;
   const texts = wordings.map((wording) => (wording === id ? name : wording));
-  const fit = fitted([...texts, ""], { size, weight: 600, width: isHighEnough ? textRoom + 1 : 0 });
+  const fit = fitted([...texts, ""], { size, weight: 600, width: isHighEnough ? textRoom : 0 });
 
   // Together, the icon and the text are centered.
   const iconX = fit.text ? x - (fit.width / 2 + 0.5) : x;

@@ -11,7 +11,7 @@
 import { guard, html, nothing, repeat } from "lit";
 import { sampleText, t } from "../lib/words.js";
 import { buttonsBox, whyBox } from "./clients.js";
-import { center } from "./geometry.js";
+import { center, clamp } from "./geometry.js";
 import { around, ICONS, SMALLEST, shortened, widthOf } from "./labels.js";
 import { BUTTON } from "./layout.js";
 import { statusBox, switchBox, toolBox } from "./nodes.js";
@@ -20,6 +20,11 @@ import { valueShape } from "./values.js";
 
 /** The narrowest card on which three buttons fit with their full labels. */
 const FULL_LABELS = 360;
+/** The font sizes of a card's buttons, and how wide the narrowest one has to be for each, in ems. */
+const FONT_SIZES = [14, 13, 12];
+const WIDTH_EMS = 5.6;
+/** The width of a value's shape with its margins, in ems. */
+const SHAPE_EMS = 1.5;
 /** The size of a target for a finger. */
 const FINGER = 40;
 /** How much wider than the others a button with a value is. It doesn't depend on the value, so no button ever moves. */
@@ -57,7 +62,7 @@ export function drawControls(drawing, handlers) {
  */
 function nodeButtonStyles(visible, node, isInspected) {
   const ownTarget = around(center(visible), Math.min(node.width, Math.max(FINGER, visible.width)), FINGER);
-  ownTarget.x = Math.max(node.x, Math.min(ownTarget.x, node.x + node.width - ownTarget.width));
+  ownTarget.x = clamp(ownTarget.x, node.x, node.x + node.width - ownTarget.width);
   // It reaches above the node, so that it leaves the value free.
   ownTarget.y = Math.max(0, visible.y + visible.height + 6 - FINGER);
   const target = isInspected ? ownTarget : node;
@@ -112,10 +117,11 @@ function actionButtons({ id, name, operation }, drawing, handlers) {
   const box = buttonsBox(layout, placeOf(layout, id), rowCount);
   const rows = rowCount > 1 ? [actions.slice(0, 1), actions.slice(1)] : [actions];
   const widths = rows.flatMap((row) => widthsOf(row, box.width));
+  const largest = FONT_SIZES.find((size) => size * WIDTH_EMS <= Math.min(...widths)) ?? 12;
   const buttons = repeat(
     actions,
     (action) => action.name,
-    (action, i) => actionButton(action, widths[i], isBusy, drawing),
+    (action, i) => actionButton(action, { width: widths[i], largest, isBusy }, drawing),
   );
   return html`<div class="stage-actions needs-connection" role="group" data-client=${id} ?data-waiting=${isBusy}
     ?data-covers=${coversCard} aria-label=${name} .style=${placed(box)}>${buttons}</div>`;
@@ -133,21 +139,21 @@ function widthsOf(row, width) {
 
 /**
  * Draw a button with what fits on its two lines. It drops the level first, then the value's shape, then its end.
- * @param {Action} action @param {number} width @param {boolean} isBusy whether its client waits @param {Drawing} drawing
+ * @param {Action} action @param {{ width: number, largest: number, isBusy: boolean }} look largest: font size; isBusy: its
+ *   client waits @param {Drawing} drawing
  */
-function actionButton(action, width, isBusy, { picture, layout }) {
+function actionButton(action, { width, largest, isBusy }, { picture, layout }) {
   const { name, label, shortLabel, value, level, isPrimary, isDisabled, run } = action;
   const text = layout.cards[0].width >= FULL_LABELS ? label : (shortLabel ?? label);
   const word = value ? sampleText(value) : "";
   const room = width - 6;
   const longestEms = Math.max(...[...text.split(" "), word].map((part) => widthOf(part, 600)));
-  const size = [14, 13, 12].find((candidate) => candidate * longestEms <= room && width >= 5 * candidate) ?? SMALLEST;
+  const size = clamp(Math.floor(room / longestEms), SMALLEST, largest);
   const ems = room / size;
 
   const lineEms = widthOf(`${text} ${word}`, 600);
-  const shapeEms = 1.5;
   const showsLevel = level && widthOf(level, 500) * SMALLEST <= room && lineEms <= ems;
-  const showsShape = (lineEms <= ems ? lineEms : widthOf(word, 600)) + shapeEms <= ems;
+  const showsShape = (lineEms <= ems ? lineEms : widthOf(word, 600)) + SHAPE_EMS <= ems;
   const shape = value && showsShape ? valueShape(picture.toValue(value, null).style) : nothing;
   const valueTag = value ? html` <span class="next-value">${shape}${shortened(word, ems, 600)}</span>` : nothing;
   const levelTag = level ? html` <small class=${showsLevel ? "" : "unseen"}>${level}</small>` : nothing;

@@ -35,6 +35,10 @@ export const CELL = { height: 17, width: 13 };
 const SPINE = { width: 20, height: 56, widthMax: 42 };
 /** The width in which most words fit, that in which the start of one is worth showing, and the length of a short one. */
 const WORD = { room: 38, roomForStart: 48, shortEms: 2.1 };
+/** The usual height of a value on one line, in ems. */
+const CHIP_HEIGHT = 1.5;
+/** By this factor, the letters of a value's arrangement have to be larger to win over a simpler one. */
+const CLEARLY_LARGER = 1.12;
 /** The space between the pieces of a value, and the height of a line, in ems. */
 const SPACE = 0.28;
 const LINE = 1.25;
@@ -260,8 +264,11 @@ function setBox(set, items, box, largest) {
 
   // A row or a column, whichever has the larger letters. In a row, the writer comes last, and in a column first.
   const writerEms = set.version ? widthOf(set.version, 500) + 1 : 0;
-  const sizeInRow = Math.min(inner.width / chipWidth(set), inner.height / 1.5);
-  const sizeInColumn = Math.min(inner.width / Math.max(...items.map(chipWidth)), inner.height / items.length / 1.5);
+  const sizeInRow = Math.min(inner.width / chipWidth(set), inner.height / CHIP_HEIGHT);
+  const sizeInColumn = Math.min(
+    inner.width / Math.max(...items.map(chipWidth)),
+    inner.height / items.length / CHIP_HEIGHT,
+  );
   const isRow =
     items.length === 1 ? inner.height < 2 * CELL.height : sizeInRow > Math.max(sizeInColumn, SMALLEST * 0.8);
   const hasWriter = isRow
@@ -305,8 +312,8 @@ export function valueBox(value, box, largest, title = "", isSlim = false) {
 }
 
 /**
- * Return the arrangement that says the most about a value, and is still legible. It drops the title first, then the
- * version, then the end of the word. A narrow box keeps the version instead of a part of the word.
+ * Return the arrangement that says the most about a value, and is still legible. It drops the version first, then the
+ * shape, the title, and the end of the word. A narrow box keeps the version instead of a part of the word.
  * @param {Value} value @param {string} title @param {Space} space @returns {Arrangement}
  */
 function arrange(value, title, space) {
@@ -324,10 +331,11 @@ function arrange(value, title, space) {
     [[...shape, ...text], detail],
     [shape, text, detail],
   ];
+  const withTitle = [withShape(word, version), withShape(word, []), [[word]]].map((candidates) =>
+    candidates.map((rows) => [heading, ...rows]),
+  );
   const choices = [
-    withShape(word, version).map((rows) => [heading, ...rows]),
-    withShape(word, []).map((rows) => [heading, ...rows]),
-    [[heading, word]],
+    ...(title ? withTitle : []),
     withShape(word, version),
     // Only a version that's a number tells values apart better than their shapes.
     /\d/.test(value.version) ? [[word, version]] : [],
@@ -337,13 +345,11 @@ function arrange(value, title, space) {
     wordStart.length ? [[wordStart]] : [],
     withShape([], version),
   ];
-  // Without a title, the first three would give up the version too early.
-  for (const candidates of choices.slice(title ? 0 : 3)) {
+  for (const candidates of choices) {
     const legible = candidates
       .map((rows) => measured(rows, space))
       .filter(({ rows, size }) => rows.length && size >= SMALLEST);
-    // An arrangement has to be clearly larger to win over an earlier one.
-    if (legible.length) return legible.reduce((best, next) => (next.size > best.size * 1.12 ? next : best));
+    if (legible.length) return legible.reduce((best, next) => (next.size > best.size * CLEARLY_LARGER ? next : best));
   }
   return { ...measured([shape], space), size: Math.min(space.largest, space.width * 0.7, space.height * 0.7) };
 }

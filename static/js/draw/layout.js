@@ -189,7 +189,7 @@ function bandsFor(density, detail, height, { foot }) {
 }
 
 /**
- * Give the height that the paths can spare to what's most important: several values in a node, a second row of buttons,
+ * Give the height that the paths can spare to what's most important: a second row of buttons, several values in a node,
  * the cards' sentences, and then larger nodes. Return what each gets, and their sum as `height`.
  * @param {number} spareHeight @param {typeof BANDS.roomy & { laneMin: number }} bands @param {number} cardWidth
  * @param {Layout["card"]} cardSize @param {Plan} plan
@@ -203,14 +203,17 @@ function shareOut(spareHeight, bands, cardWidth, cardSize, { actionCount = 0, na
     return wanted;
   };
   const pathsHeight = foot ? PATHS.counting : PATHS.usual;
-  const tall = hasTallNodes ? take(bands.tall, foot ? PATHS.usual : bands.arches + bands.laneMin + LANE_MIN) : 0;
+  const leastPathsHeight = bands.arches + bands.laneMin + LANE_MIN;
 
-  const isCrowded = cardWidth < BUTTON_WIDTH.usual * (namesLevels ? 2 * actionCount : actionCount);
-  const isStacked = actionCount > 1 && isCrowded && take(BUTTON.height + BUTTON.gap, pathsHeight * 0.7) > 0;
+  const needsTwoRows = cardWidth < BUTTON_WIDTH.least * actionCount;
+  const wantsTwoRows = cardWidth < BUTTON_WIDTH.usual * (namesLevels ? 2 * actionCount : actionCount);
+  const keptForPaths = needsTwoRows ? leastPathsHeight : pathsHeight * 0.7;
+  const isStacked = actionCount > 1 && wantsTwoRows && take(BUTTON.height + BUTTON.gap, keptForPaths) > 0;
   const buttonsPerRow = isStacked ? actionCount - 1 : actionCount;
   const buttonsFit = actionCount > 0 && cardWidth >= BUTTON_WIDTH.least * buttonsPerRow;
   const buttonRows = buttonsFit ? 1 + Number(isStacked) : 0;
 
+  const tall = hasTallNodes ? take(bands.tall, foot ? PATHS.usual : leastPathsHeight) : 0;
   const reason = take(REASON[cardSize], pathsHeight);
   const growth = take(Math.round(clamp((rest - pathsHeight) * 0.3, 0, NODE_MAX.growth)), 0);
   return { node: tall + growth, reason, buttonRows, height: spareHeight - rest };
