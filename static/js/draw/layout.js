@@ -80,8 +80,8 @@ const CARD_WIDTH = { usual: 520, perSocket: 50 };
 const REASON = { wide: 22, narrow: 34, tiny: 0 };
 /** How much of the height for paths the arches get. If nodes count replies, most messages run there. */
 const ARCH_SHARES = { never: 0, rarely: 0.32, often: 0.44, counting: 0.62 };
-/** Paths need this height. Only the rest goes to sentences and larger nodes. */
-const PATHS = { usual: 124, counting: 150 };
+/** Paths need this height. Only the rest goes to sentences and larger nodes. For readable buttons, `low` will do. */
+const PATHS = { usual: 124, counting: 150, low: 76 };
 /** The lane keeps this height above the sockets, even if nothing is left for the arches. */
 const LANE_MIN = 16;
 
@@ -207,7 +207,7 @@ function shareOut(spareHeight, bands, cardWidth, cardSize, { actionCount = 0, na
 
   const needsTwoRows = cardWidth < BUTTON_WIDTH.least * actionCount;
   const wantsTwoRows = cardWidth < BUTTON_WIDTH.usual * (namesLevels ? 2 * actionCount : actionCount);
-  const keptForPaths = needsTwoRows ? leastPathsHeight : pathsHeight * 0.7;
+  const keptForPaths = needsTwoRows ? leastPathsHeight : PATHS.low;
   const isStacked = actionCount > 1 && wantsTwoRows && take(BUTTON.height + BUTTON.gap, keptForPaths) > 0;
   const buttonsPerRow = isStacked ? actionCount - 1 : actionCount;
   const buttonsFit = actionCount > 0 && cardWidth >= BUTTON_WIDTH.least * buttonsPerRow;
