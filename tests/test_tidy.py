@@ -207,6 +207,36 @@ def test_styles_use_the_tokens_for_space_type_and_breakpoints() -> None:
     assert not hits, "\n".join(hits)
 
 
+def _style_rules() -> list[tuple[str, str, str]]:
+    """Return the file, the selector, and the declarations of each rule outside components.css."""
+    rules = []
+    for path in sorted((ROOT / "static" / "css").glob("*.css")):
+        if path.name != "components.css":
+            for head, declarations in re.findall(r"([^{}]+)\{([^{}]*)\}", path.read_text()):
+                selector = " ".join(head.rpartition("*/")[2].split())
+                rules.append((path.name, selector, declarations))
+    return rules
+
+
+def test_only_the_components_draw_a_box() -> None:
+    """A box has round corners, and a background or a border: use a card or a chip.
+
+    Dots, with a radius in percent, are fine. A part of a drawing says so in a comment after its radius.
+    """
+    round_corners = re.compile(r"border-radius: (?!0;|inherit;|\d+%;)[^;]*;$", re.M)
+    paint = re.compile(r"^ *(background(-color)?|border): (?!none;|0;)", re.M)
+    boxes = [rule[:2] for rule in _style_rules() if round_corners.search(rule[2]) and paint.search(rule[2])]
+    assert boxes == []
+
+
+def test_only_the_components_say_how_a_button_looks() -> None:
+    """Other files only place a button. For another look, use a variant, or add one."""
+    is_about_a_button = re.compile(r"(?<!:not\()(?<!:has\()\.button\b[^ ,]*(,|$)")
+    look = re.compile(r"^ *(color|background|border|box-shadow|font|padding|min-height|opacity|white-space)", re.M)
+    restyled = [rule[:2] for rule in _style_rules() if is_about_a_button.search(rule[1]) and look.search(rule[2])]
+    assert restyled == []
+
+
 def test_the_site_works_below_a_path() -> None:
     """Let ``url_for`` build URLs in Python and templates, and static/js/lib/urls.js in scripts."""
     styles = (ROOT / "static" / "css").glob("*.css")

@@ -18,14 +18,16 @@ LESSON = "lessons/read-by-majority"
 @pytest.mark.parametrize(
     "viewport", [PHONE, *(pytest.param(size, marks=pytest.mark.long) for size in (DESKTOP, SMALL))]
 )
-def test_a_toast_does_not_cover_the_stage_and_selections_are_visible(
+def test_a_toast_does_not_cover_the_stage_or_the_links_and_selections_are_visible(
     server: Server, open_page: Open, viewport: dict
 ) -> None:
     page = open_page(server.sandbox, viewport=viewport)
     page.evaluate("quorumscope.actions.send({ type: 'crash', node: 'n99' })")
     toast = page.locator(".toast").bounding_box()
-    stage = page.locator("#stage").bounding_box()
-    assert toast["y"] + toast["height"] <= stage["y"]
+    for box in (page.locator("#stage").bounding_box(), page.locator(".main-places").bounding_box()):
+        is_above = toast["y"] + toast["height"] <= box["y"]
+        is_below = toast["y"] >= box["y"] + box["height"]
+        assert is_above or is_below or toast["x"] >= box["x"] + box["width"]
     assert toast["x"] >= 0
     assert toast["x"] + toast["width"] <= viewport["width"]
 

@@ -260,7 +260,7 @@ def test_from_a_mistake_to_the_next_exercise(server: Server, open_page: Open) ->
     expect(page.locator("#summary [data-state=violated]")).to_contain_text("A write and a read")
     page.locator(".chart-row button").first.click()
     expect(page.locator(".cm-line[data-actors]").first).to_be_visible()
-    hints = page.locator("#notices [data-kind=hint]")
+    hints = page.locator("#notices .accent")
     press(page, "Hint")
     expect(hints).to_have_count(1)
     press(page, "Next hint")
