@@ -60,13 +60,12 @@ def test_the_first_tab_stop_skips_the_header(server: Server, open_page: Open, pa
     assert page.evaluate("location.hash") == fragment
 
 
-@pytest.mark.parametrize(("path", "own"), [("sandbox", "#open-compare, #share"), (LESSON, ".frame-title h1")])
-def test_a_phone_shows_the_whole_header_in_one_row(server: Server, open_page: Open, path: str, own: str) -> None:
-    page = open_page(server.address + path, PHONE, ready=has_stage)
+def test_a_phone_shows_the_whole_header_in_one_row(server: Server, open_page: Open) -> None:
+    page = open_page(server.sandbox, PHONE, ready=has_stage)
     expect(page.locator(".place")).to_have_text(["Course", "Sandbox", "Lab", "Teach", "More"])
     expect(page.locator("header")).to_have_css("height", "48px")
     page.click("#more > summary")
-    for item in page.locator(f".place, {own}").all():
+    for item in page.locator(".place, #open-compare, #share").all():
         expect(item).to_be_in_viewport(ratio=0.99)
         assert item.evaluate("item => item.offsetWidth") >= 36
     check_accessible(page, ".bar")

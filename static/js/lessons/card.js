@@ -131,8 +131,9 @@ export class Card {
     const { place, step, steps } = course;
     const { isWaiting } = this;
     for (const [i, section] of this.sections.entries()) section.hidden = i !== place || isWaiting;
-    if (!isWaiting && document.activeElement === this.waiting) this.arrive(true);
+    const wasWaiting = document.activeElement === this.waiting;
     this.waiting.hidden = !isWaiting;
+    if (wasWaiting && !isWaiting) this.arrive(true);
     this.card.dataset.kind = step.kind;
     for (const [figure, section] of this.largeFigures) figure.hidden = section.hidden;
     if (!this.story?.contains(this.note)) this.story?.append(...this.remarks);

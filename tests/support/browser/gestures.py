@@ -215,11 +215,11 @@ class Gestures:
                 self._skew(actor, skew_us / 1000)
             case Gossip(node):
                 if node is None:
-                    self.device.press(self.page.locator("#gossip"))
+                    self.device.press(reveal(self.page, "#gossip", self.device.press))
                 else:
                     self._act("node", node, "gossip")
             case Heal():
-                self.device.press(self.page.locator("#network[data-do=heal]"))
+                self.device.press(reveal(self.page, "#network[data-do=heal]", self.device.press))
             case Partition(groups):
                 self.device.press(self.page.locator(f"#stage [data-members='{' '.join(groups[0])}']"))
             case Workload():
@@ -231,8 +231,14 @@ class Gestures:
         self.page.wait_for_function("before => taken.count > before || taken.refused", arg=before)
         refused = self.page.evaluate("taken.refused")
         assert not refused, f"refused: {refused}"
+        self.close_details()
         if isinstance(command, Write | Read) and command.via is not None:
             self._see_who_took_it(command.via, operations)
+
+    def close_details(self) -> None:
+        """Return to a frame's text, if its details have taken that place."""
+        if self.page.locator(".frame[data-pane=details]").count():
+            self.device.press(self.page.locator(".frame-opener"))
 
     def select(self, kind: str, name: str) -> None:
         title = self.page.locator("#inspector-title")
@@ -296,9 +302,9 @@ class Gestures:
             if value is None:
                 continue
             if name in ("n", "w", "r"):
-                self.device.slide(self.page.locator(f"#set-{name}"), value)
+                self.device.slide(reveal(self.page, f"#set-{name}", self.device.press), value)
             elif name.endswith("_level"):
-                self.device.choose(self.page.locator(f"#set-{name}"), value)
+                self.device.choose(reveal(self.page, f"#set-{name}", self.device.press), value)
             else:
                 reveal(self.page, "#settings-list", self.device.press)
                 # The field is blank until it's drawn.

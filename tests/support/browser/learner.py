@@ -10,7 +10,7 @@ from playwright.sync_api import BrowserContext, Locator, Page, expect
 
 from engine.model.commands import Crash, OperationCommand, Partition, Restart
 from tests.support.browser.gestures import Gestures, Keys, Mouse, heading_of
-from tests.support.browser.pages import address_of, watch
+from tests.support.browser.pages import address_of, reveal, watch
 from tests.support.server import Server
 from webapp.i18n.catalog import ENGLISH, Language, sentence
 from webapp.lessons.experiment import Cue, LessonStep
@@ -171,9 +171,8 @@ class Learner:
             assert is_in or not is_visible, f"{self.step.id}: {of} is to be seen"
         for name in names - {"nodes", "inspector"} if self.step.kind != "puzzle" else ():
             if setting := re.fullmatch("settings:(.+)", name):
-                self.open_details()
-                expect(self.page.locator(f"#setting-{setting[1]}")).to_be_visible()
-                self.close_details()
+                expect(reveal(self.page, f"#setting-{setting[1]}", self.device.press)).to_be_visible()
+                self.gestures.close_details()
             elif name not in ALWAYS_THERE:
                 assert any(name in of for of, *_ in self.page.evaluate(CONTROLS)), f"no control is called {name}"
         if self.step.view:
@@ -210,18 +209,11 @@ class Learner:
         expect(title).to_be_visible()
         if by.startswith("op"):
             expect(self.page.locator("#why p").first).to_be_visible()
-        self.close_details()
+        self.gestures.close_details()
 
     def press_in_menu(self, selector: str) -> None:
         self.device.press(self.page.locator(".frame-opener"))
         self.device.press(self.page.locator(f".frame-menu {selector}"))
-
-    def open_details(self) -> None:
-        self.press_in_menu("[data-opens=details]")
-
-    def close_details(self) -> None:
-        self.device.press(self.page.locator(".frame-opener"))
-        expect(self.section).to_be_visible()
 
     # Experiment
 

@@ -107,10 +107,13 @@ def _click_at_start(control: Locator) -> None:
 
 
 def reveal(page: Page, selector: str, press: Callable[[Locator], None] = _click_at_start) -> Locator:
-    """Return a control. If it's in a row of the panel or among the time controls, expand those first."""
+    """Return a control. If it's in a frame's details, a row of the panel, or among the time controls, open those."""
     control = page.locator(selector)
     # A control that the server has yet to announce would seem to be in no row.
     control.first.wait_for(state="attached")
+    if page.locator(".frame:not([data-pane=details]) .frame-details", has=control).count():
+        press(page.locator(".frame-opener"))
+        press(page.locator(".frame-menu [data-opens=details]"))
     rows = page.locator(".rows details:not([open], .pop)", has=control).filter(
         has_not=page.locator("> summary").and_(control)
     )
