@@ -52,6 +52,14 @@ def test_the_teacher_lets_in_newcomers(server: Server, open_page: Open, subtests
     expect(ben.locator("#cover")).to_contain_text("You’re in, Ben")
 
 
+def test_the_first_own_chapter_fits_into_a_laptop(server: Server, open_page: Open) -> None:
+    known = new_class(server)
+    known.add_chapter({"kind": "question", "title": "Well?"})
+    grid = open_grid(open_page, known).locator(".grid-box")
+    expect(grid.locator("thead th").last).to_contain_text("Your own chapter")
+    assert grid.evaluate("(box) => box.scrollWidth - box.clientWidth") == 0
+
+
 def test_the_grid_and_its_csv_file_have_the_results(server: Server, open_page: Open, subtests: pytest.Subtests) -> None:
     week = Assigned(server)
     ada, ben = week.known.join("Ada"), week.known.join("Ben")

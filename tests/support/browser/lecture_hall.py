@@ -56,7 +56,7 @@ def solve_the_puzzle(page: Page) -> None:
 
 
 def solve_slow_mail(page: Page) -> None:
-    page.get_by_role("group", name="Delay a message").get_by_role("button", name="n2").click()
+    page.get_by_role("group", name="Delay a message").get_by_role("button", name="n2").press("Space")
     press(page, "Run to the end")
     expect(page.locator(".challenge-result")).to_have_attribute("data-won", "true")
 
