@@ -231,7 +231,7 @@ function clockForm(app, actor, skew_us) {
   };
   return keyed(
     actor,
-    html`<form class="skew" @submit=${submit}>
+    html`<form class="row skew" @submit=${submit}>
     <label>${t("inspector.skew")} <input type="number" min=${-SKEW_MAX_MS} max=${SKEW_MAX_MS} step="any" required
       ${unlessTyped(String(skew_us / 1000))}> ${t("inspector.ms")}</label>
     <button class="button small">${t("inspector.set")}</button>
