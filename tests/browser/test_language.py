@@ -142,7 +142,7 @@ def test_the_steps_of_a_lesson_fit(abroad: Server, open_page: Open, slug: str, v
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("path", ["", "challenges/slow_mail", "glossary", "lessons/sleeping-node"])
+@pytest.mark.parametrize("path", ["", "course", "glossary", "lessons/sleeping-node"])
 def test_the_header_and_its_menu_fit(abroad: Server, open_page: Open, path: str) -> None:
     page = open_page(in_language(abroad.address + path), ready=lambda page: page.click("#more > summary"))
     # 961 px is the least that has the wide header.
