@@ -68,6 +68,13 @@
  * @typedef {{ actionsOf: (client: string) => Action[], hasSwitch: (node: string) => boolean,
  *   hasCutter: (nodes: string[]) => boolean }} LessonControls
  *
+ * @typedef {object} TimeRules what a lesson changes about the time control (lessons/clock.js)
+ * @property {number} from_us
+ * @property {number} replay_us
+ * @property {boolean} isHeld
+ * @property {boolean} isAtEnd
+ * @property {(type: string) => void} onCommand
+ *
  * @typedef {object} Side a comparison cluster
  * @property {[here: string, other: string]} [branchNames] if it's another branch
  * @property {Timeline} timeline
@@ -185,7 +192,7 @@ export class App {
      * @type {() => LessonControls | null}
      */
     this.lessonControls = () => null;
-    /** null: it's not a lesson. @type {import("./lessons/clock.js").LessonClock | null} */
+    /** null: it's not a lesson. @type {TimeRules | null} */
     this.lessonClock = null;
     /** @type {Classroom | null} */
     this.classroom = null;

@@ -158,7 +158,7 @@ test("while a prediction is open, the caption doesn't tell the rule that decides
 
 test("a puzzle allows only some actions, and can start over", async () => {
   const page = await openAt("puzzle", 8);
-  await page.shows(".puzzle", "4 actions left");
+  await page.shows(".actions-left", "4 actions left");
   await until(() => page.texts(".stage-actions button").join() === "Write plum,Read");
   await page.press(".options summary");
   assert.deepEqual(
@@ -169,11 +169,11 @@ test("a puzzle allows only some actions, and can start over", async () => {
   assert.equal(await page.app.actions.crash("n1"), null);
   await page.shows("#toasts", "This puzzle doesn’t allow that.");
   for (let i = 0; i < 4; i++) assert((await act(page, read("B"))).accepted);
-  await page.shows(".puzzle", "No actions left");
+  await page.shows(".actions-left", "No actions left");
   assert.equal(await page.app.actions.send(read("B")), null);
   await page.shows("#lesson-back.primary", "Undo");
   await begin(page, "#lesson-again");
-  await page.shows(".puzzle", "4 actions left");
+  await page.shows(".actions-left", "4 actions left");
   await page.gone(".won");
   // One Enter too many on “Hint” doesn't reach “Show solution”.
   page.one("#lesson-hint").focus();
@@ -333,7 +333,7 @@ test("a lost puzzle doesn't ask the learner to wait for the end of a workload (l
   await act(page, { type: "configure", w: 4 });
   await act(page, { type: "workload", rate: 1000, read_share: 0.8, value: "# sold" });
   await page.shows("#lesson-back.primary", "Undo");
-  await page.shows(".puzzle", "No actions left");
+  await page.shows(".actions-left", "No actions left");
 });
 
 test("a reload doesn't return to the room of a tab at an earlier step (long)", async () => {

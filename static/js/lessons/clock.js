@@ -2,12 +2,17 @@
  * What a lesson changes about the time control: where its slider starts, and when Play replays the past instead of
  * running the room's clock.
  *
- * @import { CoachView } from "./coach_view.js"
+ * @import { App } from "../app.js"
+ * @import { CoachEvent } from "./coach.js"
+ * @import { Course } from "./course.js"
+ * @import { CoachFacts } from "./facts.js"
+ * @import { Turns } from "./turns.js"
+ * @typedef {{ app: App, course: Course, turns: Turns, facts: CoachFacts, dispatch: (event: CoachEvent) => unknown }} Coach
  */
 import { movesOf } from "../model/moves.js";
 
 export class LessonClock {
-  /** @param {CoachView} coach */
+  /** @param {Coach} coach */
   constructor(coach) {
     this.coach = coach;
   }
@@ -19,14 +24,14 @@ export class LessonClock {
 
   /** Whether the lesson has stopped time, and the learner can't continue it. */
   get isHeld() {
-    return this.coach.leads() && this.coach.facts.isHeld;
+    const { leads, isHeld } = this.coach.facts;
+    return leads && isHeld;
   }
 
   /** Whether nothing more will happen until the next move or step. */
   get isAtEnd() {
     const { app, turns } = this.coach;
-    if (app.playhead.pace.running) return turns.isOver;
-    return this.isHeld || !app.can("arrange");
+    return app.playhead.pace.running ? turns.isOver : this.isHeld;
   }
 
   /** Where a replay starts: before the moves of the latest step that had any. */

@@ -71,7 +71,7 @@ export class CoachView {
     return factsOf(this, this.state.sent);
   }
 
-  /** The moment at which a move would be made; Infinity: the present. One before this step counts as its start. */
+  /** The moment at which a move would be made; Infinity: live. One before this step counts as its start. */
   get moment_us() {
     const { playhead, run } = this.app;
     if (playhead.isLive || !mayRewind(this.state, this.facts)) return Infinity;
