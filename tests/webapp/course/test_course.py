@@ -39,7 +39,7 @@ def test_everything_has_exactly_one_place() -> None:
 def test_the_next_steps_lead_through_the_whole_course(server: Server) -> None:
     visited = links(server, "/course", "//a[@id='go']")
     while visited[-1] != "/course/rules":
-        (onward,) = links(server, visited[-1], "//a[@class='next-step']")
+        (onward,) = links(server, visited[-1], "//a[contains(@class, 'next-step')]")
         # A chapter's page starts its first lesson.
         is_chapter = re.fullmatch(r"/course/(?!rules)\w+", onward)
         visited.append(links(server, onward, "//a[@class='button primary']")[0] if is_chapter else onward)
@@ -65,7 +65,7 @@ def test_extras_and_their_lessons_link_to_each_other(server: Server) -> None:
             *(f"/incidents/{name}" for name in entry.incidents),
         ]
         exercises = [f"/lab/{name}" for name in entry.exercises]
-        assert links(server, lesson, "//a[@class='extra']") == paths + exercises[:1]
+        assert links(server, lesson, "//a[contains(@class, 'extra')]") == paths + exercises[:1]
         assert all(lesson in links(server, path) for path in paths + exercises), lesson
 
 
