@@ -11,7 +11,7 @@
 import { guard, html, nothing, repeat } from "lit";
 import { sampleText, t } from "../lib/words.js";
 import { buttonsBox, whyBox } from "./clients.js";
-import { center, clamp } from "./geometry.js";
+import { center, clamp, sum } from "./geometry.js";
 import { around, ICONS, SMALLEST, shortened, widthOf } from "./labels.js";
 import { BUTTON } from "./layout.js";
 import { statusBox, switchBox, toolBox } from "./nodes.js";
@@ -27,8 +27,12 @@ const WIDTH_EMS = 5.6;
 const SHAPE_EMS = 1.5;
 /** The size of a target for a finger. */
 const FINGER = 40;
-/** How much wider than the others a button with a value is. It doesn't depend on the value, so no button ever moves. */
+/** A button with a value gets this much more of the free width. It doesn't depend on the value, so no button ever moves. */
 const VALUE_SHARE = 1.45;
+/** The width that such a button needs. */
+const VALUE_WIDTH = 56;
+/** How much wider than its text a button is at least. */
+const PADDING = 6;
 
 /** Place an element. This sets a property, because the content security policy forbids style attributes. @param {Box} box */
 const placed = ({ x, y, width, height }) => `left:${x}px;top:${y}px;width:${width}px;height:${height}px`;
@@ -127,18 +131,27 @@ function actionButtons({ id, name, operation }, drawing, handlers) {
     ?data-covers=${coversCard} aria-label=${name} .style=${placed(box)}>${buttons}</div>`;
 }
 
-/** Divide a row among its buttons. @param {Action[]} row @param {number} width */
+/** Return the width that a button needs for its label's longest word, and for a usual value. @param {Action} action */
+function leastWidthOf({ label, shortLabel = label, value }) {
+  // Chinese can wrap anywhere.
+  const words = shortLabel.split(/ |\p{sc=Han}/u);
+  const wordWidth = Math.max(...words.map((word) => widthOf(word, 600))) * SMALLEST;
+  return Math.max(FINGER, wordWidth + PADDING, value ? VALUE_WIDTH : 0);
+}
+
+/** Divide a row among its buttons. If it's too narrow, the first one gives way. @param {Action[]} row @param {number} width */
 function widthsOf(row, width) {
-  const isWide = row.map(({ value, level }) => Boolean(value || level));
-  const wideCount = isWide.filter(Boolean).length;
-  const plainCount = row.length - wideCount;
-  const room = width - BUTTON.gap * (row.length - 1);
-  const plainWidth = Math.max(FINGER, room / (plainCount + wideCount * VALUE_SHARE));
-  return isWide.map((wide) => Math.floor(wide ? (room - plainCount * plainWidth) / wideCount : plainWidth));
+  const leastWidths = row.map(leastWidthOf);
+  const rest = width - BUTTON.gap * (row.length - 1) - sum(leastWidths);
+  const shares = row.map(({ value, level }, i) => {
+    if (rest < 0) return i === 0 ? 1 : 0;
+    return value || level ? VALUE_SHARE : 1;
+  });
+  return leastWidths.map((least, i) => Math.floor(least + (rest * shares[i]) / sum(shares)));
 }
 
 /**
- * Draw a button with what fits on its two lines. It drops the level first, then the value's shape, then its end.
+ * Draw a button with what fits: a value loses its shape, and then its end. A level takes the value's second line.
  * @param {Action} action @param {{ width: number, largest: number, isBusy: boolean }} look largest: font size; isBusy: its
  *   client waits @param {Drawing} drawing
  */
@@ -146,17 +159,22 @@ function actionButton(action, { width, largest, isBusy }, { picture, layout }) {
   const { name, label, shortLabel, value, level, isPrimary, isDisabled, run } = action;
   const text = layout.cards[0].width >= FULL_LABELS ? label : (shortLabel ?? label);
   const word = value ? sampleText(value) : "";
-  const room = width - 6;
+  const room = width - PADDING;
   const longestEms = Math.max(...[...text.split(" "), word].map((part) => widthOf(part, 600)));
   const size = clamp(Math.floor(room / longestEms), SMALLEST, largest);
   const ems = room / size;
 
   const lineEms = widthOf(`${text} ${word}`, 600);
-  const showsLevel = level && widthOf(level, 500) * SMALLEST <= room && lineEms <= ems;
-  const showsShape = (lineEms <= ems ? lineEms : widthOf(word, 600)) + SHAPE_EMS <= ems;
+  const levelParts = level?.split(/(?<=_)/) ?? [];
+  const showsLevel = level && levelParts.every((part) => widthOf(part, 500) * SMALLEST <= room);
+  const isOneLine = lineEms <= ems;
+  const showsShape = (isOneLine ? lineEms : widthOf(word, 600)) + SHAPE_EMS <= ems;
   const shape = value && showsShape ? valueShape(picture.toValue(value, null).style) : nothing;
-  const valueTag = value ? html` <span class="next-value">${shape}${shortened(word, ems, 600)}</span>` : nothing;
-  const levelTag = level ? html` <small class=${showsLevel ? "" : "unseen"}>${level}</small>` : nothing;
+  const valueClass = classes("next-value", { unseen: showsLevel && !isOneLine });
+  const valueTag = value ? html` <span class=${valueClass}>${shape}${shortened(word, ems, 600)}</span>` : nothing;
+  // A level may wrap after its underscore.
+  const levelText = levelParts.map((part, i) => (i ? html`<wbr>${part}` : part));
+  const levelTag = level ? html` <small class=${showsLevel ? "" : "unseen"}>${levelText}</small>` : nothing;
   // Operations may overlap, so a busy client's buttons still work. But the one in progress is what matters now.
   const className = classes("button fitted", isBusy ? { sunk: true } : { primary: isPrimary, tinted: !isPrimary });
   return html`<button class=${className} type="button" data-do=${name} .style=${`width:${width}px;font-size:${size}px`}
