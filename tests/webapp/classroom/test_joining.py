@@ -66,7 +66,9 @@ def test_the_text_of_a_lesson_can_be_loaded_separately(server: Server) -> None:
     assert "<html" not in prose.text
     assert 'data-step="guess"' in prose.text
     for_paper = r'<span data-scripted="[^"]*"></span>| data-if-chosen="[^"]*"'
-    assert prose.text in re.sub(for_paper, "", fetch(server, "/lessons/one-random-node").text)
+    text, _, plan = prose.text.partition('<script type="application/json" id="plan">')
+    assert json.loads(plan.removesuffix("</script>"))["slug"] == "one-random-node"
+    assert text in re.sub(for_paper, "", fetch(server, "/lessons/one-random-node").text)
     assert fetch(server, "/lessons/no-such/prose").status == 404
 
 
