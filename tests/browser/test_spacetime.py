@@ -128,7 +128,7 @@ def test_a_past_run_with_a_mouse_and_on_a_phone(server: Server, open_page: Open,
       target.dispatchEvent(new PointerEvent("pointerdown", how));
       target.dispatchEvent(new PointerEvent("pointerup", how));
     }"""
-    page.evaluate(tap, [box["x"] + LABELS + 20, box["y"] + 45])
+    page.evaluate(tap, [box["x"] + LABELS + 20, box["y"] + box["height"] - 2])
     page.wait_for_function("(us) => quorumscope.view.at_us < us", arg=moved_us)
 
 

@@ -82,7 +82,7 @@ test("idle time takes little space, and each operation has room for its text", (
   }
 });
 
-test("a short run fills its box, and a long one gets the narrowest scale", () => {
+test("a short run fills its box, and a long one keeps its distances", () => {
   const timeline = timelineOf("new-old-inversion");
   for (const [width, isTight] of [
     [900, false],
@@ -92,7 +92,7 @@ test("a short run fills its box, and a long one gets the narrowest scale", () =>
     const { end } = TimeScale.fitted([timeline], 0, width, isTight);
     assert.ok(0.85 * width < end && end <= width, `${end} of ${width}`);
   }
-  assert.ok(TimeScale.fitted([timeline], 0, 200, true).isNarrowest(true));
+  assert.equal(TimeScale.fitted([timeline], 0, 200, false).stretch, 1);
 });
 
 test("on a phone, all lanes are in sight, with room for their names", () => {

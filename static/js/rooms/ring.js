@@ -33,7 +33,7 @@ const RADIUS = { min: 50, max: 190 };
 /** How many nodes fit on the ring: evenly spaced, and at their true places. */
 const SPACED_MAX = 9;
 const TO_SCALE_MAX = 8;
-/** Where the name of a key may be, best first: how far it's turned from the key, and moved inward by its own height. */
+/** The places for a key's name, best first: how far it's turned from the key, and moved inward by its own height. */
 const NAME_OFFSETS = [0, 1.2, 2.4].flatMap((inward) => [0, -12, 12].map((degrees) => ({ degrees, inward })));
 /** How often overlapping cards move a degree apart, at most. */
 const SPREAD_ROUNDS = 90;

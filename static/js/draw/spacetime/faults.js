@@ -65,7 +65,8 @@ export class ConditionMarks {
       this.over.replaceChildren(...shapes.filter(([tag]) => tag === "text").map((shape) => mark(...shape)));
     }
     this.lastSignature = signature;
-    return shapes.filter(isWord).map(boxOfWord);
+    // A word that's left out still keeps labels off the mark that it names.
+    return [...laneMarks, ...shapes].filter(isWord).map(boxOfWord);
   }
 
   /** Return the lines of the cuts. @param {Omit<Viewport, "cuts">} viewport */

@@ -54,8 +54,8 @@ export const GAP_IDLE = 28;
 export const OPERATION_MIN = { read: 140, other: 196 };
 /** On a phone, two operations have to fit next to each other. So they get this share of that width. */
 const TIGHT_OPERATION = 0.72;
-/** How far the distances between moments may be stretched or squeezed, so that a run fits its box. */
-const STRETCH = { roomy: { max: 4, min: 0.6 }, tight: { max: 2, min: 0.25 } };
+/** How far the distances between moments are stretched: at most and at least to fit a box, and if the run scrolls. */
+const STRETCH = { roomy: { max: 4, min: 0.6, scrolling: 1 }, tight: { max: 2, min: 0.25, scrolling: 0.3 } };
 /** Each try to fit a run has this share of the stretch before. */
 const STRETCH_STEP = 0.9;
 /** A run with more changes than this fits no box, so don't try. */
@@ -97,22 +97,23 @@ export class TimeScale {
   }
 
   /**
-   * Return the widest scale on which runs fit into a width. If there's none, return the narrowest.
+   * Return the widest scale on which runs fit into a width. If there's none, return one to scroll along.
    * @param {Timeline[]} timelines @param {number} first_us @param {number} width in pixels @param {boolean} isTight
    */
   static fitted(timelines, first_us, width, isTight) {
-    const { max, min } = isTight ? STRETCH.tight : STRETCH.roomy;
-    const mayFit = timelines.every(({ size }) => size <= FITTING_CHANGES_MAX);
-    for (let stretch = mayFit ? max : min; ; stretch *= STRETCH_STEP) {
-      const scale = new TimeScale(first_us, Math.max(min, stretch), isTight);
+    const { max, min, scrolling } = isTight ? STRETCH.tight : STRETCH.roomy;
+    /** @param {number} stretch */
+    const scaleWith = (stretch) => {
+      const scale = new TimeScale(first_us, stretch, isTight);
       scale.extend(timelines);
-      if (stretch <= min || scale.end <= width) return scale;
+      return scale;
+    };
+    const mayFit = timelines.every(({ size }) => size <= FITTING_CHANGES_MAX);
+    for (let stretch = max; mayFit && stretch >= min; stretch *= STRETCH_STEP) {
+      const scale = scaleWith(stretch);
+      if (scale.end <= width) return scale;
     }
-  }
-
-  /** Whether no scale is narrower. @param {boolean} isTight */
-  isNarrowest(isTight) {
-    return this.stretch <= (isTight ? STRETCH.tight : STRETCH.roomy).min;
+    return scaleWith(scrolling);
   }
 
   /** The room that the run needs, including the wait and the messages in flight after its last moment. */

@@ -125,8 +125,9 @@ export class SpaceTime {
     this.save.hidden = isTight || this.box.closest(".frame") !== null;
 
     if (!hasSameTimelines || !hasSameBox) return this.begin(view, timelines, width);
+    const wasWhole = this.isWhole;
     this.scale.extend(timelines);
-    if (!this.isWhole && !this.scale.isNarrowest(isTight)) this.begin(view, timelines, width * REFITTED);
+    if (wasWhole && !this.isWhole) this.begin(view, timelines, width * REFITTED);
   }
 
   /** Whether the whole run fits into the box. */
