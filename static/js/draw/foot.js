@@ -170,12 +170,14 @@ function slotsOf({ state, replies, needed, have, decision, rounds, round }, coor
   return [...filled, ...Array(missingCount).fill(missing)];
 }
 
-/** Count an operation's answers; null: it isn't known how many it needs. @param {Operation} operation @returns {Slot | null} */
+/** Count an operation's answers; null: it waits, and it isn't known for how many. @param {Operation} operation @returns {Slot | null} */
 function countOf({ needed, have, decision, handled }) {
-  if (needed === null) return null;
+  /** @type {Slot} */
+  const done = { status: "counted", wordings: [t("operation.ok")], color: colorOf(handled[0]), path: ICONS.ok };
+  if (needed === null) return decision === "ok" ? done : null;
   const count = decision === "ok" ? needed : Math.min(have, needed);
   const wordings = [t("card.count", { have: count, needed }), `${count}/${needed}`];
-  if (decision === "ok") return { status: "counted", wordings, color: colorOf(handled[0]), path: ICONS.ok };
+  if (decision === "ok") return { ...done, wordings };
   return decision === "pending" ? { status: "open", wordings } : { status: "failed", wordings, path: ICONS.no };
 }
 
