@@ -223,7 +223,8 @@ export class Messages {
     const { layout, picture, selection, isSmall, isPicture } = drawing;
     const { bead } = sizesOf(layout);
     const hasPaths = this.dots.size <= PATHS_MAX && !picture.isRushing;
-    const hasWords = hasPaths && !isSmall;
+    // On a small stage, the words of a workload's messages would be a wall.
+    const hasWords = hasPaths && !isSmall && (layout.density === "roomy" || !drawing.scene.workload);
     // Values get the first pick of the room for words.
     if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value));
     // Arcs run both ways, and cross. While gossip carries a value, those that carry none stay out of its way.

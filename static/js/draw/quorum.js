@@ -13,6 +13,7 @@
  */
 import { nothing, svg } from "lit";
 import { clientName, t } from "../lib/words.js";
+import { writes } from "../model/operations.js";
 import { valuesText } from "../model/values.js";
 import { roundedBottom, roundedTop } from "./geometry.js";
 import { pill } from "./labels.js";
@@ -41,10 +42,13 @@ export function drawQuorums(drawing) {
 }
 
 /** @param {Area} area */
-const colorOfArea = ({ kind, operation }) => (kind === "write" ? colorOf(operation.values[0]) : nothing);
+const isWrite = ({ operation }) => writes(operation.state.type);
+
+/** @param {Area} area */
+const colorOfArea = (area) => (isWrite(area) ? colorOf(area.operation.values[0]) : nothing);
 
 /** @param {Area} area @param {Layout} layout */
-const marginOf = ({ kind }, { gap }) => Math.min(MARGIN[kind], gap * (kind === "write" ? 0.48 : 0.25));
+const marginOf = (area, { gap }) => Math.min(MARGIN[area.kind], gap * (isWrite(area) ? 0.48 : 0.25));
 
 /** Return the height of the line with the names. @param {Drawing} drawing */
 function nameLineOf({ picture, layout }) {
@@ -75,7 +79,7 @@ function outlineOf(area, drawing) {
   const { counted, state } = area.operation;
   const runs = runsOf(counted, layout);
   const margin = marginOf(area, layout);
-  const marginY = area.kind === "write" ? Math.max(margin, 5) : Math.max(margin, 2.5);
+  const marginY = isWrite(area) ? Math.max(margin, 5) : Math.max(margin, 2.5);
   const top = picture.coordinators ? layout.top - marginY : layout.top - nameLineOf(drawing) - marginY / 3;
   const radius = Math.min(14, (layout.nodes[0]?.width ?? 0) / 4);
   // Scattered beams would cross the other area's, which would look like an overlap.
@@ -134,7 +138,7 @@ function drawNames(area, drawing) {
   const { picture, layout } = drawing;
   const { kind, operation } = area;
   const { counted, values, state, by } = operation;
-  const name = kind === "read" && counted.length === 1 ? "read_one" : kind;
+  const name = !isWrite(area) && counted.length === 1 ? "read_one" : kind;
   const longName = t(`area.${name}.long`, { value: valuesText(values), client: by ?? clientName(state.client) });
   const shortNames = [t(`area.${kind}.short`), ""];
   const line = nameLineOf(drawing);
@@ -143,7 +147,7 @@ function drawNames(area, drawing) {
   const y = picture.coordinators ? layout.bottom - line / 2 + 1.5 : layout.top - line / 2;
 
   const others = picture.areas.flatMap((other) => (other === area ? [] : spansOf(other, drawing)));
-  const spans = spansOf(area, drawing).map((span) => withoutOverlap(span, others, kind === "write"));
+  const spans = spansOf(area, drawing).map((span) => withoutOverlap(span, others, isWrite(area)));
   const widths = spans.map(({ left, right }) => right - left);
   const widest = widths.indexOf(Math.max(...widths));
   return spans.map(({ left, right }, i) => {
