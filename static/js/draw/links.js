@@ -120,7 +120,10 @@ function faultTag(state, route, { picture, layout }, tagBoxes) {
   const part = state.cut ? cutAt(layout, picture.sides, route) : 0.5;
   const tag = pill("", faults(state), TAG);
   const { x, y } = pointAt(route, part);
-  const at = { x: clamp(x, tag.width / 2, layout.width - tag.width / 2), y };
+  // In a short lane, the cross of a lost message would cover a label that's on the line.
+  const isBeside = !state.cut && route.band === "lane";
+  const aside = isBeside ? (x < layout.width / 2 ? 1 : -1) * (tag.width / 2 + 12) : 0;
+  const at = { x: clamp(x + aside, tag.width / 2, layout.width - tag.width / 2), y };
   const box = around(at, tag.width, TAG.height);
   if (tagBoxes.some((other) => overlaps(box, other))) return nothing;
   tagBoxes.push(box);

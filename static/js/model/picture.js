@@ -374,6 +374,7 @@ function deliveredTrails(shown, operation) {
   const areReplicasUnknown = state.via && !by;
   const tracedReplies = areReplicasUnknown ? [] : replies.filter((reply) => hasTrail(shown, operation, reply));
   /** @type {Trail[]} */
+  /** @type {Trail[]} */
   const trails = tracedReplies.map(({ node, kind, value, count }) => {
     if (kind === "ack") return trail(sender, node, "request");
     return trail(node, sender, "reply", kind === "version" || count > 1 ? null : value);
