@@ -43,7 +43,6 @@ export class Game {
    * @param {Challenge} challenge
    */
   constructor(root, challenge) {
-    this.root = root;
     this.challenge = challenge;
     root.classList.add("frame", "challenge");
     root.replaceChildren(byId("challenge-frame", HTMLTemplateElement).content.cloneNode(true));
@@ -54,8 +53,10 @@ export class Game {
       moves: (timeline) => this.board.moveTimes(timeline),
       travelOf: (app) => new AttemptTravel(app, this),
     });
-    this.playback.app.add(this.board);
-    this.playback.frame.showButtons(Boolean(this.board.handlers.actionsOf));
+    this.app = this.playback.app;
+    this.frame = this.playback.frame;
+    this.app.add(this.board);
+    this.frame.showButtons(Boolean(this.board.handlers.actionsOf));
     /** @type {Attempt[]} */
     this.attempts = [];
     /** The finished attempt on screen; null: the learner is playing. @type {Attempt | null} */
@@ -65,23 +66,16 @@ export class Game {
     this.showsHint = false;
     this.queue = Promise.resolve();
 
-    const heading = this.element(".frame-title h1");
-    heading.title = textOf(challenge, "title");
-    heading.tabIndex = -1;
-    setText(heading, heading.title);
-    this.onClick(".challenge-undo", () => this.undo());
-    this.onClick(".challenge-hint", () => this.toggleHint());
-    this.onClick(".challenge-forward", () => (this.shown ? this.retry() : this.board.submit()));
+    this.frame.showTitle(textOf(challenge, "title"));
+    this.frame.heading.tabIndex = -1;
+    this.onClick("challenge-undo", () => this.undo());
+    this.onClick("challenge-hint", () => this.toggleHint());
+    this.onClick("challenge-forward", () => (this.shown ? this.retry() : this.board.submit()));
   }
 
-  /** @param {string} selector */
-  element(selector) {
-    return /** @type {HTMLElement} */ (this.root.querySelector(selector));
-  }
-
-  /** @param {string} selector @param {() => unknown} action */
-  onClick(selector, action) {
-    this.element(selector).addEventListener("click", () => this.act(action));
+  /** @param {string} className @param {() => unknown} action */
+  onClick(className, action) {
+    this.app.element(className).addEventListener("click", () => this.act(action));
   }
 
   /** Show the challenge. Throws if the server refuses it. @param {Solution} [solution] from a link */
@@ -124,7 +118,7 @@ export class Game {
 
   toggleHint() {
     this.showsHint = !this.showsHint;
-    this.element(".frame-story").scrollTop = 0;
+    this.frame.part("story").scrollTop = 0;
   }
 
   /** Record the learner's attempt, and show its result. @param {Solution} solution @param {AttemptResult} result */
@@ -145,8 +139,8 @@ export class Game {
     this.showsHint = false;
     if (!this.compared.includes(attempt)) this.compared = attempt.result.won ? [attempt] : [];
     this.draw();
-    this.element(".frame-story").scrollTop = 0;
-    this.element(".challenge-result").focus({ preventScroll: true });
+    this.frame.part("story").scrollTop = 0;
+    this.app.element("challenge-result").focus({ preventScroll: true });
   }
 
   /** Play an attempt from its start. @param {Attempt} attempt */
@@ -169,37 +163,37 @@ export class Game {
 
   /** Move the focus to Undo, before the control that has made a move disappears. */
   focusUndo() {
-    this.element(".challenge-undo").focus({ preventScroll: true });
+    this.app.element("challenge-undo").focus({ preventScroll: true });
   }
 
   draw() {
-    const { board, playback } = this;
-    show(this.text(), playback.frame.part("text"));
-    show(board.controls(), playback.frame.part("controls"));
-    show(this.commands(), playback.frame.part("commands"));
+    const { app, board, frame } = this;
+    show(this.text(), frame.part("text"));
+    show(board.controls(), frame.part("controls"));
+    show(this.commands(), frame.part("commands"));
     this.drawActions();
     // The stage's controls depend on the board.
-    playback.app.redraw();
+    app.redraw();
   }
 
   drawActions() {
     const { board, shown } = this;
     const hasMissed = shown?.result.won === false;
-    const undo = this.element(".challenge-undo");
+    const undo = this.app.element("challenge-undo");
     undo.setAttribute("aria-disabled", String(!board.canUndo));
     undo.classList.toggle("primary", hasMissed && board.canUndo);
 
-    const hint = this.element(".challenge-hint");
+    const hint = this.app.element("challenge-hint");
     hint.hidden = !textOf(this.challenge, "hint");
     hint.setAttribute("aria-pressed", String(this.showsHint));
 
     const link = linkToCourse("onward");
     const hasSolved = shown?.result.won && this.attempts.some(({ result }) => result.won);
-    const onward = this.element(".challenge-onward");
+    const onward = this.app.element("challenge-onward");
     onward.hidden = !(link && hasSolved && !isAssigned());
     if (link) Object.assign(onward, { href: link.href, title: link.text });
 
-    const forward = this.element(".challenge-forward");
+    const forward = this.app.element("challenge-forward");
     const again = t(this.attempts.length ? "challenges.again" : "challenges.yourself");
     forward.hidden = !onward.hidden;
     forward.classList.toggle("primary", !undo.classList.contains("primary"));

@@ -12,7 +12,7 @@
  * @property {(isOver: boolean) => void} onDraw
  */
 import { html, keyed, nothing } from "lit";
-import { byId, onClick, oneAtATime, onSubmit, setText } from "../lib/dom.js";
+import { byId, onClick, oneAtATime, onSubmit, setLabel } from "../lib/dom.js";
 import { show } from "../lib/templates.js";
 import { t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
@@ -91,7 +91,7 @@ export function startQuestions(source) {
     byId("back").setAttribute("aria-disabled", String(place === 0));
     forward.disabled = !question?.choice && !chosen;
     const onward = upcoming < 0 ? "question.finish" : "lesson.next";
-    setText(/** @type {Element} */ (forward.firstElementChild), t(question?.choice ? onward : "question.answer"));
+    setLabel(forward, t(question?.choice ? onward : "question.answer"));
   }
 
   function text() {

@@ -6,16 +6,13 @@
  * @import { Course } from "./course.js"
  */
 import { isAssigned } from "../lib/assignment.js";
-import { byId, setText } from "../lib/dom.js";
+import { byId, setLabel, setText } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { isOperation } from "../model/operations.js";
 import { Frame, showDetailsIn } from "../rooms/frame.js";
 import { CoachView } from "./coach_view.js";
 import { largeFigures } from "./figures.js";
 import { commandsOf } from "./step_controls.js";
-
-/** Set the text next to a button's icon. @param {HTMLElement} button @param {string} text */
-const setLabel = (button, text) => setText(/** @type {Element} */ (button.querySelector("span")), text);
 
 export class Card {
   /** @param {App} app @param {Course} course */

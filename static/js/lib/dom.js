@@ -92,6 +92,11 @@ export function setText(element, text) {
   else element.textContent = text;
 }
 
+/** Set the text next to a button's icon, which is in a span. @param {Element} button @param {string} text */
+export function setLabel(button, text) {
+  setText(/** @type {Element} */ (button.querySelector("span")), text);
+}
+
 /** Return true if an element is hidden, or in a section that isn't expanded. @param {Element} element */
 export function isFolded(element) {
   return element.closest("[hidden], details:not([open])") !== null;

@@ -25,6 +25,7 @@ export class Frame {
     this.opener = this.part("opener");
     this.menu = this.part("menu");
     this.panel = this.part("panel");
+    this.heading = /** @type {HTMLElement} */ (this.part("title").querySelector("h1, h2"));
     this.open("text");
     this.opener.addEventListener("click", () => this.open(this.pane === "text" ? "menu" : "text"));
     root.addEventListener("click", ({ target }) => this.click(/** @type {HTMLElement} */ (target)));
@@ -74,6 +75,12 @@ export class Frame {
    */
   showButtons(hasButtons) {
     this.root.toggleAttribute("data-buttons", hasButtons);
+  }
+
+  /** @param {string} title */
+  showTitle(title) {
+    setText(this.heading, title);
+    this.heading.title = title;
   }
 
   /** Show the progress, and list the steps in the menu. @param {Steps} steps */

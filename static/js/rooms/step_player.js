@@ -13,7 +13,7 @@
  * @property {string} [nextLabel] what the forward button says instead of "Next"
  * @property {() => void} [finish] what it does in the last step
  */
-import { hasModifier, setText } from "../lib/dom.js";
+import { hasModifier, setLabel } from "../lib/dom.js";
 import { t } from "../lib/words.js";
 import { Timeline } from "../model/timeline.js";
 import { FramedPlayback } from "./framed_playback.js";
@@ -63,7 +63,7 @@ export class StepPlayer {
     this.playback.play({ operation, within_ms: STEP_MAX_MS });
     this.frame.showSteps({ place, count: this.steps.length, go: (chosen) => this.go(chosen) });
     this.back.setAttribute("aria-disabled", String(place === 0));
-    setText(/** @type {Element} */ (this.next.firstElementChild), step.nextLabel ?? t("walkthrough.next"));
+    setLabel(this.next, step.nextLabel ?? t("walkthrough.next"));
     step.showText();
   }
 

@@ -32,6 +32,7 @@ export class CounterexampleDialog {
     document.body.append(byId("counterexample-template", HTMLTemplateElement).content.cloneNode(true));
     this.dialog = startDialog("counterexample");
     this.player = new StepPlayer(/** @type {HTMLElement} */ (this.dialog.firstElementChild));
+    this.player.frame.heading.id = "counterexample-settings";
     this.dialog.addEventListener("close", () => this.dialog.open || this.player.playback.stop());
   }
 
@@ -105,9 +106,7 @@ export class CounterexampleDialog {
     const { frame } = this.player;
     const sizes = { ...cluster, r: readQuorumOf(cluster) };
     const quorums = quorumsOf(cluster).map((name) => `${name} = ${sizes[name]}`);
-    const heading = /** @type {HTMLElement} */ (frame.part("title").querySelector("h2"));
-    heading.id = "counterexample-settings";
-    setText(heading, quorums.join(", ") || textOr(`strategy.${cluster.strategy}`, cluster.strategy));
+    frame.showTitle(quorums.join(", ") || textOr(`strategy.${cluster.strategy}`, cluster.strategy));
     setText(byId("counterexample-title"), title);
     show(
       html`<p role="status">${joinSentences(sentences.map(sentenceText))}</p>

@@ -7,7 +7,7 @@
  * @import { Timeline } from "../../model/timeline.js"
  * @import { RoomCommand } from "../../wire.js"
  */
-import { setText } from "../../lib/dom.js";
+import { setLabel, setText } from "../../lib/dom.js";
 import { clockText, milliseconds, t } from "../../lib/words.js";
 import { movesOf } from "../../model/moves.js";
 import { talliesOf } from "../../model/statistics.js";
@@ -97,7 +97,7 @@ export class TimeControl {
     if (label === this.play.title) return;
     this.play.title = label;
     this.play.toggleAttribute("data-moving", isPlaying);
-    setText(/** @type {Element} */ (this.play.lastElementChild), label);
+    setLabel(this.play, label);
   }
 
   /** Show the view's time on the clock and the slider. @param {View} view @param {number} wall_ms */
