@@ -86,8 +86,7 @@ export class AttackBoard {
   reach(place, at_us) {
     const to_us = this.timeOf(place);
     this.reached = place;
-    this.timeline = new Timeline();
-    this.timeline.append(this.result?.changes.filter((change) => change.at_us <= to_us) ?? []);
+    this.timeline = Timeline.of(this.result?.changes ?? [], to_us);
     this.game.playback.show({ timeline: this.timeline }, { to_us }, at_us);
   }
 

@@ -53,9 +53,8 @@ export class DesignBoard {
       ...nodes,
       ...clients,
     ]);
-    const timeline = new Timeline();
-    timeline.append(states.map(([id, fields]) => /** @type {Change} */ ({ at_us: 0, kind: fields.kind, id, fields })));
-    this.game.playback.show({ timeline });
+    const changes = states.map(([id, fields]) => /** @type {Change} */ ({ at_us: 0, kind: fields.kind, id, fields }));
+    this.game.playback.show({ timeline: Timeline.of(changes) });
   }
 
   /** @param {string} name @param {unknown} value */

@@ -7,7 +7,7 @@
  */
 import { html, nothing, render } from "lit";
 import { reason } from "../course/story.js";
-import { colorValues, markGoals, SIDES, showNumbers } from "../lessons/experiment.js";
+import { colorValues, limitPicture, markGoals, showNumbers } from "../lessons/experiment.js";
 import { isMet } from "../lessons/facts.js";
 import { byId, setText } from "../lib/dom.js";
 import { fetchFrom } from "../lib/http.js";
@@ -114,7 +114,8 @@ export class ProjectorText {
     const { classView } = this.classroom;
     const section = this.prose()?.querySelector(`[data-step="${CSS.escape(classView?.step ?? "")}"]`) ?? null;
     const lessonStep = app.boot.lesson?.steps.find(({ id }) => id === classView?.step);
-    if (lessonStep !== this.lessonStep) this.drawAsIn(lessonStep);
+    if (lessonStep !== this.lessonStep) limitPicture(app, lessonStep);
+    this.lessonStep = lessonStep;
 
     const hasOtherQuestion = classView?.poll?.step === null;
     // A step must not tell a result before the run does.
@@ -127,16 +128,6 @@ export class ProjectorText {
     markGoals(step, timeline);
     for (const task of step.querySelectorAll("[data-task]"))
       task.classList.toggle("met", isMet(timeline, task.getAttribute("data-task") ?? ""));
-  }
-
-  /** Leave out of the picture what the teacher's page leaves out. @param {LessonStep | undefined} lessonStep */
-  drawAsIn(lessonStep) {
-    const { app } = this;
-    this.lessonStep = lessonStep;
-    app.hidesThreshold = lessonStep?.hides_threshold ?? false;
-    app.bystanders = lessonStep?.bystanders ?? [];
-    app.side = lessonStep?.cluster ? SIDES[lessonStep.cluster] : null;
-    app.redraw();
   }
 
   /**

@@ -17,7 +17,7 @@ const SETTING = "settings:";
 /** Controls that a step's text tells the learner to look at. They're among the frame's details. */
 const DETAILS = new Set(["guarantees", "lab", "log", "operations", "verdict"]);
 /** The stage on which each cluster of a comparison is. */
-export const SIDES = /** @type {const} */ ({ first: 0, comparison: 1 });
+const SIDES = /** @type {const} */ ({ first: 0, comparison: 1 });
 /** @type {readonly Kind[]} */
 const KINDS = ["operation", "node", "client", "message", "link"];
 
@@ -52,7 +52,6 @@ export class Controls {
     const limit = this.limit();
     const hasOpenPuzzle = step.kind === "puzzle" && !this.course.isDone;
     app.hasOpenQuestion = hasOpenPuzzle || steps.slice(place).some(({ kind }) => kind === "predict");
-    app.hidesThreshold = step.hides_threshold;
     const signature = `${place} ${reached} ${hasOpenPuzzle} ${limit ? [...limit].join() : ""}`;
     if (signature === this.last_shown) return;
     this.last_shown = signature;
@@ -61,8 +60,6 @@ export class Controls {
     const ofThisStep = controlsOf([step], limit);
     app.introduced = introduced;
     app.suggestions = step.writes;
-    app.bystanders = step.bystanders;
-    app.side = step.cluster ? SIDES[step.cluster] : null;
     for (const element of this.elements) {
       const isIn = (/** @type {Set<string>} */ set) =>
         (element.dataset.control ?? "").split(" ").some((name) => set.has(name));
@@ -76,8 +73,19 @@ export class Controls {
     if (needed.has("settings")) this.settings.open = true;
     if (needed.has("workload")) byId("measure", HTMLDetailsElement).open = true;
     if (step.workload) presetWorkload(step.workload);
-    app.redraw();
+    limitPicture(app, step);
   }
+}
+
+/**
+ * Leave out of the picture what a step isn't about, or what would give its answer away.
+ * @param {App} app @param {LessonStep | undefined} step undefined: show everything
+ */
+export function limitPicture(app, step) {
+  app.hidesThreshold = step?.hides_threshold ?? false;
+  app.bystanders = step?.bystanders ?? [];
+  app.side = step?.cluster ? SIDES[step.cluster] : null;
+  app.redraw();
 }
 
 /** @param {LessonStep[]} steps @param {Set<string> | null} [limit] */

@@ -32,6 +32,16 @@ export class Timeline {
     this.clear();
   }
 
+  /**
+   * Return the timeline of a finished run.
+   * @param {readonly Change[]} changes in time order @param {number} [until_us] leave out the later ones
+   */
+  static of(changes, until_us = Infinity) {
+    const timeline = new Timeline();
+    timeline.append(changes.filter(({ at_us }) => at_us <= until_us));
+    return timeline;
+  }
+
   clear() {
     /** The versions of each entity, by its kind and ID. @type {Map<string, Map<string, EntityVersion[]>>} */
     this.kinds = new Map();

@@ -54,8 +54,7 @@ export class StepPlayer {
     if (!step) return;
     const { changes, until_us, operation } = step;
     // The space-time view would give later steps away.
-    const timeline = new Timeline();
-    timeline.append(changes.filter(({ at_us }) => at_us <= until_us));
+    const timeline = Timeline.of(changes, until_us);
     const from_us = place < this.place ? until_us : step.from_us;
     this.place = place;
     this.playback.app.bystanders = bystandersIn(changes);
