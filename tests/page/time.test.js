@@ -147,11 +147,11 @@ test("an idle picture requests no frames, and resumes when something happens", a
   const other = page;
   const { app } = first;
   await first.press("#run");
-  await until(() => !app.playhead.isMoving && !app.loop.isRunning);
+  await until(() => !app.playhead.isMoving && !app.loop.isRequested);
   app.playhead.seek(0);
   await until(() => app.view.at_us === 0);
   app.playhead.goLive();
-  await until(() => !app.loop.isRunning);
+  await until(() => !app.loop.isRequested);
   await other.goto(`r/${app.joined.room}`);
   await other.command({ type: "crash", node: "n3" });
   for (const each of [first, other]) await each.shows("[data-node=n3]", "down");

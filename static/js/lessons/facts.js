@@ -23,7 +23,7 @@ import { isInEffect, matches } from "./moves.js";
 /** Return the goals that a learner passes in a step, in order. @param {LessonStep} step */
 const goalsOf = ({ awaits, tasks }) => (awaits ? [awaits, ...tasks] : tasks);
 
-/** @param {Timeline} timeline @param {string | null} [goal] */
+/** Whether a goal is met by a moment. @param {Timeline} timeline @param {string | null} [goal] @param {number} [at_us] */
 export const isMet = (timeline, goal, at_us = Infinity) => !!goal && timeline.at("goal", goal, at_us)?.done_us != null;
 
 /**

@@ -57,9 +57,9 @@ export class StepControls {
     const { movesLeft, task } = this.offer;
     const { kind, allowed, tasks, moves } = this.course.step;
     if (kind === "puzzle") return allowed.flat();
-    const commandsOf = (/** @type {string[]} */ ids) => ids.flatMap((id) => moves[id]?.flat() ?? []);
+    const commandsFor = (/** @type {string[]} */ ids) => ids.flatMap((id) => moves[id]?.flat() ?? []);
     const laterTasks = task ? tasks.slice(tasks.indexOf(task) + 1) : [];
-    return [...movesLeft.flat(), ...commandsOf(laterTasks), ...commandsOf(tasks).reverse()];
+    return [...movesLeft.flat(), ...commandsFor(laterTasks), ...commandsFor(tasks).reverse()];
   }
 
   /** Whether the step lets the learner use a kind of control. @param {string} control */

@@ -4,17 +4,17 @@ export class Loop {
   constructor(drawFrame) {
     this.drawFrame = drawFrame;
     /** Whether a frame is coming. */
-    this.isRunning = false;
+    this.isRequested = false;
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     this.timer = undefined;
   }
 
   /** Draw the next frame, once, however often this is called. */
   request() {
-    if (this.isRunning) return;
-    this.isRunning = true;
+    if (this.isRequested) return;
+    this.isRequested = true;
     requestAnimationFrame((now_ms) => {
-      this.isRunning = false;
+      this.isRequested = false;
       this.drawFrame(now_ms);
     });
   }

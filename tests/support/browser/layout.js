@@ -196,7 +196,7 @@ export async function measure(selector) {
 /** Return up to `count` moments with messages in flight, spread over the run from `from_us` until now. */
 export function momentsInFlight(selector, count, from_us) {
   const { timeline, playhead } = appOf(rootOf(selector));
-  const end_us = Math.min(playhead.present(), playhead.stop_us ?? Infinity);
+  const end_us = playhead.present();
   const moments = [];
   for (let at_us = Math.max(from_us, timeline.from_us); at_us < end_us; ) {
     const next_us = Math.min(timeline.momentAfter(at_us) ?? end_us, end_us);
