@@ -132,6 +132,18 @@ test("a task highlights its control, and the button only helps", async () => {
   await page.shows("#stage [data-client=B] [data-next-move]", "Read");
 });
 
+test("the view in Show me doesn't change where a step's controls are", async () => {
+  const page = await openAt("swap", 99, "how-many-may-fail");
+  const showMe = await until(() => page.all("#guarantees button").find((button) => /Show me/.test(button.textContent)));
+  showMe.click();
+  await page.shows("#counterexample .step-next", "Next");
+  page.one("#counterexample").querySelector("[value=spacetime]").click();
+  await until(() => page.one("#counterexample .world").dataset.view === "spacetime");
+  page.one("#counterexample").close();
+  await act(page, { type: "configure", w: 2, r: 4 });
+  await page.shows("#stage [data-next-move]", "Write plum");
+});
+
 test("time waits until both clients have written, so they write at the same moment", async () => {
   const page = await openAt("once", 1, "two-writers");
   await page.command({ type: "run" });

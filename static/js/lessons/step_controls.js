@@ -20,7 +20,8 @@ export const commandsOf = ({ allowed, moves }) => [...allowed.flat(), ...Object.
  *  @param {LessonCommand} command
  */
 export function stageControl({ type, client, node, disk, groups }) {
-  if (document.querySelector(".world[data-view=spacetime]")) return "";
+  // The dialog of "Show me" has its own views.
+  if (document.querySelector("#main > .world[data-view=spacetime]")) return "";
   if (isOperation(type)) return cardsHaveButtons() ? `.stage-actions[data-client="${client}"] [data-do="${type}"]` : "";
   if (type === "restart" || (type === "crash" && disk !== "lost")) return `[data-switch="${node}"]`;
   if (type === "partition") {
