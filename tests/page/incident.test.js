@@ -33,6 +33,22 @@ test("Next plays a step to its end, and Back rewinds the cluster with the text",
   assert.ok(playhead.isMoving && playhead.now() < 4000);
 });
 
+test("a double click on the way to the last step doesn't leave the page", async () => {
+  const page = await openIncident("two-copies");
+  let leftCount = 0;
+  page.document.getElementById("onward").addEventListener("click", (event) => {
+    event.preventDefault();
+    leftCount += 1;
+  });
+  const clickNext = (/** @type {number} */ detail) =>
+    page.one(".step-next").dispatchEvent(new page.window.MouseEvent("click", { detail }));
+  for (const detail of [1, 1, 1, 2]) clickNext(detail);
+  await page.shows(".frame-count", "4 of 4");
+  assert.equal(leftCount, 0);
+  clickNext(1);
+  assert.equal(leftCount, 1);
+});
+
 test("the address of a fix opens its step", async () => {
   const page = await openIncident("two-copies/fix");
   await page.shows(".frame-count", "4 of 4");

@@ -33,8 +33,9 @@ export class StepPlayer {
     this.back = app.element("step-back");
     this.next = app.element("step-next");
     this.back.addEventListener("click", () => this.go(this.place - 1));
-    this.next.addEventListener("click", () => {
-      this.steps[this.place]?.finish?.();
+    this.next.addEventListener("click", ({ detail }) => {
+      // One fast click too many must not leave the last step.
+      if (detail < 2) this.steps[this.place]?.finish?.();
       this.go(this.place + 1);
     });
     root.addEventListener("keydown", (event) => this.press(event));
