@@ -157,17 +157,18 @@ export class Results {
     }
     markGoals(this.prose, timeline);
     course.meet(met);
-    if (newlyMet.length && course.step.kind !== "puzzle") this.announce(newlyMet, met);
+    if (newlyMet.length && course.step.kind !== "puzzle") this.announce(newlyMet);
   }
 
   /**
-   * Say which tasks were just completed, and scroll to the numbers that the next one counts.
-   *  @param {string[]} newlyMet  @param {Set<string>} met
+   * Say which tasks were just completed, and scroll to the step's numbers.
+   * @param {string[]} newlyMet
    */
-  announce(newlyMet, met) {
+  announce(newlyMet) {
     const { course } = this;
-    const nextTask = this.tasks.get(course.step.tasks.find((task) => !met.has(task)) ?? "");
-    nextTask?.closest(".step")?.querySelector("table, figure")?.scrollIntoView({ block: "nearest" });
+    const results = [...this.prose.querySelectorAll(".step:not([hidden]) :is(table, figure)")];
+    // If they don't all fit, the first one wins.
+    for (const result of results.reverse()) result.scrollIntoView({ block: "nearest" });
     const texts = newlyMet.map((task) =>
       t("lesson.did", { task: this.tasks.get(task)?.querySelector(".text")?.textContent ?? "" }),
     );
