@@ -55,7 +55,7 @@ function drawDatacenter(datacenter, column, { picture, layout, cutterOf }) {
     tabindex=${toggleCut ? 0 : nothing} aria-description=${toggleCut ? description : nothing}
     @click=${() => toggleCut?.()} @keydown=${onKey}>
     ${rect("halo", button, 10)}
-    <g class=${isInArches ? "in-arcs" : nothing}>${drawLabel(datacenter, button, picture, Boolean(toggleCut))}</g></g>`;
+    <g class=${isInArches ? "in-arches" : nothing}>${drawLabel(datacenter, button, picture, Boolean(toggleCut))}</g></g>`;
 }
 
 /**

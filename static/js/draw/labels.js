@@ -30,7 +30,7 @@ import { colorOf, shapeOf } from "./values.js";
 /** The smallest font size. Text that doesn't fit at this size is shortened or left out. */
 export const SMALLEST = 11;
 /** The least height of a value with one line of text, and the least width of one that only has its shape. */
-export const CELL = { height: 17, width: 13 };
+const CELL = { height: 17, width: 13 };
 /** The least size of a slim box whose text runs upward, and the width from which most words fit across. */
 const SPINE = { width: 20, height: 56, widthMax: 42 };
 /** The width in which most words fit, that in which the start of one is worth showing, and the length of a short one. */

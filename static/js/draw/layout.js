@@ -68,6 +68,8 @@ const ROOMY = { width: 440, height: 390 };
 const TIGHT_HEIGHT = 208;
 /** Below this height, not counting buttons, a tight foot has only one line, so that the arches have some room. */
 const FULL_FOOT_HEIGHT = 232;
+/** The least size of a target for the pointer. */
+export const TARGET_MIN = 24;
 /** A button's height, the gap between buttons, and what their first row adds to a card. */
 export const BUTTON = { height: 40, gap: 4, band: 48 };
 /** How much of a card's width a button should have, and the least that it needs, with its gap and the card's padding. */

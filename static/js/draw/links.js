@@ -13,18 +13,17 @@ import { t, withClientNames } from "../lib/words.js";
 import { endsOf } from "../model/scene.js";
 import { clamp, distance, overlaps } from "./geometry.js";
 import { around, ICONS, icon, label, pill, rect } from "./labels.js";
+import { TARGET_MIN } from "./layout.js";
 import { arrowhead, cutAt, pathOf, pointAt, routeOf } from "./routes.js";
 import { classes } from "./svg.js";
 import { colorOf } from "./values.js";
 
 /** With more nodes or lines than this, or less height, lines that aren't needed are only a tangle. */
 const IDLE = { nodes: 7, lines: 32, archesHeight: 46 };
-/** The least size of a target for the pointer. */
-export const TARGET = 24;
 /** Distance between the two directions of a link. */
 const APART = 8;
 /** The bar at which a refused request stops: its distance from the node in each band, and its width. */
-const BAR = { lane: 9, arcs: 4, width: 24 };
+const BAR = { lane: 9, arches: 4, width: 24 };
 /** The words next to that bar. They need a node of at least this width. */
 const BAR_LABEL = { size: 12, weight: 600, anchor: /** @type {const} */ ("start") };
 const BAR_LABEL_ROOM = 130;
@@ -34,20 +33,20 @@ const TAG = { size: 11, weight: 600, height: 17 };
 /** Draw faint lines for the whole network, if nothing else needs the room. @type {Mark} */
 export function drawIdleLinks(drawing) {
   const { picture, layout } = drawing;
-  const { nodes, clients, coordinators, areas, sides, trails, datacenters, hasNoArcs } = picture;
+  const { nodes, clients, coordinators, areas, sides, trails, datacenters, hasNoArches } = picture;
   const isQuiet = !coordinators && !datacenters.length && !areas.length && !sides.length && !trails.length;
   return guard([layout, isQuiet], () => {
     const wiresFrom = (/** @type {{ id: string }[]} */ sources) =>
       sources
         .flatMap((source) => nodes.flatMap(({ id }) => routeOf(drawing, source.id, id) ?? []))
-        // Two nodes need only one arc.
+        // Two nodes need only one arch.
         .filter(({ band, from, to }) => band === "lane" || from.x < to.x)
         .map((route) => pathOf(route))
         .join("");
-    const showsArcs =
-      isQuiet && !hasNoArcs && layout.top - layout.ceiling >= IDLE.archesHeight && nodes.length <= IDLE.nodes;
+    const showsArches =
+      isQuiet && !hasNoArches && layout.top - layout.ceiling >= IDLE.archesHeight && nodes.length <= IDLE.nodes;
     const showsLane = isQuiet && nodes.length * clients.length <= IDLE.lines;
-    return svg`<path class="in-arcs" d=${showsArcs ? wiresFrom(nodes) : ""}></path>
+    return svg`<path class="in-arches" d=${showsArches ? wiresFrom(nodes) : ""}></path>
       <path class="in-lane" d=${showsLane ? wiresFrom(clients) : ""}></path>`;
   });
 }
@@ -91,7 +90,7 @@ export function drawLinks(drawing) {
       data-link=${id} role=${isPicture ? nothing : "button"} tabindex=${isPicture ? nothing : tabindex}
       aria-label=${t("stage.link", withClientNames({ source, target, what }))}
       aria-pressed=${isPicture ? nothing : isSelected}>
-      ${rect("target", around(pointAt(route, 0.5), TARGET, TARGET), 0)}
+      ${rect("target", around(pointAt(route, 0.5), TARGET_MIN, TARGET_MIN), 0)}
       <path class="hit" d=${pathOf(route)}></path><path class="wire" d=${pathOf(route)}></path>
       ${state ? svg`<path class="arrowhead" d=${arrowhead(route, layout)}></path>` : nothing}
       ${state ? faultTag(state, route, drawing, tagBoxes) : nothing}</g>`;

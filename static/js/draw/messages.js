@@ -57,7 +57,8 @@ import { countUntil } from "../model/timeline.js";
 import { valuesText } from "../model/values.js";
 import { center, clamp, distance, overlaps, xy } from "./geometry.js";
 import { around, chipWidth, grown, ICONS, icon, pill, rect, valueBox } from "./labels.js";
-import { lostMark, reachOf, refusedRoute, TARGET } from "./links.js";
+import { TARGET_MIN } from "./layout.js";
+import { lostMark, reachOf, refusedRoute } from "./links.js";
 import { arrowhead, pathOf, pointAt, pointsAlong, routeOf } from "./routes.js";
 import { classes, mark, set } from "./svg.js";
 import { colorOf, shapeOf } from "./values.js";
@@ -227,12 +228,12 @@ export class Messages {
     const hasWords = hasPaths && !isSmall && (layout.density === "roomy" || !drawing.scene.workload);
     // Values get the first pick of the room for words.
     if (hasWords) dots.sort((a, b) => Number(!a.value) - Number(!b.value));
-    // Arcs run both ways, and cross. While gossip carries a value, those that carry none stay out of its way.
-    const carrier = picture.transfer && dots.find(({ value, route }) => value && route.band === "arcs");
+    // Arches run both ways, and cross. While gossip carries a value, those that carry none stay out of its way.
+    const carrier = picture.transfer && dots.find(({ value, route }) => value && route.band === "arches");
 
     // Paths in the lane fan out, which leaves room for words unless it's very low.
     const hasRoomIn = {
-      arcs: hasRoomForWords("arcs", dots, layout),
+      arches: hasRoomForWords("arches", dots, layout),
       lane: layout.density !== "least" || hasRoomForWords("lane", dots, layout),
     };
 
@@ -316,7 +317,8 @@ export class Messages {
 
     const { element, box } = view;
     const isHeld = fate === "held";
-    const halo = rect("halo", around(ORIGIN, Math.max(TARGET, box.width + 8), Math.max(TARGET, box.height + 8)), 14);
+    const [haloWidth, haloHeight] = [box.width, box.height].map((size) => Math.max(TARGET_MIN, size + 8));
+    const halo = rect("halo", around(ORIGIN, haloWidth, haloHeight), 14);
     const pause = isHeld ? pauseMark(box.width / 2 + 4) : nothing;
     show(svg`${halo}<g data-color=${dot.color}>${bodyOf(dot, look, layout)}</g>${pause}`, element);
     set(element, {
@@ -509,7 +511,7 @@ function routingOf({ cut, picture }) {
 
 /** Return the heights between which a message's label has to stay. @param {Route["band"]} band @param {Layout} layout */
 function roomOf(band, { ceiling, top, bottom, cards, socketHeight }) {
-  if (band === "arcs") return { top: ceiling, bottom: top };
+  if (band === "arches") return { top: ceiling, bottom: top };
   return { top: bottom, bottom: Number(cards[0]?.y) - socketHeight / 2 };
 }
 

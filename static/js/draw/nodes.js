@@ -20,7 +20,7 @@ import { divideForBallots, drawBallots } from "./ballots.js";
 import { columnsOf, drawFoot, footFacts } from "./foot.js";
 import { center, clamp } from "./geometry.js";
 import { ICONS, icon, inCells, label, pill, plate, rect, SMALLEST, valueBox, widthOf } from "./labels.js";
-import { footBox } from "./layout.js";
+import { footBox, TARGET_MIN } from "./layout.js";
 import { classes } from "./svg.js";
 
 /**
@@ -37,7 +37,6 @@ const SLIM = { ...SIZES.tight, header: 21, padding: 2, radius: 9, name: 11.5, tr
 const BAR = { ...SLIM, header: 16, padding: 0, name: SMALLEST };
 /** The least height of a value on two lines. Tags that would leave it less are left out. */
 const VALUE = 30;
-const TARGET_MIN = 24;
 /** The statuses that say nothing surprising. If there's only one line, a tag about a fault or a deadline gets it. */
 const PLAIN_STATUSES = ["newest", "empty", "role"];
 const URGENT_TAGS = ["time-left", "slow", "clock-skew"];

@@ -47,7 +47,7 @@ export function drawPartition({ picture: { sides, areas, coordinators }, layout 
       { size: room >= 30 ? 14 : 12, weight: 600, width: right - left, anchor },
     );
   });
-  return svg`${lines}<g class="in-arcs">${labels}</g>`;
+  return svg`${lines}<g class="in-arches">${labels}</g>`;
 }
 
 /**

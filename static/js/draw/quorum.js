@@ -38,7 +38,7 @@ export function drawQuorums(drawing) {
   const names = areas.map(
     (area) => svg`<g data-kind=${area.kind} data-color=${colorOfArea(area)}>${drawNames(area, drawing)}</g>`,
   );
-  return [shapes, svg`<g class=${coordinators ? "" : "in-arcs"}>${names}</g>`];
+  return [shapes, svg`<g class=${coordinators ? "" : "in-arches"}>${names}</g>`];
 }
 
 /** @param {Area} area */

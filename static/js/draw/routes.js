@@ -13,7 +13,7 @@
  * @property {Curve[]} curves one after another. Messages stay on this part
  * @property {number[]} shares how much of a message's time each curve takes. They add up to 1
  * @property {Point} to
- * @property {"arcs" | "lane"} band
+ * @property {"arches" | "lane"} band
  */
 import { blossom, center, clamp, sum, xy } from "./geometry.js";
 import { socketX } from "./layout.js";
@@ -116,7 +116,7 @@ function arch({ ceiling, top, nodes, density }, a, b, aside) {
     curves: [rise, line(rise[3], fall[0]), fall],
     shares: lengths.map((length) => length / sum(lengths)),
     to: { x: x1, y: top - 1 },
-    band: "arcs",
+    band: "arches",
   };
 }
 

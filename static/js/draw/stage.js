@@ -78,7 +78,7 @@ export class Stage {
     /** The nodes, clients, and plan that the layout was made for; "": make a new one. */
     this.roster = "";
     /** Whether a line that doesn't move runs above the nodes. */
-    this.hasArcs = false;
+    this.hasArches = false;
     /** Whether the clients' cards still show the scene before. */
     this.areCardsDue = false;
     this.reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
@@ -142,7 +142,7 @@ export class Stage {
       ...[...linksOf(drawing).keys()].map((id) => routeOf(drawing, ...endsOf(id))),
       ...picture.trails.map((trail) => routeOf(drawing, trail.source, trail.target)),
     ];
-    this.hasArcs = routes.some((route) => route?.band === "arcs");
+    this.hasArches = routes.some((route) => route?.band === "arches");
     this.messages.draw(drawing);
   }
 
@@ -179,8 +179,8 @@ export class Stage {
     messages.move(drawing, shown.at_us);
     messages.markLost(drawing, shown.at_us, fade_us, this.reducedMotion.matches);
     // Labels give way to paths.
-    svg.classList.toggle("arcs-used", messages.bands.has("arcs"));
-    svg.classList.toggle("arcs-drawn", this.hasArcs);
+    svg.classList.toggle("arches-used", messages.bands.has("arches"));
+    svg.classList.toggle("arches-drawn", this.hasArches);
     svg.classList.toggle("lane-used", messages.bands.has("lane"));
     svg.classList.toggle("busy", drawing.picture.isRushing);
   }
@@ -232,8 +232,8 @@ function footKindOf({ coordinators, hasPaxos }) {
 }
 
 /** Return how much the nodes send to each other. @param {Picture} picture @param {Shown} shown @returns {Plan["arches"]} */
-function archesOf({ cluster, hasNoArcs }, { hasGossip }) {
-  if (hasNoArcs) return "never";
+function archesOf({ cluster, hasNoArches }, { hasGossip }) {
+  if (hasNoArches) return "never";
   if (hasGossip || cluster.gossip_every_us) return "often";
   return hasGossip === undefined || cluster.sloppy ? "rarely" : "never";
 }

@@ -179,7 +179,7 @@ export class Figure {
       ?.map((coordinator) => ({ ...coordinator, operations: coordinator.operations.filter(isVisible) }))
       .filter(({ isLeader, operations }) => isLeader || operations.length);
     const nodes = hides_versions && !this.moves.length ? picture.nodes.map(withoutVersions) : picture.nodes;
-    return { ...picture, nodes, clients, coordinators: coordinators ?? null, hasNoArcs: !this.root.dataset.arcs };
+    return { ...picture, nodes, clients, coordinators: coordinators ?? null, hasNoArches: !this.root.dataset.arches };
   }
 
   draw() {

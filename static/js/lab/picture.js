@@ -71,14 +71,14 @@ export function describerOf(recording, timeline, moment) {
   const viewOf = (/** @type {string} */ id) => moment.actors.find((view) => view.id === id);
   const problem = moment === recording.moments.at(-1) ? recording.problem : null;
   const trails = deliveredAt(timeline, moment.at_us, contents);
-  // Only messages between two nodes need the arcs above them.
-  const hasNoArcs = timeline.flights.every(({ versions: [first] }) =>
+  // Only messages between two nodes need the arches above them.
+  const hasNoArches = timeline.flights.every(({ versions: [first] }) =>
     [first?.fields.source, first?.fields.target].some((id) => recording.clients.includes(id)),
   );
   return (picture) => ({
     ...picture,
     trails,
-    hasNoArcs,
+    hasNoArches,
     nodes: picture.nodes.map((node) => ({
       ...node,
       standing: "empty",

@@ -49,7 +49,7 @@
  * @property {boolean} isRushing whether operations follow each other so fast that marks would flash
  * @property {boolean} hidesThreshold
  * @property {(text: string, version: Version | null, isSibling?: boolean) => Value} toValue
- * @property {boolean} [hasNoArcs] whether the nodes never send to each other, so that the lane can have that room
+ * @property {boolean} [hasNoArches] whether the nodes never send to each other, so that the lane can have that room
  * @property {(id: string) => Contents} [contentsOf] replaces what each message says
  *
  * @typedef {object} NodeCard

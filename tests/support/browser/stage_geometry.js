@@ -15,7 +15,7 @@ export async function flawsOf({ changes, moments }) {
   timeline.append(changes);
   // Crowded arches show a value by its shape. There, only a message that carries none may be a plain bead.
   const LABELED =
-    ".message[data-look=words], .message[data-band=arcs][data-look=bead]:has(.shape, .icon, [data-color=none])";
+    ".message[data-look=words], .message[data-band=arches][data-look=bead]:has(.shape, .icon, [data-color=none])";
   /** Each flaw, and the last moment that has it. */
   const flaws = new Map();
   const counts = { paths: 0, labels: 0, messages: 0, labeled: 0 };
